@@ -16,8 +16,8 @@ export const MAX_BATCH_REQUESTS = 64;
 /** How long an owner holds a `poll` before it answers that nothing has changed, in milliseconds. */
 export const LONG_POLL_MS = 5_000;
 
-const count = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
-const text = v.pipe(v.string(), v.maxLength(1_024));
+export const countSchema = v.custom<number>((value) => Number.isSafeInteger(value) && (value as number) >= 0);
+export const textSchema = v.custom<string>((value) => typeof value === 'string' && value.length <= 1_024);
 const bytes = v.custom<Uint8Array>((value) => value instanceof Uint8Array);
 
 const operation = v.object({
@@ -27,21 +27,21 @@ const operation = v.object({
   input: v.exactOptional(bytes),
   /** The caller, packed like an input. */
   by: v.exactOptional(bytes),
-  key: v.exactOptional(text),
+  key: v.exactOptional(textSchema),
   /** The name and id of the entity whose outbox holds the event. */
-  sender: v.exactOptional(v.tuple([text, text])),
+  sender: v.exactOptional(v.tuple([textSchema, textSchema])),
   /** The version of the receiver's machine on the instance that stored the message. */
-  version: v.exactOptional(count),
+  version: v.exactOptional(countSchema),
   /** The weight of the sender's unsent messages. */
-  backlog: v.exactOptional(count),
+  backlog: v.exactOptional(countSchema),
   /** Whether the sender may have tried the message before. */
   isRepeat: v.exactOptional(v.boolean()),
   /** Makes a `read` store the migrated entity. */
   isMigration: v.exactOptional(v.boolean()),
   /** The last revision that a `poll` has seen. */
-  after: v.exactOptional(count),
+  after: v.exactOptional(countSchema),
   /** The caller's span, if it is sampled. */
-  traceparent: v.exactOptional(text),
+  traceparent: v.exactOptional(textSchema),
 });
 export type EntityOperation = v.InferOutput<typeof operation>;
 
@@ -52,12 +52,12 @@ export const argumentBytesOf = ({ event, input, by }: EntityOperation): number =
 export const entityBatchSchema = v.object({
   id: v.custom<string>(isEntityId),
   /** The id of the calling instance. */
-  caller: text,
+  caller: textSchema,
   /** The number of the caller's oldest open request to any entity. It needs no answers to earlier ones. */
-  oldestOpen: v.exactOptional(count),
+  oldestOpen: v.exactOptional(countSchema),
   /** `at`: the caller's wall-clock time at the first try. `isFirst`: no earlier try can have taken effect. */
   requests: v.pipe(
-    v.array(v.object({ operation, sequence: count, at: v.number(), isFirst: v.exactOptional(v.boolean()) })),
+    v.array(v.object({ operation, sequence: countSchema, at: v.number(), isFirst: v.exactOptional(v.boolean()) })),
     v.maxLength(MAX_BATCH_REQUESTS),
   ),
 });

@@ -50,9 +50,8 @@ export function packArgument(name: string, what: 'event' | 'input', value: unkno
       'event',
       `send an object such as { type: 'PAY' }, whose type does not begin with "xstate."`,
     );
-  let bytes = packEncoded(new StorageEncoder(name, () => undefined), what, value);
-  if (bytes.length > MAX_VALUE_BYTES)
-    bytes = packEncoded(new StorageEncoder(name, () => undefined, { errorBytes: CUT_ERROR_BYTES }), what, value);
+  let bytes = packEncoded(name, what, value);
+  if (bytes.length > MAX_VALUE_BYTES) bytes = packEncoded(name, what, value, { errorBytes: CUT_ERROR_BYTES });
   if (bytes.length > MAX_VALUE_BYTES) throw entityTooLargeError(`The ${what}`, bytes.length, MAX_VALUE_BYTES);
   return bytes;
 }
@@ -61,18 +60,26 @@ const MAX_CALLER_BYTES = 4_096;
 
 /** Encodes the option `by` for `unpackArgument`. @throws SynodError `NOT_SERIALISABLE`, `ENTITY_TOO_LARGE`. */
 export function packCaller(name: string, by: unknown): Uint8Array {
-  const bytes = packEncoded(new StorageEncoder(name, () => undefined), 'by', by);
+  const bytes = packEncoded(name, 'by', by);
   if (bytes.length > MAX_CALLER_BYTES) throw entityTooLargeError('The option "by"', bytes.length, MAX_CALLER_BYTES);
   return bytes;
 }
 
-function packEncoded(encoder: StorageEncoder, what: string, value: unknown): Uint8Array {
+function packEncoded(name: string, what: string, value: unknown, options?: { errorBytes: number }): Uint8Array {
+  const encoder = new StorageEncoder(name, () => undefined, options);
   const encoded = encoder.value(value, what);
   const traits = encoder.traitsOf(encoded);
   return traits ? withTraits(packBytes(encoded), traits) : packBytes(encoded);
 }
 
+/** V8 keeps up to 64 bytes on its heap, and would move them out when msgpackr asks for their buffer. A copy costs less. */
+const scratch = new Uint8Array(64);
+
 export function unpackArgument(bytes: Uint8Array): unknown {
+  if (bytes.length <= scratch.length && bytes[0] !== EXTENSION_TAG) {
+    scratch.set(bytes);
+    return decodeStored(packr.unpack(scratch, bytes.length));
+  }
   if (bytes[0] !== EXTENSION_TAG || bytes[HEADER_BYTES - 1] !== TRAITS_TYPE) return decodeStored(unpackBytes(bytes));
   const end = HEADER_BYTES + new DataView(bytes.buffer, bytes.byteOffset).getUint32(1);
   return decodeStored(unpackBytes(bytes.subarray(end)), unpackBytes(bytes.subarray(HEADER_BYTES, end)) as ValueTraits);

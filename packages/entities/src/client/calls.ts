@@ -187,6 +187,7 @@ const errorOfCall = ({ operation, openTries }: PendingCall, error: SynodError): 
   openTries > 0 && !READS.includes(operation.type) ? withDefinite(error, false) : error;
 
 function takeBatch(queue: PendingCall[]): PendingCall[] {
+  if (queue.length === 1 && !queue[0]?.isSettled) return [queue.pop() as PendingCall];
   const calls: PendingCall[] = [];
   for (let bytes = 0; queue.length > 0 && calls.length < MAX_BATCH_REQUESTS; queue.shift()) {
     const call = queue[0] as PendingCall;

@@ -44,20 +44,20 @@ export class EntityHandle {
     return entityLabel(this.#settings.name, this.id);
   }
 
-  async create(input?: unknown, options?: EntityWriteOptions): Promise<SnapshotCopy> {
-    return this.#written(await this.#request({ type: 'create', input: this.#pack('input', input) }, options));
+  create(input?: unknown, options?: EntityWriteOptions): Promise<SnapshotCopy> {
+    return this.#request('create', options, input) as Promise<SnapshotCopy>;
   }
 
-  async getOrCreate(input?: unknown, options?: EntityRequestOptions): Promise<SnapshotCopy> {
-    return this.#written(await this.#request({ type: 'getOrCreate', input: this.#pack('input', input) }, options));
+  getOrCreate(input?: unknown, options?: EntityRequestOptions): Promise<SnapshotCopy> {
+    return this.#request('getOrCreate', options, input) as Promise<SnapshotCopy>;
   }
 
-  async send(event: EventObject, options?: EntityWriteOptions): Promise<SnapshotCopy> {
-    return this.#written(await this.#request({ type: 'send', event: this.#pack('event', event) }, options));
+  send(event: EventObject, options?: EntityWriteOptions): Promise<SnapshotCopy> {
+    return this.#request('send', options, event) as Promise<SnapshotCopy>;
   }
 
   getSnapshot(options?: EntityRequestOptions): Promise<SnapshotCopy | undefined> {
-    return this.#request({ type: 'read' }, options);
+    return this.#request('read', options);
   }
 
   async *history(range?: HistoryRange): AsyncGenerator<HistoryRecord, void> {
@@ -66,12 +66,12 @@ export class EntityHandle {
     for await (const { actor: _, target: __, ...record } of steps) yield record;
   }
 
-  async resume(options?: EntityRequestOptions): Promise<SnapshotCopy> {
-    return (await this.#request({ type: 'resume' }, options)) ?? Promise.reject(entityNotFoundError(this.#label));
+  resume(options?: EntityRequestOptions): Promise<SnapshotCopy> {
+    return this.#request('resume', options) as Promise<SnapshotCopy>;
   }
 
   async delete(options?: EntityWriteOptions): Promise<void> {
-    await this.#request({ type: 'delete' }, options);
+    await this.#request('delete', options);
   }
 
   get snapshots$(): Observable<SnapshotCopy> {
@@ -149,16 +149,21 @@ export class EntityHandle {
     return bytes;
   }
 
-  /** A write has no snapshot if it was a duplicate, and the entity has been deleted since. */
-  #written(snapshot: SnapshotCopy | undefined): SnapshotCopy {
-    if (!snapshot) throw entityNotFoundError(this.#label, false);
-    return snapshot;
+  /** Only `read` and `delete` may resolve without a snapshot. */
+  async #request(type: EntityOperation['type'], options: EntityWriteOptions | undefined, argument?: unknown) {
+    const operation: EntityOperation = type === 'send' ? { type, event: this.#pack('event', argument) } : { type };
+    if (type === 'create' || type === 'getOrCreate') operation.input = this.#pack('input', argument);
+    if (options !== undefined) this.#addOptions(operation, options);
+    const [snapshot] = await this.#calls.request(this.id, operation, options?.timeoutMs);
+    if (snapshot) return new SnapshotCopy(this.#settings.machine, snapshot);
+    if (type === 'read' || type === 'delete') return undefined;
+    // A write has no snapshot if it was a duplicate, and the entity has been deleted since.
+    throw entityNotFoundError(this.#label, type === 'resume');
   }
 
-  async #request(operation: EntityOperation, options: EntityWriteOptions = {}) {
-    checkOptions(operation.type === 'read' ? 'getSnapshot' : operation.type, options, 'key by timeoutMs', {
-      log: this.#settings,
-    });
+  #addOptions(operation: EntityOperation, options: EntityWriteOptions): void {
+    const method = operation.type === 'read' ? 'getSnapshot' : operation.type;
+    checkOptions(method, options, 'key by timeoutMs', { log: this.#settings });
     const { key, by, timeoutMs } = options;
     if (timeoutMs !== undefined) checkNumericOption('timeoutMs', timeoutMs);
     if (key !== undefined) {
@@ -168,7 +173,5 @@ export class EntityHandle {
       operation.key = `k${key}`;
     }
     if (by !== undefined && operation.type !== 'read') operation.by = packCaller(this.#settings.name, by);
-    const [snapshot] = await this.#calls.request(this.id, operation, timeoutMs);
-    return snapshot ? new SnapshotCopy(this.#settings.machine, snapshot) : undefined;
   }
 }

@@ -31,9 +31,8 @@ export interface BatchTry {
   settle(results: EntityResult[]): void;
 }
 
-type BundleContent = Pick<EntityBundle, 'batches' | 'tokens' | 'continues'>;
-
-const EMPTY: BundleContent = { batches: [], tokens: [] };
+/** The tries of a bundle. A settled one leaves its place empty, so that the collector frees it early. */
+type OpenTries = (BatchTry | undefined)[];
 
 const isPoll = ({ batch }: BatchTry) => batch.requests[0]?.operation.type === 'poll';
 
@@ -53,9 +52,8 @@ export class OwnerLink {
   readonly #nextNumber: () => number;
   readonly #relays: () => readonly string[];
   readonly #waiting: BatchTry[] = [];
-  readonly #sent = new Set<BatchTry>();
-  /** The numbers of the unanswered bundles, in ascending order. */
-  readonly #open = new Set<number>();
+  /** The unanswered bundles, by their numbers in ascending order. */
+  readonly #open = new Map<number, OpenTries>();
   /** The node to which bundles go. */
   #route: string;
   #searchedAt = -Infinity;
@@ -80,11 +78,12 @@ export class OwnerLink {
 
   /** Gives up on the tries whose shards have another token now. */
   abandonMoved(shards: readonly ShardOwner[]): void {
-    for (const attempt of this.#sent) {
-      if (shards[attempt.shard]?.token === attempt.token) continue;
-      attempt.delivery.withdraw();
-      this.#fail(attempt, 'it has lost the shard.', false);
-    }
+    for (const tries of this.#open.values())
+      for (const [index, attempt] of tries.entries()) {
+        if (!attempt || shards[attempt.shard]?.token === attempt.token) continue;
+        attempt.delivery.withdraw();
+        this.#fail(tries, index, 'it has lost the shard.', false);
+      }
   }
 
   #flush(): void {
@@ -111,56 +110,56 @@ export class OwnerLink {
   }
 
   /** An answer has the results that are ready, so a slow entity delays no other. Further questions fetch the rest. */
-  async #exchange(tries: readonly BatchTry[], timeoutMs: number): Promise<void> {
+  async #exchange(tries: BatchTry[], timeoutMs: number): Promise<void> {
     const { clock } = this.#settings;
     const [deadline, delivery] = [clock.now() + timeoutMs, new RequestDelivery()];
     // A withdrawn batch takes its unsent bundle with it. The other batches are then tried again.
     const queue = { withdrawn: () => delivery.withdraw() };
-    for (const attempt of tries) {
-      attempt.delivery.held(queue);
-      this.#sent.add(attempt);
-    }
-    const bundle = this.#begin({ batches: tries.map(({ batch }) => batch), tokens: tries.map(({ token }) => token) });
+    for (const attempt of tries) attempt.delivery.held(queue);
+    const open: OpenTries = tries;
+    const bundle = this.#begin(tries);
     let answer: BundleAnswer | undefined;
     try {
       const question = usesBundles(this.owner) ? bundle : bundle.batches[0];
       const first = await askInstance(this.#settings, this.#route, question, timeoutMs, delivery);
       answer = (usesBundles(this.owner) ? first : [[0, first]]) as BundleAnswer;
       for (;;) {
-        for (const [index, results] of answer) this.#settle(tries[index] as BatchTry, unpackResults(results));
-        if (!tries.some((attempt) => this.#sent.has(attempt))) break;
-        answer = await this.#ask(this.#route, { ...EMPTY, continues: bundle.number }, deadline - clock.now());
+        for (const [index, results] of answer) {
+          open[index]?.settle(unpackResults(results));
+          open[index] = undefined;
+        }
+        if (!open.some(Boolean)) break;
+        answer = await this.#ask(this.#route, deadline - clock.now(), bundle.number);
       }
     } catch (error) {
       const definite = !answer && hasNotArrived(error);
       const why = describeError(error) + (delivery.isUnsent ? CONNECTION_ADVICE : '');
-      for (const attempt of tries) this.#fail(attempt, why, definite);
+      for (const index of open.keys()) this.#fail(open, index, why, definite);
       // A relay must not get around the owner's rules.
       if (usesBundles(this.owner) && !isSynodError(error, 'ACTOR_FORBIDDEN')) this.#searchRoute();
     }
     this.#open.delete(bundle.number);
   }
 
-  #begin(content: BundleContent): EntityBundle {
+  #begin(tries: BatchTry[]): EntityBundle {
     const number = this.#nextNumber();
-    const [floor = number] = this.#open.add(number);
+    const [floor = number] = this.#open.set(number, tries).keys();
     const { instance: caller, version } = this.#settings;
-    return { caller, version, owner: this.owner.id, number, floor, ...content };
+    const [batches, tokens] = [tries.map(({ batch }) => batch), tries.map(({ token }) => token)];
+    return { caller, version, owner: this.owner.id, number, floor, batches, tokens };
   }
 
-  #ask(node: string, content: BundleContent, timeoutMs: number): Promise<BundleAnswer> {
-    const bundle = this.#begin(content);
+  #ask(node: string, timeoutMs: number, continues?: number): Promise<BundleAnswer> {
+    const bundle = this.#begin([]);
+    if (continues !== undefined) bundle.continues = continues;
     const answer = askInstance(this.#settings, node, bundle, Math.max(0, timeoutMs)) as Promise<BundleAnswer>;
     return answer.finally(() => this.#open.delete(bundle.number));
   }
 
-  #settle(attempt: BatchTry, results: EntityResult[]): void {
-    if (this.#sent.delete(attempt)) attempt.settle(results);
-  }
-
-  #fail(attempt: BatchTry, why: string, definite: boolean): void {
+  #fail(tries: OpenTries, index: number, why: string, definite: boolean): void {
     const retry = `its owner ${this.owner.node} did not answer: ${why}`;
-    this.#settle(attempt, resultForAll(attempt.batch, { retry, definite }));
+    tries[index]?.settle(resultForAll(tries[index].batch, { retry, definite }));
+    tries[index] = undefined;
   }
 
   /** Sends an empty bundle along each route, and takes one that answers. The direct route has priority. */
@@ -171,7 +170,7 @@ export class OwnerLink {
     this.#searchedAt = clock.now();
     let isFound = false;
     const test = async (route: string) => {
-      await this.#ask(route, EMPTY, ANSWER_MS);
+      await this.#ask(route, ANSWER_MS);
       if (route === node || !isFound) this.#route = route;
       isFound = true;
     };

@@ -1,5 +1,5 @@
 import * as v from 'valibot';
-import { entityBatchSchema } from '../requests.ts';
+import { countSchema, entityBatchSchema, textSchema } from '../requests.ts';
 import type { EntitySettings } from '../settings.ts';
 
 // The questions that the actor `NAME.requests` answers.
@@ -17,26 +17,23 @@ export const MAX_BUNDLE_BATCHES = 64;
 /** A bundle or an answer is larger than this many bytes only if it holds a single batch. */
 export const BUNDLE_BYTES = 65_536;
 
-const count = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
-const text = v.pipe(v.string(), v.maxLength(1_024));
-
 /** The batches that a caller has for one owner in a turn of the event loop. Each try of a batch is in a new bundle. */
 const bundleSchema = v.object({
   /** The ids of the two instances. */
-  caller: text,
-  owner: text,
+  caller: textSchema,
+  owner: textSchema,
   /** The version of the caller's machine. */
-  version: count,
+  version: countSchema,
   /** Numbers the caller's bundles. The caller no longer waits for those below `floor`. */
-  number: count,
-  floor: count,
+  number: countSchema,
+  floor: countSchema,
   batches: v.pipe(v.array(entityBatchSchema), v.maxLength(MAX_BUNDLE_BATCHES)),
   /** For each batch, the fencing token under which it may be handled. */
-  tokens: v.array(count),
+  tokens: v.array(countSchema),
   /** Asks for more results of the bundle with this number. */
-  continues: v.exactOptional(count),
+  continues: v.exactOptional(countSchema),
   /** The caller's node, if another member has relayed the bundle. */
-  origin: v.exactOptional(text),
+  origin: v.exactOptional(textSchema),
 });
 export type EntityBundle = v.InferOutput<typeof bundleSchema>;
 
@@ -44,7 +41,7 @@ export type EntityBundle = v.InferOutput<typeof bundleSchema>;
 export type BundleAnswer = [index: number, results: Uint8Array][];
 
 /** The receiver of a `call` sends an `echo` to the caller, and then answers whether that has arrived. */
-const probeSchema = v.object({ probe: v.picklist(['call', 'echo']), caller: text, receiver: text });
+const probeSchema = v.object({ probe: v.picklist(['call', 'echo']), caller: textSchema, receiver: textSchema });
 export type ContactProbe = v.InferOutput<typeof probeSchema>;
 
 /** For single batches, see `usesBundles`. */
