@@ -11,14 +11,15 @@ const MAX_ID_BYTES = 1_024;
 /** Escapes NUL, which PostgreSQL cannot store. Also marks the ids of rows that do not hold an entity. */
 const ESCAPE = '\x01';
 
-const digest = (text: string): string => createHash('sha256').update(text).digest('base64url');
+export const fingerprint = (text: string): string => createHash('sha256').update(text).digest('base64url');
 
-export const rowIdOf = (id: string): string => id.replaceAll(ESCAPE, `${ESCAPE}1`).replaceAll('\0', `${ESCAPE}0`);
+export const rowIdOf = (id: string): string =>
+  id.includes(ESCAPE) || id.includes('\0') ? id.replaceAll(ESCAPE, `${ESCAPE}1`).replaceAll('\0', `${ESCAPE}0`) : id;
 
 export const idOfRow = (rowId: string): string => rowId.replaceAll(`${ESCAPE}0`, '\0').replaceAll(`${ESCAPE}1`, ESCAPE);
 
 /** The id of the row that holds an entity's receipt for an old key. */
-export const receiptRowId = (rowId: string, key: string): string => `${ESCAPE}k${digest(`${rowId}\0${key}`)}`;
+export const receiptRowId = (rowId: string, key: string): string => `${ESCAPE}k${fingerprint(`${rowId}\0${key}`)}`;
 
 /** The id of a row that holds unsent messages. */
 export const pageRowId = (unique: string): string => `${ESCAPE}m${unique}`;
@@ -32,7 +33,7 @@ export const shardOfRow = (rowId: string, shards: number): number => murmur3(row
 export function entityActorName(name: string, id: string): string {
   if (!id.includes('%') && isActorName(`${name}/${id}`)) return `${name}/${id}`;
   const encoded = `${name}/${encodeURIComponent(id)}`;
-  return isActorName(encoded) ? encoded : `${name}#${digest(id)}`;
+  return isActorName(encoded) ? encoded : `${name}#${fingerprint(id)}`;
 }
 
 export const isEntityId = (id: unknown): id is string =>

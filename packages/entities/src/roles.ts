@@ -16,12 +16,14 @@ import type { EntitySettings } from './settings.ts';
 const ADMISSION_MS = 200;
 
 /** The parts in which a host and a client differ. */
-export interface InstanceRole {
+interface InstanceRole {
   readonly ownership: Ownership;
   readonly sender: Pick<EntityRouter, 'send'>;
   /** Starts to answer other instances. Returns the function that ends this. */
   listen(): Promise<() => unknown>;
 }
+
+type StartRole = (settings: EntitySettings, table: BatchedTable, server: EntityServer) => Promise<InstanceRole>;
 
 /** Only an exclusive store has an endless lease. */
 const isShared = ({ leaseMs }: EntitySettings) => leaseMs < Number.MAX_SAFE_INTEGER;
@@ -29,11 +31,7 @@ const isShared = ({ leaseMs }: EntitySettings) => leaseMs < Number.MAX_SAFE_INTE
 const updaterOf = (table: BatchedTable) => (update: OwnershipUpdate) =>
   table.call((store) => store.updateOwnership(update), 'lease');
 
-export async function startHostRole(
-  settings: EntitySettings,
-  table: BatchedTable,
-  server: EntityServer,
-): Promise<InstanceRole> {
+export const startHostRole: StartRole = async (settings, table, server) => {
   const health = new HostHealth(settings, table);
   const ownership = await startOwnership({
     ...settings,
@@ -59,7 +57,7 @@ export async function startHostRole(
       };
     },
   };
-}
+};
 
 /** An owner does not poll the store, so an entity that the command has resumed would wait for the next full scan. */
 function revalidateAfterEdits({ table$ }: Ownership, server: EntityServer): void {
@@ -85,14 +83,10 @@ async function admission({ instance, clock }: EntitySettings, { table$ }: Owners
 }
 
 /** The `server` of a client stays closed. */
-export async function startClientRole(
-  settings: EntitySettings,
-  table: BatchedTable,
-  server: EntityServer,
-): Promise<InstanceRole> {
+export const startClientRole: StartRole = async (settings, table, server) => {
   server.close();
   const ownership = new OwnerDirectory(settings, updaterOf(table));
   const reachesHosts = isShared(settings) && internalsOf(settings.system).transport;
   const router = reachesHosts ? new EntityRouter(settings, server, ownership) : undefined;
   return { ownership, sender: new ClientSender(settings, table, router), listen: async () => () => {} };
-}
+};

@@ -48,7 +48,7 @@ export class ArgumentSchemas {
     const ofEvent = issuesOf(schema, event, what);
     const ofPayload = ofEvent && issuesOf(schema, payload, what);
     if (!ofEvent || !ofPayload) return;
-    const needsType = ofPayload.some((issue) => fieldOf(issue) === 'type');
+    const needsType = ofPayload.some((issue) => fieldOfIssue(issue) === 'type');
     throw mismatchError(what, needsType ? ofEvent : ofPayload);
   }
 }
@@ -74,10 +74,10 @@ function issuesOf(schema: Schema, value: unknown, what: string): Issues | undefi
   throw new SynodError('SCHEMA_ASYNC', `The schema of the ${what} returned a promise; use a synchronous schema.`);
 }
 
-const fieldOf = (issue: Issues[number] | undefined): string =>
+export const fieldOfIssue = (issue: Issues[number] | undefined): string =>
   Array.from(issue?.path ?? [], (part) => String(typeof part === 'object' ? part.key : part)).join('.');
 
 const mismatchError = (what: string, issues: Issues) =>
   new SynodError('ENTITY_INVALID', `Invalid ${what}: ${describeIssues(issues).slice(0, MAX_ISSUES_LENGTH)}.`, {
-    details: { field: fieldOf(issues[0]) },
+    details: { field: fieldOfIssue(issues[0]) },
   });

@@ -1,6 +1,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { ActorRecord } from '@synod/statechart/internal/host';
 import type { BatchedTable } from './batched-table.ts';
+import { LOAD_PAGE } from './catalog/migrate.ts';
 import { pagesOfRows } from './catalog/rows.ts';
 import { entityLabel } from './errors.ts';
 import { readHistory } from './history/read.ts';
@@ -8,12 +9,9 @@ import { Redactor } from './history/redact.ts';
 import { idOfRow } from './ids.ts';
 import { stateOfRow } from './row/state.ts';
 
-/** The number of rows that are in memory at once. */
-const PAGE = 100;
-
 async function* storedEntities(table: BatchedTable, name: string, secrets: readonly string[]) {
   const redact = (actor: ActorRecord) => new Redactor(secrets).actor(actor);
-  const pages = pagesOfRows({ list: (query) => table.call((store) => store.list(query)) }, {}, undefined, PAGE);
+  const pages = pagesOfRows({ list: (query) => table.call((store) => store.list(query)) }, {}, undefined, LOAD_PAGE);
   for await (const page of pages) {
     const rows = await Promise.all(page.map(({ id }) => table.load(id)));
     for (const [at, summary] of page.entries()) {

@@ -7,7 +7,7 @@ import {
 } from '@synod/machines/internal/shard-ownership';
 import { BehaviorSubject } from 'rxjs';
 import type { Ownership } from '../ownership.ts';
-import { CLIENT_VERSION } from '../routing/members.ts';
+import { guestMember } from '../routing/members.ts';
 import type { EntitySettings } from '../settings.ts';
 import type { EntityTable } from '../store.ts';
 
@@ -68,8 +68,7 @@ export class OwnerDirectory implements Ownership {
 
   #nextMember(): OwnershipMember {
     const { instance: id, system, leaseMs } = this.#settings;
-    const heartbeat = ++this.#heartbeat;
-    return { id, node: system.node, url: null, version: CLIENT_VERSION, leaseMs, heartbeat, isLeaving: true };
+    return guestMember(id, system.node, leaseMs, ++this.#heartbeat);
   }
 
   async #read(): Promise<void> {

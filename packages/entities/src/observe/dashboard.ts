@@ -6,7 +6,7 @@ import { entityInvalidError, entityLabel } from '../errors.ts';
 import { decodeRecord } from '../history/format.ts';
 import type { HistoryRecord } from '../history/types.ts';
 import { idOfRow, rowIdOf } from '../ids.ts';
-import { stateIfReadable, stateOfRow, versionOf } from '../row/state.ts';
+import { type EntityState, stateIfReadable, stateOfRow, versionOf } from '../row/state.ts';
 import { loadWaiting } from '../row/waiting.ts';
 import type { EntityFields, EntityRow, RowFilter, SearchQuery } from '../store.ts';
 import { decodeStored } from '../values.ts';
@@ -93,13 +93,8 @@ export async function searchEntities(
   }
   const found = await longestStays(filter.cause === undefined ? firstPages() : matchingPages(entities, filter), query);
   const shown = [];
-  const rows =
-    found.length > 0
-      ? await table.load(
-          found.map(({ id }) => id),
-          () => {},
-        )
-      : [];
+  const ids = found.map(({ id }) => id);
+  const rows = ids.length > 0 ? await table.load(ids, () => {}) : [];
   for (const summary of found) {
     // The store may have postponed a large row.
     const row = rows.find(({ id }) => id === summary.id) ?? (await table.load([summary.id]))[0];
@@ -128,11 +123,7 @@ const searchesHiddenField = ({ where = [] }: DashboardFilter, shown: EntityField
   where.some(([name]) => String(shown[name]).includes('(secret)'));
 
 /** The type of the event in the newest record, if guards have refused it. */
-async function refusedEvent(
-  { table }: InspectedEntities,
-  id: string,
-  { history, revision }: ReturnType<typeof stateOfRow>,
-) {
+async function refusedEvent({ table }: InspectedEntities, id: string, { history, revision }: EntityState) {
   if (history?.revision !== revision) return undefined;
   const [last] = (await table.history?.({ id, from: history.next - 1, limit: 1 })) ?? [];
   const record = last && (decodeStored(decodeRecord(last).entry) as HistoryRecord);

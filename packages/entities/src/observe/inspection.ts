@@ -2,7 +2,7 @@ import { chartOf } from '@synod/protocol';
 import { describeError } from '@synod/protocol/internal';
 import { wallTime } from '@synod/runtime/internal/hosting';
 import { entityBusyError } from '../errors.ts';
-import { checkEntityId, entityActorName, idOfRow, rowIdOf, shardOfRow } from '../ids.ts';
+import { idOfRow, rowIdOf, shardOfRow } from '../ids.ts';
 import { stateIfReadable } from '../row/state.ts';
 import type { EntitySettings } from '../settings.ts';
 import type { EntityTable, SummaryQuery } from '../store.ts';
@@ -42,17 +42,13 @@ export function exposeEntitiesToInspector(
 }
 
 function createReader(settings: EntitySettings, table: EntityTable, { status, get, peers }: Instance) {
-  const { name, machine, shards } = settings;
+  const { machine, shards } = settings;
   let reads = 0;
   const limited = <T>(read: () => Promise<T>): Promise<T> => {
     if (reads >= MAX_READS) throw entityBusyError(`${MAX_READS} reads by the inspector`);
     const result = read();
     reads++;
     return result.finally(() => reads--);
-  };
-  const actorName = (id: string) => {
-    checkEntityId(id);
-    return entityActorName(name, id);
   };
   const inspected = { settings, table, peers, limited };
   const scans = new PacedScans();
@@ -65,7 +61,6 @@ function createReader(settings: EntitySettings, table: EntityTable, { status, ge
     if (counts && contradictsCounts(counts, rows, search)) scans.outdate(JSON.stringify(COUNTS));
   };
   return {
-    actorName,
     hide: (value: unknown, quoted: unknown) => shownBeside(settings, value, quoted),
     load: () => ({ active: status().active }),
     overview() {

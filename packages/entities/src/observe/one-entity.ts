@@ -59,6 +59,7 @@ export function oneEntityReader({ settings, table, limited }: InspectedEntities,
     return shown;
   };
   return {
+    actorName,
     /** The inspector explains and replays the steps itself; see its `EntitySource`. */
     source: { name, machine, version, redact, actorName, read, redactError },
     entity: ({ id }: { id: string }) =>

@@ -75,14 +75,9 @@ export async function reportEntity(
   if (!row || !state.actor) throw entityNotFoundError(entityLabel(name, id));
   const names = [...redact, ...(state.history?.redact ?? [])];
   const redactor = new Redactor(names);
-  const { value, context, output, traits } = storedSnapshotOf({
-    ...state,
-    actor: redactor.actor(state.actor),
-  }) as StoredSnapshot;
-  const snapshot = decodeStored({ value, context, output }, traits) as Pick<
-    EntityReport,
-    'value' | 'context' | 'output'
-  >;
+  const actor = redactor.actor(state.actor);
+  const { value, context, output, traits } = storedSnapshotOf({ ...state, actor }) as StoredSnapshot;
+  const snapshot = decodeStored({ value, context, output }, traits) as Record<'value' | 'context' | 'output', unknown>;
   const rollback = await rollbackOf(kind);
   const listed = listedEntityOf(rollback ? await correctedRow(rollback, row) : row);
   // The host has redacted the listed error, perhaps with more names.

@@ -1,9 +1,8 @@
-import type { OwnershipMember } from '@synod/machines/internal/shard-ownership';
 import { randomKey } from '@synod/runtime';
 import { internalsOf, wallTime } from '@synod/runtime/internal/hosting';
 import { entityBusyError, entityTooLargeError, storeUnavailableError } from '../errors.ts';
 import { instanceIdOf } from '../ids.ts';
-import { CLIENT_VERSION, EDITOR_NODE } from '../routing/members.ts';
+import { CLIENT_VERSION, EDITOR_NODE, guestMember } from '../routing/members.ts';
 import { type EntityRow, type EntityWrite, MAX_ROW_BYTES } from '../store.ts';
 import type { StoredKind } from './store-access.ts';
 
@@ -66,16 +65,7 @@ export class RowEditor {
   }
 
   #enter(version: number, leaseMs: number) {
-    const id = instanceIdOf(this.#now, randomKey(), false);
-    const member: OwnershipMember = {
-      id,
-      node: EDITOR_NODE,
-      url: null,
-      version,
-      leaseMs,
-      heartbeat: 1,
-      isLeaving: true,
-    };
+    const member = guestMember(instanceIdOf(this.#now, randomKey(), false), EDITOR_NODE, leaseMs, 1, version);
     return this.#kind.opened.updateOwnership({ member, evict: [], assign: [] });
   }
 }

@@ -10,6 +10,10 @@ export const CLIENT_VERSION = 0;
 /** The node name under which `synod entities` is listed as a client, after it has changed rows. */
 export const EDITOR_NODE = 'synod-entities-command';
 
+/** Lists a process as a leaving member, which gets no shards. */
+export const guestMember = (id: string, node: string, leaseMs: number, heartbeat: number, version = CLIENT_VERSION) =>
+  ({ id, node, url: null, version, leaseMs, heartbeat, isLeaving: true }) satisfies OwnershipMember;
+
 export const isHostMember = ({ version }: OwnershipMember): boolean => version !== CLIENT_VERSION;
 
 export const withoutClients = ({ members, shards }: OwnershipTable): OwnershipTable => ({

@@ -1,11 +1,8 @@
-import { createHash } from 'node:crypto';
-import { receiptRowId, rowIdOf } from '../../ids.ts';
+import { fingerprint, receiptRowId, rowIdOf } from '../../ids.ts';
 import type { OwnerContext } from '../../owner/context.ts';
 import { type KeyReceipt, stateIfReadable } from '../../row/state.ts';
 
 // Stores keep the results of `callerKey`, so no version may change them.
-
-export const fingerprint = (text: string): string => createHash('sha256').update(text).digest('base64url');
 
 function inStableForm(_: string, value: unknown): unknown {
   if (typeof value === 'bigint') return String(value);

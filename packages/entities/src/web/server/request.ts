@@ -2,6 +2,7 @@
 
 import type { StandardSchemaV1 } from '@standard-schema/spec';
 import { isEntityId } from '../../ids.ts';
+import { fieldOfIssue } from '../../schemas.ts';
 import { NO_ID } from '../wire.ts';
 import { HttpRefusal, invalidField, invalidFields } from './problems.ts';
 import { callApp } from './service.ts';
@@ -100,9 +101,6 @@ export async function checkPayload(rule: StandardSchemaV1 | true, payload: unkno
 async function runSchema(schema: StandardSchemaV1, value: unknown) {
   const result = await callApp('A schema', () => schema['~standard'].validate(value));
   if (!result.issues) return { value: result.value };
-  const issues = result.issues.slice(0, MAX_ISSUES).map(({ path = [], message }) => ({
-    field: Array.from(path, (part) => String(typeof part === 'object' ? part.key : part)).join('.'),
-    message,
-  }));
-  return { issues };
+  const issues = result.issues.slice(0, MAX_ISSUES);
+  return { issues: issues.map((issue) => ({ field: fieldOfIssue(issue), message: issue.message })) };
 }

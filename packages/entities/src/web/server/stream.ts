@@ -1,7 +1,7 @@
 import { isSynodError } from '@synod/protocol';
 import type { Timer } from '@synod/runtime';
+import { fingerprint } from '../../ids.ts';
 import { HEARTBEAT_MS, type StreamMessage } from '../wire.ts';
-import { fingerprint } from './keys.ts';
 import { NOT_VISIBLE, publicProblemOf } from './problems.ts';
 import type { EntityService } from './service.ts';
 import type { SharedWatch } from './watch.ts';
