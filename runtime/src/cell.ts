@@ -9,7 +9,7 @@ import { checkNotHalted, halt, isAssertionError } from './halt.ts';
 import type { CellHost } from './host.ts';
 import { type ArrivedMessage, Mailbox, type MailboxEntry, type MailboxTask } from './mailbox.ts';
 import { ActorStreams } from './snapshots.ts';
-import { type Supervision, Supervisor } from './supervision.ts';
+import { type Directive, type Supervision, Supervisor } from './supervision.ts';
 import {
   actorCrashedError,
   actorEndedError,
@@ -184,9 +184,7 @@ export abstract class Cell {
     if (!step.isActive) void this.stop();
   }
 
-  /**
-   * Refuses an event on which the machine threw. Returns a function that notifies the caller, or else logs a warning.
-   */
+  /** Refuses an event on which the machine threw. The result notifies the caller, or else logs a warning. */
   protected refuse(type: string, error: unknown, entry: ArrivedMessage | undefined, hasActed: boolean): () => void {
     const refusal = eventRefusedError(this.address, type, error, hasActed);
     const { code, message: text } = refusal;
@@ -227,7 +225,7 @@ export abstract class Cell {
       this.failure = { error };
       this.#halt('parked');
     } else this.#halt('ended');
-    host.crashed(address, error, verdict.directive);
+    this.reportCrash(error, verdict.directive);
     if (verdict.directive === 'park') return this.snapshots.parked(error);
     if (verdict.directive === 'restart') return;
     writer.outbox.whenEmpty(() => {
@@ -235,6 +233,10 @@ export abstract class Cell {
       this.#end(describeError(error));
       if (verdict.directive === 'escalate') host.escalate(error);
     });
+  }
+
+  protected reportCrash(error: unknown, directive: Directive): void {
+    this.host.crashed(this.address, error, directive);
   }
 
   protected schedule(): void {

@@ -4,8 +4,9 @@ import { assert } from '@synod/protocol';
 import type { NodeSystem } from './node-system.ts';
 import type { System } from './system.ts';
 
-export type { ActorJournal, JournalCause, JournalEntry, JournalFailure, JournalStep } from './cells/journal.ts';
-export { JournaledCell } from './cells/journaled-cell.ts';
+export type { ActorStep } from './cells/actor-step.ts';
+export { type CellDriver, DrivenCell } from './cells/driven-cell.ts';
+export type { JournalCause, JournalFailure, JournalReceipt } from './cells/journal.ts';
 export type { LeasedCellOptions } from './cells/types.ts';
 export { wallTime } from './clock.ts';
 export { logOf } from './log-of.ts';

@@ -277,3 +277,13 @@ it('a callback throws at a restore', async () => {
   await test.until(() => starts === 3);
   expect({ lines, answers, records }).toMatchSnapshot();
 });
+
+it('promises that settle at once finish before an event that is already waiting', async () => {
+  const test = new TestInstances();
+  const work = (onDone: string) => ({ invoke: { src: fromPromise(async () => {}), onDone } });
+  const states = { idle: { on: { GO: 'a' } }, a: work('b'), b: work('c'), c: work('d'), d: { on: { GO: 'e' } }, e: {} };
+  const job = (await test.open('a', createMachine({ id: 'job', initial: 'idle', states }))).get('1');
+  await test.settle(job.create());
+  const answers = await test.settle(Promise.all([job.send({ type: 'GO' }), job.send({ type: 'GO' })]));
+  expect(answers.map(({ value }) => value)).toEqual(['a', 'e']);
+});

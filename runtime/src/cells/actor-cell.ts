@@ -1,5 +1,13 @@
 import { type Address, actorOf, type Message, senderOf, withSender } from '@synod/protocol';
-import { type DurableState, describeError, type MessageValidation } from '@synod/protocol/internal';
+import {
+  type ActorOutput,
+  type DurableChange,
+  describeError,
+  type MessageValidation,
+  type TraceEvent,
+  toEmitEffect,
+} from '@synod/protocol/internal';
+import { withCaller } from '@synod/statechart/internal';
 import {
   type ActorHost,
   type ActorRecord,
@@ -7,22 +15,61 @@ import {
   type HostedTimer,
   restoreActor,
   type StepTransaction,
+  saveActor,
 } from '@synod/statechart/internal/host';
-import type { EventObject, InspectionEvent } from 'xstate';
+import type { AnyStateMachine, EventObject, InspectionEvent } from 'xstate';
+import { Cell } from '../cell.ts';
 import { type Timer, wallTime } from '../clock.ts';
+import type { CellHost } from '../host.ts';
 import type { ArrivedMessage } from '../mailbox.ts';
 import { ActorTrace, runLogAction } from './actor-trace.ts';
 import { candidateInputs, validateEvent } from './host-fields.ts';
-import { ACTOR_FIELD, HostingCell, type StepCause } from './hosting-cell.ts';
-import { type RecordedActor, recordActor, toStoredActor } from './recorded-actor.ts';
+import { bareProtocol, normaliseAppEffect } from './machine-cell.ts';
+import { type RecordedActor, recordActor } from './recorded-actor.ts';
+import { SavePolicy } from './save-policy.ts';
+import type { CellOptions } from './types.ts';
 
-/** Runs any machine as XState's own actor: starts or restores it, and feeds it messages, timers and the events of its effects. */
-export class ActorCell extends HostingCell implements ActorHost {
-  /** The number of events from effects that wait in the mailbox. Later ones must not overtake them. */
-  #queued = 0;
+/** The durable field that holds a persisted machine. */
+export const ACTOR_FIELD = 'actor';
 
-  get defersEffects(): boolean {
-    return this.isDurable;
+export const actorFieldChanges = (value: unknown): readonly DurableChange[] => [
+  { field: ACTOR_FIELD, kind: 'value', value },
+];
+
+/** The cause of a step, and the caller that waits for it. */
+export interface StepCause {
+  /** The event type. Unset for timers and promise results: refusing those would leave the machine waiting for ever. */
+  readonly type?: string | undefined;
+  readonly entry?: ArrivedMessage | undefined;
+  readonly isTimer?: boolean;
+  /** Set for the first step after a start: the stored record that was restored, if any. */
+  readonly start?: { readonly record: unknown };
+  /** Settles the promise of `spawn`. */
+  readonly spawn?: { resolve(): void; reject(error: unknown): void } | undefined;
+}
+
+export const causeOfEffect = ({ type }: EventObject): StepCause => ({
+  type: String(type).startsWith('xstate.') ? undefined : type,
+});
+
+/** Runs any machine as XState's own actor, and traces and saves it. A subclass decides when steps are taken and stored. */
+export abstract class ActorCell extends Cell implements ActorHost {
+  override readonly isProtocol = false;
+  abstract readonly defersEffects: boolean;
+  protected live: HostedActor | undefined;
+  protected trace: ActorTrace | undefined;
+  /** The step whose effects wait for the disk. */
+  protected waiting: StepTransaction | undefined;
+  protected readonly name = actorOf(this.address);
+  protected isStopping = false;
+  readonly #options: CellOptions;
+  readonly #policy: SavePolicy;
+  #isAudited = true;
+
+  constructor(host: CellHost, address: Address, machine: AnyStateMachine, options: CellOptions) {
+    super(host, address, bareProtocol(machine), options.persist === true, options);
+    this.#options = options;
+    this.#policy = SavePolicy.of(host, machine);
   }
 
   /** XState's system of the machine, while it runs. */
@@ -31,7 +78,17 @@ export class ActorCell extends HostingCell implements ActorHost {
   }
 
   get #hostFields(): boolean {
-    return this.options.hostFields !== false;
+    return this.#options.hostFields !== false;
+  }
+
+  abstract setTimer(timer: HostedTimer, ms: number): Timer;
+
+  abstract request(step: () => StepTransaction, event: EventObject): void;
+
+  present(): Iterable<TraceEvent> {
+    if (this.phase !== 'running') return [];
+    this.trace ??= new ActorTrace(this.host.tracer, this.address, this.recovered, this.live);
+    return this.trace.present();
   }
 
   validate(message: Message, from: Address): MessageValidation {
@@ -40,28 +97,6 @@ export class ActorCell extends HostingCell implements ActorHost {
 
   wallTime(): number {
     return wallTime(this.host.clock);
-  }
-
-  setTimer(timer: HostedTimer, ms: number): Timer {
-    return this.host.clock.setTimer(() => this.postTimer(timer), ms);
-  }
-
-  protected postTimer(timer: HostedTimer): void {
-    this.post({ kind: 'task', run: () => this.#fire(timer) });
-  }
-
-  request(step: () => StepTransaction, { type }: EventObject): void {
-    const { live } = this;
-    const cause = { type: String(type).startsWith('xstate.') ? undefined : type };
-    if (!this.isHeld && this.#queued === 0 && this.phase === 'running' && !this.hasExpired?.())
-      return this.run(step, cause);
-    this.#queued++;
-    const run = () => {
-      if (this.live !== live) return;
-      this.#queued--;
-      this.run(step, cause);
-    };
-    this.post({ kind: 'task', run });
   }
 
   log(values: readonly unknown[]): void {
@@ -77,63 +112,116 @@ export class ActorCell extends HostingCell implements ActorHost {
     this.host.warn('EFFECT_FAILED', text, error);
   }
 
-  protected begin(seed: number, state: DurableState | undefined): Promise<void> | undefined {
-    const record = state?.[ACTOR_FIELD] as ActorRecord | undefined;
-    return this.#start(record, () => (record ? this.#restore(record, false) : this.#create(seed)));
+  /** Stops gracefully: effects that wait for the disk still run, and queued messages are still handled. */
+  override stop(): Promise<void> {
+    if (!this.isHeld) return super.stop();
+    this.isStopping = true;
+    this.post({ kind: 'task', run: () => void super.stop() });
+    return this.snapshots.ended();
   }
 
-  protected resume(_seed: number, recorded: RecordedActor): Promise<void> | undefined {
-    return this.#start(undefined, () => this.#restore(toStoredActor(recorded, this.wallTime()), true));
+  /** Stops without another step or effect, so that nothing is written after an erasure. */
+  stopNow(): Promise<void> {
+    return super.stop();
+  }
+
+  override kill(): void {
+    const isAwaited = this.isStopping || this.hasEnded;
+    super.kill();
+    if (isAwaited) this.snapshots.complete();
+  }
+
+  protected override fail(error: unknown, entry?: ArrivedMessage): void {
+    super.fail(error, entry);
+    if (this.isStopping) void super.stop();
+  }
+
+  protected release(): void {
+    const { live } = this;
+    if (live && !this.#isAudited) this.#policy.audit(this.host, () => this.save());
+    this.waiting?.keep();
+    this.live = this.waiting = undefined;
+    this.isHeld = false;
+    live?.end();
+    this.trace = undefined;
+  }
+
+  /** @throws SynodError `NOT_SERIALISABLE`. */
+  protected save(step = this.waiting): ActorRecord {
+    return saveActor(this.name, this.live as HostedActor, this.#options.version, step?.stopped, this.#policy.options);
+  }
+
+  /** Saves the actor after a step, in a form that `store` accepts. If there is none, the step fails. */
+  protected saveStep<T>(step: StepTransaction, store: (record: ActorRecord) => T): T | undefined {
+    try {
+      const stored = this.#policy.fit(this.host, () => store(this.save(step)));
+      this.#isAudited = this.#policy.hasAudited;
+      return stored;
+    } catch (error) {
+      step.failure = { error };
+      return undefined;
+    }
   }
 
   protected copy(): RecordedActor {
     return recordActor(this.save(), this.wallTime());
   }
 
-  protected eventOf({ message, from }: ArrivedMessage): Message {
-    return withSender(message, from, this.host.clock.now(), this.#hostFields);
-  }
-
-  protected take(entry: ArrivedMessage): void {
-    this.host.tracer.tick();
-    const event = this.eventOf(entry);
-    this.trace?.taking(event, entry);
-    this.run(() => (this.live as HostedActor).send(event), { type: String(event.type), entry });
-  }
-
-  /**
-   * `create` builds the actor and returns its first step. At the first start, the promise settles when that step is
-   * stored.
-   */
-  #start(record: ActorRecord | undefined, create: () => () => StepTransaction): Promise<void> | undefined {
+  /** Creates or restores the actor, and returns a function that takes its first step. With `isNew`, the record is not stored yet. */
+  protected instantiate(seed: number, record: ActorRecord | undefined, isNew = false): () => StepTransaction {
     const { tracer } = this.host;
-    this.#queued = 0;
     this.trace = tracer.watched ? new ActorTrace(tracer, this.address, this.recovered) : undefined;
-    const first = create();
+    const first = record ? this.#restore(record, isNew) : this.#create(seed);
     tracer.tick();
-    const run = (spawn?: StepCause['spawn']) => void this.run(first, { start: { record }, spawn });
-    return this.phase === 'starting' ? new Promise((resolve, reject) => run({ resolve, reject })) : run();
+    return first;
+  }
+
+  /** Takes the step of a message. `callerOf` returns `by` for it. */
+  protected receive(entry: ArrivedMessage, by?: unknown): StepTransaction {
+    this.host.tracer.tick();
+    const received = withSender(entry.message, entry.from, this.host.clock.now(), this.#hostFields);
+    const event = by === undefined ? received : withCaller(received, by);
+    this.trace?.taking(event, entry);
+    return (this.live as HostedActor).send(event);
+  }
+
+  protected fire(timer: HostedTimer): StepTransaction {
+    this.host.tracer.tick();
+    return (this.live as HostedActor).fire(timer, () => {
+      this.trace?.observer.fired(timer.source as never, timer.event);
+      return withSender(timer.event, senderOf(timer.event), this.host.clock.now(), this.#hostFields);
+    });
+  }
+
+  /** Makes a step final, so that it can no longer be undone. */
+  protected settle(step: StepTransaction, isStart: boolean): void {
+    step.keep();
+    if (this.supervisor && !isStart && step.hasChanged) this.supervisor.progressed();
+  }
+
+  /** Restarts tracing after a refusal. If the trace has parts of an undone step, the current state is recorded. */
+  protected retrace(failed: StepTransaction, isAfterEffects: boolean): void {
+    this.trace = undefined;
+    if (!this.host.tracer.watched) return;
+    const isOutdated = isAfterEffects || failed.microsteps > 0 || failed.deliveries > 1;
+    for (const record of this.present()) if (isOutdated) this.host.tracer.record(record);
   }
 
   #create(seed: number): () => StepTransaction {
     const { machine } = this.protocol;
-    for (const input of candidateInputs(
-      machine,
-      this.options.input,
-      this.#hostFields && { self: this.address, seed },
-    )) {
-      this.live = new HostedActor(machine, actorOf(this.address), { input }, this);
+    const fields = this.#hostFields && { self: this.address, seed };
+    for (const input of candidateInputs(machine, this.#options.input, fields)) {
+      this.live = new HostedActor(machine, this.name, { input }, this);
       if (this.live.snapshot.status !== 'error') break;
     }
     return () => (this.live as HostedActor).start();
   }
 
-  /** Restores the machine from a record. With `isNew`, the record is not in the storage yet. */
   #restore(record: ActorRecord, isNew: boolean): () => StepTransaction {
     const { machine } = this.protocol;
-    const restored = restoreActor(actorOf(this.address), machine, record, this.options, this);
+    const restored = restoreActor(this.name, machine, record, this.#options, this);
     this.live = restored.actor;
-    if (restored.added.length > 0 && (record.machineVersion ?? 1) === (this.options.version ?? 1)) {
+    if (restored.added.length > 0 && (record.machineVersion ?? 1) === (this.#options.version ?? 1)) {
       const text = `A stored actor of the machine "${machine.id}" got what it lacked: ${restored.added.join(', ')}. If that is intended, raise its version.`;
       this.host.warn('MACHINE_CHANGED', text);
     }
@@ -144,15 +232,17 @@ export class ActorCell extends HostingCell implements ActorHost {
       return step;
     };
   }
+}
 
-  #fire(timer: HostedTimer): void {
-    const { live, host } = this;
-    if (!live) return;
-    host.tracer.tick();
-    const take = () => {
-      this.trace?.observer.fired(timer.source as never, timer.event);
-      return withSender(timer.event, senderOf(timer.event), host.clock.now(), this.#hostFields);
-    };
-    this.run(() => live.fire(timer, take), { isTimer: true });
+/** Collects the messages of the root and all its children. As in XState, only the root's other events are emitted. */
+export function outputsOf(step: StepTransaction): readonly ActorOutput[] {
+  const outputs: ActorOutput[] = [];
+  for (const { event, isRoot } of step.emitted) {
+    const effect = normaliseAppEffect(toEmitEffect(event));
+    if (effect.kind === 'emit' && isRoot) outputs.push(effect);
+    if (effect.kind !== 'send') continue;
+    const { message, early } = effect;
+    for (const to of effect.to) outputs.push({ kind: 'send', to, message, ...(early && { early }) });
   }
+  return outputs;
 }

@@ -34,6 +34,11 @@ export class CellRegistry extends Map<string, Cell> {
       }));
   }
 
+  override delete(name: string): boolean {
+    this.services.delete(name);
+    return super.delete(name);
+  }
+
   /** Restarts a parked actor. A halted one need not run: it can then be spawned again. */
   async resume(name: string, storage: Storage): Promise<void> {
     const cell = this.get(name);

@@ -4,7 +4,7 @@ import { checkVersions, isMadeOfRules, pureEngineFor } from '@synod/statechart/i
 import type { AnyStateMachine } from 'xstate';
 import type { Cell } from '../cell.ts';
 import type { CellHost } from '../host.ts';
-import { ActorCell } from './actor-cell.ts';
+import { HostingCell } from './hosting-cell.ts';
 import { bareProtocol, MachineCell, RulesCell } from './machine-cell.ts';
 import { ProtocolCell } from './protocol-cell.ts';
 import type { CellOptions } from './types.ts';
@@ -26,7 +26,7 @@ export function createCell(
     if (!options.persist && isMadeOfRules(logic)) return new RulesCell(host, address, bareProtocol(logic), options);
     const mayBeRestored = options.persist || options.version !== undefined || host.isResumed;
     const engine = !mayBeRestored && pureEngineFor(logic);
-    return engine ? new MachineCell(host, address, engine, options) : new ActorCell(host, address, logic, options);
+    return engine ? new MachineCell(host, address, engine, options) : new HostingCell(host, address, logic, options);
   }
   if (options.persist || options.migrate) throw persistRefused(logic);
   const need = liveActorReasonOf(logic.machine);

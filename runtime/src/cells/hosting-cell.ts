@@ -1,30 +1,12 @@
-import { type Address, actorOf, isSynodError } from '@synod/protocol';
-import { type ActorOutput, type DurableChange, type TraceEvent, toEmitEffect } from '@synod/protocol/internal';
-import { type ActorRecord, type HostedActor, type StepTransaction, saveActor } from '@synod/statechart/internal/host';
-import type { AnyStateMachine } from 'xstate';
-import { Cell } from '../cell.ts';
-import type { CellHost } from '../host.ts';
+import { isSynodError } from '@synod/protocol';
+import type { DurableChange, DurableState } from '@synod/protocol/internal';
+import type { ActorRecord, HostedActor, HostedTimer, StepTransaction } from '@synod/statechart/internal/host';
+import type { EventObject } from 'xstate';
+import type { Timer } from '../clock.ts';
 import type { ArrivedMessage } from '../mailbox.ts';
 import { actorCrashedError } from '../system-errors.ts';
-import { ActorTrace } from './actor-trace.ts';
-import { bareProtocol, normaliseAppEffect } from './machine-cell.ts';
-import { SavePolicy } from './save-policy.ts';
-import type { CellOptions } from './types.ts';
-
-/** The durable field that holds a persisted machine. */
-export const ACTOR_FIELD = 'actor';
-
-/** The cause of a step, and the caller that waits for it. */
-export interface StepCause {
-  /** The event type. Unset for timers and promise results: refusing those would leave the machine waiting for ever. */
-  readonly type?: string | undefined;
-  readonly entry?: ArrivedMessage | undefined;
-  readonly isTimer?: boolean;
-  /** Set for the first step after a start: the stored record that was restored, if any. */
-  readonly start?: { readonly record: unknown };
-  /** Settles the promise of `spawn`. */
-  readonly spawn?: { resolve(): void; reject(error: unknown): void } | undefined;
-}
+import { ACTOR_FIELD, ActorCell, actorFieldChanges, causeOfEffect, outputsOf, type StepCause } from './actor-cell.ts';
+import { type RecordedActor, toStoredActor } from './recorded-actor.ts';
 
 /** A stored step whose effects have just run. */
 interface Stored {
@@ -34,112 +16,71 @@ interface Stored {
   readonly release: (isKept?: boolean) => void;
 }
 
-export const actorFieldChanges = (value: unknown): readonly DurableChange[] => [
-  { field: ACTOR_FIELD, kind: 'value', value },
-];
-
 /**
  * Commits or undoes the steps of an app's machine. With `persist`, the order is: take the step, store it, run its
  * effects, send its messages. While effects wait, the actor handles no other event, so events sent by the effects come
  * first, as under `createActor`.
  */
-export abstract class HostingCell extends Cell {
-  override readonly isProtocol = false;
-  protected readonly options: CellOptions;
-  protected live: HostedActor | undefined;
-  protected trace: ActorTrace | undefined;
-  /** The step whose effects wait for the disk. */
-  #waiting: StepTransaction | undefined;
-  #isStopping = false;
-  readonly #name = actorOf(this.address);
-  readonly #policy: SavePolicy;
-  #isAudited = true;
-
-  constructor(host: CellHost, address: Address, machine: AnyStateMachine, options: CellOptions) {
-    super(host, address, bareProtocol(machine), options.persist === true, options);
-    this.options = options;
-    this.#policy = SavePolicy.of(host, machine);
-  }
+export class HostingCell extends ActorCell {
+  readonly defersEffects = this.isDurable;
+  /** The number of events from effects that wait in the mailbox. Later ones must not overtake them. */
+  #queued = 0;
 
   /** Whether the actor is about to start or restart from its stored state. */
   get isStarting(): boolean {
     return this.phase === 'starting' || this.phase === 'backingOff';
   }
 
-  present(): Iterable<TraceEvent> {
-    if (this.phase !== 'running') return [];
-    this.trace ??= new ActorTrace(this.host.tracer, this.address, this.recovered, this.live);
-    return this.trace.present();
+  setTimer(timer: HostedTimer, ms: number): Timer {
+    const run = () => this.live && this.#run(() => this.fire(timer), {});
+    return this.host.clock.setTimer(() => this.post({ kind: 'task', run }), ms);
   }
 
-  /** Stops gracefully: effects that wait for the disk still run, and queued messages are still handled. */
-  override stop(): Promise<void> {
-    if (!this.isHeld) return super.stop();
-    this.#isStopping = true;
-    this.post({ kind: 'task', run: () => void super.stop() });
-    return this.snapshots.ended();
-  }
-
-  /** Stops without another step or effect, so that nothing is written after an erasure. */
-  stopNow(): Promise<void> {
-    return super.stop();
-  }
-
-  override kill(): void {
-    const isAwaited = this.#isStopping || this.hasEnded;
-    super.kill();
-    if (isAwaited) this.snapshots.complete();
-  }
-
-  protected override fail(error: unknown, entry?: ArrivedMessage): void {
-    super.fail(error, entry);
-    if (this.#isStopping) void super.stop();
-  }
-
-  protected release(): void {
+  request(step: () => StepTransaction, event: EventObject): void {
     const { live } = this;
-    if (live && !this.#isAudited) this.#policy.audit(this.host, () => this.save());
-    this.#waiting?.keep();
-    this.live = this.#waiting = undefined;
-    this.isHeld = false;
-    live?.end();
-    this.trace = undefined;
+    const cause = causeOfEffect(event);
+    if (!this.isHeld && this.#queued === 0 && this.phase === 'running' && !this.hasExpired?.())
+      return this.#run(step, cause);
+    this.#queued++;
+    const run = () => {
+      if (this.live !== live) return;
+      this.#queued--;
+      this.#run(step, cause);
+    };
+    this.post({ kind: 'task', run });
   }
 
-  /** @throws SynodError `NOT_SERIALISABLE`. */
-  protected save(step = this.#waiting): ActorRecord {
-    return saveActor(this.#name, this.live as HostedActor, this.options.version, step?.stopped, this.#policy.options);
+  protected begin(seed: number, state: DurableState | undefined): Promise<void> | undefined {
+    const record = state?.[ACTOR_FIELD] as ActorRecord | undefined;
+    return this.#start(record, this.instantiate(seed, record));
   }
 
-  /** Returns the changes to store for a step. If it throws, the step is undone. */
-  protected changesOf(
-    step: StepTransaction,
-    _: StepCause,
-    _followsEffects: boolean,
-  ): readonly DurableChange[] | undefined {
-    return step.hasChanged ? actorFieldChanges(this.save(step)) : undefined;
+  protected resume(seed: number, recorded: RecordedActor): Promise<void> | undefined {
+    return this.#start(undefined, this.instantiate(seed, toStoredActor(recorded, this.wallTime()), true));
   }
 
-  /** Called before a failed step is undone. */
-  protected undoing?(step: StepTransaction, cause: StepCause, followsEffects: boolean): void;
+  protected take(entry: ArrivedMessage): void {
+    this.#run(() => this.receive(entry), { type: String(entry.message.type), entry });
+  }
+
+  /** At the first start, the promise settles when the first step is stored. */
+  #start(record: ActorRecord | undefined, first: () => StepTransaction): Promise<void> | undefined {
+    this.#queued = 0;
+    const run = (spawn?: StepCause['spawn']) => void this.#run(first, { start: { record }, spawn });
+    return this.phase === 'starting' ? new Promise((resolve, reject) => run({ resolve, reject })) : run();
+  }
 
   /** Takes a step, and commits or undoes it. If `take` runs the effects of a stored step, `before` is that step. */
-  protected run(take: () => StepTransaction, cause: StepCause, before?: Stored): void {
+  #run(take: () => StepTransaction, cause: StepCause, before?: Stored): void {
     const { live } = this;
     this.isHeld = true;
     const step = take();
-    let changes: readonly DurableChange[] | undefined;
-    try {
-      if (this.live === live && !step.failure && this.isDurable)
-        changes = this.#policy.fit(this.host, () => this.changesOf(step, cause, before !== undefined));
-      if (changes) this.#isAudited = this.#policy.hasAudited;
-    } catch (error) {
-      step.failure = { error };
-    }
+    const mustSave = this.isDurable && this.live === live && !step.failure && step.hasChanged;
+    const changes = mustSave ? this.saveStep(step, actorFieldChanges) : undefined;
     if (!live || this.live !== live) return this.#interrupted(step, cause, before);
     if (step.failure) return this.#undo(live, step, cause, before);
     this.phase = 'running';
-    this.#waiting = step;
+    this.waiting = step;
     if (before) this.#keep(before, cause);
     for (const snapshot of step.snapshots) this.snapshots.next(snapshot);
     // Once the effects of an event have run, it can no longer be refused.
@@ -160,13 +101,13 @@ export abstract class HostingCell extends Cell {
     if (step.effects.length > 0 || (spawn && changes)) {
       const stored = (release: Stored['release']) =>
         this.live === live
-          ? this.run(() => live.runEffects(step), cause, { step, isWritten: !!changes, release })
+          ? this.#run(() => live.runEffects(step), cause, { step, isWritten: !!changes, release })
           : this.#interrupted(step, cause, { step, isWritten: !!changes, release });
       return this.conclude({ outputs, changes, isActive: true, stored, lost });
     }
     const { snapshot } = live;
-    this.#settle(step, cause);
-    this.#waiting = undefined;
+    this.settle(step, !!cause.start);
+    this.waiting = undefined;
     this.conclude({ outputs, changes, isActive: true, lost });
     if (entry?.receipt) this.writer.outbox.push(() => entry.receipt?.resolve(snapshot));
     spawn?.resolve();
@@ -176,14 +117,8 @@ export abstract class HostingCell extends Cell {
     this.schedule();
   }
 
-  /** Makes a step final, so that it can no longer be undone. */
-  #settle(step: StepTransaction, { start }: StepCause): void {
-    step.keep();
-    if (this.supervisor && !start && step.hasChanged) this.supervisor.progressed();
-  }
-
   #keep({ step, release }: Stored, cause: StepCause): void {
-    this.#settle(step, cause);
+    this.settle(step, !!cause.start);
     cause.spawn?.resolve();
     const outputs = cause.spawn ? outputsOf(step) : [];
     if (!outputs.some(({ kind }) => kind === 'emit')) return release();
@@ -198,9 +133,8 @@ export abstract class HostingCell extends Cell {
     if (before && !undone) this.#keep(before, cause);
     else before?.release(false);
     if (this.live !== live) return this.#interrupted(step, cause);
-    this.undoing?.(step, cause, before !== undefined);
     this.trace?.observer.abandon(live.root as never);
-    this.#waiting = undefined;
+    this.waiting = undefined;
     const isRefusable = !before || undone !== undefined;
     if (cause.start && isRefusable) return this.#undoStart(step, cause, before);
     const isStored = undone && before?.isWritten;
@@ -220,16 +154,16 @@ export abstract class HostingCell extends Cell {
     const notify = this.refuse(cause.type, error, cause.entry, step.hasActed);
     if (isStored) this.writer.outbox.push(notify, undefined, [], (lost) => this.#lost(lost, cause));
     else notify();
-    this.#retrace(step.microsteps > 0 || step.deliveries > 1 || undone !== undefined);
+    this.retrace(step, undone !== undefined);
     this.isHeld = false;
-    if (restart && this.live === live) this.run(restart, {});
+    if (restart && this.live === live) this.#run(restart, {});
     else this.schedule();
   }
 
   /** Handles a failed first step, and restores the previous content of the storage. */
   #undoStart(step: StepTransaction, { start, spawn }: StepCause, stored: Stored | undefined): void {
     const error = step.failure?.error;
-    const [{ storage }, name] = [this.host, this.#name];
+    const [{ storage }, name] = [this.host, this.name];
     for (const each of [step, stored?.step]) each?.keep();
     if (!spawn) return this.fail(error);
     const isWritten = stored?.isWritten;
@@ -237,16 +171,6 @@ export abstract class HostingCell extends Cell {
     const reverted =
       isWritten && (start?.record ? storage.write(name, actorFieldChanges(start.record)) : storage.erase(name));
     Promise.resolve(reverted).then(() => spawn.reject(error), spawn.reject);
-  }
-
-  /**
-   * Restarts tracing after an undo. With `isOutdated`, the trace has parts of the undone step, so the current state is
-   * recorded.
-   */
-  #retrace(isOutdated: boolean): void {
-    this.trace = undefined;
-    if (!this.host.tracer.watched) return;
-    for (const record of this.present()) if (isOutdated) this.host.tracer.record(record);
   }
 
   /** Handles an actor that was erased or killed during a step. */
@@ -265,17 +189,4 @@ export abstract class HostingCell extends Cell {
     this.kill();
     spawn.reject(error);
   }
-}
-
-/** Collects the messages of the root and all its children. As in XState, only the root's other events are emitted. */
-export function outputsOf(step: StepTransaction): readonly ActorOutput[] {
-  const outputs: ActorOutput[] = [];
-  for (const { event, isRoot } of step.emitted) {
-    const effect = normaliseAppEffect(toEmitEffect(event));
-    if (effect.kind === 'emit' && isRoot) outputs.push(effect);
-    if (effect.kind !== 'send') continue;
-    const { message, early } = effect;
-    for (const to of effect.to) outputs.push({ kind: 'send', to, message, ...(early && { early }) });
-  }
-  return outputs;
 }

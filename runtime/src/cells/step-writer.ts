@@ -51,7 +51,7 @@ export class StepWriter {
     const { storage, instruments, tracer } = this.#host;
     const span = this.#span;
     this.#span = undefined;
-    for (const output of outputs) if (isSentBeforeDurable(output)) this.#output(output, span);
+    for (const output of outputs) if (isSentBeforeDurable(output)) this.output(output, span);
     if (!changes && !stored && !this.#outbox?.length) return this.#release(outputs, span);
     const written = changes && storage.write(this.#name, changes);
     if (written) instruments.writing?.(written);
@@ -71,11 +71,11 @@ export class StepWriter {
   }
 
   #release(outputs: readonly ActorOutput[], span: SpanOfStep | undefined): void {
-    for (const output of outputs) if (!isSentBeforeDurable(output)) this.#output(output, span);
+    for (const output of outputs) if (!isSentBeforeDurable(output)) this.output(output, span);
     span?.end();
   }
 
-  #output(output: ActorOutput, span: SpanOfStep | undefined): void {
+  output(output: ActorOutput, span: SpanOfStep | undefined): void {
     if (output.kind === 'send') return this.#host.send(this.#address, output.to, output.message, span);
     this.#host.tracer.record({ type: 'emit', actor: this.#address, event: output.event });
     this.#subscribers.emit(output.event);

@@ -5,7 +5,8 @@ import type { Subscription } from 'rxjs';
 import type { AnyMachineSnapshot, StateValue } from 'xstate';
 import type { Cell } from '../cell.ts';
 import type { Storage } from '../storage/storage.ts';
-import { ACTOR_FIELD, actorFieldChanges, HostingCell } from './hosting-cell.ts';
+import { ACTOR_FIELD, actorFieldChanges } from './actor-cell.ts';
+import { HostingCell } from './hosting-cell.ts';
 
 /** A machine that was stored with `persist`. */
 export interface StoredMachine {

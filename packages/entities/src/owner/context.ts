@@ -1,10 +1,13 @@
 import type { OwnershipTable } from '@synod/machines/internal/shard-ownership';
 import type { EventObject } from 'xstate';
 import type { BatchedTable } from '../batched-table.ts';
-import type { EntityOperation, NumberedRequest, StoredSnapshots } from '../requests.ts';
-import type { RecordedChange } from '../row/recording.ts';
-import type { EntityState, OutboxMessage } from '../row/state.ts';
+import type { SpaceRules } from '../full-disk.ts';
+import type { EntityOperation, StoredSnapshots } from '../requests.ts';
+import type { KeptAnswer } from '../row/answers.ts';
+import type { Outbox } from '../row/outbox.ts';
+import type { EntityState } from '../row/state.ts';
 import type { EntitySettings } from '../settings.ts';
+import type { EntityWrite } from '../store.ts';
 
 /** Gives an entity access to the table and the requests of a named entity type on this instance. */
 export interface EntityPeer {
@@ -23,22 +26,11 @@ export interface OwnerContext extends EntitySettings {
   emit(id: string, event: EventObject): void;
 }
 
-/** The data with which a stored step is taken back. */
-export interface StepUndo {
-  readonly token: number;
-  readonly before: EntityState;
-  /** The request that the step has recorded, and the message that it has removed. */
-  readonly request: NumberedRequest | undefined;
-  readonly undelivered: OutboxMessage | undefined;
-  /** The record of the failure. It gets its error just after the undo has begun. */
-  reason: RecordedChange | undefined;
-}
+export type RowLocation = Pick<EntityWrite, 'id' | 'shard' | 'token'>;
 
 /** The server of an entity, as the entity's parts see it. */
 export interface EntityHost {
   readonly context: OwnerContext;
-  /** The undos that are not stored yet, by row id. */
-  readonly undos: Map<string, StepUndo>;
   /** Whether new promises of a shard are left to its next owner. */
   isLeaving(shard: number): boolean;
   /** Returns an id that no instance has used. */
@@ -51,6 +43,20 @@ export interface EntityHost {
   mayRepeat(caller: string, sequence: number): boolean;
   /** Whether a write of a row that is not stored yet may name a page. */
   mayNamePage(rowId: string, pageId: string): boolean;
-  /** Whether the last write of a row has failed for lack of space. */
-  isFullFor(rowId: string): boolean;
+  spaceRulesOf(rowId: string): SpaceRules;
+}
+
+/** The owner's copy of a row, for code that does not change it. */
+export interface RowView {
+  readonly id: string;
+  readonly location: RowLocation;
+  readonly label: string;
+  readonly host: EntityHost;
+  readonly state: EntityState;
+  readonly answers: readonly KeptAnswer[];
+  /** Created for the first message. */
+  readonly outbox: Outbox | undefined;
+  /** Whether steps get records in the history, and whether messages may move to pages. */
+  readonly isRecording: boolean;
+  readonly mayPage: boolean;
 }

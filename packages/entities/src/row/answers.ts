@@ -1,4 +1,5 @@
 import { applyPatch, createPatch, type Patch } from '../patch.ts';
+import { stillHolds } from '../releases/rows.ts';
 import type { StoredSnapshot } from '../requests.ts';
 import { packBytes, unpackBytes } from '../values.ts';
 import { type EntityState, type StoredAnswers, storedSnapshotOf } from './state.ts';
@@ -65,8 +66,7 @@ export function packAnswers(kept: readonly KeptAnswer[], state: EntityState, fre
 }
 
 export function unpackAnswers(stored: StoredAnswers | undefined, state: EntityState): readonly KeptAnswer[] {
-  // An owner of 0.3.0 takes steps without updating the patches.
-  if (stored?.revision !== state.revision) return NO_ANSWERS;
+  if (!stored || !stillHolds(stored.revision, state)) return NO_ANSWERS;
   let snapshot = storedSnapshotOf(state) as StoredSnapshot;
   return stored.patches.map((bytes) => {
     const [caller, sequence, keptUntil, patch] = unpackBytes(bytes) as PackedAnswer;

@@ -1,9 +1,14 @@
 import { expiryDelayOf } from '../history/expire.ts';
-import { WAKE_AHEAD_MS } from '../owner/shards/waker.ts';
 import type { EntitySettings } from '../settings.ts';
 import { type EntityState, entityStatusOf, wakeTimeOf } from './state.ts';
 
 // The deadlines of the options `historyMs` and `keepDoneMs`, as times of day. Infinity stands for none.
+
+/** The least time between two scans for due rows, in milliseconds. */
+export const WAKE_SCAN_MS = 1_000;
+
+/** An entity is loaded this long before its timer is due, so that the timer fires on time. In milliseconds. */
+export const WAKE_AHEAD_MS = 2 * WAKE_SCAN_MS;
 
 type Retention = Pick<EntitySettings, 'historyMs' | 'keepDoneMs'>;
 

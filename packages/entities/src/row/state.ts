@@ -1,6 +1,7 @@
 import { type ActorRecord, leafPathsOf, traitsByKey } from '@synod/statechart/internal/host';
 import { entityUnreadableError } from '../errors.ts';
 import type { HistoryMark } from '../history/format.ts';
+import { stillHolds } from '../releases/rows.ts';
 import type { StoredOutcome, StoredSnapshot } from '../requests.ts';
 import type { EntityRow, EntityStatus } from '../store.ts';
 import { unpackBytes } from '../values.ts';
@@ -8,10 +9,10 @@ import { type PromiseFailures, promisesOf, timersOf } from './unfinished.ts';
 
 // The content of a row, which is stored as MessagePack.
 
-/** 0.3.0 reads this format, and keeps the optional fields that it does not know. */
+/** This format may gain optional fields; see `releases/rows.ts`. */
 const FORMAT = 1;
 
-/** The format of a page of messages, and of a row while it has pages. 0.3.0 must refuse these rows, or it would lose messages. */
+/** The format of a page of messages, and of a row while it has pages. */
 export const PAGED_FORMAT = 2;
 
 /** A request that is older than this many milliseconds may be refused, because its record may be gone. */
@@ -153,9 +154,7 @@ export function stateOfRow(row: Pick<EntityRow, 'data'> | undefined, label: stri
       throw new Error(`its format is ${format}, and this release reads ${FORMAT} and ${PAGED_FORMAT}`);
     const hasActor = actor === null || (actor.snapshot.value != null && Array.isArray(actor.timers));
     if (!hasActor || ![outbox, receipts, callers].every(Array.isArray)) throw new Error('it lacks a field');
-    // An owner of 0.3.0 takes steps without updating the times.
-    const isTimed = (state.timedRevision ?? state.revision) === state.revision;
-    return isTimed ? state : { ...state, updatedAt: undefined, enteredAt: undefined };
+    return stillHolds(state.timedRevision, state) ? state : { ...state, updatedAt: undefined, enteredAt: undefined };
   } catch (error) {
     throw entityUnreadableError(label, error);
   }

@@ -16,4 +16,4 @@ export { restoreActor } from './restore.ts';
 export { type ActorTree, saveActor } from './save.ts';
 export type { HostedTimer } from './scheduler.ts';
 export { traitsByKey, type ValueTraits } from './traits.ts';
-export type { StepTransaction, StepTrigger } from './transaction.ts';
+export { StepTransaction, type StepTrigger } from './transaction.ts';

@@ -1,9 +1,13 @@
-import type { RowContent } from '../../row/state.ts';
-import type { EntityWrite } from '../../store.ts';
+import { wallTime } from '@synod/runtime/internal/hosting';
+import { receiptRowId } from '../../ids.ts';
+import type { EntityOperation } from '../../requests.ts';
+import { ABSENT_ENTITY, type EntityState, type KeyReceipt, type RowContent, stateIfReadable } from '../../row/state.ts';
 import { packBytes } from '../../values.ts';
-import type { EntityHost } from '../context.ts';
+import type { EntityHost, RowLocation, RowView } from '../context.ts';
+import { receiptExpiry } from '../step/receipts.ts';
 
-export type RowLocation = Pick<EntityWrite, 'id' | 'shard' | 'token'>;
+/** A row keeps this many receipts. Beyond that they move to rows of their own, so that a busy entity stays small. */
+const INLINE_RECEIPTS = 16;
 
 /**
  * Creates a row for a receipt or a page in the shard of its entity, or deletes an unchanged one. If the write is
@@ -15,4 +19,30 @@ export async function writeSideRow(host: EntityHost, location: RowLocation, cont
   const take = () => ({ ...columns, data: content && packBytes(content) });
   await new Promise((committed, failed) => host.context.table.write({ id: location.id, take, committed, failed }));
   host.wakeBy(wakeAt);
+}
+
+/** The receipt of a message can outlive its entity's row, so it is always looked up. */
+export async function findReceipt(row: RowView, { key, sender }: EntityOperation): Promise<KeyReceipt | undefined> {
+  if (key === undefined) return undefined;
+  const inline = row.state.receipts.find((each) => each.key === key);
+  if (inline || !(row.state.hasSpilled || sender)) return inline;
+  const content = stateIfReadable(await row.host.context.table.load(receiptRowId(row.id, key)));
+  // A damaged receipt still shows that its key was used.
+  return content ? content.receipts[0] : { key };
+}
+
+export const mustSpillReceipts = ({ receipts }: EntityState): boolean => receipts.length > INLINE_RECEIPTS;
+
+/** Copies the receipts to rows of their own. Returns the change that removes them from the entity's row. */
+export async function spillReceipts(row: RowView): Promise<Partial<EntityState>> {
+  const { host, location } = row;
+  const expiresAt = receiptExpiry(host.context, wallTime(host.context.clock));
+  const spill = (receipt: KeyReceipt) =>
+    writeSideRow(
+      host,
+      { ...location, id: receiptRowId(row.id, receipt.key) },
+      { ...ABSENT_ENTITY, receipts: [receipt], expiresAt },
+    );
+  await Promise.all(row.state.receipts.map(spill));
+  return { receipts: [], hasSpilled: true };
 }

@@ -1,8 +1,8 @@
 import type { Timer } from '@synod/runtime';
 import { wallTime } from '@synod/runtime/internal/hosting';
-import type { EntityActivation } from '../activation/activation.ts';
+import type { EntityActivation } from '../turn/activation.ts';
 import type { OwnerContext } from '../context.ts';
-import { WAKE_AHEAD_MS } from './waker.ts';
+import { WAKE_AHEAD_MS } from '../../row/retention.ts';
 
 /** How many entities a full instance examines to find an idle one. */
 const EVICTION_TRIES = 256;

@@ -1,5 +1,5 @@
 import { type Clock, systemClock } from '@synod/runtime';
-import type { EntityActivation } from '../activation/activation.ts';
+import type { EntityActivation } from '../turn/activation.ts';
 import type { OwnerContext } from '../context.ts';
 
 /** How long a hand-over waits for the entities' last steps, in milliseconds. The callers of unfinished requests retry at the next owner. */

@@ -5,13 +5,16 @@ import { rowIdOf, shardOfRow } from '../../ids.ts';
 import type { ShardServer } from '../../ownership.ts';
 import type { EntityBatch, EntityResult } from '../../requests.ts';
 import type { DueRow } from '../../store.ts';
-import { type ActivationHost, EntityActivation } from '../activation/activation.ts';
-import type { OwnerContext, StepUndo } from '../context.ts';
+import { type ActivationHost, EntityActivation } from '../turn/activation.ts';
+import type { OwnerContext } from '../context.ts';
+import type { Remains } from '../driver/driver.ts';
+import type { SpaceRules } from '../../full-disk.ts';
+import { WAKE_SCAN_MS } from '../../row/retention.ts';
 import { ActiveEntities } from './active-entities.ts';
 import { finishPromises, unloadEntities } from './hand-over.ts';
 import { StalledSenders } from './stalled-senders.ts';
 import { StoreFailures } from './store-failures.ts';
-import { EntityWaker, WAKE_SCAN_MS } from './waker.ts';
+import { EntityWaker } from './waker.ts';
 
 /** How long the promises of an entity with overdue timers may hold back the rest of the backlog, in milliseconds. */
 const BACKLOG_HOLD_MS = 10_000;
@@ -19,13 +22,11 @@ const BACKLOG_HOLD_MS = 10_000;
 /** The most callers whose progress is remembered. The answers of others are kept until they expire. */
 const MAX_CALLERS = 1_024;
 
-/** The requests that work on a full disk. */
-const NEED_NO_SPACE = ['read', 'watch', 'poll', 'delete'];
-
 /** Runs the entities of the shards that this instance owns. */
 export class EntityServer implements ShardServer, ActivationHost {
   readonly context: OwnerContext;
-  readonly undos = new Map<string, StepUndo>();
+  /** The entities that have left memory in doubt or after a failure, by row id. */
+  readonly #remains = new Map<string, Remains & { readonly shard: number }>();
   /** The fencing token of each shard that it serves. */
   readonly #tokens = new Map<number, number>();
   readonly #active: ActiveEntities;
@@ -69,11 +70,11 @@ export class EntityServer implements ShardServer, ActivationHost {
 
   handle(batch: EntityBatch): Promise<EntityResult[]> {
     const { caller, requests, oldestOpen = 0 } = batch;
+    if (requests.length === 0) return Promise.resolve([]);
     // Polls are counted apart, so that watchers cannot crowd out requests.
     const kind = requests[0]?.operation.type === 'poll' ? 'polls' : 'requests';
     const activation = this.#admit(batch, kind);
-    if (!(activation instanceof EntityActivation) || requests.length === 0)
-      return Promise.resolve(requests.map(() => activation as EntityResult));
+    if (!(activation instanceof EntityActivation)) return Promise.resolve(requests.map(() => activation));
     if (this.#oldestOpen.size > MAX_CALLERS) this.#oldestOpen.clear();
     this.#oldestOpen.set(caller, oldestOpen);
     const floor = requests[0]?.sequence ?? 0;
@@ -83,7 +84,6 @@ export class EntityServer implements ShardServer, ActivationHost {
       let open = requests.length;
       requests.forEach(({ operation, sequence, at, isFirst }, index) => {
         activation.request({ operation, caller, floor, sequence, at, isFirst }, (result) => {
-          if (results[index]) return;
           results[index] = result;
           this.#pending[kind]--;
           if (--open === 0) resolve(results);
@@ -120,8 +120,8 @@ export class EntityServer implements ShardServer, ActivationHost {
     this.#tokens.set(shard, token);
     this.#leaving.delete(shard);
     this.#stalled.clear();
-    for (const id of this.undos.keys())
-      if (shardOfRow(id, this.context.shards) === shard) void this.wake({ id, shard, revision: 0 }, false);
+    for (const [id, remains] of [...this.#remains])
+      if (remains.shard === shard) void this.wake({ id, shard, revision: 0 }, false);
     this.#waker.rescan();
   }
 
@@ -174,19 +174,22 @@ export class EntityServer implements ShardServer, ActivationHost {
   }
 
   mayNamePage(rowId: string, pageId: string): boolean {
-    const row = this.#active.byRowId.get(rowId)?.row;
-    return this.#failures.has(rowId) || !!row?.isInDoubt || !!row?.outbox?.pages.some(({ id }) => id === pageId);
+    const { row, isInTurn } = this.#active.byRowId.get(rowId) ?? {};
+    return this.#failures.has(rowId) || isInTurn || !!row?.outbox?.pages.some(({ id }) => id === pageId);
   }
 
-  isFullFor(rowId: string): boolean {
-    return this.#failures.isFullFor(rowId);
+  spaceRulesOf(rowId: string): SpaceRules {
+    return this.#failures.spaceRulesOf(rowId);
   }
 
-  closed({ row, wakeAt, isStalled }: EntityActivation, failure: unknown): void {
+  closed({ row, entity, wakeAt, isStalled }: EntityActivation, failure: unknown): void {
+    const remains = { ...entity.driver.remains, shard: row.location.shard };
+    const hasFailed = failure !== undefined || remains.chart.context.owesFence;
     this.#active.byRowId.delete(row.id);
     this.#stalled.delete(row.id);
-    if (this.serves(row.location.shard)) {
-      if (failure !== undefined || row.isInDoubt) this.#failures.add(row, failure);
+    if (remains.undo || (hasFailed && this.serves(remains.shard))) this.#remains.set(row.id, remains);
+    if (this.serves(remains.shard)) {
+      if (hasFailed) this.#failures.add(row.location, failure);
       else if (isStalled) this.#stalled.add(row.location, wakeAt);
       else this.wakeBy(wakeAt);
     }
@@ -204,8 +207,7 @@ export class EntityServer implements ShardServer, ActivationHost {
     if (this.#pending[kind] >= maxPending)
       return { error: entityBusyError(`${maxPending} ${kind} at ${system.node} (maxPending)`) };
     const pause = this.#failures.resultFor(rowId);
-    if (pause && !(this.isFullFor(rowId) && requests.every(({ operation }) => NEED_NO_SPACE.includes(operation.type))))
-      return pause;
+    if (pause && !requests.every(({ operation }) => this.spaceRulesOf(rowId).skipsPause(operation))) return pause;
     // Senders stay in memory while their messages are on the way, so their receivers get space beyond the limit.
     const activation =
       loaded ?? this.#activate(rowId, shard, requests[0]?.operation.sender ? 2 * maxActive : maxActive);
@@ -217,14 +219,16 @@ export class EntityServer implements ShardServer, ActivationHost {
   /** Stops taking requests for shards, and returns their entities. */
   #release(shards: readonly number[]): EntityActivation[] {
     for (const shard of shards) this.#tokens.delete(shard);
+    // The shard's next token fences all writes, but an undo stays owed.
+    for (const [id, { shard, undo }] of this.#remains) if (!undo && !this.serves(shard)) this.#remains.delete(id);
     return this.#active.inShards(shards);
   }
 
   #activate(id: string, shard: number, limit: number): EntityActivation | undefined {
     if (!this.#active.makeRoom(limit)) return undefined;
     const location = { id, shard, token: this.#tokens.get(shard) as number };
-    const activation = new EntityActivation(this, location, this.#failures.takeFence(location));
-    activation.row.answers = this.#failures.takeAnswers(location);
+    const activation = new EntityActivation(this, location, this.#remains.get(id));
+    this.#remains.delete(id);
     this.#active.add(activation);
     return activation;
   }

@@ -1,10 +1,8 @@
 import { isSynodError, type SynodError } from '@synod/protocol';
 import type { Clock, Timer } from '@synod/runtime';
-import { isFullError } from '../../full-disk.ts';
+import { type SpaceRules, spaceRulesAfter } from '../../full-disk.ts';
 import type { EntityResult } from '../../requests.ts';
-import { type KeptAnswer, NO_ANSWERS } from '../../row/answers.ts';
-import type { CachedRow } from '../commit/row.ts';
-import type { RowLocation } from '../commit/side-rows.ts';
+import type { RowLocation } from '../context.ts';
 
 /** The longest pause after a failure, and how long an entity may keep failing before its callers get the error. In milliseconds. */
 const MAX_PAUSE_MS = 1_000;
@@ -16,9 +14,7 @@ interface Failure {
   readonly error: SynodError | undefined;
   readonly since: number;
   readonly retryAt: number;
-  needsFence: boolean;
   needsWake: boolean;
-  answers: readonly KeptAnswer[];
 }
 
 /**
@@ -38,12 +34,12 @@ export class StoreFailures {
     this.#wake = wake;
   }
 
-  add({ id, location, isInDoubt, answers }: CachedRow, cause: unknown): void {
+  add(location: RowLocation, cause: unknown): void {
     const now = this.#clock.now();
-    const since = this.#failures.get(id)?.since ?? now;
+    const since = this.#failures.get(location.id)?.since ?? now;
     const retryAt = now + Math.min(MAX_PAUSE_MS, 2 * (now - since));
     const error = isSynodError(cause, 'ENTITY_STORE_UNAVAILABLE') ? cause : undefined;
-    this.#failures.set(id, { location, error, since, retryAt, needsFence: isInDoubt, needsWake: true, answers });
+    this.#failures.set(location.id, { location, error, since, retryAt, needsWake: true });
     this.#timer ??= this.#clock.setTimer(() => this.#retry(), MAX_PAUSE_MS);
   }
 
@@ -51,26 +47,8 @@ export class StoreFailures {
     return this.#failures.has(id);
   }
 
-  isFullFor(id: string): boolean {
-    const error = this.#failures.get(id)?.error;
-    return error !== undefined && isFullError(error);
-  }
-
-  /** Returns whether a write of unknown outcome must be fenced. The next copy of the row takes that duty over. */
-  takeFence({ id, token }: RowLocation): boolean {
-    const failure = this.#failures.get(id);
-    if (!failure?.needsFence) return false;
-    failure.needsFence = false;
-    return failure.location.token === token;
-  }
-
-  /** Returns the answers of the last copy of a row, of which the store may have only the newest. */
-  takeAnswers({ id, token }: RowLocation): readonly KeptAnswer[] {
-    const failure = this.#failures.get(id);
-    if (failure?.location.token !== token) return NO_ANSWERS;
-    const { answers } = failure;
-    failure.answers = NO_ANSWERS;
-    return answers;
+  spaceRulesOf(id: string): SpaceRules {
+    return spaceRulesAfter(this.#failures.get(id)?.error);
   }
 
   /** The result for a request that arrives during a pause. */

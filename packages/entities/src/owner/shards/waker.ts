@@ -1,15 +1,10 @@
 import { describeError } from '@synod/protocol/internal';
 import type { Timer } from '@synod/runtime';
 import { wallTime } from '@synod/runtime/internal/hosting';
+import { WAKE_AHEAD_MS, WAKE_SCAN_MS } from '../../row/retention.ts';
 import type { DueRow } from '../../store.ts';
 import type { OwnerContext } from '../context.ts';
 import { Slots } from '../slots.ts';
-
-/** The least time between two scans, in milliseconds. */
-export const WAKE_SCAN_MS = 1_000;
-
-/** An entity is loaded this long before its timer is due, so that the timer fires on time. In milliseconds. */
-export const WAKE_AHEAD_MS = 2 * WAKE_SCAN_MS;
 
 /** How often a shared store is scanned from the beginning, for rows that were changed behind their owner's back. */
 const FULL_SCAN_MS = 300_000;

@@ -1,25 +1,16 @@
-import { wallTime } from '@synod/runtime/internal/hosting';
-import { receiptRowId } from '../../ids.ts';
 import type { EntityOperation, NumberedRequest, StoredOutcome } from '../../requests.ts';
 import {
-  ABSENT_ENTITY,
   type CallerRecord,
   type EntityDraft,
   type EntityState,
   type KeyReceipt,
   MAX_REQUEST_AGE_MS,
   MIN_KEEP_MS,
-  stateIfReadable,
 } from '../../row/state.ts';
-import type { CachedRow } from '../commit/row.ts';
-import { writeSideRow } from '../commit/side-rows.ts';
 import type { OwnerContext } from '../context.ts';
 
 // Deduplicates requests. Each step is stored with its request's sequence number, which detects retries by an
 // instance. It is also stored with the idempotency key, which detects retries by an app or another entity.
-
-/** A row keeps this many receipts. Beyond that they move to rows of their own, so that a busy entity stays small. */
-const INLINE_RECEIPTS = 16;
 
 /** A row remembers this many callers. Each run of a serverless function may be a new one. */
 const MAX_CALLERS = 128;
@@ -43,8 +34,23 @@ export const withKey = (
   result?: Pick<KeyReceipt, 'code' | 'outcome'>,
 ) => (key === undefined ? receipts : [...receipts, { key, ...(sender && { sender }), ...result }]);
 
-/** Records that `draft` is the result of a request. Its caller becomes the last one. */
-export function recordCaller(
+/** Records that `draft` is the result of a request. Without `isFirst`, an earlier step has recorded its key. */
+export function recordRequest(
+  draft: EntityDraft,
+  request: NumberedRequest,
+  now: number,
+  isFirst: boolean,
+  outcome?: StoredOutcome,
+): void {
+  const { operation } = request;
+  // An event that repeats the key of a creation or a deletion is not taken.
+  if (isFirst && operation.key !== undefined)
+    draft.receipts = withKey(draft.receipts, operation, operation.sender ? undefined : { outcome: outcome ?? [] });
+  if (!operation.sender) recordCaller(draft, request, now, outcome);
+}
+
+/** The request's caller becomes the last one. */
+function recordCaller(
   draft: EntityDraft,
   { caller, floor, sequence, at }: NumberedRequest,
   now: number,
@@ -84,32 +90,5 @@ export const withoutReceipt = (
   ),
 });
 
-/** The receipt of a message can outlive its entity's row, so it is always looked up. */
-export async function findReceipt(row: CachedRow, { key, sender }: EntityOperation): Promise<KeyReceipt | undefined> {
-  if (key === undefined) return undefined;
-  const inline = row.state.receipts.find((each) => each.key === key);
-  if (inline || !(row.state.hasSpilled || sender)) return inline;
-  const content = stateIfReadable(await row.host.context.table.load(receiptRowId(row.id, key)));
-  // A damaged receipt still shows that its key was used.
-  return content ? content.receipts[0] : { key };
-}
-
 /** Until when the receipts that are written now must be kept. */
-export const receiptExpiry = ({ clock, keyTtlMs }: OwnerContext): number =>
-  wallTime(clock) + Math.max(keyTtlMs, MIN_KEEP_MS);
-
-export const mustSpillReceipts = ({ receipts }: EntityState): boolean => receipts.length > INLINE_RECEIPTS;
-
-/** Moves the receipts to rows of their own. No request of the entity may be in progress. */
-export async function spillReceipts(row: CachedRow): Promise<void> {
-  const { host, location } = row;
-  const expiresAt = receiptExpiry(host.context);
-  const spill = (receipt: KeyReceipt) =>
-    writeSideRow(
-      host,
-      { ...location, id: receiptRowId(row.id, receipt.key) },
-      { ...ABSENT_ENTITY, receipts: [receipt], expiresAt },
-    );
-  await Promise.all(row.state.receipts.map(spill));
-  void row.update({ receipts: [], hasSpilled: true });
-}
+export const receiptExpiry = ({ keyTtlMs }: OwnerContext, now: number): number => now + Math.max(keyTtlMs, MIN_KEEP_MS);

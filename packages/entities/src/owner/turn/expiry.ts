@@ -1,8 +1,7 @@
-import { wallTime } from '@synod/runtime/internal/hosting';
 import type { BatchedTable } from '../../batched-table.ts';
 import { rowIdOf } from '../../ids.ts';
 import { type KeyReceipt, MIN_KEEP_MS, type RowContent, stateIfReadable } from '../../row/state.ts';
-import type { CachedRow } from '../commit/row.ts';
+import type { CachedRow } from '../commit/cached-row.ts';
 import { receiptExpiry } from '../step/receipts.ts';
 
 const loadContent = async (table: BatchedTable, id: string): Promise<RowContent | undefined> =>
@@ -12,12 +11,12 @@ const loadContent = async (table: BatchedTable, id: string): Promise<RowContent 
 export async function expireRow(row: CachedRow): Promise<void> {
   const { context } = row.host;
   const { actor, expiresAt, receipts, page } = row.state;
-  const now = wallTime(context.clock);
-  if (!row.exists || row.damage || actor || row.unsent > 0 || expiresAt > now) return;
+  const { now } = row;
+  if (row.damage || actor || row.unsent > 0 || expiresAt > now) return;
   if (page) {
     const sender = row.host.mayNamePage(page.of, row.id) ? undefined : await loadContent(context.table, page.of);
     const isNeeded = !sender || sender.pages?.some(({ id }) => id === row.id);
-    return isNeeded ? row.update({ expiresAt: now + MIN_KEEP_MS }) : row.delete();
+    return isNeeded ? row.note({ expiresAt: now + MIN_KEEP_MS }) : row.delete();
   }
   if (!receipts.some(({ sender }) => sender)) return row.delete();
   // The receipt of a message stays for as long as its sender may repeat it, however long that is down.
@@ -28,5 +27,5 @@ export async function expireRow(row: CachedRow): Promise<void> {
     return !content || content.pages || content.outbox.some(({ key }) => key === receipt.key) ? receipt : settled;
   };
   // Keep the receipts for one more `keyTtlMs`, because duplicates may still be in flight.
-  await row.update({ receipts: await Promise.all(receipts.map(check)), expiresAt: receiptExpiry(context) });
+  row.note({ receipts: await Promise.all(receipts.map(check)), expiresAt: receiptExpiry(context, row.now) });
 }

@@ -1,4 +1,4 @@
-import { isSynodError } from '@synod/protocol';
+import { isSynodError, type SynodError } from '@synod/protocol';
 import { type ActorOutput, describeError } from '@synod/protocol/internal';
 import type { Timer } from '@synod/runtime';
 import { entityLabel, entityTooLargeError } from '../../errors.ts';
@@ -7,12 +7,13 @@ import type { EntityOperation } from '../../requests.ts';
 import { type OutboxMessage, versionOf } from '../../row/state.ts';
 import { ENTITY_OUTBOX, type EntityMessage } from '../../send-to-entity.ts';
 import { MAX_VALUE_BYTES, packArgument } from '../../values.ts';
-import type { CachedRow } from '../commit/row.ts';
+import type { CachedRow } from '../commit/cached-row.ts';
 import type { EntityHost } from '../context.ts';
 import { Slots } from '../slots.ts';
 
-/** The errors with which a receiver rejects a message for good. It stores them, so that a late copy of the message is rejected too. */
-export const FINAL_REJECTIONS = ['ENTITY_NOT_FOUND', 'ENTITY_DONE', 'EVENT_REFUSED'];
+/** Whether a receiver has rejected a message for good. It stores the code, so that a late copy is rejected too. */
+export const isFinalRejection = (error: unknown): error is SynodError =>
+  isSynodError(error) && ['ENTITY_NOT_FOUND', 'ENTITY_DONE', 'EVENT_REFUSED'].includes(error.code);
 
 /** The first and the longest pause between two tries, in milliseconds. */
 const RETRY_MS = 100;
@@ -43,9 +44,15 @@ export const outboxMessagesOf = (
 /** Tells the sender's machine of a rejected message. Resolves with false if that must be tried again. */
 type NotifySender = (message: OutboxMessage, code: string, isRepeat: boolean) => Promise<boolean>;
 
+interface Sender {
+  readonly row: CachedRow;
+  readonly isClosed: boolean;
+  schedule(): void;
+}
+
 /** Delivers the stored messages of one entity: one at a time to each receiver, and to different receivers side by side. */
 export class OutboxDelivery {
-  readonly #row: CachedRow;
+  readonly #sender: Sender;
   readonly #notify: NotifySender;
   /** The messages by receiver. */
   readonly #queues = new Map<string, Set<OutboxMessage>>();
@@ -55,8 +62,8 @@ export class OutboxDelivery {
   /** The timer of each pause, with the function that ends it. */
   readonly #pauses = new Map<Timer, () => void>();
 
-  constructor(row: CachedRow, notify: NotifySender) {
-    this.#row = row;
+  constructor(sender: Sender, notify: NotifySender) {
+    this.#sender = sender;
     this.#notify = notify;
   }
 
@@ -84,25 +91,26 @@ export class OutboxDelivery {
   async #deliverAll(receiver: string, queue: Set<OutboxMessage>, isLoaded: boolean): Promise<void> {
     for (const message of queue) {
       for (let pauseMs = RETRY_MS; !(await this.#deliver(message, pauseMs, isLoaded)); pauseMs *= 2) {
-        if (this.#row.isClosed) return;
+        if (this.#sender.isClosed) return;
         this.#failing.add(receiver);
         await this.#pause(Math.min(pauseMs, MAX_RETRY_MS));
       }
       this.#failing.delete(receiver);
       queue.delete(message);
-      this.#row.removeMessages([message]);
+      this.#sender.row.removeMessage(message);
+      this.#sender.schedule();
     }
     this.#queues.delete(receiver);
   }
 
   /** Returns whether the message has taken effect, or was rejected for good. */
   async #deliver(message: OutboxMessage, pauseMs: number, isLoaded: boolean): Promise<boolean> {
-    const row = this.#row;
+    const { row } = this.#sender;
     const { peers, warn, version, name: own } = row.host.context;
     const { name, id, revision, ...content } = message;
     await this.#slots.acquire();
     try {
-      if (row.isClosed) return false;
+      if (this.#sender.isClosed) return false;
       const peer = peers.get(name);
       if (!peer)
         throw new Error(`this instance has no entities "${name}"; call entities() for them on every instance.`);
@@ -114,7 +122,7 @@ export class OutboxDelivery {
       await peer.request(id, { type: 'send', ...content, sender, backlog, isRepeat });
       return true;
     } catch (error) {
-      const isFinal = isSynodError(error) && FINAL_REJECTIONS.includes(error.code);
+      const isFinal = isFinalRejection(error);
       const text = `A message from ${row.label} to ${entityLabel(name, id)} ${isFinal ? 'was rejected' : 'is still waiting'}`;
       if (isFinal || pauseMs > MAX_RETRY_MS || isSynodError(error, 'ENTITY_TIMEOUT'))
         warn('ENTITY_UNDELIVERED', `${text}: ${describeError(error)}`);
@@ -130,7 +138,7 @@ export class OutboxDelivery {
         timer.cancel();
         resolve(this.#pauses.delete(timer));
       };
-      const timer = this.#row.host.context.clock.setTimer(end, ms);
+      const timer = this.#sender.row.host.context.clock.setTimer(end, ms);
       this.#pauses.set(timer, end);
     });
   }

@@ -1,7 +1,7 @@
 import type { Timer } from '@synod/runtime';
-import { wallTime } from '@synod/runtime/internal/hosting';
 import { firstTimerOf } from '../../row/state.ts';
-import type { CachedRow } from '../commit/row.ts';
+import type { CachedRow } from '../commit/cached-row.ts';
+import type { Driver } from '../driver/driver.ts';
 import type { EntityMachine } from '../driver/machine.ts';
 import { Quarantine, type Suspect } from './quarantine.ts';
 
@@ -21,6 +21,19 @@ const MAX_CALLBACK_WATCH_MS = 8_000;
 /** A start that was cleared this many milliseconds ago no longer lengthens the watch. */
 const FORGET_MS = 300_000;
 
+export interface AttemptListener {
+  /** Called when the entity may leave quarantine. The listener starts it in a turn. */
+  admitted(): void;
+  inTurn(task: () => unknown): unknown;
+}
+
+interface WatchedEntity {
+  readonly row: CachedRow;
+  readonly machine: EntityMachine;
+  readonly driver: Driver;
+  readonly repeatedEffects: WeakSet<object> | undefined;
+}
+
 /**
  * One repetition of work that an earlier process has not finished. It is stored as a death before the work starts,
  * and cleared once the process has outlived it.
@@ -30,9 +43,9 @@ export class Attempt implements Suspect {
   readonly watchMs: number;
   isOver = false;
   readonly #row: CachedRow;
-  readonly #machine: EntityMachine;
+  readonly #entity: WatchedEntity;
   readonly #quarantine: Quarantine;
-  readonly #onAdmitted: () => void;
+  readonly #listener: AttemptListener;
   /** `watchMs` before its lower limit. It starts below that, so that two failovers in a row change nothing. */
   readonly #growingMs: number;
   readonly #deathsAlone: number;
@@ -43,19 +56,20 @@ export class Attempt implements Suspect {
   #mayEndEarly: boolean;
   #timer: Timer | undefined;
 
-  constructor(row: CachedRow, machine: EntityMachine, onAdmitted: () => void) {
+  constructor(entity: WatchedEntity, listener: AttemptListener) {
+    const { row, machine } = entity;
     const { system, clock, instance } = row.host.context;
     const { deaths = 0, deathsAlone = 0, watchMs = WATCH_MS / 2, at = 0, by } = row.state.attempts ?? {};
     this.#row = row;
-    this.#machine = machine;
-    this.#onAdmitted = onAdmitted;
+    this.#entity = entity;
+    this.#listener = listener;
     this.#isRestore = !machine.isRunning;
     this.#quarantine = Quarantine.of(system, clock);
     // This process has outlived its own attempt, which a failure of the store has ended.
     const forgiven = Number(by === instance && !this.#quarantine.wasBlockedSince(at));
     this.deaths = Math.max(0, deaths - forgiven);
     this.#deathsAlone = Math.max(0, deathsAlone - forgiven);
-    this.#growingMs = deaths === 0 && wallTime(clock) > at + FORGET_MS ? WATCH_MS / 2 : watchMs;
+    this.#growingMs = deaths === 0 && row.now > at + FORGET_MS ? WATCH_MS / 2 : watchMs;
     this.watchMs = Math.max(WATCH_MS, this.#growingMs);
     this.#mayEndEarly = this.deaths === 0;
     if (this.deaths < SUSPECT_DEATHS || this.#deathsAlone >= PARKING_DEATHS) return;
@@ -70,28 +84,29 @@ export class Attempt implements Suspect {
   admit(isAlone: boolean): void {
     this.#phase = 'admitted';
     this.#isAlone = isAlone;
-    this.#onAdmitted();
+    this.#listener.admitted();
   }
 
   /** Stores the attempt, or parks the entity. `isForMessage`: the work comes from outside, so the machine may look idle. */
   async count(isForMessage: boolean): Promise<void> {
+    const { machine, driver } = this.#entity;
     if (isForMessage) this.#mayEndEarly = false;
     if (this.#phase !== 'admitted') return;
     if (this.#deathsAlone >= PARKING_DEATHS) {
       this.close();
-      return this.#machine.parked(
-        new Error(`its process ended or was blocked during each of its last ${this.deaths} starts.`),
-      );
+      machine.park(new Error(`its process ended or was blocked during each of its last ${this.deaths} starts.`));
+      return driver.commit();
     }
     this.#phase = 'counted';
-    await this.#store(this.deaths + 1, this.#deathsAlone + Number(this.#isAlone), this.#growingMs);
+    this.#store(this.deaths + 1, this.#deathsAlone + Number(this.#isAlone), this.#growingMs);
+    await driver.commit();
     if (!this.isOver) this.#watch(this.watchMs);
   }
 
   /** Call it after each step. A first attempt ends as soon as its work is done. */
   progressed(): void {
-    const { state, host } = this.#row;
-    const isIdle = !state.isBusy && firstTimerOf(state) > wallTime(host.context.clock) + MAX_PROMISE_WATCH_MS;
+    const { state, now } = this.#row;
+    const isIdle = !state.isBusy && firstTimerOf(state) > now + MAX_PROMISE_WATCH_MS;
     if (!state.actor || state.error !== null || (isIdle && this.#mayEndEarly && this.#timer)) this.clear();
   }
 
@@ -100,10 +115,10 @@ export class Attempt implements Suspect {
     if (this.#phase !== 'counted') return this.close();
     this.#timer?.cancel();
     this.isOver = true;
-    if (nextWatchMs) void this.#store(0, 0, nextWatchMs);
-    else if (this.#row.state.attempts) void this.#row.update({ attempts: undefined });
-    // The next group may end the process.
-    void this.#row.stored.then(() => this.close());
+    if (nextWatchMs) this.#store(0, 0, nextWatchMs);
+    else if (this.#row.state.attempts) this.#row.note({ attempts: undefined });
+    // The next group may end the process, so this change must be stored first.
+    this.#listener.inTurn(() => this.close());
   }
 
   close(): void {
@@ -112,22 +127,23 @@ export class Attempt implements Suspect {
     this.#quarantine.leave(this);
   }
 
-  #store(deaths: number, deathsAlone: number, watchMs: number): Promise<void> {
-    const { clock, instance } = this.#row.host.context;
-    return this.#row.update({ attempts: { deaths, deathsAlone, watchMs, at: wallTime(clock), by: instance } });
+  #store(deaths: number, deathsAlone: number, watchMs: number): void {
+    const row = this.#row;
+    row.note({ attempts: { deaths, deathsAlone, watchMs, at: row.now, by: row.host.context.instance } });
   }
 
   #watch(leftMs: number): void {
     const { clock } = this.#row.host.context;
     this.#quarantine.watch(leftMs);
-    const begunAt = wallTime(clock);
+    const begunAt = this.#row.now;
     this.#timer = clock.setTimer(() => {
       // A blocked process may have lost its lease without knowing it yet.
       if (this.#quarantine.wasBlockedSince(begunAt)) return this.#watch(this.watchMs);
-      const { repeatedEffects, promises } = this.#machine;
-      if (repeatedEffects.length === 0) return this.clear();
+      const { machine, repeatedEffects } = this.#entity;
+      const running = machine.cell?.effects.filter((actor) => repeatedEffects?.has(actor)) ?? [];
+      if (running.length === 0) return this.clear();
       if (leftMs > WATCH_MS) return this.#watch(leftMs - WATCH_MS);
-      const hasPromise = repeatedEffects.some((actor) => promises.includes(actor));
+      const hasPromise = running.some((actor) => machine.promises.includes(actor));
       const maxMs = hasPromise ? MAX_PROMISE_WATCH_MS : MAX_CALLBACK_WATCH_MS;
       this.clear(Math.min((this.#isRestore ? 2 : 1) * this.#growingMs, maxMs));
     }, WATCH_MS);

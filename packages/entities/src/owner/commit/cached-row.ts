@@ -1,0 +1,249 @@
+import { isSynodError, type SynodError } from '@synod/protocol';
+import { wallTime } from '@synod/runtime/internal/hosting';
+import { entityLabel, entityUnreadableError } from '../../errors.ts';
+import type { HistoryMark } from '../../history/format.ts';
+import { idOfRow, isSideRowId, pageRowId } from '../../ids.ts';
+import { isUpgraded } from '../../releases/hosts.ts';
+import { withRevisions } from '../../releases/rows.ts';
+import { NO_ANSWERS, packAnswers, unpackAnswers } from '../../row/answers.ts';
+import { detailsOf, fieldsOf } from '../../row/details.ts';
+import { Outbox } from '../../row/outbox.ts';
+import type { RecordedChange } from '../../row/recording.ts';
+import { wakeColumnOf } from '../../row/retention.ts';
+import {
+  ABSENT_ENTITY,
+  type EntityState,
+  entityStatusOf,
+  MIN_KEEP_MS,
+  type OutboxMessage,
+  PAGED_FORMAT,
+  type RowContent,
+  stateOfRow,
+  statePathsOf,
+} from '../../row/state.ts';
+import { type EntityRow, type HistoryRow, MAX_ROW_BYTES } from '../../store.ts';
+import { packTransient } from '../../values.ts';
+import type { EntityHost, RowLocation, RowView } from '../context.ts';
+import { noteStep, type Step } from '../step/step.ts';
+import { PendingHistory } from './pending-history.ts';
+import type { RowCommit, RowValues } from './row-writer.ts';
+
+/** Space for the field names of messages, pages and answers. */
+const NAMES_BYTES = 512;
+
+/** The owner's copy of one entity's row. It turns steps into the writes of the next commit. */
+export class CachedRow implements RowView {
+  readonly id: string;
+  readonly location: RowLocation;
+  readonly host: EntityHost;
+  /** The newest state, which may not be stored yet. */
+  state = ABSENT_ENTITY;
+  outbox: Outbox | undefined;
+  answers = NO_ANSWERS;
+  /** Set if the row cannot be decoded. */
+  damage: SynodError | undefined;
+  /** The columns of the last load or write. */
+  wakeAt: number | null = null;
+  details: EntityRow['details'];
+  #hasChanged = false;
+  #packed: Uint8Array | undefined;
+  #history: PendingHistory | undefined;
+  #commit: RowCommit | undefined;
+
+  constructor(host: EntityHost, location: RowLocation) {
+    this.id = location.id;
+    this.location = location;
+    this.host = host;
+  }
+
+  get hasWrites(): boolean {
+    return this.#hasChanged || this.#commit !== undefined;
+  }
+
+  get isRecording(): boolean {
+    const { historyMs, table } = this.host.context;
+    return historyMs > 0 && table.keepsHistory;
+  }
+
+  get mayPage(): boolean {
+    return isUpgraded(this.host.context.ownership().members);
+  }
+
+  get label(): string {
+    return entityLabel(this.host.context.name, idOfRow(this.id));
+  }
+
+  get unsent(): number {
+    return this.outbox?.size ?? 0;
+  }
+
+  get now(): number {
+    return wallTime(this.host.context.clock);
+  }
+
+  /** The column `status`. Lists show an unreadable row as parked until its data is repaired. */
+  get status(): EntityRow['status'] {
+    return this.damage && !isSideRowId(this.id) ? 'parked' : entityStatusOf(this.state);
+  }
+
+  /** Decodes a row, and loads its pages. */
+  async adopt(stored: EntityRow | undefined): Promise<void> {
+    this.wakeAt = stored?.wakeAt ?? null;
+    this.details = stored?.details;
+    try {
+      await this.#decode(stateOfRow(stored, this.label));
+    } catch (error) {
+      if (isSynodError(error, 'ENTITY_STORE_UNAVAILABLE')) throw error;
+      this.damage = isSynodError(error, 'ENTITY_UNREADABLE') ? error : entityUnreadableError(this.label, error);
+      this.state = { ...ABSENT_ENTITY, revision: stored?.revision ?? 0, hasSpilled: true };
+      this.outbox = undefined;
+      this.host.context.warn(this.damage.code, this.damage.message);
+    }
+  }
+
+  apply({ state, packed, history, answers, messages, removed }: Step): void {
+    if (state === this.state) return;
+    let mark: HistoryMark | undefined;
+    for (const record of history) {
+      this.putRecord(record.row, mark);
+      mark = record.mark;
+    }
+    this.#setState(state);
+    this.#packed = packed;
+    this.answers = answers;
+    for (const message of removed) this.removeMessage(message);
+    for (const message of messages) this.#addMessage(message);
+  }
+
+  note(change: Partial<EntityState>, reason?: RecordedChange): void {
+    this.apply(noteStep(this, change, this.now, reason));
+  }
+
+  removeMessage(message: OutboxMessage): void {
+    this.outbox?.remove(message);
+    this.#hasChanged = true;
+  }
+
+  /** `mark` covers the records before this one, if the current state's does not. */
+  putRecord(record: HistoryRow, mark?: HistoryMark): void {
+    if (this.#history?.hasRoomFor(record) === false) {
+      if (mark) this.#setState({ ...this.state, history: mark });
+      this.#encode();
+    }
+    this.#history ??= new PendingHistory();
+    this.#history.put(record);
+  }
+
+  /** Prepares the deletion of an unreadable row, whose history has an unknown extent. */
+  discardDamage(): void {
+    if (this.damage) this.#deleteRecords(Number.MAX_SAFE_INTEGER);
+    this.damage = undefined;
+  }
+
+  /** Stores a loaded row again, or a blank one if there was none. */
+  rewrite(stored: EntityRow | undefined): void {
+    // A store may return a Buffer, which no transport accepts.
+    if (stored) this.#addWrite({ ...stored, status: this.status, data: new Uint8Array(stored.data) });
+    else this.note({ expiresAt: this.#expiry });
+  }
+
+  /** Deletes the row, and any records that its entity has left behind. */
+  delete(): void {
+    if (this.state.history) this.#deleteRecords(this.state.history.next);
+    this.state = ABSENT_ENTITY;
+    this.#addWrite({ status: null, states: [], wakeAt: null, data: null, history: this.#history });
+  }
+
+  /** Returns the writes for all changes since the last call. */
+  takeCommit(): RowCommit {
+    if (this.#hasChanged) this.#encode();
+    const commit = this.#commit as RowCommit;
+    this.#commit = undefined;
+    commit.unusedPages = this.outbox?.unusedPages.splice(0);
+    return commit;
+  }
+
+  get #expiry(): number {
+    return Math.ceil(this.now) + MIN_KEEP_MS;
+  }
+
+  #setState(state: EntityState): void {
+    const first = state.history?.first ?? 0;
+    if (first > (this.state.history?.first ?? 1)) this.#deleteRecords(first);
+    this.state = state;
+    this.#packed = undefined;
+    this.#hasChanged = true;
+  }
+
+  #addMessage(message: OutboxMessage): void {
+    this.outbox ??= new Outbox();
+    this.outbox.add(message);
+  }
+
+  #deleteRecords(before: number): void {
+    if (!this.host.context.table.hasHistory) return;
+    this.#history ??= new PendingHistory();
+    this.#history.deleteBefore(before);
+  }
+
+  #addWrite(values: RowValues): void {
+    if (this.#commit) this.#commit.writes.push(values);
+    else this.#commit = { writes: [values], unusedPages: undefined };
+    this.wakeAt = values.wakeAt;
+    this.details = values.details;
+    this.#packed = this.#history = undefined;
+    this.#hasChanged = false;
+  }
+
+  #encode(): void {
+    const { state, outbox, answers } = this;
+    const { context } = this.host;
+    let data = this.#packed ?? packTransient(state);
+    let pages: RowValues['pages'];
+    if (this.unsent > 0 || answers.length > 0) {
+      const free = () =>
+        MAX_ROW_BYTES - NAMES_BYTES - data.length - (outbox ? outbox.inlineBytes + outbox.referenceBytes : 0);
+      outbox?.compact(free());
+      if (outbox?.inline.size && (free() < 0 || (outbox.wantsPages && this.mayPage))) pages = this.#pagesOf(outbox);
+      data = packTransient({
+        ...state,
+        ...(outbox && { outbox: [...outbox.inline] }),
+        ...(outbox?.referenceBytes && { format: PAGED_FORMAT, pages: outbox.pages }),
+        ...(answers.length > 0 && { answers: packAnswers(answers, state, free()) }),
+      } satisfies RowContent);
+    }
+    this.#addWrite({
+      status: this.status,
+      states: statePathsOf(state),
+      wakeAt: wakeColumnOf(context, state, this.unsent),
+      data,
+      details: detailsOf(state, state.actor && fieldsOf(context, this.id, state.actor, this.details), context.redact),
+      history: this.#history,
+      pages,
+    });
+  }
+
+  #pagesOf(outbox: Outbox): RowValues['pages'] {
+    const blank = { ...ABSENT_ENTITY, format: PAGED_FORMAT, expiresAt: this.#expiry };
+    return outbox
+      .moveToPages(() => pageRowId(this.host.nextId()))
+      .map(({ id, messages }) => ({ id, content: { ...blank, page: { of: this.id, messages } } }));
+  }
+
+  async #decode({ pages, answers, ...content }: RowContent): Promise<void> {
+    const state = { ...content, format: pages ? ABSENT_ENTITY.format : content.format, outbox: ABSENT_ENTITY.outbox };
+    if (pages) {
+      const rows = await Promise.all(pages.map(({ id }) => this.host.context.table.load(id)));
+      this.outbox = new Outbox();
+      for (const [at, reference] of pages.entries()) {
+        const { page } = stateOfRow(rows[at], this.label);
+        if (!page) throw new Error('a row with its unsent messages is missing');
+        this.outbox.addPage(reference, page.messages);
+      }
+    }
+    for (const message of withRevisions(content)) this.#addMessage(message);
+    const inherited = this.answers.filter(({ snapshot }) => snapshot.revision < state.revision);
+    this.answers = inherited.length > 0 ? inherited : unpackAnswers(answers, state);
+    this.state = state;
+  }
+}

@@ -1,0 +1,116 @@
+import type { PendingWrite } from '../../batched-table.ts';
+import { storeUnavailableError } from '../../errors.ts';
+import { isFullError } from '../../full-disk.ts';
+import type { RowContent } from '../../row/state.ts';
+import type { EntityRow, EntityWrite } from '../../store.ts';
+import type { EntityHost, RowLocation } from '../context.ts';
+import type { PendingHistory } from './pending-history.ts';
+import { writeSideRow } from './side-rows.ts';
+
+/** The part of a write that depends on the entity. */
+export interface RowValues extends Pick<EntityWrite, 'status' | 'states' | 'wakeAt' | 'data'> {
+  readonly details?: EntityWrite['details'] | undefined;
+  readonly history?: PendingHistory | undefined;
+  /** The new pages that the row names. They are stored first. */
+  readonly pages?: readonly { readonly id: string; readonly content: RowContent }[] | undefined;
+}
+
+export interface RowCommit {
+  /** There are several only if their records do not fit into one. */
+  readonly writes: RowValues[];
+  /** The pages to delete afterwards. One that stays expires. */
+  unusedPages: readonly string[] | undefined;
+}
+
+export interface WriteListener {
+  readonly isClosed: boolean;
+  written(outcome: 'Committed' | 'Refused' | 'Unknown', error?: unknown): void;
+}
+
+const outdated = () =>
+  storeUnavailableError('another instance has taken the entity over, or the store has lost a write.');
+
+/** Makes the store's calls for one row, one at a time. */
+export class RowWriter implements PendingWrite {
+  readonly id: string;
+  /** The number of writes to the row. It is 0 if there is no row. */
+  revision = 0;
+  /** The clock time at which the store last had that revision. */
+  confirmedAt = -Infinity;
+  readonly #host: EntityHost;
+  readonly #location: RowLocation;
+  readonly #listener: WriteListener;
+  #commit: RowCommit | undefined;
+
+  constructor(host: EntityHost, location: RowLocation, listener: WriteListener) {
+    this.id = location.id;
+    this.#host = host;
+    this.#location = location;
+    this.#listener = listener;
+  }
+
+  get historyBytes(): number {
+    return this.#commit?.writes[0]?.history?.bytes ?? 0;
+  }
+
+  async load(): Promise<EntityRow | undefined> {
+    const row = await this.#host.context.table.load(this.id);
+    this.revision = row?.revision ?? 0;
+    return row;
+  }
+
+  /** Rejects if the store has another revision. */
+  async compare(): Promise<void> {
+    const stored = (await this.#host.context.table.load(this.id))?.revision ?? 0;
+    if (stored < this.revision) this.#host.revalidate();
+    if (stored !== this.revision) throw outdated();
+    this.confirmedAt = this.#host.context.clock.now();
+  }
+
+  write(commit: RowCommit): void {
+    const { table } = this.#host.context;
+    const pages = commit.writes[0]?.pages?.map(({ id, content }) => this.#writePage(id, content));
+    this.#commit = commit;
+    if (!pages) return table.write(this);
+    Promise.all(pages).then(
+      () => table.write(this),
+      (error: unknown) => this.#listener.written('Refused', error),
+    );
+  }
+
+  take(): EntityWrite | undefined {
+    const values = this.#commit?.writes[0];
+    if (!values || this.#listener.isClosed) return undefined;
+    const { id, shard, token } = this.#location;
+    const { status, states, wakeAt, data, details } = values;
+    const history = values.history?.write;
+    if (history?.put.length && !this.#host.context.table.keepsHistory)
+      return void this.#listener.written('Refused', storeUnavailableError('it has stopped keeping history.'));
+    const revision = this.revision + 1;
+    const write = details
+      ? { id, shard, token, revision, status, states, wakeAt, data, details }
+      : { id, shard, token, revision, status, states, wakeAt, data };
+    return history ? Object.assign(write, { history }) : write;
+  }
+
+  committed(isStored: boolean): void {
+    if (!isStored || this.#listener.isClosed) return this.#listener.written('Refused', outdated());
+    const commit = this.#commit as RowCommit;
+    const { data, wakeAt } = commit.writes.shift() as RowValues;
+    this.revision = data ? this.revision + 1 : 0;
+    this.confirmedAt = this.#host.context.clock.now();
+    if (wakeAt) this.#host.wakeBy(wakeAt);
+    if (commit.writes.length > 0) return this.write(commit);
+    this.#commit = undefined;
+    if (commit.unusedPages?.length) void Promise.allSettled(commit.unusedPages.map((id) => this.#writePage(id, null)));
+    this.#listener.written('Committed');
+  }
+
+  failed(error: unknown): void {
+    this.#listener.written(isFullError(error) ? 'Refused' : 'Unknown', error);
+  }
+
+  #writePage(id: string, content: RowContent | null): Promise<void> {
+    return writeSideRow(this.#host, { ...this.#location, id }, content);
+  }
+}

@@ -1,0 +1,128 @@
+import { isSynodError, SynodError } from '@synod/protocol';
+import { describeError } from '@synod/protocol/internal';
+import { entityStrandedError } from '../../errors.ts';
+import type { EntityOperation, NumberedRequest } from '../../requests.ts';
+import { WAKE_AHEAD_MS } from '../../row/retention.ts';
+import { entityStatusOf, firstTimerOf, versionOf } from '../../row/state.ts';
+import { unpackArgument } from '../../values.ts';
+import type { CachedRow } from '../commit/cached-row.ts';
+import { Driver, type DriverListener } from '../driver/driver.ts';
+import { EntityMachine, type MachineListener } from '../driver/machine.ts';
+import type { StepCause } from '../step/step.ts';
+import { Attempt, type AttemptListener } from './attempt.ts';
+
+/** An entity in memory. It decides when the machine starts; a read alone does not need it. Call its methods in a turn. */
+export class LoadedEntity {
+  readonly row: CachedRow;
+  readonly machine: EntityMachine;
+  readonly driver: Driver;
+  attempt: Attempt | undefined;
+  /** How often in a row the machine has thrown on `entity.undelivered`. */
+  refusedReports = 0;
+  /** The actors of the promises and callbacks that the restore has started again. */
+  repeatedEffects: WeakSet<object> | undefined;
+  readonly #listener: AttemptListener;
+
+  constructor(row: CachedRow, listener: MachineListener & DriverListener & AttemptListener) {
+    this.row = row;
+    this.machine = new EntityMachine(row, listener);
+    this.driver = new Driver(row, this.machine, listener);
+    this.#listener = listener;
+  }
+
+  /** Whether a newer version of the machine has stored it. Its row is left as it is, for the return of that version. */
+  get isStranded(): boolean {
+    return versionOf(this.row.state.actor) > this.row.host.context.version;
+  }
+
+  get canRun(): boolean {
+    return entityStatusOf(this.row.state) === 'active' && !this.isStranded;
+  }
+
+  /** Whether an instance that can run a stranded entity is listed. It may be cut off for now. */
+  get awaitsNewerOwner(): boolean {
+    const stored = versionOf(this.row.state.actor);
+    return this.isStranded && this.row.host.context.ownership().members.some(({ version }) => version >= stored);
+  }
+
+  /** Why an event must wait. */
+  get obstacle(): string | undefined {
+    return this.attempt?.isWaiting ? 'processes have died while it ran, so it waits for its turn to start.' : undefined;
+  }
+
+  /** @throws SynodError `ENTITY_UNREADABLE`, `ENTITY_PARKED`. */
+  checkUsable(): void {
+    const { row } = this;
+    if (row.damage) throw row.damage;
+    if (this.isStranded) throw entityStrandedError(row.label, versionOf(row.state.actor), row.host.context.version);
+  }
+
+  /** Takes the steps of the timers, results and messages that wait now. */
+  async catchUp(): Promise<void> {
+    const { machine, driver } = this;
+    for (let left = machine.cell?.inputs ?? 0; left > 0; left--) {
+      machine.take(machine.cell?.takeInput());
+      if (machine.cell?.awaitsCommit) await driver.commit();
+    }
+  }
+
+  /** @throws SynodError `EVENT_REFUSED` if the machine throws on its input. */
+  async create(request: NumberedRequest): Promise<void> {
+    const { operation } = request;
+    const { revision } = this.row.state;
+    const input = operation.input && unpackArgument(operation.input);
+    // The receipt of a message is stored with the step of its event.
+    const failure = await this.#startMachine(input, operation.sender ? { operation } : { request });
+    if (!failure) return;
+    // If a step was stored and undone, some of its actions have run.
+    const [cause, definite] = [failure.error, revision === this.row.state.revision];
+    if (definite && isSynodError(cause, 'ENTITY_BUSY')) throw cause;
+    const text = `The entity ${this.row.label} was not created: ${describeError(cause)}`;
+    throw new SynodError('EVENT_REFUSED', text, { cause, definite });
+  }
+
+  /** Starts the machine, unless it cannot run or has an `obstacle`. `isForMessage`: a repeated message is about to arrive. */
+  async start(isForMessage = false, operation?: EntityOperation): Promise<void> {
+    const { row, machine } = this;
+    if (this.driver.isClosed) return;
+    const { isBusy, attempts } = row.state;
+    const isUnfinished = isBusy || !!attempts?.deaths || firstTimerOf(row.state) < row.now;
+    if (this.canRun && (isForMessage || (isUnfinished && !machine.isRunning))) {
+      if (!this.attempt || this.attempt.isOver) this.attempt = new Attempt(this, this.#listener);
+      if (this.attempt.isWaiting) return;
+      await this.attempt.count(isForMessage);
+    }
+    if (this.canRun && !machine.isRunning) await this.restore(operation);
+  }
+
+  /** Starts the machine if its row has work in progress, or a timer that is due soon. */
+  async startIfDue(): Promise<void> {
+    const { row } = this;
+    const isDue = () => this.canRun && firstTimerOf(row.state) <= row.now + WAKE_AHEAD_MS;
+    // While a row has unsent messages, its `wakeAt` does not show its timers.
+    const hasHiddenTimer = row.unsent > 0 && firstTimerOf(row.state) < Infinity;
+    if (isDue() || hasHiddenTimer || row.state.isBusy) await this.start();
+    // A migration may have moved the timer, and the row must not stay due.
+    if (isDue()) this.machine.storeRestored();
+  }
+
+  /** Restores the stored machine, and fires its overdue timers. If the restore fails, an active entity is parked. */
+  async restore(operation?: EntityOperation): Promise<void> {
+    const { row, machine } = this;
+    const failure = await this.#startMachine(undefined, { operation });
+    if (isSynodError(failure?.error, 'NAME_TAKEN')) throw failure.error;
+    if (failure && row.state.actor?.snapshot.status === 'active') machine.park(failure.error);
+    await this.catchUp();
+    if (row.state.isBusy) this.repeatedEffects = new WeakSet(machine.cell?.effects);
+  }
+
+  async #startMachine(input: unknown, origin: Pick<StepCause, 'request' | 'operation'>) {
+    const errors: unknown[] = [];
+    if (!this.driver.isClosed)
+      this.machine.start(input, { ...origin, resolve() {}, reject: (error) => errors.push(error) });
+    await this.driver.commit();
+    if (errors.length === 0) return undefined;
+    this.machine.kill();
+    return { error: errors[0] };
+  }
+}

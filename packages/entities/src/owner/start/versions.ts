@@ -1,0 +1,65 @@
+import { entityParkedError } from '../../errors.ts';
+import { idOfRow } from '../../ids.ts';
+import type { EntityOperation } from '../../requests.ts';
+import { isStale } from '../../row/details.ts';
+import { newSecretNames } from '../../row/recording.ts';
+import { type EntityView, viewOf } from '../../row/view.ts';
+import { requestEntry } from '../step/entries.ts';
+import type { LoadedEntity } from './loaded-entity.ts';
+
+// Migrates, parks and resumes an entity that another version of its machine has stored.
+
+const currentView = ({ row }: LoadedEntity): EntityView | null =>
+  row.state.actor && viewOf(row.host.context, idOfRow(row.id), row.state.actor);
+
+function unpark({ machine, driver }: LoadedEntity, operation?: EntityOperation): Promise<void> {
+  machine.change({ error: null, parkedBy: undefined }, requestEntry('resumed', operation));
+  return driver.commit();
+}
+
+/** Resumes an entity that a newer version has parked without migrating it. */
+export async function resumeAfterRollback(entity: LoadedEntity): Promise<void> {
+  const { error, parkedBy = 0 } = entity.row.state;
+  if (error !== null && parkedBy > entity.row.host.context.version) await unpark(entity);
+}
+
+export async function resumeEntity(entity: LoadedEntity, operation: EntityOperation): Promise<void> {
+  const { row, machine } = entity;
+  if (row.state.error === null) return;
+  await unpark(entity, operation);
+  await entity.restore();
+  machine.storeRestored(operation);
+  if (row.state.error !== null) throw entityParkedError(row.label, row.state.error);
+}
+
+/** Parks an entity that does not fit the machine, so that lists show it. A watcher needs migrated timers and invokes to run. */
+export async function prepareRead(entity: LoadedEntity, isWatch: boolean): Promise<void> {
+  const view = entity.canRun && !entity.machine.isRunning && currentView(entity);
+  if (!view) return;
+  if (view.mismatch !== undefined) entity.machine.park(view.mismatch);
+  else if (isWatch && view.actor !== entity.row.state.actor) await entity.start();
+}
+
+/** Stores the migrated record, and renews the columns and deadlines that depend on the options. */
+export async function migrateEntity(entity: LoadedEntity, operation: EntityOperation): Promise<void> {
+  const { row, driver } = entity;
+  const { context } = row.host;
+  await storeMigrated(entity, operation);
+  await driver.commit();
+  if (isStale(context, context.table, row))
+    row.note(newSecretNames(row.state, context.redact) ?? {}, { entry: { kind: 'start' } });
+}
+
+/** The timers of a migrated entity start later, as for any sleeping one. */
+async function storeMigrated(entity: LoadedEntity, operation: EntityOperation): Promise<void> {
+  const { row, machine } = entity;
+  const view = currentView(entity);
+  if (!view || view.actor === row.state.actor) return;
+  // The migration that parked it has been repaired.
+  if (row.state.error?.startsWith('SNAPSHOT_MISMATCH')) await unpark(entity, operation);
+  if (row.state.error !== null) return;
+  if (!machine.isRunning && !view.hasEffects && !row.state.isBusy)
+    return machine.change({ actor: view.actor }, requestEntry('migrated', operation));
+  await entity.start(false, operation);
+  machine.storeRestored(operation);
+}

@@ -1,0 +1,68 @@
+import { isSynodError } from '@synod/protocol';
+import { describeError } from '@synod/protocol/internal';
+import type { JournalCause, JournalFailure } from '@synod/runtime/internal/hosting';
+import type { NumberedRequest } from '../../requests.ts';
+import { redactedError } from '../../row/details.ts';
+import { type EntityState, type FailedRequest, MAX_REQUEST_AGE_MS } from '../../row/state.ts';
+import { childPathOf, type PromiseFailures } from '../../row/unfinished.ts';
+import type { RowView } from '../context.ts';
+import { failureEntry } from './entries.ts';
+
+const MAX_FAILED_REQUESTS = 16;
+
+/** A row keeps the errors of this many promises, each up to this length. */
+const [MAX_FAILURES, MAX_ERROR_LENGTH] = [8, 300];
+
+/** Counts the results among the causes of a row's next step. With `thrown`, that step has failed. */
+export function failuresAfter(
+  { state, host }: RowView,
+  causes: readonly JournalCause[],
+  thrown?: JournalFailure,
+): PromiseFailures | undefined {
+  let all = state.failures;
+  for (const { child, target, event } of causes) {
+    if (child === undefined || !state.actor) continue;
+    const id = childPathOf(target, child);
+    const failures = 1 + (all?.find((each) => each.id === id)?.failures ?? 0);
+    all = all?.filter((each) => each.id !== id);
+    if (!thrown && !event.type.startsWith('xstate.error.')) continue;
+    const text = redactedError(state.actor, describeError((thrown ?? event).error), host.context.redact);
+    all = [...(all ?? []), { id, error: text.slice(0, MAX_ERROR_LENGTH).toWellFormed(), failures }].slice(
+      -MAX_FAILURES,
+    );
+  }
+  return all;
+}
+
+/** A request that fails leaves no receipt, so it fails again if its answer is lost. Returns undefined for such a repetition. */
+function withFailedRequest(
+  { failedRequests = [] }: EntityState,
+  request: NumberedRequest,
+  now: number,
+): readonly FailedRequest[] | undefined {
+  const { sender, key = '' } = request.operation;
+  const [caller, sequence] = sender ? [key, 0] : [request.caller, request.sequence];
+  if (failedRequests.some((each) => each[0] === caller && each[1] >= sequence)) return undefined;
+  const others = failedRequests.filter((each) => each[0] !== caller && each[2] > now - MAX_REQUEST_AGE_MS);
+  return [...others.slice(1 - MAX_FAILED_REQUESTS), [caller, sequence, now]];
+}
+
+/** What a row stores of a failed step: its record, and the error of a promise whose result has caused it. */
+export function noteOfFailure(
+  row: RowView,
+  failure: JournalFailure,
+  request: NumberedRequest | undefined,
+  now: number,
+) {
+  const { error, cause } = failure;
+  const failedRequests = request && withFailedRequest(row.state, request, now);
+  // A step that has to wait for space is tried again.
+  const isRecorded = row.isRecording && !isSynodError(error, 'ENTITY_BUSY') && (!request || !!failedRequests);
+  const isCounted = cause?.kind === 'result' && row.host.spaceRulesOf(row.id).makesOptionalWrites;
+  if (!row.state.actor || !(isRecorded || isCounted)) return undefined;
+  const change: Partial<EntityState> = {
+    ...(isRecorded && failedRequests && { failedRequests }),
+    ...(isCounted && { failures: failuresAfter(row, [cause], failure) }),
+  };
+  return { change, reason: isRecorded ? { entry: failureEntry(error, cause, request?.operation) } : undefined };
+}

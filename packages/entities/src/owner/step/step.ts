@@ -1,0 +1,163 @@
+import type { ActorStep, JournalReceipt } from '@synod/runtime/internal/hosting';
+import type { ActorRecord } from '@synod/statechart/internal/host';
+import type { HistoryEntry } from '../../history/format.ts';
+import type { EntityOperation, NumberedRequest, StoredOutcome } from '../../requests.ts';
+import { answersAfter, type KeptAnswer, NO_ANSWERS } from '../../row/answers.ts';
+import { stampTimes } from '../../row/details.ts';
+import { type MarkedRecord, type RecordedChange, recordChange } from '../../row/recording.ts';
+import { type EntityDraft, type EntityState, type OutboxMessage, versionOf } from '../../row/state.ts';
+import { packTransient } from '../../values.ts';
+import type { RowView } from '../context.ts';
+import { errorTextOf, requestEntry, stepEntry } from './entries.ts';
+import { failuresAfter } from './failures.ts';
+import { checkSize } from './limits.ts';
+import { recordRequest, withoutReceipt } from './receipts.ts';
+
+// Each function here maps a row and an input to a `Step`. None changes its arguments, reads a clock or calls the store.
+
+/** Everything that follows from one input. The driver stores it first, and then carries it out. */
+export interface Step {
+  /** A `note` keeps the revision, so that no caller or watcher sees it. */
+  readonly kind: 'step' | 'undo' | 'note';
+  readonly state: EntityState;
+  /** The encoded `state`, if the step has needed it. */
+  readonly packed: Uint8Array | undefined;
+  readonly history: readonly MarkedRecord[];
+  /** The earlier snapshots for callers that may repeat their requests. */
+  readonly answers: readonly KeptAnswer[];
+  /** The messages that enter the outbox, and those that leave it. */
+  readonly messages: readonly OutboxMessage[];
+  readonly removed: readonly OutboxMessage[];
+  /** The machine's actions, promises and emitted events, and the answer to its caller. */
+  readonly effects: ActorStep | undefined;
+  /** Set if an action may still throw. */
+  readonly undo: StepUndo | undefined;
+}
+
+/** The cause of a step, which is stored with it. The step's effects may lead to further steps with the same cause. */
+export interface StepCause extends JournalReceipt {
+  readonly request?: NumberedRequest | undefined;
+  /** The request for the history, if it gets no receipt. */
+  readonly operation?: EntityOperation | undefined;
+  /** The message that the event `entity.undelivered` reports. */
+  readonly undelivered?: OutboxMessage | undefined;
+  /** The state after its last step so far, and the outcome of its event. */
+  state?: EntityState | undefined;
+  outcome?: StoredOutcome | undefined;
+}
+
+export interface MachineInput {
+  readonly effects: ActorStep;
+  readonly cause: StepCause | undefined;
+  readonly messages: readonly OutboxMessage[];
+  /** The record from which the step began, if the row has an older one. */
+  readonly migrated: ActorRecord | undefined;
+}
+
+/** The data with which a stored step is taken back. */
+export interface StepUndo extends Pick<StepCause, 'request' | 'undelivered'>, Pick<MachineInput, 'migrated'> {
+  readonly before: EntityState;
+  /** The step's entry in the history, and its sequence number. */
+  readonly entry: HistoryEntry | undefined;
+  readonly sequence: number;
+  readonly error?: unknown;
+}
+
+const NONE: readonly never[] = [];
+
+// On Node 20, a spread of a spread gets a new hidden class, which slows down every reader.
+const draftOf = (state: EntityState, change?: Partial<EntityState>): EntityDraft => Object.assign({}, state, change);
+
+/** Returns the records that lead to `draft`, and sets its `history`. A creation or a deletion discards the earlier ones. */
+function historyOf(row: RowView, draft: EntityDraft, reason: RecordedChange | undefined, now: number) {
+  if (draft.history && !(draft.actor && row.state.actor))
+    draft.history = { ...draft.history, first: draft.history.next, oldestAt: null, digest: null };
+  return reason && draft.actor && row.isRecording
+    ? recordChange(draft, row.state, reason, row.host.context, now)
+    : NONE;
+}
+
+function reasonOf({ actor }: EntityState, { effects, cause, migrated }: MachineInput): RecordedChange {
+  const operation = cause?.request?.operation ?? cause?.operation;
+  if (!actor) return { entry: requestEntry('created', operation) };
+  const isMigration = effects.isRestore || versionOf(migrated ?? actor) < versionOf(effects.record);
+  return { entry: isMigration ? requestEntry('migrated', operation) : stepEntry(effects, operation), migrated };
+}
+
+/** A transition of the machine. @throws SynodError `ENTITY_TOO_LARGE`, `ENTITY_BUSY`. */
+export function machineStep(row: RowView, input: MachineInput, now: number): Step {
+  const { effects, cause, messages, migrated } = input;
+  const before = row.state;
+  const isFirst = !cause?.state;
+  const origin = migrated ? draftOf(before, { actor: migrated }) : before;
+  if (migrated) stampTimes(origin, before, now, false);
+  const state = draftOf(before);
+  state.revision++;
+  state.actor = effects.record;
+  state.isBusy = effects.isBusy;
+  const isChange = effects.hasChanged || effects.causes[0]?.outcome?.taken === true;
+  stampTimes(state, origin, now, isChange && !effects.isRestore);
+  const failures = failuresAfter(row, effects.causes);
+  if (failures) state.failures = failures;
+  if (cause?.request) recordRequest(state, cause.request, now, isFirst, cause.outcome);
+  const reason = row.isRecording ? reasonOf(before, input) : undefined;
+  const history = historyOf(row, state, reason, now);
+  const packed = packTransient(state);
+  checkSize(row, state, packed.length, messages);
+  const answers = isFirst ? answersAfter(row.answers, before, row.host, now) : row.answers;
+  const request = isFirst ? cause?.request : undefined;
+  const undelivered = isFirst ? cause?.undelivered : undefined;
+  const removed = undelivered ? [undelivered] : NONE;
+  const sequence = (state.history?.next ?? 0) - 1;
+  const undo = effects.hasEffects
+    ? { before, request, undelivered, migrated, entry: reason?.entry, sequence }
+    : undefined;
+  return { kind: 'step', state, packed, history, answers, messages, removed, effects, undo };
+}
+
+/** A step that leaves the row as it is, such as a restore or a refusal. */
+export function unstoredStep({ state, answers }: RowView, effects: ActorStep | undefined): Step {
+  const [packed, undo] = [undefined, undefined];
+  return { kind: 'note', state, packed, history: NONE, answers, messages: NONE, removed: NONE, effects, undo };
+}
+
+/** A change to the row's bookkeeping. */
+export function noteStep(row: RowView, change: Partial<EntityState>, now: number, reason?: RecordedChange): Step {
+  const state = draftOf(row.state, change);
+  if (state.actor && state.timedRevision !== state.revision) stampTimes(state, state, now, false);
+  return { ...unstoredStep(row, undefined), state, history: historyOf(row, state, reason, now) };
+}
+
+/** A change to the entity without its machine: it is parked, resumed, migrated or deleted. */
+export function changeStep(
+  row: RowView,
+  change: Partial<EntityState>,
+  now: number,
+  entry: HistoryEntry | undefined,
+  request?: NumberedRequest,
+): Step {
+  const state = draftOf(row.state, change);
+  state.revision++;
+  if (request) recordRequest(state, request, now, true);
+  stampTimes(state, row.state, now, entry?.kind !== 'migrated');
+  const answers = state.actor ? answersAfter(row.answers, row.state, row.host, now) : NO_ANSWERS;
+  return { ...noteStep(row, state, now, entry && { entry }), kind: 'step', answers };
+}
+
+/** Takes back the row's last step. The record of the failure replaces that of the step. */
+export function undoStep(row: RowView, undo: StepUndo, now: number): Step {
+  const { before, request, undelivered, entry, sequence, error } = undo;
+  const { actor, isBusy, updatedAt, enteredAt, failures } = before;
+  // Clients that read the store may have seen the step, and notice a change only by its revision.
+  const revision = row.state.revision + 1;
+  const receipts = request && withoutReceipt(row.state, request);
+  const change = { actor, isBusy, updatedAt, enteredAt, failures, revision, ...receipts };
+  const failed = entry && ({ ...entry, kind: 'failed', outcome: undefined, error: errorTextOf(error) } as const);
+  return {
+    ...noteStep(row, change, now, failed && { entry: failed, replaces: sequence }),
+    kind: 'undo',
+    messages: undelivered ? [undelivered] : NONE,
+    removed: row.outbox?.messages.filter((message) => message.revision === before.revision + 1) ?? NONE,
+    undo,
+  };
+}

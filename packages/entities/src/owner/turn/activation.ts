@@ -1,0 +1,225 @@
+import { isSynodError } from '@synod/protocol';
+import { describeError } from '@synod/protocol/internal';
+import type { Timer } from '@synod/runtime';
+import type { EntityOperation, EntityResult, NumberedRequest } from '../../requests.ts';
+import { wakeTimeOf } from '../../row/state.ts';
+import { CachedRow } from '../commit/cached-row.ts';
+import type { EntityHost, RowLocation } from '../context.ts';
+import type { Remains } from '../driver/driver.ts';
+import { OutboxDelivery } from '../outputs/delivery.ts';
+import { Watchers } from '../outputs/watchers.ts';
+import { LoadedEntity } from '../start/loaded-entity.ts';
+import { resumeAfterRollback } from '../start/versions.ts';
+import type { Step } from '../step/step.ts';
+import { cleanUp, cleanUpDelayOf } from './clean-up.ts';
+import { expireRow } from './expiry.ts';
+import { reportUndelivered } from './operations.ts';
+import { nextTurn, postponeTurn, QueuedWork } from './queue.ts';
+import { isTransient, takeTurn } from './turn.ts';
+
+const MOVING: EntityResult = { retry: 'its shard is moving.', definite: true };
+const NO_WORK: readonly QueuedWork[] = [];
+
+export interface ActivationHost extends EntityHost {
+  closed(activation: EntityActivation, failure: unknown): void;
+}
+
+/** An entity on its owner. It queues requests and tasks, and handles them in groups called turns. */
+export class EntityActivation {
+  readonly row: CachedRow;
+  readonly entity: LoadedEntity;
+  /** The clock time of the last request or step. */
+  usedAt = 0;
+  readonly #host: ActivationHost;
+  readonly #queue: QueuedWork[] = [];
+  readonly #watchers: Watchers;
+  /** Undefined while the entity is idle. */
+  #turn: readonly QueuedWork[] | undefined = NO_WORK;
+  #cleanUpTimer: Timer | undefined;
+  #delivery: OutboxDelivery | undefined;
+  #onUnloaded: (() => void)[] | undefined;
+
+  constructor(host: ActivationHost, location: RowLocation, remains: Remains | undefined) {
+    this.#host = host;
+    this.row = new CachedRow(host, location);
+    this.entity = new LoadedEntity(this.row, this);
+    this.#watchers = new Watchers(this.row);
+    void this.#takeTurns(this.#load(remains));
+  }
+
+  get isClosed(): boolean {
+    return this.entity.driver.isClosed;
+  }
+
+  get isInTurn(): boolean {
+    return this.#turn !== undefined;
+  }
+
+  get isStalled(): boolean {
+    return this.#delivery?.isStalled ?? false;
+  }
+
+  get firstOperation(): EntityOperation | undefined {
+    return this.#queue[0]?.request?.operation;
+  }
+
+  /** When this instance has work for the entity. Unlike the row's column, it omits stalled messages and work for other versions. */
+  get wakeAt(): number | null {
+    const { state, unsent, damage } = this.row;
+    if (this.entity.driver.writer.revision === 0 || damage) return null;
+    if (unsent > 0 && !this.isStalled) return 0;
+    return (state.actor ? this.entity.canRun : unsent === 0) ? wakeTimeOf(state, 0) : null;
+  }
+
+  /** Whether the entity has no work until the wall-clock time `time`, and so can be evicted. */
+  isIdleUntil(time: number): boolean {
+    if (this.#turn || this.#watchers.isWatched || this.entity.attempt?.isOver === false) return false;
+    return (this.wakeAt ?? Infinity) > (this.row.state.actor ? time : 0);
+  }
+
+  request(request: NumberedRequest, settle: (result: EntityResult) => void): void {
+    const { type, after = 0 } = request.operation;
+    if (type !== 'poll') return this.#enqueue(new QueuedWork(this.row, request, settle));
+    const read = () => this.inTurn({ ...request, caller: '', operation: { type: 'watch' } });
+    void this.#watchers.poll(after, read).then(settle);
+  }
+
+  inTurn(work: NumberedRequest | (() => unknown)): Promise<EntityResult> {
+    return new Promise((settle) => this.#enqueue(new QueuedWork(this.row, work, settle)));
+  }
+
+  schedule(): void {
+    if (this.#turn) return;
+    this.#turn = NO_WORK;
+    void this.#takeTurns(undefined);
+  }
+
+  /** Starts the due work of a row that the store has reported at a revision. */
+  wake(revision: number): Promise<unknown> {
+    const { row, entity } = this;
+    return this.inTurn(async () => {
+      if (revision > entity.driver.writer.revision) await entity.driver.confirm();
+      if (row.state.actor) await entity.startIfDue();
+      else if (entity.driver.writer.revision > 0) await expireRow(row);
+      await this.#cleanUp();
+    });
+  }
+
+  /** Closes it if the store has another revision. */
+  verify(): Promise<unknown> {
+    return this.inTurn(() => this.entity.driver.confirm());
+  }
+
+  /** Finishes the queued requests, stores the last steps, and closes. */
+  drain(): Promise<void> {
+    return new Promise((resolve) => {
+      this.#onUnloaded = [...(this.#onUnloaded ?? []), resolve];
+      if (this.isClosed) resolve();
+      this.entity.driver.send({ type: 'Drain' });
+    });
+  }
+
+  /** Unloads the entity at once. Unanswered requests are retried by their callers, unless `failure` is permanent. */
+  close(failure?: unknown): void {
+    this.entity.driver.send({ type: 'Close' }, failure);
+  }
+
+  keepFirstRequest(): void {
+    for (const work of this.#queue.splice(1)) work.settle(MOVING);
+  }
+
+  queueStop(): void {
+    const stop = () => {
+      void this.entity.machine.cell?.stopNow();
+      this.entity.attempt?.clear();
+    };
+    this.#queue.push(new QueuedWork(this.row, stop, () => {}));
+    this.schedule();
+  }
+
+  unload(failure: unknown): void {
+    this.entity.attempt?.close();
+    this.#cleanUpTimer?.cancel();
+    this.#delivery?.close();
+    this.#watchers.close();
+    this.#host.closed(this, failure);
+    const final = isSynodError(failure) && !isTransient(failure) && { error: failure };
+    const retry = failure ? { retry: describeError(failure) } : MOVING;
+    for (const work of [...(this.#turn ?? []), ...this.#queue.splice(0)])
+      work.settle(final || { ...retry, definite: !work.hasBegun });
+    for (const resolve of this.#onUnloaded ?? []) resolve();
+  }
+
+  admitted(): void {
+    void this.inTurn(() => this.entity.start());
+    // A waiting `entity.undelivered` may be the harmful work, so it must run while the entity is watched.
+    this.#delivery?.retryNow();
+  }
+
+  /** `isLoaded`: an earlier owner may have tried the messages. */
+  publish({ kind, state, messages }: Pick<Step, 'kind' | 'state' | 'messages'>, isLoaded = false): void {
+    if (kind === 'undo') return this.#watchers.undone(state.revision);
+    this.#watchers.add(state);
+    if (!this.#cleanUpTimer) this.#setCleanUpTimer();
+    this.usedAt = this.#host.context.clock.now();
+    if (this.entity.attempt?.isOver === false) this.entity.attempt.progressed();
+    for (const message of messages) {
+      this.#delivery ??= new OutboxDelivery(
+        this,
+        (...rejection) =>
+          new Promise((resolve) => this.inTurn(() => reportUndelivered(this.entity, ...rejection).then(resolve))),
+      );
+      this.#delivery.add(message, isLoaded);
+    }
+  }
+
+  #enqueue(work: QueuedWork): void {
+    if (!this.entity.driver.takesWork) return work.settle(MOVING);
+    this.#queue.push(work);
+    this.schedule();
+  }
+
+  async #load(remains: Remains | undefined): Promise<void> {
+    const { row, entity } = this;
+    await entity.driver.activate(remains);
+    // A row without its fence serves only a deletion.
+    if (entity.driver.remains.chart.context.owesFence) return;
+    this.publish({ kind: 'step', state: row.state, messages: row.outbox?.messages ?? [] }, true);
+    await resumeAfterRollback(entity);
+  }
+
+  async #takeTurns(loading: Promise<void> | undefined): Promise<void> {
+    const { row, entity } = this;
+    const { driver, machine } = entity;
+    let isForMigration = false;
+    try {
+      // The other requests of the batch join the first turn.
+      await loading;
+      while (!driver.isClosed && (this.#queue.length > 0 || row.hasWrites || machine.cell?.inputs)) {
+        if (loading && this.firstOperation) isForMigration = this.firstOperation.isMigration === true;
+        this.#turn = nextTurn(this.#queue, machine.isRunning);
+        const obstacle = await takeTurn(entity, this.#turn, this.#watchers);
+        if (obstacle) postponeTurn(this.#turn, this.#queue, obstacle);
+        driver.isConfirmed = false;
+        if (!driver.takesWork && this.#queue.length === 0) driver.send({ type: 'QueueEmpty' });
+      }
+    } catch (error) {
+      return this.close(error);
+    }
+    this.#turn = undefined;
+    const isUnwanted = row.state.actor ? isForMigration : row.unsent === 0;
+    if (isUnwanted && this.isIdleUntil(0)) this.close();
+  }
+
+  /** Each further round has its own turn, so that requests get through. */
+  async #cleanUp(): Promise<void> {
+    if (await cleanUp(this.entity)) void this.inTurn(() => this.#cleanUp());
+    this.#cleanUpTimer?.cancel();
+    this.#setCleanUpTimer();
+  }
+
+  #setCleanUpTimer(): void {
+    const ms = cleanUpDelayOf(this.entity);
+    this.#cleanUpTimer = ms < Infinity ? this.#host.context.clock.setTimer(() => this.wake(0), ms) : undefined;
+  }
+}

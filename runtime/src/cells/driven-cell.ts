@@ -1,0 +1,293 @@
+import { type Address, address, type Message, nodeOf, SynodError } from '@synod/protocol';
+import { describeError, durableRecord, isSentBeforeDurable } from '@synod/protocol/internal';
+import { type HostedTimer, hasEffects, StepTransaction, type Versions } from '@synod/statechart/internal/host';
+import type { AnyStateMachine, EventObject } from 'xstate';
+import type { Timer } from '../clock.ts';
+import type { SystemInternals } from '../create-host.ts';
+import type { ArrivedMessage } from '../mailbox.ts';
+import type { Directive } from '../supervision.ts';
+import { actorEndedError, actorParkedError, nameTakenError, notStoredError } from '../system-errors.ts';
+import { SYSTEM_ACTOR } from '../watches.ts';
+import { ActorCell, actorFieldChanges, causeOfEffect, type StepCause } from './actor-cell.ts';
+import { ActorStep, isPromise } from './actor-step.ts';
+import type { ActorJournal, JournalReceipt } from './journal.ts';
+import type { CellOptions } from './types.ts';
+
+export interface CellDriver extends Pick<ActorJournal, 'ownAddress' | 'isLeaving' | 'read' | 'matches'> {
+  /** Called when the cell has new `inputs`. The driver must not take them during this call. */
+  wake?(): void;
+}
+
+/**
+ * Gives a machine an address, a trace and a supervisor, but takes no step by itself and has no storage. Its driver passes
+ * each step to `prepare`, stores it, calls `runEffects` if it has any, and then `finish`. System snapshots leave it out.
+ */
+export class DrivenCell extends ActorCell {
+  readonly defersEffects = true;
+  /** Unloading and restoring the actor must be invisible to its machine. */
+  readonly restoresSilently = true;
+  readonly #driver: CellDriver;
+  readonly #cells: SystemInternals['cells'];
+  protected readonly sender = address(SYSTEM_ACTOR, nodeOf(this.address));
+  #restarting: SynodError | undefined;
+  #isRestartDue = false;
+  #isKilled = false;
+  #hasResult = false;
+  /** The starts of the promises that are left to the actor's next host. */
+  #unstarted: StepTransaction['effects'] | undefined;
+
+  constructor(
+    { host, cells }: Pick<SystemInternals, 'host' | 'cells'>,
+    at: Address,
+    machine: AnyStateMachine,
+    { driver, input, version, migrate }: Versions & { readonly input: unknown; readonly driver: CellDriver },
+  ) {
+    super(host, at, machine, { input, version, migrate, hostFields: false } as CellOptions);
+    this.#driver = driver;
+    this.#cells = cells;
+  }
+
+  /** The actors of its promises, callbacks and observables. */
+  get effects(): object[] {
+    return [...(this.live?.living ?? [])].filter(hasEffects);
+  }
+
+  /** The actors of the promises that run, or will once their step is stored. */
+  get promises(): object[] {
+    const isLeft = (actor: object) => this.#unstarted?.some((each) => each.actor === actor);
+    return [...(this.live?.living ?? [])].filter((actor) => isPromise(actor) && !isLeft(actor));
+  }
+
+  /** The number of timers, results, messages and restarts that wait for `takeInput`. */
+  get inputs(): number {
+    return this.phase === 'running' ? this.mailbox.length : Number(this.#isRestartDue && !this.hasEnded);
+  }
+
+  /** Whether a promise has settled since the last input and effects. Its result comes before events that already wait. */
+  get hasResult(): boolean {
+    return this.#hasResult && this.inputs > 0;
+  }
+
+  /** Whether its last step must be carried out before the next, so that the events of effects come first. */
+  get awaitsCommit(): boolean {
+    return this.isHeld;
+  }
+
+  register(): void {
+    if (this.#cells.has(this.name)) throw nameTakenError(this.name, nodeOf(this.address));
+    this.#cells.set(this.name, this).services.add(this.name);
+    this.host.started(this.name);
+  }
+
+  /** Call `remove` if it throws, or rejects `spawn`. Without `spawn`, a failed step leads to restarts. */
+  takeFirst(spawn?: StepCause['spawn']): ActorStep {
+    if (this.hasEnded) throw actorEndedError(this.address);
+    const record = this.#driver.read();
+    this.recovered = record !== undefined;
+    return new ActorStep(this.instantiate(0, record)(), { start: { record }, spawn });
+  }
+
+  takeInput(): ActorStep | undefined {
+    if (this.phase !== 'running') return this.inputs > 0 ? this.#restart() : undefined;
+    const entry = this.mailbox.shift();
+    this.#hasResult = false;
+    return entry?.kind === 'task'
+      ? (entry.run() as ActorStep | undefined)
+      : entry && this.take(entry as ArrivedMessage);
+  }
+
+  /** Rejects the receipt at once if the machine does not run, because restarts may keep failing for half a minute. */
+  takeEvent(message: Message, receipt: JournalReceipt): ActorStep | undefined {
+    const { tracer, instruments } = this.host;
+    const [from, to] = [this.sender, this.address];
+    if (this.isParked) return void receipt.reject(actorParkedError(to, this.failure?.error));
+    if (this.phase !== 'running') return void receipt.reject(this.hasEnded ? actorEndedError(to) : this.#restarting);
+    const id = tracer.tick();
+    if (tracer.watched) {
+      tracer.record({ type: 'send', id: tracer.idOf(id), from, to, message });
+      tracer.record({ type: 'deliver', id: tracer.idOf(id), from, to, message: message.type });
+    }
+    const traceparent = instruments.spans?.sending(to, message, undefined);
+    return this.take({ kind: 'message', id, from, to, message, traceparent, receipt });
+  }
+
+  /** Starts the promises that were left to the next host. Call it before an event, which could stop them. */
+  takeLeftPromises(): ActorStep | undefined {
+    const starts = this.#unstarted?.filter(({ actor }) => this.live?.living.has(actor));
+    this.#unstarted = undefined;
+    const transaction = starts && this.live?.transact((step) => step.effects.push(...starts));
+    return transaction && new ActorStep(transaction, {});
+  }
+
+  runEffects(step: ActorStep): ActorStep {
+    if (step.isWritten) this.#traceWrite();
+    // Once the effects of an event have run, it can no longer be refused.
+    const cause = step.previous ? { entry: step.cause.entry } : step.cause;
+    return new ActorStep(this.live?.runEffects(step.transaction) ?? new StepTransaction(), cause, step);
+  }
+
+  /** Returns the result of `store`, if the step must be stored. A step that has a `failure` afterwards goes to `undo`. */
+  prepare<T>(step: ActorStep, store: (step: ActorStep) => T | undefined): T | undefined {
+    const { transaction, receipt } = step;
+    const { live } = this;
+    this.#isKilled ||= this.hasEnded;
+    if (!live || transaction.failure) return undefined;
+    for (const actor of live.living) step.isBusy ||= hasEffects(actor) && !transaction.stopped.includes(actor);
+    const saved = (record: ActorStep['record']) => {
+      step.record = record;
+      return store(step);
+    };
+    transaction.isDirty = step.mustBeSaved;
+    const stored = step.mustBeSaved ? this.saveStep(transaction, saved) : undefined;
+    if (transaction.failure) return undefined;
+    step.isWritten = stored !== undefined;
+    // A waiting input could stop the promises.
+    if (step.isBusy && step.mustBeSaved && this.#driver.isLeaving && this.mailbox.length === 0)
+      this.#unstarted = step.withdrawPromises(live.living) ?? this.#unstarted;
+    const { snapshot } = live;
+    this.phase = 'running';
+    this.waiting = step.hasEffects ? transaction : undefined;
+    this.isHeld = step.hasEffects || snapshot.status !== 'active';
+    if (!step.hasEffects) this.settle(transaction, step.isStart);
+    if (!step.hasEffects && receipt) step.answer = () => receipt.resolve(snapshot);
+    for (const each of transaction.snapshots) this.snapshots.next(each);
+    for (const output of step.outputs) if (isSentBeforeDurable(output)) this.writer.output(output, step.span);
+    return stored;
+  }
+
+  /** Sends the outputs and the answer of a step that is stored and stays. */
+  finish(step: ActorStep): void {
+    if (this.#isKilled) return (step.receipt ?? step.cause.spawn)?.reject(notStoredError());
+    if (step.hasEffects) this.settle(step.transaction, step.isStart);
+    else if (step.isWritten || (step.undone?.isWritten && !step.cause.start)) this.#traceWrite();
+    if (step.transaction.failure) return step.answer?.();
+    for (const output of step.outputs) {
+      const isOwn = output.kind === 'send' && output.to === this.#driver.ownAddress;
+      if (!isOwn && !isSentBeforeDurable(output)) this.writer.output(output, step.span);
+    }
+    step.span?.end();
+    step.cause.spawn?.resolve();
+    step.answer?.();
+  }
+
+  /** Ends the actor if its machine is done. Call it when all its steps are finished. */
+  endIfDone(): void {
+    if (this.isHeld && !this.waiting) void this.stopNow();
+  }
+
+  /** Takes a failed step back, and refuses its event, restarts or parks. Returns the step that gets the machine going again. */
+  undo(step: ActorStep): ActorStep | undefined {
+    const { transaction, undone, previous } = step;
+    const { type, entry, start, spawn } = step.cause;
+    const [{ live }, error] = [this, transaction.failure?.error];
+    const isRefusable = !previous || !transaction.hasStarted;
+    (undone ?? step).span?.end(error);
+    if (this.hasEnded) return undefined;
+    if (live) this.trace?.observer.abandon(live.root as never);
+    if (!live || (start && isRefusable)) {
+      transaction.keep();
+      if (!spawn) return void this.fail(error);
+      step.answer = () => spawn.reject(error);
+      return void super.kill();
+    }
+    this.waiting = undefined;
+    this.isHeld = false;
+    const restart = undone ? live.undo(transaction, undone.transaction) : live.undo(transaction);
+    if (live.snapshot !== this.snapshots.latest) this.snapshots.next(live.snapshot);
+    // A restarted callback may send the same event again, so its restarts are delayed and counted.
+    if (type === undefined || !isRefusable || (restart && !entry)) return void this.fail(error, entry);
+    step.answer = this.refuse(type, error, entry, transaction.hasActed);
+    // An undo cannot take back changes in place, so the actor is restored then.
+    if (!this.#matchesStored()) return entry ? this.#restart() : void this.fail(error);
+    this.retrace(transaction, undone !== undefined);
+    return restart && new ActorStep(restart(), {});
+  }
+
+  /** Ends the actor at once, and frees its name. */
+  remove(): void {
+    this.kill();
+    if (this.#cells.get(this.name) !== this) return;
+    this.host.tracer.record({ type: 'stop', actor: this.address });
+    this.snapshots.complete();
+    this.host.terminated(this.name, 'stopped');
+  }
+
+  override kill(): void {
+    this.#isKilled = true;
+    super.kill();
+  }
+
+  /** An overdue timer comes before the event that has restored the actor, also under a virtual clock. */
+  setTimer(timer: HostedTimer, ms: number): Timer {
+    const post = () => this.post({ kind: 'task', run: () => new ActorStep(this.fire(timer), { isTimer: true }) });
+    if (ms > 0 || this.phase === 'running' || !this.recovered) return this.host.clock.setTimer(post, ms);
+    post();
+    return { cancel() {} };
+  }
+
+  request(step: () => StepTransaction, event: EventObject): void {
+    const { live } = this;
+    const run = () => (this.live === live ? new ActorStep(step(), causeOfEffect(event)) : undefined);
+    this.#hasResult ||= !this.isHeld && String(event.type).startsWith('xstate.promise.');
+    this.post({ kind: 'task', run });
+  }
+
+  protected take(entry: ArrivedMessage): ActorStep {
+    const { traceparent, from, to, message, receipt } = entry;
+    const span = traceparent ? this.host.instruments.spans?.taking(traceparent, from, to, message) : undefined;
+    const transaction = this.receive(entry, (receipt as JournalReceipt | undefined)?.by);
+    const step = new ActorStep(transaction, { type: String(message.type), entry });
+    step.span = span;
+    return step;
+  }
+
+  protected override schedule(): void {
+    if (this.inputs > 0) this.#driver.wake?.();
+  }
+
+  protected begin(): void {
+    this.#isRestartDue = true;
+  }
+
+  protected resume(): void {
+    this.begin();
+  }
+
+  protected override fail(cause: unknown, entry?: ArrivedMessage): void {
+    super.fail(cause, entry);
+    const text = `${this.address} is restarting; try again later. It failed with: ${describeError(cause)}`;
+    this.#restarting = new SynodError('ACTOR_CRASHED', text, { cause });
+    for (const waiting of this.mailbox.drain()) {
+      if (waiting.receipt) waiting.receipt.reject(this.#restarting);
+      else this.post(waiting);
+    }
+  }
+
+  /** The driver reports that the actor is parked. */
+  protected override reportCrash(error: unknown, directive: Directive): void {
+    if (directive !== 'park') super.reportCrash(error, directive);
+  }
+
+  #restart(): ActorStep {
+    this.#isRestartDue = false;
+    this.phase = 'backingOff';
+    this.release();
+    try {
+      return this.takeFirst();
+    } catch (error) {
+      return new ActorStep(Object.assign(new StepTransaction(), { failure: { error } }), {});
+    }
+  }
+
+  #matchesStored(): boolean {
+    try {
+      return this.#driver.matches?.(this.save()) ?? true;
+    } catch {
+      return false;
+    }
+  }
+
+  #traceWrite(): void {
+    if (this.host.tracer.watched) this.host.tracer.record(durableRecord(this.address, actorFieldChanges(undefined)));
+  }
+}
