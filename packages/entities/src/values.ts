@@ -3,7 +3,6 @@ import { unpackText } from '@synod/runtime/internal';
 import { StorageDecoder, StorageEncoder, type ValueTraits } from '@synod/statechart/internal/host';
 import { Packr } from 'msgpackr';
 import { entityInvalidError, entityTooLargeError } from './errors.ts';
-import { SmallPacker } from './pack-small.ts';
 import { TRAITS_TYPE } from './releases/hosts.ts';
 
 /** Maximum size of an event, input or entity in bytes. The row limit is higher, to leave space for metadata. */
@@ -11,15 +10,12 @@ export const MAX_VALUE_BYTES = 1_000_000;
 
 // With `useRecords`, plain objects and Maps keep their types when decoded, as in the runtime's storage.
 const packr = new Packr({ useRecords: true, moreTypes: true, useBigIntExtension: true, copyBuffers: true });
-const smallPacker = new SmallPacker(packr);
 
-/** Copies the result, which would otherwise share its memory with other results. */
-export const packBytes = (value: unknown): Uint8Array => new Uint8Array(packTransient(value));
+/** Copies the result, which would otherwise be a Buffer that shares its memory and that no transport accepts. */
+export const packBytes = (value: unknown): Uint8Array => new Uint8Array(packr.pack(value));
 
 /** Like `packBytes` without the copy, for bytes that are not kept. */
 export function packTransient(value: unknown): Uint8Array {
-  const small = smallPacker.pack(value);
-  if (small) return small;
   const { buffer, byteOffset, length } = packr.pack(value);
   return new Uint8Array(buffer, byteOffset, length);
 }
