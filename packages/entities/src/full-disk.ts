@@ -2,6 +2,7 @@ import { isSynodError, SynodError } from '@synod/protocol';
 import type { System } from '@synod/runtime';
 import { storageFullError } from '@synod/runtime/internal/hosting';
 import type { EntityOperation } from './requests.ts';
+import type { EntityRow, EntityWrite, HistoryWrite } from './store.ts';
 
 // The rules for a store that has no space. Reads and deletions keep working, so that an operator can make room.
 
@@ -52,3 +53,18 @@ const WITHOUT_SPACE: SpaceRules = {
 
 export const spaceRulesAfter = (lastError: unknown): SpaceRules =>
   isFullError(lastError) ? WITHOUT_SPACE : WITH_SPACE;
+
+/** Whether a write only lets records expire. It may replace the oldest remaining one. */
+const isExpiry = ({ from = 0, put }: HistoryWrite): boolean =>
+  from > 1 && put.every(({ sequence }) => sequence <= from);
+
+/** Whether a full replicated store accepts a write. Its leader decides without reading the row. */
+export const isRemoval = ({ data, status, history }: EntityWrite): boolean =>
+  !data || !status || (!!history && isExpiry(history));
+
+/** Whether a write to the local store needs more space. The tombstone of an entity does not count. */
+export function needsSpace(before: EntityRow | undefined, { data, status, history }: EntityWrite): boolean {
+  if (history && isExpiry(history)) return false;
+  if (history?.put.length) return true;
+  return !!data && (!before || (data.length > before.data.length && (status !== null || before.status === null)));
+}

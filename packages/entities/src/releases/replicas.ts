@@ -2,6 +2,9 @@
 // tell the release of a node. The state remembers it, because a node that is down has no heartbeat.
 
 import type { OwnershipMember } from '@synod/machines/internal/shard-ownership';
+import { profileOf } from '@synod/machines/internal/raft';
+import type { RaftContext } from '@synod/machines/raft';
+import type { EntityWrite } from '../store.ts';
 import * as v from 'valibot';
 import { isUpgraded } from './hosts.ts';
 
@@ -23,6 +26,33 @@ export function noteRelease({ old, newer }: Releases, member: OwnershipMember): 
   return { old: listed(old, !isNewer), newer: newer && listed(newer, isNewer) };
 }
 
-/** Returns the nodes that may still run Synod 0.3.0. */
-export const outdatedNodes = ({ old, newer }: Releases, nodes: readonly string[]): string[] =>
-  nodes.filter((node) => (newer ? !newer.includes(node) : old.includes(node)));
+/** The sender of details has found all replicas upgraded, so a node that joins later counts as upgraded too. */
+export const noteWrites = (releases: Releases, writes: readonly EntityWrite[]): Releases =>
+  releases.newer && writes.some((each) => each.details) ? { ...releases, newer: null } : releases;
+
+export function replicasLimitation({ old, newer }: Releases, peers: () => string[]): string | undefined {
+  if (!newer && old.length === 0) return undefined;
+  const nodes = peers().filter((node) => (newer ? !newer.includes(node) : old.includes(node)));
+  if (nodes.length === 0) return undefined;
+  return `some replicas may run Synod 0.3.0 (${nodes.join(', ')}); start them with this release, or remove them`;
+}
+
+/** A write as 0.3.0 applies it. It still deletes the records from before a rollback. */
+export const limitedWrite = ({ details: _, history, ...write }: EntityWrite): EntityWrite =>
+  history?.from ? { ...write, history: { from: history.from, put: [] } } : write;
+
+/** A node of 0.4.0 exchanges no Raft message with another node until that one has answered this question. */
+const IDENTITY_QUESTION = '~identity:';
+
+/** Returns this node's profile as 0.4.0 reads it, if `question` asks for it. */
+export function answerIdentity(question: string, context: RaftContext, nodes: string[]) {
+  if (!question.startsWith(IDENTITY_QUESTION)) return undefined;
+  const { disk, holds, members } = profileOf(context);
+  const disks = Object.values(members).filter((id) => id !== null);
+  return {
+    disk,
+    holds: holds === 'other data' ? 'local entities' : holds === 'nothing' ? holds : 'log',
+    identity: holds !== 'nothing' && members[context.self] === disk ? disks : [],
+    members: nodes,
+  };
+}

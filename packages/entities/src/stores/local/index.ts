@@ -5,7 +5,7 @@ import { checkDiskSpace } from '../../full-disk.ts';
 import type { EntityStore, EntityTable, StorePart } from '../../store.ts';
 import { dumpTables } from '../sorted/dump.ts';
 import { withSweeps } from '../sorted/history-sweeper.ts';
-import { numberIn, tolerantReader } from '../sorted/keys.ts';
+import { numberEntry, numberIn, tolerantReader } from '../sorted/keys.ts';
 import {
   checkOtherStore,
   hasReplicatedLog,
@@ -35,7 +35,7 @@ async function shardsOf(system: System, name: string, wanted: number): Promise<n
       );
     warnOfUnusedStore(system, name, 'replicated');
   }
-  if (stored === undefined) await storageTableOf(system, name).write([[SHARDS_KEY, Buffer.from(String(wanted))]]);
+  if (stored === undefined) await storageTableOf(system, name).write([numberEntry(SHARDS_KEY, wanted)]);
   return stored ?? wanted;
 }
 
@@ -62,12 +62,13 @@ const open: EntityStore['open'] = async ({ system, name, shards: wanted }) => {
       }),
     commit: (writes) =>
       serially(async () => {
-        const { refused, extra, ...plan } = await read((reader) => planCommit(reader, ownership, writes, 'in rows'));
+        const plan = await read((reader) => planCommit(reader, ownership, writes, 'in rows'));
+        const { refused, extra } = plan;
         const changes = plan.changes.concat(extra.changes);
         if (plan.addsData && plan.growth + extra.growth > 0) checkDiskSpace(system);
         if (changes.length === 0) return refused;
         const current = ownership.members[0]?.version ?? 0;
-        await table.write(current > version ? [...changes, [VERSION_KEY, Buffer.from(String(current))]] : changes);
+        await table.write(current > version ? [...changes, numberEntry(VERSION_KEY, current)] : changes);
         version = Math.max(version, current);
         return refused;
       }),

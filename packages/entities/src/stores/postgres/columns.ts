@@ -4,9 +4,6 @@ import type { EntityDetails, EntityRow, EntityStatus, EntitySummary, EntityWrite
 
 export const safeTime = (time: number): number => Math.min(Math.max(-1, time), Number.MAX_SAFE_INTEGER);
 
-/** The lowest text after `id`. Text has no NUL. */
-export const successor = (id: string | undefined): string => (id === undefined ? '' : `${id}\x01`);
-
 /** Joins the binary data of a statement into one parameter. */
 export class JoinedBytes {
   readonly #parts: Uint8Array[] = [];
@@ -27,14 +24,6 @@ export class JoinedBytes {
 export const DETAIL_COLUMNS = 'updated_at, entered_at, version, error, fields';
 
 export const ROW_COLUMNS = `shard, revision, wake_at, state_hash, id, status, states, data, ${DETAIL_COLUMNS}`;
-
-/** The table `entities` with the columns of schema 2. */
-export const entitiesSql = (schema: string, isMigrated: boolean): string =>
-  isMigrated
-    ? `${schema}.entities`
-    : `(SELECT set_id, shard, revision, wake_at, state_hash, id, status, states, data, NULL::bigint AS updated_at,
-      NULL::bigint[] AS entered_at, NULL::bigint AS version, NULL::text AS error, NULL::jsonb AS fields
-      FROM ${schema}.entities) entities`;
 
 /**
  * The keys are in the order of jsonb, which saves the server a sort for each row.

@@ -1,8 +1,10 @@
 import type { System } from '@synod/runtime';
 import type { PostgresQuery } from '@synod/runtime/internal/postgres';
+import { entitiesSql } from '../../releases/postgres.ts';
 import { MAX_ROW_BYTES, type StorePart } from '../../store.ts';
-import { decodeRecord, decodeRow, entitiesSql, type RecordJson, ROW_JSON, type RowJson, successor } from './columns.ts';
-import { schemaNumberOf } from './migration.ts';
+import { successor } from '../sorted/keys.ts';
+import { decodeRecord, decodeRow, type RecordJson, ROW_JSON, type RowJson } from './columns.ts';
+import { schemaNumberOf } from './version.ts';
 import type { BeginTransaction } from './transaction.ts';
 
 const PAGE = 2_000;

@@ -4,15 +4,16 @@ import { internalsOf } from '@synod/runtime/internal/hosting';
 import {
   connectionsOf,
   createPostgresQuery,
-  type PostgresConnections,
+  BEGIN_BRIEFLY,
   type PostgresPool,
 } from '@synod/runtime/internal/postgres';
 import type { EntityStore } from '../../store.ts';
 import { warnOfHiddenEntities } from '../sorted/node-data.ts';
 import { dumpPostgres } from './dump.ts';
-import { PostgresMigration } from './migration.ts';
+import { PostgresMigration, schema1Limitation } from '../../releases/postgres.ts';
+import { schemaNumberOf } from './version.ts';
 import { JoinedHeartbeats, postgresOwnership } from './ownership.ts';
-import { createScanQuery, type PostgresDatabase } from './query.ts';
+import { createScanQuery } from './query.ts';
 import { restorePostgres } from './restore.ts';
 import { postgresRows } from './rows.ts';
 import { postgresSchema } from './schema.ts';
@@ -33,43 +34,8 @@ export interface PostgresStoreOptions {
 
 const invalid = (message: string) => new SynodError('POSTGRES_INVALID', message);
 
-interface SharedParts {
-  readonly connections: PostgresConnections;
-  readonly database: PostgresDatabase;
-  readonly heartbeats: JoinedHeartbeats;
-  readonly migration: PostgresMigration;
-  readonly transfers: Pick<EntityStore, 'dump' | 'restore'>;
-}
-
-const pools = processWide('postgresStores', () => new WeakMap<PostgresPool, Map<string, SharedParts>>());
-
 /** Stores with the same pool and options act as one. */
-function sharedPartsOf(pool: PostgresPool, schema: string, timeoutMs: number): SharedParts {
-  const connections = connectionsOf(pool);
-  const parts = pools.get(pool) ?? new Map<string, SharedParts>();
-  pools.set(pool, parts);
-  const scanQuery = () => createScanQuery(connections, timeoutMs);
-  const begin = postgresTransactions(connections, timeoutMs);
-  const database = {
-    schema: `"${schema}"`,
-    query: createPostgresQuery(connections, 'rows', timeoutMs),
-    leaseQuery: createPostgresQuery(connections, 'lease', timeoutMs),
-    scanQueries: { search: scanQuery(), groups: scanQuery() },
-  };
-  const key = `${schema} ${timeoutMs}`;
-  const shared: SharedParts = parts.get(key) ?? {
-    connections,
-    database,
-    heartbeats: new JoinedHeartbeats(database),
-    migration: new PostgresMigration(database, schema),
-    transfers: {
-      dump: (system) => dumpPostgres(begin, schema, system),
-      restore: (system, dumped) => restorePostgres(begin, schema, system, dumped),
-    },
-  };
-  parts.set(key, shared);
-  return shared;
-}
+const pools = processWide('postgresStores', () => new WeakMap<PostgresPool, Map<string, EntityStore>>());
 
 /**
  * Stores entities in PostgreSQL, through the app's `pg.Pool`. It opens up to eight connections beyond the pool.
@@ -83,16 +49,37 @@ export function postgresStore(pool: PostgresPool, options: PostgresStoreOptions 
     throw invalid('postgresStore needs a pool, not a client or a URL; pass new pg.Pool({ connectionString }).');
   if (!(timeoutMs >= 1 && timeoutMs < 2 ** 31))
     throw invalid(`timeoutMs is ${timeoutMs}; use 1 to 2,147,483,647 milliseconds.`);
-  const { connections, database, heartbeats, migration, transfers } = sharedPartsOf(pool, schema, timeoutMs);
-  const limitation = `the PostgreSQL schema "${schema}" is still that of Synod 0.3.0. Upgrade all instances, or run the SQL of postgresSchema('${schema}') as its owner.`;
+  const stores = pools.get(pool) ?? new Map<string, EntityStore>();
+  const key = `${schema} ${timeoutMs}`;
+  const store = stores.get(key) ?? createStore(pool, schema, timeoutMs);
+  pools.set(pool, stores.set(key, store));
+  return { ...store };
+}
+
+function createStore(pool: PostgresPool, schema: string, timeoutMs: number): EntityStore {
+  const connections = connectionsOf(pool);
+  const query = createPostgresQuery(connections, 'rows', timeoutMs);
+  const begin = postgresTransactions(connections, timeoutMs);
+  const database = {
+    schema: `"${schema}"`,
+    query,
+    leaseQuery: createPostgresQuery(connections, 'lease', timeoutMs),
+    scanQueries: { search: createScanQuery(connections, timeoutMs), groups: createScanQuery(connections, timeoutMs) },
+  };
+  const heartbeats = new JoinedHeartbeats(database);
+  // At a higher isolation level, an instance that has waited for the lock would not see what another has created.
+  const schemaSql = BEGIN_BRIEFLY + postgresSchema(schema);
+  const migration = new PostgresMigration(schema, () => query(schemaSql));
   return {
-    ...transfers,
+    dump: (system) => dumpPostgres(begin, schema, system),
+    restore: (system, dumped) => restorePostgres(begin, schema, system, dumped),
     async open({ system, name, shards, onReset }) {
       const { warn } = internalsOf(system).host;
       await warnOfHiddenEntities(system, name);
       const release = connections.retain();
       try {
-        await migration.prepare();
+        // The second look notices if another release has created the schema first.
+        if ((await schemaNumberOf(query, schema)) === 0) await query(schemaSql).then(() => schemaNumberOf(query, schema));
         const set = await PostgresSet.open(database, { name, shards, warn, onReset });
         const update = postgresOwnership(set, heartbeats);
         let migrating: Promise<void> | undefined;
@@ -102,7 +89,7 @@ export function postgresStore(pool: PostgresPool, options: PostgresStoreOptions 
           timeoutMs: 2 * timeoutMs,
           ...postgresRows(set),
           ...postgresSearch(set),
-          limitation: () => (set.stored.identity ? undefined : limitation),
+          limitation: () => (set.stored.identity ? undefined : schema1Limitation(schema)),
           async updateOwnership(change) {
             const isFirst = !migrating;
             // Only hosts get here, so a script never migrates.

@@ -11,14 +11,10 @@ const JOIN_MS = 25;
 /** An assignment gets at least this many milliseconds, which is longer than a commit waits for a row. */
 const MIN_WAIT_MS = 750;
 
+type TableColumns = [members: OwnershipMember[], owners: (string | null)[], tokens: number[], versions: number[]];
+
 /** `previous` is the member's stored heartbeat before the update, or null if it had none. Only a plain heartbeat reads it. */
-type OwnershipColumns = [
-  members: OwnershipMember[],
-  owners: (string | null)[],
-  tokens: number[],
-  versions: number[],
-  previous?: number | null,
-];
+type OwnershipColumns = [...TableColumns, previous?: number | null];
 
 interface Heartbeat {
   readonly set: number;
@@ -56,7 +52,7 @@ function heartbeatsSql(schema: string, beats: readonly Heartbeat[]): string {
 /** By the index of a heartbeat, and by the id of a set. */
 type JoinedAnswer = [
   Record<number, number | null> | null,
-  Record<number, [OwnershipMember[], (string | null)[], number[], number[]]> | null,
+  Record<number, TableColumns> | null,
 ];
 
 /** Sends the heartbeats of all sets in one query. */

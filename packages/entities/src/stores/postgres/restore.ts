@@ -6,7 +6,7 @@ import { DURABLE, type PostgresQuery } from '@synod/runtime/internal/postgres';
 import { withoutClients } from '../../routing/members.ts';
 import type { StorePart } from '../../store.ts';
 import { encodedRecordsSql, encodedRowsSql, encodeRecords, encodeRow, JoinedBytes, ROW_COLUMNS } from './columns.ts';
-import { schemaNumberOf } from './migration.ts';
+import { schemaNumberOf } from './version.ts';
 import { postgresSchema } from './schema.ts';
 import type { BeginTransaction } from './transaction.ts';
 
@@ -68,13 +68,10 @@ function insertionOf(schema: string, part: Exclude<StorePart, { type: 'table' }>
         SELECT $1, ${ROW_COLUMNS} FROM (${encodedRowsSql('$2', '$3::bytea')}) r`,
       items: part.rows.map((row) => encodeRow(row, bytes)),
     };
+  const ids = part.records.map(({ id }) => id);
   return {
     sql: `INSERT INTO ${schema}.entity_history SELECT $1, * FROM (${encodedRecordsSql('$2::jsonb', '$3::bytea')}) r`,
-    items: encodeRecords(
-      part.records.map(({ id }) => id),
-      part.records,
-      bytes,
-    ),
+    items: encodeRecords(ids, part.records, bytes),
   };
 }
 

@@ -1,19 +1,19 @@
 import { BEGIN_BRIEFLY, isLockTimeout, sqlText } from '@synod/runtime/internal/postgres';
+import { entitiesSql } from '../../releases/postgres.ts';
 import { type EntityTable, type EntityWrite, type HistoryRow, MAX_ROW_BYTES, type SummaryQuery } from '../../store.ts';
+import { successor } from '../sorted/keys.ts';
 import {
   decodeRecord,
   decodeRow,
   decodeSummary,
   encodeRecords,
   encodeRow,
-  entitiesSql,
   JoinedBytes,
   type RecordJson,
   type RowJson,
   SUMMARY_JSON,
   type SummaryJson,
   safeTime,
-  successor,
 } from './columns.ts';
 import type { PostgresSet } from './set.ts';
 
@@ -60,7 +60,7 @@ async function listAll(set: PostgresSet, { after, limit }: SummaryQuery): Promis
     if (listed.length >= limit || rows.length < size) return listed.slice(0, limit);
   }
   return set.read(
-    () => `SELECT summary FROM unnest('{active,done,parked}'::text[]) status,
+    `SELECT summary FROM unnest('{active,done,parked}'::text[]) status,
       ${schema}.entity_list($1, NULL, status, $2, $3) summary ORDER BY summary::json->>'id' COLLATE "C" LIMIT $3`,
     set.id,
     from,
@@ -71,7 +71,7 @@ async function listAll(set: PostgresSet, { after, limit }: SummaryQuery): Promis
 function listRows(set: PostgresSet, { state, status, after, limit }: SummaryQuery): Promise<SummaryJson[]> {
   if (state === undefined && status === undefined) return listAll(set, { after, limit });
   const values = [set.id, state, status, successor(after), limit];
-  return set.read(() => `SELECT ${set.database.schema}.entity_list($1, $2, $3, $4, $5)`, ...values);
+  return set.read(`SELECT ${set.database.schema}.entity_list($1, $2, $3, $4, $5)`, ...values);
 }
 
 /** Rejects at once if a row is locked. A commit would wait for it, with a connection and the set's advisory lock. */
@@ -111,7 +111,7 @@ export function postgresRows(set: PostgresSet): Pick<EntityTable, 'commit' | 'lo
         after && after.wakeAt >= from ? [after.wakeAt, successor(after.id)] : [safeTime(Math.ceil(from)), ''];
       const end = safeTime(Math.floor(until));
       return set.read(
-        () => `SELECT ${schema}.entity_due($1, $2, $3, $4, $5, $6)`,
+        `SELECT ${schema}.entity_due($1, $2, $3, $4, $5, $6)`,
         set.id,
         shards,
         ...start,
@@ -128,7 +128,7 @@ export function postgresRows(set: PostgresSet): Pick<EntityTable, 'commit' | 'lo
       if (!set.stored.identity) return [];
       const values = [set.id, id, from, Math.min(limit, MAX_INTEGER)];
       const records = await set.read<RecordJson>(
-        () => `SELECT ${schema}.entity_records($1, $2, $3, $2, $4)`,
+        `SELECT ${schema}.entity_records($1, $2, $3, $2, $4)`,
         ...values,
       );
       return records.map(decodeRecord);

@@ -1,7 +1,8 @@
 import { sqlText } from '@synod/runtime/internal/postgres';
+import { entitiesSql } from '../../releases/postgres.ts';
 import { MAX_GROUPS, OTHER_ERRORS } from '../../catalog/filter.ts';
 import type { EntityTable, RowFilter, RowGroup, SearchQuery } from '../../store.ts';
-import { decodeSummary, entitiesSql, SUMMARY_JSON, type SummaryJson } from './columns.ts';
+import { decodeSummary, SUMMARY_JSON, type SummaryJson } from './columns.ts';
 import type { PostgresSet } from './set.ts';
 
 // Searches use plain SQL instead of stored routines, so the server plans each with its values, and can use an index that the app has added.
@@ -62,7 +63,7 @@ async function scan<Row>(set: PostgresSet, filter: RowFilter, { lane, plan }: Sc
   await set.noticeMigration();
   if (!set.stored.identity || (filter.state ?? filter.status) === undefined) return (await run()).rows;
   const [[hashes, count] = [[], 0]] = await set.read<[string[], number]>(
-    () => `SELECT json_build_array(hashes::text[], (SELECT count(*) FROM (
+    `SELECT json_build_array(hashes::text[], (SELECT count(*) FROM (
         SELECT FROM unnest(hashes) hash, LATERAL (SELECT FROM ${schema}.entities
           WHERE set_id = ${set.id} AND state_hash BETWEEN hash AND hash ORDER BY state_hash) e
         LIMIT CASE WHEN cardinality(hashes) > 1 THEN ${MAX_SORTED} ELSE 0 END) found))::text

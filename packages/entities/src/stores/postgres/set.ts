@@ -1,5 +1,6 @@
 import { SynodError } from '@synod/protocol';
 import { BEGIN_BRIEFLY, sqlStateOf, sqlText } from '@synod/runtime/internal/postgres';
+import { LOOK_MS, schema1IsSql, schema1WriteSql } from '../../releases/postgres.ts';
 import type { PostgresDatabase } from './query.ts';
 import { epochOf } from './schema.ts';
 
@@ -12,18 +13,8 @@ const UNAVAILABLE = ['42501', '42883', '0A000'];
 /** Logical replication copies no sequence. Each try to add a set then skips one id that is in use. */
 const MAX_OPEN_TRIES = 1_000;
 
-/**
- * For schema 1, whose procedure does not do this: a true condition that lets the warning of a commit reach the client.
- * At a higher isolation level the procedure begins a new transaction, so the setting must last for the session.
- */
-const SHOW_WARNINGS = `CASE current_setting('client_min_messages') WHEN 'error' THEN set_config('client_min_messages',
-  'warning', current_setting('transaction_isolation') = 'read committed') <> '' ELSE true END`;
-
 /** A query without parameters is no routine, and needs these to use its index whatever the statistics say. */
 const ORDERED_SCAN = `${BEGIN_BRIEFLY} SET LOCAL enable_sort = off;`;
-
-/** The least time between two looks at whether schema 1 was migrated, in milliseconds. */
-export const LOOK_MS = 2_000;
 
 /** A row of `entity_sets`, and where it was found. */
 export interface StoredSet {
@@ -99,13 +90,12 @@ export class PostgresSet {
   conditionOf({ id, identity, epoch }: StoredSet): string {
     const { schema } = this.database;
     if (identity) return `${schema}.entity_is(${id}, ${sqlText(identity)}, ${sqlText(epoch)})`;
-    return `(${epochOf(schema)} = ${sqlText(epoch)}
-      AND EXISTS (SELECT FROM ${schema}.entity_sets WHERE id = ${id} AND name = ${sqlText(this.options.name)}))`;
+    return schema1IsSql(schema, `${epochOf(schema)} = ${sqlText(epoch)}`, id, this.options.name);
   }
 
-  read<Row>(select: (stored: StoredSet) => string, ...values: unknown[]): Promise<Row[]> {
+  read<Row>(select: string | ((stored: StoredSet) => string), ...values: unknown[]): Promise<Row[]> {
     return this.checked(async (stored) => {
-      const text = `SELECT ${this.conditionOf(stored)}::text UNION ALL (${select(stored)})`;
+      const text = `SELECT ${this.conditionOf(stored)}::text UNION ALL (${typeof select === 'string' ? select : select(stored)})`;
       const rows = await this.database.query<Row | true>(values.length > 0 ? text : ORDERED_SCAN + text, ...values);
       return rows.includes(true) ? rows.filter((row): row is Row => row !== true) : undefined;
     });
@@ -114,20 +104,11 @@ export class PostgresSet {
   write<Result>(kind: 'commit' | 'ownership', request: object, data?: Buffer, history?: object): Promise<Result> {
     const { schema, query } = this.database;
     const values = [kind, this.id, JSON.stringify(request), data];
+    const call = `CALL ${schema}.entity_write_if($1, $2, $3, $4, $5, $6, $7, NULL)`;
     return this.checked(async ({ identity, epoch }) => {
       const [result] = await (identity
-        ? query<Result>(
-            `CALL ${schema}.entity_write_if($1, $2, $3, $4, $5, $6, $7, NULL)`,
-            ...values,
-            JSON.stringify(history),
-            identity,
-            epoch,
-          )
-        : query<Result>(
-            `CALL ${schema}.entity_write(CASE WHEN ${epochOf(schema)} = $5 AND ${SHOW_WARNINGS} THEN $1 END, $2, $3, $4, NULL)`,
-            ...values,
-            epoch,
-          ));
+        ? query<Result>(call, ...values, JSON.stringify(history), identity, epoch)
+        : query<Result>(schema1WriteSql(schema, `${epochOf(schema)} = $5`), ...values, epoch));
       return result;
     });
   }

@@ -1,11 +1,9 @@
-// Raft keeps two stores with the same node names apart. This file has the store's words for that, and the answer that a node of 0.4.0 expects.
+// Raft keeps two stores with the same node names apart. This file has the store's words for that.
 
-import { profileOf } from '@synod/machines/internal/raft';
 import type { RaftContext } from '@synod/machines/raft';
 import { type Address, nodeOf, SynodError } from '@synod/protocol';
 import { createErrors, type GroupFinding, type RequestErrors } from '@synod/replicated/internal/replica';
 import { localEntitiesError, storeMismatchError } from '../sorted/node-data.ts';
-import { AFTER_ROW_KEYS } from './row-tables.ts';
 
 /** The voters and learners of the latest configuration, sorted. */
 export function nodesOf({ configurations }: Pick<RaftContext, 'configurations'>): string[] {
@@ -37,18 +35,3 @@ export const replicaErrors = (name: string): RequestErrors => ({
     ),
 });
 
-/** A node of 0.4.0 exchanges no Raft message with another node until that one has answered this question. */
-const IDENTITY_QUESTION = `${AFTER_ROW_KEYS}identity:`;
-
-/** Returns this node's profile as 0.4.0 reads it, if `question` asks for it. */
-export function answerIdentity(question: string, context: RaftContext) {
-  if (!question.startsWith(IDENTITY_QUESTION)) return undefined;
-  const { disk, holds, members } = profileOf(context);
-  const disks = Object.values(members).filter((id) => id !== null);
-  return {
-    disk,
-    holds: holds === 'other data' ? 'local entities' : holds === 'nothing' ? holds : 'log',
-    identity: holds !== 'nothing' && members[context.self] === disk ? disks : [],
-    members: nodesOf(context),
-  };
-}

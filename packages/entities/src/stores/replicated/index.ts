@@ -14,7 +14,7 @@ import type { System } from '@synod/runtime';
 import { internalsOf, logOf } from '@synod/runtime/internal/hosting';
 import * as v from 'valibot';
 import { throwAsFull } from '../../full-disk.ts';
-import { outdatedNodes } from '../../releases/replicas.ts';
+import { answerIdentity, limitedWrite, replicasLimitation } from '../../releases/replicas.ts';
 import type { EntityStore, EntityTable, EntityWrite } from '../../store.ts';
 import { withSweeps } from '../sorted/history-sweeper.ts';
 import { checkLocalTable, localEntitiesError, raftActorOf, rowsActorOf } from '../sorted/node-data.ts';
@@ -23,7 +23,7 @@ import { withNodeData } from '../sorted/restore.ts';
 import { storageTableOf } from '../sorted/storage-tables.ts';
 import { type PausableGroup, pauseWaiter } from './commit-pause.ts';
 import { ReplicaHealth } from './health.ts';
-import { answerIdentity, nodesOf, replicaErrors } from './identity.ts';
+import { nodesOf, replicaErrors } from './identity.ts';
 import { openStoreMembers } from './members.ts';
 import { RowTables, rowChunkSchema, rowKeySchema, sendableBytes } from './row-tables.ts';
 import { RowWriter } from './row-writer.ts';
@@ -128,7 +128,7 @@ async function openGroup(system: System, name: string, { peers, join = false, ra
     source,
     rowKeySchema,
     async (question, from) =>
-      answerIdentity(question, replica.context) ??
+      answerIdentity(question, replica.context, nodesOf(replica.context)) ??
       answerNames(system, question, nodeOf(from)) ??
       writer.serveChunk(question),
   );
@@ -151,17 +151,6 @@ const sendable = <T extends { readonly data: Uint8Array | null }>(item: T): T =>
 
 const sendableWrite = (write: EntityWrite): EntityWrite =>
   sendable(write.history ? { ...write, history: { ...write.history, put: write.history.put.map(sendable) } } : write);
-
-/** A write as 0.3.0 applies it. It still deletes the records from before a rollback. */
-const limitedWrite = ({ details: _, history, ...write }: EntityWrite): EntityWrite =>
-  sendable(history?.from ? { ...write, history: { from: history.from, put: [] } } : write);
-
-function limitationOf({ node, state, context }: TableReplica): string | undefined {
-  if (!state.releases.newer && state.releases.old.length === 0) return undefined;
-  const nodes = outdatedNodes(state.releases, nodesOf(context)).filter((each) => each !== node);
-  if (nodes.length === 0) return undefined;
-  return `some replicas may run Synod 0.3.0 (${nodes.join(', ')}); start them with this release, or remove them`;
-}
 
 function tableOn({ system, name, replica, tables, writer }: OpenGroup, shards: number) {
   const health = new ReplicaHealth(system, name, replica);
@@ -194,6 +183,8 @@ function tableOn({ system, name, replica, tables, writer }: OpenGroup, shards: n
     setPause: (pause) => commit({ writes: [], pause }),
   };
   const pauseEnded = pauseWaiter(internalsOf(system).host.clock, pausable);
+  const peers = () => nodesOf(replica.context).filter((node) => node !== replica.node);
+  const limitation = () => replicasLimitation(replica.state.releases, peers);
   const table: Omit<EntityTable, 'close'> = {
     shards,
     ...rowQueries(system, shards, (query) => pausable.catchUp().then(() => query(tables.reader(replica.state.rows)))),
@@ -204,9 +195,9 @@ function tableOn({ system, name, replica, tables, writer }: OpenGroup, shards: n
         isStarting = false;
         return execute({ type: 'ownership', shards, update: { ...update, member } }, 'ownership');
       }),
-    limitation: () => limitationOf(replica),
+    limitation,
     commit(writes) {
-      const send = () => commit({ writes: writes.map(limitationOf(replica) ? limitedWrite : sendableWrite) });
+      const send = () => commit({ writes: (limitation() ? writes.map(limitedWrite) : writes).map(sendableWrite) });
       return pauseEnded()?.then(send) ?? send();
     },
   };

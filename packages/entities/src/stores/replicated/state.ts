@@ -7,10 +7,11 @@ import {
 import type { StateMachine } from '@synod/machines/raft';
 import type { Replica } from '@synod/replicated/internal/replica';
 import type { SortedPages } from '@synod/runtime/internal/hosting';
+import { isRemoval } from '../../full-disk.ts';
 import * as v from 'valibot';
-import { ALL_UPGRADED, noteRelease, type Releases, releasesSchema, UNKNOWN_RELEASES } from '../../releases/replicas.ts';
+import { ALL_UPGRADED, noteRelease, noteWrites, type Releases, releasesSchema, UNKNOWN_RELEASES } from '../../releases/replicas.ts';
 import type { EntityDetails, EntityFields, EntityWrite } from '../../store.ts';
-import { bytesOfRecord, isExpiry } from '../sorted/history.ts';
+import { bytesOfRecord } from '../sorted/history.ts';
 import { planCommit } from '../sorted/rows.ts';
 import {
   bytesOfChanges,
@@ -140,9 +141,6 @@ const bytesOfWrite = ({ id, states, data, details, history }: EntityWrite): numb
   (details ? bytesOfDetails(details) : 0) +
   (history?.put.reduce((sum, record) => sum + ITEM_BYTES + bytesOfRecord(record), 0) ?? 0);
 
-const isRemoval = ({ data, status, history }: EntityWrite): boolean =>
-  !data || !status || (!!history && isExpiry(history));
-
 export const EMPTY_TABLE: EntityTableState = {
   ownership: null,
   bytes: 0,
@@ -172,14 +170,12 @@ export const entityTableMachine = (
     }
     const plan = planCommit(readLayers(rows, stored.table.reader()), table, command.writes, 'apart');
     const changed = changeLayers(rows, plan, command.layerBytes);
-    // The sender of details has found all replicas upgraded, so a node that joins later counts as upgraded too.
-    const endsUpgrade = state.releases.newer && command.writes.some((each) => each.details);
     const next = {
       ownership: table,
       bytes: state.bytes + plan.growth + plan.extra.growth,
       rows: changed,
       extraBytes: changed.open === rows.open ? state.extraBytes + bytesOfChanges(plan.extra) : 0,
-      releases: endsUpgrade ? { ...state.releases, newer: null } : state.releases,
+      releases: noteWrites(state.releases, command.writes),
       pause: command.pause ? index : command.pause === false ? 0 : state.pause,
     };
     return [next, { shards, refused: plan.refused }];
@@ -208,17 +204,9 @@ export const entityTableMachine = (
       ...layers.flat(),
     ],
     restore([head, ...parts]) {
-      const {
-        ownership,
-        bytes,
-        groups,
-        extraBytes = 0,
-        releases = UNKNOWN_RELEASES,
-        pause = 0,
-        ...rows
-      } = head as SnapshotHead;
+      const { groups, first, open, filled, ...rest } = head as SnapshotHead;
       const layers = groups.map((count) => parts.splice(0, count) as SortedPages);
-      return { ownership, bytes, extraBytes, releases, pause, rows: { ...rows, layers } };
+      return { ...EMPTY_TABLE, releases: UNKNOWN_RELEASES, ...rest, rows: { first, open, filled, layers } };
     },
     part: v.union([v.pipe(v.array(v.strictTuple([text, bytes])), v.nonEmpty()), snapshotHead]),
   },

@@ -24,16 +24,10 @@ export interface DumpedTable {
 const isDumped = (key: string) => key[0] !== 's' && key[0] !== 'w';
 
 /** Takes the snapshot at once. The caller must start the result. */
-export const dumpTables = (system: System, tables: readonly DumpedTable[]): AsyncGenerator<StorePart> =>
-  partsOf(
-    system,
-    tables,
-    new TablesSnapshot(
-      system,
-      tables.map(({ stored }) => stored),
-      isDumped,
-    ),
-  );
+export function dumpTables(system: System, tables: readonly DumpedTable[]): AsyncGenerator<StorePart> {
+  const names = tables.map(({ stored }) => stored);
+  return partsOf(system, tables, new TablesSnapshot(system, names, isDumped));
+}
 
 async function* partsOf(
   system: System,

@@ -69,10 +69,6 @@ export function historyPage(reader: TableReader, { id, from, limit }: HistoryQue
 
 export const needsSweep = (reader: TableReader): boolean => reader.keys('g', 'g', 1).length > 0;
 
-/** Whether a write only lets records expire. It may replace the oldest remaining one. */
-export const isExpiry = ({ from = 0, put }: HistoryWrite): boolean =>
-  from > 1 && put.every(({ sequence }) => sequence <= from);
-
 /** Collects the changes of one commit to the keys that 0.3.0 does not write. */
 export class ExtraChanges {
   readonly changes: TableChange[] = [];

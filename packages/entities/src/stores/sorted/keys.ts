@@ -2,7 +2,7 @@
 
 import { isSynodError } from '@synod/protocol';
 import type { System } from '@synod/runtime';
-import type { TableReader } from '@synod/runtime/internal';
+import type { TableChange, TableReader } from '@synod/runtime/internal';
 import { internalsOf, sortableKey } from '@synod/runtime/internal/hosting';
 
 /** The keys of rows, indexes and records begin here. Lower keys describe the table. */
@@ -16,14 +16,16 @@ export const NO_BYTES = new Uint8Array(0);
 export const sortableNumber = (number: number): string =>
   Math.min(Math.max(0, number), Number.MAX_SAFE_INTEGER).toString(16).padStart(NUMBER_DIGITS, '0');
 
-/** Keys have no NUL, so no key lies between `key` and the result. */
-export const successor = (key: string): string => `${key}\x01`;
+/** The lowest key or id after `key`, or the lowest of all. Neither has a NUL. */
+export const successor = (key: string | undefined): string => (key === undefined ? '' : `${key}\x01`);
 
 export const bufferOf = (bytes: Uint8Array): Buffer =>
   Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
 
 /** The number that a value holds as text, or 0. */
 export const numberIn = (value: Uint8Array | undefined): number => (value && Number(bufferOf(value).toString())) || 0;
+
+export const numberEntry = (key: string, number: number): TableChange => [key, Buffer.from(String(number))];
 
 /** Reads a value with a wrong checksum as an empty one, instead of throwing. */
 export const tolerantReader = (reader: TableReader): TableReader => ({

@@ -36,7 +36,7 @@ function dueRows(reader: TableReader, { shards, from, until, after, limit }: Due
       if (rows.push({ id: row.id, shard, revision: row.revision, wakeAt }) === limit) return rows;
     }
     if (keys.length < count) break;
-    next = successor(keys.at(-1) as string);
+    next = successor(keys.at(-1));
   }
   return rows;
 }
@@ -71,9 +71,9 @@ async function listRows(system: System, read: StorageTable['read'], query: Summa
       if (matches && rows.push(details ? { id, status, states, details } : { id, status, states }) === limit)
         return undefined;
     }
-    return ids.length < count ? undefined : successor(ids.at(-1) as string);
+    return ids.length < count ? undefined : successor(ids.at(-1));
   };
-  let next = await read((reader) => scan(tolerantReader(reader), after === undefined ? '' : successor(after), limit));
+  let next = await read((reader) => scan(tolerantReader(reader), successor(after), limit));
   while (next !== undefined) {
     const from = next;
     await nextTurn(system);

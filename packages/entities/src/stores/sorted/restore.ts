@@ -4,13 +4,12 @@
 import { assert, SynodError } from '@synod/protocol';
 import { processWide } from '@synod/protocol/internal';
 import type { System } from '@synod/runtime';
-import type { TableChange } from '@synod/runtime/internal';
 import { internalsOf } from '@synod/runtime/internal/hosting';
 import { checkDiskSpace } from '../../full-disk.ts';
 import { checkEntitiesName } from '../../ids.ts';
 import type { StorePart } from '../../store.ts';
 import { recordEntry } from './history.ts';
-import { FIRST_ROW_KEY, nextTurn, numberIn } from './keys.ts';
+import { FIRST_ROW_KEY, nextTurn, numberEntry, numberIn } from './keys.ts';
 import {
   checkClosed,
   IMPORT_JOURNAL,
@@ -25,8 +24,6 @@ import { clearOldSnapshots, clearTable, storageTableOf } from './storage-tables.
 
 /** The values in the journal: only rows were written, or the empty store of the name is being replaced. */
 const [WRITING, REPLACING] = [1, 2];
-
-const numberEntry = (key: string, number: number): TableChange => [key, Buffer.from(String(number))];
 
 /** The last task of `withNodeData` for each system. */
 const tasks = processWide('nodeDataTasks', () => new WeakMap<System, Promise<unknown>>());

@@ -11,8 +11,9 @@
 
 import type { OwnershipTable } from '@synod/machines/internal/shard-ownership';
 import type { TableChange, TableReader } from '@synod/runtime/internal';
+import { needsSpace } from '../../full-disk.ts';
 import type { EntityDetails, EntityRow, EntityWrite } from '../../store.ts';
-import { ExtraChanges, isExpiry } from './history.ts';
+import { ExtraChanges } from './history.ts';
 import { bufferOf, NO_BYTES, sortableNumber, tolerantReader } from './keys.ts';
 
 type Columns = Omit<EntityRow, 'data'>;
@@ -121,10 +122,6 @@ export const hasEntities = (reader: TableReader): boolean => reader.keys('t', 't
 const bytesOfRow = (id: string, row: Uint8Array | undefined): number => (row ? id.length + row.length : 0);
 const bytesOfKeys = (keys: readonly string[]): number => keys.reduce((sum, key) => sum + key.length, 0);
 
-/** Whether a write needs more space for its data. The tombstone of an entity does not count. */
-const enlarges = (before: EntityRow | undefined, { data, status }: EntityWrite): boolean =>
-  data !== null && (!before || (data.length > before.data.length && (status !== null || before.status === null)));
-
 /**
  * Checks the conditions of `writes`. Returns the changes to store, the refused ids, about how many bytes the map grows, and
  * whether a write adds data. The changes in `extra` follow the others. A commit without writes sweeps deleted records.
@@ -154,7 +151,7 @@ export function planCommit(
     const row = data ? encodeRow(write, data, details === 'apart' ? undefined : write.details) : undefined;
     changes.push([rowKey, row]);
     growth += bytesOfRow(id, row) - bytesOfRow(id, stored);
-    if (!isRepair && !(history && isExpiry(history))) addsData ||= enlarges(before, write) || !!history?.put.length;
+    addsData ||= !isRepair && needsSpace(before, write);
     if (history) extra.writeHistory(id, history);
     if (details === 'apart') writeDetailsApart(extra, write);
     if (before && row && haveSameKeys(before, write)) continue;

@@ -1,0 +1,114 @@
+// The PostgreSQL store runs on schema 1 while an instance of 0.3.0 does, and then migrates it.
+
+import type { OwnershipMember } from '@synod/machines/internal/shard-ownership';
+import { describeError } from '@synod/protocol/internal';
+import { sqlStateOf, sqlText } from '@synod/runtime/internal/postgres';
+import { isUpgraded } from './hosts.ts';
+
+/** The least time between two looks at whether schema 1 was migrated, in milliseconds. */
+export const LOOK_MS = 2_000;
+
+/** The longest pause after a migration has failed, in milliseconds. */
+const MAX_PAUSE_MS = 300_000;
+
+/** A member counts as dead once its heartbeat has not changed for this many leases. Nobody evicts it if its name is no longer opened. */
+const DEAD_LEASES = 2;
+
+const INSUFFICIENT_PRIVILEGE = '42501';
+
+/**
+ * For schema 1, whose procedure does not do this: a true condition that lets the warning of a commit reach the client.
+ * At a higher isolation level the procedure begins a new transaction, so the setting must last for the session.
+ */
+const SHOW_WARNINGS = `CASE current_setting('client_min_messages') WHEN 'error' THEN set_config('client_min_messages',
+  'warning', current_setting('transaction_isolation') = 'read committed') <> '' ELSE true END`;
+
+/** Stands in for `entity_write_if`. `isEpoch` is an SQL condition. */
+export const schema1WriteSql = (schema: string, isEpoch: string): string =>
+  `CALL ${schema}.entity_write(CASE WHEN ${isEpoch} AND ${SHOW_WARNINGS} THEN $1 END, $2, $3, $4, NULL)`;
+
+/** Stands in for `entity_is`. */
+export const schema1IsSql = (schema: string, isEpoch: string, id: number, name: string): string =>
+  `(${isEpoch} AND EXISTS (SELECT FROM ${schema}.entity_sets WHERE id = ${id} AND name = ${sqlText(name)}))`;
+
+/** The table `entities` with the columns of schema 2. */
+export const entitiesSql = (schema: string, isMigrated: boolean): string =>
+  isMigrated
+    ? `${schema}.entities`
+    : `(SELECT set_id, shard, revision, wake_at, state_hash, id, status, states, data, NULL::bigint AS updated_at,
+      NULL::bigint[] AS entered_at, NULL::bigint AS version, NULL::text AS error, NULL::jsonb AS fields
+      FROM ${schema}.entities) entities`;
+
+export const schema1Limitation = (name: string): string =>
+  `the PostgreSQL schema "${name}" is still that of Synod 0.3.0. Upgrade all instances, or run the SQL of postgresSchema('${name}') as its owner.`;
+
+/** The part of `PostgresSet` that a migration uses. */
+interface MigratedSet {
+  readonly options: { warn(code: string, text: string): void };
+  read<Row>(select: string): Promise<Row[]>;
+  check(): Promise<void>;
+}
+
+/** Migrates schema 1 once no instance of 0.3.0 runs. */
+export class PostgresMigration {
+  readonly #name: string;
+  readonly #runSql: () => Promise<unknown>;
+  /** When each member's current heartbeat was first seen. */
+  #seenAt = new Map<string, number>();
+  #isMigrated = Promise.resolve(false);
+  #lookAt = 0;
+  #tryAt = 0;
+  #pauseMs = LOOK_MS;
+
+  constructor(name: string, runSql: () => Promise<unknown>) {
+    this.#name = name;
+    this.#runSql = runSql;
+  }
+
+  /** Migrates if it is time, and tells `set` about anybody's migration. Never rejects: the set's own calls report an outage. */
+  async advance(set: MigratedSet): Promise<void> {
+    if (performance.now() >= this.#lookAt) {
+      this.#lookAt = Number.POSITIVE_INFINITY;
+      this.#isMigrated = this.#look(set).finally(() => {
+        this.#lookAt = performance.now() + LOOK_MS;
+      });
+    }
+    await this.#isMigrated.then((isMigrated) => (isMigrated ? set.check() : undefined)).catch(() => {});
+  }
+
+  async #look(set: MigratedSet): Promise<boolean> {
+    const schema = `"${this.#name}"`;
+    const [[isMigrated, members] = [false, []]] = await set.read<[boolean, OwnershipMember[]]>(
+      `SELECT json_build_array(to_regclass('${schema}.entity_history') IS NOT NULL,
+        ARRAY(SELECT member FROM ${schema}.entity_members))::text`,
+    );
+    return isMigrated || (isUpgraded(this.#living(members)) && performance.now() >= this.#tryAt && this.#migrate(set));
+  }
+
+  #living(members: readonly OwnershipMember[]): OwnershipMember[] {
+    const [now, before] = [performance.now(), this.#seenAt];
+    this.#seenAt = new Map();
+    return members.filter(({ id, heartbeat, leaseMs }) => {
+      const key = `${id} ${heartbeat}`;
+      const since = before.get(key) ?? now;
+      this.#seenAt.set(key, since);
+      return now - since < DEAD_LEASES * leaseMs;
+    });
+  }
+
+  async #migrate({ options: { warn } }: MigratedSet): Promise<boolean> {
+    try {
+      await this.#runSql();
+      return true;
+    } catch (error) {
+      const isForbidden = sqlStateOf(error) === INSUFFICIENT_PRIVILEGE;
+      this.#tryAt = isForbidden ? Number.POSITIVE_INFINITY : performance.now() + this.#pauseMs;
+      this.#pauseMs = Math.min(MAX_PAUSE_MS, 2 * this.#pauseMs);
+      warn(
+        'POSTGRES_MIGRATION_NEEDED',
+        `The migration of "${this.#name}" to schema 2 has failed (${describeError((error as Error).cause)}). The entities keep running on schema 1${isForbidden ? '' : ', and will try again'}; to migrate, run the SQL of postgresSchema('${this.#name}') as the schema's owner.`,
+      );
+      return false;
+    }
+  }
+}
