@@ -1,4 +1,4 @@
-import type { Clock } from '@synod/runtime';
+import type { Clock, Timer } from '@synod/runtime';
 import { isFullError, smallestFirst } from './full-disk.ts';
 
 /** A call that has run this many milliseconds may hang, so the next one does not wait for it. */
@@ -35,38 +35,40 @@ export interface BatchWork<Request, Row> {
   fail(row: Row, error: unknown): void;
 }
 
-/** Limits concurrent calls to `parallel`, or to `max` with the slow ones. */
+/** Limits concurrent calls to `max`. A call gets a timer only if another may wait for it. */
 class CallSlots {
-  /** The number of running calls that are not slow yet. */
-  recent = 0;
-  #all = 0;
+  readonly #calls: { slowAt: number; timer: Timer | undefined }[] = [];
   readonly #clock: Clock;
-  readonly #limits: { readonly parallel: number; readonly max: number };
+  readonly #max: number;
   readonly #onFree: () => void;
 
-  constructor(clock: Clock, limits: { parallel: number; max: number }, onFree: () => void) {
+  constructor(clock: Clock, max: number, onFree: () => void) {
     this.#clock = clock;
-    this.#limits = limits;
+    this.#max = max;
     this.#onFree = onFree;
   }
 
-  get isFree(): boolean {
-    return this.recent < this.#limits.parallel && this.#all < this.#limits.max;
+  /** Whether a call may begin, if at most `parallel` may run beside the slow ones. */
+  isFree(parallel: number): boolean {
+    let recent = 0;
+    for (const call of this.#calls) {
+      if (!call.timer && call.slowAt <= this.#clock.now()) continue;
+      recent++;
+      call.timer ??= this.#clock.setTimer(() => {
+        call.slowAt = Number.NEGATIVE_INFINITY;
+        call.timer = undefined;
+        this.#onFree();
+      }, call.slowAt - this.#clock.now());
+    }
+    return recent < parallel && this.#calls.length < this.#max;
   }
 
-  async hold(call: Promise<void>): Promise<void> {
-    let isSlow = false;
-    this.recent++;
-    this.#all++;
-    const timer = this.#clock.setTimer(() => {
-      isSlow = true;
-      this.recent--;
-      this.#onFree();
-    }, SLOW_MS);
-    await call;
-    timer.cancel();
-    if (!isSlow) this.recent--;
-    this.#all--;
+  async hold(running: Promise<void>): Promise<void> {
+    const call = { slowAt: this.#clock.now() + SLOW_MS, timer: undefined as Timer | undefined };
+    this.#calls.push(call);
+    await running;
+    call.timer?.cancel();
+    this.#calls.splice(this.#calls.indexOf(call), 1);
     this.#onFree();
   }
 }
@@ -87,7 +89,7 @@ class SingleCalls {
 
   constructor(clock: Clock) {
     this.#clock = clock;
-    this.#slots = new CallSlots(clock, { parallel: 4, max: 32 }, () => this.#run());
+    this.#slots = new CallSlots(clock, 32, () => this.#run());
   }
 
   add(call: SingleCall): void {
@@ -102,7 +104,7 @@ class SingleCalls {
   #run(): void {
     const now = this.#clock.now();
     for (const call of this.#waiting) {
-      if (!this.#slots.isFree) return;
+      if (!this.#slots.isFree(4)) return;
       const emptyAt = Math.max(this.#emptyAt, now - MAX_TRIES * TRY_MS) + TRY_MS;
       this.#waiting.delete(call);
       if (emptyAt > now) call.giveUp();
@@ -132,7 +134,7 @@ export class Batcher<Request, Row extends { readonly id: string; readonly bytes?
     const { clock } = scheduler;
     this.#scheduler = scheduler;
     this.#work = work;
-    this.#slots = new CallSlots(clock, { parallel: 2, max: 6 }, () => this.#schedule());
+    this.#slots = new CallSlots(clock, 6, () => this.#schedule());
     this.#lanes = { split: new SingleCalls(clock), suspect: new SingleCalls(clock) };
   }
 
@@ -142,8 +144,8 @@ export class Batcher<Request, Row extends { readonly id: string; readonly bytes?
   }
 
   #schedule(): void {
-    const minRows = this.#slots.recent > 0 ? MIN_PARALLEL_ROWS : 1;
-    if (this.#isScheduled || !this.#slots.isFree || this.#waiting.size < minRows) return;
+    const { size } = this.#waiting;
+    if (this.#isScheduled || size === 0 || !this.#slots.isFree(size < MIN_PARALLEL_ROWS ? 1 : 2)) return;
     this.#isScheduled = true;
     this.#scheduler.later(() => {
       const batch: Row[] = [];

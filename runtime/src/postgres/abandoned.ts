@@ -27,6 +27,8 @@ const isUnanswered = (error: Error): boolean => (error.cause as { severity?: str
 export class AbandonedSessions {
   readonly #connect: (timeoutMs: number) => Promise<PostgresClient>;
   readonly #conditions = new Set<string>();
+  readonly #id = randomUUID();
+  #queries = 0;
   /** Resolves when the last attempt to end sessions is over. */
   ending: Promise<void> = Promise.resolve();
 
@@ -34,17 +36,19 @@ export class AbandonedSessions {
     this.#connect = connect;
   }
 
-  /** Like `queryWithin`. It first ends the sessions that earlier attempts could not reach. After a failure, call `discard`. */
+  /** Runs a `PostgresQuery`. It first ends the sessions that earlier attempts could not reach. After a failure, call `discard`. */
   async query<Row>(client: PostgresClient, ms: number, text: string, values: unknown[]): Promise<Row[]> {
     if (this.#conditions.size > 0) await this.#end(client, ms);
     // A pooler hides the session's pid.
-    const tag = `/* ${randomUUID()} */`;
-    return queryWithin<Row>(client, ms, tag + text, values).catch((error: Error) => {
+    const tag = `/* ${this.#id} ${++this.#queries} */`;
+    try {
+      return ((await queryWithin(client, ms, tag + text, values)) as [string][]).map((row) => JSON.parse(row[0]));
+    } catch (error) {
       // A query that has only lost its connection may still finish in time.
-      const state = /no response|timeout/.test(error.message) ? `state <> 'idle'` : `wait_event = 'SyncRep'`;
-      if (isUnanswered(error)) this.#conditions.add(`${state} AND starts_with(query, '${tag}')`);
+      const state = /no response|timeout/.test((error as Error).message) ? `state <> 'idle'` : `wait_event = 'SyncRep'`;
+      if (isUnanswered(error as Error)) this.#conditions.add(`${state} AND starts_with(query, '${tag}')`);
       throw error;
-    });
+    }
   }
 
   /** Closes a connection. An abandoned session ends first, so that it does not overlap with its replacement. */

@@ -110,6 +110,10 @@ export class PostgresConnections {
   }
 
   connect(purpose: Purpose, timeoutMs: number): Promise<PostgresClient> {
+    const pool = this.#pool;
+    // The driver hands an idle connection over before any timer could fire.
+    if (pool.connect === this.#Pool?.prototype.connect && pool.idleCount > pool.waitingCount)
+      return this.fromPool(timeoutMs);
     return new Promise((resolve, reject) => {
       let isOver = false;
       let patience: NodeJS.Timeout | undefined;
@@ -135,7 +139,7 @@ export class PostgresConnections {
           .then(take, fail);
       }
       const deadline = setTimeout(() => fail(new Error(`no free connection within ${timeoutMs} ms`)), timeoutMs);
-      const isFull = () => this.#pool.waitingCount > this.#pool.idleCount;
+      const isFull = () => pool.waitingCount > pool.idleCount;
       // If the server refuses a spare connection, the call keeps waiting for the app's pool.
       const askSpare = () => isFull() && this.#spare(purpose, timeoutMs)?.connect().then(take, ignore);
       if (isFull() && this.#spares.get(purpose)?.idleCount) askSpare();
@@ -188,16 +192,18 @@ export function createPostgresQuery(
 ): PostgresQuery {
   const { abandoned } = connections;
   return async <Row>(text: string, ...values: unknown[]) => {
-    const client = await connections
-      .connect(purpose, connectMs)
-      .catch((error: unknown) => Promise.reject(postgresFailedError(error, true)));
-    const rows = await abandoned.query<Row>(client, responseMs, text, values).catch((error: unknown) => {
+    let client: PostgresClient | undefined;
+    try {
+      client = await connections.connect(purpose, connectMs);
+      const rows = await abandoned.query<Row>(client, responseMs, text, values);
+      client.release();
+      return rows;
+    } catch (error) {
+      if (!client) throw postgresFailedError(error, true);
       // The connection may hang, lead to a former primary that is now read-only, or remain in a failed transaction.
       if (!isLockTimeout(error) || text.startsWith('BEGIN')) abandoned.discard(client, connectMs);
       else client.release();
       throw error;
-    });
-    client.release();
-    return rows;
+    }
   };
 }

@@ -16,7 +16,7 @@ export const sqlStateOf = (error: unknown): string => String((error as { cause?:
 export const isLockTimeout = (error: unknown): boolean => sqlStateOf(error) === '55P03';
 
 /** Bypasses the app's type parsers. */
-const AS_TEXT = { rowMode: 'array', types: { getTypeParser: () => String } };
+const AS_TEXT = { getTypeParser: () => String };
 
 export function postgresFailedError(cause: unknown, definite: boolean): SynodError {
   const what = definite ? 'Cannot get a connection to PostgreSQL' : 'A query to PostgreSQL failed';
@@ -30,13 +30,6 @@ export function postgresFailedError(cause: unknown, definite: boolean): SynodErr
   );
 }
 
-function within<T>(ms: number, work: Promise<T>): Promise<T> {
-  return new Promise((resolve, reject) => {
-    const timer = setTimeout(() => reject(new Error(`no response within ${ms} ms`)), ms);
-    void work.then(resolve, reject).then(() => clearTimeout(timer));
-  });
-}
-
 /** PostgreSQL reports success, with a warning, for a commit whose wait for a synchronous standby was cancelled. */
 export async function queryDurably(client: PostgresClient, text: string, values: unknown[]): Promise<unknown[]> {
   let isDurable = true;
@@ -47,7 +40,8 @@ export async function queryDurably(client: PostgresClient, text: string, values:
   const events = client as unknown as EventEmitter;
   events.on('notice', onNotice);
   try {
-    const results = await client.query({ text, values, ...AS_TEXT });
+    const config = { text, values, rowMode: 'array', types: AS_TEXT };
+    const results = await client.query(config);
     if (!isDurable) throw new Error('the wait for a synchronous standby was cancelled');
     return Array.isArray(results) ? results.flatMap(({ rows }) => rows) : results.rows;
   } finally {
@@ -56,14 +50,11 @@ export async function queryDurably(client: PostgresClient, text: string, values:
 }
 
 /** @throws SynodError `POSTGRES_FAILED`. */
-export async function queryWithin<Row>(
-  client: PostgresClient,
-  ms: number,
-  text: string,
-  values: unknown[],
-): Promise<Row[]> {
-  const rows = await within(ms, queryDurably(client, text, values)).catch((cause: unknown) => {
-    throw postgresFailedError(cause, false);
+export function queryWithin(client: PostgresClient, ms: number, text: string, values: unknown[]): Promise<unknown[]> {
+  return new Promise((resolve, reject) => {
+    const fail = (cause: unknown) => reject(postgresFailedError(cause, false));
+    const answered = queryDurably(client, text, values).then(resolve, fail);
+    const timer = setTimeout(() => fail(new Error(`no response within ${ms} ms`)), ms);
+    void answered.then(() => clearTimeout(timer));
   });
-  return (rows as [string][]).map(([json]) => JSON.parse(json));
 }

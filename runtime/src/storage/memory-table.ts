@@ -13,10 +13,11 @@ export function createMemoryTable() {
   const apply = (changes: readonly TableChange[]): void => {
     const keyChanges: TableChange[] = [];
     for (const [key, value] of changes) {
-      if (!value || !values.has(key)) keyChanges.push([key, value && NO_BYTES]);
+      const { size } = values;
       // The value may be a part of a larger buffer, which a copy does not retain.
       if (value?.length) values.set(key, new Uint8Array(value));
       else values.delete(key);
+      if (!value?.length || values.size > size) keyChanges.push([key, value && NO_BYTES]);
     }
     if (keyChanges.length > 0) keys = changePages(keys, keyChanges);
   };

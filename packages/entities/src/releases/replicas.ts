@@ -1,11 +1,11 @@
 // A replica of 0.3.0 drops details and history from commands, so they are sent only while all replicas are newer. Heartbeats
 // tell the release of a node. The state remembers it, because a node that is down has no heartbeat.
 
-import type { OwnershipMember } from '@synod/machines/internal/shard-ownership';
 import { profileOf } from '@synod/machines/internal/raft';
+import type { OwnershipMember } from '@synod/machines/internal/shard-ownership';
 import type { RaftContext } from '@synod/machines/raft';
-import type { EntityWrite } from '../store.ts';
 import * as v from 'valibot';
+import type { EntityWrite } from '../store.ts';
 import { isUpgraded } from './hosts.ts';
 
 export const releasesSchema = v.object({
@@ -40,6 +40,10 @@ export function replicasLimitation({ old, newer }: Releases, peers: () => string
 /** A write as 0.3.0 applies it. It still deletes the records from before a rollback. */
 export const limitedWrite = ({ details: _, history, ...write }: EntityWrite): EntityWrite =>
   history?.from ? { ...write, history: { from: history.from, put: [] } } : write;
+
+/** 0.3.0 does not note the store of a group. It belongs to the store with `peers` if it has grown, or has one of them. */
+export const isOldGroupOfStore = (stored: RaftContext['configurations'], nodes: string[], peers: readonly string[]) =>
+  Object.values(stored.at(-1)?.voters ?? {}).some((each) => each?.joined) || peers.some((peer) => nodes.includes(peer));
 
 /** A node of 0.4.0 exchanges no Raft message with another node until that one has answered this question. */
 const IDENTITY_QUESTION = '~identity:';

@@ -4,8 +4,8 @@ import { entitiesSql } from '../../releases/postgres.ts';
 import { MAX_ROW_BYTES, type StorePart } from '../../store.ts';
 import { successor } from '../sorted/keys.ts';
 import { decodeRecord, decodeRow, type RecordJson, ROW_JSON, type RowJson } from './columns.ts';
-import { schemaNumberOf } from './version.ts';
 import type { BeginTransaction } from './transaction.ts';
+import { schemaNumberOf } from './version.ts';
 
 const PAGE = 2_000;
 

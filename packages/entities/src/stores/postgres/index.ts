@@ -1,17 +1,11 @@
 import { SynodError } from '@synod/protocol';
 import { checkNodeOptions, processWide } from '@synod/protocol/internal';
 import { internalsOf } from '@synod/runtime/internal/hosting';
-import {
-  connectionsOf,
-  createPostgresQuery,
-  BEGIN_BRIEFLY,
-  type PostgresPool,
-} from '@synod/runtime/internal/postgres';
+import { BEGIN_BRIEFLY, connectionsOf, createPostgresQuery, type PostgresPool } from '@synod/runtime/internal/postgres';
+import { PostgresMigration, schema1Limitation } from '../../releases/postgres.ts';
 import type { EntityStore } from '../../store.ts';
 import { warnOfHiddenEntities } from '../sorted/node-data.ts';
 import { dumpPostgres } from './dump.ts';
-import { PostgresMigration, schema1Limitation } from '../../releases/postgres.ts';
-import { schemaNumberOf } from './version.ts';
 import { JoinedHeartbeats, postgresOwnership } from './ownership.ts';
 import { createScanQuery } from './query.ts';
 import { restorePostgres } from './restore.ts';
@@ -20,6 +14,7 @@ import { postgresSchema } from './schema.ts';
 import { postgresSearch } from './search.ts';
 import { PostgresSet } from './set.ts';
 import { postgresTransactions } from './transaction.ts';
+import { schemaNumberOf } from './version.ts';
 
 export type { PostgresClient, PostgresPool } from '@synod/runtime/internal/postgres';
 export { postgresSchema };
@@ -35,7 +30,7 @@ export interface PostgresStoreOptions {
 const invalid = (message: string) => new SynodError('POSTGRES_INVALID', message);
 
 /** Stores with the same pool and options act as one. */
-const pools = processWide('postgresStores', () => new WeakMap<PostgresPool, Map<string, EntityStore>>());
+const pools = processWide('postgresEntityStores', () => new WeakMap<PostgresPool, Map<string, EntityStore>>());
 
 /**
  * Stores entities in PostgreSQL, through the app's `pg.Pool`. It opens up to eight connections beyond the pool.
@@ -79,7 +74,8 @@ function createStore(pool: PostgresPool, schema: string, timeoutMs: number): Ent
       const release = connections.retain();
       try {
         // The second look notices if another release has created the schema first.
-        if ((await schemaNumberOf(query, schema)) === 0) await query(schemaSql).then(() => schemaNumberOf(query, schema));
+        if ((await schemaNumberOf(query, schema)) === 0)
+          await query(schemaSql).then(() => schemaNumberOf(query, schema));
         const set = await PostgresSet.open(database, { name, shards, warn, onReset });
         const update = postgresOwnership(set, heartbeats);
         let migrating: Promise<void> | undefined;

@@ -50,10 +50,7 @@ function heartbeatsSql(schema: string, beats: readonly Heartbeat[]): string {
 }
 
 /** By the index of a heartbeat, and by the id of a set. */
-type JoinedAnswer = [
-  Record<number, number | null> | null,
-  Record<number, TableColumns> | null,
-];
+type JoinedAnswer = [Record<number, number | null> | null, Record<number, TableColumns> | null];
 
 /** Sends the heartbeats of all sets in one query. */
 export class JoinedHeartbeats {

@@ -6,9 +6,9 @@ import { DURABLE, type PostgresQuery } from '@synod/runtime/internal/postgres';
 import { withoutClients } from '../../routing/members.ts';
 import type { StorePart } from '../../store.ts';
 import { encodedRecordsSql, encodedRowsSql, encodeRecords, encodeRow, JoinedBytes, ROW_COLUMNS } from './columns.ts';
-import { schemaNumberOf } from './version.ts';
 import { postgresSchema } from './schema.ts';
 import type { BeginTransaction } from './transaction.ts';
+import { schemaNumberOf } from './version.ts';
 
 /** A host counts as running until it has been silent for its lease. A restore waits at most this many milliseconds for that. */
 const MAX_WATCH_MS = 60_000;

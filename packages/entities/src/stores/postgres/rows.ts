@@ -29,7 +29,8 @@ const MAX_INTEGER = 2 ** 31 - 1;
 
 /** Commits update rows in the order of their ids, which avoids deadlocks. */
 function encodeWrites(writes: readonly EntityWrite[]): [rows: object[], data: Buffer, history: object | undefined] {
-  const [sorted, bytes] = [writes.toSorted(byId), new JoinedBytes()];
+  const sorted = writes.length > 1 ? writes.toSorted(byId) : writes;
+  const bytes = new JoinedBytes();
   const rows = sorted.map((write) => encodeRow(write, bytes));
   const [ids, put, cuts]: [string[], HistoryRow[], object[]] = [[], [], []];
   for (const { id, history } of sorted) {
@@ -110,14 +111,7 @@ export function postgresRows(set: PostgresSet): Pick<EntityTable, 'commit' | 'lo
       const start =
         after && after.wakeAt >= from ? [after.wakeAt, successor(after.id)] : [safeTime(Math.ceil(from)), ''];
       const end = safeTime(Math.floor(until));
-      return set.read(
-        `SELECT ${schema}.entity_due($1, $2, $3, $4, $5, $6)`,
-        set.id,
-        shards,
-        ...start,
-        end,
-        limit,
-      );
+      return set.read(`SELECT ${schema}.entity_due($1, $2, $3, $4, $5, $6)`, set.id, shards, ...start, end, limit);
     },
     async list(query) {
       await set.noticeMigration();
@@ -127,10 +121,7 @@ export function postgresRows(set: PostgresSet): Pick<EntityTable, 'commit' | 'lo
       if (!set.stored.identity) await set.check();
       if (!set.stored.identity) return [];
       const values = [set.id, id, from, Math.min(limit, MAX_INTEGER)];
-      const records = await set.read<RecordJson>(
-        `SELECT ${schema}.entity_records($1, $2, $3, $2, $4)`,
-        ...values,
-      );
+      const records = await set.read<RecordJson>(`SELECT ${schema}.entity_records($1, $2, $3, $2, $4)`, ...values);
       return records.map(decodeRecord);
     },
   };

@@ -1,6 +1,6 @@
 import { sqlText } from '@synod/runtime/internal/postgres';
-import { entitiesSql } from '../../releases/postgres.ts';
 import { MAX_GROUPS, OTHER_ERRORS } from '../../catalog/filter.ts';
+import { entitiesSql } from '../../releases/postgres.ts';
 import type { EntityTable, RowFilter, RowGroup, SearchQuery } from '../../store.ts';
 import { decodeSummary, SUMMARY_JSON, type SummaryJson } from './columns.ts';
 import type { PostgresSet } from './set.ts';

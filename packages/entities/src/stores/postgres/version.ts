@@ -24,4 +24,3 @@ export async function schemaNumberOf(query: PostgresQuery, name: string): Promis
     { details: { schema: name, found: row?.version, wanted: SCHEMA_VERSION } },
   );
 }
-

@@ -34,4 +34,3 @@ export const replicaErrors = (name: string): RequestErrors => ({
       `Founding an empty store of the entities "${name}" without an answer from ${nodes.join(', ')}. If entities are stored there, stop this node.`,
     ),
 });
-

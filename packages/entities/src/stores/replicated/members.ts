@@ -1,9 +1,9 @@
 // Each node notes the members of its Raft groups in a table, so that a new name gets them even if it is opened first.
 
-import type { RaftContext } from '@synod/machines/raft';
 import { processWide } from '@synod/protocol/internal';
 import type { System } from '@synod/runtime';
 import { internalsOf } from '@synod/runtime/internal/hosting';
+import { isOldGroupOfStore } from '../../releases/replicas.ts';
 import { raftActorOf, storedRaftState } from '../sorted/node-data.ts';
 import { storageTableOf } from '../sorted/storage-tables.ts';
 import { nodesOf } from './identity.ts';
@@ -41,16 +41,14 @@ const firstNote = ({ node }: System, peers: readonly string[], members: readonly
   change: `${[node, ...peers].sort()}` === `${members}` ? 0 : 1,
 });
 
-/** Notes for the groups of this store that only 0.3.0 has opened, from their stored configurations. */
+/** Notes for the groups of this store that have none, from their stored configurations. */
 async function unnotedGroups(system: System, peers: readonly string[], notes: ReadonlyMap<string, GroupNote>) {
   const found = new Map<string, GroupNote>();
   for await (const [actor, value] of internalsOf(system).host.storage.scan?.('configurations', '') ?? []) {
     const name = actor.split('.')[0] as string;
     if (actor !== raftActorOf(name) || notes.has(name) || !Array.isArray(value) || !value.at(-1)?.index) continue;
-    const configurations: RaftContext['configurations'] = value;
-    const members = nodesOf({ configurations });
-    const hasGrown = Object.values(configurations.at(-1)?.voters ?? {}).some((known) => known?.joined);
-    if (hasGrown || peers.some((peer) => members.includes(peer))) found.set(name, firstNote(system, peers, members));
+    const members = nodesOf({ configurations: value });
+    if (isOldGroupOfStore(value, members, peers)) found.set(name, firstNote(system, peers, members));
   }
   return found;
 }

@@ -5,7 +5,7 @@ import type { System } from '@synod/runtime';
 import { internalsOf, logOf } from '@synod/runtime/internal/hosting';
 import { entityInvalidError } from '../../errors.ts';
 import { checkEntitiesName } from '../../ids.ts';
-import { FIRST_ROW_KEY, numberIn } from '../sorted/keys.ts';
+import { FIRST_ROW_KEY, numberIn, successor } from '../sorted/keys.ts';
 import {
   checkClosed,
   localShards,
@@ -81,7 +81,7 @@ async function copyLocalRows(system: System, name: string): Promise<EntityTableS
     const last: string | undefined = entries.at(-1)?.[0];
     await target.write(entries, last ? null : 1);
     for (const [key, value] of entries) bytes += key.length + value.length;
-    from = last && `${last}\x01`;
+    from = last && successor(last);
   }
   return { ...EMPTY_TABLE, ownership, bytes, rows: { ...NO_LAYERS, first: 1, open: 1 } };
 }

@@ -2,6 +2,7 @@
 
 import type { TableChange, TableReader } from '@synod/runtime/internal';
 import { changePages, readPages, type SortedPages, sortableKey } from '@synod/runtime/internal/hosting';
+import { successor } from '../sorted/keys.ts';
 
 /** The numbers, from 0, of a state's oldest layer and of its open one. Its table must have all layers before `first`, but not the open one. */
 export interface LayerRange {
@@ -67,7 +68,7 @@ function* scan(source: TableReader, prefix: string, from: string, count: number)
     const keys = source.keys(prefix, next, count);
     for (const key of keys) yield { key, order: sortableKey(key), source };
     if (keys.length < count) return undefined;
-    next = `${keys.at(-1)}\x01`;
+    next = successor(keys.at(-1));
   }
 }
 

@@ -7,9 +7,16 @@ import {
 import type { StateMachine } from '@synod/machines/raft';
 import type { Replica } from '@synod/replicated/internal/replica';
 import type { SortedPages } from '@synod/runtime/internal/hosting';
-import { isRemoval } from '../../full-disk.ts';
 import * as v from 'valibot';
-import { ALL_UPGRADED, noteRelease, noteWrites, type Releases, releasesSchema, UNKNOWN_RELEASES } from '../../releases/replicas.ts';
+import { isRemoval } from '../../full-disk.ts';
+import {
+  ALL_UPGRADED,
+  noteRelease,
+  noteWrites,
+  type Releases,
+  releasesSchema,
+  UNKNOWN_RELEASES,
+} from '../../releases/replicas.ts';
 import type { EntityDetails, EntityFields, EntityWrite } from '../../store.ts';
 import { bytesOfRecord } from '../sorted/history.ts';
 import { planCommit } from '../sorted/rows.ts';
@@ -163,10 +170,9 @@ export const entityTableMachine = (
     const rows = dropLayersBefore(state.rows, stored.layers);
     if (command.type === 'ownership') {
       const ownership = updateOwnership(table, command.update);
-      return [
-        { ...state, ownership, rows, releases: noteRelease(state.releases, command.update.member) },
-        { shards, ownership },
-      ];
+      const releases = noteRelease(state.releases, command.update.member);
+      const next = { ...state, ownership, rows, releases };
+      return [next, { shards, ownership }];
     }
     const plan = planCommit(readLayers(rows, stored.table.reader()), table, command.writes, 'apart');
     const changed = changeLayers(rows, plan, command.layerBytes);

@@ -42,13 +42,8 @@ export function withNodeData<T>(system: System, task: () => Promise<T>): Promise
     clearOldSnapshots(system).catch(() => {});
     return task();
   });
-  tasks.set(
-    system,
-    result.then(
-      () => {},
-      () => {},
-    ),
-  );
+  const ignore = () => {};
+  tasks.set(system, result.then(ignore, ignore));
   return result;
 }
 
