@@ -133,3 +133,10 @@ test.each([
   const calls = [load('x')];
   expect([await after(ms - 1, calls), await after(1, calls)]).toEqual([['waits'], ['failed']]);
 });
+
+test('a commit waits only until the running one is half a second old', async () => {
+  const { commit, after } = await failingFor((id) => id === 'bad', hangs);
+  await after(200, [commit('bad')]);
+  const calls = [commit('x')];
+  expect([await after(299, calls), await after(1, calls)]).toEqual([['waits'], ['ok']]);
+});
