@@ -156,6 +156,13 @@ module.exports = {
       from: { path: '^packages/entities/src/stores/([^/]+)/' },
       to: { path: '^packages/entities/src/(stores|owner)/', pathNot: '/stores/($1|sorted)/' },
     },
+    {
+      name: 'entity-rules-import-no-store',
+      comment: 'the rules for earlier releases and for a full disk import neither a store nor the owner',
+      severity: 'error',
+      from: { path: '^packages/entities/src/(releases/|full-disk)' },
+      to: { path: '^packages/entities/src/(stores|owner)/' },
+    },
     { name: 'no-circles', severity: 'error', from: {}, to: { circular: true } },
     {
       name: 'exports-only',
