@@ -24,7 +24,7 @@ import { startClientRole, startHostRole } from './roles.ts';
 import { withoutClients } from './routing/members.ts';
 import { ENTITIES_OPTIONS, type EntitySettings, readEntitySettings } from './settings.ts';
 import type { EntityFields, EntityTable } from './store.ts';
-import { exposeStoredEntities } from './stored-entities.ts';
+import { storedEntities } from './stored-entities.ts';
 import type { Entities, EntitiesOptions, Entity } from './types.ts';
 
 /** The open entities of each system, by name. */
@@ -140,7 +140,9 @@ async function startInstance(
     status,
     close: () => leave(),
   };
-  exposeStoredEntities(api, table, settings.redact);
+  Object.defineProperty(api, Symbol.for('synod.storedEntities'), {
+    value: () => storedEntities(table, name, settings.redact),
+  });
   partsOfEntities.set(api, { owner, server, calls });
   return { api, leave };
 }

@@ -1,15 +1,15 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { ActorRecord } from '@synod/statechart/internal/host';
 import type { BatchedTable } from './batched-table.ts';
-import { LOAD_PAGE } from './catalog/migrate.ts';
-import { pagesOfRows } from './catalog/rows.ts';
+import { LOAD_PAGE, pagesOfRows } from './catalog/rows.ts';
 import { entityLabel } from './errors.ts';
 import { readHistory } from './history/read.ts';
 import { Redactor } from './history/redact.ts';
 import { idOfRow } from './ids.ts';
 import { stateOfRow } from './row/state.ts';
 
-async function* storedEntities(table: BatchedTable, name: string, secrets: readonly string[]) {
+/** Lets `checkUpgrade` read the stored entities without starting them. */
+export async function* storedEntities(table: BatchedTable, name: string, secrets: readonly string[]) {
   const redact = (actor: ActorRecord) => new Redactor(secrets).actor(actor);
   const pages = pagesOfRows({ list: (query) => table.call((store) => store.list(query)) }, {}, undefined, LOAD_PAGE);
   for await (const page of pages) {
@@ -27,15 +27,4 @@ async function* storedEntities(table: BatchedTable, name: string, secrets: reado
       await nextTurn();
     }
   }
-}
-
-/** Lets `checkUpgrade` read the stored entities through `api`, without starting them. */
-export function exposeStoredEntities(
-  api: { readonly name: string },
-  table: BatchedTable,
-  secrets: readonly string[],
-): void {
-  Object.defineProperty(api, Symbol.for('synod.storedEntities'), {
-    value: () => storedEntities(table, api.name, secrets),
-  });
 }

@@ -16,7 +16,7 @@ import { migrateEntities } from './migrate.ts';
 import { countsOfGroups, listedEntityOf } from './results.ts';
 import { correctedPages, type Rollback } from './rollback.ts';
 import { countUnknownRows, groupPages, groupRows, pagesOfRows, type QueriedTable } from './rows.ts';
-import type { EntityCounts, EntityListQuery, ListedEntity } from './types.ts';
+import type { EntityListQuery } from './types.ts';
 
 /** A look for rows that lack a column reads the whole table, so its result is kept for this many milliseconds. */
 const RECHECK_MS = 60_000;
@@ -33,70 +33,38 @@ function queriedTableOf(table: BatchedTable, opened: EntityTable): QueriedTable 
   };
 }
 
-/** Lists and counts the entities of a name. */
-class EntityCatalog {
-  readonly #settings: EntitySettings;
-  readonly #table: BatchedTable;
-  readonly #rows: QueriedTable;
-  readonly #ownership: Ownership;
-  readonly #checks = new Map<string, { at: number; unknown: number }>();
+/** An unknown state is no error, because another version of the machine may have it. */
+async function checkState({ machine, name, warn }: EntitySettings, rows: QueriedTable, { state }: RowFilter) {
+  if (state === undefined || hasStatePath(machine.config as object, state)) return;
+  if ((await rows.list({ state, limit: 1 })).length > 0) return;
+  warn(
+    'ENTITY_INVALID',
+    `A query has found nothing, because the entities "${name}" have no state ${JSON.stringify(state)}; use a whole path such as "paying.card".`,
+  );
+}
 
-  constructor(settings: EntitySettings, table: BatchedTable, opened: EntityTable, ownership: Ownership) {
-    this.#settings = settings;
-    this.#table = table;
-    this.#rows = queriedTableOf(table, opened);
-    this.#ownership = ownership;
-  }
-
-  async *list({ after, ...query }: EntityListQuery = {}): AsyncGenerator<ListedEntity, void> {
-    const filter = filterOfQuery(query);
-    const refusal = refusalInList(needsDetails(filter), refuseCondition);
-    checkOptions('list', query, CONDITIONS, { ...refusal, log: this.#settings });
-    if (after !== undefined) checkEntityId(after);
-    const from = after && rowIdOf(after);
-    const rollback = await this.#rollback(filter.status === 'parked');
-    const pages = rollback ? correctedPages(rollback, filter, from) : pagesOfRows(this.#rows, filter, from);
-    for await (const page of pages) for (const row of page) yield listedEntityOf(row, filter.state);
-    await this.#checkState(filter);
-    await this.#countUnknown(filter, false);
-  }
-
-  async count(query: EntityListQuery = {}): Promise<EntityCounts> {
-    if (typeof query !== 'object' || !query)
-      throw entityInvalidError('query', "use an object such as { state: 'paid' }");
-    checkOptions('count', query as Omit<EntityListQuery, 'after'>, CONDITIONS, { refuse: refuseCondition });
-    const filter = filterOfQuery(query);
-    const rollback = await this.#rollback(true);
-    const groups = await (rollback ? groupPages(correctedPages(rollback, filter)) : groupRows(this.#rows, filter));
-    await this.#checkState(filter);
-    const unknown = await this.#countUnknown(filter, true);
-    return { ...countsOfGroups(groups), ...(unknown > 0 && { unknown }) };
-  }
-
-  /** An unknown state is no error, because another version of the machine may have it. */
-  async #checkState({ state }: RowFilter): Promise<void> {
-    const { machine, name, warn } = this.#settings;
-    if (state === undefined || hasStatePath(machine.config as object, state)) return;
-    if ((await this.#rows.list({ state, limit: 1 })).length > 0) return;
-    warn(
-      'ENTITY_INVALID',
-      `A query has found nothing, because the entities "${name}" have no state ${JSON.stringify(state)}; use a whole path such as "paying.card".`,
-    );
-  }
+/** The operations on all entities of a name. */
+export function catalogOf(
+  settings: EntitySettings,
+  parts: { table: BatchedTable; opened: EntityTable; ownership: Ownership; calls: EntityCalls },
+): Pick<Entities, 'list' | 'count' | 'migrateAll'> {
+  const { clock, name, warn } = settings;
+  const { table, opened, ownership } = parts;
+  const rows = queriedTableOf(table, opened);
+  const checks = new Map<string, { at: number; unknown: number }>();
 
   /** Warns of the rows that `filter` cannot judge. With `isExact`, it counts them again unless there were none. */
-  async #countUnknown(filter: RowFilter, isExact: boolean): Promise<number> {
+  async function countUnknown(filter: RowFilter, isExact: boolean): Promise<number> {
     if (!needsDetails(filter)) return 0;
-    const { clock, name, warn } = this.#settings;
     const { state, status, where = {} } = filter;
-    for (const [key, { at }] of this.#checks) if (clock.now() - at >= RECHECK_MS) this.#checks.delete(key);
+    for (const [key, { at }] of checks) if (clock.now() - at >= RECHECK_MS) checks.delete(key);
     const fields = Object.keys(where).map((field) => JSON.stringify(field));
     const key = JSON.stringify([state, status, fields]);
-    const known = this.#checks.get(key);
+    const known = checks.get(key);
     if (known && !(isExact && known.unknown > 0)) return known.unknown;
-    if ((await this.#rows.list({ state, status, limit: 1 })).length === 0) return 0;
-    const unknown = await countUnknownRows(this.#rows, filter);
-    this.#checks.set(key, { at: clock.now(), unknown });
+    if ((await rows.list({ state, status, limit: 1 })).length === 0) return 0;
+    const unknown = await countUnknownRows(rows, filter);
+    checks.set(key, { at: clock.now(), unknown });
     const lacking = fields.length > 0 ? `the field ${fields.join(' or ')}` : 'times and a version';
     if (unknown > 0)
       warn(
@@ -106,28 +74,42 @@ class EntityCatalog {
     return unknown;
   }
 
-  async #rollback(needsParked: boolean): Promise<Rollback | undefined> {
+  async function findRollback(needsParked: boolean): Promise<Rollback | undefined> {
     // A client writes to the ownership table in order to read it, which its other queries avoid.
-    if (needsParked && this.#ownership instanceof OwnerDirectory) await this.#ownership.update();
-    const { members, shards } = withoutClients(this.#ownership.table$.value);
-    const newest = members.length > 0 ? Math.max(...members.map(({ version }) => version)) : this.#settings.version;
-    if (!shards.some(({ version }) => version > newest)) return undefined;
-    return { name: this.#settings.name, table: this.#table, rows: this.#rows, running: newest };
+    if (needsParked && ownership instanceof OwnerDirectory) await ownership.update();
+    const { members, shards } = withoutClients(ownership.table$.value);
+    const running = members.length > 0 ? Math.max(...members.map(({ version }) => version)) : settings.version;
+    if (!shards.some(({ version }) => version > running)) return undefined;
+    return { name, table, rows, running };
   }
-}
 
-/** The operations on all entities of a name. */
-export function catalogOf(
-  settings: EntitySettings,
-  parts: { table: BatchedTable; opened: EntityTable; ownership: Ownership; calls: EntityCalls },
-): Pick<Entities, 'list' | 'count' | 'migrateAll'> {
-  const catalog = new EntityCatalog(settings, parts.table, parts.opened, parts.ownership);
   return {
-    list: (query) => catalog.list(query),
-    count: (query) => catalog.count(query),
+    async *list({ after, ...query } = {}) {
+      const filter = filterOfQuery(query);
+      const refusal = refusalInList(needsDetails(filter), refuseCondition);
+      checkOptions('list', query, CONDITIONS, { ...refusal, log: settings });
+      if (after !== undefined) checkEntityId(after);
+      const from = after && rowIdOf(after);
+      const rollback = await findRollback(filter.status === 'parked');
+      const pages = rollback ? correctedPages(rollback, filter, from) : pagesOfRows(rows, filter, from);
+      for await (const page of pages) for (const row of page) yield listedEntityOf(row, filter.state);
+      await checkState(settings, rows, filter);
+      await countUnknown(filter, false);
+    },
+    async count(query = {}) {
+      if (typeof query !== 'object' || !query)
+        throw entityInvalidError('query', "use an object such as { state: 'paid' }");
+      checkOptions('count', query as Omit<EntityListQuery, 'after'>, CONDITIONS, { refuse: refuseCondition });
+      const filter = filterOfQuery(query);
+      const rollback = await findRollback(true);
+      const groups = await (rollback ? groupPages(correctedPages(rollback, filter)) : groupRows(rows, filter));
+      await checkState(settings, rows, filter);
+      const unknown = await countUnknown(filter, true);
+      return { ...countsOfGroups(groups), ...(unknown > 0 && { unknown }) };
+    },
     async migrateAll(options) {
       checkOptions('migrateAll', options, 'by onProgress signal', { log: settings });
-      return migrateEntities(settings, parts.table, parts.calls, options);
+      return migrateEntities(settings, parts, rows, options);
     },
   };
 }

@@ -8,19 +8,14 @@ import type { EntitySettings } from '../settings.ts';
 import type { EntityRow, EntitySummary } from '../store.ts';
 import type { MigrateAllOptions, MigrationProgress } from '../types.ts';
 import { packCaller } from '../values.ts';
-import { pagesOfRows, type QueriedTable } from './rows.ts';
-
-/** The size of a page whose rows are loaded. */
-export const LOAD_PAGE = 100;
-
-type Result = 'migrated' | 'failed' | undefined;
+import { LOAD_PAGE, pagesOfRows, type QueriedTable } from './rows.ts';
 
 async function migrateRow(
   settings: EntitySettings,
   table: BatchedTable,
   rowId: string,
   ask: () => ReturnType<EntityCalls['request']>,
-): Promise<Result> {
+): Promise<'migrated' | 'failed' | undefined> {
   const row = await table.load(rowId);
   const state = stateIfReadable(row);
   if (!row || state?.actor === null) return undefined;
@@ -40,8 +35,8 @@ async function migrateRow(
 /** Asks the owners to store each entity that has an earlier version, or outdated details. */
 export async function migrateEntities(
   settings: EntitySettings,
-  table: BatchedTable,
-  calls: EntityCalls,
+  { table, calls }: { table: BatchedTable; calls: EntityCalls },
+  rows: QueriedTable,
   { onProgress, signal, by }: MigrateAllOptions = {},
 ): Promise<MigrationProgress> {
   const progress = { checked: 0, migrated: 0, failed: 0 };
@@ -58,7 +53,6 @@ export async function migrateEntities(
   };
   // The page size leaves room for the app's own requests.
   const limit = Math.ceil(Math.min(LOAD_PAGE, settings.maxActive / 2, settings.maxPending / 2));
-  const rows: QueriedTable = { list: (query) => table.call((store) => store.list(query)) };
   for await (const page of pagesOfRows(rows, {}, undefined, limit)) {
     signal?.throwIfAborted();
     await Promise.all(page.map(migrate));

@@ -3,8 +3,7 @@ import { entityLabel, entityStrandedError } from '../errors.ts';
 import { idOfRow } from '../ids.ts';
 import { stateIfReadable, versionOf } from '../row/state.ts';
 import type { EntityStatus, EntitySummary, RowFilter } from '../store.ts';
-import { LOAD_PAGE } from './migrate.ts';
-import { pagesOfRows, type QueriedTable } from './rows.ts';
+import { LOAD_PAGE, pagesOfRows, type QueriedTable } from './rows.ts';
 
 /** A kind whose hosts have gone back to the version `running`. */
 export interface Rollback {

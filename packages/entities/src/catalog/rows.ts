@@ -11,6 +11,9 @@ export type QueriedTable = Pick<EntityTable, 'list' | 'search' | 'groups' | 'lim
 
 const PAGE = 1_000;
 
+/** The size of a page whose rows are loaded. */
+export const LOAD_PAGE = 100;
+
 /** The first page of a search is small, because a rare match makes a full page slow. */
 const FIRST_SEARCH_PAGE = 100;
 

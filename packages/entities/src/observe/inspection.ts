@@ -30,19 +30,9 @@ const COUNTS = { kind: 'counts' };
 type Instance = Pick<Entities, 'status' | 'get'> & Pick<InspectedEntities, 'peers'>;
 
 /** Lets `publishTrace` reach the entities. Reads wake none of them. Returns a function that removes this access. */
-export function exposeEntitiesToInspector(
-  settings: EntitySettings,
-  table: EntityTable,
-  entities: Instance,
-): () => void {
-  const { system, name } = settings;
-  const readers: Map<string, unknown> = Reflect.get(system.trace$, READERS) ?? new Map();
-  Reflect.set(system.trace$, READERS, readers.set(name, createReader(settings, table, entities)));
-  return () => readers.delete(name);
-}
-
-function createReader(settings: EntitySettings, table: EntityTable, { status, get, peers }: Instance) {
-  const { machine, shards } = settings;
+export function exposeEntitiesToInspector(settings: EntitySettings, table: EntityTable, instance: Instance) {
+  const { system, name, machine, shards } = settings;
+  const { status, get, peers } = instance;
   let reads = 0;
   const limited = <T>(read: () => Promise<T>): Promise<T> => {
     if (reads >= MAX_READS) throw entityBusyError(`${MAX_READS} reads by the inspector`);
@@ -60,7 +50,7 @@ function createReader(settings: EntitySettings, table: EntityTable, { status, ge
   const checkCounts = (rows: readonly SeenRow[], search?: DashboardSearch) => {
     if (counts && contradictsCounts(counts, rows, search)) scans.outdate(JSON.stringify(COUNTS));
   };
-  return {
+  const reader = {
     hide: (value: unknown, quoted: unknown) => shownBeside(settings, value, quoted),
     load: () => ({ active: status().active }),
     overview() {
@@ -88,6 +78,9 @@ function createReader(settings: EntitySettings, table: EntityTable, { status, ge
     resume: ({ ids }: { ids: readonly string[] }, by = 'inspector') =>
       resumeEntities(inspected, ids.map(get), by).finally(() => scans.outdate()),
   };
+  const readers: Map<string, unknown> = Reflect.get(system.trace$, READERS) ?? new Map();
+  Reflect.set(system.trace$, READERS, readers.set(name, reader));
+  return () => readers.delete(name);
 }
 
 /** Returns the failures. */

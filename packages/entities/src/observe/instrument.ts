@@ -4,7 +4,7 @@ import type { EntityCalls } from '../client/calls.ts';
 import type { EntityOperation } from '../requests.ts';
 import type { EntityTable } from '../store.ts';
 import type { EntityCounts, EntityHistograms } from './metrics.ts';
-import { outcomeOfEntityError } from './outcomes.ts';
+import { reportOutcome } from './outcomes.ts';
 import type { EntitiesParts } from './parts.ts';
 import { EntitySpans } from './spans.ts';
 
@@ -58,16 +58,10 @@ function observedRequest(
     // A poll continues a watch, and lasts until the entity changes.
     if (operation.type === 'poll') return send(operation);
     const [label, began] = [operation.sender ? 'message' : operation.type, clock.now()];
-    const ended = (outcome: string) => {
+    return reportOutcome(spans ? spans.request(label, operation, send) : send(operation), (outcome) => {
       counts.requests.add(label, outcome);
       histograms.requests.observe(clock.now() - began, `${name} ${label}`);
-    };
-    const answered = spans ? spans.request(label, operation, send) : send(operation);
-    answered.then(
-      () => ended('ok'),
-      (error: unknown) => ended(outcomeOfEntityError(error)),
-    );
-    return answered;
+    });
   };
 }
 
@@ -110,10 +104,6 @@ function observedStoreCall(
       },
     });
     const result = call((store) => work(measured(store)), lane);
-    result.then(
-      () => ended?.('ok'),
-      () => ended?.('error'),
-    );
-    return result;
+    return reportOutcome(result, (outcome) => ended?.(outcome === 'ok' ? 'ok' : 'error'));
   };
 }

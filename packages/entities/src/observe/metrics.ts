@@ -8,16 +8,14 @@ import type { EntitiesStatus } from '../types.ts';
 import { ENTITY_OUTCOMES } from './outcomes.ts';
 
 /** Counts by operation and outcome. Each series exists from the start: `rate` would miss the first failure of a new series. */
-class OutcomeCounts {
-  readonly counts: Map<string, number>;
-
+class OutcomeCounts extends Map<string, number> {
   constructor(operations: readonly string[], outcomes: readonly string[]) {
-    this.counts = new Map(operations.flatMap((operation) => outcomes.map((outcome) => [`${operation} ${outcome}`, 0])));
+    super(operations.flatMap((operation) => outcomes.map((outcome) => [`${operation} ${outcome}`, 0])));
   }
 
   add(operation: string, outcome: string): void {
     const key = `${operation} ${outcome}`;
-    this.counts.set(key, (this.counts.get(key) ?? 0) + 1);
+    this.set(key, (this.get(key) ?? 0) + 1);
   }
 }
 
@@ -49,9 +47,7 @@ const byOutcome = (name: string, help: string, field: 'requests' | 'storeCalls')
   help,
   labels: ['name', 'operation', 'outcome'],
   samples: (all) =>
-    all.flatMap((each) =>
-      [...each[field].counts].map(([key, count]) => [count, each.name, ...key.split(' ')] as const),
-    ),
+    all.flatMap((each) => [...each[field]].map(([key, count]) => [count, each.name, ...key.split(' ')] as const)),
 });
 
 const SCRAPED = [

@@ -71,7 +71,6 @@ export function oneEntityReader({ settings, table, limited }: InspectedEntities,
         if (!row || !snapshot) return null;
         onRead(row);
         const shownError = (error: unknown) => error && shownValue(settings, error, content.actor);
-        const hasHistory = hasRecords(content.history);
         return {
           actor,
           shard: shardOfRow(row.id, shards),
@@ -83,7 +82,7 @@ export function oneEntityReader({ settings, table, limited }: InspectedEntities,
           version: versionOf(content.actor),
           isOtherVersion: versionOf(content.actor) !== version,
           writes: row.revision,
-          hasHistory: hasHistory || settings.historyMs > 0,
+          hasHistory: hasRecords(content.history) || settings.historyMs > 0,
           hasGap: content.history?.revision !== content.revision,
           now: wallTime(clock),
           enteredAt: row.details?.enteredAt.length ? Math.max(...row.details.enteredAt) : undefined,

@@ -17,3 +17,12 @@ export const ENTITY_OUTCOMES = ['ok', ...new Set(BY_CODE.values()), 'error'];
 
 export const outcomeOfEntityError = (error: unknown): string =>
   (isSynodError(error) && BY_CODE.get(error.code)) || 'error';
+
+/** Returns `work`, and passes its outcome to `ended`. */
+export function reportOutcome<T>(work: Promise<T>, ended: (outcome: string) => void): Promise<T> {
+  work.then(
+    () => ended('ok'),
+    (error: unknown) => ended(outcomeOfEntityError(error)),
+  );
+  return work;
+}

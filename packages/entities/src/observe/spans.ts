@@ -14,7 +14,7 @@ import { rowIdOf, shardOfRow } from '../ids.ts';
 import type { EntityBatch, EntityOperation, EntityResult } from '../requests.ts';
 import type { EntitySettings } from '../settings.ts';
 import { unpackArgument } from '../values.ts';
-import { outcomeOfEntityError } from './outcomes.ts';
+import { outcomeOfEntityError, reportOutcome } from './outcomes.ts';
 
 /** The outcomes that do not mark a span as failed. */
 const EXPECTED = ['ok', 'not_found', 'conflict', 'retry'];
@@ -52,11 +52,7 @@ export class EntitySpans {
     const sent = isSampled ? { ...operation, traceparent: traceparentOf(span.spanContext()) } : operation;
     // The queues and timers that this request starts also serve other requests, so they must not inherit its context.
     const answered = context.with(ROOT_CONTEXT, () => send(sent));
-    answered.then(
-      () => endSpan(span, 'ok'),
-      (error: unknown) => endSpan(span, outcomeOfEntityError(error)),
-    );
-    return answered;
+    return reportOutcome(answered, (outcome) => endSpan(span, outcome));
   }
 
   /** Handles a batch at the owner, with a span for each sampled request. */

@@ -1,8 +1,7 @@
 import { isSynodError, SynodError } from '@synod/protocol';
 import { checkOptions, describeError, withoutCredentials } from '@synod/protocol/internal';
 import { filterOfQuery } from '../catalog/conditions.ts';
-import { LOAD_PAGE } from '../catalog/migrate.ts';
-import { pagesOfRows } from '../catalog/rows.ts';
+import { LOAD_PAGE, pagesOfRows } from '../catalog/rows.ts';
 import type { EntityListQuery } from '../catalog/types.ts';
 import { entityInvalidError, entityLabel, entityNotFoundError } from '../errors.ts';
 import { checkEntityId, idOfRow, rowIdOf } from '../ids.ts';

@@ -1,4 +1,5 @@
-import { processWide } from '@synod/protocol/internal';
+import { isSynodError } from '@synod/protocol';
+import { describeError, processWide } from '@synod/protocol/internal';
 import type { Clock, System } from '@synod/runtime';
 import { wallTime } from '@synod/runtime/internal/hosting';
 import { Observable } from 'rxjs';
@@ -7,7 +8,6 @@ import { type EntitiesParts, partsOfEntities } from '../observe/parts.ts';
 import { checkNumericOption, type EntitySettings } from '../settings.ts';
 import type { Entities, Entity } from '../types.ts';
 import { type OpenInstance, ReloadableKind } from './kind.ts';
-import { resumeMismatched } from './resume.ts';
 
 const kindsOfSystems = processWide('reloadableKinds', () => new WeakMap<System, Map<string, ReloadableKind>>());
 
@@ -38,6 +38,21 @@ export async function openReloadable(settings: EntitySettings, open: OpenInstanc
   partsOfEntities.set(following, parts);
   if (isReload && settings.isHost) await resumeMismatched(settings, following, kind.openedAt);
   return following;
+}
+
+/** Resumes the entities that were parked since the time `since`, because they did not fit a machine. It never rejects. */
+async function resumeMismatched({ name, warn }: EntitySettings, api: Entities, since: number): Promise<void> {
+  const skipUnfit = (error: unknown) => {
+    if (!isSynodError(error, 'ENTITY_PARKED') && !isSynodError(error, 'ENTITY_NOT_FOUND')) throw error;
+  };
+  try {
+    for await (const { id, error, updatedAt = 0 } of api.list({ status: 'parked' }))
+      if (updatedAt >= since && error?.startsWith('SNAPSHOT_MISMATCH')) await api.get(id).resume().catch(skipUnfit);
+  } catch (error) {
+    if (isSynodError(error, 'SYSTEM_STOPPED')) return;
+    const text = `The reload could not resume the parked entities "${name}": ${describeError(error)}`;
+    warn(isSynodError(error) ? error.code : 'ENTITY_STORE_UNAVAILABLE', text, error);
+  }
 }
 
 function followingEntity(kind: ReloadableKind, clock: Clock, id: string): Entity {

@@ -29,19 +29,12 @@ function urlOf(base: string, id: string | undefined): string {
   return `${path.replace(/\/$/, '')}/${isPlain ? id : NO_ID}${query && `?${query}`}`;
 }
 
-export interface Outgoing {
-  readonly method: string;
-  readonly headers: Headers;
-  readonly body: string | null;
-  readonly signal: AbortSignal;
-}
-
 /** Returns the arguments of `fetch` for a call. */
 export async function prepare(
   { url, options }: Endpoint,
   call: Call,
   signal: AbortSignal,
-): Promise<[string, Outgoing]> {
+): Promise<[string, { method: string; headers: Headers; body: string | null; signal: AbortSignal }]> {
   const headers = new Headers(typeof options.headers === 'function' ? await options.headers() : options.headers);
   // The headers may belong to the next user by now.
   if (signal.aborted) throw signal.reason;
@@ -55,9 +48,8 @@ export async function request(endpoint: Endpoint, call: Call, signal: AbortSigna
   return (endpoint.options.fetch ?? fetch)(...prepared);
 }
 
-/** Returns undefined for a body that is not JSON. Rejects if the body is cut off. */
-export async function jsonOf(response: { text(): string | Promise<string> }): Promise<unknown> {
-  const text = await response.text();
+/** Returns undefined for a body that is not JSON. */
+export function jsonOf(text: string): unknown {
   try {
     return JSON.parse(text);
   } catch {

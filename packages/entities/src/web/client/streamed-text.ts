@@ -27,7 +27,7 @@ const platform = globalThis as unknown as { navigator?: { product?: string }; XM
 const byFetch: Follow = async (endpoint, call, signal, take) => {
   const response = await request(endpoint, call, signal);
   if (!response.body || !response.headers.get('content-type')?.startsWith(EVENT_STREAM))
-    return responseError(response.status, await jsonOf(response));
+    return responseError(response.status, jsonOf(await response.text()));
   const [reader, decoder] = [response.body.getReader(), new TextDecoder()];
   while (true) {
     const { done, value } = await reader.read();
@@ -57,9 +57,7 @@ const byXhr: Follow = async (endpoint, call, signal, take) => {
     xhr.onload = () => {
       const { status, responseText } = xhr;
       xhr.onprogress();
-      resolve(
-        isStream() ? undefined : jsonOf({ text: () => responseText }).then((body) => responseError(status, body)),
-      );
+      resolve(isStream() ? undefined : responseError(status, jsonOf(responseText)));
     };
     xhr.onerror = xhr.ontimeout = () => reject(new TypeError('Network request failed'));
     xhr.open(method, url);

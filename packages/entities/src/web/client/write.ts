@@ -22,7 +22,7 @@ async function attempt(endpoint: Endpoint, call: Call, signal: AbortSignal): Pro
   // A redirect can turn a write into a GET, whose answer looks like a success.
   if (response.redirected || response.headers.has(READ_HEADER)) return { error: responseError(302, undefined) };
   if (response.status === 204) return {};
-  const body = (await jsonOf(response)) as ViewedEntity | undefined;
+  const body = jsonOf(await response.text()) as ViewedEntity | undefined;
   return response.ok && typeof body?.revision === 'number'
     ? { viewed: body }
     : { error: responseError(response.status, body) };

@@ -2,7 +2,7 @@ import type { StandardSchemaV1 } from '@standard-schema/spec';
 import type { AnyStateMachine } from 'xstate';
 import { isEntityId } from '../../ids.ts';
 import type { Entities } from '../../types.ts';
-import { READ_HEADER, type ViewedEntity } from '../wire.ts';
+import { READ_HEADER } from '../wire.ts';
 import { HttpRefusal, NOT_VISIBLE, PRIVATE_HEADERS, responseOfProblem } from './problems.ts';
 import { entityIdOf, refuseCrossSite } from './request.ts';
 import { EntityService, isDenial } from './service.ts';
@@ -26,6 +26,21 @@ export function serveEntities<
 ): EntitiesHandler<TypesOf<TEvents, TView, TSchema>, TCaller> {
   const service = new EntityService(entities as unknown as Entities, options as unknown as ServeOptions);
   const subscriptions = new StreamSubscriptions(service);
+  const route = async (request: Request, id: string | undefined): Promise<Response> => {
+    const isRead = request.method === 'GET' || request.method === 'HEAD';
+    if (!isRead) refuseCrossSite(request, options.origins);
+    if (id === undefined) return subscriptions.open(request);
+    const headers = { ...PRIVATE_HEADERS };
+    if (isRead) {
+      const shown = await service.read(id, await service.authenticate(request));
+      if (!shown) throw NOT_VISIBLE;
+      return Response.json(shown, { headers: { ...headers, [READ_HEADER]: '1' } });
+    }
+    const [perform, status] = request.method === 'PUT' ? [createForCaller, 201] : [sendForCaller, 200];
+    const shown = await perform(service, await readHttpWrite(service, request, id));
+    subscriptions.watches.noteWrite(id);
+    return shown ? Response.json(shown, { status, headers }) : new Response(null, { status: 204, headers });
+  };
   const handle = async (request: Request) => {
     let methods = ['POST'];
     try {
@@ -33,7 +48,7 @@ export function serveEntities<
       if (id !== undefined) methods = ['GET', 'HEAD', 'POST', ...(options.create ? ['PUT'] : [])];
       if (!methods.includes(request.method))
         throw new HttpRefusal(405, 'ENTITY_METHOD_NOT_ALLOWED', `This path supports only ${methods.join(', ')}.`);
-      return await route(service, subscriptions, request, id);
+      return await route(request, id);
     } catch (error) {
       return responseOfProblem(service.report(error), methods.join(', '));
     }
@@ -47,28 +62,3 @@ export function serveEntities<
 
 /** Adapters replace the global `Request`, so `instanceof` could take a request for a caller. */
 const isRequest = (value: unknown): value is Request => typeof (value as Request | null)?.headers?.get === 'function';
-
-const responseOfView = (shown: ViewedEntity | undefined, status: number): Response =>
-  shown
-    ? Response.json(shown, { status, headers: { ...PRIVATE_HEADERS } })
-    : new Response(null, { status: 204, headers: { ...PRIVATE_HEADERS } });
-
-async function route(
-  service: EntityService,
-  subscriptions: StreamSubscriptions,
-  request: Request,
-  id: string | undefined,
-): Promise<Response> {
-  const isRead = request.method === 'GET' || request.method === 'HEAD';
-  if (!isRead) refuseCrossSite(request, service.options.origins);
-  if (id === undefined) return subscriptions.open(request);
-  if (isRead) {
-    const shown = await service.read(id, await service.authenticate(request));
-    if (!shown) throw NOT_VISIBLE;
-    return Response.json(shown, { headers: { ...PRIVATE_HEADERS, [READ_HEADER]: '1' } });
-  }
-  const [perform, status] = request.method === 'PUT' ? [createForCaller, 201] : [sendForCaller, 200];
-  const shown = await perform(service, await readHttpWrite(service, request, id));
-  subscriptions.noteWrite(id);
-  return responseOfView(shown, status);
-}

@@ -1,6 +1,6 @@
 import { fingerprint, receiptRowId, rowIdOf } from '../../ids.ts';
 import type { OwnerContext } from '../../owner/context.ts';
-import { type KeyReceipt, stateIfReadable } from '../../row/state.ts';
+import { stateIfReadable } from '../../row/state.ts';
 
 // Stores keep the results of `callerKey`, so no version may change them.
 
@@ -19,11 +19,12 @@ export const callerIdentity = (caller: unknown): string =>
 export const callerKey = (caller: unknown, method: string, key: string): string =>
   `http:${fingerprint(JSON.stringify([callerIdentity(caller), method, key]))}`;
 
-/** Reads the receipt of a key from the store, which cannot cause a step. */
-export async function storedReceipt({ table }: OwnerContext, id: string, key: string): Promise<KeyReceipt | undefined> {
+/** Whether the write with a key has taken effect. Reading its receipt from the store cannot cause a step. */
+export async function wasApplied({ table }: OwnerContext, id: string, key: string): Promise<boolean> {
   // `EntityHandle` adds this prefix to the keys of apps.
   const stored = `k${key}`;
   const findIn = async (rowId: string) =>
     stateIfReadable(await table.load(rowId))?.receipts.find((each) => each.key === stored);
-  return (await findIn(rowIdOf(id))) ?? findIn(receiptRowId(rowIdOf(id), stored));
+  const receipt = (await findIn(rowIdOf(id))) ?? (await findIn(receiptRowId(rowIdOf(id), stored)));
+  return receipt !== undefined && (receipt.outcome ?? true) === true;
 }

@@ -6,10 +6,9 @@ import { MAX_STREAM_IDS } from '../wire.ts';
 import { callerIdentity } from './keys.ts';
 import { HttpRefusal, invalidField, PRIVATE_HEADERS } from './problems.ts';
 import { readJsonBody } from './request.ts';
-import { RowPoller } from './row-poller.ts';
 import type { EntityService } from './service.ts';
 import { ViewStream } from './stream.ts';
-import { SharedWatch } from './watch.ts';
+import { SharedWatches } from './watch.ts';
 
 const MAX_IDS_BYTES = 1_048_576;
 
@@ -50,17 +49,16 @@ async function streamIdsOf(request: Request): Promise<string[]> {
 
 /** The open streams of a handler, their limits, and the watches that they share. */
 export class StreamSubscriptions {
+  readonly watches: SharedWatches;
   readonly #service: EntityService;
   readonly #streams = new Set<ViewStream>();
-  readonly #watches = new Map<string, SharedWatch>();
-  readonly #poller: RowPoller;
   readonly #countsByCaller = new Map<string, number>();
   #count = 0;
   #isClosed = false;
 
   constructor(service: EntityService) {
     this.#service = service;
-    this.#poller = new RowPoller(service);
+    this.watches = new SharedWatches(service);
     endEarlierStreams(service);
     const close = () => {
       this.#isClosed = true;
@@ -75,28 +73,23 @@ export class StreamSubscriptions {
     const siblings = streamsOf(this.#service);
     const identity = callerIdentity(await this.#service.authenticate(request));
     const ids = await streamIdsOf(request);
-    for (
-      let waitedMs = 0;
-      waitedMs < REPLACE_MS && this.#fitsOnlyAsReplacement(identity, ids.length);
-      waitedMs += RECHECK_MS
-    )
+    for (let waitedMs = 0; waitedMs < REPLACE_MS; waitedMs += RECHECK_MS) {
+      const held = this.#countsByCaller.get(identity) ?? 0;
+      const fitsAsReplacement = !this.#refusalOf(identity, ids.length - held);
+      if (!this.#refusalOf(identity, ids.length) || !fitsAsReplacement) break;
       await new Promise<void>((resolve) => this.#service.instance.clock.setTimer(resolve, RECHECK_MS));
+    }
     const refusal = this.#refusalOf(identity, ids.length);
     if (refusal) throw refusal;
     this.#add(identity, ids.length);
-    const watches = new Map(ids.map((id) => [id, this.#watchOf(id)]));
+    const watches = new Map(ids.map((id) => [id, this.watches.watchOf(id)]));
     const abort = () => stream.end();
     const stream: ViewStream = new ViewStream(this.#service, request, watches, () => {
       signal.removeEventListener('abort', abort);
       this.#streams.delete(stream);
       siblings.delete(stream);
       this.#add(identity, -ids.length);
-      for (const [id, watch] of watches) {
-        if (watch.listeners.size > 0) continue;
-        watch.stop();
-        this.#watches.delete(id);
-        this.#poller.delete(id);
-      }
+      for (const [id, watch] of watches) this.watches.stopIfUnused(id, watch);
     });
     this.#streams.add(stream);
     siblings.add(stream);
@@ -104,24 +97,6 @@ export class StreamSubscriptions {
     if (signal.aborted || isReloaded) abort();
     else signal.addEventListener('abort', abort);
     return new Response(stream.body, { headers: { ...STREAM_HEADERS } });
-  }
-
-  /** Lets the streams that wait for an entity follow it at once. */
-  noteWrite(id: string): void {
-    const watch = this.#watches.get(id);
-    if (watch && !watch.isFollowing) void watch.refresh();
-  }
-
-  #watchOf(id: string): SharedWatch {
-    const watch = this.#watches.get(id) ?? new SharedWatch(this.#service.entities.get(id));
-    this.#watches.set(id, watch);
-    this.#poller.add(id, watch);
-    return watch;
-  }
-
-  #fitsOnlyAsReplacement(identity: string, wanted: number): boolean {
-    const held = this.#countsByCaller.get(identity) ?? 0;
-    return !!this.#refusalOf(identity, wanted) && !this.#refusalOf(identity, wanted - held);
   }
 
   #refusalOf(identity: string, wanted: number): Error | undefined {

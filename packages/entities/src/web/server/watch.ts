@@ -1,7 +1,16 @@
 import { isSynodError } from '@synod/protocol';
+import type { Timer } from '@synod/runtime';
 import type { Subscription } from 'rxjs';
+import { rowIdOf } from '../../ids.ts';
+import { stateIfReadable } from '../../row/state.ts';
 import type { EntitySnapshot } from '../../snapshot-types.ts';
 import type { Entity } from '../../types.ts';
+import type { EntityService } from './service.ts';
+
+const ROUND_MS = 1_000;
+
+/** The most rows in a round. The rows of finished entities may be large, and seldom change. */
+const ROUND_ROWS = { missing: 256, finished: 16 };
 
 /** The latest snapshot of one entity, which all its subscribers on a handler share. */
 export class SharedWatch {
@@ -71,5 +80,63 @@ export class SharedWatch {
     this.#revision = snapshot?.revision ?? this.#revision;
     this.#changes++;
     if (!isSame) for (const listener of this.listeners) listener(this.#entity.id);
+  }
+}
+
+/** The watches of a handler. It polls the rows of missing and finished entities, whose changes no owner reports. */
+export class SharedWatches {
+  readonly #service: EntityService;
+  /** The watches that have waited longest for a poll come first. */
+  readonly #watches = new Map<string, SharedWatch>();
+  readonly #reading = new Set<SharedWatch>();
+  #timer: Timer | undefined;
+
+  constructor(service: EntityService) {
+    this.#service = service;
+  }
+
+  watchOf(id: string): SharedWatch {
+    const watch = this.#watches.get(id) ?? new SharedWatch(this.#service.entities.get(id));
+    this.#watches.set(id, watch);
+    this.#timer ??= this.#service.instance.clock.setTimer(() => this.#poll(), ROUND_MS);
+    return watch;
+  }
+
+  /** Lets the streams that wait for an entity follow it at once. */
+  noteWrite(id: string): void {
+    const watch = this.#watches.get(id);
+    if (watch && !watch.isFollowing) void watch.refresh();
+  }
+
+  stopIfUnused(id: string, watch: SharedWatch): void {
+    if (watch.listeners.size > 0) return;
+    watch.stop();
+    this.#watches.delete(id);
+    if (this.#watches.size === 0) this.#timer = void this.#timer?.cancel();
+  }
+
+  #poll(): void {
+    const [room, due] = [{ ...ROUND_ROWS }, new Map<string, SharedWatch>()];
+    for (const [id, watch] of this.#watches)
+      if (watch.isDormant && !this.#reading.has(watch) && room[watch.snapshot ? 'finished' : 'missing']-- > 0)
+        due.set(id, watch);
+    for (const [id, watch] of due) {
+      this.#watches.delete(id);
+      this.#watches.set(id, watch);
+      void this.#read(id, watch);
+    }
+    this.#timer = this.#service.instance.clock.setTimer(() => this.#poll(), ROUND_MS);
+  }
+
+  /** The table joins the loads of a round. The owner is asked only after a change. */
+  async #read(id: string, watch: SharedWatch): Promise<void> {
+    this.#reading.add(watch);
+    try {
+      const state = stateIfReadable(await this.#service.instance.table.load(rowIdOf(id)));
+      if ((state?.actor ? state.revision : undefined) !== watch.snapshot?.revision) await watch.refresh();
+    } catch {
+      // The read at the next heartbeat reports a lasting outage.
+    }
+    this.#reading.delete(watch);
   }
 }

@@ -4,7 +4,7 @@ import { withDefinite } from '../../errors.ts';
 import type { EntitySnapshot } from '../../snapshot-types.ts';
 import { packCaller } from '../../values.ts';
 import type { ViewedEntity } from '../wire.ts';
-import { callerKey, storedReceipt } from './keys.ts';
+import { callerKey, wasApplied } from './keys.ts';
 import { HttpRefusal, invalidField, NOT_VISIBLE } from './problems.ts';
 import { checkPayload, idempotencyKeyOf, readJsonBody } from './request.ts';
 import { callApp, type EntityService, isDenial } from './service.ts';
@@ -27,8 +27,7 @@ export async function readHttpWrite(service: EntityService, request: Request, id
   return { id, by, body, key: key && callerKey(by, request.method, key) };
 }
 
-export async function sendForCaller(service: EntityService, write: HttpWrite): Promise<Written> {
-  const { id, by, key, body } = write;
+export async function sendForCaller(service: EntityService, { id, by, key, body }: HttpWrite): Promise<Written> {
   const before = await service.read(id, by);
   let event: EventObject;
   try {
@@ -36,13 +35,13 @@ export async function sendForCaller(service: EntityService, write: HttpWrite): P
     event = await checkedEvent(service, body);
   } catch (error) {
     // An earlier try of this request may have removed the view, or passed an earlier schema.
-    if (await wasApplied(service, write)) return service.read(id, by);
+    if (key && (await wasApplied(service.instance, id, key))) return service.read(id, by);
     throw error;
   }
   const snapshot = await service.entities.get(id).send(event, { by, key });
   if (snapshot.outcome?.taken === false)
     throw new HttpRefusal(409, 'EVENT_NOT_TAKEN', 'The entity does not take this event from you in its current state.');
-  return showWritten(service, write, snapshot);
+  return showWritten(service, id, by, snapshot);
 }
 
 async function checkedEvent(service: EntityService, body: unknown): Promise<EventObject> {
@@ -53,29 +52,23 @@ async function checkedEvent(service: EntityService, body: unknown): Promise<Even
   return { ...((await checkPayload(rule, payload, type)) as object), type };
 }
 
-export async function createForCaller(service: EntityService, write: HttpWrite): Promise<Written> {
-  const { id, by, key, body } = write;
+export async function createForCaller(service: EntityService, { id, by, key, body }: HttpWrite): Promise<Written> {
   const { create } = service.options;
   // `create.input` may refuse a second time, for example because of a quota.
-  if (await wasApplied(service, write)) return service.read(id, by);
+  if (key && (await wasApplied(service.instance, id, key))) return service.read(id, by);
   const forbidden = () => new HttpRefusal(403, 'ENTITY_FORBIDDEN', 'You may not create an entity with this id.');
   const checked = await checkPayload(create?.schema ?? true, body);
   const input = await callApp('The option "create"', () => create?.input(checked, by, id));
   if (isDenial(input)) throw forbidden();
   try {
-    return showWritten(service, write, await service.entities.get(id).create(input, { by, key }));
+    return showWritten(service, id, by, await service.entities.get(id).create(input, { by, key }));
   } catch (error) {
     const exists = isSynodError(error) && error.definite && ['ENTITY_EXISTS', 'ENTITY_PARKED'].includes(error.code);
     throw exists && !(await service.read(id, by)) ? forbidden() : error;
   }
 }
 
-async function wasApplied(service: EntityService, { id, key }: HttpWrite): Promise<boolean> {
-  const receipt = key === undefined ? undefined : await storedReceipt(service.instance, id, key);
-  return receipt !== undefined && (receipt.outcome ?? true) === true;
-}
-
-function showWritten(service: EntityService, { id, by }: HttpWrite, snapshot: EntitySnapshot): Written {
+function showWritten(service: EntityService, id: string, by: unknown, snapshot: EntitySnapshot): Written {
   try {
     return service.show(id, snapshot, by);
   } catch (error) {
