@@ -1,5 +1,5 @@
 import { nextTurn } from '#platform';
-import type { Clock } from './clock.ts';
+import { type Clock, systemClock } from './clock.ts';
 
 /** Maximum number of consecutive actor turns before timers and I/O get to run. */
 const MAX = 1_000;
@@ -24,6 +24,7 @@ export class TurnScheduler {
 
   /** Calls `turn` after pending promises and I/O. */
   readonly later = (turn: () => void): void => {
+    if (this.#clock === systemClock) return void nextTurn(turn);
     let isOver = false;
     const once = () => {
       if (isOver) return;
