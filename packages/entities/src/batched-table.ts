@@ -88,19 +88,18 @@ export class BatchedTable {
   #loadRows = FIRST_LOAD_ROWS;
 
   constructor(table: EntityTable, settings: Pick<EntitySettings, 'system' | 'timeoutMs' | 'leaseMs'>) {
-    const { host } = internalsOf(settings.system);
     this.#table = table;
-    this.#clock = host.clock;
+    this.#clock = internalsOf(settings.system).host.clock;
     // A request keeps some of its time for another try.
     this.#callMs =
       table.timeoutMs ?? Math.max(MIN_CALL_MS, Math.min(settings.leaseMs, settings.timeoutMs - 2 * MIN_CALL_MS));
-    this.#loads = new Batcher(host, {
+    this.#loads = new Batcher(settings.system, {
       take: (waiting) => this.#takeLoads(waiting),
       send: (loads, lane) => this.#load(loads, `load ${lane}`),
       mayRepeat: () => true,
       fail: ({ reject }, error) => reject(error),
     });
-    this.#writes = new Batcher(host, {
+    this.#writes = new Batcher(settings.system, {
       take: takeWrites,
       send: (writes, lane) => this.#commit(writes, `commit ${lane}`),
       // Revisions start again after a deletion, so its late first copy could delete a new entity.

@@ -1,4 +1,5 @@
-import type { Clock, Timer } from '@synod/runtime';
+import type { Clock, System, Timer } from '@synod/runtime';
+import { internalsOf } from '@synod/runtime/internal/hosting';
 import { isFullError, smallestFirst } from './full-disk.ts';
 
 /** A call that has run this many milliseconds may hang, so the next one does not wait for it. */
@@ -18,11 +19,6 @@ const MAX_SUSPECTS = 4_096;
 /** A failed batch with more rows than this is first tried in groups, because single calls would take too long. */
 const MAX_SPLIT_ROWS = 64;
 const GROUPS = 12;
-
-export interface BatchScheduler {
-  readonly clock: Clock;
-  later(turn: () => void): void;
-}
 
 /** The loads or the writes of a table. A request becomes a `Row` when its first call begins. */
 export interface BatchWork<Request, Row> {
@@ -73,48 +69,16 @@ class CallSlots {
   }
 }
 
-interface SingleCall {
-  /** Never rejects. */
-  send(): Promise<void>;
-  giveUp(): void;
-}
-
-/** Runs the calls for parts of failed batches. Gives them up while nothing succeeds, so that an outage causes few calls. */
-class SingleCalls {
-  readonly #waiting = new Set<SingleCall>();
-  readonly #clock: Clock;
-  readonly #slots: CallSlots;
+/** The parts of failed batches that wait for calls of their own. */
+interface RetryLane<Row> {
+  readonly waiting: Set<{ readonly rows: Row[]; readonly error: unknown }>;
+  readonly slots: CallSlots;
   /** A token bucket: one try is available for each `TRY_MS` since this time. */
-  #emptyAt = Number.NEGATIVE_INFINITY;
-
-  constructor(clock: Clock) {
-    this.#clock = clock;
-    this.#slots = new CallSlots(clock, 32, () => this.#run());
-  }
-
-  add(call: SingleCall): void {
-    this.#waiting.add(call);
-    this.#run();
-  }
-
-  storeAnswered(): void {
-    this.#emptyAt = Number.NEGATIVE_INFINITY;
-  }
-
-  #run(): void {
-    const now = this.#clock.now();
-    for (const call of this.#waiting) {
-      if (!this.#slots.isFree(4)) return;
-      const emptyAt = Math.max(this.#emptyAt, now - MAX_TRIES * TRY_MS) + TRY_MS;
-      this.#waiting.delete(call);
-      if (emptyAt > now) call.giveUp();
-      else {
-        this.#emptyAt = emptyAt;
-        void this.#slots.hold(call.send());
-      }
-    }
-  }
+  emptyAt: number;
 }
+
+/** Suspects have their own lane, so that they do not delay the rows of a failed batch. */
+type LaneName = 'split' | 'suspect';
 
 /**
  * Joins the requests of one turn of the event loop, and those that arrive while earlier batches run. The rows of a
@@ -123,19 +87,21 @@ class SingleCalls {
 export class Batcher<Request, Row extends { readonly id: string; readonly bytes?: number }> {
   readonly #waiting = new Set<Request>();
   readonly #suspects = new Map<string, { readonly error: unknown; successes: number }>();
-  readonly #scheduler: BatchScheduler;
+  readonly #host: ReturnType<typeof internalsOf>['host'];
   readonly #work: BatchWork<Request, Row>;
   readonly #slots: CallSlots;
-  /** Suspects have their own lane, so that they do not delay the rows of a failed batch. */
-  readonly #lanes: Record<'split' | 'suspect', SingleCalls>;
+  readonly #lanes: Record<LaneName, RetryLane<Row>>;
   #isScheduled = false;
 
-  constructor(scheduler: BatchScheduler, work: BatchWork<Request, Row>) {
-    const { clock } = scheduler;
-    this.#scheduler = scheduler;
+  constructor(system: System, work: BatchWork<Request, Row>) {
+    this.#host = internalsOf(system).host;
     this.#work = work;
-    this.#slots = new CallSlots(clock, 6, () => this.#schedule());
-    this.#lanes = { split: new SingleCalls(clock), suspect: new SingleCalls(clock) };
+    this.#slots = new CallSlots(this.#host.clock, 6, () => this.#schedule());
+    const lane = (name: LaneName): RetryLane<Row> => {
+      const slots = new CallSlots(this.#host.clock, 32, () => this.#retry(name));
+      return { waiting: new Set(), slots, emptyAt: -Infinity };
+    };
+    this.#lanes = { split: lane('split'), suspect: lane('suspect') };
   }
 
   add(request: Request): void {
@@ -147,7 +113,7 @@ export class Batcher<Request, Row extends { readonly id: string; readonly bytes?
     const { size } = this.#waiting;
     if (this.#isScheduled || size === 0 || !this.#slots.isFree(size < MIN_PARALLEL_ROWS ? 1 : 2)) return;
     this.#isScheduled = true;
-    this.#scheduler.later(() => {
+    this.#host.later(() => {
       const batch: Row[] = [];
       for (const row of this.#work.take(this.#waiting)) {
         const suspect = this.#suspects.get(row.id);
@@ -160,11 +126,24 @@ export class Batcher<Request, Row extends { readonly id: string; readonly bytes?
     });
   }
 
-  #sendApart(rows: Row[], lane: 'split' | 'suspect', error: unknown): void {
-    const giveUp = () => {
-      for (const row of rows) this.#work.fail(row, error);
-    };
-    this.#lanes[lane].add({ send: () => this.#send(rows, lane), giveUp });
+  #sendApart(rows: Row[], lane: LaneName, error: unknown): void {
+    this.#lanes[lane].waiting.add({ rows, error });
+    this.#retry(lane);
+  }
+
+  /** Runs the calls of a lane. Gives them up while nothing succeeds, so that an outage causes few calls. */
+  #retry(name: LaneName): void {
+    const lane = this.#lanes[name];
+    const now = this.#host.clock.now();
+    for (const part of lane.waiting) {
+      if (!lane.slots.isFree(4)) return;
+      const emptyAt = Math.max(lane.emptyAt, now - MAX_TRIES * TRY_MS) + TRY_MS;
+      lane.waiting.delete(part);
+      if (emptyAt <= now) {
+        lane.emptyAt = emptyAt;
+        void lane.slots.hold(this.#send(part.rows, name));
+      } else for (const row of part.rows) this.#work.fail(row, part.error);
+    }
   }
 
   async #send(rows: Row[], lane: string): Promise<void> {
@@ -193,8 +172,8 @@ export class Batcher<Request, Row extends { readonly id: string; readonly bytes?
   }
 
   #storeAnswered(): void {
-    this.#lanes.split.storeAnswered();
-    this.#lanes.suspect.storeAnswered();
+    this.#lanes.split.emptyAt = -Infinity;
+    this.#lanes.suspect.emptyAt = -Infinity;
   }
 
   #suspect(id: string, error: unknown): void {

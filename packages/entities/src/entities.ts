@@ -96,10 +96,10 @@ async function startInstance(
   };
   const abort = (error: unknown) => stop().then(() => Promise.reject(error));
   const startRole = settings.isHost ? startHostRole : startClientRole;
-  const { ownership, sender, listen } = await startRole(settings, table, server).catch(abort);
+  const { ownership, send, listen } = await startRole(settings, table, server).catch(abort);
   cleanUps.push(() => ownership.close());
   if (settings.isHost) cleanUps.push(registerHost(settings, ownership));
-  const calls = new EntityCalls(settings, (batch, ticket) => sender.send(batch, ticket));
+  const calls = new EntityCalls(settings, send);
   const status = () => ({
     shards: server.shards.length,
     active: server.active,

@@ -60,10 +60,8 @@ export const storeUnavailableError = (cause: unknown, definite = true) =>
     definite,
   });
 
-export const entitiesClosedError = (definite = true) =>
-  new SynodError('SYSTEM_STOPPED', 'The entities of this instance are closed; send the request to another instance.', {
-    definite,
-  });
+export const entitiesClosedError = () =>
+  new SynodError('SYSTEM_STOPPED', 'The entities of this instance are closed; send the request to another instance.');
 
 export const withDefinite = ({ code, message, cause }: SynodError, definite: boolean) =>
   new SynodError(code, message, { cause, definite });

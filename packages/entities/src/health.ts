@@ -1,6 +1,6 @@
 import type { OwnerHealth, OwnershipMember } from '@synod/machines/internal/shard-ownership';
 import { describeError } from '@synod/protocol/internal';
-import { Subject } from 'rxjs';
+import { distinctUntilChanged, map, type Observable, Subject } from 'rxjs';
 import type { BatchedTable } from './batched-table.ts';
 import { receiptRowId } from './ids.ts';
 import { HostContacts } from './routing/contacts.ts';
@@ -15,8 +15,12 @@ const UNREADABLE_AFTER = 0.6;
 /** Finds out whether a host can serve the others, and logs why not. The ownership protocol draws the conclusions. */
 export class HostHealth {
   readonly contacts: HostContacts;
-  /** Emits when `current` may have changed. */
-  readonly changed$ = new Subject<void>();
+  readonly #changed$ = new Subject<void>();
+  /** Emits each change of the health. */
+  readonly current$: Observable<OwnerHealth> = this.#changed$.pipe(
+    map(() => ({ isFit: !this.storeError && !this.contacts.isIsolated, contacts: this.contacts.verdicts })),
+    distinctUntilChanged(Object.is, JSON.stringify),
+  );
   /** Set while the store is unreadable. */
   storeError: unknown;
   readonly #settings: EntitySettings;
@@ -29,18 +33,14 @@ export class HostHealth {
   constructor(settings: EntitySettings, table: BatchedTable) {
     this.#settings = settings;
     this.#table = table;
-    this.contacts = new HostContacts(settings, () => this.changed$.next());
-  }
-
-  get current(): OwnerHealth {
-    return { isFit: !this.storeError && !this.contacts.isIsolated, contacts: this.contacts.verdicts };
+    this.contacts = new HostContacts(settings, () => this.#changed$.next());
   }
 
   /** Call it with the members of each answer of the store. */
   follow(members: readonly OwnershipMember[]): void {
     this.contacts.follow(members);
     if (!this.#isTesting && this.#table.failures !== this.#knownFailures) void this.#testStore();
-    this.changed$.next();
+    this.#changed$.next();
   }
 
   /** Logs the current problem, unless it was the last to be logged. */
@@ -74,6 +74,6 @@ export class HostHealth {
       if (clock.now() - since >= UNREADABLE_AFTER * leaseMs) this.storeError = error;
     }
     this.#isTesting = false;
-    this.changed$.next();
+    this.#changed$.next();
   }
 }

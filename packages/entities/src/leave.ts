@@ -5,17 +5,10 @@ import type { EntityServer } from './owner/shards/server.ts';
 import type { Ownership } from './ownership.ts';
 
 type Stage = 'first' | 'last' | 'handedOver';
+type Stages = Record<Stage, Promise<unknown>>;
 
 /** The kinds of entities that are closing on each system. */
-const closing = processWide(
-  'closingEntities',
-  () => new WeakMap<System, Map<EntityServer, Record<Stage, Promise<unknown>>>>(),
-);
-
-/** Runs when a closed kind refuses a request. That may come from a promise, whose failure must not be stored. */
-function abandonLastPromises(system: System): void {
-  for (const server of closing.get(system)?.keys() ?? []) server.abandonPromises();
-}
+const closing = processWide('closingEntities', () => new WeakMap<System, Map<EntityServer, Stages>>());
 
 /**
  * Hands an instance's shards over, and finishes its requests. Kinds that close at the same time wait for each other
@@ -28,7 +21,7 @@ export async function leaveInstance(
   holdRequests?: () => void,
 ): Promise<void> {
   const { system, instance } = server.context;
-  const kinds = closing.get(system) ?? new Map<EntityServer, Record<Stage, Promise<unknown>>>();
+  const kinds = closing.get(system) ?? new Map<EntityServer, Stages>();
   const allKinds = (stage: Stage) => () => Promise.allSettled(Array.from(kinds.values(), (each) => each[stage]));
   const first = calls.settled().then(() => server.finishPromises('first'));
   const last = first.then(allKinds('first')).then(() => server.finishPromises('last'));
@@ -40,7 +33,10 @@ export async function leaveInstance(
   closing.set(system, kinds.set(server, { first, last, handedOver }));
   await handedOver.then(allKinds('handedOver'));
   kinds.delete(server);
-  calls.refuseNew(() => abandonLastPromises(system));
+  // A refused request may come from a promise of another kind, whose failure must not be stored.
+  calls.refuseNew(() => {
+    for (const other of kinds.keys()) other.abandonPromises();
+  });
   // Requests that came during the hand-over can only succeed at another instance.
   if (ownership.table$.value.members.some(({ id, isLeaving }) => id !== instance && !isLeaving)) await calls.settled();
 }

@@ -71,8 +71,6 @@ class OwnerDriver implements Ownership {
   readonly #updates = new Set<Promise<void>>();
   /** The demands of this turn of the event loop, by shard. */
   readonly #demands = new Map<number, VersionDemand>();
-  /** The last health that the actor was told, as JSON. */
-  #health = '';
   #error: unknown;
   #hasLoggedLapse = false;
   #isRefreshing = false;
@@ -85,8 +83,7 @@ class OwnerDriver implements Ownership {
     this.table$ = new BehaviorSubject(emptyOwnershipTable(options.shards));
     actor.emitted$.subscribe((event) => this.#execute(event));
     actor.subscribe({ complete: () => this.#stopped() });
-    const { health } = options;
-    health?.changed$.subscribe(() => this.#noteHealth(health));
+    options.health?.current$.subscribe((health) => void this.#dispatch({ type: 'owner.health', ...health }));
     // The streams of a killed system do not complete.
     void options.system.closed.then(() => this.#stopped());
   }
@@ -145,12 +142,6 @@ class OwnerDriver implements Ownership {
   /** Never rejects: a dispatch fails only if the actor has ended, which `#stopped` handles. */
   async #dispatch(event: Parameters<Actor<OwnerMachine>['dispatch']>[0]): Promise<void> {
     if (!this.#isStopped) await this.#actor.dispatch(event).catch(() => {});
-  }
-
-  #noteHealth({ current }: HostHealth): void {
-    const text = JSON.stringify(current);
-    if (text !== this.#health) void this.#dispatch({ type: 'owner.health', ...current });
-    this.#health = text;
   }
 
   #execute(event: EmittedFrom<OwnerMachine>): void {

@@ -1,8 +1,9 @@
 import type { OwnershipUpdate } from '@synod/machines/internal/shard-ownership';
 import { internalsOf } from '@synod/runtime/internal/hosting';
-import { Subscription } from 'rxjs';
+import { first } from 'rxjs';
 import type { BatchedTable } from './batched-table.ts';
-import { ClientSender } from './client/client-sender.ts';
+import type { SendBatch } from './client/calls.ts';
+import { clientSender } from './client/client-sender.ts';
 import { OwnerDirectory } from './client/directory.ts';
 import { EntityRouter } from './client/router.ts';
 import { HostHealth } from './health.ts';
@@ -18,7 +19,7 @@ const ADMISSION_MS = 200;
 /** The parts in which a host and a client differ. */
 interface InstanceRole {
   readonly ownership: Ownership;
-  readonly sender: Pick<EntityRouter, 'send'>;
+  readonly send: SendBatch;
   /** Starts to answer other instances. Returns the function that ends this. */
   listen(): Promise<() => unknown>;
 }
@@ -42,7 +43,7 @@ export const startHostRole: StartRole = async (settings, table, server) => {
   });
   return {
     ownership,
-    sender: new EntityRouter(settings, server, ownership),
+    send: new EntityRouter(settings, server, ownership).send,
     async listen() {
       const { contacts } = health;
       const listener = await new EntityListener(settings, server, ownership).listen(contacts);
@@ -71,15 +72,11 @@ function revalidateAfterEdits({ table$ }: Ownership, server: EntityServer): void
 
 /** Waits until the host can take over, because a deployment may stop its predecessor next. */
 async function admission({ instance, clock }: EntitySettings, { table$ }: Ownership): Promise<void> {
-  const waiting = new Subscription();
+  const admitted$ = table$.pipe(first(({ members }) => !members.find(({ id }) => id === instance)?.isLeaving));
   await new Promise<void>((resolve) => {
     const timer = clock.setTimer(resolve, ADMISSION_MS);
-    waiting.add(() => timer.cancel());
-    waiting.add(
-      table$.subscribe(({ members }) => members.some(({ id, isLeaving }) => id === instance && isLeaving) || resolve()),
-    );
+    admitted$.subscribe(() => resolve(timer.cancel()));
   });
-  waiting.unsubscribe();
 }
 
 /** The `server` of a client stays closed. */
@@ -88,5 +85,5 @@ export const startClientRole: StartRole = async (settings, table, server) => {
   const ownership = new OwnerDirectory(settings, updaterOf(table));
   const reachesHosts = isShared(settings) && internalsOf(settings.system).transport;
   const router = reachesHosts ? new EntityRouter(settings, server, ownership) : undefined;
-  return { ownership, sender: new ClientSender(settings, table, router), listen: async () => () => {} };
+  return { ownership, send: clientSender(settings, table, router?.send), listen: async () => () => {} };
 };

@@ -83,12 +83,9 @@ export function readEntitySettings(options: EntitiesOptions): EntitySettings {
       `address ${url}`,
       'set the option url to where other instances reach this one, such as wss://10.0.0.7:7000',
     );
-  const numbers = Object.fromEntries(
-    (Object.keys(NUMBERS) as NumericOption[]).map((key) => [
-      key,
-      checkNumericOption(key, options[key] ?? NUMBERS[key][0]),
-    ]),
-  ) as Record<NumericOption, number>;
+  const numbers = {} as Record<NumericOption, number>;
+  for (const key of Object.keys(NUMBERS) as NumericOption[])
+    numbers[key] = checkNumericOption(key, options[key] ?? NUMBERS[key][0]);
   const { clock, warn } = host;
   const instance = instanceIdOf(wallTime(clock), randomKey(), transport !== undefined);
   return {

@@ -27,18 +27,15 @@ type CallKind = 'requests' | 'messages' | 'watches';
 const kindOf = ({ type, sender }: EntityOperation): CallKind =>
   type === 'poll' ? 'watches' : sender ? 'messages' : 'requests';
 
-type SendBatch = (batch: EntityBatch, delivery: RequestDelivery) => Promise<EntityResult[]>;
+/** Tries a batch once. It never rejects. */
+export type SendBatch = (batch: EntityBatch, delivery: RequestDelivery) => Promise<EntityResult[]>;
 
 /** The unanswered requests of this instance. Those for one entity go out in order, one batch at a time, until they are answered or time out. */
 export class EntityCalls {
   readonly #settings: EntitySettings;
   readonly #send: SendBatch;
   /** Each kind has its own limit and its own queues, so that none can starve the others. */
-  readonly #pending: Record<CallKind, CallList> = {
-    requests: new CallList(),
-    messages: new CallList(),
-    watches: new CallList(),
-  };
+  readonly #pending = { requests: new CallList(), messages: new CallList(), watches: new CallList() };
   /** By the id of the entity. */
   readonly #queues = { requests: new Map<string, PendingCall[]>(), messages: new Map<string, PendingCall[]>() };
   /** The requests with the default timeout expire in order, so they share one timer. */

@@ -1,7 +1,6 @@
 import type { OwnershipMember, OwnershipTable } from '@synod/machines/internal/shard-ownership';
 import { isSynodError } from '@synod/protocol';
 import { internalsOf, wallTime } from '@synod/runtime/internal/hosting';
-import type { RequestDelivery } from '@synod/runtime/internal/wire';
 import { storeUnavailableError } from '../errors.ts';
 import { rowIdOf, shardOfRow } from '../ids.ts';
 import type { EntityServer } from '../owner/shards/server.ts';
@@ -12,6 +11,7 @@ import { type BatchTry, OwnerLink } from '../routing/link.ts';
 import { isHostMember, newestStayingVersion } from '../routing/members.ts';
 import { awaitingVersion, needsRetry, notHandled, resultForAll, versionNeededFor } from '../routing/results.ts';
 import type { EntitySettings } from '../settings.ts';
+import type { SendBatch } from './calls.ts';
 
 /** How long a request waits for a store that has failed, in milliseconds. The store may be back before this instance has noticed. */
 const RECOVERY_MS = 1_500;
@@ -37,8 +37,7 @@ export class EntityRouter {
     ownership.table$.subscribe((table) => this.#follow(table));
   }
 
-  /** Tries a batch once. It never rejects. */
-  send(batch: EntityBatch, delivery: RequestDelivery): Promise<EntityResult[]> {
+  readonly send: SendBatch = (batch, delivery) => {
     const { shards, isHost, version: own } = this.#settings;
     const shard = shardOfRow(rowIdOf(batch.id), shards);
     const version = versionNeededFor(batch, own);
@@ -53,7 +52,7 @@ export class EntityRouter {
         this.#storeFailure(batch) ?? this.#forward({ batch, shard, token, delivery, settle }, owner, version);
       if (refusal) settle(refusal);
     });
-  }
+  };
 
   /** Returns results only if the batch cannot be sent. */
   #forward(attempt: BatchTry, owner: string | null, version: number): EntityResult[] | undefined {

@@ -1,9 +1,9 @@
 import { hash } from 'node:crypto';
 import type { ActorRecord } from '@synod/statechart/internal/host';
 import { createPatch } from '../patch.ts';
-import type { EntityStatus, HistoryRow } from '../store.ts';
+import type { HistoryRow } from '../store.ts';
 import { packTransient } from '../values.ts';
-import { encodeRecord, type HistoryEntry, type HistoryMark, type HistoryRules } from './format.ts';
+import { encodeRecord, type HistoryMark, type HistoryRules, type RecordContent } from './format.ts';
 import { Redactor } from './redact.ts';
 
 /** An actor of up to this many bytes is stored whole in each record. */
@@ -21,11 +21,7 @@ const lastSecrets = new WeakMap<HistoryMark, readonly string[]>();
 
 const digestOf = (packed: Uint8Array): string => hash('sha1', packed, 'base64url');
 
-export interface NewRecord {
-  readonly entry: HistoryEntry;
-  readonly at: number;
-  readonly revision: number;
-  readonly status: EntityStatus;
+export interface NewRecord extends Pick<RecordContent, 'entry' | 'at' | 'revision' | 'status'> {
   readonly actor: ActorRecord;
   /** The actor of the previous record, before its redaction. */
   readonly previous: ActorRecord | null;
@@ -67,10 +63,8 @@ export function appendRecord(
   const patch = last && packTransient(createPatch(last, actor));
   const isPatch = kept && patch && patch.length < whole.length / 2;
   const [since, base] = [kept?.since ?? at, isPatch ? kept.base : sequence];
-  const row = encodeRecord(
-    { sequence, at, since, revision, status, entry, base, body: isPatch ? patch : whole },
-    actor,
-  );
+  const body = isPatch ? patch : whole;
+  const row = encodeRecord({ sequence, at, since, revision, status, entry, base, body }, actor);
   const mark: HistoryMark = {
     historyMs,
     redact,

@@ -42,16 +42,10 @@ export interface HistoryMark extends HistoryRules {
   readonly digest: string | null;
 }
 
-type Optional<T> = { [Field in keyof T]?: T[Field] | undefined };
+type CauseField = 'by' | 'key' | 'sender' | 'input' | 'event' | 'outcome' | 'error' | 'target' | 'further' | 'isCut';
 
 /** The cause of a record. Its values are in their stored form. */
-export type HistoryEntry = Pick<RecordedStep, 'kind'> &
-  Optional<
-    Pick<
-      RecordedStep,
-      'by' | 'key' | 'sender' | 'input' | 'event' | 'outcome' | 'error' | 'target' | 'further' | 'isCut'
-    >
-  >;
+export type HistoryEntry = Pick<RecordedStep, 'kind'> & { readonly [F in CauseField]?: RecordedStep[F] | undefined };
 
 export interface RecordContent extends Pick<RecordedStep, 'sequence' | 'at' | 'revision' | 'status'> {
   readonly since: number;

@@ -9,7 +9,6 @@ import {
 } from '@synod/protocol/internal';
 import type { ActorRecord } from '@synod/statechart/internal/host';
 import type { HistoryEntry } from './format.ts';
-import { HiddenTexts } from './redact-echoes.ts';
 
 type Fields = Record<string, unknown>;
 
@@ -36,6 +35,21 @@ function isPlainName(name: string): boolean {
   return true;
 }
 
+const MIN_ECHO_LENGTH = 8;
+const MAX_ECHOES = 32;
+const SCHEME = /^(Bearer|Basic|Token) +(?=.{8})/i;
+
+/** Collects the texts of a hidden value, which are also hidden where a record repeats them. */
+function collectEchoes(value: unknown, texts: Set<string>): void {
+  if (texts.size >= MAX_ECHOES) return;
+  if (typeof value === 'string') {
+    if (value.length >= MIN_ECHO_LENGTH && value !== SECRET_PLACEHOLDER) texts.add(value.replace(SCHEME, ''));
+  } else if (typeof value === 'object' && value !== null && !ArrayBuffer.isView(value)) {
+    const items = value instanceof Map || value instanceof Set ? value.values() : Object.values(value);
+    for (const item of items) collectEchoes(item, texts);
+  }
+}
+
 /** Returns `source` itself if no field changes. */
 function mapFields<T extends object>(source: T, map: (value: never, key: string) => unknown): T {
   let copy: T | undefined;
@@ -53,19 +67,20 @@ export class Redactor {
   readonly #names: SecretNames | undefined;
   readonly #earlier: readonly string[];
   readonly #path: string[] = [];
-  #hidden: HiddenTexts | undefined;
+  /** Nested secrets have their own limit, so that a long list of keys does not displace a password. */
+  #hidden: Record<'direct' | 'nested', Set<string>> | undefined;
   #echoes: readonly string[] | undefined;
 
   /** `earlier` has the `secrets` from before the step, which the step may have both quoted and cleared. */
   constructor(names: readonly string[], earlier = NONE) {
     this.#names = SecretNames.of(names);
     this.#earlier = earlier;
-    if (earlier.length > 0) this.#hidden = new HiddenTexts();
+    if (earlier.length > 0) this.#hidden = { direct: new Set(), nested: new Set() };
   }
 
   /** The texts of the fields that were hidden so far. */
   get secrets(): readonly string[] {
-    return this.#hidden?.all() ?? NONE;
+    return this.#hidden ? [...this.#hidden.direct, ...this.#hidden.nested] : NONE;
   }
 
   actor(actor: ActorRecord): ActorRecord {
@@ -170,8 +185,8 @@ export class Redactor {
   /** An empty value stays, because guards test for it. */
   #hide(value: unknown): unknown {
     if ((value ?? '') === '') return value;
-    this.#hidden ??= new HiddenTexts();
-    this.#hidden.add(value);
+    this.#hidden ??= { direct: new Set(), nested: new Set() };
+    collectEchoes(value, this.#hidden[typeof value === 'string' ? 'direct' : 'nested']);
     return SECRET_PLACEHOLDER;
   }
 }

@@ -7,14 +7,7 @@ import { usesBundles } from '../releases/hosts.ts';
 import { argumentBytesOf, type EntityBatch, type EntityResult, LONG_POLL_MS, unpackResults } from '../requests.ts';
 import type { EntitySettings } from '../settings.ts';
 import { askInstance } from './members.ts';
-import {
-  ANSWER_MS,
-  BUNDLE_BYTES,
-  type BundleAnswer,
-  batchAnswerMs,
-  type EntityBundle,
-  MAX_BUNDLE_BATCHES,
-} from './questions.ts';
+import { ANSWER_MS, type BundleAnswer, batchAnswerMs, type EntityBundle, takeBundle } from './questions.ts';
 import { notHandled, resultForAll } from './results.ts';
 
 /** The approximate size of a request without its arguments, in bytes. */
@@ -93,20 +86,11 @@ export class OwnerLink {
       if (attempt.delivery.isWithdrawn) attempt.settle(notHandled(attempt.batch, 'its batch was withdrawn.'));
       else (isPoll(attempt) ? polls : requests).push(attempt);
     }
-    this.#sendInBundles(requests, batchAnswerMs(this.#settings));
-    this.#sendInBundles(polls, batchAnswerMs(this.#settings) + LONG_POLL_MS);
+    const limit = usesBundles(this.owner) ? undefined : 1;
+    const timeoutMs = batchAnswerMs(this.#settings);
+    while (requests.length > 0) void this.#exchange(takeBundle(requests, bytesOf, limit), timeoutMs);
+    while (polls.length > 0) void this.#exchange(takeBundle(polls, bytesOf, limit), timeoutMs + LONG_POLL_MS);
     if (this.#route !== this.owner.node) this.#searchRoute();
-  }
-
-  #sendInBundles(tries: readonly BatchTry[], timeoutMs: number): void {
-    const limit = usesBundles(this.owner) ? MAX_BUNDLE_BATCHES : 1;
-    for (let start = 0, end = 0; start < tries.length; start = end) {
-      for (let bytes = 0; end < tries.length && end - start < limit; end++) {
-        bytes += bytesOf(tries[end] as BatchTry);
-        if (bytes > BUNDLE_BYTES && end > start) break;
-      }
-      void this.#exchange(tries.slice(start, end), timeoutMs);
-    }
   }
 
   /** An answer has the results that are ready, so a slow entity delays no other. Further questions fetch the rest. */

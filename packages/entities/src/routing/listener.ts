@@ -104,13 +104,9 @@ export class EntityListener {
     const owner = this.#members.get(bundle.owner);
     if (!owner || owner.node === node || bundle.origin) throw refusal(`Another instance runs on ${node}.`);
     const mayWait = bundle.continues !== undefined || bundle.batches[0]?.requests[0]?.operation.type === 'poll';
+    const timeoutMs = batchAnswerMs(this.#settings) + (mayWait ? LONG_POLL_MS : 0);
     try {
-      return await askInstance(
-        this.#settings,
-        owner.node,
-        { ...bundle, origin },
-        batchAnswerMs(this.#settings) + (mayWait ? LONG_POLL_MS : 0),
-      );
+      return await askInstance(this.#settings, owner.node, { ...bundle, origin }, timeoutMs);
     } catch (error) {
       throw refusal(describeError(error));
     }

@@ -12,10 +12,20 @@ export const batchAnswerMs = ({ leaseMs, timeoutMs }: EntitySettings): number =>
   Math.max(ANSWER_MS, Math.min(0.4 * leaseMs, timeoutMs / 2));
 
 /** The most batches in a bundle. */
-export const MAX_BUNDLE_BATCHES = 64;
+const MAX_BUNDLE_BATCHES = 64;
 
 /** A bundle or an answer is larger than this many bytes only if it holds a single batch. */
-export const BUNDLE_BYTES = 65_536;
+const BUNDLE_BYTES = 65_536;
+
+/** Removes the items of one bundle or answer from the front of `items`. */
+export function takeBundle<T>(items: T[], bytesOf: (item: T) => number, limit = MAX_BUNDLE_BATCHES): T[] {
+  let count = 0;
+  for (let bytes = 0; count < items.length && count < limit; count++) {
+    bytes += bytesOf(items[count] as T);
+    if (bytes > BUNDLE_BYTES && count > 0) break;
+  }
+  return items.splice(0, count);
+}
 
 /** The batches that a caller has for one owner in a turn of the event loop. Each try of a batch is in a new bundle. */
 const bundleSchema = v.object({

@@ -1,4 +1,4 @@
-import { BUNDLE_BYTES, type BundleAnswer, type EntityBundle } from './questions.ts';
+import { type BundleAnswer, type EntityBundle, takeBundle } from './questions.ts';
 
 /** The results of one bundle that its caller has not fetched yet. */
 export class BundleResults {
@@ -29,13 +29,7 @@ export class BundleResults {
 
   #flush(): void {
     if (!this.#answer || this.#ready.length === 0) return;
-    let [count, bytes] = [0, 0];
-    for (const [, results] of this.#ready) {
-      bytes += results.length;
-      if (bytes > BUNDLE_BYTES && count > 0) break;
-      count++;
-    }
-    this.#answer(this.#ready.splice(0, count));
+    this.#answer(takeBundle(this.#ready, ([, results]) => results.length));
     this.#answer = undefined;
   }
 }
