@@ -49,66 +49,59 @@ interface MigratedSet {
   check(): Promise<void>;
 }
 
-/** Migrates schema 1 once no instance of 0.3.0 runs. */
-export class PostgresMigration {
-  readonly #name: string;
-  readonly #runSql: () => Promise<unknown>;
+/** Returns a function that migrates schema 1 once no instance of 0.3.0 runs, and tells its set about anybody's migration. */
+export function postgresMigration(name: string, runSql: () => Promise<unknown>): (set: MigratedSet) => Promise<void> {
   /** When each member's current heartbeat was first seen. */
-  #seenAt = new Map<string, number>();
-  #isMigrated = Promise.resolve(false);
-  #lookAt = 0;
-  #tryAt = 0;
-  #pauseMs = LOOK_MS;
+  let seenAt = new Map<string, number>();
+  let lastLook = Promise.resolve(false);
+  let lookAt = 0;
+  let tryAt = 0;
+  let pauseMs = LOOK_MS;
 
-  constructor(name: string, runSql: () => Promise<unknown>) {
-    this.#name = name;
-    this.#runSql = runSql;
-  }
-
-  /** Migrates if it is time, and tells `set` about anybody's migration. Never rejects: the set's own calls report an outage. */
-  async advance(set: MigratedSet): Promise<void> {
-    if (performance.now() >= this.#lookAt) {
-      this.#lookAt = Number.POSITIVE_INFINITY;
-      this.#isMigrated = this.#look(set).finally(() => {
-        this.#lookAt = performance.now() + LOOK_MS;
-      });
-    }
-    await this.#isMigrated.then((isMigrated) => (isMigrated ? set.check() : undefined)).catch(() => {});
-  }
-
-  async #look(set: MigratedSet): Promise<boolean> {
-    const schema = `"${this.#name}"`;
+  async function look(set: MigratedSet): Promise<boolean> {
+    const schema = `"${name}"`;
     const [[isMigrated, members] = [false, []]] = await set.read<[boolean, OwnershipMember[]]>(
       `SELECT json_build_array(to_regclass('${schema}.entity_history') IS NOT NULL,
         ARRAY(SELECT member FROM ${schema}.entity_members))::text`,
     );
-    return isMigrated || (isUpgraded(this.#living(members)) && performance.now() >= this.#tryAt && this.#migrate(set));
+    return isMigrated || (isUpgraded(living(members)) && performance.now() >= tryAt && migrate(set));
   }
 
-  #living(members: readonly OwnershipMember[]): OwnershipMember[] {
-    const [now, before] = [performance.now(), this.#seenAt];
-    this.#seenAt = new Map();
+  function living(members: readonly OwnershipMember[]): OwnershipMember[] {
+    const [now, before] = [performance.now(), seenAt];
+    seenAt = new Map();
     return members.filter(({ id, heartbeat, leaseMs }) => {
       const key = `${id} ${heartbeat}`;
       const since = before.get(key) ?? now;
-      this.#seenAt.set(key, since);
+      seenAt.set(key, since);
       return now - since < DEAD_LEASES * leaseMs;
     });
   }
 
-  async #migrate({ options: { warn } }: MigratedSet): Promise<boolean> {
+  async function migrate({ options: { warn } }: MigratedSet): Promise<boolean> {
     try {
-      await this.#runSql();
+      await runSql();
       return true;
     } catch (error) {
       const isForbidden = sqlStateOf(error) === INSUFFICIENT_PRIVILEGE;
-      this.#tryAt = isForbidden ? Number.POSITIVE_INFINITY : performance.now() + this.#pauseMs;
-      this.#pauseMs = Math.min(MAX_PAUSE_MS, 2 * this.#pauseMs);
+      tryAt = isForbidden ? Number.POSITIVE_INFINITY : performance.now() + pauseMs;
+      pauseMs = Math.min(MAX_PAUSE_MS, 2 * pauseMs);
       warn(
         'POSTGRES_MIGRATION_NEEDED',
-        `The migration of "${this.#name}" to schema 2 has failed (${describeError((error as Error).cause)}). The entities keep running on schema 1${isForbidden ? '' : ', and will try again'}; to migrate, run the SQL of postgresSchema('${this.#name}') as the schema's owner.`,
+        `The migration of "${name}" to schema 2 has failed (${describeError((error as Error).cause)}). The entities keep running on schema 1${isForbidden ? '' : ', and will try again'}; to migrate, run the SQL of postgresSchema('${name}') as the schema's owner.`,
       );
       return false;
     }
   }
+
+  return async (set) => {
+    if (performance.now() >= lookAt) {
+      lookAt = Number.POSITIVE_INFINITY;
+      lastLook = look(set).finally(() => {
+        lookAt = performance.now() + LOOK_MS;
+      });
+    }
+    // The set's own calls report an outage.
+    await lastLook.then((isMigrated) => (isMigrated ? set.check() : undefined)).catch(() => {});
+  };
 }

@@ -6,6 +6,7 @@ import { writeWhole } from '@synod/files/internal';
 import { SynodError } from '@synod/protocol';
 import type { System } from '@synod/runtime';
 import { internalsOf, wallTime } from '@synod/runtime/internal/hosting';
+import { attached } from '../attached.ts';
 import { entityInvalidError } from '../errors.ts';
 import { storesOf } from '../open-stores.ts';
 import type { StorePart } from '../store.ts';
@@ -35,17 +36,12 @@ async function* gzipped(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8
 }
 
 /** The exports of a system share one signal, because a callback of `closed` cannot be removed. */
-const stopSignals = new WeakMap<System, AbortSignal>();
-
-function stopSignalOf(system: System): AbortSignal {
-  const known = stopSignals.get(system);
-  if (known) return known;
+const stopSignalOf = attached('exportStopSignals', (system: System) => {
   const stop = new AbortController();
   const text = 'The system stopped before the export was complete; await the export before the shutdown.';
   void system.closed.then(() => stop.abort(new SynodError('SYSTEM_STOPPED', text)));
-  stopSignals.set(system, stop.signal);
   return stop.signal;
-}
+});
 
 export async function runExport(options: ExportEntitiesOptions): Promise<TransferProgress> {
   const signal = AbortSignal.any([stopSignalOf(options.system), ...(options.signal ? [options.signal] : [])]);

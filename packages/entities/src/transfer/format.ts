@@ -42,8 +42,10 @@ export async function* encodeExport(parts: AsyncIterable<StorePart>, at: Date): 
 export const invalidExportError = (text: string, cause?: unknown) =>
   new SynodError('ENTITY_EXPORT_INVALID', `${text} Nothing was imported.`, { cause });
 
-function checkHeader(line: string): void {
-  const [, format, version] = /^\{"format":"([\w-]+)","version":(\d+)[,}]/.exec(line) ?? [];
+/** Checks the header at once, and each part as it is read. @throws SynodError `ENTITY_EXPORT_INVALID`, `ENTITY_EXPORT_VERSION`. */
+export async function decodeExport(lines: AsyncGenerator<string, void>): Promise<AsyncIterable<StorePart>> {
+  const header = (await lines.next()).value ?? '';
+  const [, format, version] = /^\{"format":"([\w-]+)","version":(\d+)[,}]/.exec(header) ?? [];
   if (format !== FORMAT)
     throw invalidExportError(
       'The file is not an export of entities; use one from exportEntities or "synod entities export".',
@@ -53,12 +55,6 @@ function checkHeader(line: string): void {
       'ENTITY_EXPORT_VERSION',
       `The export has version ${version} of its format, but this release reads up to version ${VERSION}; use the release that wrote it.`,
     );
-}
-
-/** Checks the header at once, and each part as it is read. @throws SynodError `ENTITY_EXPORT_INVALID`, `ENTITY_EXPORT_VERSION`. */
-export async function decodeExport(lines: AsyncGenerator<string, void>): Promise<AsyncIterable<StorePart>> {
-  const header = (await lines.next()).value ?? '';
-  checkHeader(header);
   return decodeParts(lines, checksumOf('', header));
 }
 

@@ -1,14 +1,12 @@
-import { systemClock } from '@synod/runtime';
 import { expect, test } from 'vitest';
 import type { EntityWrite } from '../../src/store.ts';
 import { RowTables } from '../../src/stores/replicated/row-tables.ts';
 import { entityTableMachine } from '../../src/stores/replicated/state.ts';
-import { storageTableOf } from '../../src/stores/sorted/storage-tables.ts';
 import { DETAILS, entityWrite, historyRows, SHARDS, startStoreSystem } from './support.ts';
 
 test('a replica that drops details and history ends its layers at the same commands', async () => {
   const system = await startStoreSystem();
-  const machine = entityTableMachine(new RowTables('order', (name) => storageTableOf(system, name), systemClock));
+  const machine = entityTableMachine(new RowTables(system, 'order'));
   const layersAfter = (extra: (revision: number) => Partial<EntityWrite>) => {
     let state = machine.initial;
     return Array.from({ length: 50 }, (_, at) => {

@@ -86,7 +86,7 @@ async function* dump(system: System): AsyncGenerator<StorePart> {
   yield* await withNodeData(system, async () => {
     await clearOldSnapshots(system);
     const names = await localKinds(system);
-    checkOtherStore(system, names.length, 'replicated', await replicatedKinds(system));
+    await checkOtherStore(system, names.length, 'replicated');
     return dumpTables(
       system,
       names.map((name) => ({ name, stored: name, view: tolerantReader, head })),

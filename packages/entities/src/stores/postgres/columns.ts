@@ -83,13 +83,13 @@ export const encodedRecordsSql = (json: string, bytes: string): string => `
       unnest(string_to_array(convert_from(substr(${bytes}, (${json}->>'texts')::integer), 'UTF8'), chr(${RECORD_SEPARATOR.charCodeAt(0)})))
     ) columns (id, sequence, at, start, size, record)`;
 
-type DetailsJson = [number, number[], number, string | null, EntityDetails['fields']];
+type DetailsJson = [number, number[], number, string | null, EntityDetails['fields']] | null;
 
 const DETAILS_JSON = `CASE WHEN version IS NOT NULL THEN json_build_array(${DETAIL_COLUMNS}) END`;
 
 export const SUMMARY_JSON = `json_build_object('id', id, 'status', status, 'states', states, 'details', ${DETAILS_JSON})`;
 
-export type SummaryJson = Omit<EntitySummary, 'details'> & { readonly details?: DetailsJson | null | undefined };
+export type SummaryJson = Omit<EntitySummary, 'details'> & { readonly details?: DetailsJson | undefined };
 
 export function decodeSummary({ id, status, states, details }: SummaryJson): EntitySummary {
   if (!details) return { id, status, states };
@@ -99,16 +99,7 @@ export function decodeSummary({ id, status, states, details }: SummaryJson): Ent
 
 export const ROW_JSON = `json_build_array(id, shard, revision, status, states, wake_at, encode(data, 'base64'), ${DETAILS_JSON})`;
 
-export type RowJson = [
-  string,
-  number,
-  number,
-  EntityStatus | null,
-  string[],
-  number | null,
-  string,
-  (DetailsJson | null)?,
-];
+export type RowJson = [string, number, number, EntityStatus | null, string[], number | null, string, DetailsJson?];
 
 export const decodeRow = ([id, shard, revision, status, states, wakeAt, data, details]: RowJson): EntityRow =>
   Object.assign(decodeSummary({ id, status, states, details }), {

@@ -4,7 +4,7 @@ import { entitiesSql } from '../../releases/postgres.ts';
 import { MAX_ROW_BYTES, type StorePart } from '../../store.ts';
 import { successor } from '../sorted/keys.ts';
 import { decodeRecord, decodeRow, type RecordJson, ROW_JSON, type RowJson } from './columns.ts';
-import type { BeginTransaction } from './transaction.ts';
+import type { PostgresDatabase } from './database.ts';
 import { schemaNumberOf } from './version.ts';
 
 const PAGE = 2_000;
@@ -50,12 +50,8 @@ async function* recordsOf(query: PostgresQuery, schema: string, set: number): As
 }
 
 /** Reads all sets from one snapshot. It creates nothing, and no commit waits for it. */
-export async function* dumpPostgres(
-  begin: BeginTransaction,
-  schemaName: string,
-  system: System,
-): AsyncGenerator<StorePart> {
-  const schema = `"${schemaName}"`;
+export async function* dumpPostgres(database: PostgresDatabase, system: System): AsyncGenerator<StorePart> {
+  const { begin, schema, schemaName } = database;
   const { query, end } = await begin(system, 'REPEATABLE READ, READ ONLY');
   try {
     const schemaNumber = await schemaNumberOf(query, schemaName);

@@ -1,19 +1,19 @@
 import { SynodError } from '@synod/protocol';
-import { checkNodeOptions, processWide } from '@synod/protocol/internal';
+import { checkNodeOptions } from '@synod/protocol/internal';
 import { internalsOf } from '@synod/runtime/internal/hosting';
-import { BEGIN_BRIEFLY, connectionsOf, createPostgresQuery, type PostgresPool } from '@synod/runtime/internal/postgres';
-import { PostgresMigration, schema1Limitation } from '../../releases/postgres.ts';
+import { BEGIN_BRIEFLY, connectionsOf, type PostgresPool } from '@synod/runtime/internal/postgres';
+import { attached } from '../../attached.ts';
+import { postgresMigration, schema1Limitation } from '../../releases/postgres.ts';
 import type { EntityStore } from '../../store.ts';
 import { warnOfHiddenEntities } from '../sorted/node-data.ts';
+import { postgresDatabase } from './database.ts';
 import { dumpPostgres } from './dump.ts';
-import { JoinedHeartbeats, postgresOwnership } from './ownership.ts';
-import { createScanQuery } from './query.ts';
+import { joinHeartbeats, postgresOwnership } from './ownership.ts';
 import { restorePostgres } from './restore.ts';
 import { postgresRows } from './rows.ts';
 import { postgresSchema } from './schema.ts';
 import { postgresSearch } from './search.ts';
 import { PostgresSet } from './set.ts';
-import { postgresTransactions } from './transaction.ts';
 import { schemaNumberOf } from './version.ts';
 
 export type { PostgresClient, PostgresPool } from '@synod/runtime/internal/postgres';
@@ -30,7 +30,7 @@ export interface PostgresStoreOptions {
 const invalid = (message: string) => new SynodError('POSTGRES_INVALID', message);
 
 /** Stores with the same pool and options act as one. */
-const pools = processWide('postgresEntityStores', () => new WeakMap<PostgresPool, Map<string, EntityStore>>());
+const storesOfPool = attached<PostgresPool, Map<string, EntityStore>>('postgresEntityStores', () => new Map());
 
 /**
  * Stores entities in PostgreSQL, through the app's `pg.Pool`. It opens up to eight connections beyond the pool.
@@ -44,30 +44,24 @@ export function postgresStore(pool: PostgresPool, options: PostgresStoreOptions 
     throw invalid('postgresStore needs a pool, not a client or a URL; pass new pg.Pool({ connectionString }).');
   if (!(timeoutMs >= 1 && timeoutMs < 2 ** 31))
     throw invalid(`timeoutMs is ${timeoutMs}; use 1 to 2,147,483,647 milliseconds.`);
-  const stores = pools.get(pool) ?? new Map<string, EntityStore>();
+  const stores = storesOfPool(pool);
   const key = `${schema} ${timeoutMs}`;
   const store = stores.get(key) ?? createStore(pool, schema, timeoutMs);
-  pools.set(pool, stores.set(key, store));
+  stores.set(key, store);
   return { ...store };
 }
 
 function createStore(pool: PostgresPool, schema: string, timeoutMs: number): EntityStore {
   const connections = connectionsOf(pool);
-  const query = createPostgresQuery(connections, 'rows', timeoutMs);
-  const begin = postgresTransactions(connections, timeoutMs);
-  const database = {
-    schema: `"${schema}"`,
-    query,
-    leaseQuery: createPostgresQuery(connections, 'lease', timeoutMs),
-    scanQueries: { search: createScanQuery(connections, timeoutMs), groups: createScanQuery(connections, timeoutMs) },
-  };
-  const heartbeats = new JoinedHeartbeats(database);
+  const database = postgresDatabase(connections, schema, timeoutMs);
+  const { query } = database;
+  const sendHeartbeat = joinHeartbeats(database);
   // At a higher isolation level, an instance that has waited for the lock would not see what another has created.
   const schemaSql = BEGIN_BRIEFLY + postgresSchema(schema);
-  const migration = new PostgresMigration(schema, () => query(schemaSql));
+  const advanceMigration = postgresMigration(schema, () => query(schemaSql));
   return {
-    dump: (system) => dumpPostgres(begin, schema, system),
-    restore: (system, dumped) => restorePostgres(begin, schema, system, dumped),
+    dump: (system) => dumpPostgres(database, system),
+    restore: (system, dumped) => restorePostgres(database, system, dumped),
     async open({ system, name, shards, onReset }) {
       const { warn } = internalsOf(system).host;
       await warnOfHiddenEntities(system, name);
@@ -77,7 +71,7 @@ function createStore(pool: PostgresPool, schema: string, timeoutMs: number): Ent
         if ((await schemaNumberOf(query, schema)) === 0)
           await query(schemaSql).then(() => schemaNumberOf(query, schema));
         const set = await PostgresSet.open(database, { name, shards, warn, onReset });
-        const update = postgresOwnership(set, heartbeats);
+        const update = postgresOwnership(set, sendHeartbeat);
         let migrating: Promise<void> | undefined;
         return {
           shards: set.stored.shards,
@@ -89,7 +83,7 @@ function createStore(pool: PostgresPool, schema: string, timeoutMs: number): Ent
           async updateOwnership(change) {
             const isFirst = !migrating;
             // Only hosts get here, so a script never migrates.
-            if (set.stored.identity === null && !change.member.isLeaving) migrating = migration.advance(set);
+            if (set.stored.identity === null && !change.member.isLeaving) migrating = advanceMigration(set);
             // The first steps after an upgrade get their history and fields too.
             if (isFirst && migrating) await migrating;
             return update(change);

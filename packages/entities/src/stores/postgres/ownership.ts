@@ -2,7 +2,7 @@ import type { OwnershipMember, OwnershipUpdate } from '@synod/machines/internal/
 import { SynodError } from '@synod/protocol';
 import { BEGIN_BRIEFLY, DURABLE, sqlText } from '@synod/runtime/internal/postgres';
 import type { EntityTable } from '../../store.ts';
-import type { PostgresDatabase } from './query.ts';
+import type { PostgresDatabase } from './database.ts';
 import type { PostgresSet } from './set.ts';
 
 /** The longest time for which a heartbeat waits for those of other sets, in milliseconds. */
@@ -52,24 +52,25 @@ function heartbeatsSql(schema: string, beats: readonly Heartbeat[]): string {
 /** By the index of a heartbeat, and by the id of a set. */
 type JoinedAnswer = [Record<number, number | null> | null, Record<number, TableColumns> | null];
 
+/** Resolves with nothing if the heartbeat's condition fails. */
+type SendHeartbeat = (beat: Heartbeat) => Promise<OwnershipColumns | undefined>;
+
 /** Sends the heartbeats of all sets in one query. */
-export class JoinedHeartbeats {
-  readonly #database: PostgresDatabase;
-  readonly #sets = new Set<number>();
-  #next: { readonly beats: Heartbeat[]; readonly answer: Promise<unknown[]> } | undefined;
-
-  constructor(database: PostgresDatabase) {
-    this.#database = database;
-  }
-
-  /** Resolves with nothing if the heartbeat's condition fails. */
-  async send(beat: Heartbeat): Promise<OwnershipColumns | undefined> {
+export function joinHeartbeats({ leaseQuery, schema }: PostgresDatabase): SendHeartbeat {
+  const sets = new Set<number>();
+  const beats: Heartbeat[] = [];
+  let answer: Promise<unknown[]>;
+  const sendAfter = async (ms: number) => {
+    await (ms > 0 ? new Promise((resolve) => setTimeout(resolve, ms)) : Promise.resolve());
+    return leaseQuery(heartbeatsSql(schema, beats.splice(0)));
+  };
+  return async (beat) => {
     const { set, member } = beat;
-    this.#sets.add(set);
-    const isAlone = this.#sets.size === 1 || member.heartbeat <= 1;
-    this.#next ??= this.#collect(isAlone ? 0 : Math.min(JOIN_MS, member.leaseMs / 20));
-    const at = this.#next.beats.push(beat) - 1;
-    const [before, tables] = (await this.#next.answer) as JoinedAnswer;
+    sets.add(set);
+    const isAlone = sets.size === 1 || member.heartbeat <= 1;
+    const at = beats.push(beat) - 1;
+    if (at === 0) answer = sendAfter(isAlone ? 0 : Math.min(JOIN_MS, member.leaseMs / 20));
+    const [before, tables] = (await answer) as JoinedAnswer;
     const [previous, columns] = [before?.[at], tables?.[set]];
     if (previous === undefined || !columns) return undefined;
     if (columns[0].some(({ id, heartbeat }) => id === member.id && heartbeat >= member.heartbeat))
@@ -78,28 +79,13 @@ export class JoinedHeartbeats {
       'POSTGRES_FAILED',
       "Another transaction has locked this instance's row in entity_members; end it.",
     );
-  }
-
-  #collect(ms: number) {
-    const beats: Heartbeat[] = [];
-    const waited = ms > 0 ? new Promise((resolve) => setTimeout(resolve, ms)) : Promise.resolve();
-    const answer = waited.then(() => {
-      this.#next = undefined;
-      return this.#database.leaseQuery(heartbeatsSql(this.#database.schema, beats));
-    });
-    return { beats, answer };
-  }
+  };
 }
 
 /** An update with changes may wait for locks. If it takes long, a plain heartbeat answers for it, and the changes land late, as they may. */
-function sendUpdate(
-  set: PostgresSet,
-  heartbeats: JoinedHeartbeats,
-  update: OwnershipUpdate,
-): Promise<OwnershipColumns> {
+function sendUpdate(set: PostgresSet, send: SendHeartbeat, update: OwnershipUpdate): Promise<OwnershipColumns> {
   const { member, evict, assign } = update;
-  const beat = () =>
-    set.checked((stored) => heartbeats.send({ set: set.id, condition: set.conditionOf(stored), member }));
+  const beat = () => set.checked((stored) => send({ set: set.id, condition: set.conditionOf(stored), member }));
   if (evict.length === 0 && assign.length === 0) return beat();
   const changed = set.write<OwnershipColumns>('ownership', update);
   if (evict.some(({ id }) => id === member.id)) return changed;
@@ -110,14 +96,14 @@ function sendUpdate(
   });
 }
 
-export function postgresOwnership(set: PostgresSet, heartbeats: JoinedHeartbeats): EntityTable['updateOwnership'] {
+export function postgresOwnership(set: PostgresSet, sendHeartbeat: SendHeartbeat): EntityTable['updateOwnership'] {
   const { name, warn, onReset } = set.options;
   /** From the last answer. Neither number decreases in a database that keeps its commits. */
   let known = { heartbeat: 0, tokens: 0 };
   return async (update) => {
     set.member = update.member.id;
     const before = known;
-    const [members, owners, tokens, versions, previous] = await sendUpdate(set, heartbeats, update);
+    const [members, owners, tokens, versions, previous] = await sendUpdate(set, sendHeartbeat, update);
     known = { heartbeat: update.member.heartbeat, tokens: tokens.reduce((sum, token) => sum + token, 0) };
     if (known.tokens < before.tokens || (previous ?? before.heartbeat) < before.heartbeat) {
       warn(

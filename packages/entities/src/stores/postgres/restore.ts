@@ -6,8 +6,8 @@ import { DURABLE, type PostgresQuery } from '@synod/runtime/internal/postgres';
 import { withoutClients } from '../../routing/members.ts';
 import type { StorePart } from '../../store.ts';
 import { encodedRecordsSql, encodedRowsSql, encodeRecords, encodeRow, JoinedBytes, ROW_COLUMNS } from './columns.ts';
+import type { PostgresDatabase } from './database.ts';
 import { postgresSchema } from './schema.ts';
-import type { BeginTransaction } from './transaction.ts';
 import { schemaNumberOf } from './version.ts';
 
 /** A host counts as running until it has been silent for its lease. A restore waits at most this many milliseconds for that. */
@@ -76,13 +76,8 @@ function insertionOf(schema: string, part: Exclude<StorePart, { type: 'table' }>
 }
 
 /** Stores a dump in one transaction, which also creates or migrates the schema. @throws SynodError `ENTITY_STORE_NOT_EMPTY`. */
-export async function restorePostgres(
-  begin: BeginTransaction,
-  schemaName: string,
-  system: System,
-  parts: AsyncIterable<StorePart>,
-): Promise<void> {
-  const schema = `"${schemaName}"`;
+export async function restorePostgres(database: PostgresDatabase, system: System, parts: AsyncIterable<StorePart>) {
+  const { begin, schema, schemaName } = database;
   const { query, end } = await begin(system, 'READ COMMITTED');
   try {
     await lockUnused(query, schemaName);

@@ -1,7 +1,7 @@
 import { SynodError } from '@synod/protocol';
 import { BEGIN_BRIEFLY, sqlStateOf, sqlText } from '@synod/runtime/internal/postgres';
 import { LOOK_MS, schema1IsSql, schema1WriteSql } from '../../releases/postgres.ts';
-import type { PostgresDatabase } from './query.ts';
+import type { PostgresDatabase } from './database.ts';
 import { epochOf } from './schema.ts';
 
 /** The SQLSTATEs of a missing schema, table, column and routine. */

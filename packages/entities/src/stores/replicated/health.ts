@@ -14,71 +14,59 @@ const AFTER_WRITES = { type: 'PreVote', nextTerm: 0, lastLogIndex: 0, lastLogTer
  * Takes the shards from a node that cannot read its replica. Heartbeats go through the leader, so they succeed even if this
  * node's disk is full or hangs. They then announce the member as leaving: it hands its shards over, and still forwards requests.
  */
-export class ReplicaHealth {
-  readonly #system: System;
-  readonly #host: ReturnType<typeof internalsOf>['host'];
-  readonly #name: string;
-  readonly #replica: TableReplica;
+export function replicaHealth(system: System, name: string, replica: TableReplica) {
+  const { host } = internalsOf(system);
   /** How long heartbeats have succeeded since the last test read did. */
-  #unreadMs = 0;
-  #renewedAt: number | undefined;
-  #isReading = false;
-  #hasWarned = false;
-
-  constructor(system: System, name: string, replica: TableReplica) {
-    this.#system = system;
-    this.#host = internalsOf(system).host;
-    this.#name = name;
-    this.#replica = replica;
-  }
+  let unreadMs = 0;
+  let renewedAt: number | undefined;
+  let isReading = false;
+  let hasWarned = false;
 
   /** Sends a heartbeat, and then starts a test read. */
-  async renew<T>(member: OwnershipMember, send: (member: OwnershipMember) => Promise<T>): Promise<T> {
-    const cannotRead = this.#unreadMs > READ_MS;
+  async function renew<T>(member: OwnershipMember, send: (member: OwnershipMember) => Promise<T>): Promise<T> {
+    const cannotRead = unreadMs > READ_MS;
     if (cannotRead) {
-      const { state } = this.#replica.status().disk;
-      this.#warn(`its disk ${{ full: 'is full', failed: 'has failed', ready: 'or its link is too slow' }[state]}.`);
+      const { state } = replica.status().disk;
+      warn(`its disk ${{ full: 'is full', failed: 'has failed', ready: 'or its link is too slow' }[state]}.`);
     }
-    const startedAt = this.#host.clock.now();
+    const startedAt = host.clock.now();
     const result = await send(cannotRead ? { ...member, isLeaving: true } : member).catch((error: unknown) => {
-      if (this.#replica.errors.isUnanswered(error) && (this.#renewedAt ?? Number.POSITIVE_INFINITY) <= startedAt)
-        this.#warn(`it cannot reach a leader. ${describeError(error)}`);
+      if (replica.errors.isUnanswered(error) && (renewedAt ?? Number.POSITIVE_INFINITY) <= startedAt)
+        warn(`it cannot reach a leader. ${describeError(error)}`);
       throw error;
     });
-    const now = this.#host.clock.now();
+    const now = host.clock.now();
     // One interval counts for half of the limit at most, because the whole store may have been down.
-    this.#unreadMs += Math.min(now - (this.#renewedAt ?? now), READ_MS / 2);
-    this.#renewedAt = now;
-    if (!this.#isReading) void this.#read(member);
+    unreadMs += Math.min(now - (renewedAt ?? now), READ_MS / 2);
+    renewedAt = now;
+    if (!isReading) void read(member);
     return result;
   }
 
-  async #read({ id, heartbeat }: OwnershipMember): Promise<void> {
+  async function read({ id, heartbeat }: OwnershipMember): Promise<void> {
     // A replica that has applied the previous heartbeat keeps up, so the leader need not be asked.
-    const keepsUp = this.#replica.state.ownership?.members.some(
-      (each) => each.id === id && each.heartbeat >= heartbeat - 1,
-    );
+    const keepsUp = replica.state.ownership?.members.some((each) => each.id === id && each.heartbeat >= heartbeat - 1);
     const limit = { timeoutMs: READ_MS };
-    this.#isReading = true;
-    const hasFailed = await Promise.all([
-      keepsUp || this.#replica.catchUp(limit),
-      this.#system.ask(this.#replica.actor.address, AFTER_WRITES, limit),
-    ]).then(
-      () => false,
-      () => true,
-    );
-    this.#isReading = false;
-    if (hasFailed) return;
-    this.#unreadMs = 0;
-    this.#hasWarned = false;
+    isReading = true;
+    const results = Promise.all([
+      keepsUp || replica.catchUp(limit),
+      system.ask(replica.actor.address, AFTER_WRITES, limit),
+    ]);
+    const hasRead = await results.catch(() => false);
+    isReading = false;
+    if (!hasRead) return;
+    unreadMs = 0;
+    hasWarned = false;
   }
 
-  #warn(reason: string): void {
-    if (this.#hasWarned) return;
-    this.#hasWarned = true;
-    this.#host.warn(
+  function warn(reason: string): void {
+    if (hasWarned) return;
+    hasWarned = true;
+    host.warn(
       'ENTITY_REPLICA_BEHIND',
-      `This node cannot read the entities "${this.#name}", and gives up their shards: ${reason}`,
+      `This node cannot read the entities "${name}", and gives up their shards: ${reason}`,
     );
   }
+
+  return { renew };
 }

@@ -20,9 +20,8 @@ import { withSweeps } from '../sorted/history-sweeper.ts';
 import { checkLocalTable, localEntitiesError, raftActorOf, rowsActorOf } from '../sorted/node-data.ts';
 import { rowQueries } from '../sorted/queries.ts';
 import { withNodeData } from '../sorted/restore.ts';
-import { storageTableOf } from '../sorted/storage-tables.ts';
 import { type PausableGroup, pauseWaiter } from './commit-pause.ts';
-import { ReplicaHealth } from './health.ts';
+import { replicaHealth } from './health.ts';
 import { nodesOf, replicaErrors } from './identity.ts';
 import { openStoreMembers } from './members.ts';
 import { RowTables, rowChunkSchema, rowKeySchema, sendableBytes } from './row-tables.ts';
@@ -95,7 +94,7 @@ export function replicatedStore(options: ReplicatedStoreOptions): ReplicatedEnti
 
 async function openGroup(system: System, name: string, { peers, join = false, raft }: ReplicatedStoreOptions) {
   const { clock } = internalsOf(system).host;
-  const tables = new RowTables(name, (table) => storageTableOf(system, table), clock);
+  const tables = new RowTables(system, name);
   const members = await openStoreMembers(system, name, { peers, join });
   const hasLocalEntities = await checkLocalTable(system, name, members.hasLog);
   // With peers, the node keeps running, so that it can stop them from founding an empty store.
@@ -153,7 +152,7 @@ const sendableWrite = (write: EntityWrite): EntityWrite =>
   sendable(write.history ? { ...write, history: { ...write.history, put: write.history.put.map(sendable) } } : write);
 
 function tableOn({ system, name, replica, tables, writer }: OpenGroup, shards: number) {
-  const health = new ReplicaHealth(system, name, replica);
+  const health = replicaHealth(system, name, replica);
   const layerBytes = replica.context.settings.snapshotBytes / LAYERS_PER_SNAPSHOT;
   let isStarting = true;
   /** The shard count is checked on every call, because `open` returns before a majority has confirmed it. */

@@ -15,7 +15,7 @@ import {
   VERSION_KEY,
 } from '../sorted/node-data.ts';
 import { withNodeData } from '../sorted/restore.ts';
-import { clearTable, storageTableOf } from '../sorted/storage-tables.ts';
+import { clearTable } from '../sorted/storage-tables.ts';
 import { NO_LAYERS } from './row-layers.ts';
 import { RowTable, RowTables } from './row-tables.ts';
 import { EMPTY_TABLE, type EntityTableState, entityTableMachine } from './state.ts';
@@ -48,7 +48,7 @@ export async function foundStore({ system, name, peers }: RecoverStoreOptions): 
   const self = address(actor, system.node);
   const learners = Object.fromEntries(peerAddresses(peers, self).map((peer) => [peer, null]));
   checkClosed(system, name);
-  const machine = entityTableMachine(new RowTables(name, (table) => storageTableOf(system, table), host.clock));
+  const machine = entityTableMachine(new RowTables(system, name));
   const before = await storedRaftState(system, name);
   const entries = before.log?.length ?? 0;
   const state = entries > 0 ? survivingState(machine, before) : await copyLocalRows(system, name);
@@ -70,9 +70,8 @@ async function copyLocalRows(system: System, name: string): Promise<EntityTableS
   const shards = await localShards(system, name);
   if (shards === undefined)
     throw storeMismatchError(`${system.node} holds no entities "${name}"; call recoverStore on a node that has them.`);
-  const spare = storageTableOf(system, `${name}.1`);
   await clearTable(system, `${name}.1`);
-  const [source, target] = [new RowTable(storageTableOf(system, name), null), new RowTable(spare, null)];
+  const [source, target] = [new RowTable(system, name, null), new RowTable(system, `${name}.1`, null)];
   const version = numberIn(source.reader().get(VERSION_KEY));
   const ownership = { members: [], shards: Array.from({ length: shards }, () => ({ owner: null, token: 0, version })) };
   let bytes = 0;

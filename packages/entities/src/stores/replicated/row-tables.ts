@@ -1,8 +1,10 @@
 import { SynodError } from '@synod/protocol';
-import type { Clock, StorageTable } from '@synod/runtime';
+import type { Clock, StorageTable, System } from '@synod/runtime';
 import type { TableChange, TableReader } from '@synod/runtime/internal';
+import { internalsOf } from '@synod/runtime/internal/hosting';
 import * as v from 'valibot';
-import { FIRST_ROW_KEY } from '../sorted/keys.ts';
+import { FIRST_ROW_KEY, readPage } from '../sorted/keys.ts';
+import { storageTableOf } from '../sorted/storage-tables.ts';
 import { changesOfLayer, type LayerRange, type RowLayers, readLayers } from './row-layers.ts';
 
 /** The key of a table's number of layers. It sorts before all rows and index keys. */
@@ -31,15 +33,17 @@ export const sendableBytes = ({ buffer, byteOffset, length }: Uint8Array): Uint8
 
 /** A table in the node's storage with the rows that result from the first `layers` layers. */
 export class RowTable {
+  readonly name: string;
   readonly #table: StorageTable;
   readonly #initial: number | null;
-  #writing: Promise<void> | undefined;
+  lastWrite: Promise<void> | undefined;
   /** Null while the table is unused or incomplete. */
   layers: number | null;
 
   /** `initial` is the value of `layers` for a table that was never written. */
-  constructor(table: StorageTable, initial: number | null) {
-    this.#table = table;
+  constructor(system: System, name: string, initial: number | null) {
+    this.name = name;
+    this.#table = storageTableOf(system, name);
     this.#initial = initial;
     this.layers = this.#storedLayers();
   }
@@ -55,14 +59,9 @@ export class RowTable {
   /** Writes changes and the new number of layers atomically. A failed write may be repeated. */
   async write(changes: readonly TableChange[], layers: number | null): Promise<void> {
     if (layers === null) this.layers = null;
-    this.#writing = this.#table.write([...changes, [LAYERS_KEY, Buffer.from(JSON.stringify(layers))]]);
-    await this.#writing;
+    this.lastWrite = this.#table.write([...changes, [LAYERS_KEY, Buffer.from(JSON.stringify(layers))]]);
+    await this.lastWrite;
     this.layers = layers;
-  }
-
-  /** Waits for the write in progress. */
-  async idle(): Promise<void> {
-    await this.#writing?.catch(() => {});
   }
 
   keysFrom(from: string): string[] {
@@ -71,16 +70,10 @@ export class RowTable {
 
   chunkFrom(from: string): RowChunk {
     const reader = this.reader();
-    const entries: [string, Uint8Array][] = [];
-    let bytes = 0;
-    for (const key of this.keysFrom(from)) {
-      const value = reader.get(key) as Uint8Array;
-      entries.push([key, sendableBytes(value)]);
-      bytes += key.length + value.length;
-      if (bytes >= CHUNK_BYTES) break;
-    }
+    const entryAt = (key: string): [string, Uint8Array] => [key, sendableBytes(reader.get(key) as Uint8Array)];
+    const { items } = readPage(this.keysFrom(from), entryAt, ([key, value]) => key.length + value.length, CHUNK_BYTES);
     // The reader may already see a write that has not updated `layers`.
-    return { layers: this.#storedLayers() as number, entries };
+    return { layers: this.#storedLayers() as number, entries: items };
   }
 
   #storedLayers(): number | null {
@@ -100,10 +93,10 @@ export class RowTables {
   #isMoving = false;
   #heldUntil = Number.NEGATIVE_INFINITY;
 
-  constructor(name: string, tableOf: (name: string) => StorageTable, clock: Clock) {
+  constructor(system: System, name: string) {
     this.#name = name;
-    this.#tables = [new RowTable(tableOf(`${name}.0`), 0), new RowTable(tableOf(`${name}.1`), null)];
-    this.#clock = clock;
+    this.#tables = [new RowTable(system, `${name}.0`, 0), new RowTable(system, `${name}.1`, null)];
+    this.#clock = internalsOf(system).host.clock;
   }
 
   has(range: LayerRange): boolean {
@@ -126,13 +119,8 @@ export class RowTables {
     return readLayers(rows, this.select(rows).table.reader());
   }
 
-  /** The name in the storage of the table for a state. */
-  storedName(range: LayerRange): string {
-    return `${this.#name}.${this.#tables.indexOf(this.select(range).table)}`;
-  }
-
   async idle(): Promise<void> {
-    await Promise.all(this.#tables.map((table) => table.idle()));
+    await Promise.allSettled(this.#tables.map((table) => table.lastWrite));
   }
 
   /** Writes the next layer of `rows` to their table. */

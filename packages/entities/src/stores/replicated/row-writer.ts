@@ -1,7 +1,7 @@
 import { firstStatePart } from '@synod/machines/internal/raft';
 import { type Address, isSynodError } from '@synod/protocol';
 import type { Clock } from '@synod/runtime';
-import { FIRST_ROW_KEY } from '../sorted/keys.ts';
+import { FIRST_ROW_KEY, successor } from '../sorted/keys.ts';
 import type { LayerRange } from './row-layers.ts';
 import { AFTER_ROW_KEYS, type RowChunk, type RowTable, type RowTables } from './row-tables.ts';
 import type { TableReplica } from './state.ts';
@@ -146,7 +146,7 @@ export class RowWriter {
       this.#copyAfter = this.#parts.clock.now() + COPY_RETRY_MS;
       throw error;
     });
-    if (last) this.#spare = { phase: 'copying', next: `${last[0]}\x01`, layers };
+    if (last) this.#spare = { phase: 'copying', next: successor(last[0]), layers };
     else void this.#catchUp(leader);
   }
 

@@ -44,18 +44,6 @@ export interface EntityTableState {
   readonly pause: number;
 }
 
-/** `shards` is the number of shards that the sender uses. `layerBytes` is in the command, so that nodes with different settings build the same layers. */
-export type EntityTableCommand =
-  | {
-      readonly type: 'commit';
-      readonly shards: number;
-      readonly layerBytes: number;
-      readonly writes: readonly EntityWrite[];
-      /** Begins or ends a pause. */
-      readonly pause?: boolean | undefined;
-    }
-  | { readonly type: 'ownership'; readonly shards: number; readonly update: OwnershipUpdate };
-
 /** The command had no effect if `shards` differs from the sender's. */
 export interface EntityTableResponse {
   readonly shards: number;
@@ -84,7 +72,7 @@ const member = v.object({
   heartbeat: number,
   isLeaving: v.boolean(),
 });
-const update = v.object({
+const update: v.GenericSchema<unknown, OwnershipUpdate> = v.object({
   member,
   evict: v.array(v.object({ id: text, heartbeat: number })),
   assign: v.array(v.object({ shard: number, ...shardOwner })),
@@ -115,6 +103,20 @@ const write = v.object({
   details: v.optional(details),
   history: v.optional(history),
 }) as v.GenericSchema<unknown, EntityWrite>;
+/** `shards` is the number of shards that the sender uses. `layerBytes` is in the command, so that nodes with different settings build the same layers. */
+const commandSchema = v.variant('type', [
+  v.object({
+    type: v.literal('commit'),
+    shards,
+    layerBytes: number,
+    writes: v.pipe(v.array(write), v.readonly()),
+    /** Begins or ends a pause. */
+    pause: v.optional(v.boolean()),
+  }),
+  v.object({ type: v.literal('ownership'), shards, update }),
+]);
+export type EntityTableCommand = v.InferOutput<typeof commandSchema>;
+
 const ownership = v.object({ members: v.array(member), shards: v.array(v.object(shardOwner)) });
 const snapshotHead = v.object({
   ownership: v.nullable(ownership),
@@ -186,16 +188,7 @@ export const entityTableMachine = (
     };
     return [next, { shards, refused: plan.refused }];
   },
-  command: v.variant('type', [
-    v.object({
-      type: v.literal('commit'),
-      shards,
-      layerBytes: number,
-      writes: v.array(write),
-      pause: v.optional(v.boolean()),
-    }),
-    v.object({ type: v.literal('ownership'), shards, update }),
-  ]),
+  command: commandSchema,
   bytes: (command) =>
     command.type === 'commit'
       ? command.writes.reduce((sum, each) => sum + bytesOfWrite(each), 0) || SWEEP_BYTES

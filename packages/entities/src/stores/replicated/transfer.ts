@@ -2,16 +2,16 @@
 
 import { survivingState } from '@synod/machines/internal/raft';
 import { address } from '@synod/protocol';
-import { processWide } from '@synod/protocol/internal';
 import { askRequestHandler } from '@synod/replicated/internal/replica';
 import type { System } from '@synod/runtime';
 import { internalsOf } from '@synod/runtime/internal/hosting';
+import { attached } from '../../attached.ts';
 import type { StorePart } from '../../store.ts';
 import { type DumpedTable, dumpTables } from '../sorted/dump.ts';
-import { checkOtherStore, localKinds, replicatedKinds, rowsActorOf, storedRaftState } from '../sorted/node-data.ts';
+import { checkOtherStore, replicatedKinds, rowsActorOf, storedRaftState } from '../sorted/node-data.ts';
 import { eraseReplica, restoreTables, storeNotEmptyError, withNodeData } from '../sorted/restore.ts';
 import { hasRows } from '../sorted/rows.ts';
-import { clearOldSnapshots, exportFailedError, storageTableOf } from '../sorted/storage-tables.ts';
+import { clearOldSnapshots, exportFailedError } from '../sorted/storage-tables.ts';
 import { atOneMoment, type PausableGroup } from './commit-pause.ts';
 import { nodesOf } from './identity.ts';
 import { foundStore } from './recover.ts';
@@ -35,14 +35,8 @@ interface RunningGroup extends Group, PausableGroup {
 /** Asks for the names of a node's open groups. A node of 0.3.0 takes the question for a key, and answers with an empty chunk. */
 const NAMES_QUESTION = `${AFTER_ROW_KEYS}names`;
 
-const running = processWide('storeGroups', () => new WeakMap<System, Map<string, RunningGroup>>());
-
 /** The open groups of all replicated stores of a system, by name. */
-export function runningGroups(system: System): Map<string, RunningGroup> {
-  const groups = running.get(system) ?? new Map();
-  running.set(system, groups);
-  return groups;
-}
+export const runningGroups = attached<System, Map<string, RunningGroup>>('storeGroups', () => new Map());
 
 /** Returns the names of the open groups that have `node` as a member, if `question` asks for them. */
 export function answerNames(system: System, question: string, node: string): string[] | undefined {
@@ -74,7 +68,7 @@ async function stoppedGroups(system: System, open: readonly Group[]) {
   const groups: (Group & { readonly peers: readonly string[] })[] = [];
   for (const name of await replicatedKinds(system)) {
     if (open.some((group) => group.name === name)) continue;
-    const tables = new RowTables(name, (table) => storageTableOf(system, table), internalsOf(system).host.clock);
+    const tables = new RowTables(system, name);
     const stored = await storedRaftState(system, name);
     const state = survivingState(entityTableMachine(tables), stored);
     const peers = nodesOf({ configurations: stored.configurations ?? [] }).filter((node) => node !== system.node);
@@ -102,7 +96,7 @@ function dumpedTable({ name, tables, state }: Group): DumpedTable[] {
   if (!ownership) return [];
   const version = ownership.shards.reduce((highest, shard) => Math.max(highest, shard.version), 0);
   const head = () => ({ shards: ownership.shards.length, version });
-  return [{ name, stored: tables.storedName(rows), view: (stored) => readLayers(rows, stored), head }];
+  return [{ name, stored: tables.select(rows).table.name, view: (stored) => readLayers(rows, stored), head }];
 }
 
 export async function* dumpReplicas(system: System): AsyncGenerator<StorePart> {
@@ -111,7 +105,7 @@ export async function* dumpReplicas(system: System): AsyncGenerator<StorePart> {
     const open = [...runningGroups(system).values()];
     const stopped = await stoppedGroups(system, open);
     const groups = [...open, ...stopped].sort((a, b) => (a.name < b.name ? -1 : 1));
-    checkOtherStore(system, groups.length, 'local', await localKinds(system));
+    await checkOtherStore(system, groups.length, 'local');
     await Promise.all(stopped.map(({ name, peers }) => checkStopped(system, name, peers)));
     await checkAllOpen(system, open);
     return atOneMoment(internalsOf(system).host.clock, open, () => dumpTables(system, groups.flatMap(dumpedTable)));

@@ -2,9 +2,9 @@ import type { StorageTable, System } from '@synod/runtime';
 import type { TableReader } from '@synod/runtime/internal';
 import type { EntityRow, StorePart } from '../../store.ts';
 import { bytesOfRecord, recordAt } from './history.ts';
-import { nextTurn, PAGE_BYTES, successor } from './keys.ts';
+import { nextTurn, readPage } from './keys.ts';
 import { loadRow } from './queries.ts';
-import { TablesSnapshot } from './storage-tables.ts';
+import { takeSnapshot } from './storage-tables.ts';
 
 const PAGE_KEYS = 512;
 
@@ -26,26 +26,23 @@ const isDumped = (key: string) => key[0] !== 's' && key[0] !== 'w';
 /** Takes the snapshot at once. The caller must start the result. */
 export function dumpTables(system: System, tables: readonly DumpedTable[]): AsyncGenerator<StorePart> {
   const names = tables.map(({ stored }) => stored);
-  return partsOf(system, tables, new TablesSnapshot(system, names, isDumped));
-}
-
-async function* partsOf(
-  system: System,
-  tables: readonly DumpedTable[],
-  snapshot: TablesSnapshot,
-): AsyncGenerator<StorePart> {
-  try {
-    for (const { name, stored, view, head } of tables) {
-      const read: Read = (query) => nextTurn(system).then(() => snapshot.read(stored, (reader) => query(view(reader))));
-      const { shards, version } = await read(head);
-      yield { type: 'table', name, shards, version };
-      const rowAt = (reader: TableReader, key: string) => loadRow(reader, key.slice(1), shards);
-      for await (const rows of pagesOf(read, 'r', rowAt, bytesOfRow)) yield { type: 'rows', rows };
-      for await (const records of pagesOf(read, 'h', recordAt, bytesOfRecord)) yield { type: 'history', records };
+  const snapshot = takeSnapshot(system, names, isDumped);
+  async function* parts(): AsyncGenerator<StorePart> {
+    try {
+      for (const { name, stored, view, head } of tables) {
+        const read: Read = (query) =>
+          nextTurn(system).then(() => snapshot.read(stored, (reader) => query(view(reader))));
+        const { shards, version } = await read(head);
+        yield { type: 'table', name, shards, version };
+        const rowAt = (reader: TableReader, key: string) => loadRow(reader, key.slice(1), shards);
+        for await (const rows of pagesOf(read, 'r', rowAt, bytesOfRow)) yield { type: 'rows', rows };
+        for await (const records of pagesOf(read, 'h', recordAt, bytesOfRecord)) yield { type: 'history', records };
+      }
+    } finally {
+      await snapshot.close();
     }
-  } finally {
-    await snapshot.close();
   }
+  return parts();
 }
 
 const bytesOfRow = ({ data, ...columns }: EntityRow): number => data.length + JSON.stringify(columns).length;
@@ -57,20 +54,7 @@ async function* pagesOf<T>(
   bytesOf: (item: T) => number,
 ): AsyncGenerator<T[]> {
   const pageFrom = (from: string) =>
-    read((reader) => {
-      const items: T[] = [];
-      let bytes = 0;
-      let next: string | undefined;
-      for (const key of reader.keys(prefix, from, PAGE_KEYS)) {
-        next = successor(key);
-        const item = itemAt(reader, key);
-        if (!item) continue;
-        items.push(item);
-        bytes += bytesOf(item);
-        if (bytes >= PAGE_BYTES) break;
-      }
-      return { items, next };
-    });
+    read((reader) => readPage(reader.keys(prefix, from, PAGE_KEYS), (key) => itemAt(reader, key), bytesOf));
   for (let page = await pageFrom(prefix); page.next !== undefined; page = await pageFrom(page.next))
     if (page.items.length > 0) yield page.items;
 }

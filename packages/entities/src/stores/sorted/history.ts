@@ -8,7 +8,7 @@
 
 import type { TableChange, TableReader } from '@synod/runtime/internal';
 import type { HistoryQuery, HistoryRow, HistoryWrite } from '../../store.ts';
-import { bufferOf, NO_BYTES, NUMBER_DIGITS, PAGE_BYTES, sortableNumber } from './keys.ts';
+import { bufferOf, NO_BYTES, NUMBER_DIGITS, readPage, sortableNumber } from './keys.ts';
 
 /** The most records that one commit or sweep removes. */
 const [COMMIT_RECORDS, SWEEP_RECORDS] = [128, 1_024];
@@ -56,15 +56,8 @@ export function recordAt(reader: TableReader, key: string): (HistoryRow & { read
 export const bytesOfRecord = ({ record, data }: HistoryRow): number => record.length + data.length;
 
 export function historyPage(reader: TableReader, { id, from, limit }: HistoryQuery): HistoryRow[] {
-  const records: HistoryRow[] = [];
-  let bytes = 0;
-  for (const key of reader.keys(prefixOf(id), keyOf(id, Math.max(from, floorOf(reader, id))), limit)) {
-    const record = decodeRecord(key, reader.get(key) as Uint8Array);
-    records.push(record);
-    bytes += bytesOfRecord(record);
-    if (bytes >= PAGE_BYTES) break;
-  }
-  return records;
+  const keys = reader.keys(prefixOf(id), keyOf(id, Math.max(from, floorOf(reader, id))), limit);
+  return readPage(keys, (key) => decodeRecord(key, reader.get(key) as Uint8Array), bytesOfRecord).items;
 }
 
 export const needsSweep = (reader: TableReader): boolean => reader.keys('g', 'g', 1).length > 0;

@@ -9,7 +9,7 @@ import { internalsOf, sortableKey } from '@synod/runtime/internal/hosting';
 export const FIRST_ROW_KEY: string = 'a';
 export const NUMBER_DIGITS = 14;
 /** A page of rows or records ends once it has this size. */
-export const PAGE_BYTES = 1_048_576;
+const PAGE_BYTES = 1_048_576;
 export const NO_BYTES = new Uint8Array(0);
 
 /** Hexadecimal digits that sort like the numbers. */
@@ -47,6 +47,27 @@ export const firstInOrder = (keys: readonly string[], count: number): string[] =
     .sort((a, b) => (a.order < b.order ? -1 : 1))
     .slice(0, count)
     .map(({ key }) => key);
+
+/** Reads the items under `keys` until they have `maxBytes`. `next` follows the last key that was read, if any. */
+export function readPage<T>(
+  keys: readonly string[],
+  itemAt: (key: string) => T | undefined,
+  bytesOf: (item: T) => number,
+  maxBytes = PAGE_BYTES,
+) {
+  const items: T[] = [];
+  let bytes = 0;
+  let next: string | undefined;
+  for (const key of keys) {
+    next = successor(key);
+    const item = itemAt(key);
+    if (!item) continue;
+    items.push(item);
+    bytes += bytesOf(item);
+    if (bytes >= maxBytes) break;
+  }
+  return { items, next };
+}
 
 /** Lets other work run between the pages of a long scan. */
 export const nextTurn = (system: System): Promise<void> =>

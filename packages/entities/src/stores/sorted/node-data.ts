@@ -102,14 +102,9 @@ export async function storedKinds(system: System): Promise<{ name: string; isRep
   return names.flatMap((name) => (unfinished.includes(name) ? [] : { name, isReplicated: !local.includes(name) }));
 }
 
-/** Reports the `names` in the node's other store, which a dump of `dumped` tables leaves out. */
-export function checkOtherStore(
-  system: System,
-  dumped: number,
-  kind: 'local' | 'replicated',
-  names: readonly string[],
-): void {
-  for (const name of names) {
+/** Reports the names in the node's other store, which a dump of `dumped` tables leaves out. */
+export async function checkOtherStore(system: System, dumped: number, kind: 'local' | 'replicated'): Promise<void> {
+  for (const name of await (kind === 'local' ? localKinds(system) : replicatedKinds(system))) {
     const text = `The entities "${name}" are in the ${kind} store of ${system.node}; export them from that store.`;
     if (dumped === 0) throw storeMismatchError(text);
     internalsOf(system).host.warn('ENTITY_STORE_UNUSED', text);

@@ -2,10 +2,11 @@
 // in a scratch table. So a snapshot needs no memory, holds up no write, and works on any storage.
 
 import { SynodError } from '@synod/protocol';
-import { describeError, processWide } from '@synod/protocol/internal';
+import { describeError } from '@synod/protocol/internal';
 import type { StorageTable, System } from '@synod/runtime';
 import type { TableChange, TableReader } from '@synod/runtime/internal';
 import { internalsOf } from '@synod/runtime/internal/hosting';
+import { attached } from '../../attached.ts';
 import { checkDiskSpace } from '../../full-disk.ts';
 import { firstInOrder, NO_BYTES, nextTurn, tolerantReader } from './keys.ts';
 
@@ -19,18 +20,12 @@ const EXISTED = Uint8Array.of(1);
 interface NodeTables {
   /** The last write to each table. A table has one write at a time. */
   readonly writes: Map<string, Promise<void>>;
-  readonly snapshots: Set<TablesSnapshot>;
+  readonly snapshots: Set<{ beforeWrite(name: string, changes: readonly TableChange[]): void }>;
   taken: number;
   cleared?: Promise<void> | undefined;
 }
 
-const nodes = processWide('nodeTables', () => new WeakMap<System, NodeTables>());
-
-function tablesOf(system: System): NodeTables {
-  const tables = nodes.get(system) ?? { writes: new Map(), snapshots: new Set(), taken: 0 };
-  nodes.set(system, tables);
-  return tables;
-}
+const tablesOf = attached('nodeTables', (): NodeTables => ({ writes: new Map(), snapshots: new Set(), taken: 0 }));
 
 export const exportFailedError = (why: string, cause?: unknown) =>
   new SynodError('ENTITY_EXPORT_FAILED', `Cannot export the entities: ${why}`, { cause });
@@ -75,81 +70,64 @@ export function clearOldSnapshots(system: System): Promise<void> {
   return tables.cleared;
 }
 
-/** Some tables as they are after the writes that have begun so far. */
-export class TablesSnapshot {
-  readonly #system: System;
-  readonly #names: ReadonlySet<string>;
-  readonly #isNeeded: (key: string) => boolean;
-  readonly #prefix: string;
-  readonly #earlierWrites: Promise<unknown>;
-  #saving: Promise<unknown> | undefined;
-  #readAt: number;
-  #failure: SynodError | undefined;
-  #closing: Promise<void> | undefined;
-
-  /** The snapshot covers only the keys for which `isNeeded` holds. */
-  constructor(system: System, names: readonly string[], isNeeded: (key: string) => boolean) {
-    const tables = tablesOf(system);
-    this.#system = system;
-    this.#names = new Set(names);
-    this.#isNeeded = isNeeded;
-    this.#prefix = `${tables.taken++}/`;
-    this.#earlierWrites = Promise.allSettled(names.map((name) => tables.writes.get(name)));
-    this.#readAt = this.#now;
-    tables.snapshots.add(this);
-  }
+/** Keeps some tables as they are after the writes that have begun so far. It covers only the keys for which `isNeeded` holds. */
+export function takeSnapshot(system: System, names: readonly string[], isNeeded: (key: string) => boolean) {
+  const { clock } = internalsOf(system).host;
+  const tables = tablesOf(system);
+  const ownPrefix = `${tables.taken++}/`;
+  const earlierWrites = Promise.allSettled(names.map((name) => tables.writes.get(name)));
+  let readAt = clock.now();
+  let saving: Promise<unknown> | undefined;
+  let failure: SynodError | undefined;
+  let closing: Promise<void> | undefined;
 
   /** The reader also lists keys that were added later, but has no value for them. @throws SynodError `ENTITY_EXPORT_FAILED`. */
-  async read<T>(name: string, query: (reader: TableReader) => T): Promise<T> {
-    await this.#earlierWrites;
-    this.#readAt = this.#now;
-    const result = await storageTableOf(this.#system, name).read((live) => query(this.#readerOver(live, name)));
-    await this.#saving;
-    if (this.#failure) throw this.#failure;
+  async function read<T>(name: string, query: (reader: TableReader) => T): Promise<T> {
+    await earlierWrites;
+    readAt = clock.now();
+    const result = await storageTableOf(system, name).read((live) => query(readerOver(live, name)));
+    await saving;
+    if (failure) throw failure;
     return result;
   }
 
-  beforeWrite(name: string, changes: readonly TableChange[]): void {
-    if (!this.#names.has(name)) return;
+  function beforeWrite(name: string, changes: readonly TableChange[]): void {
+    if (!names.includes(name)) return;
     try {
-      if (this.#now - this.#readAt > IDLE_MINUTES * 60_000)
+      if (clock.now() - readAt > IDLE_MINUTES * 60_000)
         throw new Error(`nothing was read for ${IDLE_MINUTES} minutes.`);
-      checkDiskSpace(this.#system);
-      const scratch = storageTableOf(this.#system, SCRATCH);
-      const [live, saved] = [tolerantReader(storageTableOf(this.#system, name).reader()), scratch.reader()];
+      checkDiskSpace(system);
+      const scratch = storageTableOf(system, SCRATCH);
+      const [live, saved] = [tolerantReader(storageTableOf(system, name).reader()), scratch.reader()];
       const replaced = changes.flatMap(([key]): TableChange[] => {
-        const savedKey = `${this.#prefix}${name}/${key}`;
-        if (!this.#isNeeded(key) || saved.get(savedKey)) return [];
+        const savedKey = `${ownPrefix}${name}/${key}`;
+        if (!isNeeded(key) || saved.get(savedKey)) return [];
         const value = live.get(key);
         return [[savedKey, value ? Buffer.concat([EXISTED, value]) : NO_BYTES]];
       });
-      if (replaced.length > 0) this.#saving = scratch.write(replaced).catch((error: unknown) => this.#fail(error));
+      if (replaced.length > 0) saving = scratch.write(replaced).catch(fail);
     } catch (error) {
-      this.#fail(error);
+      fail(error);
     }
   }
 
   /** If the saved values cannot be deleted now, the next start deletes them. */
-  close(): Promise<void> {
-    tablesOf(this.#system).snapshots.delete(this);
-    this.#closing ??= Promise.resolve(this.#saving)
-      .then(() => clearTable(this.#system, SCRATCH, this.#prefix))
+  function close(): Promise<void> {
+    tables.snapshots.delete(snapshot);
+    closing ??= Promise.resolve(saving)
+      .then(() => clearTable(system, SCRATCH, ownPrefix))
       .catch(() => {});
-    return this.#closing;
+    return closing;
   }
 
-  get #now(): number {
-    return internalsOf(this.#system).host.clock.now();
+  function fail(error: unknown): void {
+    failure ??= exportFailedError(describeError(error), error);
+    void close();
   }
 
-  #fail(error: unknown): void {
-    this.#failure ??= exportFailedError(describeError(error), error);
-    void this.close();
-  }
-
-  #readerOver(live: TableReader, name: string): TableReader {
-    if (!this.#saving) return live;
-    const [saved, start] = [storageTableOf(this.#system, SCRATCH).reader(), `${this.#prefix}${name}/`];
+  function readerOver(live: TableReader, name: string): TableReader {
+    if (!saving) return live;
+    const [saved, start] = [storageTableOf(system, SCRATCH).reader(), `${ownPrefix}${name}/`];
     return {
       get(key) {
         const value = saved.get(start + key);
@@ -162,4 +140,8 @@ export class TablesSnapshot {
       },
     };
   }
+
+  const snapshot = { read, beforeWrite, close };
+  tables.snapshots.add(snapshot);
+  return snapshot;
 }
