@@ -141,6 +141,17 @@ const testgenLayers = [
   },
 ];
 
+/** The folders of an entity's owner, in the order of the table in ARCHITECTURE.md. */
+const OWNER_LAYERS = readFileSync(`${__dirname}/ARCHITECTURE.md`, 'utf8').match(/(?<=^\| `)(row|owner\/\w+)(?=\/`)/gm);
+
+const ownerLayers = OWNER_LAYERS.map((folder, index) => ({
+  name: `entities-${folder.replace('/', '-')}-imports`,
+  comment: 'a folder of the owner imports only from the rows above it in ARCHITECTURE.md',
+  severity: 'error',
+  from: { path: `^packages/entities/src/${folder}/` },
+  to: { path: '^packages/entities/src/owner/[^/]+/', pathNot: `/src/(${OWNER_LAYERS.slice(0, index + 1).join('|')})/` },
+}));
+
 /** The runtime's modules that need Node. Its browser entry point is `runtime/src/browser.ts`. */
 const ON_NODE =
   '^runtime/src/(index|internal|node-deprecated|wire-node|platform/node|postgres/.*|faults/faulty-storage|storage/(?!(memory|memory-table|sorted-pages|storable|storage|storage-errors)[.])[^/]+|transport/(admission|app-server|guarded-transport|hosts|name-owners|server-tls|certificates|cluster-key|credentials|dial|identify|listener|opening-connections|mutual-tls|options|trust|websocket|ws-frame|ws-socket)[.])';
@@ -149,6 +160,7 @@ module.exports = {
   forbidden: [
     ...forbidden,
     ...testgenLayers,
+    ...ownerLayers,
     {
       name: 'entity-stores-are-apart',
       comment: 'a store imports neither another store nor the owner; stores share only sorted/',
