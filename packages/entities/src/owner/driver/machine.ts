@@ -13,7 +13,7 @@ import { outboxMessagesOf } from '../outputs/delivery.ts';
 import { errorTextOf, requestEntry } from '../step/entries.ts';
 import { noteOfFailure } from '../step/failures.ts';
 import { receiptExpiry } from '../step/receipts.ts';
-import { changeStep, machineStep, type Step, type StepCause, undoStep, unstoredStep } from '../step/step.ts';
+import { changeStep, machineStep, Step, type StepCause, undoStep } from '../step/step.ts';
 
 export interface MachineListener {
   /** Asks for a turn, because the machine has inputs. */
@@ -107,7 +107,7 @@ export class EntityMachine implements CellDriver {
     if (previous && !effects.undone) this.#finish(previous);
     if (step) return;
     if (effects.failure) return this.#fail(cell, effects, previous);
-    if (this.#ready || effects.hasEffects) this.#stage(unstoredStep(this.#row, effects));
+    if (this.#ready || effects.hasEffects) this.#stage(new Step(this.#row, effects));
     else cell.finish(effects);
   }
 
@@ -149,7 +149,7 @@ export class EntityMachine implements CellDriver {
   carryOut(): Step | undefined {
     const stored = this.#ready;
     this.#ready = undefined;
-    for (const step of stored ?? []) {
+    for (const step of stored?.splice(0) ?? []) {
       if (step.effects?.hasEffects) this.take(this.cell?.runEffects(step.effects), step);
       else this.#finish(step);
     }
@@ -193,7 +193,7 @@ export class EntityMachine implements CellDriver {
     const request = (effects.receipt as StepCause | undefined)?.request;
     const note = !cell.hasEnded && effects.failure && noteOfFailure(row, effects.failure, request, row.now);
     if (note) row.note(note.change, undo ? undefined : note.reason);
-    this.#stage(unstoredStep(row, effects));
+    this.#stage(new Step(row, effects));
     if (cell.isParked) this.park(cell.failure?.error);
     this.take(restart);
   }

@@ -15,23 +15,35 @@ import { recordRequest, withoutReceipt } from './receipts.ts';
 
 // Each function here maps a row and an input to a `Step`. None changes its arguments, reads a clock or calls the store.
 
-/** Everything that follows from one input. The driver stores it first, and then carries it out. */
-export interface Step {
+const NONE: readonly never[] = [];
+
+/**
+ * Everything that follows from one input. The driver stores it first, and then carries it out. It is a class, because
+ * after a burst V8 allocates a literal in the old generation, where it keeps its whole request alive.
+ */
+export class Step {
   /** A `note` keeps the revision, so that no caller or watcher sees it. */
-  readonly kind: 'step' | 'undo' | 'note';
-  readonly state: EntityState;
+  kind: 'step' | 'undo' | 'note' = 'note';
+  state: EntityState;
   /** The encoded `state`, if the step has needed it. */
-  readonly packed: Uint8Array | undefined;
-  readonly history: readonly MarkedRecord[];
+  packed: Uint8Array | undefined;
+  history: readonly MarkedRecord[] = NONE;
   /** The earlier snapshots for callers that may repeat their requests. */
-  readonly answers: readonly KeptAnswer[];
+  answers: readonly KeptAnswer[];
   /** The messages that enter the outbox, and those that leave it. */
-  readonly messages: readonly OutboxMessage[];
-  readonly removed: readonly OutboxMessage[];
+  messages: readonly OutboxMessage[] = NONE;
+  removed: readonly OutboxMessage[] = NONE;
   /** The machine's actions, promises and emitted events, and the answer to its caller. */
   readonly effects: ActorStep | undefined;
   /** Set if an action may still throw. */
-  readonly undo: StepUndo | undefined;
+  undo: StepUndo | undefined;
+
+  /** A step that leaves the row as it is, such as a restore or a refusal. */
+  constructor(row: RowView, effects?: ActorStep) {
+    this.state = row.state;
+    this.answers = row.answers;
+    this.effects = effects;
+  }
 }
 
 /** The cause of a step, which is stored with it. The step's effects may lead to further steps with the same cause. */
@@ -63,18 +75,19 @@ export interface StepUndo extends Pick<StepCause, 'request' | 'undelivered'>, Pi
   readonly error?: unknown;
 }
 
-const NONE: readonly never[] = [];
-
 // On Node 20, a spread of a spread gets a new hidden class, which slows down every reader.
 const draftOf = (state: EntityState, change?: Partial<EntityState>): EntityDraft => Object.assign({}, state, change);
 
-/** Returns the records that lead to `draft`, and sets its `history`. A creation or a deletion discards the earlier ones. */
-function historyOf(row: RowView, draft: EntityDraft, reason: RecordedChange | undefined, now: number) {
+/** The step to `draft`, with its records. A creation or a deletion discards the earlier ones. */
+function stepTo(row: RowView, draft: EntityDraft, now: number, reason?: RecordedChange, effects?: ActorStep): Step {
+  const step = new Step(row, effects);
+  step.state = draft;
+  if (draft.revision > row.state.revision) step.kind = 'step';
   if (draft.history && !(draft.actor && row.state.actor))
     draft.history = { ...draft.history, first: draft.history.next, oldestAt: null, digest: null };
-  return reason && draft.actor && row.isRecording
-    ? recordChange(draft, row.state, reason, row.host.context, now)
-    : NONE;
+  if (reason && draft.actor && row.isRecording)
+    step.history = recordChange(draft, row.state, reason, row.host.context, now);
+  return step;
 }
 
 function reasonOf({ actor }: EntityState, { effects, cause, migrated }: MachineInput): RecordedChange {
@@ -101,31 +114,23 @@ export function machineStep(row: RowView, input: MachineInput, now: number): Ste
   if (failures) state.failures = failures;
   if (cause?.request) recordRequest(state, cause.request, now, isFirst, cause.outcome);
   const reason = row.isRecording ? reasonOf(before, input) : undefined;
-  const history = historyOf(row, state, reason, now);
-  const packed = packTransient(state);
-  checkSize(row, state, packed.length, messages);
-  const answers = isFirst ? answersAfter(row.answers, before, row.host, now) : row.answers;
-  const request = isFirst ? cause?.request : undefined;
-  const undelivered = isFirst ? cause?.undelivered : undefined;
-  const removed = undelivered ? [undelivered] : NONE;
+  const step = stepTo(row, state, now, reason, effects);
+  step.packed = packTransient(state);
+  checkSize(row, state, step.packed.length, messages);
+  step.messages = messages;
+  if (isFirst) step.answers = answersAfter(row.answers, before, row.host, now);
+  const { request, undelivered } = (isFirst && cause) || {};
+  if (undelivered) step.removed = [undelivered];
   const sequence = (state.history?.next ?? 0) - 1;
-  const undo = effects.hasEffects
-    ? { before, request, undelivered, migrated, entry: reason?.entry, sequence }
-    : undefined;
-  return { kind: 'step', state, packed, history, answers, messages, removed, effects, undo };
-}
-
-/** A step that leaves the row as it is, such as a restore or a refusal. */
-export function unstoredStep({ state, answers }: RowView, effects: ActorStep | undefined): Step {
-  const [packed, undo] = [undefined, undefined];
-  return { kind: 'note', state, packed, history: NONE, answers, messages: NONE, removed: NONE, effects, undo };
+  if (effects.hasEffects) step.undo = { before, request, undelivered, migrated, entry: reason?.entry, sequence };
+  return step;
 }
 
 /** A change to the row's bookkeeping. */
 export function noteStep(row: RowView, change: Partial<EntityState>, now: number, reason?: RecordedChange): Step {
   const state = draftOf(row.state, change);
   if (state.actor && state.timedRevision !== state.revision) stampTimes(state, state, now, false);
-  return { ...unstoredStep(row, undefined), state, history: historyOf(row, state, reason, now) };
+  return stepTo(row, state, now, reason);
 }
 
 /** A change to the entity without its machine: it is parked, resumed, migrated or deleted. */
@@ -141,7 +146,7 @@ export function changeStep(
   if (request) recordRequest(state, request, now, true);
   stampTimes(state, row.state, now, entry?.kind !== 'migrated');
   const answers = state.actor ? answersAfter(row.answers, row.state, row.host, now) : NO_ANSWERS;
-  return { ...noteStep(row, state, now, entry && { entry }), kind: 'step', answers };
+  return { ...stepTo(row, state, now, entry && { entry }), answers };
 }
 
 /** Takes back the row's last step. The record of the failure replaces that of the step. */

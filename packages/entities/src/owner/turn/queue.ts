@@ -13,20 +13,23 @@ export class QueuedWork implements StepCause {
   /** Whether it may have had an effect, and whether its event was meant for the machine. */
   hasBegun = false;
   isSent = false;
-  isSettled = false;
   /** Why it was rejected. The caller learns that once the row is confirmed. */
   error: unknown;
   by: unknown;
   state: StepCause['state'];
   outcome: StepCause['outcome'];
   readonly #row: RowView;
-  readonly #settle: (result: EntityResult) => void;
+  #settle: ((result: EntityResult) => void) | undefined;
 
   constructor(row: RowView, work: NumberedRequest | (() => unknown), settle: (result: EntityResult) => void) {
     if (typeof work === 'function') this.task = work;
     else this.request = work;
     this.#row = row;
     this.#settle = settle;
+  }
+
+  get isUnanswered(): boolean {
+    return this.hasBegun && this.#settle !== undefined;
   }
 
   resolve(): void {
@@ -42,8 +45,7 @@ export class QueuedWork implements StepCause {
   }
 
   settle(result: EntityResult): void {
-    if (!this.isSettled) this.#settle(result);
-    this.isSettled = true;
+    this.#settle = void this.#settle?.(result);
   }
 }
 

@@ -16,8 +16,6 @@ export const isTransient = (error: unknown): boolean => !isSynodError(error) || 
 
 const hasKey = ({ request }: QueuedWork): boolean => request?.operation.key !== undefined;
 
-const isUnanswered = ({ hasBegun, isSettled }: QueuedWork): boolean => hasBegun && !isSettled;
-
 /** Whether a request is a message that may have ended or blocked a process before. */
 const isRepeatedMessage = ({ request, receipt }: QueuedWork): boolean =>
   !receipt && !!request?.operation.sender && (request.operation.isRepeat === true || request.isFirst === false);
@@ -46,7 +44,8 @@ export async function takeTurn(entity: LoadedEntity, turn: readonly QueuedWork[]
     }
     if (!machine.cell?.awaitsCommit && work !== turn.at(-1)) continue;
     await driver.commit();
-    if (turn.some(isUnanswered)) await answerRest(entity, turn.filter(isUnanswered), watchers);
+    const rest = turn.filter(({ isUnanswered }) => isUnanswered);
+    if (rest.length > 0) await answerRest(entity, rest, watchers);
   }
   if (hasKeys && mustSpillReceipts(row.state)) row.note(await spillReceipts(row));
   return undefined;
