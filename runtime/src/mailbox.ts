@@ -28,7 +28,7 @@ export type MailboxEntry =
 /** A callback that is queued in the mailbox, in order with the messages. It is never dropped. */
 export interface MailboxTask {
   readonly kind: 'task';
-  run(): unknown;
+  run(): void;
 }
 
 /** What to do with a message for a full mailbox: drop it, or drop the oldest waiting message. */

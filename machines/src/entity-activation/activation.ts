@@ -10,7 +10,7 @@ const leave = [{ guard: 'owesWrite', target: '#activation.inDoubt' }, { target: 
 
 const commit = [
   { guard: 'hasWrites', target: 'committing' },
-  { target: 'acting', reenter: true },
+  { target: 'acting' },
 ] as const;
 
 /** The life of one entity on its owner. Nothing leaves the entity before its step is stored, or after it is undone. */
@@ -83,21 +83,15 @@ export const activationMachine = activationRules.createMachine({
           on: { Refused: leave, Close: leave },
           states: {
             running: {
-              description: 'Takes steps for requests, timers and results, until one has effects',
+              description: 'Waits for steps. Those that were taken during the last commit share the next one',
               entry: 'takeSteps',
-              on: { Stepped: commit, Unchanged: 'confirming' },
+              on: { Stepped: commit },
             },
 
             parked: {
               description: 'Answers requests without its machine, until it is resumed or deleted',
               entry: ['dropMachine', 'takeSteps'],
-              on: { Stepped: commit, Unchanged: 'confirming' },
-            },
-
-            confirming: {
-              description: 'An answer without a commit needs proof that no other owner has changed the row',
-              entry: 'compareRevision',
-              on: { Confirmed: 'acting' },
+              on: { Stepped: commit },
             },
 
             committing: {
@@ -115,7 +109,6 @@ export const activationMachine = activationRules.createMachine({
               entry: 'carryOut',
               on: {
                 Acted: [{ guard: 'isParked', target: 'parked' }, { target: 'running' }],
-                Stepped: commit,
                 ActionThrew: 'undoing',
               },
             },
@@ -124,6 +117,18 @@ export const activationMachine = activationRules.createMachine({
               description: 'Stores the state before the step. The refusal waits for that',
               entry: ['oweUndo', 'commitSteps'],
               on: { Committed: { target: 'acting', actions: 'clearUndo' }, Unknown: doubt, Close: doubt },
+            },
+          },
+        },
+
+        reads: {
+          initial: 'idle',
+          states: {
+            idle: { on: { Unchanged: 'confirming' } },
+            confirming: {
+              description: 'An answer without a step needs proof that no other owner has changed the row',
+              entry: 'compareRevision',
+              on: { Confirmed: { target: 'idle', actions: 'answerUnchanged' } },
             },
           },
         },

@@ -37,6 +37,7 @@ const COMMANDS = [
   'takeSteps',
   'commitSteps',
   'compareRevision',
+  'answerUnchanged',
   'carryOut',
   'dropMachine',
   'keepFirstRequest',

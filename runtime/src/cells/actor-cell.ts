@@ -24,6 +24,7 @@ import type { CellHost } from '../host.ts';
 import type { ArrivedMessage } from '../mailbox.ts';
 import { ActorTrace, runLogAction } from './actor-trace.ts';
 import { candidateInputs, validateEvent } from './host-fields.ts';
+import type { JournalReceipt } from './journal.ts';
 import { bareProtocol, normaliseAppEffect } from './machine-cell.ts';
 import { type RecordedActor, recordActor } from './recorded-actor.ts';
 import { SavePolicy } from './save-policy.ts';
@@ -48,11 +49,7 @@ export interface StepCause {
   readonly spawn?: { resolve(): void; reject(error: unknown): void } | undefined;
 }
 
-export const causeOfEffect = ({ type }: EventObject): StepCause => ({
-  type: String(type).startsWith('xstate.') ? undefined : type,
-});
-
-/** Runs any machine as XState's own actor, and traces and saves it. A subclass decides when steps are taken and stored. */
+/** Runs any machine as XState's own actor, and feeds it messages, timers and the events of its effects. */
 export abstract class ActorCell extends Cell implements ActorHost {
   override readonly isProtocol = false;
   abstract readonly defersEffects: boolean;
@@ -65,6 +62,8 @@ export abstract class ActorCell extends Cell implements ActorHost {
   readonly #options: CellOptions;
   readonly #policy: SavePolicy;
   #isAudited = true;
+  /** The number of events from effects that wait in the mailbox. Later ones must not overtake them. */
+  #queued = 0;
 
   constructor(host: CellHost, address: Address, machine: AnyStateMachine, options: CellOptions) {
     super(host, address, bareProtocol(machine), options.persist === true, options);
@@ -81,9 +80,26 @@ export abstract class ActorCell extends Cell implements ActorHost {
     return this.#options.hostFields !== false;
   }
 
-  abstract setTimer(timer: HostedTimer, ms: number): Timer;
+  /** Takes a step, and has it stored or undone. */
+  protected abstract run(take: () => StepTransaction, cause: StepCause): void;
 
-  abstract request(step: () => StepTransaction, event: EventObject): void;
+  setTimer(timer: HostedTimer, ms: number): Timer {
+    return this.host.clock.setTimer(() => this.postTimer(timer), ms);
+  }
+
+  request(step: () => StepTransaction, { type }: EventObject): void {
+    const { live } = this;
+    const cause = { type: String(type).startsWith('xstate.') ? undefined : type };
+    if (!this.isHeld && this.#queued === 0 && this.phase === 'running' && !this.hasExpired?.())
+      return this.run(step, cause);
+    this.#queued++;
+    const run = () => {
+      if (this.live !== live) return;
+      this.#queued--;
+      this.run(step, cause);
+    };
+    this.post({ kind: 'task', run });
+  }
 
   present(): Iterable<TraceEvent> {
     if (this.phase !== 'running') return [];
@@ -170,27 +186,32 @@ export abstract class ActorCell extends Cell implements ActorHost {
   /** Creates or restores the actor, and returns a function that takes its first step. With `isNew`, the record is not stored yet. */
   protected instantiate(seed: number, record: ActorRecord | undefined, isNew = false): () => StepTransaction {
     const { tracer } = this.host;
+    this.#queued = 0;
     this.trace = tracer.watched ? new ActorTrace(tracer, this.address, this.recovered) : undefined;
     const first = record ? this.#restore(record, isNew) : this.#create(seed);
     tracer.tick();
     return first;
   }
 
-  /** Takes the step of a message. `callerOf` returns `by` for it. */
-  protected receive(entry: ArrivedMessage, by?: unknown): StepTransaction {
+  protected take(entry: ArrivedMessage): void {
     this.host.tracer.tick();
+    const by = (entry.receipt as JournalReceipt | undefined)?.by;
     const received = withSender(entry.message, entry.from, this.host.clock.now(), this.#hostFields);
     const event = by === undefined ? received : withCaller(received, by);
     this.trace?.taking(event, entry);
-    return (this.live as HostedActor).send(event);
+    this.run(() => (this.live as HostedActor).send(event), { type: String(event.type), entry });
   }
 
-  protected fire(timer: HostedTimer): StepTransaction {
-    this.host.tracer.tick();
-    return (this.live as HostedActor).fire(timer, () => {
+  protected postTimer(timer: HostedTimer): void {
+    const eventOf = () => {
       this.trace?.observer.fired(timer.source as never, timer.event);
       return withSender(timer.event, senderOf(timer.event), this.host.clock.now(), this.#hostFields);
-    });
+    };
+    const run = () => {
+      this.host.tracer.tick();
+      this.run(() => (this.live as HostedActor).fire(timer, eventOf), { isTimer: true });
+    };
+    this.post({ kind: 'task', run });
   }
 
   /** Makes a step final, so that it can no longer be undone. */

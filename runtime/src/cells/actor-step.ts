@@ -19,10 +19,11 @@ export class ActorStep implements JournalStep {
   readonly outputs: readonly ActorOutput[];
   readonly receipt: DurabilityWaiter | undefined;
   readonly hasChanged: boolean;
-  /** These three are set by `DrivenCell.prepare`. */
+  /** These four are set by `DrivenCell.prepare`. */
   record!: ActorRecord;
   isBusy = false;
   isWritten = false;
+  isLast = false;
   span: SpanOfStep | undefined;
   /** Answers the caller. It is called when the step, or the undo of a failed one, is stored. */
   answer: (() => void) | undefined;

@@ -1,38 +1,33 @@
 import { type Address, address, type Message, nodeOf, SynodError } from '@synod/protocol';
 import { describeError, durableRecord, isSentBeforeDurable } from '@synod/protocol/internal';
 import { type HostedTimer, hasEffects, StepTransaction, type Versions } from '@synod/statechart/internal/host';
-import type { AnyStateMachine, EventObject } from 'xstate';
+import type { AnyStateMachine } from 'xstate';
 import type { Timer } from '../clock.ts';
 import type { SystemInternals } from '../create-host.ts';
 import type { ArrivedMessage } from '../mailbox.ts';
 import type { Directive } from '../supervision.ts';
-import { actorEndedError, actorParkedError, nameTakenError, notStoredError } from '../system-errors.ts';
+import { actorEndedError, nameTakenError, notStoredError } from '../system-errors.ts';
 import { SYSTEM_ACTOR } from '../watches.ts';
-import { ActorCell, actorFieldChanges, causeOfEffect, type StepCause } from './actor-cell.ts';
+import { ActorCell, actorFieldChanges, type StepCause } from './actor-cell.ts';
 import { ActorStep, isPromise } from './actor-step.ts';
 import type { ActorJournal, JournalReceipt } from './journal.ts';
 import type { CellOptions } from './types.ts';
 
 export interface CellDriver extends Pick<ActorJournal, 'ownAddress' | 'isLeaving' | 'read' | 'matches'> {
-  /** Called when the cell has new `inputs`. The driver must not take them during this call. */
-  wake?(): void;
+  /** Must pass the step to `prepare`, store it, call `runEffects` if it has any, and then `finish`. */
+  take?(step: ActorStep): void;
 }
 
-/**
- * Gives a machine an address, a trace and a supervisor, but takes no step by itself and has no storage. Its driver passes
- * each step to `prepare`, stores it, calls `runEffects` if it has any, and then `finish`. System snapshots leave it out.
- */
+/** Gives a machine an address, a trace and a supervisor, and hands its steps to a driver. System snapshots leave it out. */
 export class DrivenCell extends ActorCell {
   readonly defersEffects = true;
   /** Unloading and restoring the actor must be invisible to its machine. */
   readonly restoresSilently = true;
   readonly #driver: CellDriver;
   readonly #cells: SystemInternals['cells'];
-  protected readonly sender = address(SYSTEM_ACTOR, nodeOf(this.address));
+  readonly #sender = address(SYSTEM_ACTOR, nodeOf(this.address));
   #restarting: SynodError | undefined;
-  #isRestartDue = false;
   #isKilled = false;
-  #hasResult = false;
   /** The starts of the promises that are left to the actor's next host. */
   #unstarted: StepTransaction['effects'] | undefined;
 
@@ -58,21 +53,6 @@ export class DrivenCell extends ActorCell {
     return [...(this.live?.living ?? [])].filter((actor) => isPromise(actor) && !isLeft(actor));
   }
 
-  /** The number of timers, results, messages and restarts that wait for `takeInput`. */
-  get inputs(): number {
-    return this.phase === 'running' ? this.mailbox.length : Number(this.#isRestartDue && !this.hasEnded);
-  }
-
-  /** Whether a promise has settled since the last input and effects. Its result comes before events that already wait. */
-  get hasResult(): boolean {
-    return this.#hasResult && this.inputs > 0;
-  }
-
-  /** Whether its last step must be carried out before the next, so that the events of effects come first. */
-  get awaitsCommit(): boolean {
-    return this.isHeld;
-  }
-
   register(): void {
     if (this.#cells.has(this.name)) throw nameTakenError(this.name, nodeOf(this.address));
     this.#cells.set(this.name, this).services.add(this.name);
@@ -87,36 +67,19 @@ export class DrivenCell extends ActorCell {
     return new ActorStep(this.instantiate(0, record)(), { start: { record }, spawn });
   }
 
-  takeInput(): ActorStep | undefined {
-    if (this.phase !== 'running') return this.inputs > 0 ? this.#restart() : undefined;
-    const entry = this.mailbox.shift();
-    this.#hasResult = false;
-    return entry?.kind === 'task'
-      ? (entry.run() as ActorStep | undefined)
-      : entry && this.take(entry as ArrivedMessage);
-  }
-
-  /** Rejects the receipt at once if the machine does not run, because restarts may keep failing for half a minute. */
-  takeEvent(message: Message, receipt: JournalReceipt): ActorStep | undefined {
-    const { tracer, instruments } = this.host;
-    const [from, to] = [this.sender, this.address];
-    if (this.isParked) return void receipt.reject(actorParkedError(to, this.failure?.error));
-    if (this.phase !== 'running') return void receipt.reject(this.hasEnded ? actorEndedError(to) : this.#restarting);
-    const id = tracer.tick();
-    if (tracer.watched) {
-      tracer.record({ type: 'send', id: tracer.idOf(id), from, to, message });
-      tracer.record({ type: 'deliver', id: tracer.idOf(id), from, to, message: message.type });
-    }
-    const traceparent = instruments.spans?.sending(to, message, undefined);
-    return this.take({ kind: 'message', id, from, to, message, traceparent, receipt });
-  }
-
-  /** Starts the promises that were left to the next host. Call it before an event, which could stop them. */
-  takeLeftPromises(): ActorStep | undefined {
-    const starts = this.#unstarted?.filter(({ actor }) => this.live?.living.has(actor));
-    this.#unstarted = undefined;
-    const transaction = starts && this.live?.transact((step) => step.effects.push(...starts));
-    return transaction && new ActorStep(transaction, {});
+  /** With `isAlone`, the event skips the mailbox if nothing waits. */
+  dispatch(message: Message, receipt: JournalReceipt, isAlone = false): void {
+    // Restarts may keep failing for half a minute.
+    if (this.phase === 'backingOff' && this.#restarting) return receipt.reject(this.#restarting);
+    if (this.#unstarted) this.post({ kind: 'task', run: () => this.#startPromises() });
+    const { host, address: to } = this;
+    const from = this.#sender;
+    // The router's lookups are slow with many actors. It is needed only to trace the event or to refuse it.
+    if (host.tracer.watched || host.instruments.spans || this.phase !== 'running' || this.mailbox.length > 0)
+      return host.send(from, to, message, undefined, receipt);
+    const entry: ArrivedMessage = { kind: 'message', id: host.tracer.tick(), from, to, message, receipt };
+    if (isAlone && !this.isHeld) this.take(entry);
+    else this.post(entry);
   }
 
   runEffects(step: ActorStep): ActorStep {
@@ -147,11 +110,13 @@ export class DrivenCell extends ActorCell {
     const { snapshot } = live;
     this.phase = 'running';
     this.waiting = step.hasEffects ? transaction : undefined;
-    this.isHeld = step.hasEffects || snapshot.status !== 'active';
+    step.isLast = !step.hasEffects && snapshot.status !== 'active';
     if (!step.hasEffects) this.settle(transaction, step.isStart);
     if (!step.hasEffects && receipt) step.answer = () => receipt.resolve(snapshot);
     for (const each of transaction.snapshots) this.snapshots.next(each);
     for (const output of step.outputs) if (isSentBeforeDurable(output)) this.writer.output(output, step.span);
+    this.isHeld = step.hasEffects || step.isLast;
+    this.schedule();
     return stored;
   }
 
@@ -168,11 +133,7 @@ export class DrivenCell extends ActorCell {
     step.span?.end();
     step.cause.spawn?.resolve();
     step.answer?.();
-  }
-
-  /** Ends the actor if its machine is done. Call it when all its steps are finished. */
-  endIfDone(): void {
-    if (this.isHeld && !this.waiting) void this.stopNow();
+    if (step.isLast) void this.stopNow();
   }
 
   /** Takes a failed step back, and refuses its event, restarts or parks. Returns the step that gets the machine going again. */
@@ -191,7 +152,6 @@ export class DrivenCell extends ActorCell {
       return void super.kill();
     }
     this.waiting = undefined;
-    this.isHeld = false;
     const restart = undone ? live.undo(transaction, undone.transaction) : live.undo(transaction);
     if (live.snapshot !== this.snapshots.latest) this.snapshots.next(live.snapshot);
     // A restarted callback may send the same event again, so its restarts are delayed and counted.
@@ -200,6 +160,8 @@ export class DrivenCell extends ActorCell {
     // An undo cannot take back changes in place, so the actor is restored then.
     if (!this.#matchesStored()) return entry ? this.#restart() : void this.fail(error);
     this.retrace(transaction, undone !== undefined);
+    this.isHeld = restart !== undefined;
+    this.schedule();
     return restart && new ActorStep(restart(), {});
   }
 
@@ -218,35 +180,25 @@ export class DrivenCell extends ActorCell {
   }
 
   /** An overdue timer comes before the event that has restored the actor, also under a virtual clock. */
-  setTimer(timer: HostedTimer, ms: number): Timer {
-    const post = () => this.post({ kind: 'task', run: () => new ActorStep(this.fire(timer), { isTimer: true }) });
-    if (ms > 0 || this.phase === 'running' || !this.recovered) return this.host.clock.setTimer(post, ms);
-    post();
+  override setTimer(timer: HostedTimer, ms: number): Timer {
+    if (ms > 0 || this.phase === 'running' || !this.recovered) return super.setTimer(timer, ms);
+    this.postTimer(timer);
     return { cancel() {} };
   }
 
-  request(step: () => StepTransaction, event: EventObject): void {
-    const { live } = this;
-    const run = () => (this.live === live ? new ActorStep(step(), causeOfEffect(event)) : undefined);
-    this.#hasResult ||= !this.isHeld && String(event.type).startsWith('xstate.promise.');
-    this.post({ kind: 'task', run });
+  protected run(take: () => StepTransaction, cause: StepCause): void {
+    this.isHeld = true;
+    const step = new ActorStep(take(), cause);
+    step.span = this.writer.takeSpan();
+    this.drive(step);
   }
 
-  protected take(entry: ArrivedMessage): ActorStep {
-    const { traceparent, from, to, message, receipt } = entry;
-    const span = traceparent ? this.host.instruments.spans?.taking(traceparent, from, to, message) : undefined;
-    const transaction = this.receive(entry, (receipt as JournalReceipt | undefined)?.by);
-    const step = new ActorStep(transaction, { type: String(message.type), entry });
-    step.span = span;
-    return step;
-  }
-
-  protected override schedule(): void {
-    if (this.inputs > 0) this.#driver.wake?.();
+  protected drive(step: ActorStep): void {
+    this.#driver.take?.(step);
   }
 
   protected begin(): void {
-    this.#isRestartDue = true;
+    this.drive(this.#restart());
   }
 
   protected resume(): void {
@@ -269,7 +221,6 @@ export class DrivenCell extends ActorCell {
   }
 
   #restart(): ActorStep {
-    this.#isRestartDue = false;
     this.phase = 'backingOff';
     this.release();
     try {
@@ -277,6 +228,13 @@ export class DrivenCell extends ActorCell {
     } catch (error) {
       return new ActorStep(Object.assign(new StepTransaction(), { failure: { error } }), {});
     }
+  }
+
+  #startPromises(): void {
+    const { live } = this;
+    const starts = this.#unstarted?.filter(({ actor }) => live?.living.has(actor)) ?? [];
+    this.#unstarted = undefined;
+    if (live) this.run(() => live.transact((step) => step.effects.push(...starts)), {});
   }
 
   #matchesStored(): boolean {

@@ -1,11 +1,8 @@
 import { isSynodError } from '@synod/protocol';
 import type { DurableChange, DurableState } from '@synod/protocol/internal';
-import type { ActorRecord, HostedActor, HostedTimer, StepTransaction } from '@synod/statechart/internal/host';
-import type { EventObject } from 'xstate';
-import type { Timer } from '../clock.ts';
-import type { ArrivedMessage } from '../mailbox.ts';
+import type { ActorRecord, HostedActor, StepTransaction } from '@synod/statechart/internal/host';
 import { actorCrashedError } from '../system-errors.ts';
-import { ACTOR_FIELD, ActorCell, actorFieldChanges, causeOfEffect, outputsOf, type StepCause } from './actor-cell.ts';
+import { ACTOR_FIELD, ActorCell, actorFieldChanges, outputsOf, type StepCause } from './actor-cell.ts';
 import { type RecordedActor, toStoredActor } from './recorded-actor.ts';
 
 /** A stored step whose effects have just run. */
@@ -23,31 +20,10 @@ interface Stored {
  */
 export class HostingCell extends ActorCell {
   readonly defersEffects = this.isDurable;
-  /** The number of events from effects that wait in the mailbox. Later ones must not overtake them. */
-  #queued = 0;
 
   /** Whether the actor is about to start or restart from its stored state. */
   get isStarting(): boolean {
     return this.phase === 'starting' || this.phase === 'backingOff';
-  }
-
-  setTimer(timer: HostedTimer, ms: number): Timer {
-    const run = () => this.live && this.#run(() => this.fire(timer), {});
-    return this.host.clock.setTimer(() => this.post({ kind: 'task', run }), ms);
-  }
-
-  request(step: () => StepTransaction, event: EventObject): void {
-    const { live } = this;
-    const cause = causeOfEffect(event);
-    if (!this.isHeld && this.#queued === 0 && this.phase === 'running' && !this.hasExpired?.())
-      return this.#run(step, cause);
-    this.#queued++;
-    const run = () => {
-      if (this.live !== live) return;
-      this.#queued--;
-      this.#run(step, cause);
-    };
-    this.post({ kind: 'task', run });
   }
 
   protected begin(seed: number, state: DurableState | undefined): Promise<void> | undefined {
@@ -59,19 +35,14 @@ export class HostingCell extends ActorCell {
     return this.#start(undefined, this.instantiate(seed, toStoredActor(recorded, this.wallTime()), true));
   }
 
-  protected take(entry: ArrivedMessage): void {
-    this.#run(() => this.receive(entry), { type: String(entry.message.type), entry });
-  }
-
   /** At the first start, the promise settles when the first step is stored. */
   #start(record: ActorRecord | undefined, first: () => StepTransaction): Promise<void> | undefined {
-    this.#queued = 0;
-    const run = (spawn?: StepCause['spawn']) => void this.#run(first, { start: { record }, spawn });
+    const run = (spawn?: StepCause['spawn']) => void this.run(first, { start: { record }, spawn });
     return this.phase === 'starting' ? new Promise((resolve, reject) => run({ resolve, reject })) : run();
   }
 
   /** Takes a step, and commits or undoes it. If `take` runs the effects of a stored step, `before` is that step. */
-  #run(take: () => StepTransaction, cause: StepCause, before?: Stored): void {
+  protected run(take: () => StepTransaction, cause: StepCause, before?: Stored): void {
     const { live } = this;
     this.isHeld = true;
     const step = take();
@@ -101,7 +72,7 @@ export class HostingCell extends ActorCell {
     if (step.effects.length > 0 || (spawn && changes)) {
       const stored = (release: Stored['release']) =>
         this.live === live
-          ? this.#run(() => live.runEffects(step), cause, { step, isWritten: !!changes, release })
+          ? this.run(() => live.runEffects(step), cause, { step, isWritten: !!changes, release })
           : this.#interrupted(step, cause, { step, isWritten: !!changes, release });
       return this.conclude({ outputs, changes, isActive: true, stored, lost });
     }
@@ -156,7 +127,7 @@ export class HostingCell extends ActorCell {
     else notify();
     this.retrace(step, undone !== undefined);
     this.isHeld = false;
-    if (restart && this.live === live) this.#run(restart, {});
+    if (restart && this.live === live) this.run(restart, {});
     else this.schedule();
   }
 

@@ -1,12 +1,12 @@
-import { type Address, isSynodError, type Message } from '@synod/protocol';
-import type { StepTransaction, Versions } from '@synod/statechart/internal/host';
-import type { AnyStateMachine, EventObject } from 'xstate';
+import { type Address, isSynodError } from '@synod/protocol';
+import type { Versions } from '@synod/statechart/internal/host';
+import type { AnyStateMachine } from 'xstate';
 import type { SystemInternals } from '../create-host.ts';
 import type { ArrivedMessage } from '../mailbox.ts';
 import { actorCrashedError } from '../system-errors.ts';
-import { ActorStep } from './actor-step.ts';
+import type { ActorStep } from './actor-step.ts';
 import { DrivenCell } from './driven-cell.ts';
-import type { ActorJournal, JournalEntry, JournalFailure, JournalReceipt } from './journal.ts';
+import type { ActorJournal, JournalEntry, JournalFailure } from './journal.ts';
 
 /** A cell that drives itself, and appends its steps to a journal. Only programs for 0.3.0 and 0.4.0 use it. */
 export class JournaledCell extends DrivenCell {
@@ -29,26 +29,10 @@ export class JournaledCell extends DrivenCell {
     this.register();
     const start = () =>
       new Promise<void>((resolve, reject) => {
-        this.#drive(this.takeFirst(isRestart ? undefined : { resolve, reject }));
+        this.drive(this.takeFirst(isRestart ? undefined : { resolve, reject }));
         if (isRestart) resolve();
       });
     return Promise.resolve().then(start);
-  }
-
-  dispatch(event: Message, receipt: JournalReceipt): void {
-    if (this.phase === 'backingOff') return void this.takeEvent(event, receipt);
-    this.post({ kind: 'task', run: () => this.takeLeftPromises() });
-    this.host.send(this.sender, this.address, event, undefined, receipt);
-  }
-
-  override request(step: () => StepTransaction, event: EventObject): void {
-    const isResult = String(event.type).startsWith('xstate.promise.');
-    if (isResult && !this.awaitsCommit && this.phase === 'running') this.#drive(new ActorStep(step(), {}));
-    else super.request(step, event);
-  }
-
-  protected override schedule(): void {
-    if (this.inputs > 0) this.host.soon(() => this.awaitsCommit || this.#drive(this.takeInput()));
   }
 
   protected override fail(error: unknown, entry?: ArrivedMessage): void {
@@ -59,26 +43,23 @@ export class JournaledCell extends DrivenCell {
   }
 
   /** `previous` is the entry of the step whose effects make up this one. */
-  #drive(step: ActorStep | undefined, previous?: JournalEntry): void {
-    if (!step) return this.schedule();
+  protected override drive(step: ActorStep, previous?: JournalEntry): void {
     const entry = this.prepare(step, () => this.#journal.append(step));
     if (step.previous && !step.undone) this.finish(step.previous);
     if (entry && step.hasEffects) step.transaction.onKeep(() => entry.keep());
     else if (!step.isStart) entry?.keep();
     const written = step.undone ? previous?.undo() : entry?.written;
     const restart = step.failure && this.#undo(step, step.failure);
-    const isLast = this.awaitsCommit;
     const stored = () => {
-      if (step.hasEffects) return this.#drive(this.runEffects(step), entry);
+      if (step.hasEffects) return this.drive(this.runEffects(step), entry);
       if (step.isStart) entry?.keep();
       this.finish(step);
-      if (isLast) this.endIfDone();
     };
     this.writer.outbox.push(stored, written ?? Promise.resolve(), [], (error) => {
       step.receipt?.reject(isSynodError(error, 'SYSTEM_STOPPED') ? error : actorCrashedError(this.address, error));
       step.cause.spawn?.reject(error);
     });
-    this.#drive(restart);
+    if (restart) this.drive(restart);
   }
 
   #undo(step: ActorStep, failure: JournalFailure): ActorStep | undefined {

@@ -40,17 +40,21 @@ export class StepWriter {
     this.#span = this.#host.instruments.spans?.taking(traceparent, from, to, message);
   }
 
+  takeSpan(): SpanOfStep | undefined {
+    const span = this.#span;
+    this.#span = undefined;
+    return span;
+  }
+
   /** Ends the span of a failed step. */
   endSpan(error: unknown): void {
-    this.#span?.end(error);
-    this.#span = undefined;
+    this.takeSpan()?.end(error);
   }
 
   /** Sends a step's early messages, makes the step durable, then sends its other outputs. */
   write({ outputs, changes, stored, lost }: CellStep): void {
     const { storage, instruments, tracer } = this.#host;
-    const span = this.#span;
-    this.#span = undefined;
+    const span = this.takeSpan();
     for (const output of outputs) if (isSentBeforeDurable(output)) this.output(output, span);
     if (!changes && !stored && !this.#outbox?.length) return this.#release(outputs, span);
     const written = changes && storage.write(this.#name, changes);

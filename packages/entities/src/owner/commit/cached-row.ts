@@ -60,6 +60,11 @@ export class CachedRow implements RowView {
     return this.#hasChanged || this.#commit !== undefined;
   }
 
+  /** The size of the records in the next write. */
+  get historyBytes(): number {
+    return (this.#commit?.writes[0]?.history ?? this.#history)?.bytes ?? 0;
+  }
+
   get isRecording(): boolean {
     const { historyMs, table } = this.host.context;
     return historyMs > 0 && table.keepsHistory;

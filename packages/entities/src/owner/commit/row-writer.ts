@@ -12,7 +12,7 @@ export interface RowValues extends Pick<EntityWrite, 'status' | 'states' | 'wake
   readonly details?: EntityWrite['details'] | undefined;
   readonly history?: PendingHistory | undefined;
   /** The new pages that the row names. They are stored first. */
-  readonly pages?: readonly { readonly id: string; readonly content: RowContent }[] | undefined;
+  readonly pages?: { readonly id: string; readonly content: RowContent }[] | undefined;
 }
 
 export interface RowCommit {
@@ -24,6 +24,9 @@ export interface RowCommit {
 
 export interface WriteListener {
   readonly isClosed: boolean;
+  readonly historyBytes: number;
+  /** Called when the store's call begins, so that it includes the latest steps. */
+  takeCommit(): RowCommit;
   written(outcome: 'Committed' | 'Refused' | 'Unknown', error?: unknown): void;
 }
 
@@ -50,7 +53,7 @@ export class RowWriter implements PendingWrite {
   }
 
   get historyBytes(): number {
-    return this.#commit?.writes[0]?.history?.bytes ?? 0;
+    return this.#commit ? (this.#commit.writes[0]?.history?.bytes ?? 0) : this.#listener.historyBytes;
   }
 
   async load(): Promise<EntityRow | undefined> {
@@ -59,28 +62,30 @@ export class RowWriter implements PendingWrite {
     return row;
   }
 
-  /** Rejects if the store has another revision. */
-  async compare(): Promise<void> {
+  /** Rejects if the store has a revision that this writer has left behind, or does not reach by `settle`. */
+  async compare(settle: () => Promise<void>): Promise<void> {
+    const least = this.revision;
     const stored = (await this.#host.context.table.load(this.id))?.revision ?? 0;
-    if (stored < this.revision) this.#host.revalidate();
-    if (stored !== this.revision) throw outdated();
+    const isLost = stored < least;
+    if (isLost) this.#host.revalidate();
+    else await settle();
+    if (isLost || stored > this.revision) throw outdated();
     this.confirmedAt = this.#host.context.clock.now();
   }
 
-  write(commit: RowCommit): void {
-    const { table } = this.#host.context;
-    const pages = commit.writes[0]?.pages?.map(({ id, content }) => this.#writePage(id, content));
-    this.#commit = commit;
-    if (!pages) return table.write(this);
-    Promise.all(pages).then(
-      () => table.write(this),
-      (error: unknown) => this.#listener.written('Refused', error),
-    );
+  write(): void {
+    this.#host.context.table.write(this);
   }
 
   take(): EntityWrite | undefined {
-    const values = this.#commit?.writes[0];
-    if (!values || this.#listener.isClosed) return undefined;
+    if (this.#listener.isClosed) return undefined;
+    this.#commit ??= this.#listener.takeCommit();
+    const values = this.#commit.writes[0] as RowValues;
+    if (values.pages?.length)
+      return void Promise.all(values.pages.splice(0).map(({ id, content }) => this.#writePage(id, content))).then(
+        () => this.write(),
+        (error: unknown) => this.#listener.written('Refused', error),
+      );
     const { id, shard, token } = this.#location;
     const { status, states, wakeAt, data, details } = values;
     const history = values.history?.write;
@@ -100,7 +105,7 @@ export class RowWriter implements PendingWrite {
     this.revision = data ? this.revision + 1 : 0;
     this.confirmedAt = this.#host.context.clock.now();
     if (wakeAt) this.#host.wakeBy(wakeAt);
-    if (commit.writes.length > 0) return this.write(commit);
+    if (commit.writes.length > 0) return this.write();
     this.#commit = undefined;
     if (commit.unusedPages?.length) void Promise.allSettled(commit.unusedPages.map((id) => this.#writePage(id, null)));
     this.#listener.written('Committed');

@@ -9,12 +9,18 @@ import type { EntityOperation } from '../../requests.ts';
 import type { KeptAnswer } from '../../row/answers.ts';
 import type { EntityRow } from '../../store.ts';
 import type { CachedRow } from '../commit/cached-row.ts';
-import { RowWriter, type WriteListener } from '../commit/row-writer.ts';
+import { type RowCommit, RowWriter, type WriteListener } from '../commit/row-writer.ts';
 import { type StepUndo, undoStep } from '../step/step.ts';
 import type { EntityMachine } from './machine.ts';
 
 const engine = compile(activationMachine);
 const CLOSED: SnapshotFrom<typeof activationMachine> = engine.initial(undefined).snapshot;
+
+type Waiters = readonly (() => void)[] | undefined;
+
+function resume(waiters: Waiters): undefined {
+  if (waiters) for (const resolve of waiters) resolve();
+}
 
 /** What an entity that has left memory passes on to its next activation. */
 export interface Remains {
@@ -36,15 +42,18 @@ export interface DriverListener {
 export class Driver implements WriteListener {
   readonly writer: RowWriter;
   isClosed = false;
-  /** Whether the store has shown during this turn that the row is current. */
-  isConfirmed = false;
+  /** Whether all steps are stored and carried out. */
+  isIdle = false;
   #chart = CLOSED;
   readonly #row: CachedRow;
   readonly #machine: EntityMachine;
   readonly #listener: DriverListener;
   #undo: StepUndo | undefined;
-  /** Continues the turn once the chart takes steps again. */
-  #resume: (() => void) | undefined;
+  #isParked = false;
+  /** The callers that wait for the next commit, for the current one, and for a confirmation. */
+  #next: Waiters;
+  #current: Waiters;
+  #confirming: Waiters;
 
   constructor(row: CachedRow, machine: EntityMachine, listener: DriverListener) {
     this.writer = new RowWriter(row.host, row.location, this);
@@ -57,8 +66,16 @@ export class Driver implements WriteListener {
     return !this.isClosed && !this.#chart.tags.has('refusesWork');
   }
 
+  get historyBytes(): number {
+    return this.#row.historyBytes;
+  }
+
   get remains(): Remains {
     return { chart: this.#chart, undo: this.#undo, answers: this.#row.answers };
+  }
+
+  get #hasWork(): boolean {
+    return this.#row.hasWrites || this.#machine.hasSteps;
   }
 
   /** Loads the row, and stores the fence and the undo that an earlier activation owes. */
@@ -67,29 +84,51 @@ export class Driver implements WriteListener {
     if (remains?.chart.context.token === token) this.#row.answers = remains.answers;
     this.#chart = remains?.chart ?? CLOSED;
     this.#undo = remains?.undo;
-    return this.#until({ type: 'Activate', token });
+    this.send({ type: 'Activate', token });
+    return this.commit();
   }
 
-  /** Stores and carries out the steps so far, and those that their effects cause. */
+  /** Call it after a step or a change to the row. Effects never run during this call. */
+  flush(): void {
+    if (!this.isIdle || !this.#hasWork) return;
+    this.isIdle = false;
+    if (this.#row.hasWrites) this.send(this.#takeSteps());
+    else void Promise.resolve().then(() => this.send(this.#takeSteps()));
+  }
+
+  /** Resolves when the steps and changes so far are stored and carried out. */
   commit(): Promise<void> {
-    return this.#until({ type: 'Stepped', hasWrites: this.#row.hasWrites });
+    return new Promise((resolve) => {
+      if (this.#hasWork) {
+        this.#next = [...(this.#next ?? []), resolve];
+        this.flush();
+      } else if (this.isIdle) resolve();
+      else this.#current = [...(this.#current ?? []), resolve];
+    });
   }
 
-  /** Like `commit`, but also makes sure that no other owner has changed the row. */
-  async confirm(): Promise<void> {
-    await this.commit();
-    if (!this.isConfirmed) await this.#until({ type: 'Unchanged' });
+  /** Like `commit`, but also makes sure that no other owner has changed the row. The calls of a turn can share a load. */
+  confirm(): Promise<unknown> {
+    const confirmed = new Promise<void>((resolve) => {
+      this.#confirming = [...(this.#confirming ?? []), resolve];
+    });
+    this.send({ type: 'Unchanged' });
+    return Promise.all([confirmed, this.commit()]);
+  }
+
+  takeCommit(): RowCommit {
+    this.#seal();
+    return this.#row.takeCommit();
   }
 
   written(type: 'Committed' | 'Refused' | 'Unknown', error?: unknown): void {
-    this.isConfirmed = true;
     this.send({ type }, error);
   }
 
   /** `detail` is the loaded row or the error that comes with the event. */
-  send(event: ActivationEvent, detail?: unknown): void {
+  send(event: ActivationEvent | undefined, detail?: unknown): void {
     try {
-      for (let next: ActivationEvent | undefined = event; next && !this.isClosed; ) {
+      for (let next = event; next && !this.isClosed; ) {
         const { snapshot, effects } = engine.step(this.#chart, next);
         this.#chart = snapshot;
         if (!snapshot.context.undo) this.#undo = undefined;
@@ -103,34 +142,26 @@ export class Driver implements WriteListener {
     }
   }
 
-  #until(event: ActivationEvent): Promise<void> {
-    return new Promise((resolve) => {
-      this.#resume = resolve;
-      this.send(event);
-    });
-  }
-
   /** Returns the command's outcome, if it has one at once. */
   #perform(command: ActivationCommand, detail: unknown): ActivationEvent | undefined {
     const row = this.#row;
     switch (command) {
       case 'commitSteps':
-        return void this.writer.write(row.takeCommit());
+        return void this.writer.write();
       case 'carryOut':
         return this.#carryOut();
       case 'takeSteps':
-        this.#resume = void this.#resume?.();
-        return undefined;
+        return this.#takeSteps();
       case 'loadRow':
         return void this.#load().catch((error: unknown) => this.send({ type: 'Refused' }, error));
       case 'compareRevision':
-        return void this.writer.compare().then(
-          () => this.send({ type: 'Confirmed' }),
-          (error: unknown) => this.send({ type: 'Refused' }, error),
-        );
+        return void this.#compare().catch((error: unknown) => this.send({ type: 'Close' }, error));
+      case 'answerUnchanged':
+        this.#confirming = resume(this.#confirming);
+        return undefined;
       case 'rewriteRow':
         row.rewrite(detail as EntityRow | undefined);
-        return void this.writer.write(row.takeCommit());
+        return void this.writer.write();
       case 'repeatUndo':
         return void row.apply(undoStep(row, this.#undo as StepUndo, row.now));
       case 'dropMachine':
@@ -140,6 +171,7 @@ export class Driver implements WriteListener {
         return void this.#listener[command]();
       case 'unload':
         this.isClosed = true;
+        this.isIdle = false;
         this.#machine.kill();
         return void this.#listener.unload(detail);
     }
@@ -153,15 +185,36 @@ export class Driver implements WriteListener {
     const revision = row.damage || !space.makesOptionalWrites ? null : row.state.revision;
     const isMislabelled = !!stored && stored.status !== row.status;
     const isDeletionOnFullDisk = space.replacesFence(this.#listener.firstOperation);
-    this.isConfirmed = true;
+    this.#isParked = row.state.error !== null;
     this.send({ type: 'Loaded', revision, isMislabelled, isDeletionOnFullDisk }, stored);
   }
 
+  async #compare(): Promise<void> {
+    await this.writer.compare(() => this.commit());
+    this.send({ type: 'Confirmed' });
+  }
+
+  #takeSteps(): ActivationEvent | undefined {
+    const { hasWrites } = this.#row;
+    this.isIdle = !this.#hasWork;
+    if (this.isIdle) return undefined;
+    if (!hasWrites) this.#seal();
+    return { type: 'Stepped', hasWrites };
+  }
+
+  /** Later steps belong to the next commit. */
+  #seal(): void {
+    this.#machine.seal();
+    this.#isParked = this.#row.state.error !== null;
+    if (this.#next) this.#current = [...(this.#current ?? []), ...this.#next];
+    this.#next = undefined;
+  }
+
   #carryOut(): ActivationEvent {
-    const next = this.#machine.carryOut();
-    if (!next) return { type: 'Acted', isParked: this.#row.state.error !== null };
-    if (next.kind !== 'undo' || !next.undo) return { type: 'Stepped', hasWrites: this.#row.hasWrites };
-    this.#undo = next.undo;
-    return { type: 'ActionThrew', revision: next.undo.before.revision + 1 };
+    const undo = this.#machine.carryOut();
+    if (!this.isClosed) this.#current = resume(this.#current);
+    if (!undo) return { type: 'Acted', isParked: this.#isParked };
+    this.#undo = undo;
+    return { type: 'ActionThrew', revision: undo.before.revision + 1 };
   }
 }

@@ -1,4 +1,4 @@
-import { address, type Message } from '@synod/protocol';
+import { address } from '@synod/protocol';
 import { type ActorStep, type CellDriver, DrivenCell, internalsOf } from '@synod/runtime/internal/hosting';
 import type { ActorRecord } from '@synod/statechart/internal/host';
 import { entityParkedError } from '../../errors.ts';
@@ -13,11 +13,11 @@ import { outboxMessagesOf } from '../outputs/delivery.ts';
 import { errorTextOf, requestEntry } from '../step/entries.ts';
 import { noteOfFailure } from '../step/failures.ts';
 import { receiptExpiry } from '../step/receipts.ts';
-import { changeStep, machineStep, Step, type StepCause, undoStep } from '../step/step.ts';
+import { changeStep, machineStep, Step, type StepCause, type StepUndo, undoStep } from '../step/step.ts';
 
 export interface MachineListener {
-  /** Asks for a turn, because the machine has inputs. */
-  schedule(): void;
+  /** Asks for a commit. */
+  flush(): void;
   /** Receives each step that is stored and can no longer be undone, and each stored undo. */
   publish(step: Pick<Step, 'kind' | 'state' | 'messages'>): void;
 }
@@ -26,11 +26,13 @@ export interface MachineListener {
 export class EntityMachine implements CellDriver {
   readonly ownAddress = ENTITY_OUTBOX;
   cell: DrivenCell | undefined;
+  /** The cause of the steps that are taken while the machine starts. */
+  starting: StepCause | undefined;
   readonly #row: CachedRow;
   readonly #listener: MachineListener;
-  /** The steps that wait for their commit. Only the last one can have effects to run. */
+  /** The steps of the next commit, and of the current one. After a step with effects, the machine waits. */
   #ready: Step[] | undefined;
-  #starting: StepCause | undefined;
+  #committing: Step[] | undefined;
   /** The restored record, until a step replaces it. It differs from that of the row after a migration. */
   #migrated: ActorRecord | undefined;
   #waiters: Set<() => void> | undefined;
@@ -38,6 +40,10 @@ export class EntityMachine implements CellDriver {
   constructor(row: CachedRow, listener: MachineListener) {
     this.#row = row;
     this.#listener = listener;
+  }
+
+  get hasSteps(): boolean {
+    return this.#ready !== undefined;
   }
 
   get isRunning(): boolean {
@@ -63,10 +69,6 @@ export class EntityMachine implements CellDriver {
     return !createPatch((this.#migrated ?? this.read())?.snapshot, snapshot, true);
   }
 
-  wake(): void {
-    this.#listener.schedule();
-  }
-
   /** Resolves when no promise that passes `test` runs any more. */
   settled(test: (promise: object) => boolean): Promise<void> {
     return new Promise((resolve) => {
@@ -82,21 +84,12 @@ export class EntityMachine implements CellDriver {
     const { system, name, machine, version, migrate } = host.context;
     const at = address(entityActorName(name, idOfRow(id)), system.node);
     this.kill();
-    this.#starting = cause;
+    this.starting = cause;
     this.cell = new DrivenCell(internalsOf(system), at, machine, { input, version, migrate, driver: this });
-    try {
-      this.cell.register();
-      this.take(this.cell.takeFirst(state.actor && state.isBusy ? undefined : cause));
-    } catch (error) {
-      cause.reject(error);
-    }
-  }
-
-  send(event: Message, cause: StepCause): void {
-    const effects = this.cell?.takeEvent(event, cause);
-    const outcome = effects?.causes[0]?.outcome;
-    cause.outcome = outcome && (outcome.taken || outcome.guards);
-    this.take(effects);
+    this.cell.register();
+    const isRestart = state.actor && state.isBusy;
+    this.take(this.cell.takeFirst(isRestart ? undefined : cause));
+    if (isRestart) cause.resolve();
   }
 
   /** Adds a transition of the machine to the next commit. `previous` is the stored step whose effects have caused it. */
@@ -107,7 +100,7 @@ export class EntityMachine implements CellDriver {
     if (previous && !effects.undone) this.#finish(previous);
     if (step) return;
     if (effects.failure) return this.#fail(cell, effects, previous);
-    if (this.#ready || effects.hasEffects) this.#stage(new Step(this.#row, effects));
+    if (this.#ready || this.#committing || effects.hasEffects) this.#stage(new Step(this.#row, effects));
     else cell.finish(effects);
   }
 
@@ -141,23 +134,25 @@ export class EntityMachine implements CellDriver {
 
   kill(): void {
     this.cell?.remove();
-    this.cell = this.#migrated = undefined;
+    this.#migrated = undefined;
     this.#checkWaiters();
   }
 
-  /** Runs the effects of the stored steps, and finishes them. Returns the first of the steps that this has caused. */
-  carryOut(): Step | undefined {
-    const stored = this.#ready;
+  seal(): void {
+    this.#committing = this.#ready;
     this.#ready = undefined;
-    for (const step of stored?.splice(0) ?? []) {
+  }
+
+  /** Runs the effects of the stored steps, and finishes them. Returns the undo that it has added if an action threw. */
+  carryOut(): StepUndo | undefined {
+    const stored = this.#committing?.splice(0);
+    this.#committing = undefined;
+    for (const step of stored ?? []) {
       if (step.effects?.hasEffects) this.take(this.cell?.runEffects(step.effects), step);
       else this.#finish(step);
     }
-    if (this.#ready) return this.#ready[0];
-    this.#starting = undefined;
-    this.cell?.endIfDone();
     this.#checkWaiters();
-    return undefined;
+    return this.#ready?.find(({ kind }) => kind === 'undo')?.undo;
   }
 
   #stageTransition(effects: ActorStep): Step | undefined {
@@ -167,7 +162,9 @@ export class EntityMachine implements CellDriver {
       this.#migrated = effects.record;
       return undefined;
     }
-    const cause: StepCause | undefined = effects.receipt ?? this.#starting;
+    const cause: StepCause | undefined = effects.receipt ?? this.starting;
+    const outcome = effects.causes[0]?.outcome;
+    if (cause && !cause.state) cause.outcome = outcome && (outcome.taken || outcome.guards);
     const messages = outboxMessagesOf(effects.outputs, row.host, row.state.revision + 1);
     const step = machineStep(row, { effects, cause, messages, migrated: this.#migrated }, row.now);
     this.#stage(step);
@@ -180,6 +177,7 @@ export class EntityMachine implements CellDriver {
     this.#row.apply(step);
     if (this.#ready) this.#ready.push(step);
     else this.#ready = [step];
+    this.#listener.flush();
   }
 
   #fail(cell: DrivenCell, effects: ActorStep, previous: Step | undefined): void {

@@ -47,7 +47,7 @@ type NotifySender = (message: OutboxMessage, code: string, isRepeat: boolean) =>
 interface Sender {
   readonly row: CachedRow;
   readonly isClosed: boolean;
-  schedule(): void;
+  flush(): void;
 }
 
 /** Delivers the stored messages of one entity: one at a time to each receiver, and to different receivers side by side. */
@@ -98,7 +98,7 @@ export class OutboxDelivery {
       this.#failing.delete(receiver);
       queue.delete(message);
       this.#sender.row.removeMessage(message);
-      this.#sender.schedule();
+      this.#sender.flush();
     }
     this.#queues.delete(receiver);
   }

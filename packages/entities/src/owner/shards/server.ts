@@ -174,8 +174,12 @@ export class EntityServer implements ShardServer, ActivationHost {
   }
 
   mayNamePage(rowId: string, pageId: string): boolean {
-    const { row, isInTurn } = this.#active.byRowId.get(rowId) ?? {};
-    return this.#failures.has(rowId) || isInTurn || !!row?.outbox?.pages.some(({ id }) => id === pageId);
+    const { row, entity } = this.#active.byRowId.get(rowId) ?? {};
+    return (
+      this.#failures.has(rowId) ||
+      entity?.driver.isIdle === false ||
+      !!row?.outbox?.pages.some(({ id }) => id === pageId)
+    );
   }
 
   spaceRulesOf(rowId: string): SpaceRules {

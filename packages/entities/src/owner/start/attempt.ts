@@ -21,12 +21,6 @@ const MAX_CALLBACK_WATCH_MS = 8_000;
 /** A start that was cleared this many milliseconds ago no longer lengthens the watch. */
 const FORGET_MS = 300_000;
 
-export interface AttemptListener {
-  /** Called when the entity may leave quarantine. The listener starts it in a turn. */
-  admitted(): void;
-  inTurn(task: () => unknown): unknown;
-}
-
 interface WatchedEntity {
   readonly row: CachedRow;
   readonly machine: EntityMachine;
@@ -45,7 +39,7 @@ export class Attempt implements Suspect {
   readonly #row: CachedRow;
   readonly #entity: WatchedEntity;
   readonly #quarantine: Quarantine;
-  readonly #listener: AttemptListener;
+  readonly #onAdmitted: () => void;
   /** `watchMs` before its lower limit. It starts below that, so that two failovers in a row change nothing. */
   readonly #growingMs: number;
   readonly #deathsAlone: number;
@@ -56,13 +50,13 @@ export class Attempt implements Suspect {
   #mayEndEarly: boolean;
   #timer: Timer | undefined;
 
-  constructor(entity: WatchedEntity, listener: AttemptListener) {
+  constructor(entity: WatchedEntity, onAdmitted: () => void) {
     const { row, machine } = entity;
     const { system, clock, instance } = row.host.context;
     const { deaths = 0, deathsAlone = 0, watchMs = WATCH_MS / 2, at = 0, by } = row.state.attempts ?? {};
     this.#row = row;
     this.#entity = entity;
-    this.#listener = listener;
+    this.#onAdmitted = onAdmitted;
     this.#isRestore = !machine.isRunning;
     this.#quarantine = Quarantine.of(system, clock);
     // This process has outlived its own attempt, which a failure of the store has ended.
@@ -84,7 +78,7 @@ export class Attempt implements Suspect {
   admit(isAlone: boolean): void {
     this.#phase = 'admitted';
     this.#isAlone = isAlone;
-    this.#listener.admitted();
+    this.#onAdmitted();
   }
 
   /** Stores the attempt, or parks the entity. `isForMessage`: the work comes from outside, so the machine may look idle. */
@@ -118,7 +112,7 @@ export class Attempt implements Suspect {
     if (nextWatchMs) this.#store(0, 0, nextWatchMs);
     else if (this.#row.state.attempts) this.#row.note({ attempts: undefined });
     // The next group may end the process, so this change must be stored first.
-    this.#listener.inTurn(() => this.close());
+    void this.#entity.driver.commit().then(() => this.close());
   }
 
   close(): void {

@@ -1,15 +1,21 @@
 import { isSynodError, SynodError } from '@synod/protocol';
 import { describeError } from '@synod/protocol/internal';
+import { internalsOf } from '@synod/runtime/internal/hosting';
 import { entityStrandedError } from '../../errors.ts';
 import type { EntityOperation, NumberedRequest } from '../../requests.ts';
 import { WAKE_AHEAD_MS } from '../../row/retention.ts';
-import { entityStatusOf, firstTimerOf, versionOf } from '../../row/state.ts';
+import { type EntityState, entityStatusOf, firstTimerOf, versionOf } from '../../row/state.ts';
 import { unpackArgument } from '../../values.ts';
 import type { CachedRow } from '../commit/cached-row.ts';
 import { Driver, type DriverListener } from '../driver/driver.ts';
 import { EntityMachine, type MachineListener } from '../driver/machine.ts';
 import type { StepCause } from '../step/step.ts';
-import { Attempt, type AttemptListener } from './attempt.ts';
+import { Attempt } from './attempt.ts';
+
+interface EntityListener extends MachineListener, DriverListener {
+  /** Called when the entity may leave quarantine. The listener calls `start` in a turn. */
+  admitted(): void;
+}
 
 /** An entity in memory. It decides when the machine starts; a read alone does not need it. Call its methods in a turn. */
 export class LoadedEntity {
@@ -21,9 +27,9 @@ export class LoadedEntity {
   refusedReports = 0;
   /** The actors of the promises and callbacks that the restore has started again. */
   repeatedEffects: WeakSet<object> | undefined;
-  readonly #listener: AttemptListener;
+  readonly #listener: EntityListener;
 
-  constructor(row: CachedRow, listener: MachineListener & DriverListener & AttemptListener) {
+  constructor(row: CachedRow, listener: EntityListener) {
     this.row = row;
     this.machine = new EntityMachine(row, listener);
     this.driver = new Driver(row, this.machine, listener);
@@ -57,28 +63,19 @@ export class LoadedEntity {
     if (this.isStranded) throw entityStrandedError(row.label, versionOf(row.state.actor), row.host.context.version);
   }
 
-  /** Takes the steps of the timers, results and messages that wait now. */
-  async catchUp(): Promise<void> {
-    const { machine, driver } = this;
-    for (let left = machine.cell?.inputs ?? 0; left > 0; left--) {
-      machine.take(machine.cell?.takeInput());
-      if (machine.cell?.awaitsCommit) await driver.commit();
-    }
-  }
-
   /** @throws SynodError `EVENT_REFUSED` if the machine throws on its input. */
-  async create(request: NumberedRequest): Promise<void> {
+  create(request: NumberedRequest): Promise<EntityState> {
     const { operation } = request;
     const { revision } = this.row.state;
     const input = operation.input && unpackArgument(operation.input);
     // The receipt of a message is stored with the step of its event.
-    const failure = await this.#startMachine(input, operation.sender ? { operation } : { request });
-    if (!failure) return;
-    // If a step was stored and undone, some of its actions have run.
-    const [cause, definite] = [failure.error, revision === this.row.state.revision];
-    if (definite && isSynodError(cause, 'ENTITY_BUSY')) throw cause;
-    const text = `The entity ${this.row.label} was not created: ${describeError(cause)}`;
-    throw new SynodError('EVENT_REFUSED', text, { cause, definite });
+    return this.#startMachine(input, operation.sender ? { operation } : { request }).catch((cause: unknown) => {
+      // If a step was stored and undone, some of its actions have run.
+      const definite = revision === this.row.state.revision;
+      if (definite && isSynodError(cause, 'ENTITY_BUSY')) throw cause;
+      const text = `The entity ${this.row.label} was not created: ${describeError(cause)}`;
+      throw new SynodError('EVENT_REFUSED', text, { cause, definite });
+    });
   }
 
   /** Starts the machine, unless it cannot run or has an `obstacle`. `isForMessage`: a repeated message is about to arrive. */
@@ -88,7 +85,7 @@ export class LoadedEntity {
     const { isBusy, attempts } = row.state;
     const isUnfinished = isBusy || !!attempts?.deaths || firstTimerOf(row.state) < row.now;
     if (this.canRun && (isForMessage || (isUnfinished && !machine.isRunning))) {
-      if (!this.attempt || this.attempt.isOver) this.attempt = new Attempt(this, this.#listener);
+      if (!this.attempt || this.attempt.isOver) this.attempt = new Attempt(this, () => this.#listener.admitted());
       if (this.attempt.isWaiting) return;
       await this.attempt.count(isForMessage);
     }
@@ -109,20 +106,28 @@ export class LoadedEntity {
   /** Restores the stored machine, and fires its overdue timers. If the restore fails, an active entity is parked. */
   async restore(operation?: EntityOperation): Promise<void> {
     const { row, machine } = this;
-    const failure = await this.#startMachine(undefined, { operation });
-    if (isSynodError(failure?.error, 'NAME_TAKEN')) throw failure.error;
-    if (failure && row.state.actor?.snapshot.status === 'active') machine.park(failure.error);
-    await this.catchUp();
+    const isOverdue = firstTimerOf(row.state) <= row.now;
+    await this.#startMachine(undefined, { operation }).catch((error: unknown) => {
+      if (this.driver.isClosed || isSynodError(error, 'NAME_TAKEN')) throw error;
+      if (row.state.actor?.snapshot.status === 'active') machine.park(error);
+    });
+    if (isOverdue) await new Promise<void>(internalsOf(row.host.context.system).host.later);
     if (row.state.isBusy) this.repeatedEffects = new WeakSet(machine.cell?.effects);
   }
 
-  async #startMachine(input: unknown, origin: Pick<StepCause, 'request' | 'operation'>) {
-    const errors: unknown[] = [];
-    if (!this.driver.isClosed)
-      this.machine.start(input, { ...origin, resolve() {}, reject: (error) => errors.push(error) });
-    await this.driver.commit();
-    if (errors.length === 0) return undefined;
-    this.machine.kill();
-    return { error: errors[0] };
+  async #startMachine(input: unknown, origin: Pick<StepCause, 'request' | 'operation'>): Promise<EntityState> {
+    const { row, machine, driver } = this;
+    if (driver.isClosed) throw new Error('the entity has left this instance');
+    // The start includes the result of a promise that settles at once.
+    await new Promise<void>((resolve, reject) =>
+      machine.start(input, { ...origin, resolve: () => resolve(), reject }),
+    ).catch((error) => {
+      machine.kill();
+      throw error;
+    });
+    const state = machine.starting?.state ?? row.state;
+    machine.starting = undefined;
+    if (origin.request) await driver.commit();
+    return state;
   }
 }

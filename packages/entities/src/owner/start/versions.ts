@@ -23,7 +23,7 @@ export async function resumeAfterRollback(entity: LoadedEntity): Promise<void> {
   if (error !== null && parkedBy > entity.row.host.context.version) await unpark(entity);
 }
 
-export async function resumeEntity(entity: LoadedEntity, operation: EntityOperation): Promise<void> {
+export async function resumeEntity(entity: LoadedEntity, operation: EntityOperation): Promise<undefined> {
   const { row, machine } = entity;
   if (row.state.error === null) return;
   await unpark(entity, operation);
@@ -41,7 +41,7 @@ export async function prepareRead(entity: LoadedEntity, isWatch: boolean): Promi
 }
 
 /** Stores the migrated record, and renews the columns and deadlines that depend on the options. */
-export async function migrateEntity(entity: LoadedEntity, operation: EntityOperation): Promise<void> {
+export async function migrateEntity(entity: LoadedEntity, operation: EntityOperation): Promise<undefined> {
   const { row, driver } = entity;
   const { context } = row.host;
   await storeMigrated(entity, operation);

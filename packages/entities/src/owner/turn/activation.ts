@@ -4,6 +4,7 @@ import type { Timer } from '@synod/runtime';
 import type { EntityOperation, EntityResult, NumberedRequest } from '../../requests.ts';
 import { wakeTimeOf } from '../../row/state.ts';
 import { CachedRow } from '../commit/cached-row.ts';
+import { mustSpillReceipts, spillReceipts } from '../commit/side-rows.ts';
 import type { EntityHost, RowLocation } from '../context.ts';
 import type { Remains } from '../driver/driver.ts';
 import { OutboxDelivery } from '../outputs/delivery.ts';
@@ -15,7 +16,7 @@ import { cleanUp, cleanUpDelayOf } from './clean-up.ts';
 import { expireRow } from './expiry.ts';
 import { reportUndelivered } from './operations.ts';
 import { nextTurn, postponeTurn, QueuedWork } from './queue.ts';
-import { isTransient, takeTurn } from './turn.ts';
+import { hasKey, isTransient, performWork, prepareTurn } from './turn.ts';
 
 const MOVING: EntityResult = { retry: 'its shard is moving.', definite: true };
 const NO_WORK: readonly QueuedWork[] = [];
@@ -51,10 +52,6 @@ export class EntityActivation {
     return this.entity.driver.isClosed;
   }
 
-  get isInTurn(): boolean {
-    return this.#turn !== undefined;
-  }
-
   get isStalled(): boolean {
     return this.#delivery?.isStalled ?? false;
   }
@@ -73,31 +70,31 @@ export class EntityActivation {
 
   /** Whether the entity has no work until the wall-clock time `time`, and so can be evicted. */
   isIdleUntil(time: number): boolean {
-    if (this.#turn || this.#watchers.isWatched || this.entity.attempt?.isOver === false) return false;
+    const { driver, attempt } = this.entity;
+    if (this.#turn || !driver.isIdle || this.#watchers.isWatched || attempt?.isOver === false) return false;
     return (this.wakeAt ?? Infinity) > (this.row.state.actor ? time : 0);
   }
 
   request(request: NumberedRequest, settle: (result: EntityResult) => void): void {
     const { type, after = 0 } = request.operation;
-    if (type !== 'poll') return this.#enqueue(new QueuedWork(this.row, request, settle));
+    if (type !== 'poll') return this.#enqueue(new QueuedWork(request, settle));
     const read = () => this.inTurn({ ...request, caller: '', operation: { type: 'watch' } });
     void this.#watchers.poll(after, read).then(settle);
   }
 
   inTurn(work: NumberedRequest | (() => unknown)): Promise<EntityResult> {
-    return new Promise((settle) => this.#enqueue(new QueuedWork(this.row, work, settle)));
+    return new Promise((settle) => this.#enqueue(new QueuedWork(work, settle)));
   }
 
-  schedule(): void {
-    if (this.#turn) return;
-    this.#turn = NO_WORK;
-    void this.#takeTurns(undefined);
+  flush(): void {
+    this.entity.driver.flush();
   }
 
   /** Starts the due work of a row that the store has reported at a revision. */
   wake(revision: number): Promise<unknown> {
     const { row, entity } = this;
     return this.inTurn(async () => {
+      await entity.driver.commit();
       if (revision > entity.driver.writer.revision) await entity.driver.confirm();
       if (row.state.actor) await entity.startIfDue();
       else if (entity.driver.writer.revision > 0) await expireRow(row);
@@ -129,12 +126,8 @@ export class EntityActivation {
   }
 
   queueStop(): void {
-    const stop = () => {
-      void this.entity.machine.cell?.stopNow();
-      this.entity.attempt?.clear();
-    };
-    this.#queue.push(new QueuedWork(this.row, stop, () => {}));
-    this.schedule();
+    const stop = () => this.entity.machine.cell?.stop().then(() => this.entity.attempt?.clear());
+    this.#enqueue(new QueuedWork(stop, () => {}), true);
   }
 
   unload(failure: unknown): void {
@@ -173,10 +166,12 @@ export class EntityActivation {
     }
   }
 
-  #enqueue(work: QueuedWork): void {
-    if (!this.entity.driver.takesWork) return work.settle(MOVING);
+  #enqueue(work: QueuedWork, isTaken = this.entity.driver.takesWork): void {
+    if (!isTaken) return work.settle(MOVING);
     this.#queue.push(work);
-    this.schedule();
+    if (this.#turn) return;
+    this.#turn = NO_WORK;
+    void this.#takeTurns(undefined);
   }
 
   async #load(remains: Remains | undefined): Promise<void> {
@@ -191,23 +186,31 @@ export class EntityActivation {
   async #takeTurns(loading: Promise<void> | undefined): Promise<void> {
     const { row, entity } = this;
     const { driver, machine } = entity;
-    let isForMigration = false;
+    let turn = NO_WORK;
     try {
       // The other requests of the batch join the first turn.
       await loading;
-      while (!driver.isClosed && (this.#queue.length > 0 || row.hasWrites || machine.cell?.inputs)) {
-        if (loading && this.firstOperation) isForMigration = this.firstOperation.isMigration === true;
-        this.#turn = nextTurn(this.#queue, machine.isRunning);
-        const obstacle = await takeTurn(entity, this.#turn, this.#watchers);
-        if (obstacle) postponeTurn(this.#turn, this.#queue, obstacle);
-        driver.isConfirmed = false;
-        if (!driver.takesWork && this.#queue.length === 0) driver.send({ type: 'QueueEmpty' });
+      for (let isFresh = !!loading; this.#queue.length > 0; isFresh = false) {
+        this.#turn = turn = nextTurn(this.#queue, machine.isRunning);
+        const first = turn[0] as QueuedWork;
+        first.isFresh = isFresh;
+        first.isAlone = turn.length === 1;
+        const obstacle = (!machine.isRunning || turn.some(hasKey)) && (await prepareTurn(entity, turn));
+        if (driver.isClosed) return;
+        if (obstacle) postponeTurn(turn, this.#queue, obstacle);
+        else if (first.isAlone) await performWork(entity, first, this.#watchers);
+        else await Promise.all(turn.map((work) => performWork(entity, work, this.#watchers)));
+        if (mustSpillReceipts(row.state) && turn.some(hasKey) && driver.takesWork) {
+          row.note(await spillReceipts(row));
+          driver.flush();
+        }
       }
     } catch (error) {
       return this.close(error);
     }
     this.#turn = undefined;
-    const isUnwanted = row.state.actor ? isForMigration : row.unsent === 0;
+    if (!driver.takesWork) return driver.send({ type: 'QueueEmpty' });
+    const isUnwanted = row.state.actor ? loading && turn[0]?.request?.operation.isMigration : row.unsent === 0;
     if (isUnwanted && this.isIdleUntil(0)) this.close();
   }
 

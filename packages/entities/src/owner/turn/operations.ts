@@ -8,15 +8,15 @@ import {
   entityTimeoutError,
 } from '../../errors.ts';
 import { hasKeptAnswers } from '../../releases/rows.ts';
-import type { NumberedRequest } from '../../requests.ts';
-import { entityStatusOf, type OutboxMessage, storedSnapshotOf } from '../../row/state.ts';
+import type { NumberedRequest, StoredSnapshot } from '../../requests.ts';
+import { type EntityState, entityStatusOf, type OutboxMessage, storedSnapshotOf } from '../../row/state.ts';
 import { unpackArgument } from '../../values.ts';
 import type { CachedRow } from '../commit/cached-row.ts';
 import { isFinalRejection } from '../outputs/delivery.ts';
 import type { LoadedEntity } from '../start/loaded-entity.ts';
 import { migrateEntity, resumeEntity } from '../start/versions.ts';
 import { checkRoom } from '../step/limits.ts';
-import { classifyRequest } from '../step/receipts.ts';
+import { classifyRequest, receiptExpiry, withKey } from '../step/receipts.ts';
 import type { StepCause } from '../step/step.ts';
 import type { QueuedWork } from './queue.ts';
 
@@ -26,20 +26,21 @@ const MAX_REFUSED_REPORTS = 10;
 /** For this many milliseconds after a commit, a repeated answer counts as that commit's own. */
 const CONFIRMED_MS = 250;
 
-type Performed = Promise<void> | undefined;
+/** Resolves with the request's own snapshot, or with undefined if it gets the current one. */
+type Performed = Promise<StoredSnapshot | null | undefined> | undefined;
 
-/** Carries out a request, unless it is a duplicate. One that is neither answered nor rejected gets the current snapshot. */
+/** Carries out a request, unless it is a duplicate. It may throw or reject. */
 export function performRequest(entity: LoadedEntity, work: QueuedWork, request: NumberedRequest): Performed {
   const { row, machine } = entity;
-  const { receipt } = work;
-  const { type, input, sender, isMigration } = request.operation;
+  const { receipt, isAlone } = work;
+  const { type, sender, isMigration } = request.operation;
   if (type === 'read' || type === 'watch') {
     entity.checkUsable();
     return isMigration ? migrateEntity(entity, request.operation) : undefined;
   }
   if (receipt?.code) throw new SynodError(receipt.code, `The entity ${row.label} has rejected the message.`);
   const kind = classifyRequest(row.state, request, row.now);
-  if (kind === 'applied') return type === 'delete' ? undefined : answerAgain(entity, work, request);
+  if (kind === 'applied') return type === 'delete' ? undefined : earlierAnswer(entity, request);
   if (type !== 'delete' && !(receipt && sender)) entity.checkUsable();
   if (receipt) return undefined;
   if (kind === 'overtaken' && type !== 'send' && type !== 'create') return undefined;
@@ -49,46 +50,61 @@ export function performRequest(entity: LoadedEntity, work: QueuedWork, request: 
       `The entity ${row.label} refused the request; the answer with its reason was lost.`,
     );
   if (kind === 'expired') throw entityTimeoutError(row.label, "it is too old; check the instances' clocks.", false);
-  if (type === 'send' && sender && input && !row.state.actor)
-    return entity.create(request).then(() => sendRequest(entity, work, request));
-  if (type === 'send') return sendRequest(entity, work, request);
+  if (type === 'send') return (sender ? receive : sendRequest)(entity, request, isAlone);
   if (type === 'resume') return resumeEntity(entity, request.operation);
-  if (type === 'delete') return void machine.delete(request);
+  if (type === 'delete') {
+    machine.delete(request);
+    return entity.driver.commit().then(() => null);
+  }
   if (row.state.actor && type === 'create') throw entityExistsError(row.label);
-  return row.state.actor ? undefined : entity.create(request);
+  return row.state.actor ? undefined : entity.create(request).then(storedSnapshotOf);
 }
 
-/** Answers an instance that repeats an applied request. */
-async function answerAgain({ row, driver }: LoadedEntity, work: QueuedWork, { caller, sequence }: NumberedRequest) {
+/** The snapshot for an instance that repeats an applied request. */
+async function earlierAnswer({ row, driver }: LoadedEntity, { caller, sequence }: NumberedRequest) {
   const { state, answers } = row;
   const record = state.callers.find((each) => each.caller === caller);
-  if (!record || !hasKeptAnswers(record) || !state.actor) return;
+  if (!record || !hasKeptAnswers(record) || !state.actor) return undefined;
   const isLatest = record.revision === state.revision && record.applied.at(-1) === sequence;
   const kept = answers.find((each) => each.caller === caller && each.sequence === sequence)?.snapshot;
   if (!isLatest && !kept) throw entityAnswerLostError(row.label);
   // Large answers are fetched in several tries, which need not each check that the store still has their step.
   if (row.host.context.clock.now() > driver.writer.confirmedAt + CONFIRMED_MS) await driver.confirm();
-  work.answer(kept ?? storedSnapshotOf(state, record.outcome));
+  return kept ?? storedSnapshotOf(state, record.outcome);
 }
 
-function sendRequest(entity: LoadedEntity, work: QueuedWork, { operation }: NumberedRequest): Performed {
-  if (entity.machine.isRunning) checkRoom(entity.row, operation);
-  work.by = operation.by && unpackArgument(operation.by);
-  work.isSent = true;
-  return send(entity, unpackArgument(operation.event as Uint8Array) as Message, work);
+async function receive(entity: LoadedEntity, request: NumberedRequest, isAlone: boolean): Promise<null> {
+  const { row } = entity;
+  try {
+    if (request.operation.input && !row.state.actor) await entity.create(request);
+    await sendRequest(entity, request, isAlone);
+    return null;
+  } catch (error) {
+    if (isFinalRejection(error)) {
+      const receipts = withKey(row.state.receipts, request.operation, { code: error.code });
+      row.note({ receipts, expiresAt: receiptExpiry(row.host.context, row.now) });
+    }
+    throw error;
+  }
 }
 
-function send(entity: LoadedEntity, event: Message, cause: StepCause): Performed {
-  const { row, machine, driver } = entity;
-  if (machine.cell?.hasResult) return entity.catchUp().then(() => send(entity, event, cause));
-  if (!machine.isRunning) return void cause.reject(inactiveError(row) ?? stoppedError(row));
-  const left = machine.cell?.takeLeftPromises();
-  if (!left) return void machine.send(event, cause);
-  machine.take(left);
-  return driver.commit().then(() => send(entity, event, cause));
+function sendRequest(entity: LoadedEntity, request: NumberedRequest, isAlone: boolean) {
+  if (entity.machine.isRunning) checkRoom(entity.row, request.operation);
+  return send(entity, unpackArgument(request.operation.event as Uint8Array) as Message, { request }, isAlone);
 }
 
-const stoppedError = ({ label }: CachedRow) => new SynodError('ACTOR_UNKNOWN', `${label} has stopped.`);
+function send({ row, machine }: LoadedEntity, event: Message, origin: Partial<StepCause>, isAlone: boolean) {
+  return new Promise<StoredSnapshot | null>((answer, fail) => {
+    // A running machine may still undo its last step, so the row's status is reliable only while it is stopped.
+    if (!machine.isRunning) throw inactiveError(row) ?? new SynodError('ACTOR_UNKNOWN', `${row.label} has stopped.`);
+    const { request, undelivered } = origin;
+    const by = request?.operation.by && unpackArgument(request.operation.by);
+    const resolve = () => answer(storedSnapshotOf(cause.state as EntityState, cause.outcome));
+    const reject = (error: unknown) => fail(isSynodError(error) ? errorOfEvent(row, error) : error);
+    const cause: StepCause = { request, undelivered, by, state: undefined, outcome: undefined, resolve, reject };
+    machine.cell?.dispatch(event, cause, isAlone);
+  });
+}
 
 function inactiveError({ state, label }: CachedRow): SynodError | undefined {
   if (!state.actor) return entityNotFoundError(label);
@@ -97,9 +113,8 @@ function inactiveError({ state, label }: CachedRow): SynodError | undefined {
 }
 
 /** The error for an event that the machine has not taken. */
-export function errorOfEvent(row: CachedRow, error: unknown = stoppedError(row)): unknown {
-  if (!isSynodError(error)) return error;
-  if (error.code === 'ACTOR_PARKED') return inactiveError(row) ?? error;
+function errorOfEvent(row: CachedRow, error: SynodError): SynodError {
+  if (error.code === 'ACTOR_UNKNOWN' || error.code === 'ACTOR_PARKED') return inactiveError(row) ?? error;
   return error.definite && isSynodError(error.cause, 'ENTITY_BUSY') ? error.cause : error;
 }
 
@@ -110,23 +125,21 @@ export async function reportUndelivered(
   code: string,
   isRepeat: boolean,
 ): Promise<boolean> {
-  const { row, machine, driver } = entity;
+  const { row, machine } = entity;
   const { name, id, revision = 0 } = message;
   // A later entity with the same id has not sent the message.
   if (!row.outbox?.has(message) || revision <= (row.state.deletedAt ?? 0)) return true;
   await entity.start(isRepeat);
   if (entity.obstacle || entity.isStranded) return false;
   const event = { type: 'entity.undelivered', name, id, event: unpackArgument(message.event), code };
-  const errors: unknown[] = [];
-  await send(entity, event, { undelivered: message, resolve() {}, reject: (error) => errors.push(error) });
-  await driver.commit();
-  if (errors.length === 0) {
+  try {
+    await send(entity, event, { undelivered: message }, true);
     entity.refusedReports = 0;
     return true;
+  } catch (error) {
+    if (!isSynodError(error, 'EVENT_REFUSED')) return isFinalRejection(error);
+    row.host.context.warn(error.code, error.message, error.cause);
+    if (++entity.refusedReports % MAX_REFUSED_REPORTS === 0) await machine.cell?.stop().then(() => machine.park(error));
+    return false;
   }
-  const error = errorOfEvent(row, errors[0]);
-  if (!isSynodError(error, 'EVENT_REFUSED')) return isFinalRejection(error);
-  row.host.context.warn(error.code, error.message, error.cause);
-  if (++entity.refusedReports % MAX_REFUSED_REPORTS === 0) machine.park(error);
-  return false;
 }

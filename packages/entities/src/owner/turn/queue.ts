@@ -1,47 +1,23 @@
-import { type EntityResult, MAX_BATCH_REQUESTS, type NumberedRequest, type StoredSnapshot } from '../../requests.ts';
-import { type EntityState, type KeyReceipt, storedSnapshotOf } from '../../row/state.ts';
-import { withUnsent } from '../../row/waiting.ts';
-import type { RowView } from '../context.ts';
-import type { StepCause } from '../step/step.ts';
+import { type EntityResult, MAX_BATCH_REQUESTS, type NumberedRequest } from '../../requests.ts';
+import type { KeyReceipt } from '../../row/state.ts';
 
 /** A request until its answer, or a task that must not overlap with requests. */
-export class QueuedWork implements StepCause {
+export class QueuedWork {
   readonly request: NumberedRequest | undefined;
   readonly task: (() => unknown) | undefined;
   /** Set if the request's key has been used. */
   receipt: KeyReceipt | undefined;
-  /** Whether it may have had an effect, and whether its event was meant for the machine. */
+  /** Whether the row is loaded for it, and so needs no confirmation. */
+  isFresh = false;
+  isAlone = false;
+  /** Whether it may have had an effect. */
   hasBegun = false;
-  isSent = false;
-  /** Why it was rejected. The caller learns that once the row is confirmed. */
-  error: unknown;
-  by: unknown;
-  state: StepCause['state'];
-  outcome: StepCause['outcome'];
-  readonly #row: RowView;
   #settle: ((result: EntityResult) => void) | undefined;
 
-  constructor(row: RowView, work: NumberedRequest | (() => unknown), settle: (result: EntityResult) => void) {
+  constructor(work: NumberedRequest | (() => unknown), settle: (result: EntityResult) => void) {
     if (typeof work === 'function') this.task = work;
     else this.request = work;
-    this.#row = row;
     this.#settle = settle;
-  }
-
-  get isUnanswered(): boolean {
-    return this.hasBegun && this.#settle !== undefined;
-  }
-
-  resolve(): void {
-    this.answer(this.request?.operation.sender ? null : storedSnapshotOf(this.state as EntityState, this.outcome));
-  }
-
-  reject(error: unknown): void {
-    this.error ??= error;
-  }
-
-  answer(snapshot: StoredSnapshot | null): void {
-    this.settle({ snapshots: [withUnsent(snapshot, this.#row.outbox)] });
   }
 
   settle(result: EntityResult): void {
