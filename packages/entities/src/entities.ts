@@ -1,9 +1,9 @@
 import { isSynodError, SynodError } from '@synod/protocol';
-import { checkNodeOptions, processWide } from '@synod/protocol/internal';
-import type { System } from '@synod/runtime';
+import { checkNodeOptions } from '@synod/protocol/internal';
 import { internalsOf, logOf } from '@synod/runtime/internal/hosting';
 import { Subject } from 'rxjs';
 import type { AnyStateMachine, EventObject } from 'xstate';
+import { attached } from './attached.ts';
 import { BatchedTable } from './batched-table.ts';
 import { catalogOf } from './catalog/catalog.ts';
 import { EntityCalls } from './client/calls.ts';
@@ -28,7 +28,7 @@ import { storedEntities } from './stored-entities.ts';
 import type { Entities, EntitiesOptions, Entity } from './types.ts';
 
 /** The open entities of each system, by name. */
-const registries = processWide('entityPeers', () => new WeakMap<System, Map<string, EntityPeer>>());
+const peersOf = attached('entityPeers', () => new Map<string, EntityPeer>());
 
 /**
  * Opens the entities of a machine: one durable actor for each id, which any instance can reach. Call it on every instance.
@@ -53,8 +53,7 @@ async function openInstance(
   options: Pick<EntitiesOptions, 'store' | 'peers'>,
 ): Promise<EntitiesInstance> {
   const { system, name, shards } = settings;
-  const peers = registries.get(system) ?? new Map<string, EntityPeer>();
-  registries.set(system, peers);
+  const peers = peersOf(system);
   if (peers.has(name))
     throw new SynodError(
       'NAME_TAKEN',
@@ -69,15 +68,12 @@ async function openInstance(
     await table.close().then(() => Promise.reject(historyUnsupportedError()));
   storesOf(system).set(name, store);
   const leaseMs = store.isExclusive ? Number.MAX_SAFE_INTEGER : settings.leaseMs;
-  return startInstance({ ...settings, shards: table.shards, leaseMs }, table, peers);
+  return startInstance({ ...settings, shards: table.shards, leaseMs }, table);
 }
 
-async function startInstance(
-  settings: EntitySettings,
-  opened: EntityTable,
-  peers: Map<string, EntityPeer>,
-): Promise<EntitiesInstance> {
+async function startInstance(settings: EntitySettings, opened: EntityTable): Promise<EntitiesInstance> {
   const { system, name } = settings;
+  const peers = peersOf(system);
   const table = new BatchedTable(opened, settings);
   const emitted$ = new Subject<{ id: string; event: EventObject }>();
   const owner: OwnerContext = {

@@ -1,14 +1,12 @@
-import { processWide } from '@synod/protocol/internal';
-import type { System } from '@synod/runtime';
+import { attached } from './attached.ts';
 import type { EntityCalls } from './client/calls.ts';
 import type { EntityServer } from './owner/shards/server.ts';
 import type { Ownership } from './ownership.ts';
 
 type Stage = 'first' | 'last' | 'handedOver';
-type Stages = Record<Stage, Promise<unknown>>;
 
 /** The kinds of entities that are closing on each system. */
-const closing = processWide('closingEntities', () => new WeakMap<System, Map<EntityServer, Stages>>());
+const closingOn = attached('closingEntities', () => new Map<EntityServer, Record<Stage, Promise<unknown>>>());
 
 /**
  * Hands an instance's shards over, and finishes its requests. Kinds that close at the same time wait for each other
@@ -21,7 +19,7 @@ export async function leaveInstance(
   holdRequests?: () => void,
 ): Promise<void> {
   const { system, instance } = server.context;
-  const kinds = closing.get(system) ?? new Map<EntityServer, Stages>();
+  const kinds = closingOn(system);
   const allKinds = (stage: Stage) => () => Promise.allSettled(Array.from(kinds.values(), (each) => each[stage]));
   const first = calls.settled().then(() => server.finishPromises('first'));
   const last = first.then(allKinds('first')).then(() => server.finishPromises('last'));
@@ -30,7 +28,7 @@ export async function leaveInstance(
     holdRequests();
     return calls.settled().then(() => ownership.handOver());
   });
-  closing.set(system, kinds.set(server, { first, last, handedOver }));
+  kinds.set(server, { first, last, handedOver });
   await handedOver.then(allKinds('handedOver'));
   kinds.delete(server);
   // A refused request may come from a promise of another kind, whose failure must not be stored.

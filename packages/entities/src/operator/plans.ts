@@ -89,31 +89,27 @@ export function planResume(context: PlanContext, running: number): RowEdit | 'un
   return entityStatusOf(state) === 'parked' ? editOf(context, state, 'resumed', UNPARKED) : 'unchanged';
 }
 
-/** The hosts may have a migration that the module omits. They would never run it for an entity with the new version. */
-function checkMigrations({ version, migrate }: EntitySettings, stored: number): void {
-  for (let from = stored; from < version; from++)
-    if (!migrate?.[from])
-      throw entityInvalidError(
-        'module',
-        `it has no migration from version ${from}, so add that of the app, or migrate: { ${from}: {} } if the app has none`,
-      );
-}
-
 /** `deferred`: only a host can make the change, because the entity has running work, or would start some. */
 export function planMigration(context: Required<PlanContext>): RowEdit | 'unchanged' | 'deferred' {
   const { row, settings } = context;
   const label = labelOf(context);
   const state = stateOfRow(row, label);
   if (!state.actor) return 'unchanged';
-  if (versionOf(state.actor) > settings.version)
-    throw entityStrandedError(label, versionOf(state.actor), settings.version);
-  if (versionOf(state.actor) === settings.version) {
+  const stored = versionOf(state.actor);
+  if (stored > settings.version) throw entityStrandedError(label, stored, settings.version);
+  if (stored === settings.version) {
     const edit = editOf(context, state, 'start', {});
     const hasSameColumns = edit.wakeAt === row.wakeAt && isDeepStrictEqual(edit.details, row.details);
     if (hasSameColumns && !edit.history && !newSecretNames(state, settings.redact)) return 'unchanged';
     return state.isBusy && row.status === 'active' ? 'deferred' : edit;
   }
-  checkMigrations(settings, versionOf(state.actor));
+  // The hosts may have a migration that the module omits. They would never run it for an entity with the new version.
+  for (let from = stored; from < settings.version; from++)
+    if (!settings.migrate?.[from])
+      throw entityInvalidError(
+        'module',
+        `it has no migration from version ${from}, so add that of the app, or migrate: { ${from}: {} } if the app has none`,
+      );
   const { actor, mismatch, hasEffects } = viewOf(settings, idOfRow(row.id), state.actor);
   if (mismatch !== undefined) throw mismatch;
   if (state.error !== null && !state.error.startsWith('SNAPSHOT_MISMATCH'))

@@ -8,7 +8,7 @@ import { checkEntityId, idOfRow, rowIdOf } from '../ids.ts';
 import { ENTITIES_OPTIONS, readEntitySettings } from '../settings.ts';
 import type { EntitiesOptions } from '../types.ts';
 import { type PlanContext, planMigration, planResume } from './plans.ts';
-import { RowEditor } from './row-editor.ts';
+import { rowEditor } from './row-editor.ts';
 import type { StoredKind } from './store-access.ts';
 
 /** The numbers of entities by the result of their change. `deferred` ones are left to the app. */
@@ -23,20 +23,16 @@ export interface RepairOptions {
 }
 
 type Page = readonly { readonly id: string }[];
+type Pages = AsyncIterable<Page> | Iterable<Page>;
+type Plan = (context: PlanContext) => ReturnType<typeof planMigration>;
 
-interface Repair {
-  readonly pages: AsyncIterable<Page> | Iterable<Page>;
-  readonly version?: number;
-  plan(context: PlanContext): ReturnType<typeof planMigration>;
-}
-
-async function repair(kind: StoredKind, { pages, version, plan }: Repair, options: RepairOptions) {
+async function repair(kind: StoredKind, pages: Pages, plan: Plan, options: RepairOptions, version?: number) {
   const { by, signal, onProgress, onFailure } = options;
-  const editor = new RowEditor(kind, version);
+  const editor = rowEditor(kind, version);
   const result: RepairResult = { changed: 0, unchanged: 0, deferred: 0, failed: 0 };
   const change = async ({ id }: Page[number]) => {
     try {
-      result[await editor.edit(id, (row, now) => (row ? plan({ kind, row, now, by }) : 'unchanged'))]++;
+      result[await editor.change(id, (row, now) => plan({ kind, row, now, by }))]++;
     } catch (error) {
       if (isSynodError(error, 'ENTITY_STORE_UNAVAILABLE') || isSynodError(error, 'ENTITY_INVALID')) throw error;
       result.failed++;
@@ -63,12 +59,12 @@ export async function resumeStored(kind: StoredKind, which: string | EntityListQ
   const plan = (context: PlanContext) => planResume(context, running);
   if (typeof which !== 'string') {
     const filter = filterOfQuery({ ...which, status: 'parked' });
-    return repair(kind, { pages: pagesOfRows(kind.opened, filter, undefined, LOAD_PAGE), plan }, options);
+    return repair(kind, pagesOfRows(kind.opened, filter, undefined, LOAD_PAGE), plan, options);
   }
   checkEntityId(which);
   const row = await kind.table.load(rowIdOf(which));
   if (!row?.status) throw entityNotFoundError(entityLabel(kind.name, which));
-  return repair(kind, { pages: [[row]], plan }, options);
+  return repair(kind, [[row]], plan, options);
 }
 
 /** Stores the migrations and fields that need no effect. `app` has the app's options of `entities`. */
@@ -95,5 +91,5 @@ export async function migrateStored(kind: StoredKind, app: Omit<EntitiesOptions,
       );
     return edit;
   };
-  return repair(kind, { pages, version, plan }, options);
+  return repair(kind, pages, plan, options, version);
 }

@@ -14,30 +14,24 @@ export type RowEdit = Omit<EntityWrite, 'id' | 'shard' | 'token' | 'revision'>;
  * Changes rows without owning their shards. A write names the next revision and the shard's current token, so it fails
  * if the owner has written first. If it succeeds, the owner's next write or read of its copy fails, and the owner loads
  * the row again. An owner runs effects only after its commit.
+ * `version` is that of the machine whose records the edits store, if they store any.
  */
-export class RowEditor {
-  readonly #kind: StoredKind;
-  readonly #version: number;
-  #tokens: Promise<readonly number[]> | undefined;
-
-  /** `version` is that of the machine whose records the edits store, if they store any. */
-  constructor(kind: StoredKind, version = CLIENT_VERSION) {
-    this.#kind = kind;
-    this.#version = version;
-  }
+export function rowEditor({ access, name, opened, table }: StoredKind, version = CLIENT_VERSION) {
+  const now = () => wallTime(internalsOf(access.system).host.clock);
+  let tokens: Promise<readonly number[]> | undefined;
 
   /** Stores the result of `plan`, or returns it if it is text. `plan` runs again if the row has changed meanwhile. */
-  async edit<Skip extends string>(id: string, plan: (row: EntityRow | undefined, now: number) => RowEdit | Skip) {
-    const { table } = this.#kind;
+  async function change<Skip extends string>(id: string, plan: (row: EntityRow, now: number) => RowEdit | Skip) {
     for (let tries = 0; tries < MAX_TRIES; tries++) {
       const row = await table.load(id);
-      const edit = plan(row, this.#now);
+      if (!row) return 'unchanged';
+      const edit = plan(row, now());
       if (typeof edit === 'string') return edit;
       const bytes = edit.data?.length ?? 0;
       if (bytes > MAX_ROW_BYTES) throw entityTooLargeError('The changed entity', bytes, MAX_ROW_BYTES);
-      if (!this.#tokens || tries > 0) this.#tokens = this.#readTokens();
-      const { shard, revision } = row as EntityRow;
-      const write = { ...edit, id, shard, token: (await this.#tokens)[shard] as number, revision: revision + 1 };
+      if (!tokens || tries > 0) tokens = readTokens();
+      const { shard, revision } = row;
+      const write = { ...edit, id, shard, token: (await tokens)[shard] as number, revision: revision + 1 };
       const isStored = await new Promise((committed, failed) =>
         table.write({ id, take: () => write, committed, failed }),
       ).catch((error: Error) => Promise.reject(storeUnavailableError(error.cause ?? error, false)));
@@ -47,25 +41,21 @@ export class RowEditor {
   }
 
   /** Lists this process as a client for one lease. Hosts that see it look for due rows before their next full scan. */
-  async announce(): Promise<void> {
-    const { access, name } = this.#kind;
-    const { hosts = [] } = (this.#tokens && (await access.deployment?.(name))) || {};
-    if (hosts.length > 0) await this.#enter(CLIENT_VERSION, Math.max(...hosts.map(({ leaseMs }) => leaseMs)));
+  async function announce(): Promise<void> {
+    const { hosts = [] } = (tokens && (await access.deployment?.(name))) || {};
+    if (hosts.length > 0) await enter(CLIENT_VERSION, Math.max(...hosts.map(({ leaseMs }) => leaseMs)));
   }
 
-  get #now(): number {
-    return wallTime(internalsOf(this.#kind.access.system).host.clock);
-  }
-
-  async #readTokens(): Promise<readonly number[]> {
-    const { access, name } = this.#kind;
+  async function readTokens(): Promise<readonly number[]> {
     if (access.deployment) return (await access.deployment(name)).tokens;
     // The local store keeps its members in memory, and records the version of the one that writes.
-    return (await this.#enter(this.#version, Number.MAX_SAFE_INTEGER)).shards.map(({ token }) => token);
+    return (await enter(version, Number.MAX_SAFE_INTEGER)).shards.map(({ token }) => token);
   }
 
-  #enter(version: number, leaseMs: number) {
-    const member = guestMember(instanceIdOf(this.#now, randomKey(), false), EDITOR_NODE, leaseMs, 1, version);
-    return this.#kind.opened.updateOwnership({ member, evict: [], assign: [] });
+  function enter(listedVersion: number, leaseMs: number) {
+    const member = guestMember(instanceIdOf(now(), randomKey(), false), EDITOR_NODE, leaseMs, 1, listedVersion);
+    return opened.updateOwnership({ member, evict: [], assign: [] });
   }
+
+  return { change, announce };
 }

@@ -17,11 +17,9 @@ export class PendingHistory {
 
   put(row: HistoryRow): void {
     const isInOrder = (this.#put.at(-1)?.sequence ?? 0) < row.sequence;
-    if (isInOrder) this.#put.push(row);
-    else
-      this.#put = [...this.#put.filter(({ sequence }) => sequence !== row.sequence), row].sort(
-        (a, b) => a.sequence - b.sequence,
-      );
+    if (!isInOrder) this.#put = this.#put.filter(({ sequence }) => sequence !== row.sequence);
+    this.#put.push(row);
+    if (!isInOrder) this.#put.sort((a, b) => a.sequence - b.sequence);
     this.bytes += bytesOfRecord(row);
   }
 

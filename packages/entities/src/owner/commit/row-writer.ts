@@ -3,7 +3,7 @@ import { storeUnavailableError } from '../../errors.ts';
 import { isFullError } from '../../full-disk.ts';
 import type { RowContent } from '../../row/state.ts';
 import type { EntityRow, EntityWrite } from '../../store.ts';
-import type { EntityHost, RowLocation } from '../context.ts';
+import type { RowView } from '../context.ts';
 import type { PendingHistory } from './pending-history.ts';
 import { writeSideRow } from './side-rows.ts';
 
@@ -40,15 +40,13 @@ export class RowWriter implements PendingWrite {
   revision = 0;
   /** The clock time at which the store last had that revision. */
   confirmedAt = -Infinity;
-  readonly #host: EntityHost;
-  readonly #location: RowLocation;
+  readonly #row: RowView;
   readonly #listener: WriteListener;
   #commit: RowCommit | undefined;
 
-  constructor(host: EntityHost, location: RowLocation, listener: WriteListener) {
-    this.id = location.id;
-    this.#host = host;
-    this.#location = location;
+  constructor(row: RowView, listener: WriteListener) {
+    this.id = row.id;
+    this.#row = row;
     this.#listener = listener;
   }
 
@@ -57,7 +55,7 @@ export class RowWriter implements PendingWrite {
   }
 
   async load(): Promise<EntityRow | undefined> {
-    const row = await this.#host.context.table.load(this.id);
+    const row = await this.#row.host.context.table.load(this.id);
     this.revision = row?.revision ?? 0;
     return row;
   }
@@ -65,31 +63,32 @@ export class RowWriter implements PendingWrite {
   /** Rejects if the store has a revision that this writer has left behind, or does not reach by `settle`. */
   async compare(settle: () => Promise<void>): Promise<void> {
     const least = this.revision;
-    const stored = (await this.#host.context.table.load(this.id))?.revision ?? 0;
+    const stored = (await this.#row.host.context.table.load(this.id))?.revision ?? 0;
     const isLost = stored < least;
-    if (isLost) this.#host.revalidate();
+    if (isLost) this.#row.host.revalidate();
     else await settle();
     if (isLost || stored > this.revision) throw outdated();
-    this.confirmedAt = this.#host.context.clock.now();
+    this.confirmedAt = this.#row.host.context.clock.now();
   }
 
   write(): void {
-    this.#host.context.table.write(this);
+    this.#row.host.context.table.write(this);
   }
 
   take(): EntityWrite | undefined {
     if (this.#listener.isClosed) return undefined;
     this.#commit ??= this.#listener.takeCommit();
     const values = this.#commit.writes[0] as RowValues;
-    if (values.pages?.length)
-      return void Promise.all(values.pages.splice(0).map(({ id, content }) => this.#writePage(id, content))).then(
+    const pages = values.pages?.splice(0);
+    if (pages?.length)
+      return void Promise.all(pages.map(({ id, content }) => writeSideRow(this.#row, id, content))).then(
         () => this.write(),
         (error: unknown) => this.#listener.written('Refused', error),
       );
-    const { id, shard, token } = this.#location;
+    const { id, shard, token } = this.#row.location;
     const { status, states, wakeAt, data, details } = values;
     const history = values.history?.write;
-    if (history?.put.length && !this.#host.context.table.keepsHistory)
+    if (history?.put.length && !this.#row.host.context.table.keepsHistory)
       return void this.#listener.written('Refused', storeUnavailableError('it has stopped keeping history.'));
     const revision = this.revision + 1;
     const write = details
@@ -100,22 +99,18 @@ export class RowWriter implements PendingWrite {
 
   committed(isStored: boolean): void {
     if (!isStored || this.#listener.isClosed) return this.#listener.written('Refused', outdated());
-    const commit = this.#commit as RowCommit;
-    const { data, wakeAt } = commit.writes.shift() as RowValues;
+    const { writes, unusedPages } = this.#commit as RowCommit;
+    const { data, wakeAt } = writes.shift() as RowValues;
     this.revision = data ? this.revision + 1 : 0;
-    this.confirmedAt = this.#host.context.clock.now();
-    if (wakeAt) this.#host.wakeBy(wakeAt);
-    if (commit.writes.length > 0) return this.write();
+    this.confirmedAt = this.#row.host.context.clock.now();
+    if (wakeAt) this.#row.host.wakeBy(wakeAt);
+    if (writes.length > 0) return this.write();
     this.#commit = undefined;
-    if (commit.unusedPages?.length) void Promise.allSettled(commit.unusedPages.map((id) => this.#writePage(id, null)));
+    if (unusedPages?.length) void Promise.allSettled(unusedPages.map((id) => writeSideRow(this.#row, id, null)));
     this.#listener.written('Committed');
   }
 
   failed(error: unknown): void {
     this.#listener.written(isFullError(error) ? 'Refused' : 'Unknown', error);
-  }
-
-  #writePage(id: string, content: RowContent | null): Promise<void> {
-    return writeSideRow(this.#host, { ...this.#location, id }, content);
   }
 }

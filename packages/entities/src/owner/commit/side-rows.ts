@@ -1,9 +1,8 @@
-import { wallTime } from '@synod/runtime/internal/hosting';
 import { receiptRowId } from '../../ids.ts';
 import type { EntityOperation } from '../../requests.ts';
 import { ABSENT_ENTITY, type EntityState, type KeyReceipt, type RowContent, stateIfReadable } from '../../row/state.ts';
 import { packBytes } from '../../values.ts';
-import type { EntityHost, RowLocation, RowView } from '../context.ts';
+import type { RowView } from '../context.ts';
 import { receiptExpiry } from '../step/receipts.ts';
 
 /** A row keeps this many receipts. Beyond that they move to rows of their own, so that a busy entity stays small. */
@@ -13,11 +12,11 @@ const INLINE_RECEIPTS = 16;
  * Creates a row for a receipt or a page in the shard of its entity, or deletes an unchanged one. If the write is
  * refused, either the row exists, or the token is outdated and the next write of the entity fails too.
  */
-export async function writeSideRow(host: EntityHost, location: RowLocation, content: RowContent | null): Promise<void> {
+export async function writeSideRow({ host, location }: RowView, id: string, content: RowContent | null): Promise<void> {
   const wakeAt = content && Math.ceil(content.expiresAt);
-  const columns = { ...location, status: null, states: [], wakeAt, revision: content ? 1 : 2 };
+  const columns = { ...location, id, status: null, states: [], wakeAt, revision: content ? 1 : 2 };
   const take = () => ({ ...columns, data: content && packBytes(content) });
-  await new Promise((committed, failed) => host.context.table.write({ id: location.id, take, committed, failed }));
+  await new Promise((committed, failed) => host.context.table.write({ id, take, committed, failed }));
   host.wakeBy(wakeAt);
 }
 
@@ -34,15 +33,10 @@ export async function findReceipt(row: RowView, { key, sender }: EntityOperation
 export const mustSpillReceipts = ({ receipts }: EntityState): boolean => receipts.length > INLINE_RECEIPTS;
 
 /** Copies the receipts to rows of their own. Returns the change that removes them from the entity's row. */
-export async function spillReceipts(row: RowView): Promise<Partial<EntityState>> {
-  const { host, location } = row;
-  const expiresAt = receiptExpiry(host.context, wallTime(host.context.clock));
+export async function spillReceipts(row: RowView, now: number): Promise<Partial<EntityState>> {
+  const expiresAt = receiptExpiry(row.host.context, now);
   const spill = (receipt: KeyReceipt) =>
-    writeSideRow(
-      host,
-      { ...location, id: receiptRowId(row.id, receipt.key) },
-      { ...ABSENT_ENTITY, receipts: [receipt], expiresAt },
-    );
+    writeSideRow(row, receiptRowId(row.id, receipt.key), { ...ABSENT_ENTITY, receipts: [receipt], expiresAt });
   await Promise.all(row.state.receipts.map(spill));
   return { receipts: [], hasSpilled: true };
 }

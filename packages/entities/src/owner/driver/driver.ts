@@ -56,7 +56,7 @@ export class Driver implements WriteListener {
   #confirming: Waiters;
 
   constructor(row: CachedRow, machine: EntityMachine, listener: DriverListener) {
-    this.writer = new RowWriter(row.host, row.location, this);
+    this.writer = new RowWriter(row, this);
     this.#row = row;
     this.#machine = machine;
     this.#listener = listener;

@@ -1,6 +1,6 @@
 import { type Clock, systemClock } from '@synod/runtime';
-import type { EntityActivation } from '../turn/activation.ts';
 import type { OwnerContext } from '../context.ts';
+import type { EntityActivation } from '../turn/activation.ts';
 
 /** How long a hand-over waits for the entities' last steps, in milliseconds. The callers of unfinished requests retry at the next owner. */
 const DRAIN_MS = 2_000;
@@ -34,17 +34,12 @@ export async function finishPromises(
   { clock, handOverMs }: OwnerContext,
   serving: readonly EntityActivation[],
 ): Promise<void> {
-  const finished = serving.flatMap(({ entity: { machine } }) => {
-    const promises = machine.promises.filter((promise) => !awaited.has(promise));
-    return promises.length > 0 ? { promises, ended: machine.settled((promise) => promises.includes(promise)) } : [];
-  });
-  if (finished.length > 0)
-    await allWithin(
-      clock,
-      handOverMs,
-      finished.map(({ ended }) => ended),
-    );
-  for (const promise of finished.flatMap(({ promises }) => promises)) awaited.add(promise);
+  const due = new Set(serving.flatMap(({ entity }) => entity.machine.promises).filter((each) => !awaited.has(each)));
+  const isDue = (promise: object) => due.has(promise);
+  const busy = serving.filter(({ entity }) => entity.machine.promises.some(isDue));
+  const finished = busy.map(({ entity }) => entity.machine.settled(isDue));
+  if (finished.length > 0) await allWithin(clock, handOverMs, finished);
+  for (const promise of due) awaited.add(promise);
 }
 
 /** Finishes the queued requests of entities that get no new ones, and closes them. */

@@ -1,15 +1,15 @@
 import { isSynodError } from '@synod/protocol';
 import { wallTime } from '@synod/runtime/internal/hosting';
 import { entityBusyError } from '../../errors.ts';
+import type { SpaceRules } from '../../full-disk.ts';
 import { rowIdOf, shardOfRow } from '../../ids.ts';
 import type { ShardServer } from '../../ownership.ts';
 import type { EntityBatch, EntityResult } from '../../requests.ts';
+import { WAKE_SCAN_MS } from '../../row/retention.ts';
 import type { DueRow } from '../../store.ts';
-import { type ActivationHost, EntityActivation } from '../turn/activation.ts';
 import type { OwnerContext } from '../context.ts';
 import type { Remains } from '../driver/driver.ts';
-import type { SpaceRules } from '../../full-disk.ts';
-import { WAKE_SCAN_MS } from '../../row/retention.ts';
+import { type ActivationHost, EntityActivation } from '../turn/activation.ts';
 import { ActiveEntities } from './active-entities.ts';
 import { finishPromises, unloadEntities } from './hand-over.ts';
 import { StalledSenders } from './stalled-senders.ts';
@@ -44,11 +44,8 @@ export class EntityServer implements ShardServer, ActivationHost {
   constructor(context: OwnerContext) {
     this.context = context;
     this.#active = new ActiveEntities(context);
-    this.#failures = new StoreFailures(context.clock, (row) => this.wake({ ...row, revision: 0 }, false) !== undefined);
-    this.#stalled = new StalledSenders(
-      context.clock,
-      (row) => this.wake({ ...row, revision: 0 }, false) ?? this.wakeBy(0),
-    );
+    this.#failures = new StoreFailures(context.clock, (row) => this.wake(row) !== undefined);
+    this.#stalled = new StalledSenders(context.clock, (row) => this.wake(row) ?? this.wakeBy(0));
     this.#waker = new EntityWaker(context, this);
   }
 
@@ -92,7 +89,7 @@ export class EntityServer implements ShardServer, ActivationHost {
     });
   }
 
-  wake({ id, shard, revision }: Omit<DueRow, 'wakeAt'>, isBacklog: boolean): Promise<unknown> | undefined {
+  wake({ id, shard }: Pick<DueRow, 'id' | 'shard'>, revision = 0, isBacklog = false): Promise<unknown> | undefined {
     if (!this.serves(shard) || (this.#stalled.has(id) && !this.#active.byRowId.has(id))) return Promise.resolve();
     const activation = this.#active.byRowId.get(id) ?? this.#activate(id, shard, this.context.maxActive);
     const woken = activation?.wake(revision);
@@ -120,8 +117,7 @@ export class EntityServer implements ShardServer, ActivationHost {
     this.#tokens.set(shard, token);
     this.#leaving.delete(shard);
     this.#stalled.clear();
-    for (const [id, remains] of [...this.#remains])
-      if (remains.shard === shard) void this.wake({ id, shard, revision: 0 }, false);
+    for (const [id, remains] of [...this.#remains]) if (remains.shard === shard) void this.wake({ id, shard });
     this.#waker.rescan();
   }
 

@@ -20,7 +20,7 @@ const MAX_BACKLOG = 100;
 interface WakeTarget {
   readonly shards: readonly number[];
   /** Returns undefined if there is no space for the entity. With `isBacklog`, the promise also waits for the entity's promises. */
-  wake(row: DueRow, isBacklog: boolean): Promise<unknown> | undefined;
+  wake(row: DueRow, revision: number, isBacklog: boolean): Promise<unknown> | undefined;
 }
 
 /** One range of wake-up times. Each has its own scan, so that a backlog does not delay timers that are on time. */
@@ -146,7 +146,7 @@ export class EntityWaker {
       const rows = await table.call((store) => store.due({ shards, from, until, after, limit: PAGE }));
       for (const row of rows) {
         await lane.slots.acquire();
-        const woken = this.#target.wake(row, lane === this.#backlog);
+        const woken = this.#target.wake(row, row.revision, lane === this.#backlog);
         void Promise.resolve(woken).then(() => lane.slots.release());
         if (!woken) return row.wakeAt;
       }

@@ -52,13 +52,13 @@ export class Attempt implements Suspect {
 
   constructor(entity: WatchedEntity, onAdmitted: () => void) {
     const { row, machine } = entity;
-    const { system, clock, instance } = row.host.context;
+    const { system, instance } = row.host.context;
     const { deaths = 0, deathsAlone = 0, watchMs = WATCH_MS / 2, at = 0, by } = row.state.attempts ?? {};
     this.#row = row;
     this.#entity = entity;
     this.#onAdmitted = onAdmitted;
     this.#isRestore = !machine.isRunning;
-    this.#quarantine = Quarantine.of(system, clock);
+    this.#quarantine = Quarantine.of(system);
     // This process has outlived its own attempt, which a failure of the store has ended.
     const forgiven = Number(by === instance && !this.#quarantine.wasBlockedSince(at));
     this.deaths = Math.max(0, deaths - forgiven);

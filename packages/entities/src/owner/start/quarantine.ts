@@ -1,6 +1,6 @@
-import { processWide } from '@synod/protocol/internal';
 import type { Clock, System, Timer } from '@synod/runtime';
-import { wallTime } from '@synod/runtime/internal/hosting';
+import { internalsOf, wallTime } from '@synod/runtime/internal/hosting';
+import { attached } from '../../attached.ts';
 
 /** The suspects are divided into this many groups, so each death of a process clears all but one of them. */
 const GROUPS = 8;
@@ -18,10 +18,9 @@ export interface Suspect {
   admit(isAlone: boolean): void;
 }
 
-const quarantines = processWide('quarantines', () => new WeakMap<System, Quarantine>());
-
 /** Starts the suspects of all kinds on one system in separate groups, to tell the culprit from its neighbours. */
 export class Quarantine {
+  static readonly of = attached('quarantines', (system: System) => new Quarantine(system));
   readonly #clock: Clock;
   readonly #waiting = new Set<Suspect>();
   readonly #running = new Set<Suspect>();
@@ -34,13 +33,8 @@ export class Quarantine {
   #tickedAt = 0;
   #timer: Timer | undefined;
 
-  static of(system: System, clock: Clock): Quarantine {
-    if (!quarantines.has(system)) quarantines.set(system, new Quarantine(system, clock));
-    return quarantines.get(system) as Quarantine;
-  }
-
-  constructor(system: System, clock: Clock) {
-    this.#clock = clock;
+  constructor(system: System) {
+    this.#clock = internalsOf(system).host.clock;
     void system.closed.then(() => this.#timer?.cancel());
   }
 

@@ -56,17 +56,15 @@ export function stepEntry({ causes }: ActorStep, operation: EntityOperation | un
   return { ...entry, further, isCut: entry.isCut ?? entries.find(({ isCut }) => isCut)?.isCut };
 }
 
+export function asFailure(entry: HistoryEntry, error: unknown): HistoryEntry {
+  return { ...entry, kind: 'failed', outcome: undefined, error: errorTextOf(error) };
+}
+
 export function failureEntry(
   error: unknown,
   cause: JournalCause | undefined,
   operation: EntityOperation | undefined,
 ): HistoryEntry {
   const own = cause && (cause.kind !== 'dispatched' || !operation) && causeEntry(cause);
-  return {
-    ...requestEntry('failed', operation),
-    ...own,
-    kind: 'failed',
-    outcome: undefined,
-    error: errorTextOf(error),
-  };
+  return asFailure({ ...requestEntry('failed', operation), ...own }, error);
 }

@@ -37,25 +37,16 @@ export const withKey = (
 /** Records that `draft` is the result of a request. Without `isFirst`, an earlier step has recorded its key. */
 export function recordRequest(
   draft: EntityDraft,
-  request: NumberedRequest,
+  { operation, caller, floor, sequence, at }: NumberedRequest,
   now: number,
   isFirst: boolean,
   outcome?: StoredOutcome,
 ): void {
-  const { operation } = request;
   // An event that repeats the key of a creation or a deletion is not taken.
   if (isFirst && operation.key !== undefined)
     draft.receipts = withKey(draft.receipts, operation, operation.sender ? undefined : { outcome: outcome ?? [] });
-  if (!operation.sender) recordCaller(draft, request, now, outcome);
-}
-
-/** The request's caller becomes the last one. */
-function recordCaller(
-  draft: EntityDraft,
-  { caller, floor, sequence, at }: NumberedRequest,
-  now: number,
-  outcome: StoredOutcome | undefined,
-): void {
+  if (operation.sender) return;
+  // The request's caller becomes the last one.
   const others: CallerRecord[] = [];
   let own: CallerRecord | undefined;
   let excess = draft.callers.length - MAX_CALLERS;

@@ -8,7 +8,7 @@ import { type MarkedRecord, type RecordedChange, recordChange } from '../../row/
 import { type EntityDraft, type EntityState, type OutboxMessage, versionOf } from '../../row/state.ts';
 import { packTransient } from '../../values.ts';
 import type { RowView } from '../context.ts';
-import { errorTextOf, requestEntry, stepEntry } from './entries.ts';
+import { asFailure, requestEntry, stepEntry } from './entries.ts';
 import { failuresAfter } from './failures.ts';
 import { checkSize } from './limits.ts';
 import { recordRequest, withoutReceipt } from './receipts.ts';
@@ -157,9 +157,8 @@ export function undoStep(row: RowView, undo: StepUndo, now: number): Step {
   const revision = row.state.revision + 1;
   const receipts = request && withoutReceipt(row.state, request);
   const change = { actor, isBusy, updatedAt, enteredAt, failures, revision, ...receipts };
-  const failed = entry && ({ ...entry, kind: 'failed', outcome: undefined, error: errorTextOf(error) } as const);
   return {
-    ...noteStep(row, change, now, failed && { entry: failed, replaces: sequence }),
+    ...noteStep(row, change, now, entry && { entry: asFailure(entry, error), replaces: sequence }),
     kind: 'undo',
     messages: undelivered ? [undelivered] : NONE,
     removed: row.outbox?.messages.filter((message) => message.revision === before.revision + 1) ?? NONE,

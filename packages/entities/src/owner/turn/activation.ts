@@ -201,7 +201,7 @@ export class EntityActivation {
         else if (first.isAlone) await performWork(entity, first, this.#watchers);
         else await Promise.all(turn.map((work) => performWork(entity, work, this.#watchers)));
         if (mustSpillReceipts(row.state) && turn.some(hasKey) && driver.takesWork) {
-          row.note(await spillReceipts(row));
+          row.note(await spillReceipts(row, row.now));
           driver.flush();
         }
       }
