@@ -8,10 +8,7 @@ const doubt = {
 
 const leave = [{ guard: 'owesWrite', target: '#activation.inDoubt' }, { target: '#activation.closed' }] as const;
 
-const commit = [
-  { guard: 'hasWrites', target: 'committing' },
-  { target: 'acting' },
-] as const;
+const commit = [{ guard: 'hasWrites', target: 'committing' }, { target: 'acting' }] as const;
 
 /** The life of one entity on its owner. Nothing leaves the entity before its step is stored, or after it is undone. */
 export const activationMachine = activationRules.createMachine({

@@ -32,6 +32,7 @@ export const commit = v.strictObject({ type: v.literal('Commit'), call: count, t
 export const result = v.strictObject({
   type: v.literal('Result'),
   call: count,
+  isLoad: v.boolean(),
   outcome: v.picklist(['done', 'refused', 'unknown']),
   row: v.nullable(row),
 });

@@ -4,18 +4,41 @@ import type { ModelAnswer, ModelRequest, ModelRow, ToRowStore } from '../message
 import type { ActivationCommand, ActivationContext, ActivationEvent } from '../rules.ts';
 import { NO_ROW } from './store.ts';
 
+export interface ModelStep {
+  readonly name: string;
+  /** The request that waits for the step. */
+  readonly id?: string | undefined;
+  /** The entity's steps afterwards. A step without them writes nothing. */
+  readonly steps?: readonly string[];
+}
+
+/** After one of these steps, the machine waits until the step is carried out. */
+const WITH_EFFECTS = ['throw', 'undo', 'chain', 'further step'];
+
 /** What an owner keeps only while the entity is in memory. */
 const UNLOADED = {
+  /** The last known revision of the row, and the entity with all its steps, stored or not. */
   copy: NO_ROW,
-  queue: [] as ModelRequest[],
-  /** The answers that wait for `carryOut`. */
-  held: [] as ModelAnswer[],
-  /** What the effects of the last step will cause, in order. */
-  effects: [] as ('throw' | 'write' | 'effect')[],
-  /** Whether the first request of the queue arrived before the load began. */
-  isFresh: false,
+  /** The steps that are carried out. Null until the entity serves. */
+  published: null as readonly string[] | null,
+  queue: [] as Omit<ModelRequest, 'type'>[],
+  /** The unanswered requests of the current turn. */
+  turn: {} as Record<string, 'done' | 'refused'>,
+  /** The request that arrived before the load began, and so needs no comparison. */
+  fresh: null as string | null,
+  mailbox: [] as ModelStep[],
+  /** The steps of the next commit, and of the current one. */
+  ready: [] as ModelStep[],
+  committing: [] as ModelStep[],
+  /** The requests that wait for the next commit, for the current one, and for a comparison. */
+  next: [] as string[],
+  current: [] as string[],
+  confirming: [] as string[],
+  /** The owner's revision during the load. Then the store's, while the comparison waits for a commit like a request. */
+  comparison: null as { least: number } | { stored: number } | null,
+  awaits: null as 'row' | 'commit' | 'steps' | null,
   refusesWork: false,
-  awaits: null as 'row' | 'commit' | 'revision' | 'effects' | 'request' | null,
+  mustStop: false,
 };
 
 export const NEW_OWNER = {
@@ -26,13 +49,22 @@ export const NEW_OWNER = {
   undo: null as ModelRow['entity'] | null,
   /** 0 without a lease. */
   token: 0,
-  /** The number of abandoned calls to the store. A result with a lower number is late. */
+  /** Grows when the owner abandons its calls to the store. A result with a lower number is late. */
   call: 0,
   isDiskFull: false,
   faults: 0,
 };
 
 export type ModelOwnerContext = typeof NEW_OWNER;
+
+/** A copy without shared objects, so that the checker has no variants of a state to compare. */
+export const unshared = <T>(value: T): T => JSON.parse(JSON.stringify(value));
+
+export const awaitsStore = ({ awaits, comparison }: ModelOwnerContext): boolean =>
+  awaits === 'row' || awaits === 'commit' || comparison !== null;
+
+export const isTurnDue = ({ published, turn, queue, mustStop, awaits }: ModelOwnerContext): boolean =>
+  !!published && Object.keys(turn).length === 0 && (queue.length > 0 || (mustStop && awaits === 'steps'));
 
 /** One step of a model's owner. It performs the chart's commands on `owner`, which is a copy of the context. */
 export class ChartDriver implements Record<ActivationCommand, () => void> {
@@ -42,7 +74,7 @@ export class ChartDriver implements Record<ActivationCommand, () => void> {
 
   constructor(engine: Engine, owner: ModelOwnerContext) {
     this.#engine = engine;
-    this.owner = { ...owner };
+    this.owner = unshared(owner);
   }
 
   tell(event: ActivationEvent): void {
@@ -54,23 +86,34 @@ export class ChartDriver implements Record<ActivationCommand, () => void> {
     for (const effect of effects) if (effect.kind === 'emit') this[effect.event.type as ActivationCommand]();
   }
 
-  receive({ type, id, isExpired }: ModelRequest): void {
+  receive({ id, isExpired }: ModelRequest): void {
     const { owner } = this;
-    if (owner.token === 0 || owner.refusesWork) return this.#turnAway([{ id }]);
-    owner.queue = [...owner.queue, { type, id, isExpired }];
-    if (owner.awaits === null) this.tell({ type: 'Activate', token: owner.token });
-    else if (owner.awaits === 'request') this.takeSteps();
+    if (owner.token === 0 || owner.refusesWork) return this.#turnAway([id]);
+    owner.queue.push({ id, isExpired });
+    if (owner.awaits !== null) return;
+    owner.fresh = id;
+    this.tell({ type: 'Activate', token: owner.token });
   }
 
-  /** Reports the end of a call to the store. */
-  settle(outcome: 'done' | 'refused' | 'unknown', row: ModelRow | null): void {
-    const { awaits, copy, isDiskFull, queue } = this.owner;
+  written(outcome: 'done' | 'refused' | 'unknown'): void {
     this.owner.awaits = null;
-    if (awaits === 'commit')
-      return this.tell({ type: ({ done: 'Committed', refused: 'Refused', unknown: 'Unknown' } as const)[outcome] });
+    if (outcome === 'done') this.owner.copy.revision++;
+    this.tell({ type: ({ done: 'Committed', refused: 'Refused', unknown: 'Unknown' } as const)[outcome] });
+  }
+
+  /** `row` is null if the load has failed. */
+  loaded(row: ModelRow | null): void {
+    const { owner } = this;
+    const { comparison, isDiskFull, queue } = owner;
+    if (comparison && 'least' in comparison) {
+      owner.comparison = null;
+      if (!row || row.revision < comparison.least) return this.tell({ type: 'Close' });
+      owner.comparison = { stored: row.revision };
+      return this.#awaitCommit('comparison');
+    }
+    owner.awaits = null;
     if (!row) return this.tell({ type: 'Refused' });
-    if (awaits === 'revision') return this.tell({ type: row.revision === copy.revision ? 'Confirmed' : 'Refused' });
-    this.owner.copy = row;
+    owner.copy = { ...row, isMislabelled: false };
     this.tell({
       type: 'Loaded',
       revision: isDiskFull ? null : row.entity.revision,
@@ -79,32 +122,45 @@ export class ChartDriver implements Record<ActivationCommand, () => void> {
     });
   }
 
-  /** Ends `carryOut`. That is a step of its own, so that any event can come in between. */
-  runEffects(): void {
-    const { owner } = this;
-    const [effect, ...later] = owner.effects;
-    const { revision, steps, receipts } = owner.copy.entity;
-    owner.effects = later;
-    if (effect === 'throw') {
-      owner.undo = { revision: revision + 1, steps: steps.slice(0, -1), receipts: receipts.slice(0, -1) };
-      owner.held = owner.held.with(-1, { type: 'Answer', id: 'throw', outcome: 'refused', steps: [] });
-      this.repeatUndo();
-      return this.tell({ type: 'ActionThrew', revision });
+  /** Only events share a turn. */
+  takeTurn(): void {
+    const { queue, turn, copy } = this.owner;
+    if (queue.length === 0) return this.tell({ type: 'QueueEmpty' });
+    const other = queue.findIndex(({ id }) => id === 'read' || id === 'delete');
+    const events: ModelStep[] = [];
+    for (const { id, isExpired } of queue.splice(0, other < 0 ? queue.length : other || 1)) {
+      turn[id] = 'done';
+      if (id === 'read' || copy.entity.receipts.includes(id)) this.#confirm(id);
+      else events.push({ name: isExpired ? 'refusal' : id, id });
     }
-    if (effect === 'write') this.#stage('further step', []);
-    if (effect) return this.tell({ type: 'Stepped', hasWrites: effect === 'write' });
-    this.sent.push(...owner.held);
-    owner.held = [];
-    this.tell({ type: 'Acted', isParked: steps.at(-1) === 'park' });
+    this.dispatch(events);
+  }
+
+  /** Gives events to the machine, which takes their steps even while the owner waits for the store. */
+  dispatch(events: readonly ModelStep[]): void {
+    const { mailbox, ready, committing, copy, awaits } = this.owner;
+    mailbox.push(...events);
+    while (mailbox.length > 0 && ![...committing, ...ready].some(({ name }) => WITH_EFFECTS.includes(name))) {
+      const { name, id } = mailbox.shift() as ModelStep;
+      const isRefused = name === 'refusal' || (name !== 'delete' && copy.entity.steps.at(-1) === 'park');
+      if (isRefused) ready.push({ name: 'refusal', id });
+      else this.#stage(name, id);
+    }
+    if (awaits === 'steps') this.takeSteps();
   }
 
   loadRow(): void {
-    this.owner.isFresh = true;
-    this.#call('row', { type: 'Load', call: this.owner.call });
+    this.owner.awaits = 'row';
+    this.sent.push({ type: 'Load', call: this.owner.call });
   }
 
   compareRevision(): void {
-    this.#call('revision', { type: 'Load', call: this.owner.call });
+    this.owner.comparison = { least: this.owner.copy.revision };
+    this.sent.push({ type: 'Load', call: this.owner.call });
+  }
+
+  answerUnchanged(): void {
+    for (const id of this.owner.confirming.splice(0)) this.#resume(id);
   }
 
   rewriteRow(): void {
@@ -113,76 +169,117 @@ export class ChartDriver implements Record<ActivationCommand, () => void> {
 
   commitSteps(): void {
     const { call, token, copy } = this.owner;
-    this.owner.copy = { ...copy, revision: copy.revision + 1, isMislabelled: false };
-    this.#call('commit', { type: 'Commit', call, token, row: this.owner.copy });
+    this.#seal();
+    this.owner.awaits = 'commit';
+    this.sent.push({ type: 'Commit', call, token, row: { ...copy, revision: copy.revision + 1 } });
   }
 
   repeatUndo(): void {
-    this.owner.copy = { ...this.owner.copy, entity: this.owner.undo as ModelRow['entity'] };
+    this.owner.copy.entity = this.owner.undo as ModelRow['entity'];
   }
 
   takeSteps(): void {
-    const { owner } = this;
-    const { copy, queue, isFresh } = owner;
-    owner.awaits = 'request';
-    owner.isFresh = false;
-    if (queue.length === 0) return this.tell({ type: 'QueueEmpty' });
-    for (const request of queue) if (owner.effects.length === 0) this.#take(request);
-    const hasWrites = owner.copy !== copy;
-    this.tell(hasWrites || (isFresh && queue.length === 1) ? { type: 'Stepped', hasWrites } : { type: 'Unchanged' });
+    const { ready } = this.owner;
+    this.owner.awaits = ready.length === 0 ? 'steps' : null;
+    if (ready.length === 0) return;
+    const hasWrites = ready.some(({ steps }) => steps);
+    if (!hasWrites) this.#seal();
+    this.tell({ type: 'Stepped', hasWrites });
   }
 
   carryOut(): void {
-    this.owner.awaits = 'effects';
+    const { owner } = this;
+    const { revision, steps } = owner.copy.entity;
+    const stored = owner.committing.splice(0);
+    const waiters = owner.current.splice(0);
+    owner.published ??= steps;
+    for (const step of stored) this.#runEffects(step);
+    this.dispatch([]);
+    if (stored.some(({ name }) => name === 'throw')) this.tell({ type: 'ActionThrew', revision });
+    else this.tell({ type: 'Acted', isParked: owner.published.at(-1) === 'park' });
+    for (const { id } of stored) if (id && owner.turn[id] === 'refused') this.#confirm(id);
+    for (const id of waiters) this.#resume(id);
   }
 
   /** The abstract entity has no machine. */
   dropMachine(): void {}
 
   keepFirstRequest(): void {
-    this.#turnAway(this.owner.queue.slice(1));
-    this.owner.queue = this.owner.queue.slice(0, 1);
+    this.#turnAway(this.owner.queue.splice(1).map(({ id }) => id));
   }
 
   queueStop(): void {
-    if (this.owner.awaits === 'request') this.takeSteps();
+    this.owner.mustStop = true;
   }
 
   unload(): void {
     if (awaitsStore(this.owner)) this.owner.call++;
-    this.#turnAway([...this.owner.held, ...this.owner.queue]);
-    Object.assign(this.owner, UNLOADED);
+    this.#turnAway([...Object.keys(this.owner.turn), ...this.owner.queue.map(({ id }) => id)]);
+    Object.assign(this.owner, unshared(UNLOADED));
   }
 
-  #take({ id, isExpired }: ModelRequest): void {
+  #stage(name: string, id?: string): void {
+    const { copy, ready } = this.owner;
+    const { revision, steps, receipts } = copy.entity;
+    copy.entity = { revision: revision + 1, steps: [...steps, name], receipts: receipts.concat(id ?? []) };
+    ready.push({ name, id, steps: copy.entity.steps });
+  }
+
+  #seal(): void {
+    this.owner.committing = this.owner.ready.splice(0);
+    this.owner.current.push(...this.owner.next.splice(0));
+  }
+
+  #runEffects({ name, id, steps }: ModelStep): void {
     const { owner } = this;
-    const { steps, receipts } = owner.copy.entity;
-    const isNew = id !== 'read' && !receipts.includes(id);
-    const isRefused = isNew && id !== 'delete' && (steps.at(-1) === 'park' || isExpired);
-    if (isNew && !isRefused) this.#stage(id, [id]);
+    if (name === 'throw') {
+      const { revision, steps: all, receipts } = owner.copy.entity;
+      owner.undo = {
+        revision: revision + 1,
+        steps: all.slice(0, -1),
+        receipts: receipts.filter((each) => each !== id),
+      };
+      this.repeatUndo();
+      return void owner.ready.push({ name: 'undo', id, steps: owner.undo.steps });
+    }
+    if (name === 'chain') this.#stage('further step');
+    if (name === 'further step') owner.ready.push({ name: 'effect' });
+    if (steps) owner.published = steps;
+    if (name === id) this.#resume(id);
+    else if (id) owner.turn[id] = 'refused';
+  }
+
+  #confirm(id: string): void {
+    if (id === this.owner.fresh) return this.#awaitCommit(id);
+    this.owner.confirming.push(id);
+    this.#awaitCommit(id);
+    this.tell({ type: 'Unchanged' });
+  }
+
+  #awaitCommit(id: string): void {
+    const { ready, awaits, next, current } = this.owner;
+    if (awaits === 'steps') this.#resume(id);
+    else (ready.length > 0 ? next : current).push(id);
+  }
+
+  /** Ends the comparison, or answers a request that waits for nothing else. */
+  #resume(id: string): void {
+    const { owner } = this;
+    const { comparison, copy, turn, next, current, confirming, published } = owner;
+    if (id === 'comparison' && comparison && 'stored' in comparison) {
+      owner.comparison = null;
+      return this.tell({ type: comparison.stored > copy.revision ? 'Close' : 'Confirmed' });
+    }
+    const outcome = turn[id];
+    if (!outcome || [...next, ...current, ...confirming].includes(id)) return;
+    delete turn[id];
+    if (id === owner.fresh) owner.fresh = null;
     // A deletion shows nothing, because its copy of the row may not be fenced.
-    const shown = isRefused || id === 'delete' ? [] : owner.copy.entity.steps;
-    owner.held = [...owner.held, { type: 'Answer', id, outcome: isRefused ? 'refused' : 'done', steps: shown }];
-    owner.queue = owner.queue.slice(1);
+    const steps = outcome === 'refused' || id === 'delete' ? [] : (published ?? []);
+    this.sent.push({ type: 'Answer', id, outcome, steps });
   }
 
-  #stage(step: string, ids: readonly string[]): void {
-    const { revision, steps, receipts } = this.owner.copy.entity;
-    const entity = { revision: revision + 1, steps: [...steps, step], receipts: [...receipts, ...ids] };
-    this.owner.copy = { ...this.owner.copy, entity };
-    if (step === 'throw') this.owner.effects = ['throw'];
-    if (step === 'chain') this.owner.effects = ['write', 'effect'];
-  }
-
-  #call(awaits: ModelOwnerContext['awaits'], message: ToRowStore): void {
-    this.owner.awaits = awaits;
-    this.sent.push(message);
-  }
-
-  #turnAway(requests: readonly { readonly id: string }[]): void {
-    for (const { id } of requests) this.sent.push({ type: 'Answer', id, outcome: 'retry', steps: [] });
+  #turnAway(ids: readonly string[]): void {
+    for (const id of ids) this.sent.push({ type: 'Answer', id, outcome: 'retry', steps: [] });
   }
 }
-
-export const awaitsStore = ({ awaits }: ModelOwnerContext): boolean =>
-  awaits === 'row' || awaits === 'commit' || awaits === 'revision';

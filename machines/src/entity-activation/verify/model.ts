@@ -8,6 +8,8 @@ import { NO_ROW, ROW_STORE } from './store.ts';
 interface Scenario {
   /** The operations in the order in which they begin. They go to the owners in turn. */
   readonly calls: readonly string[];
+  /** The steps that timers may cause on the first owner, each once, at any time while it serves. */
+  readonly timers?: readonly string[];
   /** How many calls may be open at once. */
   readonly clients?: number;
   /** The faults that may occur. Default: those that keep the token. */
@@ -30,10 +32,11 @@ function faultsOf(type: string, owners: readonly Address[]): ExternalRequest[] {
     .flatMap((to) => events.map((event) => ({ to, event, times: 'always' })));
 }
 
-/** Whether a fault would change anything now. */
+/** Whether a fault or a timer would change anything now. */
 function canStrike({ to, event }: ExternalRequest, nodes: readonly NodeView[], network: NetworkView): boolean {
   const { role, context } = nodes.find(({ actor }) => actor === to) as NodeView<ModelOwnerContext>;
   if (role !== 'owner') return network.inFlight.some((each) => each.to === to);
+  if ('name' in event) return context.published !== null;
   if ('node' in event) return context.token > 0;
   return event.type === 'owner.timeout' ? awaitsStore(context) : context.awaits !== null;
 }
@@ -42,7 +45,15 @@ const faultsSoFar = (nodes: readonly NodeView[]) =>
   nodes.reduce((sum, { context }) => sum + (context as { faults: number }).faults, 0);
 
 const scenario =
-  ({ calls, clients = 1, kinds = FAILURES, faults, isDiskFull = false, ...rest }: Scenario): Model['configure'] =>
+  ({
+    calls,
+    timers = [],
+    clients = 1,
+    kinds = FAILURES,
+    faults,
+    isDiskFull = false,
+    ...rest
+  }: Scenario): Model['configure'] =>
   (count) => {
     const owners = upTo(count).map((number) => address('owner', `n${number}`));
     const row = rest.isMislabelled ? { ...NO_ROW, revision: 1, isMislabelled: true } : NO_ROW;
@@ -56,9 +67,11 @@ const scenario =
       ],
       requests: [
         ...events.map((event): ExternalRequest => ({ to: ENTITY_CLIENTS, event })),
+        ...timers.map((name) => ({ to: owners[0] as Address, event: { type: 'machine.timer', name } })),
         ...kinds.flatMap((type) => faultsOf(type, owners)),
       ],
       requestMayCome(request, nodes, network) {
+        if ('name' in request.event) return canStrike(request, nodes, network);
         if (!('id' in request.event)) return faultsSoFar(nodes) < faults && canStrike(request, nodes, network);
         const begun = observedCalls(nodes).length;
         return request.event.id === calls[begun] && begun - answeredCount(nodes) < clients;
@@ -78,69 +91,83 @@ export const models: readonly Model[] = [
     about: 'An action throws. Commits may be lost or late. After a crash, either owner gets the next token.',
     nodes: twoOwners,
     configure: scenario({ calls: ['throw'], kinds: ['store.lose', 'owner.timeout', 'owner.crash'], faults: 2 }),
-    expected: [{ nodes: 2, distinct: 12_940, depth: 47 }],
+    expected: [{ nodes: 2, distinct: 9_957, depth: 43 }],
   },
   {
     name: 'hand-over',
     about: 'An action throws, and the shard may move to the other owner and back before a read.',
     nodes: twoOwners,
     configure: scenario({ calls: ['throw', 'read'], kinds: ['owner.lapse'], faults: 2 }),
-    expected: [{ nodes: 2, distinct: 12_773, depth: 52 }],
+    expected: [{ nodes: 2, distinct: 9_512, depth: 48 }],
   },
   {
     name: 'refusal',
     about: 'A guard accepts the first try of a request, and refuses later ones.',
     nodes: twoOwners,
     configure: scenario({ calls: ['expire'], kinds: [...FAILURES, 'owner.lapse', 'owner.crash'], faults: 2 }),
-    expected: [{ nodes: 2, distinct: 6_636, depth: 28 }],
+    expected: [{ nodes: 2, distinct: 5_907, depth: 27 }],
   },
   {
     name: 'deposed',
     about: 'An owner may lose its token without noticing, so that two owners serve at once.',
     nodes: twoOwners,
     configure: scenario({ calls: ['add', 'park', 'read'], clients: 2, kinds: ['owner.depose'], faults: 1 }),
-    expected: [{ nodes: 2, distinct: 9_790, depth: 43 }],
+    expected: [{ nodes: 2, distinct: 8_426, depth: 42 }],
   },
   {
     name: 'shared-commit',
     about: 'The steps of two clients may share a commit, and an action of one step throws.',
     nodes: oneOwner,
     configure: scenario({ calls: ['add', 'throw'], clients: 2, faults: 1, properties: [completeUndo] }),
-    expected: [{ nodes: 1, distinct: 3_866, depth: 34 }],
+    expected: [{ nodes: 1, distinct: 3_751, depth: 33 }],
+  },
+  {
+    name: 'timer',
+    about: 'A timer whose action throws may fire during a commit or a comparison.',
+    nodes: oneOwner,
+    configure: scenario({ calls: ['add', 'read'], timers: ['throw'], faults: 1, properties: [completeUndo] }),
+    expected: [{ nodes: 1, distinct: 2_359, depth: 30 }],
+  },
+  {
+    name: 'deposed-timer',
+    about: "A deposed owner commits a timer's step during a comparison, at a revision that the other owner has used.",
+    nodes: twoOwners,
+    configure: scenario({ calls: ['add', 'park', 'read'], timers: ['tick'], kinds: ['owner.depose'], faults: 1 }),
+    expected: [{ nodes: 2, distinct: 2_298, depth: 42 }],
   },
   {
     name: 'parked',
     about: 'An entity with a mislabelled row takes further steps, is parked, refuses an event, and is deleted.',
     nodes: oneOwner,
     configure: scenario({ calls: ['chain', 'park', 'add', 'delete'], isMislabelled: true, faults: 1 }),
-    expected: [{ nodes: 1, distinct: 886, depth: 44 }],
+    expected: [{ nodes: 1, distinct: 907, depth: 41 }],
   },
   {
     name: 'full-disk',
     about: 'On a full disk, the owner repeats no undo, and a deletion may race with one.',
     nodes: oneOwner,
     configure: scenario({ calls: ['throw', 'delete'], clients: 2, isDiskFull: true, faults: 1 }),
-    expected: [{ nodes: 1, distinct: 3_025, depth: 32 }],
+    expected: [{ nodes: 1, distinct: 1_997, depth: 29 }],
   },
   {
     name: 'deletion',
     about: 'On a full disk, a deletion that skips the fence may fail too.',
     nodes: oneOwner,
     configure: scenario({ calls: ['add', 'delete'], isDiskFull: true, faults: 2 }),
-    expected: [{ nodes: 1, distinct: 2_047, depth: 36 }],
+    expected: [{ nodes: 1, distinct: 2_071, depth: 35 }],
   },
   {
     name: 'deposed-undo',
     about: 'Shows a limit: a deposed owner can acknowledge a step that the current owner then undoes.',
     nodes: twoOwners,
     configure: scenario({ calls: ['throw'], kinds: ['owner.depose', 'owner.timeout'], faults: 2 }),
-    expected: [{ nodes: 2, distinct: 12_824, depth: 55, violates: ['Exactly Once', 'Seen Steps Stay'] }],
+    expected: [{ nodes: 2, distinct: 11_054, depth: 51, violates: ['Exactly Once', 'Seen Steps Stay'] }],
   },
   {
     name: 'deposed-refusal',
     about: 'Shows a limit: a deposed owner can refuse a request whose commit by the current owner is in flight.',
     nodes: twoOwners,
     configure: scenario({ calls: ['read', 'expire'], kinds: ['owner.depose', 'owner.timeout'], faults: 2 }),
-    expected: [{ nodes: 2, distinct: 2_535, depth: 33, violates: ['Clean Refusal'] }],
+    expected: [{ nodes: 2, distinct: 2_391, depth: 32, violates: ['Clean Refusal'] }],
   },
 ];

@@ -4,12 +4,13 @@ import { setup } from 'xstate';
 import { activationMachine } from '../activation.ts';
 import * as messages from '../messages.ts';
 import { ENTITY_CLIENTS } from './clients.ts';
-import { awaitsStore, ChartDriver, type ModelOwnerContext, NEW_OWNER } from './driver.ts';
+import { awaitsStore, ChartDriver, isTurnDue, type ModelOwnerContext, NEW_OWNER, unshared } from './driver.ts';
 import { ROW_STORE } from './store.ts';
 
 type Event =
   | Received<messages.ModelRequest | messages.FromRowStore>
-  | { readonly type: 'effects.due' | 'owner.timeout' | 'owner.close' | 'owner.drain' }
+  | { readonly type: 'turn.due' | 'owner.timeout' | 'owner.close' | 'owner.drain' }
+  | { readonly type: 'machine.timer'; readonly name: string }
   /** `node` gets the next token. */
   | { readonly type: 'owner.lapse' | 'owner.crash' | 'owner.depose'; readonly node: string };
 
@@ -29,16 +30,19 @@ function handle(driver: ChartDriver, event: Event): void {
     case 'Request':
       return driver.receive(event);
     case 'Result':
-      return event.call === owner.call ? driver.settle(event.outcome, event.row) : undefined;
+      if (event.call !== owner.call) return;
+      return event.isLoad ? driver.loaded(event.row) : driver.written(event.outcome);
     case 'Grant':
       owner.token = Math.max(owner.token, event.token);
       return driver.tell({ type: 'Close' });
-    case 'effects.due':
-      return driver.runEffects();
+    case 'turn.due':
+      return driver.takeTurn();
+    case 'machine.timer':
+      return driver.dispatch([{ name: event.name }]);
     case 'owner.timeout':
       if (!awaitsStore(owner)) return;
       owner.call++;
-      return driver.settle('unknown', null);
+      return owner.awaits === 'commit' ? driver.written('unknown') : driver.loaded(null);
     case 'owner.drain':
       return driver.tell({ type: 'Drain' });
     case 'owner.close':
@@ -58,14 +62,13 @@ export const driving = (engine: Engine) =>
   act((context, event) => {
     const driver = new ChartDriver(engine, context);
     handle(driver, event);
-    const timer = { id: 'effects.due', delayMs: 1, event: { type: 'effects.due' } } as const;
-    // Without shared objects, the checker has no variants of a state to compare.
-    const { owner, sent }: Pick<ChartDriver, 'owner' | 'sent'> = JSON.parse(JSON.stringify(driver));
+    const timer = { id: 'turn.due', delayMs: 1, event: { type: 'turn.due' } } as const;
+    const { owner, sent } = unshared(driver);
     return {
       change: owner,
       send: sent.map((message) => ({ to: message.type === 'Answer' ? ENTITY_CLIENTS : ROW_STORE, message })),
       cancel: timer.id,
-      set: owner.awaits === 'effects' ? timer : [],
+      set: isTurnDue(owner) ? timer : [],
     };
   });
 
@@ -75,7 +78,11 @@ const machine = setup({ types, actions: { driveChart: driving(compile(activation
   id: 'entityOwner',
   context: ({ input: { token, isDiskFull } }) => ({ ...NEW_OWNER, token, isDiskFull }),
   initial: 'driving',
-  states: { driving: { on: { Request: drive, Result: drive, Grant: drive, 'effects.due': drive, 'owner.*': drive } } },
+  states: {
+    driving: {
+      on: { Request: drive, Result: drive, Grant: drive, 'turn.due': drive, 'machine.timer': drive, 'owner.*': drive },
+    },
+  },
 });
 
 /** An owner of one entity. It runs the same compiled chart as the owner of `synod/entities`. */

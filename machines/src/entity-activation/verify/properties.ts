@@ -55,7 +55,7 @@ export const completeUndo: Property = {
   kind: 'always',
   holds: (nodes) =>
     inRole<ModelOwnerContext>(nodes, 'owner').every(
-      ({ context: { awaits, copy, undo } }) => awaits !== 'request' || copy.entity.revision >= (undo?.revision ?? 0),
+      ({ context: { published, copy, undo } }) => !published || copy.entity.revision >= (undo?.revision ?? 0),
     ),
 };
 

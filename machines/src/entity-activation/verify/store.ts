@@ -32,12 +32,16 @@ const machine = setup({
     ),
   },
   actions: {
-    sendRow: act('Load', ({ row }, { call }) => ({ reply: { type: 'Result', call, outcome: 'done', row } })),
+    sendRow: act('Load', ({ row }, { call }) => ({
+      reply: { type: 'Result', call, isLoad: true, outcome: 'done', row },
+    })),
     writeRow: act('Commit', (_, { row }) => ({ change: { row } })),
-    acknowledge: act('Commit', (_, { call }) => ({ reply: { type: 'Result', call, outcome: 'done', row: null } })),
-    failCall: act(['Load', 'Commit'], ({ failure }, { call }) => ({
+    acknowledge: act('Commit', (_, { call }) => ({
+      reply: { type: 'Result', call, isLoad: false, outcome: 'done', row: null },
+    })),
+    failCall: act(['Load', 'Commit'], ({ failure }, { type, call }) => ({
       change: { failure: null },
-      reply: { type: 'Result', call, outcome: failure ?? 'refused', row: null },
+      reply: { type: 'Result', call, isLoad: type === 'Load', outcome: failure ?? 'refused', row: null },
     })),
     grantToken: act('Assign', ({ token }, { node }) => ({
       change: { token: token + 1 },
