@@ -1,6 +1,6 @@
 import { isSynodError, SynodError } from '@synod/protocol';
 import { checkNodeOptions } from '@synod/protocol/internal';
-import { internalsOf, logOf } from '@synod/runtime/internal/hosting';
+import { logOf } from '@synod/runtime/internal/hosting';
 import { Subject } from 'rxjs';
 import type { AnyStateMachine, EventObject } from 'xstate';
 import { attached } from './attached.ts';
@@ -42,7 +42,7 @@ export async function entities<TMachine extends AnyStateMachine, TFields extends
   const settings = readEntitySettings(options as EntitiesOptions);
   // Each start needs a new instance id. Otherwise its requests would look like repeats.
   const open = () => openInstance(readEntitySettings(options as EntitiesOptions), options);
-  const api = internalsOf(settings.system).reuse
+  const api = settings.internals.reuse
     ? await openReloadable(settings, open)
     : (await openInstance(settings, options)).api;
   return api as unknown as Entities<TMachine, TFields>;

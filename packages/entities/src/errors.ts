@@ -10,9 +10,6 @@ export const entityInvalidError = (what: string, advice: string) =>
 export const entityNotFoundError = (label: string, definite = true) =>
   new SynodError('ENTITY_NOT_FOUND', `The entity ${label} does not exist; create it first.`, { definite });
 
-export const entityExistsError = (label: string) =>
-  new SynodError('ENTITY_EXISTS', `The entity ${label} already exists; use getOrCreate, or another id.`);
-
 export const entityDoneError = (label: string) =>
   new SynodError('ENTITY_DONE', `The entity ${label} has reached a final state; read it, or delete it.`);
 
@@ -26,13 +23,6 @@ export const entityStrandedError = (label: string, stored: number, running: numb
   new SynodError(
     'ENTITY_PARKED',
     `The entity ${label} was stored by version ${stored} of the machine, and this is version ${running}; it goes on once version ${stored} or a later one runs.`,
-  );
-
-export const entityAnswerLostError = (label: string) =>
-  new SynodError(
-    'ENTITY_ANSWER_LOST',
-    `The entity ${label} has applied the request, but the snapshot after it was lost; read the current one, and do not repeat the request without a key.`,
-    { definite: false },
   );
 
 export const entityTooLargeError = (what: string, bytes: number, maxBytes: number) =>

@@ -33,26 +33,8 @@ export function checkDiskSpace(system: System): void {
 export const smallestFirst = (a: { readonly bytes?: number }, b: { readonly bytes?: number }): number =>
   (a.bytes ?? 0) - (b.bytes ?? 0);
 
-/** What an owner does for an entity, depending on whether its last write has failed for lack of space. */
-export interface SpaceRules {
-  /** Whether it stores undos and the errors of promises, and fires timers before a read. A failed write would fail reads too. */
-  readonly makesOptionalWrites: boolean;
-  /** Whether a request skips the pause after a failure. */
-  skipsPause(operation: EntityOperation): boolean;
-  /** Whether the write of a request takes the place of a fence. */
-  replacesFence(operation: EntityOperation | undefined): boolean;
-}
-
-const WITH_SPACE: SpaceRules = { makesOptionalWrites: true, skipsPause: () => false, replacesFence: () => false };
-
-const WITHOUT_SPACE: SpaceRules = {
-  makesOptionalWrites: false,
-  skipsPause: ({ type }) => ['read', 'watch', 'poll', 'delete'].includes(type),
-  replacesFence: (operation) => operation?.type === 'delete',
-};
-
-export const spaceRulesAfter = (lastError: unknown): SpaceRules =>
-  isFullError(lastError) ? WITHOUT_SPACE : WITH_SPACE;
+/** Whether a request skips the pause after a write that has failed for lack of space. */
+export const worksWithoutSpace = ({ type }: EntityOperation) => ['read', 'watch', 'poll', 'delete'].includes(type);
 
 /** Whether a write only lets records expire. It may replace the oldest remaining one. */
 const isExpiry = ({ from = 0, put }: HistoryWrite): boolean =>

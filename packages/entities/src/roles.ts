@@ -1,5 +1,4 @@
 import type { OwnershipUpdate } from '@synod/machines/internal/shard-ownership';
-import { internalsOf } from '@synod/runtime/internal/hosting';
 import { first } from 'rxjs';
 import type { BatchedTable } from './batched-table.ts';
 import type { SendBatch } from './client/calls.ts';
@@ -83,7 +82,7 @@ async function admission({ instance, clock }: EntitySettings, { table$ }: Owners
 export const startClientRole: StartRole = async (settings, table, server) => {
   server.close();
   const ownership = new OwnerDirectory(settings, updaterOf(table));
-  const reachesHosts = isShared(settings) && internalsOf(settings.system).transport;
+  const reachesHosts = isShared(settings) && settings.internals.transport;
   const router = reachesHosts ? new EntityRouter(settings, server, ownership) : undefined;
   return { ownership, send: clientSender(settings, table, router?.send), listen: async () => () => {} };
 };

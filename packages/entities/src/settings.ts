@@ -40,7 +40,9 @@ export interface EntitySettings
   readonly url: string | null;
   /** The id of this instance, which is new at each start. */
   readonly instance: string;
+  readonly internals: ReturnType<typeof internalsOf>;
   readonly clock: Clock;
+  wallTime(): number;
   warn(code: string, text: string, error?: unknown): void;
 }
 
@@ -88,22 +90,8 @@ export function readEntitySettings(options: EntitiesOptions): EntitySettings {
     numbers[key] = checkNumericOption(key, options[key] ?? NUMBERS[key][0]);
   const { clock, warn } = host;
   const instance = instanceIdOf(wallTime(clock), randomKey(), transport !== undefined);
-  return {
-    ...numbers,
-    system,
-    name,
-    machine,
-    version,
-    migrate,
-    fields,
-    redact,
-    schemas,
-    isHost,
-    url,
-    clock,
-    warn,
-    instance,
-  };
+  const services = { system, internals: internalsOf(system), clock, warn, wallTime: () => wallTime(clock) };
+  return { ...numbers, ...services, name, machine, version, migrate, fields, redact, schemas, isHost, url, instance };
 }
 
 export const ENTITIES_OPTIONS = `system name machine store peers host url shards version migrate fields redact validate

@@ -76,7 +76,7 @@ export function catalogOf(
 
   async function findRollback(needsParked: boolean): Promise<Rollback | undefined> {
     // A client writes to the ownership table in order to read it, which its other queries avoid.
-    if (needsParked && ownership instanceof OwnerDirectory) await ownership.update();
+    if (needsParked && ownership instanceof OwnerDirectory) await ownership.refresh();
     const { members, shards } = withoutClients(ownership.table$.value);
     const running = members.length > 0 ? Math.max(...members.map(({ version }) => version)) : settings.version;
     if (!shards.some(({ version }) => version > running)) return undefined;

@@ -10,28 +10,6 @@ import type { MigrateAllOptions, MigrationProgress } from '../types.ts';
 import { packCaller } from '../values.ts';
 import { LOAD_PAGE, pagesOfRows, type QueriedTable } from './rows.ts';
 
-async function migrateRow(
-  settings: EntitySettings,
-  table: BatchedTable,
-  rowId: string,
-  ask: () => ReturnType<EntityCalls['request']>,
-): Promise<'migrated' | 'failed' | undefined> {
-  const row = await table.load(rowId);
-  const state = stateIfReadable(row);
-  if (!row || state?.actor === null) return undefined;
-  const isCurrent = state && versionOf(state.actor) === settings.version;
-  let stored: EntityRow | undefined = row;
-  if (!isCurrent || needsRefresh(settings, table, row)) {
-    const [snapshot] = await ask();
-    if (!snapshot) return undefined;
-    if (!isCurrent && snapshot.error !== undefined) return 'failed';
-    if (isCurrent || settings.fields) stored = await table.load(rowId);
-  }
-  if (settings.fields && stored?.details?.fields === null) return 'failed';
-  // An owner with other options than this instance may have found nothing to change.
-  return isCurrent && stored?.revision === row.revision ? undefined : 'migrated';
-}
-
 /** Asks the owners to store each entity that has an earlier version, or outdated details. */
 export async function migrateEntities(
   settings: EntitySettings,
@@ -41,10 +19,27 @@ export async function migrateEntities(
 ): Promise<MigrationProgress> {
   const progress = { checked: 0, migrated: 0, failed: 0 };
   const caller = by !== undefined && { by: packCaller(settings.name, by) };
+
+  async function migrateRow(rowId: string): Promise<'migrated' | 'failed' | undefined> {
+    const row = await table.load(rowId);
+    const state = stateIfReadable(row);
+    if (!row || state?.actor === null) return undefined;
+    const isCurrent = state && versionOf(state.actor) === settings.version;
+    let stored: EntityRow | undefined = row;
+    if (!isCurrent || needsRefresh(settings, table, row)) {
+      const [snapshot] = await calls.request(idOfRow(rowId), { type: 'read', isMigration: true, ...caller });
+      if (!snapshot) return undefined;
+      if (!isCurrent && snapshot.error !== undefined) return 'failed';
+      if (isCurrent || settings.fields) stored = await table.load(rowId);
+    }
+    if (settings.fields && stored?.details?.fields === null) return 'failed';
+    // An owner with other options than this instance may have found nothing to change.
+    return isCurrent && stored?.revision === row.revision ? undefined : 'migrated';
+  }
+
   const migrate = async ({ id }: EntitySummary) => {
     try {
-      const ask = () => calls.request(idOfRow(id), { type: 'read', isMigration: true, ...caller });
-      const result = await migrateRow(settings, table, id, ask);
+      const result = await migrateRow(id);
       if (result) progress[result]++;
     } catch (error) {
       if (!isSynodError(error, 'ENTITY_PARKED') && !isSynodError(error, 'ENTITY_UNREADABLE')) throw error;

@@ -1,10 +1,13 @@
-import { SynodError } from '@synod/protocol';
+import { isSynodError, SynodError } from '@synod/protocol';
 import type { RequestDelivery } from '@synod/runtime/internal/wire';
 import type { BatchedTable } from '../batched-table.ts';
-import { storeUnavailableError } from '../errors.ts';
+import { entityLabel, storeUnavailableError } from '../errors.ts';
+import { rowIdOf } from '../ids.ts';
 import type { EntityOperation, EntityResult } from '../requests.ts';
 import { needsRetry, notHandled } from '../routing/results.ts';
-import { readStoredEntity } from '../row/view.ts';
+import { stateOfRow } from '../row/state.ts';
+import { viewedSnapshotOf } from '../row/view.ts';
+import { loadOutbox, withUnsent } from '../row/waiting.ts';
 import type { EntitySettings } from '../settings.ts';
 import type { SendBatch } from './calls.ts';
 
@@ -22,8 +25,15 @@ const readOnlyError = (name: string) =>
 
 /** Sends the batches of a client. It answers reads from the store, so that they need no host. Without `toHosts`, no host can be reached. */
 export function clientSender(settings: EntitySettings, table: BatchedTable, toHosts: SendBatch | undefined): SendBatch {
-  const read = (id: string): Promise<EntityResult> =>
-    readStoredEntity(settings, table, id).catch((cause) => ({ error: storeUnavailableError(cause) }));
+  async function read(id: string): Promise<EntityResult> {
+    try {
+      const state = stateOfRow(await table.load(rowIdOf(id)), entityLabel(settings.name, id));
+      const outbox = await loadOutbox(state, (page) => table.load(page));
+      return { snapshots: [withUnsent(viewedSnapshotOf(settings, id, state), outbox)] };
+    } catch (error) {
+      return { error: isSynodError(error) ? error : storeUnavailableError(error) };
+    }
+  }
 
   async function poll(id: string, { after }: EntityOperation, delivery: RequestDelivery): Promise<EntityResult> {
     await new Promise<void>((resolve) => settings.clock.setTimer(resolve, POLL_MS));

@@ -36,19 +36,15 @@ export class OwnerDirectory implements Ownership {
     this.table$ = new BehaviorSubject(emptyOwnershipTable(settings.shards));
   }
 
-  refresh(): void {
+  /** Resolves once the table is recent. If the read fails, the table stays as it was. */
+  refresh(): Promise<void> | undefined {
     const now = this.#settings.clock.now();
-    if (this.#reading || this.#isClosed || now < this.#readAt + REFRESH_MS) return;
+    if (this.#reading || this.#isClosed || now < this.#readAt + REFRESH_MS) return this.#reading;
     this.#readAt = now;
     this.#reading = this.#read().finally(() => {
       this.#reading = undefined;
     });
-  }
-
-  /** Waits for a recent table. If the read fails, the table stays as it was. */
-  async update(): Promise<void> {
-    this.refresh();
-    await this.#reading;
+    return this.#reading;
   }
 
   demand(demand: VersionDemand): void {

@@ -1,6 +1,5 @@
 import type { OwnershipMember, OwnershipTable } from '@synod/machines/internal/shard-ownership';
 import { isSynodError } from '@synod/protocol';
-import { internalsOf, wallTime } from '@synod/runtime/internal/hosting';
 import { storeUnavailableError } from '../errors.ts';
 import { rowIdOf, shardOfRow } from '../ids.ts';
 import type { EntityServer } from '../owner/shards/server.ts';
@@ -56,15 +55,14 @@ export class EntityRouter {
 
   /** Returns results only if the batch cannot be sent. */
   #forward(attempt: BatchTry, owner: string | null, version: number): EntityResult[] | undefined {
-    const { system } = this.#settings;
+    const { system, internals } = this.#settings;
     const { batch, shard, token } = attempt;
     if (!this.#server.serves(shard)) {
       const link = this.#links.get(owner);
       if (!link) return notHandled(batch, 'its shard has no owner.');
       const { node } = link.owner;
       if (node === system.node) return notHandled(batch, `its owner is another process with the node name ${node}.`);
-      if (!internalsOf(system).transport)
-        return notHandled(batch, `its owner is ${node}, and this system has no transport.`);
+      if (!internals.transport) return notHandled(batch, `its owner is ${node}, and this system has no transport.`);
       if (checksVersions(link.owner) || link.owner.version >= version) {
         const refusal = batch.requests.some(({ operation }) => operation.by) && refusalOfBy(link.owner);
         return refusal ? notHandled(batch, refusal) : void link.send(attempt);
@@ -83,7 +81,7 @@ export class EntityRouter {
     const { failure } = this.#ownership;
     if (!failure) return undefined;
     const error = isSynodError(failure) ? failure : storeUnavailableError(failure);
-    const hasWaited = batch.requests.some(({ at }) => wallTime(this.#settings.clock) - at >= RECOVERY_MS);
+    const hasWaited = batch.requests.some(({ at }) => this.#settings.wallTime() - at >= RECOVERY_MS);
     return hasWaited ? resultForAll(batch, { error }) : notHandled(batch, error.message);
   }
 
@@ -111,8 +109,7 @@ export class EntityRouter {
 
   /** If two members have one node name, the one that takes shards is dialled. */
   #learnAddresses(hosts: readonly OwnershipMember[]): void {
-    const { system } = this.#settings;
-    const { transport } = internalsOf(system);
+    const { system, internals } = this.#settings;
     const before = this.#addressed;
     const stayingLast = hosts.toSorted((a, b) => Number(b.isLeaving) - Number(a.isLeaving));
     this.#addressed = new Map(stayingLast.map((host) => [host.node, host]));
@@ -120,9 +117,9 @@ export class EntityRouter {
     for (const { id, node, url } of this.#addressed.values()) {
       if (url === null || before.get(node)?.id === id) continue;
       try {
-        transport?.learn?.(node, url);
+        internals.transport?.learn?.(node, url);
         // The node may come back under its name at another address.
-        if (!system.cluster) transport?.release?.(node);
+        if (!system.cluster) internals.transport?.release?.(node);
       } catch (error) {
         system.failed(`Connecting to the instance ${node}`, error);
       }

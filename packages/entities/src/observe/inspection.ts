@@ -1,6 +1,5 @@
 import { chartOf } from '@synod/protocol';
 import { describeError } from '@synod/protocol/internal';
-import { wallTime } from '@synod/runtime/internal/hosting';
 import { entityBusyError } from '../errors.ts';
 import { idOfRow, rowIdOf, shardOfRow } from '../ids.ts';
 import { stateIfReadable } from '../row/state.ts';
@@ -44,7 +43,7 @@ export function exposeEntitiesToInspector(settings: EntitySettings, table: Entit
   const scans = new PacedScans();
   const scan = async (query: object, run: () => Promise<unknown>) => {
     const { failure, ...latest } = await scans.read(JSON.stringify(query), run);
-    return { ...latest, failure: shownValue(settings, failure), now: wallTime(settings.clock) };
+    return { ...latest, failure: shownValue(settings, failure), now: settings.wallTime() };
   };
   let counts: Counts | undefined;
   const checkCounts = (rows: readonly SeenRow[], search?: DashboardSearch) => {

@@ -8,7 +8,7 @@ import { reportOutcome } from './outcomes.ts';
 import type { EntitiesParts } from './parts.ts';
 import { EntitySpans } from './spans.ts';
 
-interface Recorders {
+interface ObservedParts extends EntitiesParts {
   readonly counts: EntityCounts;
   readonly histograms: EntityHistograms;
   readonly spans: EntitySpans | undefined;
@@ -33,12 +33,12 @@ export function instrumentEntities(
   const { warn } = owner;
   const tracer = sdkTracer(undefined, ({ code, text }) => warn(code, text));
   const spans = tracer && new EntitySpans(tracer, owner);
-  const recorders = { counts, histograms, spans };
+  const observed = { ...parts, counts, histograms, spans };
   const handle = server.handle.bind(server);
   return [
     replace(parts, 'isObserved', true),
-    replace(calls, 'request', observedRequest(parts, recorders)),
-    replace(owner.table, 'call', observedStoreCall(parts, recorders)),
+    replace(calls, 'request', observedRequest(observed)),
+    replace(owner.table, 'call', observedStoreCall(observed)),
     replace(server, 'handle', spans ? (batch) => spans.handle(batch, handle) : handle),
     replace(owner, 'warn', (code, text, error) => {
       if (code === 'ENTITY_PARKED') counts.parked++;
@@ -48,10 +48,8 @@ export function instrumentEntities(
   ];
 }
 
-function observedRequest(
-  { calls, owner: { clock, name } }: EntitiesParts,
-  { counts, histograms, spans }: Recorders,
-): EntityCalls['request'] {
+function observedRequest({ calls, owner, counts, histograms, spans }: ObservedParts): EntityCalls['request'] {
+  const { clock, name } = owner;
   const request = calls.request.bind(calls);
   return (id, operation, ...rest) => {
     const send = (sent: EntityOperation) => request(id, sent, ...rest);
@@ -66,10 +64,8 @@ function observedRequest(
 }
 
 /** Measures store calls. It wraps the timeout of `BatchedTable`, so that a hanging call counts as failed. */
-function observedStoreCall(
-  { owner: { table, clock, name } }: EntitiesParts,
-  { counts, histograms, spans }: Recorders,
-): BatchedTable['call'] {
+function observedStoreCall({ owner, counts, histograms, spans }: ObservedParts): BatchedTable['call'] {
+  const { table, clock, name } = owner;
   const call = table.call.bind(table);
   return (work, lane) => {
     let ended: ((outcome: string) => void) | undefined;

@@ -1,6 +1,5 @@
 import { setImmediate } from 'node:timers/promises';
 import { unredactedJson } from '@synod/protocol/internal';
-import { wallTime } from '@synod/runtime/internal/hosting';
 import { entityLabel } from '../errors.ts';
 import { hasRecords } from '../history/append.ts';
 import { readHistory } from '../history/read.ts';
@@ -34,7 +33,7 @@ function shownWaiting({ timers, promises, ...outbox }: EntityWaiting, shownError
 
 /** Answers the inspector's queries about one entity. */
 export function oneEntityReader({ settings, table, limited }: InspectedEntities, onRead: (row: EntityRow) => void) {
-  const { name, shards, machine, version, redact, clock } = settings;
+  const { name, shards, machine, version, redact, wallTime } = settings;
   const actorName = (id: string) => {
     checkEntityId(id);
     return entityActorName(name, id);
@@ -84,7 +83,7 @@ export function oneEntityReader({ settings, table, limited }: InspectedEntities,
           writes: row.revision,
           hasHistory: hasRecords(content.history) || settings.historyMs > 0,
           hasGap: content.history?.revision !== content.revision,
-          now: wallTime(clock),
+          now: wallTime(),
           enteredAt: row.details?.enteredAt.length ? Math.max(...row.details.enteredAt) : undefined,
           waiting: shownWaiting(await loadWaiting(table, content), shownError),
         };

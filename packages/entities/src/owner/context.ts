@@ -1,7 +1,6 @@
 import type { OwnershipTable } from '@synod/machines/internal/shard-ownership';
 import type { EventObject } from 'xstate';
 import type { BatchedTable } from '../batched-table.ts';
-import type { SpaceRules } from '../full-disk.ts';
 import type { EntityOperation, StoredSnapshots } from '../requests.ts';
 import type { KeptAnswer } from '../row/answers.ts';
 import type { Outbox } from '../row/outbox.ts';
@@ -43,7 +42,8 @@ export interface EntityHost {
   mayRepeat(caller: string, sequence: number): boolean;
   /** Whether a write of a row that is not stored yet may name a page. */
   mayNamePage(rowId: string, pageId: string): boolean;
-  spaceRulesOf(rowId: string): SpaceRules;
+  /** Whether a row's last write has found no space. Optional writes are then omitted, or reads would fail with them. */
+  lacksSpace(rowId: string): boolean;
 }
 
 /** The owner's copy of a row, for code that does not change it. */
@@ -54,6 +54,7 @@ export interface RowView {
   readonly host: EntityHost;
   readonly state: EntityState;
   readonly answers: readonly KeptAnswer[];
+  readonly historyBytes: number;
   /** Created for the first message. */
   readonly outbox: Outbox | undefined;
   /** Whether steps get records in the history, and whether messages may move to pages. */

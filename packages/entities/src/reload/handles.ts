@@ -1,7 +1,6 @@
 import { isSynodError } from '@synod/protocol';
 import { describeError, processWide } from '@synod/protocol/internal';
 import type { Clock, System } from '@synod/runtime';
-import { wallTime } from '@synod/runtime/internal/hosting';
 import { Observable } from 'rxjs';
 import { checkEntityId } from '../ids.ts';
 import { type EntitiesParts, partsOfEntities } from '../observe/parts.ts';
@@ -16,7 +15,7 @@ export async function openReloadable(settings: EntitySettings, open: OpenInstanc
   const { system, name, clock } = settings;
   const kinds = kindsOfSystems.get(system) ?? new Map<string, ReloadableKind>();
   const isReload = kinds.has(name);
-  const kind = kinds.get(name) ?? new ReloadableKind(system, Math.floor(wallTime(clock)));
+  const kind = kinds.get(name) ?? new ReloadableKind(system, Math.floor(settings.wallTime()));
   kindsOfSystems.set(system, kinds.set(name, kind));
   const opened = await kind.replace(open);
   const following: Entities = {

@@ -1,7 +1,6 @@
 import type { OwnerHealth, OwnershipMember } from '@synod/machines/internal/shard-ownership';
 import { isSynodError } from '@synod/protocol';
 import { describeError } from '@synod/protocol/internal';
-import { internalsOf } from '@synod/runtime/internal/hosting';
 import { hasNoTransport } from '../ids.ts';
 import { PROBE_BATCH, standsAsideIfCutOff, usesBundles } from '../releases/hosts.ts';
 import type { EntitySettings } from '../settings.ts';
@@ -118,7 +117,7 @@ export class HostContacts {
 
   async #call(contact: Contact): Promise<void> {
     const { member } = contact;
-    const { allows } = internalsOf(this.#settings.system);
+    const { allows } = this.#settings.internals;
     const isReached = usesBundles(member)
       ? await this.#ask('call', member)
       : (await askInstance(this.#settings, member.node, PROBE_BATCH, ANSWER_MS)) &&

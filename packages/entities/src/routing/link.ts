@@ -1,7 +1,6 @@
 import type { OwnershipMember, ShardOwner } from '@synod/machines/internal/shard-ownership';
 import { isSynodError } from '@synod/protocol';
 import { describeError } from '@synod/protocol/internal';
-import { internalsOf } from '@synod/runtime/internal/hosting';
 import { RequestDelivery } from '@synod/runtime/internal/wire';
 import { usesBundles } from '../releases/hosts.ts';
 import { argumentBytesOf, type EntityBatch, type EntityResult, LONG_POLL_MS, unpackResults } from '../requests.ts';
@@ -66,7 +65,7 @@ export class OwnerLink {
   }
 
   send(attempt: BatchTry): void {
-    if (this.#waiting.push(attempt) === 1) internalsOf(this.#settings.system).host.later(() => this.#flush());
+    if (this.#waiting.push(attempt) === 1) this.#settings.internals.host.later(() => this.#flush());
   }
 
   /** Gives up on the tries whose shards have another token now. */

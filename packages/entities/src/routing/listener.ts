@@ -2,7 +2,6 @@ import type { OwnershipMember } from '@synod/machines/internal/shard-ownership';
 import { nodeOf, SynodError } from '@synod/protocol';
 import { describeError } from '@synod/protocol/internal';
 import { startRequestHandler } from '@synod/replicated/internal/request-handler';
-import { internalsOf } from '@synod/runtime/internal/hosting';
 import { rowIdOf, shardOfRow } from '../ids.ts';
 import type { EntityServer } from '../owner/shards/server.ts';
 import type { Ownership } from '../ownership.ts';
@@ -89,7 +88,7 @@ export class EntityListener {
       return Promise.resolve(batches.map((batch, index) => [index, packResults(notHandled(batch, reason))]));
     }
     tries.latest = bundle.number;
-    const results = new BundleResults(batches.length, internalsOf(system).host.later);
+    const results = new BundleResults(batches.length, this.#settings.internals.host.later);
     tries.seen.set(bundle.number, results);
     const failed = (error: unknown) => system.failed(requestActorOf(this.#settings), error);
     for (const [index, batch] of batches.entries())

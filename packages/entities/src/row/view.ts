@@ -1,14 +1,9 @@
-import { isSynodError } from '@synod/protocol';
 import { describeError } from '@synod/protocol/internal';
-import { wallTime } from '@synod/runtime/internal/hosting';
 import { type ActorHost, type ActorRecord, restoreActor, saveActor } from '@synod/statechart/internal/host';
-import type { BatchedTable } from '../batched-table.ts';
-import { entityLabel } from '../errors.ts';
-import { entityActorName, rowIdOf } from '../ids.ts';
-import type { EntityResult, StoredSnapshot } from '../requests.ts';
+import { entityActorName } from '../ids.ts';
+import type { StoredSnapshot } from '../requests.ts';
 import type { EntitySettings } from '../settings.ts';
-import { type EntityState, stateOfRow, storedSnapshotOf, versionOf } from './state.ts';
-import { loadOutbox, withUnsent } from './waiting.ts';
+import { type EntityState, storedSnapshotOf, versionOf } from './state.ts';
 
 // Shows a stored entity as this instance's machine would restore it. It stores nothing, and runs no effect.
 
@@ -36,7 +31,7 @@ function restoreView(settings: EntitySettings, id: string, record: ActorRecord):
   const host: ActorHost = {
     defersEffects: true,
     restoresSilently: true,
-    wallTime: () => wallTime(settings.clock),
+    wallTime: settings.wallTime,
     setTimer: () => ({ cancel: ignore }),
     request: ignore,
     log: ignore,
@@ -68,20 +63,4 @@ export function viewedSnapshotOf(settings: EntitySettings, id: string, state: En
   const snapshot = storedSnapshotOf(actor === state.actor ? state : { ...state, actor }) as StoredSnapshot;
   if (mismatch === undefined) return snapshot;
   return { ...snapshot, status: snapshot.status === 'done' ? 'done' : 'parked', error: describeError(mismatch) };
-}
-
-/** Reads an entity from the store, without its owner. */
-export async function readStoredEntity(
-  settings: EntitySettings,
-  table: BatchedTable,
-  id: string,
-): Promise<EntityResult> {
-  try {
-    const state = stateOfRow(await table.load(rowIdOf(id)), entityLabel(settings.name, id));
-    const outbox = await loadOutbox(state, (page) => table.load(page));
-    return { snapshots: [withUnsent(viewedSnapshotOf(settings, id, state), outbox)] };
-  } catch (error) {
-    if (isSynodError(error)) return { error };
-    throw error;
-  }
 }

@@ -1,5 +1,4 @@
 import { isSynodError, type SynodError } from '@synod/protocol';
-import { wallTime } from '@synod/runtime/internal/hosting';
 import { entityLabel, entityUnreadableError } from '../../errors.ts';
 import type { HistoryMark } from '../../history/format.ts';
 import { idOfRow, isSideRowId, pageRowId } from '../../ids.ts';
@@ -83,7 +82,7 @@ export class CachedRow implements RowView {
   }
 
   get now(): number {
-    return wallTime(this.host.context.clock);
+    return this.host.context.wallTime();
   }
 
   /** The column `status`. Lists show an unreadable row as parked until its data is repaired. */

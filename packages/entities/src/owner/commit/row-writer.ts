@@ -24,10 +24,9 @@ export interface RowCommit {
 
 export interface WriteListener {
   readonly isClosed: boolean;
-  readonly historyBytes: number;
   /** Called when the store's call begins, so that it includes the latest steps. */
   takeCommit(): RowCommit;
-  written(outcome: 'Committed' | 'Refused' | 'Unknown', error?: unknown): void;
+  send(outcome: { type: 'Committed' | 'Refused' | 'Unknown' }, error?: unknown): void;
 }
 
 const outdated = () =>
@@ -51,7 +50,7 @@ export class RowWriter implements PendingWrite {
   }
 
   get historyBytes(): number {
-    return this.#commit ? (this.#commit.writes[0]?.history?.bytes ?? 0) : this.#listener.historyBytes;
+    return this.#commit ? (this.#commit.writes[0]?.history?.bytes ?? 0) : this.#row.historyBytes;
   }
 
   async load(): Promise<EntityRow | undefined> {
@@ -83,13 +82,13 @@ export class RowWriter implements PendingWrite {
     if (pages?.length)
       return void Promise.all(pages.map(({ id, content }) => writeSideRow(this.#row, id, content))).then(
         () => this.write(),
-        (error: unknown) => this.#listener.written('Refused', error),
+        (error: unknown) => this.#listener.send({ type: 'Refused' }, error),
       );
     const { id, shard, token } = this.#row.location;
     const { status, states, wakeAt, data, details } = values;
     const history = values.history?.write;
     if (history?.put.length && !this.#row.host.context.table.keepsHistory)
-      return void this.#listener.written('Refused', storeUnavailableError('it has stopped keeping history.'));
+      return void this.#listener.send({ type: 'Refused' }, storeUnavailableError('it has stopped keeping history.'));
     const revision = this.revision + 1;
     const write = details
       ? { id, shard, token, revision, status, states, wakeAt, data, details }
@@ -98,7 +97,7 @@ export class RowWriter implements PendingWrite {
   }
 
   committed(isStored: boolean): void {
-    if (!isStored || this.#listener.isClosed) return this.#listener.written('Refused', outdated());
+    if (!isStored || this.#listener.isClosed) return this.#listener.send({ type: 'Refused' }, outdated());
     const { writes, unusedPages } = this.#commit as RowCommit;
     const { data, wakeAt } = writes.shift() as RowValues;
     this.revision = data ? this.revision + 1 : 0;
@@ -107,10 +106,10 @@ export class RowWriter implements PendingWrite {
     if (writes.length > 0) return this.write();
     this.#commit = undefined;
     if (unusedPages?.length) void Promise.allSettled(unusedPages.map((id) => writeSideRow(this.#row, id, null)));
-    this.#listener.written('Committed');
+    this.#listener.send({ type: 'Committed' });
   }
 
   failed(error: unknown): void {
-    this.#listener.written(isFullError(error) ? 'Refused' : 'Unknown', error);
+    this.#listener.send({ type: isFullError(error) ? 'Refused' : 'Unknown' }, error);
   }
 }

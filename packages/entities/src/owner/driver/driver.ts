@@ -40,12 +40,12 @@ export interface DriverListener {
 
 /** Runs the chart of one activation, and performs its commands. Once the entity has left memory, its promises never settle. */
 export class Driver implements WriteListener {
+  readonly row: CachedRow;
   readonly writer: RowWriter;
   isClosed = false;
   /** Whether all steps are stored and carried out. */
   isIdle = false;
   #chart = CLOSED;
-  readonly #row: CachedRow;
   readonly #machine: EntityMachine;
   readonly #listener: DriverListener;
   #undo: StepUndo | undefined;
@@ -57,7 +57,7 @@ export class Driver implements WriteListener {
 
   constructor(row: CachedRow, machine: EntityMachine, listener: DriverListener) {
     this.writer = new RowWriter(row, this);
-    this.#row = row;
+    this.row = row;
     this.#machine = machine;
     this.#listener = listener;
   }
@@ -66,22 +66,18 @@ export class Driver implements WriteListener {
     return !this.isClosed && !this.#chart.tags.has('refusesWork');
   }
 
-  get historyBytes(): number {
-    return this.#row.historyBytes;
-  }
-
   get remains(): Remains {
-    return { chart: this.#chart, undo: this.#undo, answers: this.#row.answers };
+    return { chart: this.#chart, undo: this.#undo, answers: this.row.answers };
   }
 
   get #hasWork(): boolean {
-    return this.#row.hasWrites || this.#machine.hasSteps;
+    return this.row.hasWrites || this.#machine.hasSteps;
   }
 
   /** Loads the row, and stores the fence and the undo that an earlier activation owes. */
   activate(remains: Remains | undefined): Promise<void> {
-    const { token } = this.#row.location;
-    if (remains?.chart.context.token === token) this.#row.answers = remains.answers;
+    const { token } = this.row.location;
+    if (remains?.chart.context.token === token) this.row.answers = remains.answers;
     this.#chart = remains?.chart ?? CLOSED;
     this.#undo = remains?.undo;
     this.send({ type: 'Activate', token });
@@ -92,7 +88,7 @@ export class Driver implements WriteListener {
   flush(): void {
     if (!this.isIdle || !this.#hasWork) return;
     this.isIdle = false;
-    if (this.#row.hasWrites) this.send(this.#takeSteps());
+    if (this.row.hasWrites) this.send(this.#takeSteps());
     else void Promise.resolve().then(() => this.send(this.#takeSteps()));
   }
 
@@ -118,11 +114,7 @@ export class Driver implements WriteListener {
 
   takeCommit(): RowCommit {
     this.#seal();
-    return this.#row.takeCommit();
-  }
-
-  written(type: 'Committed' | 'Refused' | 'Unknown', error?: unknown): void {
-    this.send({ type }, error);
+    return this.row.takeCommit();
   }
 
   /** `detail` is the loaded row or the error that comes with the event. */
@@ -144,7 +136,7 @@ export class Driver implements WriteListener {
 
   /** Returns the command's outcome, if it has one at once. */
   #perform(command: ActivationCommand, detail: unknown): ActivationEvent | undefined {
-    const row = this.#row;
+    const { row } = this;
     switch (command) {
       case 'commitSteps':
         return void this.writer.write();
@@ -178,13 +170,13 @@ export class Driver implements WriteListener {
   }
 
   async #load(): Promise<void> {
-    const row = this.#row;
+    const { row } = this;
     const stored = await this.writer.load();
     await row.adopt(stored);
-    const space = row.host.spaceRulesOf(row.id);
-    const revision = row.damage || !space.makesOptionalWrites ? null : row.state.revision;
+    const lacksSpace = row.host.lacksSpace(row.id);
+    const revision = row.damage || lacksSpace ? null : row.state.revision;
     const isMislabelled = !!stored && stored.status !== row.status;
-    const isDeletionOnFullDisk = space.replacesFence(this.#listener.firstOperation);
+    const isDeletionOnFullDisk = lacksSpace && this.#listener.firstOperation?.type === 'delete';
     this.#isParked = row.state.error !== null;
     this.send({ type: 'Loaded', revision, isMislabelled, isDeletionOnFullDisk }, stored);
   }
@@ -195,7 +187,7 @@ export class Driver implements WriteListener {
   }
 
   #takeSteps(): ActivationEvent | undefined {
-    const { hasWrites } = this.#row;
+    const { hasWrites } = this.row;
     this.isIdle = !this.#hasWork;
     if (this.isIdle) return undefined;
     if (!hasWrites) this.#seal();
@@ -205,7 +197,7 @@ export class Driver implements WriteListener {
   /** Later steps belong to the next commit. */
   #seal(): void {
     this.#machine.seal();
-    this.#isParked = this.#row.state.error !== null;
+    this.#isParked = this.row.state.error !== null;
     if (this.#next) this.#current = [...(this.#current ?? []), ...this.#next];
     this.#next = undefined;
   }

@@ -1,6 +1,5 @@
 import { isSynodError, type SynodError } from '@synod/protocol';
 import { type ActorOutput, describeError } from '@synod/protocol/internal';
-import type { Timer } from '@synod/runtime';
 import { entityLabel, entityTooLargeError } from '../../errors.ts';
 import { checkEntitiesName, checkEntityId, idOfRow } from '../../ids.ts';
 import type { EntityOperation } from '../../requests.ts';
@@ -10,6 +9,7 @@ import { MAX_VALUE_BYTES, packArgument } from '../../values.ts';
 import type { CachedRow } from '../commit/cached-row.ts';
 import type { EntityHost } from '../context.ts';
 import { Slots } from '../slots.ts';
+import { pause } from './pause.ts';
 
 /** Whether a receiver has rejected a message for good. It stores the code, so that a late copy is rejected too. */
 export const isFinalRejection = (error: unknown): error is SynodError =>
@@ -59,8 +59,8 @@ export class OutboxDelivery {
   /** The receivers whose last try has failed. */
   readonly #failing = new Set<string>();
   readonly #slots = new Slots(MAX_IN_FLIGHT);
-  /** The timer of each pause, with the function that ends it. */
-  readonly #pauses = new Map<Timer, () => void>();
+  /** The function that ends each pause. */
+  readonly #pauses = new Set<() => void>();
 
   constructor(sender: Sender, notify: NotifySender) {
     this.#sender = sender;
@@ -80,12 +80,8 @@ export class OutboxDelivery {
     if (queue.size === 1) void this.#deliverAll(receiver, queue, isLoaded);
   }
 
-  retryNow(): void {
-    for (const end of this.#pauses.values()) end();
-  }
-
-  close(): void {
-    for (const timer of this.#pauses.keys()) timer.cancel();
+  endPauses(): void {
+    for (const end of this.#pauses) end();
   }
 
   async #deliverAll(receiver: string, queue: Set<OutboxMessage>, isLoaded: boolean): Promise<void> {
@@ -93,7 +89,7 @@ export class OutboxDelivery {
       for (let pauseMs = RETRY_MS; !(await this.#deliver(message, pauseMs, isLoaded)); pauseMs *= 2) {
         if (this.#sender.isClosed) return;
         this.#failing.add(receiver);
-        await this.#pause(Math.min(pauseMs, MAX_RETRY_MS));
+        await pause(this.#sender.row.host.context.clock, Math.min(pauseMs, MAX_RETRY_MS), this.#pauses);
       }
       this.#failing.delete(receiver);
       queue.delete(message);
@@ -130,16 +126,5 @@ export class OutboxDelivery {
     } finally {
       this.#slots.release();
     }
-  }
-
-  #pause(ms: number): Promise<unknown> {
-    return new Promise((resolve) => {
-      const end = () => {
-        timer.cancel();
-        resolve(this.#pauses.delete(timer));
-      };
-      const timer = this.#sender.row.host.context.clock.setTimer(end, ms);
-      this.#pauses.set(timer, end);
-    });
   }
 }

@@ -4,6 +4,7 @@ import { ABSENT_ENTITY, type EntityState } from '../../row/state.ts';
 import { viewedSnapshotOf } from '../../row/view.ts';
 import { withUnsent } from '../../row/waiting.ts';
 import type { RowView } from '../context.ts';
+import { pause } from './pause.ts';
 
 /** The most snapshots that are kept between two polls. A slower watcher skips the older ones. */
 const MAX_KEPT = 256;
@@ -61,7 +62,8 @@ export class Watchers {
     const newer = () => this.#recent?.flatMap(({ state }) => (state.revision > after ? state : [])) ?? [];
     // The recent states omit undone steps, but a client may have read one from the store.
     const hasSeenUndone = (this.#recent?.at(-1)?.state.revision ?? 0) < after && after < this.#latest.revision;
-    if (!hasSeenUndone && newer().length === 0) await this.#nextChange();
+    this.#polls ??= new Set();
+    if (!hasSeenUndone && newer().length === 0) await pause(this.#row.host.context.clock, LONG_POLL_MS, this.#polls);
     const states = hasSeenUndone ? [this.#latest] : newer();
     if (states.length === 0 && this.#isClosed) return UNLOADED;
     return { snapshots: states.map((state) => ((state.deletedAt ?? 0) > after ? null : this.#snapshotOf(state))) };
@@ -76,17 +78,6 @@ export class Watchers {
     const at = this.#row.host.context.clock.now();
     if (!this.isWatched) this.#recent = [{ state: this.#latest, at }];
     this.#polledAt = at;
-  }
-
-  #nextChange(): Promise<unknown> {
-    return new Promise((resolve) => {
-      const answer = () => {
-        timer.cancel();
-        resolve(this.#polls?.delete(answer));
-      };
-      const timer = this.#row.host.context.clock.setTimer(answer, LONG_POLL_MS);
-      this.#polls = (this.#polls ?? new Set()).add(answer);
-    });
   }
 
   #snapshotOf(state: EntityState): StoredSnapshot | null {

@@ -1,5 +1,4 @@
 import type { Timer } from '@synod/runtime';
-import { wallTime } from '@synod/runtime/internal/hosting';
 import type { EntityActivation } from '../turn/activation.ts';
 import type { OwnerContext } from '../context.ts';
 import { WAKE_AHEAD_MS } from '../../row/retention.ts';
@@ -35,7 +34,7 @@ export class ActiveEntities {
   /** Evicts an idle entity if the instance is full. Returns whether there is room for one more below `limit`. */
   makeRoom(limit: number): boolean {
     if (this.byRowId.size < this.#context.maxActive) return true;
-    const now = wallTime(this.#context.clock);
+    const now = this.#context.wallTime();
     for (let tries = 0; tries < EVICTION_TRIES; tries++) {
       const activation = this.#cursor?.next().value;
       if (!activation) this.#cursor = this.byRowId.values();
@@ -56,8 +55,8 @@ export class ActiveEntities {
   }
 
   #sweep(): void {
-    const { clock, idleMs } = this.#context;
-    const [now, until] = [clock.now(), wallTime(clock) + WAKE_AHEAD_MS];
+    const { clock, wallTime, idleMs } = this.#context;
+    const [now, until] = [clock.now(), wallTime() + WAKE_AHEAD_MS];
     let nextMs = idleMs;
     for (const activation of this.byRowId.values()) {
       const leftMs = activation.usedAt + idleMs - now;

@@ -1,7 +1,6 @@
 import { isSynodError } from '@synod/protocol';
-import { wallTime } from '@synod/runtime/internal/hosting';
 import { entityBusyError } from '../../errors.ts';
-import type { SpaceRules } from '../../full-disk.ts';
+import { worksWithoutSpace } from '../../full-disk.ts';
 import { rowIdOf, shardOfRow } from '../../ids.ts';
 import type { ShardServer } from '../../ownership.ts';
 import type { EntityBatch, EntityResult } from '../../requests.ts';
@@ -99,9 +98,9 @@ export class EntityServer implements ShardServer, ActivationHost {
   revalidate(): void {
     // Many entities may notice the same loss. They share one further pass.
     if (++this.#revalidations > 1) return;
-    const until = wallTime(this.context.clock) + WAKE_SCAN_MS;
+    const until = this.context.wallTime() + WAKE_SCAN_MS;
     const checks = [...this.#active.byRowId.values()].map((each) =>
-      each.isIdleUntil(until) ? each.close() : each.verify(),
+      each.isIdleUntil(until) ? each.close() : each.inTurn(() => each.entity.driver.confirm()),
     );
     this.#stalled.clear();
     this.#waker.rescan();
@@ -178,8 +177,8 @@ export class EntityServer implements ShardServer, ActivationHost {
     );
   }
 
-  spaceRulesOf(rowId: string): SpaceRules {
-    return this.#failures.spaceRulesOf(rowId);
+  lacksSpace(rowId: string): boolean {
+    return this.#failures.lacksSpace(rowId);
   }
 
   closed({ row, entity, wakeAt, isStalled }: EntityActivation, failure: unknown): void {
@@ -207,7 +206,8 @@ export class EntityServer implements ShardServer, ActivationHost {
     if (this.#pending[kind] >= maxPending)
       return { error: entityBusyError(`${maxPending} ${kind} at ${system.node} (maxPending)`) };
     const pause = this.#failures.resultFor(rowId);
-    if (pause && !requests.every(({ operation }) => this.spaceRulesOf(rowId).skipsPause(operation))) return pause;
+    if (pause && !requests.every(({ operation }) => this.lacksSpace(rowId) && worksWithoutSpace(operation)))
+      return pause;
     // Senders stay in memory while their messages are on the way, so their receivers get space beyond the limit.
     const activation =
       loaded ?? this.#activate(rowId, shard, requests[0]?.operation.sender ? 2 * maxActive : maxActive);

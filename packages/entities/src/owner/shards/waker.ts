@@ -1,6 +1,5 @@
 import { describeError } from '@synod/protocol/internal';
 import type { Timer } from '@synod/runtime';
-import { wallTime } from '@synod/runtime/internal/hosting';
 import { WAKE_AHEAD_MS, WAKE_SCAN_MS } from '../../row/retention.ts';
 import type { DueRow } from '../../store.ts';
 import type { OwnerContext } from '../context.ts';
@@ -83,11 +82,11 @@ export class EntityWaker {
   }
 
   #scheduleNext(): void {
-    const { clock } = this.#context;
+    const { clock, wallTime } = this.#context;
     const first = Math.min(this.#unfinished.from, this.#backlog.from, this.#timely.from);
     // The time of day can jump, unless the clock is virtual.
     const longestMs = 'advance' in clock ? FULL_SCAN_MS : WAKE_SCAN_MS;
-    this.#schedule(Math.max(WAKE_SCAN_MS, Math.min(longestMs, first - WAKE_AHEAD_MS - wallTime(clock))));
+    this.#schedule(Math.max(WAKE_SCAN_MS, Math.min(longestMs, first - WAKE_AHEAD_MS - wallTime())));
   }
 
   #schedule(ms: number): void {
@@ -99,8 +98,8 @@ export class EntityWaker {
   }
 
   #check(): void {
-    const { clock, leaseMs, historyMs } = this.#context;
-    const now = Math.ceil(wallTime(clock));
+    const { clock, wallTime, leaseMs, historyMs } = this.#context;
+    const now = Math.ceil(wallTime());
     this.#checkAt = Infinity;
     if (clock.now() >= this.#fullScanAt) {
       this.#backlogUntil = now;

@@ -1,6 +1,5 @@
 import { isSynodError, SynodError } from '@synod/protocol';
 import { describeError } from '@synod/protocol/internal';
-import { internalsOf } from '@synod/runtime/internal/hosting';
 import { entityStrandedError } from '../../errors.ts';
 import type { EntityOperation, NumberedRequest } from '../../requests.ts';
 import { WAKE_AHEAD_MS } from '../../row/retention.ts';
@@ -111,7 +110,7 @@ export class LoadedEntity {
       if (this.driver.isClosed || isSynodError(error, 'NAME_TAKEN')) throw error;
       if (row.state.actor?.snapshot.status === 'active') machine.park(error);
     });
-    if (isOverdue) await new Promise<void>(internalsOf(row.host.context.system).host.later);
+    if (isOverdue) await new Promise<void>(row.host.context.internals.host.later);
     if (row.state.isBusy) this.repeatedEffects = new WeakSet(machine.cell?.effects);
   }
 

@@ -48,10 +48,6 @@ export class EntityActivation {
     void this.#takeTurns(this.#load(remains));
   }
 
-  get isClosed(): boolean {
-    return this.entity.driver.isClosed;
-  }
-
   get isStalled(): boolean {
     return this.#delivery?.isStalled ?? false;
   }
@@ -102,16 +98,11 @@ export class EntityActivation {
     });
   }
 
-  /** Closes it if the store has another revision. */
-  verify(): Promise<unknown> {
-    return this.inTurn(() => this.entity.driver.confirm());
-  }
-
   /** Finishes the queued requests, stores the last steps, and closes. */
   drain(): Promise<void> {
     return new Promise((resolve) => {
       this.#onUnloaded = [...(this.#onUnloaded ?? []), resolve];
-      if (this.isClosed) resolve();
+      if (this.entity.driver.isClosed) resolve();
       this.entity.driver.send({ type: 'Drain' });
     });
   }
@@ -133,7 +124,7 @@ export class EntityActivation {
   unload(failure: unknown): void {
     this.entity.attempt?.close();
     this.#cleanUpTimer?.cancel();
-    this.#delivery?.close();
+    this.#delivery?.endPauses();
     this.#watchers.close();
     this.#host.closed(this, failure);
     const final = isSynodError(failure) && !isTransient(failure) && { error: failure };
@@ -146,7 +137,7 @@ export class EntityActivation {
   admitted(): void {
     void this.inTurn(() => this.entity.start());
     // A waiting `entity.undelivered` may be the harmful work, so it must run while the entity is watched.
-    this.#delivery?.retryNow();
+    this.#delivery?.endPauses();
   }
 
   /** `isLoaded`: an earlier owner may have tried the messages. */
@@ -158,7 +149,7 @@ export class EntityActivation {
     if (this.entity.attempt?.isOver === false) this.entity.attempt.progressed();
     for (const message of messages) {
       this.#delivery ??= new OutboxDelivery(
-        this,
+        this.entity.driver,
         (...rejection) =>
           new Promise((resolve) => this.inTurn(() => reportUndelivered(this.entity, ...rejection).then(resolve))),
       );

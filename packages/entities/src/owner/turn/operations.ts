@@ -1,12 +1,5 @@
 import { isSynodError, type Message, SynodError } from '@synod/protocol';
-import {
-  entityAnswerLostError,
-  entityDoneError,
-  entityExistsError,
-  entityNotFoundError,
-  entityParkedError,
-  entityTimeoutError,
-} from '../../errors.ts';
+import { entityDoneError, entityNotFoundError, entityParkedError, entityTimeoutError } from '../../errors.ts';
 import { hasKeptAnswers } from '../../releases/rows.ts';
 import type { NumberedRequest, StoredSnapshot } from '../../requests.ts';
 import { type EntityState, entityStatusOf, type OutboxMessage, storedSnapshotOf } from '../../row/state.ts';
@@ -56,7 +49,8 @@ export function performRequest(entity: LoadedEntity, work: QueuedWork, request: 
     machine.delete(request);
     return entity.driver.commit().then(() => null);
   }
-  if (row.state.actor && type === 'create') throw entityExistsError(row.label);
+  if (row.state.actor && type === 'create')
+    throw new SynodError('ENTITY_EXISTS', `The entity ${row.label} already exists; use getOrCreate, or another id.`);
   return row.state.actor ? undefined : entity.create(request).then(storedSnapshotOf);
 }
 
@@ -67,7 +61,10 @@ async function earlierAnswer({ row, driver }: LoadedEntity, { caller, sequence }
   if (!record || !hasKeptAnswers(record) || !state.actor) return undefined;
   const isLatest = record.revision === state.revision && record.applied.at(-1) === sequence;
   const kept = answers.find((each) => each.caller === caller && each.sequence === sequence)?.snapshot;
-  if (!isLatest && !kept) throw entityAnswerLostError(row.label);
+  if (!isLatest && !kept) {
+    const text = `The entity ${row.label} has applied the request, but the snapshot after it was lost; read the current one, and do not repeat the request without a key.`;
+    throw new SynodError('ENTITY_ANSWER_LOST', text, { definite: false });
+  }
   // Large answers are fetched in several tries, which need not each check that the store still has their step.
   if (row.host.context.clock.now() > driver.writer.confirmedAt + CONFIRMED_MS) await driver.confirm();
   return kept ?? storedSnapshotOf(state, record.outcome);

@@ -30,7 +30,7 @@ export async function prepareTurn(entity: LoadedEntity, turn: readonly QueuedWor
   if (type === 'delete' || entity.driver.isClosed || (entity.machine.isRunning && !isForMessage)) return undefined;
   if (entity.awaitsNewerOwner) return 'its shard is moving to a newer version.';
   if (type === 'send') return entity.start(isForMessage).then(() => entity.obstacle);
-  if (!entity.row.host.spaceRulesOf(entity.row.id).makesOptionalWrites && !isMigration) return undefined;
+  if (entity.row.host.lacksSpace(entity.row.id) && !isMigration) return undefined;
   await entity.startIfDue();
   await prepareRead(entity, type === 'watch');
   return isMigration ? entity.obstacle : undefined;
