@@ -1,7 +1,7 @@
 import type { Timer } from '@synod/runtime';
-import type { EntityActivation } from '../turn/activation.ts';
-import type { OwnerContext } from '../context.ts';
 import { WAKE_AHEAD_MS } from '../../row/retention.ts';
+import type { OwnerContext } from '../context.ts';
+import type { EntityActivation } from '../turn/activation.ts';
 
 /** How many entities a full instance examines to find an idle one. */
 const EVICTION_TRIES = 256;
