@@ -10,7 +10,7 @@ const leave = [{ guard: 'owesWrite', target: '#activation.inDoubt' }, { target: 
 
 const commit = [{ guard: 'hasWrites', target: 'committing' }, { target: 'acting' }] as const;
 
-/** The life of one entity on its owner. Nothing leaves the entity before its step is stored, or after it is undone. */
+/** The life of one entity on its owner. Effects run after the commit, and an undone step sends no messages. */
 export const activationMachine = activationRules.createMachine({
   id: 'activation',
   context: { token: 0, owesFence: false, undo: null, revision: null },
@@ -111,7 +111,7 @@ export const activationMachine = activationRules.createMachine({
             },
 
             undoing: {
-              description: 'Stores the state before the step. The refusal waits for that',
+              description: 'Stores the state before the step. The caller gets its error after that',
               entry: ['oweUndo', 'commitSteps'],
               on: { Committed: { target: 'acting', actions: 'clearUndo' }, Unknown: doubt, Close: doubt },
             },

@@ -33,8 +33,17 @@ export function checkDiskSpace(system: System): void {
 export const smallestFirst = (a: { readonly bytes?: number }, b: { readonly bytes?: number }): number =>
   (a.bytes ?? 0) - (b.bytes ?? 0);
 
-/** Whether a request skips the pause after a write that has failed for lack of space. */
-export const worksWithoutSpace = ({ type }: EntityOperation) => ['read', 'watch', 'poll', 'delete'].includes(type);
+/** What an owner does for an entity whose last write has failed with `error`. */
+export const spaceRulesAfter = (error: unknown) => ({
+  /** Whether it repeats undos, stores the errors of promises, and fires timers before a read. Reads would fail with those writes. */
+  makesOptionalWrites: !isFullError(error),
+  /** Whether a request skips the pause after the failure. */
+  skipsPause: ({ type }: EntityOperation) => isFullError(error) && ['read', 'watch', 'poll', 'delete'].includes(type),
+  /** Whether the write of a request takes the place of a fence. */
+  replacesFence: (operation?: EntityOperation) => isFullError(error) && operation?.type === 'delete',
+});
+
+export type SpaceRules = ReturnType<typeof spaceRulesAfter>;
 
 /** Whether a write only lets records expire. It may replace the oldest remaining one. */
 const isExpiry = ({ from = 0, put }: HistoryWrite): boolean =>

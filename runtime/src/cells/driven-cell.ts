@@ -14,7 +14,7 @@ import type { ActorJournal, JournalReceipt } from './journal.ts';
 import type { CellOptions } from './types.ts';
 
 export interface CellDriver extends Pick<ActorJournal, 'ownAddress' | 'isLeaving' | 'read' | 'matches'> {
-  /** Must pass the step to `prepare`, store it, call `runEffects` if it has any, and then `finish`. */
+  /** Must pass the step to `prepare`, store it, call `runEffects` if it has any, and then `finish`. A failed step goes to `undo`. */
   take?(step: ActorStep): void;
 }
 
@@ -59,7 +59,7 @@ export class DrivenCell extends ActorCell {
     this.host.started(this.name);
   }
 
-  /** Call `remove` if it throws, or rejects `spawn`. Without `spawn`, a failed step leads to restarts. */
+  /** If this throws or `spawn` is rejected, call `remove`. Without `spawn`, a failed step leads to restarts. */
   takeFirst(spawn?: StepCause['spawn']): ActorStep {
     if (this.hasEnded) throw actorEndedError(this.address);
     const record = this.#driver.read();
@@ -89,7 +89,7 @@ export class DrivenCell extends ActorCell {
     return new ActorStep(this.live?.runEffects(step.transaction) ?? new StepTransaction(), cause, step);
   }
 
-  /** Returns the result of `store`, if the step must be stored. A step that has a `failure` afterwards goes to `undo`. */
+  /** Passes the saved step to `store` if it must be stored, and shows it to the actor's subscribers. It may make the step fail. */
   prepare<T>(step: ActorStep, store: (step: ActorStep) => T | undefined): T | undefined {
     const { transaction, receipt } = step;
     const { live } = this;
@@ -120,7 +120,7 @@ export class DrivenCell extends ActorCell {
     return stored;
   }
 
-  /** Sends the outputs and the answer of a step that is stored and stays. */
+  /** Answers the caller, and sends the outputs if the step has succeeded. Call it after the commit. */
   finish(step: ActorStep): void {
     if (this.#isKilled) return (step.receipt ?? step.cause.spawn)?.reject(notStoredError());
     if (step.hasEffects) this.settle(step.transaction, step.isStart);

@@ -1,6 +1,7 @@
 import type { OwnershipTable } from '@synod/machines/internal/shard-ownership';
 import type { EventObject } from 'xstate';
 import type { BatchedTable } from '../batched-table.ts';
+import type { SpaceRules } from '../full-disk.ts';
 import type { EntityOperation, StoredSnapshots } from '../requests.ts';
 import type { KeptAnswer } from '../row/answers.ts';
 import type { Outbox } from '../row/outbox.ts';
@@ -42,8 +43,7 @@ export interface EntityHost {
   mayRepeat(caller: string, sequence: number): boolean;
   /** Whether a write of a row that is not stored yet may name a page. */
   mayNamePage(rowId: string, pageId: string): boolean;
-  /** Whether a row's last write has found no space. Optional writes are then omitted, or reads would fail with them. */
-  lacksSpace(rowId: string): boolean;
+  spaceRulesOf(rowId: string): SpaceRules;
 }
 
 /** The owner's copy of a row, for code that does not change it. */

@@ -144,14 +144,14 @@ export class CachedRow implements RowView {
     this.damage = undefined;
   }
 
-  /** Stores a loaded row again, or a blank one if there was none. */
+  /** Queues a write of the loaded row, or of a blank one if there was none. */
   rewrite(stored: EntityRow | undefined): void {
     // A store may return a Buffer, which no transport accepts.
     if (stored) this.#addWrite({ ...stored, status: this.status, data: new Uint8Array(stored.data) });
     else this.note({ expiresAt: this.#expiry });
   }
 
-  /** Deletes the row, and any records that its entity has left behind. */
+  /** Queues the deletion of the row, and of any records that its entity has left behind. */
   delete(): void {
     if (this.state.history) this.#deleteRecords(this.state.history.next);
     this.state = ABSENT_ENTITY;

@@ -59,7 +59,7 @@ export class RowWriter implements PendingWrite {
     return row;
   }
 
-  /** Rejects if the store has a revision that this writer has left behind, or does not reach by `settle`. */
+  /** Rejects if the store has lost a write, or is still ahead once `settle` has waited for the own commits. */
   async compare(settle: () => Promise<void>): Promise<void> {
     const least = this.revision;
     const stored = (await this.#row.host.context.table.load(this.id))?.revision ?? 0;

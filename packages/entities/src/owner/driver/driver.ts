@@ -18,7 +18,7 @@ const CLOSED: SnapshotFrom<typeof activationMachine> = engine.initial(undefined)
 
 type Waiters = readonly (() => void)[] | undefined;
 
-function resume(waiters: Waiters): undefined {
+function resolveAll(waiters: Waiters): undefined {
   if (waiters) for (const resolve of waiters) resolve();
 }
 
@@ -38,7 +38,7 @@ export interface DriverListener {
   unload(failure: unknown): void;
 }
 
-/** Runs the chart of one activation, and performs its commands. Once the entity has left memory, its promises never settle. */
+/** Runs the chart of one activation, and performs its commands. `commit` and `confirm` never settle after the unload. */
 export class Driver implements WriteListener {
   readonly row: CachedRow;
   readonly writer: RowWriter;
@@ -149,7 +149,7 @@ export class Driver implements WriteListener {
       case 'compareRevision':
         return void this.#compare().catch((error: unknown) => this.send({ type: 'Close' }, error));
       case 'answerUnchanged':
-        this.#confirming = resume(this.#confirming);
+        this.#confirming = resolveAll(this.#confirming);
         return undefined;
       case 'rewriteRow':
         row.rewrite(detail as EntityRow | undefined);
@@ -173,10 +173,10 @@ export class Driver implements WriteListener {
     const { row } = this;
     const stored = await this.writer.load();
     await row.adopt(stored);
-    const lacksSpace = row.host.lacksSpace(row.id);
-    const revision = row.damage || lacksSpace ? null : row.state.revision;
+    const space = row.host.spaceRulesOf(row.id);
+    const revision = row.damage || !space.makesOptionalWrites ? null : row.state.revision;
     const isMislabelled = !!stored && stored.status !== row.status;
-    const isDeletionOnFullDisk = lacksSpace && this.#listener.firstOperation?.type === 'delete';
+    const isDeletionOnFullDisk = space.replacesFence(this.#listener.firstOperation);
     this.#isParked = row.state.error !== null;
     this.send({ type: 'Loaded', revision, isMislabelled, isDeletionOnFullDisk }, stored);
   }
@@ -204,7 +204,7 @@ export class Driver implements WriteListener {
 
   #carryOut(): ActivationEvent {
     const undo = this.#machine.carryOut();
-    if (!this.isClosed) this.#current = resume(this.#current);
+    if (!this.isClosed) this.#current = resolveAll(this.#current);
     if (!undo) return { type: 'Acted', isParked: this.#isParked };
     this.#undo = undo;
     return { type: 'ActionThrew', revision: undo.before.revision + 1 };

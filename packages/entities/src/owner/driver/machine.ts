@@ -55,7 +55,7 @@ export class EntityMachine implements CellDriver {
     return this.cell?.promises ?? [];
   }
 
-  /** A promise with a near deadline must start now. */
+  /** Whether new promises are left to the next owner. One with a near deadline must start now. */
   get isLeaving(): boolean {
     const { host, location, state, now } = this.#row;
     return host.isLeaving(location.shard) && firstTimerOf(state) > now + 3 * host.context.handOverMs;

@@ -1,6 +1,6 @@
 import { isSynodError } from '@synod/protocol';
 import { entityBusyError } from '../../errors.ts';
-import { worksWithoutSpace } from '../../full-disk.ts';
+import type { SpaceRules } from '../../full-disk.ts';
 import { rowIdOf, shardOfRow } from '../../ids.ts';
 import type { ShardServer } from '../../ownership.ts';
 import type { EntityBatch, EntityResult } from '../../requests.ts';
@@ -177,8 +177,8 @@ export class EntityServer implements ShardServer, ActivationHost {
     );
   }
 
-  lacksSpace(rowId: string): boolean {
-    return this.#failures.lacksSpace(rowId);
+  spaceRulesOf(rowId: string): SpaceRules {
+    return this.#failures.spaceRulesOf(rowId);
   }
 
   closed({ row, entity, wakeAt, isStalled }: EntityActivation, failure: unknown): void {
@@ -206,8 +206,7 @@ export class EntityServer implements ShardServer, ActivationHost {
     if (this.#pending[kind] >= maxPending)
       return { error: entityBusyError(`${maxPending} ${kind} at ${system.node} (maxPending)`) };
     const pause = this.#failures.resultFor(rowId);
-    if (pause && !requests.every(({ operation }) => this.lacksSpace(rowId) && worksWithoutSpace(operation)))
-      return pause;
+    if (pause && !requests.every(({ operation }) => this.spaceRulesOf(rowId).skipsPause(operation))) return pause;
     // Senders stay in memory while their messages are on the way, so their receivers get space beyond the limit.
     const activation =
       loaded ?? this.#activate(rowId, shard, requests[0]?.operation.sender ? 2 * maxActive : maxActive);

@@ -1,7 +1,7 @@
 import type { Clock, Timer } from '@synod/runtime';
 import { wallTime } from '@synod/runtime/internal/hosting';
-import type { RowLocation } from '../context.ts';
 import { WAKE_AHEAD_MS, WAKE_SCAN_MS } from '../../row/retention.ts';
+import type { RowLocation } from '../context.ts';
 
 /** The longest time that a stalled sender stays out of memory, in milliseconds. */
 const STALLED_MS = 30_000;

@@ -1,6 +1,6 @@
 import { isSynodError, type SynodError } from '@synod/protocol';
 import type { Clock, Timer } from '@synod/runtime';
-import { isFullError } from '../../full-disk.ts';
+import { type SpaceRules, spaceRulesAfter } from '../../full-disk.ts';
 import type { EntityResult } from '../../requests.ts';
 import type { RowLocation } from '../context.ts';
 
@@ -47,8 +47,8 @@ export class StoreFailures {
     return this.#failures.has(id);
   }
 
-  lacksSpace(id: string): boolean {
-    return isFullError(this.#failures.get(id)?.error);
+  spaceRulesOf(id: string): SpaceRules {
+    return spaceRulesAfter(this.#failures.get(id)?.error);
   }
 
   /** The result for a request that arrives during a pause. */

@@ -58,7 +58,7 @@ export function noteOfFailure(
   const failedRequests = request && withFailedRequest(row.state, request, now);
   // A step that has to wait for space is tried again.
   const isRecorded = row.isRecording && !isSynodError(error, 'ENTITY_BUSY') && (!request || !!failedRequests);
-  const isCounted = cause?.kind === 'result' && !row.host.lacksSpace(row.id);
+  const isCounted = cause?.kind === 'result' && row.host.spaceRulesOf(row.id).makesOptionalWrites;
   if (!row.state.actor || !(isRecorded || isCounted)) return undefined;
   const change: Partial<EntityState> = {
     ...(isRecorded && failedRequests && { failedRequests }),

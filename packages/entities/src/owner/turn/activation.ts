@@ -157,8 +157,8 @@ export class EntityActivation {
     }
   }
 
-  #enqueue(work: QueuedWork, isTaken = this.entity.driver.takesWork): void {
-    if (!isTaken) return work.settle(MOVING);
+  #enqueue(work: QueuedWork, isAccepted = this.entity.driver.takesWork): void {
+    if (!isAccepted) return work.settle(MOVING);
     this.#queue.push(work);
     if (this.#turn) return;
     this.#turn = NO_WORK;

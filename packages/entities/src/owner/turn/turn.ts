@@ -26,11 +26,12 @@ export async function prepareTurn(entity: LoadedEntity, turn: readonly QueuedWor
   };
   await Promise.all(turn.map(lookUp));
   const isForMessage = turn.some(isRepeatedMessage);
-  const { type = 'delete', isMigration } = turn[0]?.request?.operation ?? {};
-  if (type === 'delete' || entity.driver.isClosed || (entity.machine.isRunning && !isForMessage)) return undefined;
+  const { type, isMigration } = turn[0]?.request?.operation ?? {};
+  if (!type || type === 'delete' || entity.driver.isClosed) return undefined;
+  if (entity.machine.isRunning && !isForMessage) return undefined;
   if (entity.awaitsNewerOwner) return 'its shard is moving to a newer version.';
   if (type === 'send') return entity.start(isForMessage).then(() => entity.obstacle);
-  if (entity.row.host.lacksSpace(entity.row.id) && !isMigration) return undefined;
+  if (!entity.row.host.spaceRulesOf(entity.row.id).makesOptionalWrites && !isMigration) return undefined;
   await entity.startIfDue();
   await prepareRead(entity, type === 'watch');
   return isMigration ? entity.obstacle : undefined;
@@ -50,8 +51,8 @@ export async function performWork(entity: LoadedEntity, work: QueuedWork, watche
     failure = { error };
   }
   await (work.isFresh || !request ? driver.commit() : driver.confirm());
-  const { type = 'delete', sender } = request?.operation ?? {};
-  const current = failure || sender || type === 'delete' ? null : watchers.read(type === 'watch');
+  const { type, sender } = request?.operation ?? {};
+  const current = failure || !request || sender || type === 'delete' ? null : watchers.read(type === 'watch');
   const outcome = type === 'send' ? receipt?.outcome : undefined;
   work.settle(failure ?? { snapshots: [current && { ...current, outcome }] });
 }
