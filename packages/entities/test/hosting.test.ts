@@ -5,6 +5,7 @@
 import { receivedAt, senderOf, sendToActor } from '@synod/protocol';
 import { describe, expect, it, vi } from 'vitest';
 import { type AnyEventObject, assign, createMachine, emit, fromCallback, fromPromise, log, sendTo } from 'xstate';
+import { sendToEntity } from '../src/index.ts';
 import { TestInstances } from './instances.ts';
 
 const ADDRESS = 'job/1@a';
@@ -286,4 +287,28 @@ it('promises that settle at once finish before an event that is already waiting'
   await test.settle(job.create());
   const answers = await test.settle(Promise.all([job.send({ type: 'GO' }), job.send({ type: 'GO' })]));
   expect(answers.map(({ value }) => value)).toEqual(['a', 'e']);
+});
+
+it('the answer to an event with an action omits the messages of the next event', async () => {
+  const test = new TestInstances();
+  const on = { ACT: { actions: () => {} }, TELL: { actions: sendToEntity('job', '2', { type: 'ACT' }) } };
+  const job = (await test.open('a', createMachine({ id: 'job', on }))).get('1');
+  await test.settle(job.create());
+  const answers = await test.settle(Promise.all([job.send({ type: 'ACT' }), job.send({ type: 'TELL' })]));
+  expect(answers.map(({ waiting }) => waiting?.unsent)).toEqual([0, 1]);
+});
+
+it('a refusal does not wait for the undo of the next event', async () => {
+  const test = new TestInstances();
+  const fail = () => expect.fail('broken');
+  const blockStore = () => {
+    test.storeFault = () => 'hangs';
+  };
+  const on = { REFUSE: { actions: assign(fail) }, UNDO: { actions: [blockStore, fail] } };
+  const machine = createMachine({ id: 'job', context: {}, on });
+  const job = (await test.open('a', machine)).get('1');
+  await test.settle(job.create());
+  test.storeFault = (_, method) => (method === 'commit' ? 'slow' : undefined);
+  const [refused] = await test.settle(Promise.allSettled([job.send({ type: 'REFUSE' }), job.send({ type: 'UNDO' })]));
+  expect(refused).toMatchObject({ reason: { code: 'EVENT_REFUSED', definite: true } });
 });

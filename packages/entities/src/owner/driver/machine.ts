@@ -191,7 +191,9 @@ export class EntityMachine implements CellDriver {
     const request = (effects.receipt as StepCause | undefined)?.request;
     const note = !cell.hasEnded && effects.failure && noteOfFailure(row, effects.failure, request, row.now);
     if (note) row.note(note.change, undo ? undefined : note.reason);
-    this.#stage(new Step(row, effects));
+    // Only an undo delays the refusal.
+    this.#stage(new Step(row, undo ? effects : undefined));
+    if (!undo) cell.finish(effects);
     if (cell.isParked) this.park(cell.failure?.error);
     this.take(restart);
   }

@@ -3,6 +3,7 @@ import { entityDoneError, entityNotFoundError, entityParkedError, entityTimeoutE
 import { hasKeptAnswers } from '../../releases/rows.ts';
 import type { NumberedRequest, StoredSnapshot } from '../../requests.ts';
 import { type EntityState, entityStatusOf, type OutboxMessage, storedSnapshotOf } from '../../row/state.ts';
+import { withUnsent } from '../../row/waiting.ts';
 import { unpackArgument } from '../../values.ts';
 import type { CachedRow } from '../commit/cached-row.ts';
 import { isFinalRejection } from '../outputs/delivery.ts';
@@ -51,7 +52,8 @@ export function performRequest(entity: LoadedEntity, work: QueuedWork, request: 
   }
   if (row.state.actor && type === 'create')
     throw new SynodError('ENTITY_EXISTS', `The entity ${row.label} already exists; use getOrCreate, or another id.`);
-  return row.state.actor ? undefined : entity.create(request).then(storedSnapshotOf);
+  if (row.state.actor) return undefined;
+  return entity.create(request).then((state) => withUnsent(storedSnapshotOf(state), row.outbox));
 }
 
 /** The snapshot for an instance that repeats an applied request. */
@@ -67,7 +69,7 @@ async function earlierAnswer({ row, driver }: LoadedEntity, { caller, sequence }
   }
   // Large answers are fetched in several tries, which need not each check that the store still has their step.
   if (row.host.context.clock.now() > driver.writer.confirmedAt + CONFIRMED_MS) await driver.confirm();
-  return kept ?? storedSnapshotOf(state, record.outcome);
+  return withUnsent(kept ?? storedSnapshotOf(state, record.outcome), row.outbox);
 }
 
 async function receive(entity: LoadedEntity, request: NumberedRequest, isAlone: boolean): Promise<null> {
@@ -96,7 +98,7 @@ function send({ row, machine }: LoadedEntity, event: Message, origin: Partial<St
     if (!machine.isRunning) throw inactiveError(row) ?? new SynodError('ACTOR_UNKNOWN', `${row.label} has stopped.`);
     const { request, undelivered } = origin;
     const by = request?.operation.by && unpackArgument(request.operation.by);
-    const resolve = () => answer(storedSnapshotOf(cause.state as EntityState, cause.outcome));
+    const resolve = () => answer(withUnsent(storedSnapshotOf(cause.state as EntityState, cause.outcome), row.outbox));
     const reject = (error: unknown) => fail(isSynodError(error) ? errorOfEvent(row, error) : error);
     const cause: StepCause = { request, undelivered, by, state: undefined, outcome: undefined, resolve, reject };
     machine.cell?.dispatch(event, cause, isAlone);

@@ -1,6 +1,5 @@
 import { isSynodError } from '@synod/protocol';
 import type { EntityResult } from '../../requests.ts';
-import { withUnsent } from '../../row/waiting.ts';
 import { findReceipt } from '../commit/side-rows.ts';
 import type { Watchers } from '../outputs/watchers.ts';
 import type { LoadedEntity } from '../start/loaded-entity.ts';
@@ -39,13 +38,13 @@ export async function prepareTurn(entity: LoadedEntity, turn: readonly QueuedWor
 
 /** Carries out a request or a task, and answers it. It rejects if the entity must leave memory. */
 export async function performWork(entity: LoadedEntity, work: QueuedWork, watchers: Watchers): Promise<void> {
-  const { row, driver } = entity;
+  const { driver } = entity;
   const { request, receipt } = work;
   let failure: EntityResult | undefined;
   work.hasBegun = true;
   try {
     const own = request ? await performRequest(entity, work, request) : void (await work.task?.());
-    if (own !== undefined) return work.settle({ snapshots: [withUnsent(own, row.outbox)] });
+    if (own !== undefined) return work.settle({ snapshots: [own] });
   } catch (error) {
     if (!request || !isSynodError(error) || isTransient(error)) throw error;
     failure = { error };
