@@ -122,8 +122,9 @@ class Reader {
     if (tag < 0xa0 || tag >= 0xc0) throw malformed('has a key that is not text');
     const length = tag & 0x1f;
     this.#pass(length);
-    const slot =
-      (tag * 61 + (bytes[start + (length >> 1)] as number) * 29 + (bytes[start + length] as number) * 7) & 1_023;
+    // Each byte counts, because the node names in a vector clock may differ in only one.
+    let slot = tag;
+    for (let index = 1; index <= length; index++) slot = (slot * 37 + (bytes[start + index] as number)) & 1_023;
     let same = 0;
     while (same <= length && KEY_BYTES[32 * slot + same] === bytes[start + same]) same++;
     if (same <= length) {

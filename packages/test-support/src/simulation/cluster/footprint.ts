@@ -1,5 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
 import { getHeapSnapshot } from 'node:v8';
+import { packValue, unpackValue } from '@synod/runtime/wire';
 import { SILENCE_PERIODS } from './bounds.ts';
 import type { Deployment } from './deployment.ts';
 import { clusterOf } from './workloads/membership.ts';
@@ -37,6 +38,8 @@ export async function checkTraffic(deployment: Deployment): Promise<void> {
 export async function checkMemory(deployment: Deployment): Promise<void> {
   // Callbacks on the real event loop refer to stopped systems.
   await setImmediate();
+  // The decoder caches 1,024 recent keys. These keys replace them all.
+  unpackValue(packValue(Object.fromEntries(Array.from({ length: 10_000 }, (_, index) => [`k${index}`, 0]))));
   const found = new Set<string>();
   for await (const chunk of getHeapSnapshot()) collectGone(deployment, chunk.toString('latin1'), found);
   for (const each of deployment.running.values()) for (const { node } of clusterOf(each).gone) found.delete(node);
