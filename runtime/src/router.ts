@@ -200,8 +200,11 @@ export class MessageRouter {
     const definite =
       detail === WITHDRAWN ? delivery?.isUnsent === true : reason !== 'unreachable' && !delivery?.hasLeft;
     const isSecondTab = detail.startsWith(TOKEN_IN_USE_CODE) && !delivery?.hasLeft;
-    const error = isSecondTab ? tokenInUseError(node) : new SynodError('MESSAGE_UNDELIVERED', text, { definite });
-    if (nodeOf(from) === node && asks.fail(from, error)) return;
+    // An error's stack is slow to capture, and no request waits for most messages.
+    if (asks.deliveryAt(from)) {
+      const error = isSecondTab ? tokenInUseError(node) : new SynodError('MESSAGE_UNDELIVERED', text, { definite });
+      if (asks.fail(from, error)) return;
+    }
     if (isLossLogged(to) && detail !== WITHDRAWN) reporter.lostOnTheWay(reason, envelope, detail);
   }
 }
