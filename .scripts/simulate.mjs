@@ -40,6 +40,8 @@ if (!SIMULATIONS.includes(simulation))
   refuse(`Unknown simulation "${simulation}"; use one of: ${SIMULATIONS.join(', ')}.`);
 const files = values.mutant === undefined ? new Map() : await mutatedFiles(simulation, values.mutant);
 if (!existsSync(join(root, 'node_modules/rolldown'))) await bootstrap({ site: false });
+// The other simulations become empty modules, which saves bundling them.
+for (const other of SIMULATIONS.filter((each) => each !== simulation)) files.set(join(SOURCES, other, 'run.ts'), '');
 const { build } = await import('rolldown');
 await mkdir(CACHE, { recursive: true });
 const dir = await mkdtemp(join(CACHE, 'simulation-'));
