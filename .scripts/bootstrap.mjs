@@ -82,7 +82,7 @@ export async function buildElements() {
     whenStale('elements', inputs, outputs, "building the inspector's elements", async () => {
       const args = ['build', 'inspector/elements', '--logLevel', 'warn'];
       await run('inspector/node_modules/.bin/vite', args, { quiet: true, env: { NODE_ENV: 'production' } });
-      await run('tsc', ['-p', 'inspector/elements'], { quiet: true });
+      await run('tsc', ['-p', 'inspector/elements', '--checkers', '1'], { quiet: true });
     }),
   );
 }

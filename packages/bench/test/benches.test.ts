@@ -21,9 +21,7 @@ async function bench(name: string, ...args: string[]) {
 
 describe('npm run bench', { tags: 'exhaustive' }, () => {
   beforeAll(async () => {
-    await run(process.execPath, [join(root, 'node_modules/typescript/bin/tsc'), '-p', 'packages/bench'], {
-      cwd: root,
-    });
+    await run(join(root, 'node_modules/.bin/tsc'), ['-p', 'packages/bench', '--checkers', '1'], { cwd: root });
   });
 
   it('testgen runs both tools on one machine, and reports what @xstate/graph rejects', async () => {

@@ -32,8 +32,13 @@ const WRONG_CALL = `// @ts-expect-error: the types come from the schemas
 export const wrong = (): Promise<string> => client.call.add({ a: 1, b: 2 });
 `;
 
-/** arethetypeswrong reads the list of all files to find out whether a directory exists. That would be most of its time. */
-const CACHE_OF_DIRECTORIES = `import { Package } from '@arethetypeswrong/core';
+/** Without these caches, arethetypeswrong lists all files for each directory, and parses `package.json` for each file. */
+const ATTW_CACHES = `import { Package } from '@arethetypeswrong/core';
+import { CompilerHostWrapper } from './node_modules/@arethetypeswrong/core/dist/internal/multiCompilerHost.js';
+const { createCompilerHost } = CompilerHostWrapper.prototype;
+CompilerHostWrapper.prototype.createCompilerHost = function (...args) {
+  return { ...createCompilerHost.apply(this, args), getModuleResolutionCache: () => this.normalModuleResolutionCache };
+};
 const [{ directoryExists }, answers] = [Package.prototype, new Map()];
 Package.prototype.directoryExists = function (path) {
   if (!answers.has(path)) answers.set(path, directoryExists.call(this, path));
@@ -163,7 +168,7 @@ describe('a new project', { tags: 'exhaustive', timeout: 1_800_000 }, () => {
     const [, worker] = /id="synod-worker">([^<]*)/.exec(await readFile(join(folder, 'page.html'), 'utf8')) ?? [];
     expect(worker?.length).toBeGreaterThan(400_000);
     // Type-check with TypeScript 7 and 5, including all declaration files.
-    expect(await runInCleanShell(folder, 'node_modules/typescript7/bin/tsc', '--noEmit')).toBe('');
+    expect(await runInCleanShell(folder, 'node_modules/typescript7/bin/tsc', '--noEmit', '--checkers', '1')).toBe('');
     expect(await runInCleanShell(folder, 'node_modules/typescript/bin/tsc')).toBe('');
     await startCommand([], undefined, folder, join(folder, 'example.js')).saw(/n3 follows raft@n\d/);
     expect(await runInCleanShell(folder, 'node', 'calls.js')).toBe('3\n');
@@ -240,7 +245,7 @@ describe('a new project', { tags: 'exhaustive', timeout: 1_800_000 }, () => {
     await writeFile(join(folder, 'package.json'), '{}');
     await runInCleanShell(folder, 'npm', 'install', '--no-audit', 'publint@0.3', '@arethetypeswrong/cli@0.18');
     expect(await runInCleanShell(folder, 'node_modules/.bin/publint', file)).toMatch(/All good/);
-    await writeFile(join(folder, 'cache.mjs'), CACHE_OF_DIRECTORIES);
+    await writeFile(join(folder, 'cache.mjs'), ATTW_CACHES);
     const attw = ['node_modules/.bin/attw', file, '--profile', 'esm-only'];
     expect(await runInCleanShell(folder, 'node', '--import', './cache.mjs', ...attw)).toContain('"synod/runtime"');
   });

@@ -41,7 +41,7 @@ it('a program written against an earlier version compiles and runs, and no expor
   const config = { extends: file('../../../tsconfig.base.json'), compilerOptions, files: ['names.ts', 'program.ts'] };
   await writeFile(join(directory, 'tsconfig.json'), JSON.stringify(config));
   const tsc = file('../../../node_modules/typescript/bin/tsc');
-  const errors = await run(process.execPath, [tsc, '-p', directory]).then(
+  const errors = await run(process.execPath, [tsc, '-p', directory, '--checkers', '1']).then(
     () => '',
     ({ stdout }: { readonly stdout: string }) => stdout,
   );

@@ -32,6 +32,7 @@ const COMPILER = [
   ],
   ...['--module', 'esnext', '--moduleResolution', 'bundler', '--target', 'es2023', '--jsx', 'react-jsx'],
   ...['--lib', 'es2023,esnext.disposable,dom,dom.iterable', '--types', 'node', '--typeRoots', join(MODULES, '@types')],
+  ...['--checkers', '1'],
 ];
 
 /** Returns the environment without Vitest's variables. */

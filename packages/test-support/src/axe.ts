@@ -4,7 +4,7 @@ import type { Page } from 'playwright-core';
 import { expect } from 'vitest';
 
 interface Axe {
-  run(): Promise<{ readonly violations: readonly { id: string; nodes: readonly { html: string }[] }[] }>;
+  run(options: object): Promise<{ readonly violations: readonly { id: string; nodes: readonly { html: string }[] }[] }>;
 }
 
 /** Expects no axe-core violations. Waits for animations first, because a colour that is fading in fails the contrast check. */
@@ -14,7 +14,10 @@ export const expectAccessible = (page: Page, message = 'axe') =>
 async function objectionsTo(page: Page): Promise<readonly string[]> {
   if (!(await page.evaluate(() => 'axe' in window)))
     await page.evaluate(await readFile(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8'));
-  const { violations } = await page.evaluate(() => (window as unknown as { axe: Axe }).axe.run());
+  // All rules run, but axe does not describe each element that passes.
+  const { violations } = await page.evaluate(() =>
+    (window as unknown as { axe: Axe }).axe.run({ resultTypes: ['violations'] }),
+  );
   const found = violations.flatMap(({ id, nodes }) => nodes.map(({ html }) => `${id}: ${html.slice(0, 200)}`));
   // Lines of text in a drawing look separated, but the DOM has no whitespace between them.
   return found.filter((each) => !each.startsWith('label-content-name-mismatch: <g '));

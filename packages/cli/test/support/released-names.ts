@@ -32,10 +32,9 @@ const typesUsing = ({ path, kind, names }: Line): string[] =>
 export async function typeErrors(app: string, condition: string, lines: readonly Line[]): Promise<string> {
   const types = [...new Set(lines.flatMap(typesUsing))];
   await writeFile(join(app, 'names.ts'), types.map((type, at) => `export type T${at} = ${type};\n`).join(''));
-  const flags = `--ignoreConfig --noEmit --strict --module nodenext --types node --customConditions ${condition}`.split(
-    ' ',
-  );
-  return runInCleanShell(app, 'node_modules/typescript7/bin/tsc', ...flags, 'names.ts').catch(({ stdout, message }) =>
+  const flags = `--ignoreConfig --noEmit --strict --module nodenext --types node --customConditions ${condition}`;
+  const args = [...flags.split(' '), '--checkers', '1', 'names.ts'];
+  return runInCleanShell(app, 'node_modules/typescript7/bin/tsc', ...args).catch(({ stdout, message }) =>
     String(stdout || message).replace(/^names\.ts\((\d+),\d+\)/gm, (_, line) => `${types[line - 1]}`),
   );
 }

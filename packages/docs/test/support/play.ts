@@ -26,7 +26,7 @@ export async function typeErrors(folder: string, files: readonly string[], optio
     ...options,
   };
   await writeFile(join(folder, 'tsconfig.snippets.json'), JSON.stringify({ compilerOptions, files }));
-  const compiler = shell(folder, 'tsc -p tsconfig.snippets.json');
+  const compiler = shell(folder, 'tsc -p tsconfig.snippets.json --checkers 1');
   await compiler.status;
   return compiler.output.split(/\n(?! )/).filter(Boolean);
 }

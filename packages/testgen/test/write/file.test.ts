@@ -68,7 +68,7 @@ describe('a generated file', () => {
     const tests = await run(join(ROOT, 'node_modules/.bin/vitest'), ['run', '--root', folder, '--reporter=json'], {
       cwd: folder,
     });
-    const types = await run(join(ROOT, 'node_modules/.bin/tsc'), ['-p', folder], { cwd: folder });
+    const types = await run(join(ROOT, 'node_modules/.bin/tsc'), ['-p', folder, '--checkers', '1'], { cwd: folder });
     const { numPassedTests, numTotalTests } = JSON.parse(tests.stdout) as Record<string, number>;
     expect([numPassedTests, types.stdout]).toEqual([numTotalTests, '']);
     expect(numPassedTests).toBe(shop().tests.length);

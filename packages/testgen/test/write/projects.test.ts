@@ -101,7 +101,7 @@ describe("generated files in a user's project", { tags: 'exhaustive' }, () => {
   });
 
   it.each(Object.keys(PROJECTS))('pass tsc with the configuration %s', (name) => {
-    expect(run('tsc', '-b', name)).toMatchObject({ status: 0, stdout: '' });
+    expect(run('tsc', '-b', name, '--checkers', '1')).toMatchObject({ status: 0, stdout: '' });
   });
 
   it('run', () => {
