@@ -1,6 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
 import { getHeapSnapshot } from 'node:v8';
-import { packValue, unpackValue } from '@synod/runtime/wire';
+import { packValue, unpackValue } from '@synod/runtime/internal/wire';
 import { SILENCE_PERIODS } from './bounds.ts';
 import type { Deployment } from './deployment.ts';
 import { clusterOf } from './workloads/membership.ts';
