@@ -15,7 +15,7 @@ export type ActivationEvent =
   | { readonly type: 'Activate'; readonly token: number }
   | {
       readonly type: 'Loaded';
-      /** The number of the entity's last step. Null if no undo can be stored. */
+      /** The number of the entity's last step. Null if no undo is owed, or none can be stored. */
       readonly revision: number | null;
       /** Whether the row's column `status` differs from its data. */
       readonly isMislabelled: boolean;

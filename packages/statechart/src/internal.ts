@@ -99,6 +99,7 @@ export type { CallView, LogView, ProtocolView, QuorumView, RequestView, StoryVie
 export { nextRandom, type RandomState, seedFrom } from './random.ts';
 export { applyRuleEffects, type Effects, rulesFor } from './rules.ts';
 export { callerOf, inputForTrace, inputFromTrace, receivedAt, senderOf, withCaller, withSender } from './sender.ts';
+export { shareSteps } from './shared-steps.ts';
 export type { TakenTransitions } from './step.ts';
 export { checkSupported, isXState4, isXState6, refuseXState6, xstate4Error, xstate6Error } from './supported.ts';
 export { VirtualTimers } from './virtual-timers.ts';

@@ -60,6 +60,7 @@ export abstract class ActorCell extends Cell implements ActorHost {
   protected readonly name = actorOf(this.address);
   protected isStopping = false;
   readonly #options: CellOptions;
+  readonly #hostFields: boolean;
   readonly #policy: SavePolicy;
   #isAudited = true;
   /** The number of events from effects that wait in the mailbox. Later ones must not overtake them. */
@@ -68,16 +69,13 @@ export abstract class ActorCell extends Cell implements ActorHost {
   constructor(host: CellHost, address: Address, machine: AnyStateMachine, options: CellOptions) {
     super(host, address, bareProtocol(machine), options.persist === true, options);
     this.#options = options;
+    this.#hostFields = options.hostFields !== false;
     this.#policy = SavePolicy.of(host, machine);
   }
 
   /** XState's system of the machine, while it runs. */
   get system(): object | undefined {
     return this.live?.root.system;
-  }
-
-  get #hostFields(): boolean {
-    return this.#options.hostFields !== false;
   }
 
   /** Takes a step, and has it stored or undone. */

@@ -23,7 +23,7 @@ export function promisesOf(
   failures: PromiseFailures = NONE,
   parents: readonly string[] = NONE,
 ): EntityWaiting['promises'] {
-  if (status !== 'active') return NONE;
+  if (status !== 'active' || Object.keys(children).length === 0) return NONE;
   return Object.entries(children).flatMap(([key, { id: own = key, src, snapshot }]) => {
     if (snapshot?.historyValue) return promisesOf(snapshot, failures, [...parents, own]);
     // An actor with effects stores its input, so that it can start again.

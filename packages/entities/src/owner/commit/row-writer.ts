@@ -29,6 +29,8 @@ export interface WriteListener {
   send(outcome: { type: 'Committed' | 'Refused' | 'Unknown' }, error?: unknown): void;
 }
 
+const COMMITTED = Object.freeze({ type: 'Committed' });
+
 const outdated = () =>
   storeUnavailableError('another instance has taken the entity over, or the store has lost a write.');
 
@@ -106,7 +108,7 @@ export class RowWriter implements PendingWrite {
     if (writes.length > 0) return this.write();
     this.#commit = undefined;
     if (unusedPages?.length) void Promise.allSettled(unusedPages.map((id) => writeSideRow(this.#row, id, null)));
-    this.#listener.send({ type: 'Committed' });
+    this.#listener.send(COMMITTED);
   }
 
   failed(error: unknown): void {

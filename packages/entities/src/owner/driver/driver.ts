@@ -4,6 +4,7 @@ import {
   activationMachine,
 } from '@synod/machines/internal/entity-activation';
 import { compile } from '@synod/statechart';
+import { shareSteps } from '@synod/statechart/internal';
 import type { SnapshotFrom } from 'xstate';
 import type { EntityOperation } from '../../requests.ts';
 import type { KeptAnswer } from '../../row/answers.ts';
@@ -14,6 +15,9 @@ import { type StepUndo, undoStep } from '../step/step.ts';
 import type { EntityMachine } from './machine.ts';
 
 const engine = compile(activationMachine);
+const stepChart = shareSteps(engine);
+const STEPPED = Object.freeze({ type: 'Stepped', hasWrites: true });
+const ACTED = Object.freeze({ type: 'Acted', isParked: false });
 const CLOSED: SnapshotFrom<typeof activationMachine> = engine.initial(undefined).snapshot;
 
 type Waiters = readonly (() => void)[] | undefined;
@@ -121,7 +125,7 @@ export class Driver implements WriteListener {
   send(event: ActivationEvent | undefined, detail?: unknown): void {
     try {
       for (let next = event; next && !this.isClosed; ) {
-        const { snapshot, effects } = engine.step(this.#chart, next);
+        const { snapshot, effects } = stepChart(this.#chart, next);
         this.#chart = snapshot;
         if (!snapshot.context.undo) this.#undo = undefined;
         next = undefined;
@@ -174,7 +178,7 @@ export class Driver implements WriteListener {
     const stored = await this.writer.load();
     await row.adopt(stored);
     const space = row.host.spaceRulesOf(row.id);
-    const revision = row.damage || !space.makesOptionalWrites ? null : row.state.revision;
+    const revision = this.#undo && !row.damage && space.makesOptionalWrites ? row.state.revision : null;
     const isMislabelled = !!stored && stored.status !== row.status;
     const isDeletionOnFullDisk = space.replacesFence(this.#listener.firstOperation);
     this.#isParked = row.state.error !== null;
@@ -187,11 +191,11 @@ export class Driver implements WriteListener {
   }
 
   #takeSteps(): ActivationEvent | undefined {
-    const { hasWrites } = this.row;
     this.isIdle = !this.#hasWork;
     if (this.isIdle) return undefined;
-    if (!hasWrites) this.#seal();
-    return { type: 'Stepped', hasWrites };
+    if (this.row.hasWrites) return STEPPED;
+    this.#seal();
+    return { ...STEPPED, hasWrites: false };
   }
 
   /** Later steps belong to the next commit. */
@@ -205,7 +209,7 @@ export class Driver implements WriteListener {
   #carryOut(): ActivationEvent {
     const undo = this.#machine.carryOut();
     if (!this.isClosed) this.#current = resolveAll(this.#current);
-    if (!undo) return { type: 'Acted', isParked: this.#isParked };
+    if (!undo) return this.#isParked ? { ...ACTED, isParked: true } : ACTED;
     this.#undo = undo;
     return { type: 'ActionThrew', revision: undo.before.revision + 1 };
   }

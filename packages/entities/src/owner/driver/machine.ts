@@ -145,9 +145,9 @@ export class EntityMachine implements CellDriver {
 
   /** Runs the effects of the stored steps, and finishes them. Returns the undo that it has added if an action threw. */
   carryOut(): StepUndo | undefined {
-    const stored = this.#committing?.splice(0);
+    const stored = this.#committing;
     this.#committing = undefined;
-    for (const step of stored ?? []) {
+    for (let step = stored?.shift(); step; step = stored?.shift()) {
       if (step.effects?.hasEffects) this.take(this.cell?.runEffects(step.effects), step);
       else this.#finish(step);
     }
@@ -165,7 +165,7 @@ export class EntityMachine implements CellDriver {
     const cause: StepCause | undefined = effects.receipt ?? this.starting;
     const outcome = effects.causes[0]?.outcome;
     if (cause && !cause.state) cause.outcome = outcome && (outcome.taken || outcome.guards);
-    const messages = outboxMessagesOf(effects.outputs, row.host, row.state.revision + 1);
+    const messages = effects.outputs.length ? outboxMessagesOf(effects.outputs, row.host, row.state.revision + 1) : [];
     const step = machineStep(row, { effects, cause, messages, migrated: this.#migrated }, row.now);
     this.#stage(step);
     if (cause) cause.state = step.state;
