@@ -188,7 +188,9 @@ module.exports = {
       name: 'no-compatibility-files',
       comment: "deprecated names are for users' programs; an entry re-exports them, and nothing imports them",
       severity: 'error',
-      from: { pathNot: '/fixtures/released/|/(index|portable|browser|publisher|deprecated)[.]ts$' },
+      from: {
+        pathNot: '/fixtures/released/|/(index|portable|browser|publisher|deprecated|journaled-cell[.]test)[.]ts$',
+      },
       to: { path: 'deprecated[.]ts$' },
     },
     {
