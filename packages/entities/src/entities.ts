@@ -140,5 +140,6 @@ async function startInstance(settings: EntitySettings, opened: EntityTable): Pro
     value: () => storedEntities(table, name, settings.redact),
   });
   partsOfEntities.set(api, { owner, server, calls });
+  if (settings.isHost) server.waker.open();
   return { api, leave };
 }

@@ -312,3 +312,17 @@ it('a refusal does not wait for the undo of the next event', async () => {
   const [refused] = await test.settle(Promise.allSettled([job.send({ type: 'REFUSE' }), job.send({ type: 'UNDO' })]));
   expect(refused).toMatchObject({ reason: { code: 'EVENT_REFUSED', definite: true } });
 });
+
+it('an overdue timer that sends a message does not fail during a slow start of its instance', async () => {
+  const test = new TestInstances();
+  let [updates, tries] = [0, 0];
+  const idle = { after: { 1000: { guard: () => ++tries > 0, actions: sendToEntity('job', '1', { type: 'HELLO' }) } } };
+  const machine = createMachine({ id: 'job', initial: 'idle', states: { idle } });
+  await test.settle((await test.open('a', machine)).get('1').create());
+  await test.shutdown('a');
+  await test.clock.advance(5_000);
+  test.storeFault = (_, method) => (method === 'updateOwnership' && ++updates === 2 ? 'hangs' : undefined);
+  await test.open('a', machine, { leaseMs: 1_000 });
+  await test.clock.advance(5_000);
+  expect(tries).toBe(1);
+});

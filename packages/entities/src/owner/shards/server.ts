@@ -6,9 +6,9 @@ import type { ShardServer } from '../../ownership.ts';
 import type { EntityBatch, EntityResult } from '../../requests.ts';
 import { WAKE_SCAN_MS } from '../../row/retention.ts';
 import type { DueRow } from '../../store.ts';
-import type { OwnerContext } from '../context.ts';
+import type { EntityHost, OwnerContext } from '../context.ts';
 import type { Remains } from '../driver/driver.ts';
-import { type ActivationHost, EntityActivation } from '../turn/activation.ts';
+import { EntityActivation } from '../turn/activation.ts';
 import { ActiveEntities } from './active-entities.ts';
 import { finishPromises, unloadEntities } from './hand-over.ts';
 import { StalledSenders } from './stalled-senders.ts';
@@ -22,14 +22,14 @@ const BACKLOG_HOLD_MS = 10_000;
 const MAX_CALLERS = 1_024;
 
 /** Runs the entities of the shards that this instance owns. */
-export class EntityServer implements ShardServer, ActivationHost {
+export class EntityServer implements ShardServer, EntityHost {
   readonly context: OwnerContext;
   /** The entities that have left memory in doubt or after a failure, by row id. */
   readonly #remains = new Map<string, Remains & { readonly shard: number }>();
   /** The fencing token of each shard that it serves. */
   readonly #tokens = new Map<number, number>();
   readonly #active: ActiveEntities;
-  readonly #waker: EntityWaker;
+  readonly waker: EntityWaker;
   readonly #pending = { requests: 0, polls: 0 };
   readonly #failures: StoreFailures;
   readonly #stalled: StalledSenders;
@@ -45,7 +45,7 @@ export class EntityServer implements ShardServer, ActivationHost {
     this.#active = new ActiveEntities(context);
     this.#failures = new StoreFailures(context.clock, (row) => this.wake(row) !== undefined);
     this.#stalled = new StalledSenders(context.clock, (row) => this.wake(row) ?? this.wakeBy(0));
-    this.#waker = new EntityWaker(context, this);
+    this.waker = new EntityWaker(context, this);
   }
 
   get shards(): readonly number[] {
@@ -91,8 +91,7 @@ export class EntityServer implements ShardServer, ActivationHost {
   wake({ id, shard }: Pick<DueRow, 'id' | 'shard'>, revision = 0, isBacklog = false): Promise<unknown> | undefined {
     if (!this.serves(shard) || (this.#stalled.has(id) && !this.#active.byRowId.has(id))) return Promise.resolve();
     const activation = this.#active.byRowId.get(id) ?? this.#activate(id, shard, this.context.maxActive);
-    const woken = activation?.wake(revision);
-    return isBacklog && activation ? woken?.then(() => this.#awaitPromises(activation)) : woken;
+    return activation?.wake(revision).then(() => (isBacklog ? this.#awaitPromises(activation) : undefined));
   }
 
   revalidate(): void {
@@ -103,7 +102,7 @@ export class EntityServer implements ShardServer, ActivationHost {
       each.isIdleUntil(until) ? each.close() : each.inTurn(() => each.entity.driver.confirm()),
     );
     this.#stalled.clear();
-    this.#waker.rescan();
+    this.waker.rescan();
     void Promise.all(checks).then(() => {
       const isRepeated = this.#revalidations > 1;
       this.#revalidations = 0;
@@ -117,7 +116,7 @@ export class EntityServer implements ShardServer, ActivationHost {
     this.#leaving.delete(shard);
     this.#stalled.clear();
     for (const [id, remains] of [...this.#remains]) if (remains.shard === shard) void this.wake({ id, shard });
-    this.#waker.rescan();
+    this.waker.rescan();
   }
 
   /** One of the two waits of a hand-over. */
@@ -151,7 +150,7 @@ export class EntityServer implements ShardServer, ActivationHost {
   close(): void {
     this.#tokens.clear();
     this.#active.close();
-    this.#waker.close();
+    this.waker.close();
     this.#failures.close();
     this.#stalled.clear();
   }
@@ -161,7 +160,7 @@ export class EntityServer implements ShardServer, ActivationHost {
   }
 
   wakeBy(time: number | null): void {
-    if (time !== null) this.#waker.wakeBy(time);
+    if (time !== null) this.waker.wakeBy(time);
   }
 
   mayRepeat(caller: string, sequence: number): boolean {

@@ -54,12 +54,17 @@ export class EntityWaker {
   #fullScanAt = Infinity;
   /** The time of day of the last full scan. All timers that were due then are backlog. */
   #backlogUntil = 0;
-  #isClosed = false;
+  #isClosed = true;
 
   constructor(context: OwnerContext, target: WakeTarget) {
     this.#context = context;
     this.#target = target;
-    this.#schedule(WAKE_SCAN_MS);
+  }
+
+  /** Call it once the instance has started, because steps need its ownership table. */
+  open(): void {
+    this.#isClosed = false;
+    this.rescan();
   }
 
   /** Scans all rows that are due. */

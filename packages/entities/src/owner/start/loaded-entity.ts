@@ -11,10 +11,8 @@ import { EntityMachine, type MachineListener } from '../driver/machine.ts';
 import type { StepCause } from '../step/step.ts';
 import { Attempt } from './attempt.ts';
 
-interface EntityListener extends MachineListener, DriverListener {
-  /** Called when the entity may leave quarantine. The listener calls `start` in a turn. */
-  admitted(): void;
-}
+/** `admitted` is called when the entity may leave quarantine. The listener then calls `start` in a turn. */
+type EntityListener = MachineListener & DriverListener & { admitted(): void };
 
 /** An entity in memory. It decides when the machine starts; a read alone does not need it. Call its methods in a turn. */
 export class LoadedEntity {

@@ -21,9 +21,7 @@ import { hasKey, isTransient, performWork, prepareTurn } from './turn.ts';
 const MOVING: EntityResult = { retry: 'its shard is moving.', definite: true };
 const NO_WORK: readonly QueuedWork[] = [];
 
-export interface ActivationHost extends EntityHost {
-  closed(activation: EntityActivation, failure: unknown): void;
-}
+type ActivationHost = EntityHost & { closed(activation: EntityActivation, failure: unknown): void };
 
 /** An entity on its owner. It queues requests and tasks, and handles them in groups called turns. */
 export class EntityActivation {
