@@ -162,8 +162,11 @@ async function resolveBlocked(bank: Bank, servers: Servers): Promise<void> {
 /** The teller dies for good after it has counted the votes. Only `b` has heard of the result. */
 async function loseTeller(bank: Bank, servers: Servers, protocol: string): Promise<void> {
   const earlier = await bank.request('earlier', HELD, 'teller');
-  /** `status` waits for the node's disk. By the next request, the node has sent the messages that waited for it too. */
-  const flush = (node: string) => bank.fetch(node, `/status/${earlier?.id}`).then(() => bank.inDoubt(node));
+  /** `status` waits for the node's disk. Messages that waited too leave within two further turns of its event loop. */
+  const flush = async (node: string) => {
+    await bank.fetch(node, `/status/${earlier?.id}`);
+    for (let turn = 0; turn < 3; turn++) await bank.inDoubt(node);
+  };
   const held = await hold(bank, servers, 'held-last');
   await bank.kill('a');
   if (protocol === 'two-phase') {
@@ -178,9 +181,11 @@ async function loseTeller(bank: Bank, servers: Servers, protocol: string): Promi
     bank.signal('teller', 'SIGCONT');
     await reaches(bank, 'teller', held.id, /^preCommit/);
     await flush('teller');
-    await bank.kill('teller');
+    // A kill resets the connection, which may discard a message that `b` has not read.
+    bank.signal('teller', 'SIGSTOP');
     bank.signal('b', 'SIGCONT');
     await reaches(bank, 'b', held.id, /^preCommit/);
+    await bank.kill('teller');
   }
   expect(await preparedAs(servers.a)).toBe(held.gid);
   await bank.start('a');
