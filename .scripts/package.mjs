@@ -34,6 +34,15 @@ const withRelativeInternals = (text, file, all) =>
  */
 const forOlderXState = (text) => text.replaceAll(/(, import\("xstate"\)\.MetaObject)+>/g, '>');
 
+/** Indents declarations with tabs. Blanks the names of modules in chunks, because their source maps have them. */
+function shortened(text, file) {
+  if (file.endsWith('.chunk.js')) return text.replace(/^\/\/ [\w/-]+\/src\/[\w/.-]+\.ts$/gm, '');
+  if (!file.endsWith('.d.ts')) return text;
+  return text
+    .replace(/^\/\/# sourceMappingURL=.*\n?/m, '')
+    .replace(/^(?: {4})+/gm, (spaces) => '\t'.repeat(spaces.length / 4));
+}
+
 /** The published packages, with their folders in the workspace and in `.package`. */
 const parts = async () =>
   (await publishedPackages()).map((part) => ({ ...part, to: `${OUT}/${part.manifest.name.slice('@synod/'.length)}` }));
@@ -53,10 +62,7 @@ export async function assemble() {
   for (const file of await filesBelow(OUT)) {
     if (!/\.(js|ts)$/.test(file)) continue;
     const text = await readFile(join(root, file), 'utf8');
-    const changed = publicName(withRelativeInternals(forOlderXState(text), file, all)).replace(
-      /^\/\/# sourceMappingURL=.*\.d\.ts\.map\n?/m,
-      '',
-    );
+    const changed = shortened(publicName(withRelativeInternals(forOlderXState(text), file, all)), file);
     if (changed !== text) await writeFile(join(root, file), changed);
   }
   await shareElk(join(root, OUT, 'inspector/dist'));
