@@ -1,4 +1,5 @@
-import { assign, emit, setup } from 'xstate';
+import { assign, emit } from '@synod/protocol/internal';
+import { setup } from 'xstate';
 
 export interface ActivationContext {
   /** The fencing token of the entity's shard. */

@@ -1,6 +1,6 @@
 import { replacing } from '@synod/protocol';
-import { compile, type Mutant } from '@synod/protocol/internal';
-import { type AnyStateMachine, assign, raise } from 'xstate';
+import { assign, compile, type Mutant, raise } from '@synod/protocol/internal';
+import type { AnyStateMachine } from 'xstate';
 import { activationMachine } from '../activation.ts';
 import type { ActivationContext } from '../rules.ts';
 import { driving } from './owner.ts';
