@@ -33,7 +33,7 @@ export function checkDiskSpace(system: System): void {
 export const smallestFirst = (a: { readonly bytes?: number }, b: { readonly bytes?: number }): number =>
   (a.bytes ?? 0) - (b.bytes ?? 0);
 
-/** What an owner does for an entity whose last write has failed with `error`. */
+/** The owner's rules for an entity whose last write has failed with `error`. */
 export const spaceRulesAfter = (error: unknown) => ({
   /** Whether it repeats undos, stores the errors of promises, and fires timers before a read. Reads would fail with those writes. */
   makesOptionalWrites: !isFullError(error),

@@ -1,6 +1,6 @@
 /** @module-tag slow */
 
-// What an entity's machine gets from the system that hosts it. The snapshots record the behaviour of 0.4.0.
+// Tests the trace, address and restarts of an entity's machine. The snapshots record the behaviour of 0.4.0.
 
 import { receivedAt, senderOf, sendToActor } from '@synod/protocol';
 import { describe, expect, it, vi } from 'vitest';

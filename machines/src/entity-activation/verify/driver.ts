@@ -15,7 +15,7 @@ export interface ModelStep {
 /** After one of these steps, the machine waits until the step is carried out. */
 const WITH_EFFECTS = ['throw', 'undo', 'chain', 'further step'];
 
-/** What an owner keeps only while the entity is in memory. */
+/** The state that an owner keeps only while the entity is in memory. */
 const UNLOADED = {
   /** The last known revision of the row, and the entity with all its steps, stored or not. */
   copy: NO_ROW,

@@ -26,7 +26,7 @@ function resolveAll(waiters: Waiters): undefined {
   if (waiters) for (const resolve of waiters) resolve();
 }
 
-/** What an entity that has left memory passes on to its next activation. */
+/** The state that an unloaded entity passes on to its next activation. */
 export interface Remains {
   readonly chart: typeof CLOSED;
   readonly undo: StepUndo | undefined;

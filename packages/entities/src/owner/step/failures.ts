@@ -47,7 +47,7 @@ function withFailedRequest(
   return [...others.slice(1 - MAX_FAILED_REQUESTS), [caller, sequence, now]];
 }
 
-/** What a row stores of a failed step: its record, and the error of a promise whose result has caused it. */
+/** The row's change after a failed step: its record, and the error of a promise whose result has caused it. */
 export function noteOfFailure(
   row: RowView,
   failure: JournalFailure,
