@@ -220,7 +220,7 @@ export abstract class Cell {
     if (verdict.directive === 'restart') {
       this.phase = 'backingOff';
       this.release();
-      writer.outbox.whenEmpty(() => host.clock.setTimer(() => void this.#restart(verdict.attempt), verdict.delayMs));
+      this.whenStored(() => host.clock.setTimer(() => void this.#restart(verdict.attempt), verdict.delayMs));
     } else if (verdict.directive === 'park') {
       this.failure = { error };
       this.#halt('parked');
@@ -233,6 +233,11 @@ export abstract class Cell {
       this.#end(describeError(error));
       if (verdict.directive === 'escalate') host.escalate(error);
     });
+  }
+
+  /** Calls `callback` once the steps so far are stored. */
+  protected whenStored(callback: () => void): void {
+    this.writer.outbox.whenEmpty(callback);
   }
 
   protected reportCrash(error: unknown, directive: Directive): void {

@@ -96,6 +96,19 @@ describe('during slow commits', () => {
     expect((await world.settle(entity.send({ type: 'PAY' }))).value).toBe('paid');
   });
 
+  it('the delay of a restart begins when the undo is stored', async () => {
+    const start = vi.fn();
+    const fail = vi.fn().mockImplementationOnce(() => {
+      throw new Error('once');
+    });
+    await world.create({ invoke: { src: fromCallback(start) }, after: { 50: { actions: [count, () => fail()] } } });
+    world.delayMs.commit = 1_000;
+    await world.clock.advance(2_060);
+    expect([fail.mock.calls.length, start.mock.calls.length]).toEqual([1, 1]);
+    await world.clock.advance(3_000);
+    expect(start).toHaveBeenCalledTimes(2);
+  });
+
   it('a repeating timer keeps its rate', async () => {
     const { entity } = await world.create({
       initial: 'ticking',

@@ -16,6 +16,7 @@ import type { CellOptions } from './types.ts';
 export interface CellDriver extends Pick<ActorJournal, 'ownAddress' | 'isLeaving' | 'read' | 'matches'> {
   /** Must pass the step to `prepare`, store it, call `runEffects` if it has any, and then `finish`. A failed step goes to `undo`. */
   take?(step: ActorStep): void;
+  whenStored?(callback: () => void): void;
 }
 
 /** Gives a machine an address, a trace and a supervisor, and hands its steps to a driver. System snapshots leave it out. */
@@ -213,6 +214,11 @@ export class DrivenCell extends ActorCell {
       if (waiting.receipt) waiting.receipt.reject(this.#restarting);
       else this.post(waiting);
     }
+  }
+
+  protected override whenStored(callback: () => void): void {
+    if (this.#driver.whenStored) this.#driver.whenStored(callback);
+    else super.whenStored(callback);
   }
 
   /** The driver reports that the actor is parked. */

@@ -71,11 +71,11 @@ export class EntityMachine implements CellDriver {
 
   /** Resolves when no promise that passes `test` runs any more. */
   settled(test: (promise: object) => boolean): Promise<void> {
-    return new Promise((resolve) => {
-      const check = () => void (this.promises.some(test) || resolve(void this.#waiters?.delete(check)));
-      this.#waiters = (this.#waiters ?? new Set()).add(check);
-      check();
-    });
+    return new Promise((resolve) => this.#when(() => !this.promises.some(test), resolve));
+  }
+
+  whenStored(callback: () => void): void {
+    this.#when(() => [this.#ready, this.#committing].flat().every((step) => !step || step.kind === 'note'), callback);
   }
 
   /** Creates or restores the machine. If work in progress fails again, the machine restarts, and `cause` is not rejected. */
@@ -206,6 +206,12 @@ export class EntityMachine implements CellDriver {
     this.#listener.publish(step);
     for (const output of effects?.outputs ?? [])
       if (output.kind === 'emit') host.context.emit(idOfRow(id), output.event);
+  }
+
+  #when(isMet: () => boolean, callback: () => void): void {
+    const check = () => void (isMet() && this.#waiters?.delete(check) && callback());
+    this.#waiters = (this.#waiters ?? new Set()).add(check);
+    check();
   }
 
   #checkWaiters(): void {
