@@ -40,6 +40,12 @@ export const activationMachine = activationRules.createMachine({
             description: 'A full disk may refuse the fence, but takes a deletion, which fences too',
           },
           { guard: 'mustRewrite', target: 'fencing', actions: 'noteRevision' },
+          {
+            guard: 'isDeposed',
+            target: 'open.queue.draining',
+            actions: 'keepFirstRequest',
+            description: 'The current owner may have a write in flight, so this one answers only a read',
+          },
           { target: 'loaded', actions: 'noteRevision' },
         ],
         Refused: leave,

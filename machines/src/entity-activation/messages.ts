@@ -22,13 +22,13 @@ export const answer = v.strictObject({
   steps: v.pipe(v.array(v.string()), v.readonly()),
 });
 
-/** Load: owner → store (rows). A load needs no token. */
-export const load = v.strictObject({ type: v.literal('Load'), call: count });
+/** Load: owner → store (rows). */
+export const load = v.strictObject({ type: v.literal('Load'), call: count, token: count });
 
 /** Commit: owner → store (rows). */
 export const commit = v.strictObject({ type: v.literal('Commit'), call: count, token: count, row });
 
-/** Result: store → owner (rows). Only a successful load has a `row`. */
+/** Result: store → owner (rows). Only a load has a `row`. Under an outdated token, it is also `refused`. */
 export const result = v.strictObject({
   type: v.literal('Result'),
   call: count,

@@ -21,6 +21,8 @@ export type ActivationEvent =
       /** Whether the row's column `status` differs from its data. */
       readonly isMislabelled: boolean;
       readonly isDeletionOnFullDisk: boolean;
+      /** Whether the shard has another token. Such a load is `Refused`, unless it is for a read. */
+      readonly isDeposed: boolean;
     }
   /** Without `hasWrites`, the steps have only effects. */
   | { readonly type: 'Stepped'; readonly hasWrites: boolean }
@@ -60,6 +62,7 @@ export const activationRules = setup({
   guards: {
     mayOnlyDelete: ({ context, event }) => context.owesFence && event.type === 'Loaded' && event.isDeletionOnFullDisk,
     mustRewrite: ({ context, event }) => context.owesFence || (event.type === 'Loaded' && event.isMislabelled),
+    isDeposed: ({ event }) => event.type === 'Loaded' && event.isDeposed,
     // With a later token, an owner in between may have acknowledged the step.
     mustRepeatUndo: ({ context: { undo, token, revision } }) =>
       undo?.revision === revision && (token === undo.token || token === undo.token + 1),

@@ -5,7 +5,7 @@ import { Batcher } from './batcher.ts';
 import { storeUnavailableError } from './errors.ts';
 import { isFullError } from './full-disk.ts';
 import type { EntitySettings } from './settings.ts';
-import { type EntityRow, type EntityTable, type EntityWrite, MAX_ROW_BYTES } from './store.ts';
+import { type EntityRow, type EntityTable, type EntityWrite, type LoadCheck, MAX_ROW_BYTES } from './store.ts';
 
 /** The shortest time limit of a call to a store that names none, in milliseconds. */
 const MIN_CALL_MS = 5_000;
@@ -22,8 +22,17 @@ const FIRST_LOAD_ROWS = 16;
 /** Space in a commit for the id and the details of its last row. */
 const COLUMNS_BYTES = 12_000;
 
+type Standing = Parameters<LoadCheck['found']>[0];
+
+/** The owner of a row. Before its load resolves, it learns the token of its shard, if the store tells that. */
+export interface LoadingOwner {
+  readonly shard: number;
+  found(token: number | undefined): void;
+}
+
 interface PendingLoad {
   readonly id: string;
+  readonly owner: LoadingOwner | undefined;
   resolve(row: EntityRow | undefined): void;
   reject(error: unknown): void;
 }
@@ -121,8 +130,8 @@ export class BatchedTable {
     return (this.#table.history ?? this.#table.search) !== undefined && this.#table.limitation?.() === undefined;
   }
 
-  load(id: string): Promise<EntityRow | undefined> {
-    return new Promise((resolve, reject) => this.#loads.add({ id, resolve, reject }));
+  load(id: string, owner?: LoadingOwner): Promise<EntityRow | undefined> {
+    return new Promise((resolve, reject) => this.#loads.add({ id, owner, resolve, reject }));
   }
 
   write(write: PendingWrite): void {
@@ -178,7 +187,11 @@ export class BatchedTable {
   async #load(loads: readonly PendingLoad[], lane: string): Promise<void> {
     const ids = [...new Set(loads.map(({ id }) => id))];
     const postponed = new Set<string>();
-    const rows = await this.call((table) => table.load(ids, (id) => postponed.add(id)), lane).catch((error) => {
+    const shards = [...new Set(loads.flatMap(({ owner }) => owner?.shard ?? []))];
+    let standing: Standing | undefined;
+    const check: LoadCheck = { shards, found: (found) => (standing = found) };
+    const read = (table: EntityTable) => table.load(ids, (id) => postponed.add(id), check);
+    const rows = await this.call(read, lane).catch((error) => {
       // Larger batches keep the calls of an outage few. If the size was the cause, the split loads correct it.
       if (ids.length > 1) this.#loadRows = Math.min(MAX_ROWS, 2 * this.#loadRows);
       throw error;
@@ -188,6 +201,7 @@ export class BatchedTable {
     const fitting = ((ids.length - postponed.size) * MAX_ROW_BYTES) / bytes;
     this.#loadRows = Math.min(MAX_ROWS, fitting, Math.max(this.#loadRows, 4 * loads.length));
     const byId = new Map(rows.map((row) => [row.id, row]));
+    if (standing) for (const { owner } of loads) owner?.found(standing.tokens[shards.indexOf(owner.shard)]);
     for (const load of loads)
       if (postponed.has(load.id)) this.#loads.add(load);
       else load.resolve(byId.get(load.id));

@@ -61,3 +61,6 @@ export const historyUnsupportedError = () =>
     'ENTITY_UNSUPPORTED',
     'This store cannot keep a history of entities; give its tables the method history.',
   );
+
+export const outdatedError = (): SynodError =>
+  storeUnavailableError('another instance has taken the entity over, or the store has lost a write.');

@@ -139,6 +139,12 @@ export type StorePart =
   | { readonly type: 'rows'; readonly rows: readonly EntityRow[] }
   | { readonly type: 'history'; readonly records: readonly (HistoryRow & { readonly id: string })[] };
 
+/** Asks for the tokens of some shards, as of a load or later. An owner whose token is outdated serves only reads. */
+export interface LoadCheck {
+  readonly shards: readonly number[];
+  found(standing: { readonly tokens: readonly (number | undefined)[] }): void;
+}
+
 /** The stored entities of one name. All calls are linearizable. A call that rejects may still take effect. */
 export interface EntityTable {
   /** The number of shards with which the table was created. */
@@ -151,7 +157,7 @@ export interface EntityTable {
    */
   updateOwnership(update: OwnershipUpdate): Promise<OwnershipTable>;
   /** Returns the rows that exist, in any order. To keep a result small, it may pass all but one of the ids to `postpone` instead. */
-  load(ids: readonly string[], postpone?: (id: string) => void): Promise<readonly EntityRow[]>;
+  load(ids: readonly string[], postpone?: (id: string) => void, check?: LoadCheck): Promise<readonly EntityRow[]>;
   /** Stores writes of distinct ids durably, and returns the ids of those whose conditions did not hold. At most 512 writes and 2 MiB. */
   commit(writes: readonly EntityWrite[]): Promise<readonly string[]>;
   /** Pages are in the order of `wakeAt`. Only the last one has fewer rows than `limit`. */

@@ -93,12 +93,15 @@ it('an owner that was deposed without knowing it neither reads nor writes its ol
   await test.tables.get('journal')?.updateOwnership({ member: member as never, evict: [member as never], assign: [] });
   test.storeFault = (node, method) => (node === 'a' && method === 'updateOwnership' ? 'hangs' : undefined);
   const b = await test.open('b', journalMachine);
-  for (const id of ['read', 'write']) await test.settle(b.get(id).send({ type: 'NOTE', note: 'new' }));
+  for (const id of ['read', 'write']) await test.settle(b.get(id).send({ type: 'NOTE', note: 'new' }, { key: 'k' }));
   expect(a.status().shards).toBe(16);
   expect(await notesOf(test, a.get('read'))).toEqual(['new']);
   await expect(
     test.settle(a.get('write').send({ type: 'NOTE', note: 'old' }, { timeoutMs: 1_000 })),
   ).rejects.toMatchObject({ code: 'ENTITY_TIMEOUT' });
+  // The current owner could still undo a step whose key is in the row.
+  const repeated = a.get('read').send({ type: 'NOTE', note: 'new' }, { key: 'k', timeoutMs: 1_000 });
+  await expect(test.settle(repeated)).rejects.toMatchObject({ code: 'ENTITY_TIMEOUT' });
   expect(await notesOf(test, b.get('write'))).toEqual(['new']);
 });
 

@@ -88,8 +88,8 @@ export class TestInstances extends VirtualTime {
       this.tables.set(name, table);
       const methods = (['updateOwnership', 'load', 'commit', 'due', 'list', 'history'] as const).map((method) => [
         method,
-        async (argument: never) => {
-          const [fault, call] = [this.storeFault(node, method), () => table[method]?.(argument)];
+        async (...values: [never]) => {
+          const [fault, call] = [this.storeFault(node, method), () => table[method]?.(...values)];
           if (method === 'commit') this.commits++;
           await (fault === 'hangs' ? new Promise(() => {}) : this.sleep(1));
           if (fault === 'slow') return this.sleep(300).then(async () => call());

@@ -102,21 +102,22 @@ export class ChartDriver implements Record<ActivationCommand, () => void> {
   }
 
   /** `row` is null if the load has failed. */
-  loaded(row: ModelRow | null): void {
+  loaded(row: ModelRow | null, isDeposed = false): void {
     const { owner } = this;
     const { comparison, isDiskFull, queue } = owner;
     if (comparison && 'least' in comparison) {
       owner.comparison = null;
-      if (!row || row.revision < comparison.least) return this.tell({ type: 'Close' });
+      if (!row || isDeposed || row.revision < comparison.least) return this.tell({ type: 'Close' });
       owner.comparison = { stored: row.revision };
       return this.#awaitCommit('comparison');
     }
     owner.awaits = null;
-    if (!row) return this.tell({ type: 'Refused' });
+    if (!row || (isDeposed && queue[0]?.id !== 'read')) return this.tell({ type: 'Refused' });
     owner.copy = { ...row, isMislabelled: false };
     this.tell({
       type: 'Loaded',
       revision: isDiskFull ? null : row.entity.revision,
+      isDeposed,
       isMislabelled: row.isMislabelled,
       isDeletionOnFullDisk: isDiskFull && queue[0]?.id === 'delete',
     });
@@ -151,12 +152,12 @@ export class ChartDriver implements Record<ActivationCommand, () => void> {
 
   loadRow(): void {
     this.owner.awaits = 'row';
-    this.sent.push({ type: 'Load', call: this.owner.call });
+    this.sent.push({ type: 'Load', call: this.owner.call, token: this.owner.token });
   }
 
   compareRevision(): void {
     this.owner.comparison = { least: this.owner.copy.revision };
-    this.sent.push({ type: 'Load', call: this.owner.call });
+    this.sent.push({ type: 'Load', call: this.owner.call, token: this.owner.token });
   }
 
   answerUnchanged(): void {

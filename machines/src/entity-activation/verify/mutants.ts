@@ -66,6 +66,19 @@ export const mutants: readonly Mutant[] = [
     check: { model: 'parked' },
   },
   {
+    name: 'loads-under-any-token',
+    mistake: 'A deposed owner loads the row, and answers an event from it.',
+    source: 'the current owner may have a write in flight',
+    role: 'store',
+    mutate: replacing({
+      sendRow: rowStoreRules.act('Load', ({ row }, { call }) => ({
+        reply: { type: 'Result', call, isLoad: true, outcome: 'done', row },
+      })),
+    }),
+    violates: ['Clean Refusal'],
+    check: { model: 'deposed-refusal' },
+  },
+  {
     name: 'drops-receipts',
     mistake: 'A step is stored without its receipt, so a retry applies it again.',
     source: 'the answer to a commit may be lost',

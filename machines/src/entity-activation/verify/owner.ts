@@ -31,7 +31,7 @@ function handle(driver: ChartDriver, event: Event): void {
       return driver.receive(event);
     case 'Result':
       if (event.call !== owner.call) return;
-      return event.isLoad ? driver.loaded(event.row) : driver.written(event.outcome);
+      return event.isLoad ? driver.loaded(event.row, event.outcome === 'refused') : driver.written(event.outcome);
     case 'Grant':
       owner.token = Math.max(owner.token, event.token);
       return driver.tell({ type: 'Close' });

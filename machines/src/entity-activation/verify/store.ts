@@ -32,8 +32,8 @@ const machine = setup({
     ),
   },
   actions: {
-    sendRow: act('Load', ({ row }, { call }) => ({
-      reply: { type: 'Result', call, isLoad: true, outcome: 'done', row },
+    sendRow: act('Load', ({ row, token }, { call, token: own }) => ({
+      reply: { type: 'Result', call, isLoad: true, outcome: own === token ? 'done' : 'refused', row },
     })),
     writeRow: act('Commit', (_, { row }) => ({ change: { row } })),
     acknowledge: act('Commit', (_, { call }) => ({

@@ -88,7 +88,7 @@ function observedStoreCall({ owner, counts, histograms, spans }: ObservedParts):
       ...(store.history && {
         history: (query) => measure('history', async () => (await store.history?.(query)) ?? []),
       }),
-      load: (ids, postpone) => measure('load', () => store.load(ids, postpone), ids),
+      load: (ids, ...rest) => measure('load', () => store.load(ids, ...rest), ids),
       async commit(writes) {
         const ids = writes.map(({ id }) => id);
         const bytes = writes.reduce((sum, { data }) => sum + (data?.length ?? 0), 0);

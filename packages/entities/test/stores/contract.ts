@@ -119,6 +119,14 @@ function testContent(create: CreateStore): void {
     expect(model.shards.every(({ token }) => token > 1)).toBe(true);
   });
 
+  test('a load tells the current tokens', async () => {
+    const [one, other] = await (await create())('order');
+    await other.updateOwnership(assignment(2, 0));
+    const found: unknown[] = [];
+    await one.load(['x'], undefined, { shards: [2, 0], found: ({ tokens }) => found.push(tokens) });
+    expect(found).toEqual([[1, 0]]);
+  });
+
   test('stores the largest commits, and isolates tables with different names', async () => {
     const open = await create();
     const [[table], [other]] = await Promise.all([open('order'), open('orders')]);

@@ -1,5 +1,5 @@
-import type { PendingWrite } from '../../batched-table.ts';
-import { storeUnavailableError } from '../../errors.ts';
+import type { LoadingOwner, PendingWrite } from '../../batched-table.ts';
+import { outdatedError, storeUnavailableError } from '../../errors.ts';
 import { isFullError } from '../../full-disk.ts';
 import type { RowContent } from '../../row/state.ts';
 import type { EntityRow, EntityWrite } from '../../store.ts';
@@ -31,16 +31,15 @@ export interface WriteListener {
 
 const COMMITTED = Object.freeze({ type: 'Committed' });
 
-const outdated = () =>
-  storeUnavailableError('another instance has taken the entity over, or the store has lost a write.');
-
 /** Makes the store's calls for one row, one at a time. */
-export class RowWriter implements PendingWrite {
+export class RowWriter implements PendingWrite, LoadingOwner {
   readonly id: string;
   /** The number of writes to the row. It is 0 if there is no row. */
   revision = 0;
   /** The clock time at which the store last had that revision. */
   confirmedAt = -Infinity;
+  /** Whether a load has found another token. */
+  isDeposed = false;
   readonly #row: RowView;
   readonly #listener: WriteListener;
   #commit: RowCommit | undefined;
@@ -55,8 +54,16 @@ export class RowWriter implements PendingWrite {
     return this.#commit ? (this.#commit.writes[0]?.history?.bytes ?? 0) : this.#row.historyBytes;
   }
 
+  get shard(): number {
+    return this.#row.location.shard;
+  }
+
+  found(token: number | undefined): void {
+    this.isDeposed ||= token !== this.#row.location.token;
+  }
+
   async load(): Promise<EntityRow | undefined> {
-    const row = await this.#row.host.context.table.load(this.id);
+    const row = await this.#row.host.context.table.load(this.id, this);
     this.revision = row?.revision ?? 0;
     return row;
   }
@@ -64,11 +71,11 @@ export class RowWriter implements PendingWrite {
   /** Rejects if the store has lost a write, or is still ahead once `settle` has waited for the own commits. */
   async compare(settle: () => Promise<void>): Promise<void> {
     const least = this.revision;
-    const stored = (await this.#row.host.context.table.load(this.id))?.revision ?? 0;
+    const stored = (await this.#row.host.context.table.load(this.id, this))?.revision ?? 0;
     const isLost = stored < least;
     if (isLost) this.#row.host.revalidate();
     else await settle();
-    if (isLost || stored > this.revision) throw outdated();
+    if (isLost || this.isDeposed || stored > this.revision) throw outdatedError();
     this.confirmedAt = this.#row.host.context.clock.now();
   }
 
@@ -99,7 +106,7 @@ export class RowWriter implements PendingWrite {
   }
 
   committed(isStored: boolean): void {
-    if (!isStored || this.#listener.isClosed) return this.#listener.send({ type: 'Refused' }, outdated());
+    if (!isStored || this.#listener.isClosed) return this.#listener.send({ type: 'Refused' }, outdatedError());
     const { writes, unusedPages } = this.#commit as RowCommit;
     const { data, wakeAt } = writes.shift() as RowValues;
     this.revision = data ? this.revision + 1 : 0;

@@ -6,6 +6,7 @@ import {
 import { compile } from '@synod/statechart';
 import { shareSteps } from '@synod/statechart/internal';
 import type { SnapshotFrom } from 'xstate';
+import { outdatedError } from '../../errors.ts';
 import type { EntityOperation } from '../../requests.ts';
 import type { KeptAnswer } from '../../row/answers.ts';
 import type { EntityRow } from '../../store.ts';
@@ -176,13 +177,15 @@ export class Driver implements WriteListener {
   async #load(): Promise<void> {
     const { row } = this;
     const stored = await this.writer.load();
+    const { isDeposed } = this.writer;
+    if (isDeposed && this.#listener.firstOperation?.type !== 'read') throw outdatedError();
     await row.adopt(stored);
     const space = row.host.spaceRulesOf(row.id);
     const revision = this.#undo && !row.damage && space.makesOptionalWrites ? row.state.revision : null;
     const isMislabelled = !!stored && stored.status !== row.status;
     const isDeletionOnFullDisk = space.replacesFence(this.#listener.firstOperation);
     this.#isParked = row.state.error !== null;
-    this.send({ type: 'Loaded', revision, isMislabelled, isDeletionOnFullDisk }, stored);
+    this.send({ type: 'Loaded', revision, isMislabelled, isDeletionOnFullDisk, isDeposed }, stored);
   }
 
   async #compare(): Promise<void> {

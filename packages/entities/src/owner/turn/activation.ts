@@ -168,6 +168,8 @@ export class EntityActivation {
     await entity.driver.activate(remains);
     // A row without its fence serves only a deletion.
     if (entity.driver.remains.chart.context.owesFence) return;
+    // The current owner may still undo the step of a message.
+    if (entity.driver.writer.isDeposed) return this.#watchers.add(row.state);
     this.publish({ kind: 'step', state: row.state, messages: row.outbox?.messages ?? [] }, true);
     await resumeAfterRollback(entity);
   }

@@ -54,7 +54,12 @@ const open: EntityStore['open'] = async ({ system, name, shards: wanted }) => {
   };
   const calls: EntityTable = {
     shards,
-    ...rowQueries(system, shards, (query) => serially(() => read(query))),
+    ...rowQueries(
+      system,
+      shards,
+      (query) => serially(() => read(query)),
+      () => ownership,
+    ),
     updateOwnership: (update) =>
       serially(() => {
         ownership = updateOwnership(ownership, update);

@@ -94,17 +94,20 @@ export function postgresRows(set: PostgresSet): Pick<EntityTable, 'commit' | 'lo
         throw error;
       }
     },
-    async load(ids, postpone) {
-      const rows = await set.read<RowJson | string>(
-        ({ identity }) =>
-          identity
-            ? `SELECT ${schema}.entity_load_some($1, $2, ${postpone ? MAX_ROW_BYTES : MAX_INTEGER})`
-            : `SELECT ${schema}.entity_load($1, $2)`,
+    async load(ids, postpone, check) {
+      const tokens = check?.shards.map((shard) => `tokens[${shard + 1}]`).join();
+      const standing = `UNION ALL SELECT json_build_object('tokens', ARRAY[${tokens}])::text
+        FROM ${schema}.entity_sets WHERE id = $1`;
+      const some = `entity_load_some($1, $2, ${postpone ? MAX_ROW_BYTES : MAX_INTEGER})`;
+      const rows = await set.read<RowJson | string | { tokens: number[] }>(
+        ({ identity }) => `SELECT ${schema}.${identity ? some : 'entity_load($1, $2)'} ${tokens ? standing : ''}`,
         set.id,
         ids,
       );
-      for (const row of rows) if (typeof row === 'string') postpone?.(row);
-      return rows.filter((row) => typeof row !== 'string').map(decodeRow);
+      for (const row of rows)
+        if (typeof row === 'string') postpone?.(row);
+        else if ('tokens' in row) check?.found(row);
+      return rows.filter((row) => Array.isArray(row)).map(decodeRow);
     },
     async due({ shards, from, until, after, limit }) {
       if (shards.length === 0) return [];

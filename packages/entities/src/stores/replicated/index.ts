@@ -186,7 +186,12 @@ function tableOn({ system, name, replica, tables, writer }: OpenGroup, shards: n
   const limitation = () => replicasLimitation(replica.state.releases, peers);
   const table: Omit<EntityTable, 'close'> = {
     shards,
-    ...rowQueries(system, shards, (query) => pausable.catchUp().then(() => query(tables.reader(replica.state.rows)))),
+    ...rowQueries(
+      system,
+      shards,
+      (query) => pausable.catchUp().then(() => query(tables.reader(replica.state.rows))),
+      () => replica.state.ownership,
+    ),
     updateOwnership: (update) =>
       health.renew(update.member, async (member) => {
         // A node that is behind cannot load entities, so it must not hold a lease.

@@ -1,3 +1,4 @@
+import type { OwnershipTable } from '@synod/machines/internal/shard-ownership';
 import type { StorageTable, System } from '@synod/runtime';
 import type { TableReader } from '@synod/runtime/internal';
 import { shardOfRow } from '../../ids.ts';
@@ -87,8 +88,13 @@ export const rowQueries = (
   system: System,
   shards: number,
   read: StorageTable['read'],
+  ownership: () => OwnershipTable | null | undefined,
 ): Pick<EntityTable, 'load' | 'history' | 'due' | 'list'> => ({
-  load: (ids) => read((reader) => ids.flatMap((id) => loadRow(reader, id, shards) ?? [])),
+  load: (ids, _postpone, check) =>
+    read((reader) => {
+      check?.found({ tokens: check.shards.map((shard) => ownership()?.shards[shard]?.token) });
+      return ids.flatMap((id) => loadRow(reader, id, shards) ?? []);
+    }),
   history: (query) => read((reader) => historyPage(reader, query)),
   due: (query) => read((reader) => dueRows(tolerantReader(reader), query)),
   list: (query) => listRows(system, read, query),
