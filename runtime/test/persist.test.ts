@@ -214,7 +214,7 @@ describe('a machine with persist: true', () => {
   it.each([
     { what: 'a function', context: { cart: { items: [1, () => {}] } }, place: 'context.cart.items[1]' },
     { what: 'an instance of URL', context: { page: new URL('https://example.org') }, place: 'context.page' },
-    { what: 'surrogate', context: { names: new Set(['\ud800']) }, place: 'context.names[0]' },
+    { what: 'a symbol', context: { names: new Set([Symbol()]) }, place: 'context.names[0]' },
   ])('is refused when its context holds $what, with the path', async ({ what, context, place }) => {
     const { spawn } = host();
     await expect(spawn(createMachine({ context: context as object }))).rejects.toMatchObject({

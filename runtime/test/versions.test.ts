@@ -150,8 +150,11 @@ describe('a new version of a machine', () => {
     await expect(spawn(machineOf('cart', 'c'))).rejects.toThrow('remembers "order.cart.b"');
     const migrate: Record<number, Migration> = {
       1: { states: { cart: 'basket' }, context: ({ price }) => ({ price: price + 1 }) },
+      2: {},
       3: { states: { 'basket.b': 'basket.c' }, context: ({ price }) => ({ price: price * 100 }) },
     };
+    const { 2: _, ...withGap } = migrate;
+    await expect(spawn(machineOf('basket', 'c'), { version: 4, migrate: withGap })).rejects.toThrow('2: {}');
     await spawn(machineOf('basket', 'c'), { version: 4, migrate });
     await node.restart();
     await expect(spawn(machineOf('cart', 'b'))).rejects.toThrow('stored by version 4');
@@ -233,4 +236,17 @@ describe('a new version of a machine', () => {
       await expect((await storedBy(idle)).spawn(idle, options)).rejects.toMatchObject({ code: 'MIGRATION_INVALID' });
     },
   );
+});
+
+it('a persisted promise starts again only with a converted input, which keeps its text', async () => {
+  const inputs: unknown[] = [];
+  const charge = fromPromise(({ input }) => new Promise(() => inputs.push(input)));
+  const invoke = { ...pay, input: ({ context }: { context: object }) => context };
+  const machine = order({ cart: { invoke } }, { context: { sum: 5, badge: '\ud83c' } }, charge);
+  const cents = (old: { sum: number }) => ({ ...old, sum: 100 * old.sum });
+  const { spawn } = await storedBy(machine);
+  await expect(spawn(machine, by({ context: cents }))).rejects.toThrow('an input from the old context');
+  await expect(spawn(machine, by({ actors: { charge: { input() {} } } }))).rejects.toThrow('must return the new value');
+  await spawn(machine, by({ context: cents, actors: { charge: { input: cents } } }));
+  expect(inputs).toEqual([5, 500].map((sum) => ({ sum, badge: '\ud83c' })));
 });

@@ -4,7 +4,15 @@ import { callerOf, type Entities, entities, sendToEntity } from '@synod/entities
 import { createMemoryStorage, createSystem } from '@synod/runtime';
 import { checkUpgrade, searchMachine } from '@synod/testgen';
 import { expect, it, onTestFinished } from 'vitest';
-import { type AnyEventObject, type AnyStateMachine, assign, createMachine, fromPromise } from 'xstate';
+import {
+  type AnyEventObject,
+  type AnyStateMachine,
+  assign,
+  createMachine,
+  fromPromise,
+  raise,
+  spawnChild,
+} from 'xstate';
 
 type Args = { context: Record<string, string>; event: AnyEventObject };
 
@@ -178,4 +186,27 @@ it.each<[string, (context: Args['context']) => unknown, string]>([
   const error = await checkUpgrade(lock, lock, { version: 2, migrate, entities: locks }).catch((thrown) => thrown);
   expect(error.message).toContain(expected);
   expect(error.stack + JSON.stringify(error.details)).not.toContain('LEAK');
+});
+
+it('lists the values that a migration leaves unconverted, and repeats steps with converted ones', async () => {
+  const entry = [
+    raise({ type: 'ADD', n: 1 }, { delay: 600_000 }),
+    spawnChild('charge', { id: 'charge', input: { n: 2 } }),
+  ];
+  const machine: AnyStateMachine = createMachine(
+    { context: ({ input }: { input: object }) => input, entry, on: { ADD: sets(({ event }) => event.n) } } as never,
+    { actors: { charge: fromPromise(() => new Promise(() => {})) } },
+  );
+  const claims = await open(machine, { historyMs: 60_000, handOverMs: 0 });
+  await claims.get('1').create({ n: 3 });
+  await claims.get('1').send({ type: 'ADD', n: 4 });
+  const cents = (old: AnyEventObject) => ({ ...old, n: 100 * old.n });
+  const check = (rest: object) =>
+    checkUpgrade(machine, machine, { version: 2, migrate: { 1: { context: cents, ...rest } }, entities: claims });
+  expect((await check({})).unconverted).toMatchObject([
+    { cause: 'the input of "charge"' },
+    { cause: 'the delayed event ADD' },
+  ]);
+  const complete = await check({ input: cents, events: { ADD: cents }, actors: { charge: { input: cents } } });
+  expect(complete).toMatchObject({ unconverted: [], steps: { same: 2 } });
 });

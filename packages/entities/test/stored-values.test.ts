@@ -29,8 +29,23 @@ function observe(value: unknown, seen = new Map<unknown, number>()): unknown {
 const PRIMITIVES = [
   ...[undefined, null, true, 0, -0, 1, -1, 0.1, NaN, Infinity, 2 ** 32, 2 ** 53, -(2 ** 31) - 1, 5e-324],
   ...[0n, -1n, 2n ** 63n, 2n ** 64n, -(2n ** 63n) - 1n, 7n ** 500n, '', '\0', '😀', '__proto__', '\ufeff'.repeat(40)],
+  ...['\ud800', '\udc00\ud800'.repeat(40), '\ufdd0\ufdef', '\ufdd0\ufdeffdd0', '\ufdd0\ufdef\ud800', '\ufdd0\ud800'],
 ];
-const KEYS = ['a', 'b', '', '0', '7', 'type', 'constructor', 'hasOwnProperty', 'length', 'status', 'price$$', 'é'];
+const KEYS = [
+  'a',
+  'b',
+  '',
+  '0',
+  '7',
+  'type',
+  'constructor',
+  'hasOwnProperty',
+  'length',
+  'status',
+  'price$$',
+  'é',
+  '\ud800',
+];
 
 const LOSSY: (() => object)[] = [
   () => Object.defineProperty({}, 'total', { get: () => 1, enumerable: true }),
@@ -174,7 +189,7 @@ describe('a context keeps what a promise rejects with:', () => {
       { issues: [{ a: 1 }] },
     ],
     ['a getter that throws', Object.defineProperty(error({ code: 1 }), 'message', { get: broken }), { code: 1 }],
-    ['half a surrogate pair', error({ message: '\ud800', '\ud800': 1 }), { message: '\ufffd' }],
+    ['half a surrogate pair', error({ message: '\ud800', '\ud800': 1, broken }), { message: '\ud800', '\ud800': 1 }],
     ['huge fields', error({ message: huge, body: Buffer.from(huge), rows: Array(9).fill(huge), code: 1 }), { code: 1 }],
     ['many cycles', error({ graph, code: 1 }), { code: 1 }],
     ['an instance of a class', new Refusal(), { reason: 'card' }],

@@ -44,6 +44,7 @@ describe('checkUpgrade', () => {
     expect(checkUpgrade(order(), changed, { version: 2, migrate: { 1: migration } })).toEqual({
       snapshots: 5,
       states: ['cart', 'closed', 'parcel/arrived', 'parcel/sent', 'paying', 'shipping'],
+      unconverted: ['the context of "parcel"'],
       isComplete: true,
       added: [],
     });

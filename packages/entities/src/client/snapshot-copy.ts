@@ -4,7 +4,7 @@ import type { StoredSnapshot } from '../requests.ts';
 import type { EntityWaiting } from '../snapshot-types.ts';
 import { decodeStored } from '../values.ts';
 
-const copies = <T>(items: readonly T[]): T[] => items.map((item) => ({ ...item }));
+const copies = <T>(items: readonly T[]): T[] => decodeStored(items) as T[];
 
 /** During a deployment, a snapshot may come from a newer machine than this instance has. Only `hasTag` and `can` depend on the machine. */
 export class SnapshotCopy {
@@ -47,7 +47,7 @@ export class SnapshotCopy {
     this.#waiting ??= timers && {
       timers: copies(timers),
       promises: copies(promises),
-      messages: copies(messages),
+      messages: messages.map((message) => ({ ...message })),
       unsent,
     };
     return this.#waiting;
@@ -58,15 +58,20 @@ export class SnapshotCopy {
   }
 
   hasTag(tag: string): boolean {
-    return this.#resolved().hasTag(tag);
+    return this.#resolved()?.hasTag(tag) ?? false;
   }
 
   can(event: EventObject): boolean {
-    return this.status === 'active' && this.#resolved().can(event);
+    return this.status === 'active' && (this.#resolved()?.can(event) ?? false);
   }
 
-  #resolved(): AnyMachineSnapshot {
-    this.#state ??= this.#machine.resolveState({ value: this.value, context: this.context });
-    return this.#state;
+  /** Undefined in a state that the machine does not have. */
+  #resolved(): AnyMachineSnapshot | undefined {
+    try {
+      this.#state ??= this.#machine.resolveState({ value: this.value, context: this.context });
+      return this.#state;
+    } catch {
+      return undefined;
+    }
   }
 }

@@ -12,6 +12,8 @@ export interface EntityView {
   readonly actor: ActorRecord;
   /** Whether the restore would run an action or an invoked actor, or send a message. */
   readonly hasEffects?: boolean;
+  /** Whether the restore adds a timer, an invoke or a field, or takes a transition. */
+  readonly hasChanged?: boolean;
   /** Why the record does not fit the machine. */
   readonly mismatch?: unknown;
 }
@@ -27,7 +29,7 @@ function isOutdated({ machine, version }: EntitySettings, actor: ActorRecord): b
   return typeof initial === 'object' && Object.keys(initial ?? {}).some((field) => !(field in actor.snapshot.context));
 }
 
-function restoreView(settings: EntitySettings, id: string, record: ActorRecord): EntityView {
+export function restoreView(settings: EntitySettings, id: string, record: ActorRecord): EntityView {
   const host: ActorHost = {
     defersEffects: true,
     restoresSilently: true,
@@ -40,10 +42,10 @@ function restoreView(settings: EntitySettings, id: string, record: ActorRecord):
   const name = entityActorName(settings.name, id);
   try {
     const restored = restoreActor(name, settings.machine, record, settings, host);
-    const { failure, effects, emitted, stopped } = restored.start();
+    const { failure, effects, emitted, stopped, hasChanged } = restored.start();
     if (failure) throw failure.error;
     const actor = saveActor(name, restored.actor, settings.version, stopped);
-    return { actor, hasEffects: effects.length + emitted.length > 0 };
+    return { actor, hasChanged, hasEffects: effects.length + emitted.length > 0 };
   } catch (error) {
     settings.warn('SNAPSHOT_MISMATCH', describeError(error), error);
     return { actor: record, mismatch: error ?? new Error('its machine has thrown') };

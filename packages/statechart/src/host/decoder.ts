@@ -14,6 +14,7 @@ import {
   NodeBuffer,
   SENDER,
   type StoredError,
+  unescapeText,
 } from './storable.ts';
 import { addItems, itemsOf, traitsByKey, type ValueTraits } from './traits.ts';
 
@@ -30,6 +31,7 @@ export class StorageDecoder {
 
   /** `owner` is the path of the actor that holds the value. */
   value(value: unknown, owner: ActorIdPath, traits?: ValueTraits): unknown {
+    if (typeof value === 'string') return unescapeText(value);
     if (typeof value !== 'object' || value === null) return traits && value === 0 ? -0 : value;
     if (!traits) return this.#object(value, owner, undefined);
     const mark = typeof traits === 'number' ? traits : (traits[0] as number);
@@ -52,7 +54,7 @@ export class StorageDecoder {
     for (const key in value) {
       // Each marker has `$` in this position.
       if (key.length > 6 && key[6] === '$') isMarked = true;
-      fields[key] = this.value((value as Fields)[key], owner, parts?.get(key));
+      fields[unescapeText(key)] = this.value((value as Fields)[key], owner, parts?.get(key));
     }
     return isMarked ? this.#marked(fields, owner) : fields;
   }

@@ -3,7 +3,18 @@ import { SynodError } from '../errors.ts';
 import { receivedAt, senderOf } from '../sender.ts';
 import type { InternalActor } from './internals.ts';
 import { ErrorSalvage, isError, thrownObjects } from './salvage.ts';
-import { ACTOR, type ActorLink, BUFFER, type Fields, isActor, NodeBuffer, RESERVED, SENDER } from './storable.ts';
+import {
+  ACTOR,
+  type ActorLink,
+  BUFFER,
+  escapeId,
+  escapeText,
+  type Fields,
+  isActor,
+  NodeBuffer,
+  RESERVED,
+  SENDER,
+} from './storable.ts';
 import { findTraits, type ValueTraits } from './traits.ts';
 
 export interface EncoderOptions {
@@ -76,8 +87,8 @@ export class StorageEncoder {
   #value(value: unknown, key: PathKey, depth: number): unknown {
     this.#path[depth] = key;
     if (typeof value === 'object') return value && this.#once(value, depth);
-    if (typeof value === 'string') this.#checkText(value, depth);
-    else if (typeof value === 'function' || typeof value === 'symbol') this.#refuse(depth, `a ${typeof value}`);
+    if (typeof value === 'string') return escapeText(value);
+    if (typeof value === 'function' || typeof value === 'symbol') this.#refuse(depth, `a ${typeof value}`);
     else if (Object.is(value, -0)) this.#noteTrait(depth, 'its sign');
     return value;
   }
@@ -163,8 +174,7 @@ export class StorageEncoder {
       if (!Object.prototype.hasOwnProperty.call(fields, key)) continue;
       this.#path[depth + 1] = key;
       if (RESERVED.has(key)) this.#refuse(depth + 1, 'a field of this name; use a Map');
-      this.#checkText(key, depth + 1);
-      copy[key] = this.#value(fields[key], key, depth + 1);
+      copy[escapeText(key)] = this.#value(fields[key], key, depth + 1);
     }
     const event = fields as unknown as EventObject;
     const from = 'type' in fields && senderOf(event);
@@ -180,7 +190,7 @@ export class StorageEncoder {
     if (value instanceof Uint8Array && value.length > AUDITED_BYTES) return copy;
     for (const key of Reflect.ownKeys(value)) {
       const field = Object.getOwnPropertyDescriptor(value, key) ?? {};
-      const isCopied = Object.hasOwn(copy, key);
+      const isCopied = Object.hasOwn(copy, escapeId(key));
       if (isCopied ? 'value' in field : !field.enumerable && HOST_FIELD.test(String(key))) continue;
       this.#path[depth + 1] = String(key);
       this.#lose(depth + 1, isCopied ? 'its getter or setter' : 'its value');
@@ -191,10 +201,6 @@ export class StorageEncoder {
   #noteTrait(depth: number, what: string): void {
     if (this.#options?.omitsTraits) this.#lose(depth, `${what}, for lack of space`);
     else this.#hasTraits = true;
-  }
-
-  #checkText(text: string, depth: number): void {
-    if (!text.isWellFormed()) this.#refuse(depth, 'text with half a surrogate pair; use toWellFormed()');
   }
 
   /** A warning goes to the log, so its place omits the keys of Maps. They are data, and may be secret. */

@@ -23,6 +23,9 @@ export interface MigratedChild {
   readonly record: ChildRecord;
   readonly logic: AnyActorLogic;
   readonly migrations: readonly Migration[];
+  readonly invoke: ActiveInvoke | undefined;
+  /** The number of the parent's migrations up to the last one that converts the child's input. */
+  readonly inputAfter: number;
 }
 
 /** Matches the id that XState generates for an invoke: its index and its state's id. */
@@ -46,7 +49,7 @@ export function migrateChildren(fitting: SnapshotToRestore, active: readonly Mac
   const byPosition = new Map<MachineStateNode, string>();
   for (const [storedId, record] of Object.entries(snapshot.children)) {
     const isInvoked = record.invoked ?? (isOld && (isInline(record.src) || hasDefaultId(fitting, storedId)));
-    const { id, src, isNamed, migrations } = moved(fitting, storedId, record.src, isInvoked);
+    const { id, src, isNamed, migrations, inputAfter } = moved(fitting, storedId, record.src, isInvoked);
     if (id === null) continue;
     const invoke = invokes.findLast(({ definition }) => definition.id === id);
     const isSame = invoke && (isNamed || invoke.definition.src === src || [src, invoke.definition.src].every(isInline));
@@ -74,7 +77,7 @@ export function migrateChildren(fitting: SnapshotToRestore, active: readonly Mac
       throw new Error(
         `its actor "${storedId}" is done, so its new onDone would never be taken; move the state in "states", or run the actor again with null in "children"`,
       );
-    kept.set(id, { storedId, id, record, logic: logic as AnyActorLogic, migrations });
+    kept.set(id, { storedId, id, record, logic: logic as AnyActorLogic, migrations, invoke, inputAfter });
   }
   const ended = (snapshot.ended ?? []).map((id) => moved(fitting, id, '', true).id);
   const mayHaveEnded = (id: string) => isOld && !DEFAULT_ID.test(id) && mayStopChild(machine, id);
@@ -120,17 +123,18 @@ function moved(
 ) {
   const index = stateIndexOf(machine);
   const migrations: Migration[] = [];
-  let [id, src, isNamed] = [storedId, storedSrc, false];
+  let [id, src, isNamed, inputAfter] = [storedId, storedSrc, false, 0];
   const withState = (move: (stateId: string) => string) =>
     isInvoked ? id.replace(DEFAULT_ID, (_, position: string, stateId: string) => position + move(stateId)) : id;
-  for (const migration of all) {
+  for (const [at, migration] of all.entries()) {
     const given = migrationEntry(migration.children, id);
-    if (given === null) return { id: null, src, isNamed, migrations };
+    if (given === null) return { id: null, src, isNamed, migrations, inputAfter };
     const own = migrationEntry(migration.actors, id) ?? migrationEntry(migration.actors, src);
     if (own) migrations.push(own);
+    if (own?.input) inputAfter = at + 1;
     isNamed ||= given !== undefined;
     id = given ?? withState((stateId) => index.movedId(stateId, migration));
     src = migrationEntry(migration.ids, src) ?? src;
   }
-  return { id: withState((stateId) => index.find(stateId)?.id ?? stateId), src, isNamed, migrations };
+  return { id: withState((stateId) => index.find(stateId)?.id ?? stateId), src, isNamed, migrations, inputAfter };
 }

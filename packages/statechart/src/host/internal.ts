@@ -8,7 +8,17 @@ export { type EncoderOptions, StorageEncoder } from './encoder.ts';
 export { type EventReads, eventReadsOf } from './event-reads.ts';
 export { HostedActor } from './hosted-actor.ts';
 export { DELIVER, hasEffects, idPathOf, settleChild } from './internals.ts';
-export { checkVersions, leafPathsOf, type Migration, type Versions } from './migration.ts';
+export {
+  checkVersions,
+  convertsEvent,
+  leafPathsOf,
+  MISSING_MIGRATION,
+  type Migration,
+  migratedEvent,
+  migratedValue,
+  migrationsFrom,
+  type Versions,
+} from './migration.ts';
 export { type EventOutcome, outcomeOfEvent } from './outcome.ts';
 export { pureEngineFor } from './pure-engine.ts';
 export type { ActorRecord } from './record.ts';

@@ -1,6 +1,9 @@
-import type { AnyStateMachine, StateValue } from 'xstate';
+import type { AnyEventObject, AnyStateMachine, EventObject, StateValue } from 'xstate';
 import { SynodError } from '../errors.ts';
 import type { MachineStateNode } from './record.ts';
+
+// biome-ignore lint/suspicious/noExplicitAny: the program no longer has the types of old values
+type Conversion<T = unknown> = (old: any) => T;
 
 /** How a stored actor changes from one version of its machine to the next. Keys are names of the old version. */
 export interface Migration {
@@ -16,16 +19,21 @@ export interface Migration {
   /** Changed ids of invoked and spawned actors. `null` drops the actor. */
   readonly children?: Readonly<Record<string, string | null>>;
   /** Returns the new context. It may move references to actors, but cannot use them. */
-  // biome-ignore lint/suspicious/noExplicitAny: the program no longer has the type of an old context
-  readonly context?: (old: any) => object;
-  /** The migrations of child machines, by their name in `setup({ actors })` or by their id. */
+  readonly context?: Conversion<object>;
+  /** Returns the new input of a running promise, callback or observable, or of a message that creates an entity. */
+  readonly input?: Conversion;
+  /** Returns the new output of an actor that is done. */
+  readonly output?: Conversion;
+  /** Converts the delayed events and the stored messages for this actor, by their type. */
+  readonly events?: Readonly<Record<string, Conversion<AnyEventObject>>>;
+  /** The migrations of children, by their name in `setup({ actors })` or by their id. */
   readonly actors?: Readonly<Record<string, Migration>>;
 }
 
 export interface Versions {
   /** The version of the machine, which is stored with the actor. A whole number from 1. Default 1. */
   readonly version?: number | undefined;
-  /** The migration from each earlier version to the next. A version without an entry needs no migration. */
+  /** The migration from each earlier version to the next. Before a later migration, a version without a change needs `{}`. */
   readonly migrate?: Readonly<Record<number, Migration>> | undefined;
 }
 
@@ -41,7 +49,11 @@ const MAPS = new Map<string, (value: unknown) => boolean>([
   ['delays', (value) => value === null || isText(value) || typeof value === 'number'],
   ['children', (value) => value === null || isText(value)],
   ['actors', isRecord],
+  ['events', (value) => typeof value === 'function'],
 ]);
+
+/** The fields of a snapshot that a function of the same name converts. */
+export const CONVERTED_FIELDS = ['context', 'input', 'output'] as const;
 
 /** @throws SynodError `MIGRATION_INVALID`. */
 export function checkVersions({ version = 1, migrate }: Versions): void {
@@ -59,17 +71,56 @@ function checkMigration(migration: Migration, place: string): void {
   if (!isRecord(migration)) throw invalid(`${place} is no object; write { states, context }`);
   for (const [field, value] of Object.entries(migration)) {
     const isValid = MAPS.get(field);
-    if (!isValid && field !== 'context')
-      throw invalid(`${place}.${field} is unknown; use context, ${[...MAPS.keys()].join(', ')}`);
+    if (!isValid && !CONVERTED_FIELDS.includes(field as never))
+      throw invalid(`${place}.${field} is unknown; use ${[...CONVERTED_FIELDS, ...MAPS.keys()].join(', ')}`);
     if (isValid ? isRecord(value) && Object.values(value).every(isValid) : typeof value === 'function') continue;
-    throw invalid(`${place}.${field} must be ${isValid ? 'an object of old and new names' : 'a function'}`);
+    const entries = field === 'events' ? 'functions' : 'old and new names';
+    throw invalid(`${place}.${field} must be ${isValid ? `an object of ${entries}` : 'a function'}`);
   }
   for (const [name, child] of Object.entries(migration.actors ?? {})) checkMigration(child, `${place}.actors.${name}`);
 }
 
-/** Returns the migrations from version `from` to the current version, in order. */
-export const migrationsFrom = (from: number, { migrate = {} }: Versions): readonly Migration[] =>
-  Object.entries(migrate).flatMap(([version, migration]) => (Number(version) >= from ? [migration] : []));
+/** Begins the reason why a value of an earlier version is refused. */
+export const MISSING_MIGRATION = 'migrate has no entry for version';
+
+/**
+ * Returns the migrations from version `from` to the current version, in order. Throws if one follows a missing entry.
+ * That entry may have been removed, and the later migration would then misread the data.
+ */
+export function migrationsFrom(from: number, { migrate = {} }: Versions): readonly Migration[] {
+  let missing = from;
+  while (migrate[missing]) missing++;
+  const later = Object.entries(migrate).filter(([version]) => Number(version) >= from);
+  if (later.some(([version, migration]) => Number(version) > missing && Object.keys(migration).length > 0))
+    throw new Error(
+      `${MISSING_MIGRATION} ${missing}, but has a later one; add the entry that version ${missing + 1} had, or "${missing}: {}" if it had none`,
+    );
+  return later.map(([, migration]) => migration);
+}
+
+function convert(value: unknown, conversion: Conversion | undefined, field: string): unknown {
+  if (!conversion) return value;
+  const converted = conversion(value);
+  if (converted instanceof Promise || (converted === undefined && value !== undefined))
+    throw new Error(`"${field}" of a migration must return the new value, and not wait`);
+  return converted;
+}
+
+export const migratedValue = (
+  value: unknown,
+  field: (typeof CONVERTED_FIELDS)[number],
+  migrations: readonly Migration[],
+): unknown => migrations.reduce((old, migration) => convert(old, migration[field], field), value);
+
+export const convertsEvent = ({ type }: EventObject, migrations: readonly Migration[]): boolean =>
+  migrations.some(({ events }) => migrationEntry(events, type));
+
+export const migratedEvent = (event: EventObject, migrations: readonly Migration[]): EventObject =>
+  migrations.reduce((old, { events }) => {
+    const converted = convert(old, migrationEntry(events, old.type), 'events') as EventObject | null;
+    if (typeof converted?.type === 'string') return converted;
+    throw new Error('"events" of a migration must return the whole event, with its type');
+  }, event);
 
 /** Looks up a stored name in one of a migration's maps, ignoring inherited properties. */
 export const migrationEntry = <T>(map: Readonly<Record<string, T>> | undefined, name: string): T | undefined =>

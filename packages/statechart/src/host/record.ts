@@ -30,6 +30,10 @@ export interface SnapshotRecord {
   status: 'active' | 'done' | 'error' | 'stopped';
   value: StateValue;
   context: Record<string, unknown>;
+  /** The input of a running promise, callback or observable. */
+  input?: unknown;
+  output?: unknown;
+  error?: unknown;
   historyValue: Record<string, readonly { readonly id: string }[]>;
   children: Record<string, ChildRecord>;
   /**

@@ -1,11 +1,11 @@
 import type { AnyMachineSnapshot, AnyStateMachine, EventObject } from 'xstate';
-import { ActorStandIn } from '../actor.ts';
 import { describeError } from '../errors.ts';
 import { isMachine } from '../open/functions.ts';
 import { spawnChild } from '../xstate.ts';
 import type { ActorHost } from './actor-host.ts';
 import { resolveLinks, StorageDecoder } from './decoder.ts';
-import { type ActiveInvoke, migrateChildren } from './fit-children.ts';
+import { EndedActor } from './ended-actor.ts';
+import { type ActiveInvoke, type MigratedChild, migrateChildren } from './fit-children.ts';
 import {
   migrateContext,
   migrateHistory,
@@ -14,9 +14,10 @@ import {
   stateLabelOf,
 } from './fit-states.ts';
 import { type DelayedTransition, type MigratedTimer, migrateTimers } from './fit-timers.ts';
+import { checkInput, migratedTimerEvent, migrateValues } from './fit-values.ts';
 import { HostedActor } from './hosted-actor.ts';
 import { type InternalActor, isMachineSnapshot } from './internals.ts';
-import { migrationsFrom, type Versions } from './migration.ts';
+import { convertsEvent, type Migration, migratedValue, migrationsFrom, type Versions } from './migration.ts';
 import {
   type ActorIdPath,
   type ActorRecord,
@@ -27,7 +28,7 @@ import {
   type TimerRecord,
 } from './record.ts';
 import type { HostedTimer } from './scheduler.ts';
-import type { ActorLink } from './storable.ts';
+import { type ActorLink, unescapeText } from './storable.ts';
 import { traitsByKey, type ValueTraits } from './traits.ts';
 import type { StepTransaction } from './transaction.ts';
 
@@ -35,6 +36,8 @@ export interface RestoreResult {
   readonly actor: HostedActor;
   /** The timers, invokes and context fields that the restore has added, such as `the context field "discount"`. */
   readonly added: readonly string[];
+  /** The values that stay as they are although a migration converts the context, such as `the input of "charge"`. */
+  readonly unconverted: readonly string[];
   /** Finds an actor by its path in the record, even if a migration has renamed it. */
   actorAt(path: ActorIdPath): InternalActor | undefined;
   /** Sets the timers, and takes the first step. */
@@ -63,10 +66,16 @@ export function restoreActor(
 interface RestorePlan {
   /** The actor's path in the record. */
   readonly path: ActorIdPath;
-  readonly children: [id: string, plan: RestorePlan][];
+  readonly children: [child: MigratedChild, plan: RestorePlan][];
+  readonly migrations: readonly Migration[];
   readonly timers: readonly MigratedTimer[];
   readonly delays: readonly DelayedTransition[];
   readonly invokes: readonly ActiveInvoke[];
+}
+
+interface DecodedTimer extends TimerRecord {
+  readonly order: number;
+  copyOfEvent(): EventObject;
 }
 
 const keyOf = (path: ActorIdPath): string => path.join('\0');
@@ -84,15 +93,17 @@ const UNKNOWN_EVENT = new Proxy(INIT, {
 class Restoration implements RestoreResult {
   readonly actor: HostedActor;
   readonly added: string[] = [];
+  readonly unconverted: string[] = [];
   readonly #decoder = new StorageDecoder();
-  readonly #stored = new Map<string, TimerRecord[]>();
+  readonly #stored = new Map<string, DecodedTimer[]>();
   readonly #actors = new Map<string, { readonly actor: InternalActor; readonly plan: RestorePlan }>();
   readonly #timers: (HostedTimer & { order: number })[] = [];
-  /** For each child machine, a function that decodes a context which shares nothing with other actors. */
-  readonly #ownContexts = new Map<string, () => unknown>();
+  /** For each actor of a migrated record, a function that decodes a field so that it shares nothing. */
+  readonly #copiers = new Map<string, (field: string) => unknown>();
   readonly #ended = new Map<ActorLink, EndedActor>();
   readonly #isMigrated: boolean;
   readonly #now: number;
+  #convertsContext = false;
 
   constructor(name: string, machine: AnyStateMachine, record: ActorRecord, versions: Versions, host: ActorHost) {
     const [from, to] = [record.machineVersion ?? 1, versions.version ?? 1];
@@ -103,22 +114,26 @@ class Restoration implements RestoreResult {
     this.#now = host.wallTime();
     const traits = traitsByKey(record.traits);
     const timerTraits = traitsByKey(traits?.get('timers'));
-    record.timers.forEach((timer, order) => {
+    record.timers.forEach((stored, order) => {
+      const decode = (by: StorageDecoder) => by.value(stored, stored.source, timerTraits?.get(order)) as TimerRecord;
+      const timer = Object.assign(decode(this.#decoder), {
+        order,
+        copyOfEvent: () => decode(new StorageDecoder()).event,
+      });
       const own = this.#stored.get(keyOf(timer.source)) ?? [];
-      const event = this.#decoder.value(timer.event, timer.source, traitsByKey(timerTraits?.get(order))?.get('event'));
-      own.push(Object.assign({ order }, timer, { event }));
+      own.push(timer);
       this.#stored.set(keyOf(timer.source), own);
     });
     const snapshot = this.#decode(record.snapshot, [], traits?.get('snapshot'));
     const isOld = record.machineVersion === undefined;
-    const plan = this.#fit(
-      { machine, snapshot, migrations: migrationsFrom(from, versions), isOld, isMigrated: from < to },
-      [],
-    );
+    const migrations = migrationsFrom(from, versions);
+    this.#convert(snapshot, migrations, [], 'the machine');
+    const plan = this.#fit({ machine, snapshot, migrations, isOld, isMigrated: from < to }, []);
     this.actor = new HostedActor(machine, name, { snapshot, unnamed: record.unnamed }, host);
     this.#collect(this.actor.root, plan, snapshot);
     if (this.#decoder.hasLinks) for (const { actor } of this.#actors.values()) this.#link(actor);
     for (const each of this.#actors.values()) this.#complete(each.actor, each.plan);
+    if (!this.#convertsContext) this.unconverted.length = 0;
   }
 
   actorAt(path: ActorIdPath): InternalActor | undefined {
@@ -147,25 +162,35 @@ class Restoration implements RestoreResult {
   }
 
   #decode(stored: SnapshotRecord, path: ActorIdPath, traits: ValueTraits | undefined): SnapshotRecord {
+    const parts = traitsByKey(traits);
+    if (this.#isMigrated)
+      this.#copiers.set(keyOf(path), (field) =>
+        new StorageDecoder().value(stored[field as never], path, parts?.get(field)),
+      );
     if (!stored.children) return this.#decoder.value(stored, path, traits) as SnapshotRecord;
     const snapshot = this.#decoder.value({ ...stored, children: {} }, path, traits) as SnapshotRecord;
-    const parts = traitsByKey(traits);
     const children = traitsByKey(parts?.get('children'));
-    if (parts && path.length > 0)
-      this.#ownContexts.set(keyOf(path), () => new StorageDecoder().value(stored.context, path, parts.get('context')));
-    for (const [id, child] of Object.entries(stored.children)) {
-      const inner = traitsByKey(children?.get(id))?.get('snapshot');
-      snapshot.children[id] = { ...child, snapshot: this.#decode(child.snapshot, [...path, id], inner) };
+    for (const [key, { snapshot: own, ...names }] of Object.entries(stored.children)) {
+      const [id, inner] = [unescapeText(key), traitsByKey(children?.get(key))?.get('snapshot')];
+      const child = this.#decoder.value(names, path) as ChildRecord;
+      snapshot.children[id] = { ...child, snapshot: this.#decode(own, [...path, id], inner) };
     }
     return snapshot;
+  }
+
+  #convert(snapshot: SnapshotRecord, migrations: readonly Migration[], path: ActorIdPath, name: string): void {
+    const copyOf = this.#copiers.get(keyOf(path));
+    if (!copyOf) return;
+    this.#convertsContext ||= migrations.some(({ context }) => context);
+    for (const field of migrateValues(snapshot, migrations, copyOf)) this.unconverted.push(`the ${field} of ${name}`);
   }
 
   /** Migrates a stored snapshot and its children's snapshots in place, so that XState can restore them. */
   #fit(fitting: SnapshotToRestore, path: ActorIdPath): RestorePlan {
     const { snapshot } = fitting;
     // A migration may change its context in place. An object of several actors would then be migrated once for each.
-    const ownContext = fitting.migrations.some(({ context }) => context) && this.#ownContexts.get(keyOf(path));
-    if (ownContext) snapshot.context = ownContext() as SnapshotRecord['context'];
+    const copyOf = fitting.migrations.some(({ context }) => context) && this.#copiers.get(keyOf(path));
+    if (copyOf && path.length > 0) snapshot.context = copyOf('context') as SnapshotRecord['context'];
     const active = migrateStateValue(fitting);
     migrateHistory(fitting);
     for (const field of migrateContext(fitting)) this.added.push(`the context field "${field}"`);
@@ -174,25 +199,27 @@ class Restoration implements RestoreResult {
     const children: RestorePlan['children'] = [];
     snapshot.children = {};
     if (snapshot.ended) delete snapshot.ended;
-    for (const { storedId, id, record, logic, migrations } of kept) {
+    for (const child of kept) {
+      const { storedId, id, record, logic, migrations } = child;
       snapshot.children[id] = record;
       const inner = [...path, storedId];
       const fit = (): RestorePlan => {
+        this.#convert(record.snapshot, migrations, inner, `"${record.src}"`);
         if (isMachine(logic))
           return this.#fit({ ...fitting, machine: logic, snapshot: record.snapshot, migrations }, inner);
         const own = (this.#stored.get(keyOf(inner)) ?? []).map((timer) => ({ timer }));
-        return { path: inner, children: [], timers: own, delays: [], invokes: [] };
+        return { path: inner, children: [], migrations, timers: own, delays: [], invokes: [] };
       };
-      children.push([id, explained(`its actor "${storedId}" does not fit`, fit)]);
+      children.push([child, explained(`its actor "${storedId}" does not fit`, fit)]);
     }
-    return { path, children, timers, delays, invokes };
+    return { path, children, migrations: fitting.migrations, timers, delays, invokes };
   }
 
   #collect(actor: InternalActor, plan: RestorePlan, stored: SnapshotRecord): void {
     const { status, error, children } = actor._snapshot as AnyMachineSnapshot;
     if (status === 'error' && stored.status !== 'error') throw error;
     this.#actors.set(keyOf(plan.path), { actor, plan });
-    for (const [key, inner] of plan.children) {
+    for (const [{ id: key }, inner] of plan.children) {
       const [child, { snapshot, id, unlisted }] = [children[key] as InternalActor, stored.children[key] as ChildRecord];
       this.#collect(child, inner, snapshot);
       if (id !== undefined) child.id = child._actorScope.id = id;
@@ -219,12 +246,20 @@ class Restoration implements RestoreResult {
   }
 
   /** Adds the timers of an actor, and the invokes that the record lacks. */
-  #complete(source: InternalActor, { timers, delays, invokes }: RestorePlan): void {
+  #complete(source: InternalActor, { path, children, migrations, timers, delays, invokes }: RestorePlan): void {
+    const linked = (value: unknown) => resolveLinks(value, (link) => this.#resolve(link));
+    const contextAfter = (some: readonly Migration[]) =>
+      linked(migratedValue(this.#copiers.get(keyOf(path))?.('context'), 'context', some));
+    if (this.#isMigrated) for (const [child] of children) checkInput(source, child, migrations, contextAfter);
     for (const { timer, delay } of timers) {
-      const target = this.#actors.get(keyOf(timer.target))?.actor;
-      if (!target) continue;
-      const { id, replaced: isReplaced = false, order } = timer as TimerRecord & { order: number };
-      const event = resolveLinks(timer.event, (link) => this.#resolve(link)) as EventObject;
+      const { actor: target, plan } = this.#actors.get(keyOf(timer.target)) ?? {};
+      if (!target || !plan) continue;
+      const { id, replaced: isReplaced = false, order, copyOfEvent } = timer as DecodedTimer;
+      const isConverted = convertsEvent(timer.event, plan.migrations);
+      const event = linked(
+        isConverted ? migratedTimerEvent(copyOfEvent(), plan.migrations) : timer.event,
+      ) as EventObject;
+      if (!isConverted && Object.keys(event).length > 1) this.unconverted.push(`the delayed event ${event.type}`);
       const delayMs = delay ? lengthOf(source, delay) : timer.delayMs;
       const startedAt = Number.isFinite(timer.dueAt) ? timer.dueAt - timer.delayMs : this.#now;
       const dueAt = delay ? startedAt + delayMs : timer.dueAt;
@@ -278,22 +313,4 @@ function addChild(parent: InternalActor, { definition }: ActiveInvoke): void {
   parent._snapshot = snapshot;
   // XState does not start a child that is immediately done or failed, but its parent must still be notified.
   if (child._snapshot.status !== 'active') parent._actorScope.defer(() => child.start());
-}
-
-/** A placeholder for an actor that had ended when a reference to it was stored. It ignores events. */
-class EndedActor extends ActorStandIn {
-  readonly _parent: unknown;
-  readonly _snapshot: object;
-
-  constructor(id: string, status: string, parent: unknown) {
-    super(id);
-    this._parent = parent;
-    this._snapshot = { status, output: undefined, error: undefined };
-  }
-
-  override getSnapshot(): object {
-    return this._snapshot;
-  }
-
-  _stop(): void {}
 }

@@ -56,7 +56,7 @@ export class ErrorSalvage {
       const room = limit - this.#bytes;
       // A part leaves some room for the parts after it. This also limits the depth.
       if (typeof value === 'string') {
-        kept = value.slice(0, Math.max(SHORT_TEXT, room / 2)).toWellFormed();
+        kept = value.slice(0, Math.max(SHORT_TEXT, room / 2));
         this.#bytes += (kept as string).length;
         if (kept !== value) this.lost.push(`some text of ${place}`);
       } else if (typeof value === 'object' && value) kept = this.#once(value, place, limit - room / 4, isThrown);
@@ -119,7 +119,7 @@ export class ErrorSalvage {
     const kept: Fields = {};
     for (const key of keys) {
       const inner = place ? `${place}.${key}` : key;
-      if (this.#bytes + key.length > limit || RESERVED.has(key) || !key.isWellFormed()) this.lost.push(inner);
+      if (this.#bytes + key.length > limit || RESERVED.has(key)) this.lost.push(inner);
       else {
         const part = this.#part(value, key, inner, limit, key === 'cause' || key === 'errors');
         if (part === OMITTED) continue;

@@ -12,7 +12,7 @@ import {
   type TimerRecord,
 } from './record.ts';
 import type { HostedTimer } from './scheduler.ts';
-import { ActorLink } from './storable.ts';
+import { ActorLink, escapeId } from './storable.ts';
 
 /** A machine with its children and timers at one moment. */
 export interface ActorTree {
@@ -87,7 +87,7 @@ class Saving {
   #addChild(parent: SaveLocation, key: string, child: InternalActor): void {
     parent.children ??= new Map();
     parent.children.set(key, child);
-    this.#add(child, [...parent.path, key]);
+    this.#add(child, [...parent.path, escapeId(key)]);
   }
 
   #timer(timer: HostedTimer, at: number): TimerRecord {
@@ -99,7 +99,7 @@ class Saving {
       // A replaced timer cannot be cancelled, so the actor that set it may have ended.
       source: from?.path ?? ROOT_PATH,
       target: (this.#places.get(target) as SaveLocation).path,
-      id: from && id,
+      id: from && escapeId(id),
       event: this.#encoder.value(timer.event, `timers[${at}].event`) as EventObject,
       delayMs: timer.delayMs,
       dueAt: timer.dueAt,
@@ -115,7 +115,7 @@ class Saving {
     const parent = actor._parent && this.#linkTo(actor._parent);
     if (!parent) return undefined;
     const status = this.#tree.snapshotOf(actor)?.status ?? 'active';
-    return new ActorLink([...parent.path, actor.id], status === 'active' ? 'stopped' : status);
+    return new ActorLink([...parent.path, escapeId(actor.id)], status === 'active' ? 'stopped' : status);
   }
 
   /** `prefix` is the snapshot's path in error messages, such as `children.pay.`. */
@@ -143,11 +143,16 @@ class Saving {
     for (const [id, child] of place.children ?? []) {
       const { systemId, syncSnapshot } = child.options;
       const own = this.#snapshot(child, `${prefix}children.${id}.`);
-      const record: ChildRecord = { src: child.src as string, systemId, syncSnapshot, snapshot: own };
+      const record: ChildRecord = {
+        src: child.src as string,
+        systemId: escapeId(systemId),
+        syncSnapshot,
+        snapshot: own,
+      };
       if (invoked.includes(id)) record.invoked = true;
-      if (child.id !== id) record.id = child.id;
+      if (child.id !== id) record.id = escapeId(child.id);
       if (snapshot.children[id] !== child) record.unlisted = true;
-      children[id] = record;
+      children[escapeId(id)] = record;
     }
     let historyValue: SnapshotRecord['historyValue'] = NO_FIELDS;
     for (const key of Object.keys(snapshot.historyValue)) {

@@ -55,3 +55,23 @@ export class ActorLink {
 
 export const isActor = (value: object): value is InternalActor =>
   'sessionId' in value && typeof (value as Partial<InternalActor>)._send === 'function';
+
+/** Two noncharacters that begin an escape. Releases up to 0.4.0 read and keep an escape as ordinary text. */
+const ESCAPE = '\ufdd0\ufdef';
+
+/** UTF-8 has no form for half a surrogate pair, so its code is stored in hexadecimal. */
+export const escapeText = (text: string): string =>
+  text.isWellFormed() && !hasEscape(text)
+    ? text
+    : text.replace(/[\ud800-\udfff]|\ufdd0(?=\ufdef)/gu, (unit) => ESCAPE + unit.charCodeAt(0).toString(16));
+
+export const unescapeText = (text: string): string =>
+  hasEscape(text)
+    ? text.replace(/\ufdd0\ufdef(d[89a-f][\da-f]{2}|fdd0)/g, (_, code) => String.fromCharCode(Number(`0x${code}`)))
+    : text;
+
+/** An escape has six characters. The test of the length is faster than the search. */
+const hasEscape = (text: string): boolean => text.length >= 6 && text.includes(ESCAPE);
+
+/** As `escapeText`, for an id or a key that may be no text. */
+export const escapeId = <T>(id: T): T => (typeof id === 'string' ? (escapeText(id) as T) : id);

@@ -41,6 +41,8 @@ export interface EntityUpgradeReport {
   readonly outdated: readonly UpgradeFinding[];
   readonly different: readonly UpgradeFinding[];
   readonly unchecked: readonly UpgradeFinding[];
+  /** The stored values that stay as they are, although a migration converts the context. */
+  readonly unconverted: readonly UpgradeFinding[];
   /** The timers, invokes and context fields that a restore adds. */
   readonly added: readonly string[];
 }
@@ -77,6 +79,7 @@ class EntityCheck {
     outdated: new Findings(),
     different: new Findings(),
     unchecked: new Findings(),
+    unconverted: new Findings(),
   };
   readonly #added = new Set<string>();
   readonly #releases: readonly [Release, Release];
@@ -99,7 +102,9 @@ class EntityCheck {
     try {
       record = entity.actor();
       if (!record) return;
-      for (const each of this.#start(record)) this.#added.add(each);
+      const { added, unconverted } = this.#start(record);
+      for (const each of added) this.#added.add(each);
+      for (const each of unconverted) this.#found.unconverted.add(each, entity.id);
     } catch (error) {
       const cause = record ? this.#causeWithoutSecrets(error, record, entity.redact(record)) : 'its row is unreadable';
       this.#found[record?.snapshot.status === 'done' ? 'outdated' : 'unrestorable'].add(cause, entity.id);
@@ -115,12 +120,12 @@ class EntityCheck {
     if (this.progress.steps > steps) this.#withHistory++;
   }
 
-  /** Restores and starts an actor. Returns the parts that the restore adds. */
-  #start(record: ActorRecord): Iterable<string> {
+  /** Restores and starts an actor. */
+  #start(record: ActorRecord) {
     const restored = this.#restore(record);
     const { failure } = restored.start();
     if (failure) throw failure.error;
-    return restored.added;
+    return restored;
   }
 
   /** An error may quote any part of a secret in any encoding, so its text comes from a restore without the secrets. */
@@ -155,7 +160,7 @@ class EntityCheck {
   }
 
   get report(): EntityUpgradeReport {
-    const { unrestorable, outdated, different, unchecked } = this.#found;
+    const { unrestorable, outdated, different, unchecked, unconverted } = this.#found;
     return {
       entities: this.progress.entities,
       withHistory: this.#withHistory,
@@ -164,6 +169,7 @@ class EntityCheck {
       outdated: outdated.list,
       different: different.list,
       unchecked: unchecked.list,
+      unconverted: unconverted.list,
       added: [...this.#added],
     };
   }

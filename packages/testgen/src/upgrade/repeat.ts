@@ -3,6 +3,9 @@ import { VirtualEnvironment, withCaller, withVirtualEnvironment } from '@synod/s
 import {
   type ActorRecord,
   HostedActor,
+  migratedEvent,
+  migratedValue,
+  migrationsFrom,
   outcomeOfEvent,
   restoreActor,
   type StepTransaction,
@@ -70,7 +73,7 @@ export function migrated(release: Release, record: ActorRecord, variant: number)
 /** Takes a recorded step without its effects. Returns undefined if the actor before it does not restore. */
 export function repeatStep(release: Release, given: StepToRepeat, variant: number): RepeatedStep | undefined {
   const { machine, version } = release;
-  const [before, step] = [given.before, deepCopy(given.step)];
+  const { before } = given;
   const seen: InspectionEvent[] = [];
   const host = { ...IDLE_HOST, inspect: (event: InspectionEvent) => void seen.push(event) };
   let [restored, restoresAmbient]: readonly [Restored | undefined, boolean] = [undefined, false];
@@ -83,6 +86,7 @@ export function repeatStep(release: Release, given: StepToRepeat, variant: numbe
   const snapshotsBefore = [...(restored?.actor.living ?? [])].map((each) => each.getSnapshot() as AnyMachineSnapshot);
   const [result, isAmbient] = inEnvironment(variant, () => {
     try {
+      const step = migratedStep(release, deepCopy(given.step));
       const actor = restored?.actor ?? new HostedActor(machine, machine.id, { input: step.input }, host);
       const taken = restored && before ? deliverAll(restored, before, step) : actor.start();
       if (taken.failure) throw taken.failure.error;
@@ -92,6 +96,16 @@ export function repeatStep(release: Release, given: StepToRepeat, variant: numbe
     }
   });
   return { ...result, isAmbient, restoresAmbient, seen, snapshotsBefore };
+}
+
+/** Converts the input or event that came from outside. The restore converts the event of a timer. */
+function migratedStep(release: Release, step: StoredStep): StoredStep {
+  const { kind, input, event, target, actor } = step;
+  const from = actor.machineVersion ?? 1;
+  // The history may be older than the app's oldest migration.
+  const migrations = release.migrate?.[from] ? migrationsFrom(from, release) : [];
+  if (kind === 'created') return { ...step, input: migratedValue(input, 'input', migrations) };
+  return event && kind !== 'timer' && target.length === 0 ? { ...step, event: migratedEvent(event, migrations) } : step;
 }
 
 function outcomeOf({ triggers: [first] }: StepTransaction): Pick<RepeatedStep, 'outcome' | 'detail'> {

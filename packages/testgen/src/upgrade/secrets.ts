@@ -50,7 +50,12 @@ export const withoutNumberedSecrets = <T>(value: T): T =>
 
 /** Whether code that may have run in a step does more with one of these fields than copy it, or test that it is set. */
 export function examinesFields({ migrate = {} }: Release, step: RepeatedStep, fields: ReadonlySet<string>): boolean {
-  const functions = [...Object.values(migrate).map(({ context }) => ({ fn: context })), ...functionsOfStep(step)];
+  const conversions = Object.values(migrate).flatMap(({ context, input, events = {} }) => [
+    context,
+    input,
+    ...Object.values(events),
+  ]);
+  const functions = [...conversions.map((fn) => ({ fn })), ...functionsOfStep(step)];
   const uses = functions.flatMap(({ fn, params, field }: Partial<Record<keyof MachineFunction, unknown>>) => [
     ...(typeof fn === 'function' ? fieldUsesOf(fn as Callable) : []).map((use) =>
       use.to === RESULT ? { ...use, to: String(field ?? RESULT) } : use,

@@ -54,6 +54,8 @@ export interface UpgradeReport {
   readonly isComplete: boolean;
   /** The timers, invokes and context fields that a restore adds. */
   readonly added: readonly string[];
+  /** The stored values that stay as they are, although a migration converts the context. */
+  readonly unconverted: readonly string[];
 }
 
 /** Maximum values to try per event or actor result. */
@@ -98,7 +100,7 @@ function checkReachable(before: AnyStateMachine, after: AnyStateMachine, options
   checkVersions(options);
   const { version = 1, from = Math.max(1, version - 1), maxSnapshots = 1_000, unreachable = [] } = options;
   const [states, added, failures] = [new Set<string>(), new Set<string>(), new Map<string, string>()];
-  const childIds = new Set<string>();
+  const [childIds, unconverted] = [new Set<string>(), new Set<string>()];
   const machines = new Map([['', before]]);
   const restore = restorerOf(after, options);
   let [snapshots, isComplete] = [0, true];
@@ -115,7 +117,9 @@ function checkReachable(before: AnyStateMachine, after: AnyStateMachine, options
       for (const { path } of activeStates(snapshot)) if (path.length > 0) states.add(prefix + path.join('.'));
     }
     try {
-      for (const each of restore(saveActor(before.id, treeOf(open), from)).added) added.add(each);
+      const restored = restore(saveActor(before.id, treeOf(open), from));
+      for (const each of restored.added) added.add(each);
+      for (const each of restored.unconverted) unconverted.add(each);
     } catch (error) {
       const reason = reasonOfFailure(error);
       const way = reached.step ? `After ${stepsTo(reached).map(describeStimulus).join(', ')}` : 'At the start';
@@ -129,7 +133,7 @@ function checkReachable(before: AnyStateMachine, after: AnyStateMachine, options
     .flatMap(([prefix, { root }]) => restingStates(root, prefix !== '').map((path) => prefix + path))
     .filter((path) => !states.has(path) && !unreachable.includes(path));
   if (snapshots === 0 || unreached.length > 0) throw unchecked(snapshots, unreached);
-  return { snapshots, states: [...states].sort(), isComplete, added: [...added] };
+  return { snapshots, states: [...states].sort(), isComplete, added: [...added], unconverted: [...unconverted] };
 }
 
 /**
@@ -176,7 +180,7 @@ function unknownKeys(
     const logic = machine.implementations.actors[name];
     return isMachine(logic)
       ? unknownKeys(logic, migration, childIds)
-      : childIds.has(name)
+      : logic || childIds.has(name)
         ? []
         : unknown(`the child machine "${name}"`);
   });

@@ -1,9 +1,10 @@
+import { MISSING_MIGRATION } from '@synod/statechart/internal/host';
 import { entityParkedError } from '../../errors.ts';
 import { idOfRow } from '../../ids.ts';
 import type { EntityOperation } from '../../requests.ts';
 import { isStale } from '../../row/details.ts';
 import { newSecretNames } from '../../row/recording.ts';
-import { type EntityView, viewOf } from '../../row/view.ts';
+import { type EntityView, restoreView, viewOf } from '../../row/view.ts';
 import { requestEntry } from '../step/entries.ts';
 import type { LoadedEntity } from './loaded-entity.ts';
 
@@ -17,10 +18,11 @@ function unpark({ machine, driver }: LoadedEntity, operation?: EntityOperation):
   return driver.commit();
 }
 
-/** Resumes an entity that a newer version has parked without migrating it. */
+/** Resumes an entity that a newer version has parked without migrating it, or whose missing migration has been added. */
 export async function resumeAfterRollback(entity: LoadedEntity): Promise<void> {
   const { error, parkedBy = 0 } = entity.row.state;
-  if (error !== null && parkedBy > entity.row.host.context.version) await unpark(entity);
+  const isRepaired = error?.includes(MISSING_MIGRATION) && currentView(entity)?.mismatch === undefined;
+  if (isRepaired || (error !== null && parkedBy > entity.row.host.context.version)) await unpark(entity);
 }
 
 export async function resumeEntity(entity: LoadedEntity, operation: EntityOperation): Promise<undefined> {
@@ -32,12 +34,14 @@ export async function resumeEntity(entity: LoadedEntity, operation: EntityOperat
   if (row.state.error !== null) throw entityParkedError(row.label, row.state.error);
 }
 
-/** Parks an entity that does not fit the machine, so that lists show it. A watcher needs migrated timers and invokes to run. */
+/** Parks an entity that does not fit the machine, so that lists show it. A watcher needs new timers and invokes to run. */
 export async function prepareRead(entity: LoadedEntity, isWatch: boolean): Promise<void> {
   const view = entity.canRun && !entity.machine.isRunning && currentView(entity);
   if (!view) return;
-  if (view.mismatch !== undefined) entity.machine.park(view.mismatch);
-  else if (isWatch && view.actor !== entity.row.state.actor) await entity.start();
+  if (view.mismatch !== undefined) return entity.machine.park(view.mismatch);
+  if (!isWatch) return;
+  const { host, id, state } = entity.row;
+  if (view.actor !== state.actor || restoreView(host.context, idOfRow(id), view.actor).hasChanged) await entity.start();
 }
 
 /** Stores the migrated record, and renews the columns and deadlines that depend on the options. */

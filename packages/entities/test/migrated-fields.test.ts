@@ -1,0 +1,55 @@
+import { readFileSync } from 'node:fs';
+import { expect, it } from 'vitest';
+
+// Each stored field needs a decision on what a new version of the machine does with it. If a new field holds an app's
+// values or names, convert it in a migration, and report it in `checkUpgrade`. Then list it here.
+
+const FORMATS = ['../src/row/state.ts', '../../statechart/src/host/record.ts'];
+
+/** A migration converts or renames these fields, or their parts. */
+const MIGRATED = {
+  ActorRecord: 'machineVersion snapshot timers traits',
+  SnapshotRecord: 'value context input output historyValue children ended',
+  ChildRecord: 'snapshot src systemId syncSnapshot invoked',
+  TimerRecord: 'source target id event delayMs dueAt',
+  EntityState: 'actor outbox page enteredAt',
+  RowContent: 'pages',
+  OutboxMessage: 'event input version',
+};
+
+/** These fields describe the past. A kept answer goes only to the instance that has asked the earlier version. */
+const HISTORICAL = {
+  SnapshotRecord: 'error',
+  EntityState: 'error failures history',
+  RowContent: 'answers',
+  StoredAnswers: 'patches',
+  KeyReceipt: 'outcome',
+  CallerRecord: 'outcome',
+};
+
+/** These fields mean the same in all versions. */
+const BOOKKEEPING = {
+  ActorRecord: 'version unnamed',
+  SnapshotRecord: 'status',
+  ChildRecord: 'id unlisted',
+  TimerRecord: 'replaced',
+  EntityState: `format revision isBusy receipts hasSpilled callers forgottenAt expiresAt deletedAt parkedBy attempts
+    updatedAt timedRevision failedRequests`,
+  OutboxMessage: 'key name id revision',
+  PageReference: 'id sent',
+  StoredAnswers: 'revision',
+  AttemptsRecord: 'deaths deathsAlone watchMs at by',
+  KeyReceipt: 'key sender code',
+  CallerRecord: 'caller floor applied at revision',
+};
+
+it('each stored field has a rule for new versions', () => {
+  const source = FORMATS.map((path) => readFileSync(new URL(path, import.meta.url), 'utf8')).join('');
+  const stored = [...source.matchAll(/^(?:export )?interface (\w+)(.*?)^}/gms)].flatMap(([, type, body = '']) =>
+    Array.from(body.matchAll(/^ {2}(?:readonly )?(\w+)\??:/gm), ([, field]) => `${type}.${field}`),
+  );
+  const listed = [MIGRATED, HISTORICAL, BOOKKEEPING]
+    .flatMap((group) => Object.entries(group))
+    .flatMap(([type, fields]) => fields.split(/\s+/).map((field) => `${type}.${field}`));
+  expect(stored.sort()).toEqual(listed.sort());
+});

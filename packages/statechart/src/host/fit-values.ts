@@ -1,0 +1,78 @@
+import type { AnyMachineSnapshot, EventObject } from 'xstate';
+import { receivedAt, senderOf, withSender } from '../sender.ts';
+import type { MigratedChild } from './fit-children.ts';
+import type { InternalActor } from './internals.ts';
+import { CONVERTED_FIELDS, type Migration, migratedEvent, migratedValue } from './migration.ts';
+import type { SnapshotRecord } from './record.ts';
+import { type Fields, isActor } from './storable.ts';
+import { itemsOf } from './traits.ts';
+
+// Migrates the app's values outside a machine's context. A migration may change its argument in place, so it gets a
+// copy that shares nothing with other values.
+
+/** Converts the fields of a snapshot in place. Returns the names of those that hold data, and have no conversion. */
+export function migrateValues(
+  snapshot: SnapshotRecord,
+  migrations: readonly Migration[],
+  copyOf: (field: string) => unknown,
+): readonly string[] {
+  const fields = snapshot as unknown as Fields;
+  const isStored = {
+    context: fields.context !== undefined,
+    input: snapshot.status === 'active' && 'input' in fields,
+    output: snapshot.status === 'done',
+  };
+  const unconverted: string[] = [];
+  for (const field of CONVERTED_FIELDS.filter((each) => isStored[each])) {
+    if (!migrations.some((each) => each[field])) unconverted.push(field);
+    // `migrateContext` converts the context of a machine.
+    else if (field !== 'context' || !snapshot.children) fields[field] = migratedValue(copyOf(field), field, migrations);
+  }
+  return unconverted.filter((field) => fields[field] !== undefined && !isSame(fields[field], {}));
+}
+
+/** The converted event keeps its sender. */
+export const migratedTimerEvent = (event: EventObject, migrations: readonly Migration[]): EventObject =>
+  withSender(migratedEvent(event, migrations), senderOf(event), receivedAt(event), 'from' in event);
+
+/**
+ * Throws if a running child has an input that the migration of its parent's context has outdated. The input is not
+ * replaced by a new one, because it may hold an idempotency key. `contextAfter` applies migrations to the stored context.
+ */
+export function checkInput(
+  self: InternalActor,
+  { id, storedId, invoke, inputAfter }: MigratedChild,
+  migrations: readonly Migration[],
+  contextAfter: (migrations: readonly Migration[]) => unknown,
+): void {
+  const { context, children, status } = self._snapshot as AnyMachineSnapshot;
+  const [child, input] = [children[id]?.getSnapshot(), invoke?.definition.input];
+  if (status !== 'active' || child?.status !== 'active' || !('input' in child) || typeof input !== 'function') return;
+  if (!migrations.slice(inputAfter).some((each) => each.context)) return;
+  const [fresh, old, again] = [context, contextAfter(migrations.slice(0, inputAfter)), context].map((each) => {
+    try {
+      return input({ context: each, event: { type: 'xstate.init' }, self: self as never });
+    } catch {
+      return undefined;
+    }
+  });
+  if (isOutdated(child.input, fresh, old, again))
+    throw new Error(
+      `its actor "${storedId}" runs with an input from the old context; convert it with "input" in "actors"`,
+    );
+}
+
+/** Whether a part of the `fresh` input is neither stored, nor follows from the `old` context. Parts that vary, such as times, do not count. */
+function isOutdated(...inputs: unknown[]): boolean {
+  const [stored, fresh, old, again] = inputs;
+  if (fresh === undefined || isSame(fresh, stored) || isSame(fresh, old)) return false;
+  if (fresh?.constructor !== Object) return isSame(fresh, again);
+  return Object.keys(fresh).some((key) => isOutdated(...inputs.map((each) => Object(each)[key])));
+}
+
+function isSame(a: unknown, b: unknown): boolean {
+  if (typeof a !== 'object' || typeof b !== 'object' || !a || !b || isActor(a)) return Object.is(a, b);
+  if (a instanceof Date) return b instanceof Date && Object.is(+a, +b);
+  const [left, right] = [a, b].map((each) => Object(each instanceof Map || each instanceof Set ? itemsOf(each) : each));
+  return Object.keys({ ...left, ...right }).every((key) => isSame(left[key], right[key]));
+}
