@@ -84,11 +84,12 @@ async function shareElk(dist) {
   await writeFile(index, (await readFile(index, 'utf8')).replace('elkjs/lib/elk.bundled.js', './elk.bundled.cjs'));
 }
 
-const ELK_IN_NODE = `// Runs ELK in this thread. Its worker is CommonJS, which Node would load as an ES module in this package.
+const ELK_IN_NODE = `// Runs ELK in this thread. Its worker exports through a global, and gets an object of its own for that.
 const filename = require.resolve('../elements/elk-worker.min.js');
 const source = require('node:fs').readFileSync(filename, 'utf8');
-const worker = { exports: {} };
-require('node:vm').compileFunction(source, ['module', 'exports'], { filename })(worker, worker.exports);
+const globals = {};
+require('node:vm').compileFunction(source, ['globalThis'], { filename })(globals);
+const worker = globals[Symbol.for('synod.elk')];
 
 module.exports = class extends require('./elk-api.cjs') {
   constructor() {
