@@ -22,12 +22,12 @@ const FIRST_LOAD_ROWS = 16;
 /** Space in a commit for the id and the details of its last row. */
 const COLUMNS_BYTES = 12_000;
 
-type Standing = Parameters<LoadCheck['found']>[0];
+export type Standing = Parameters<LoadCheck['found']>[0];
 
 /** The owner of a row. Before its load resolves, it learns the token of its shard, if the store tells that. */
 export interface LoadingOwner {
   readonly shard: number;
-  found(token: number | undefined): void;
+  found(token: number | undefined, standing: Standing): void;
 }
 
 interface PendingLoad {
@@ -201,7 +201,7 @@ export class BatchedTable {
     const fitting = ((ids.length - postponed.size) * MAX_ROW_BYTES) / bytes;
     this.#loadRows = Math.min(MAX_ROWS, fitting, Math.max(this.#loadRows, 4 * loads.length));
     const byId = new Map(rows.map((row) => [row.id, row]));
-    if (standing) for (const { owner } of loads) owner?.found(standing.tokens[shards.indexOf(owner.shard)]);
+    if (standing) for (const { owner } of loads) owner?.found(standing.tokens[shards.indexOf(owner.shard)], standing);
     for (const load of loads)
       if (postponed.has(load.id)) this.#loads.add(load);
       else load.resolve(byId.get(load.id));

@@ -41,10 +41,9 @@ export async function entities<TMachine extends AnyStateMachine, TFields extends
   checkNodeOptions('entities', options, ENTITIES_OPTIONS, { log: logOf(options.system) });
   const settings = readEntitySettings(options as EntitiesOptions);
   // Each start needs a new instance id. Otherwise its requests would look like repeats.
-  const open = () => openInstance(readEntitySettings(options as EntitiesOptions), options);
-  const api = settings.internals.reuse
-    ? await openReloadable(settings, open)
-    : (await openInstance(settings, options)).api;
+  const open = (own = readEntitySettings(options as EntitiesOptions)) =>
+    own.startUp.open(own.instance, () => openInstance(own, options));
+  const api = settings.internals.reuse ? await openReloadable(settings, open) : (await open(settings)).api;
   return api as unknown as Entities<TMachine, TFields>;
 }
 
@@ -140,6 +139,7 @@ async function startInstance(settings: EntitySettings, opened: EntityTable): Pro
     value: () => storedEntities(table, name, settings.redact),
   });
   partsOfEntities.set(api, { owner, server, calls });
-  if (settings.isHost) server.waker.open();
+  if (settings.isHost)
+    void Promise.resolve(settings.startUp.ended(settings.instance)).then(() => closing || server.waker.open());
   return { api, leave };
 }

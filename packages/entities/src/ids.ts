@@ -24,7 +24,24 @@ export const receiptRowId = (rowId: string, key: string): string => `${ESCAPE}k$
 /** The id of a row that holds unsent messages. */
 export const pageRowId = (unique: string): string => `${ESCAPE}m${unique}`;
 
-/** Whether a row holds a receipt or a page, and never an entity. */
+/** Begins the id of a row that holds a kept message. The rest is the key by which operators name the message. */
+export const KEPT_PREFIX = `${ESCAPE}d`;
+
+const hexOf = (text: string, digits: number) => createHash('sha256').update(text).digest('hex').slice(0, digits);
+
+export const keptRowId = (group: string, key: string): string => `${KEPT_PREFIX}${hexOf(group, 8)}-${hexOf(key, 24)}`;
+
+export const isKeptRowId = (rowId: string): boolean => rowId.startsWith(KEPT_PREFIX);
+
+export const groupOfKeptRow = (rowId: string): string => rowId.slice(0, rowId.indexOf('-'));
+
+export const resentKeyOf = (rowId: string): string => `r${rowId.slice(KEPT_PREFIX.length)}`;
+
+/** The id of the row in whose outbox a message is. */
+export const rowIdOfMessage = (key: string, senderId: string): string =>
+  key.startsWith('r') ? KEPT_PREFIX + key.slice(1) : rowIdOf(senderId);
+
+/** Whether a row holds a receipt or messages, and never an entity. */
 export const isSideRowId = (rowId: string): boolean => rowId[0] === ESCAPE && rowId[1] !== '0' && rowId[1] !== '1';
 
 export const shardOfRow = (rowId: string, shards: number): number => murmur3(rowId) % shards;

@@ -3,7 +3,7 @@ export type { EntityListQuery, ListedEntity } from './catalog/types.ts';
 export * from './deprecated.ts';
 export { entities } from './entities.ts';
 export type { HistoryRecord } from './history/types.ts';
-export { type EntityUndelivered, sendToEntity } from './send-to-entity.ts';
+export { type EntityNotTaken, type EntityUndelivered, sendToEntity } from './send-to-entity.ts';
 export type { EntitySnapshot } from './snapshot-types.ts';
 export type {
   DueQuery,

@@ -36,6 +36,10 @@ const operation = v.object({
   backlog: v.exactOptional(countSchema),
   /** Whether the sender may have tried the message before. */
   isRepeat: v.exactOptional(v.boolean()),
+  /** Whether the message is rejected if it takes no transition. Senders of earlier releases would not understand that. */
+  mustBeTaken: v.exactOptional(v.boolean()),
+  /** The epoch of the store in which the sender has the message. */
+  epoch: v.exactOptional(textSchema),
   /** Makes a `read` store the migrated entity. */
   isMigration: v.exactOptional(v.boolean()),
   /** The last revision that a `poll` has seen. */

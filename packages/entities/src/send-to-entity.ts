@@ -12,6 +12,7 @@ export interface EntityMessage {
   readonly id: string;
   readonly event: Message;
   readonly input?: unknown;
+  readonly isOptional?: true;
 }
 
 /** The event that an entity gets if one of its messages has had no effect and never will. */
@@ -21,6 +22,13 @@ export interface EntityUndelivered<TEvent extends EventObject = EventObject> {
   readonly id: string;
   readonly event: TEvent;
   readonly code: 'ENTITY_NOT_FOUND' | 'ENTITY_DONE' | 'EVENT_REFUSED';
+}
+
+/** The event that an entity gets if a guard of the receiver has refused its message, or no active state handles it. */
+export interface EntityNotTaken<TEvent extends EventObject = EventObject>
+  extends Omit<EntityUndelivered<TEvent>, 'type' | 'code'> {
+  readonly type: 'entity.notTaken';
+  readonly code: 'EVENT_NOT_TAKEN';
 }
 
 type Expression<T, TContext, TEvent> = T | ((args: { readonly context: TContext; readonly event: TEvent }) => T);
@@ -51,14 +59,23 @@ export function sendToEntity<
     readonly input?: [TReceiver] extends [never]
       ? Expression<AnyInput, TContext, TExpressionEvent>
       : Expression<InputOf<TReceiver>, TContext, TExpressionEvent>;
+    /** True: the receiver may ignore the message, and a rejected one is not kept. Default false. */
+    readonly optional?: boolean | undefined;
   } = {},
 ): ReturnType<typeof sendToActor<TContext, TExpressionEvent, TEvent, EntityMessage>> {
-  checkOptions('sendToEntity', options, 'input');
+  checkOptions('sendToEntity', options, 'input optional');
   const action = sendToActor<TContext, TExpressionEvent, TEvent, EntityMessage>(ENTITY_OUTBOX, (args) => {
     const resolve = (value: unknown) => (typeof value === 'function' ? value(args) : value);
     const input = 'input' in options && { input: resolve(options.input) };
     const name = typeof to === 'object' ? to.name : to;
-    return { type: 'entity.message', name, id: resolve(id), event: resolve(event), ...input };
+    return {
+      type: 'entity.message',
+      name,
+      id: resolve(id),
+      event: resolve(event),
+      ...input,
+      ...(options.optional === true && { isOptional: true }),
+    };
   });
   // The checker reads which events entities send.
   return Object.assign(action, { messages: [event] });

@@ -4,8 +4,10 @@ import { internalsOf, wallTime } from '@synod/runtime/internal/hosting';
 import { checkVersions } from '@synod/statechart/internal/host';
 import { entityInvalidError } from './errors.ts';
 import { checkEntitiesName, instanceIdOf } from './ids.ts';
+import { readPromisePolicies } from './promise-policies.ts';
 import { ArgumentSchemas } from './schemas.ts';
-import type { EntitiesOptions } from './types.ts';
+import { StartUp } from './start-up.ts';
+import type { EntitiesOptions, PromisePolicy } from './types.ts';
 
 const YEAR_MS = 31_536_000_000;
 
@@ -36,6 +38,8 @@ export interface EntitySettings
   readonly redact: readonly string[];
   /** Undefined without the option `validate`. */
   readonly schemas: ArgumentSchemas | undefined;
+  readonly actors: ReadonlyMap<unknown, PromisePolicy>;
+  readonly startUp: StartUp;
   readonly isHost: boolean;
   readonly url: string | null;
   /** The id of this instance, which is new at each start. */
@@ -90,9 +94,18 @@ export function readEntitySettings(options: EntitiesOptions): EntitySettings {
     numbers[key] = checkNumericOption(key, options[key] ?? NUMBERS[key][0]);
   const { clock, warn } = host;
   const instance = instanceIdOf(wallTime(clock), randomKey(), transport !== undefined);
-  const services = { system, internals: internalsOf(system), clock, warn, wallTime: () => wallTime(clock) };
+  const [actors, startUp] = [readPromisePolicies(options), StartUp.of(system)];
+  const services = {
+    system,
+    actors,
+    startUp,
+    internals: internalsOf(system),
+    clock,
+    warn,
+    wallTime: () => wallTime(clock),
+  };
   return { ...numbers, ...services, name, machine, version, migrate, fields, redact, schemas, isHost, url, instance };
 }
 
 export const ENTITIES_OPTIONS = `system name machine store peers host url shards version migrate fields redact validate
-  historyMs handOverMs idleMs keepDoneMs keyTtlMs leaseMs maxActive maxPending timeoutMs`;
+  actors historyMs handOverMs idleMs keepDoneMs keyTtlMs leaseMs maxActive maxPending timeoutMs`;

@@ -74,6 +74,8 @@ export interface EntityRow extends EntitySummary {
 /** A write succeeds only if the shard has this `token`, and the stored revision is one below `revision`. A missing row has revision 0. */
 export interface EntityWrite extends Omit<EntityRow, 'data'> {
   readonly token: number;
+  /** The `epoch` in which the row was loaded. The write must be refused in any other. */
+  readonly epoch?: string;
   /** Null deletes the row. */
   readonly data: Uint8Array | null;
   /** Only for a table with the method `history`. */
@@ -142,7 +144,13 @@ export type StorePart =
 /** Asks for the tokens of some shards, as of a load or later. An owner whose token is outdated serves only reads. */
 export interface LoadCheck {
   readonly shards: readonly number[];
-  found(standing: { readonly tokens: readonly (number | undefined)[] }): void;
+  found(standing: {
+    readonly tokens: readonly (number | undefined)[];
+    /** For a store that can lose commits: a text that is the same for all instances, and changes whenever it may have lost some. */
+    readonly epoch?: string | undefined;
+    /** Like `epoch`, but it stays the same after a plain restart. Default: `epoch`. */
+    readonly timeline?: string | undefined;
+  }): void;
 }
 
 /** The stored entities of one name. All calls are linearizable. A call that rejects may still take effect. */

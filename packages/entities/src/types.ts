@@ -8,6 +8,18 @@ import type { HistoryRange, HistoryRecord } from './history/types.ts';
 import type { EntitySnapshot, SentSnapshot } from './snapshot-types.ts';
 import type { EntityFields, EntityStore } from './store.ts';
 
+/** How a host runs the promises of one named actor. */
+export interface PromisePolicy {
+  /** How many calls may fail before the machine gets the last error. Default 1. */
+  readonly attempts?: number | undefined;
+  /** The pause after the first failure, in milliseconds. It doubles up to six times. Default 1,000. */
+  readonly backoffMs?: number | undefined;
+  /** If it returns false, the machine gets the error at once. */
+  readonly retryIf?: ((error: unknown) => boolean) | undefined;
+  /** The most calls that run at once on one host, for all entities of the kind. Default: no limit. */
+  readonly concurrency?: number | undefined;
+}
+
 /** The options of `entities`. */
 export interface EntitiesOptions<TMachine extends AnyStateMachine = AnyStateMachine, TFields = FieldValues> {
   readonly system: System;
@@ -22,6 +34,8 @@ export interface EntitiesOptions<TMachine extends AnyStateMachine = AnyStateMach
   readonly host?: boolean | undefined;
   /** True: this instance's `send`, `create` and `getOrCreate` reject with `ENTITY_INVALID` if a value does not fit the machine's `schemas`. Default false. */
   readonly validate?: boolean | undefined;
+  /** Retries and limits for promises, by their names in `setup({ actors })`. */
+  readonly actors?: Readonly<Record<string, PromisePolicy>> | undefined;
   /** The version of the machine, as for `spawn`. Default 1. */
   readonly version?: number | undefined;
   /** For each earlier version, how to get to the next one. The migration is stored with an entity's next step, or by `migrateAll`. */

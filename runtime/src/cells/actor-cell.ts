@@ -13,6 +13,7 @@ import {
   type ActorRecord,
   HostedActor,
   type HostedTimer,
+  type PromiseStart,
   restoreActor,
   type StepTransaction,
   saveActor,
@@ -81,8 +82,26 @@ export abstract class ActorCell extends Cell implements ActorHost {
   /** Takes a step, and has it stored or undone. */
   protected abstract run(take: () => StepTransaction, cause: StepCause): void;
 
+  /** Called before the first step of a restored actor. */
+  protected restored?(result: ReturnType<typeof restoreActor>): void;
+
   setTimer(timer: HostedTimer, ms: number): Timer {
     return this.host.clock.setTimer(() => this.postTimer(timer), ms);
+  }
+
+  /** A promise whose deadline has passed does not start. */
+  runPromise({ args, create }: PromiseStart): PromiseLike<unknown> {
+    return this.dueTimers()?.then(() => args.signal.aborted || create(args)) ?? create(args);
+  }
+
+  /** Resolves after the steps of the overdue timers, and with `isLate` after the current step. Returns undefined if there are none. */
+  dueTimers(isLate = false): Promise<void> | undefined {
+    const now = this.wallTime();
+    const due = this.live?.timers.filter(({ dueAt, delayMs }) => delayMs > 0 && dueAt <= now) ?? [];
+    if (due.length === 0 && !(isLate && this.isHeld)) return undefined;
+    // The clock may not have posted them yet. A timer that is posted twice fires once.
+    for (const timer of due.sort((a, b) => a.dueAt - b.dueAt)) this.postTimer(timer);
+    return new Promise((run) => this.post({ kind: 'task', run }));
   }
 
   request(step: () => StepTransaction, { type }: EventObject): void {
@@ -240,6 +259,7 @@ export abstract class ActorCell extends Cell implements ActorHost {
     const { machine } = this.protocol;
     const restored = restoreActor(this.name, machine, record, this.#options, this);
     this.live = restored.actor;
+    this.restored?.(restored);
     if (restored.added.length > 0 && (record.machineVersion ?? 1) === (this.#options.version ?? 1)) {
       const text = `A stored actor of the machine "${machine.id}" got what it lacked: ${restored.added.join(', ')}. If that is intended, raise its version.`;
       this.host.warn('MACHINE_CHANGED', text);

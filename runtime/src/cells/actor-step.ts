@@ -19,9 +19,10 @@ export class ActorStep implements JournalStep {
   readonly outputs: readonly ActorOutput[];
   readonly receipt: DurabilityWaiter | undefined;
   readonly hasChanged: boolean;
-  /** These four are set by `DrivenCell.prepare`. */
+  /** These five are set by `DrivenCell.prepare`. */
   record!: ActorRecord;
   isBusy = false;
+  promises: readonly HostedActor['root'][] | undefined;
   isWritten = false;
   isLast = false;
   span: SpanOfStep | undefined;

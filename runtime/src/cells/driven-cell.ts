@@ -1,6 +1,13 @@
 import { type Address, address, type Message, nodeOf, SynodError } from '@synod/protocol';
 import { describeError, durableRecord, isSentBeforeDurable } from '@synod/protocol/internal';
-import { type HostedTimer, hasEffects, StepTransaction, type Versions } from '@synod/statechart/internal/host';
+import {
+  type HostedTimer,
+  hasEffects,
+  type PromiseStart,
+  type restoreActor,
+  StepTransaction,
+  type Versions,
+} from '@synod/statechart/internal/host';
 import type { AnyStateMachine } from 'xstate';
 import type { Timer } from '../clock.ts';
 import type { SystemInternals } from '../create-host.ts';
@@ -13,9 +20,18 @@ import { ActorStep, isPromise } from './actor-step.ts';
 import type { ActorJournal, JournalReceipt } from './journal.ts';
 import type { CellOptions } from './types.ts';
 
+/** The unfinished promises of a restored machine. */
+export interface RestoredPromises {
+  promiseAt(storedPath: readonly string[]): PromiseStart['actor'] | undefined;
+  /** Gives a promise its output, before any timer fires. */
+  resolve(actor: PromiseStart['actor'], output: unknown): void;
+}
+
 export interface CellDriver extends Pick<ActorJournal, 'ownAddress' | 'isLeaving' | 'read' | 'matches'> {
   /** Must pass the step to `prepare`, store it, call `runEffects` if it has any, and then `finish`. A failed step goes to `undo`. */
   take?(step: ActorStep): void;
+  restored?(promises: RestoredPromises): void;
+  runPromise?(start: PromiseStart, dueTimers: ActorCell['dueTimers'], isRestored: boolean): Promise<unknown>;
   whenStored?(callback: () => void): void;
 }
 
@@ -97,6 +113,8 @@ export class DrivenCell extends ActorCell {
     this.#isKilled ||= this.hasEnded;
     if (!live || transaction.failure) return undefined;
     for (const actor of live.living) step.isBusy ||= hasEffects(actor) && !transaction.stopped.includes(actor);
+    if (step.isBusy)
+      step.promises = [...live.living].filter((actor) => isPromise(actor) && !transaction.stopped.includes(actor));
     const saved = (record: ActorStep['record']) => {
       step.record = record;
       return store(step);
@@ -185,6 +203,15 @@ export class DrivenCell extends ActorCell {
     if (ms > 0 || this.phase === 'running' || !this.recovered) return super.setTimer(timer, ms);
     this.postTimer(timer);
     return { cancel() {} };
+  }
+
+  override runPromise(start: PromiseStart): PromiseLike<unknown> {
+    return this.#driver.runPromise?.(start, this.dueTimers.bind(this), this.recovered) ?? super.runPromise(start);
+  }
+
+  protected override restored(result: ReturnType<typeof restoreActor>): void {
+    const promiseAt = (path: readonly string[]) => [result.actorAt(path)].find((actor) => actor && isPromise(actor));
+    this.#driver.restored?.({ promiseAt, resolve: (actor, output) => result.actor.resolve(actor, output) });
   }
 
   protected run(take: () => StepTransaction, cause: StepCause): void {

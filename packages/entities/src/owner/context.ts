@@ -31,6 +31,9 @@ export type RowLocation = Pick<EntityWrite, 'id' | 'shard' | 'token'>;
 /** The server of an entity, as the entity's parts see it. */
 export interface EntityHost {
   readonly context: OwnerContext;
+  /** The functions that end the pauses which outlive an entity. */
+  readonly pauses: Set<() => void>;
+  readonly keptSweeper: { schedule(): void };
   /** Whether new promises of a shard are left to its next owner. */
   isLeaving(shard: number): boolean;
   /** Returns an id that no instance has used. */
@@ -54,6 +57,9 @@ export interface RowView {
   readonly host: EntityHost;
   readonly state: EntityState;
   readonly answers: readonly KeptAnswer[];
+  /** Those of the store when the row was loaded; see `LoadCheck`. */
+  epoch: string | undefined;
+  timeline: string | undefined;
   readonly historyBytes: number;
   /** Created for the first message. */
   readonly outbox: Outbox | undefined;

@@ -15,6 +15,12 @@ const FORMAT = 1;
 /** The format of a page of messages, and of a row while it has pages. */
 export const PAGED_FORMAT = 2;
 
+/** The format of a row with a kept or resent message. Earlier releases leave it alone. */
+export const KEPT_FORMAT = 3;
+
+/** The `wakeAt` of a kept message is this plus its time. So every store can list such rows, and none is ever due. */
+export const KEPT_FROM = 2 ** 52;
+
 /** A request that is older than this many milliseconds may be refused, because its record may be gone. */
 export const MAX_REQUEST_AGE_MS = 600_000;
 
@@ -32,6 +38,27 @@ export interface OutboxMessage {
   readonly revision?: number;
   /** The least version of the receiver's machine that may handle it. */
   readonly version?: number;
+  /** Whether its receiver may ignore it. */
+  readonly isOptional?: true;
+  /** The id of its sender, if it is resent from a row of its own. */
+  readonly from?: string;
+}
+
+/** A rejected message whose sender has not taken the report. */
+export interface KeptRecord {
+  readonly from: string;
+  readonly message: OutboxMessage;
+  readonly code: string;
+  readonly at: number;
+}
+
+/** An unfinished promise. Its `id` stays the same when it starts again. */
+export interface RunRecord {
+  readonly id: string;
+  readonly path: readonly string[];
+  /** The number of its failed attempts, and the time of the next one. */
+  readonly failures?: number;
+  readonly retryAt?: number;
 }
 
 export interface PageReference {
@@ -118,6 +145,12 @@ export interface EntityState {
   readonly timedRevision?: number;
   readonly history?: HistoryMark;
   readonly failedRequests?: readonly FailedRequest[];
+  /** They hold for the revision `runsRevision`. */
+  readonly runs?: readonly RunRecord[] | undefined;
+  readonly runsRevision?: number;
+  /** The messages of the outbox that are about to be kept. Their sender no longer gets a report. */
+  readonly unclaimed?: readonly (readonly [key: string, code: string])[] | undefined;
+  readonly kept?: KeptRecord;
   /** Set in a row that holds unsent messages of the row `of`. */
   readonly page?: { readonly of: string; readonly messages: readonly OutboxMessage[] };
 }
@@ -150,10 +183,11 @@ export function stateOfRow(row: Pick<EntityRow, 'data'> | undefined, label: stri
   try {
     const state = row ? (unpackBytes(row.data) as RowContent) : ABSENT_ENTITY;
     const { format, actor, outbox, receipts, callers } = state;
-    if (format !== FORMAT && format !== PAGED_FORMAT)
-      throw new Error(`its format is ${format}, and this release reads ${FORMAT} and ${PAGED_FORMAT}`);
+    if (format !== FORMAT && format !== PAGED_FORMAT && format !== KEPT_FORMAT)
+      throw new Error(`its format is ${format}, and this release reads ${FORMAT} to ${KEPT_FORMAT}`);
     const hasActor = actor === null || (actor.snapshot.value != null && Array.isArray(actor.timers));
     if (!hasActor || ![outbox, receipts, callers].every(Array.isArray)) throw new Error('it lacks a field');
+    if (state.runs && !stillHolds(state.runsRevision, state)) (state as EntityDraft).runs = undefined;
     return stillHolds(state.timedRevision, state) ? state : { ...state, updatedAt: undefined, enteredAt: undefined };
   } catch (error) {
     throw entityUnreadableError(label, error);

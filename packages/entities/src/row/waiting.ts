@@ -14,13 +14,16 @@ const [MAX_MESSAGES, MAX_TYPE_LENGTH] = [10, 200];
 /** An event may be large, so each message is decoded once. */
 const types = new WeakMap<OutboxMessage, string>();
 
+export function eventTypeOf(message: OutboxMessage): string {
+  const type = types.get(message) ?? (unpackArgument(message.event) as Message).type.slice(0, MAX_TYPE_LENGTH);
+  types.set(message, type);
+  return type;
+}
+
 function describeMessages(all: Iterable<OutboxMessage>): EntityWaiting['messages'] {
   const described = [];
-  for (const message of all) {
-    const type = types.get(message) ?? (unpackArgument(message.event) as Message).type.slice(0, MAX_TYPE_LENGTH);
-    types.set(message, type);
-    if (described.push({ name: message.name, id: message.id, type }) === MAX_MESSAGES) break;
-  }
+  for (const message of all)
+    if (described.push({ name: message.name, id: message.id, type: eventTypeOf(message) }) === MAX_MESSAGES) break;
   return described;
 }
 

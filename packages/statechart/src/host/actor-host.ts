@@ -1,4 +1,5 @@
 import type { EventObject, InspectionEvent } from 'xstate';
+import type { PromiseStart } from './contained-logic.ts';
 import type { TimerHost } from './scheduler.ts';
 import type { StepTransaction } from './transaction.ts';
 
@@ -13,6 +14,8 @@ export interface ActorHost extends TimerHost {
    * calls `step` when it is ready.
    */
   request(step: () => StepTransaction, event: EventObject): void;
+  /** Calls the function of a deferred promise, at once or later. */
+  runPromise?(start: PromiseStart): PromiseLike<unknown>;
   /** Receives the arguments of XState's `log`. */
   log(args: readonly unknown[]): void;
   inspect(event: InspectionEvent): void;

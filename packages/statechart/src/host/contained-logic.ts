@@ -4,8 +4,24 @@ import type { InternalActor } from './internals.ts';
 
 // XState does not see the errors of async callbacks and of abort listeners, so they would end the process.
 
-/** With `isFatal`, the actor cannot go on. */
-type OnError = (actor: InternalActor, error: unknown, isFatal: boolean) => void;
+/** The start of an actor of `fromPromise`. `create` is the app's function. */
+export interface PromiseStart {
+  readonly actor: InternalActor;
+  readonly args: Parameters<Parameters<typeof fromPromise>[0]>[0];
+  readonly create: (args: object) => PromiseLike<unknown>;
+}
+
+export interface Container {
+  /** Receives an error of an effect that XState does not see. With `isFatal`, the actor cannot go on. */
+  onStrayError(actor: InternalActor, error: unknown, isFatal: boolean): void;
+  onPromise(start: PromiseStart): PromiseLike<unknown>;
+}
+
+const sourceOf = ({ start, transition }: AnyActorLogic) => `${start}${transition}`;
+
+/** Whether the starts of this logic reach `onPromise`. */
+export const isHostedPromise = (logic: AnyActorLogic): boolean =>
+  typeof logic.config === 'function' && sourceOf(logic) === sourceOf(fromPromise(logic.config as never));
 
 /** Calls `report` if `result` is a promise that rejects. */
 export function catchRejection(result: unknown, report: (error: unknown) => void): void {
@@ -14,12 +30,13 @@ export function catchRejection(result: unknown, report: (error: unknown) => void
 
 const contained = new WeakMap<AnyActorLogic, AnyActorLogic>();
 
-/** Returns logic that passes those errors to `onError`, which must be the same in each call. Custom logic stays as it is. */
-export function containedLogic(logic: AnyActorLogic, onError: OnError): AnyActorLogic {
+/** Returns logic that reports to the container of its actor. `of` must be the same in each call. Custom logic stays as it is. */
+export function containedLogic(logic: AnyActorLogic, of: (actor: InternalActor) => Container): AnyActorLogic {
   if (typeof logic.config !== 'function') return logic;
   const known = contained.get(logic);
   if (known) return known;
   const create = logic.config as (args: object) => never;
+  const onError: Container['onStrayError'] = (actor, ...rest) => of(actor).onStrayError(actor, ...rest);
   const callback = fromCallback((args) => {
     const report = (isFatal: boolean) => (error: unknown) => onError(args.self as never, error, isFatal);
     const receive: typeof args.receive = (listener) =>
@@ -30,9 +47,8 @@ export function containedLogic(logic: AnyActorLogic, onError: OnError): AnyActor
   });
   const promise = fromPromise((args) => {
     guardListeners(args.signal, (error) => onError(args.self as never, error, false));
-    return create(args);
+    return of(args.self as never).onPromise({ actor: args.self as never, args, create });
   });
-  const sourceOf = ({ start, transition }: AnyActorLogic) => `${start}${transition}`;
   const same = [callback, promise].find((each) => sourceOf(each) === sourceOf(logic));
   const result = same ? ({ ...logic, start: same.start, transition: same.transition } as AnyActorLogic) : logic;
   contained.set(logic, result);

@@ -4,6 +4,7 @@ import { assert } from '../assert.ts';
 import { MAX_HOSTED_STEPS } from '../step.ts';
 import { createActor } from '../xstate.ts';
 import type { ActorHost } from './actor-host.ts';
+import type { PromiseStart } from './contained-logic.ts';
 import { type Interceptor, interceptActor, interceptSystem, isInterceptedBy, restartLogic } from './interception.ts';
 import {
   hasEffects,
@@ -212,6 +213,15 @@ export class HostedActor implements Interceptor, ActorTree {
 
   onAction(actor: InternalActor, run: () => void): void {
     this.#effect({ actor, kind: 'action', run });
+  }
+
+  onPromise(start: PromiseStart): PromiseLike<unknown> {
+    return this.#host.runPromise ? this.#host.runPromise(start) : start.create(start.args);
+  }
+
+  /** Requests the step in which a promise gets its output. */
+  resolve(actor: InternalActor, data: unknown): void {
+    this.onRelay({ source: actor, target: actor, event: { type: 'xstate.promise.resolve', data } as EventObject });
   }
 
   onStrayError(actor: InternalActor, error: unknown, isFatal: boolean): void {

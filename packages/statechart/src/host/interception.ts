@@ -1,12 +1,12 @@
 import type { AnyActorScope, EventObject, InspectionEvent, Snapshot } from 'xstate';
 import { refuseXState6 } from '../supported.ts';
-import { catchRejection, containedLogic } from './contained-logic.ts';
+import { type Container, catchRejection, containedLogic } from './contained-logic.ts';
 import type { InternalActor, SystemInternals } from './internals.ts';
 import type { ActorDelivery, UndoableScheduler } from './scheduler.ts';
 
 // Redirects methods of XState's actors and of their system to an interceptor. All actors share these functions, because closures cost memory.
 
-export interface Interceptor {
+export interface Interceptor extends Container {
   readonly scheduler: UndoableScheduler;
   onInspection(event: InspectionEvent): void;
   onRelay(delivery: ActorDelivery): void;
@@ -17,8 +17,6 @@ export interface Interceptor {
   onEmit(actor: InternalActor, event: EventObject, emit: AnyActorScope['emit']): void;
   /** Receives a custom action to run later. */
   onAction(actor: InternalActor, run: () => void): void;
-  /** Receives an error of an effect that XState does not see. With `isFatal`, the actor cannot go on. */
-  onStrayError(actor: InternalActor, error: unknown, isFatal: boolean): void;
 }
 
 const INTERCEPTOR = Symbol('interceptor');
@@ -79,8 +77,6 @@ const ACTOR_METHODS = {
   },
 };
 
-const onStrayError: Interceptor['onStrayError'] = (actor, ...rest) => of(actor).onStrayError(actor, ...rest);
-
 /** Call this while XState constructs the actor. */
 export function interceptActor(actor: InternalActor, defersActions: boolean): void {
   refuseXState6(actor.logic, 'The logic of a child');
@@ -89,7 +85,7 @@ export function interceptActor(actor: InternalActor, defersActions: boolean): vo
   const { emit, actionExecutor } = scope;
   scope.emit = (event) => of(actor).onEmit(actor, event, emit);
   if (!defersActions) return;
-  actor.logic = containedLogic(actor.logic, onStrayError);
+  actor.logic = containedLogic(actor.logic, of);
   scope.actionExecutor = (action) => {
     const { exec, type, info, params } = action;
     if (!exec || type.startsWith('xstate.')) return actionExecutor(action);
@@ -98,7 +94,9 @@ export function interceptActor(actor: InternalActor, defersActions: boolean): vo
       exec: () =>
         of(actor).onAction(
           actor,
-          asOfNow(actor, () => catchRejection(exec(info, params), (error) => onStrayError(actor, error, false))),
+          asOfNow(actor, () =>
+            catchRejection(exec(info, params), (error) => of(actor).onStrayError(actor, error, false)),
+          ),
         ),
     });
   };

@@ -3,6 +3,7 @@
 export { isMadeOfRules } from '../live/needs-actor.ts';
 export { defineHidden } from '../sender.ts';
 export type { ActorHost } from './actor-host.ts';
+export { isHostedPromise, type PromiseStart } from './contained-logic.ts';
 export { StorageDecoder } from './decoder.ts';
 export { type EncoderOptions, StorageEncoder } from './encoder.ts';
 export { type EventReads, eventReadsOf } from './event-reads.ts';

@@ -39,6 +39,8 @@ export class CachedRow implements RowView {
   state = ABSENT_ENTITY;
   outbox: Outbox | undefined;
   answers = NO_ANSWERS;
+  epoch: string | undefined;
+  timeline: string | undefined;
   /** Set if the row cannot be decoded. */
   damage: SynodError | undefined;
   /** The columns of the last load or write. */
@@ -246,6 +248,9 @@ export class CachedRow implements RowView {
       }
     }
     for (const message of withRevisions(content)) this.#addMessage(message);
+    // An owner of an earlier release removes messages without their marks.
+    if (state.unclaimed?.length)
+      state.unclaimed = state.unclaimed.filter(([key]) => this.outbox?.messages.some((each) => each.key === key));
     const inherited = this.answers.filter(({ snapshot }) => snapshot.revision < state.revision);
     this.answers = inherited.length > 0 ? inherited : unpackAnswers(answers, state);
     this.state = state;

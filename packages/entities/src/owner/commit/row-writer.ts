@@ -1,4 +1,4 @@
-import type { LoadingOwner, PendingWrite } from '../../batched-table.ts';
+import type { LoadingOwner, PendingWrite, Standing } from '../../batched-table.ts';
 import { outdatedError, storeUnavailableError } from '../../errors.ts';
 import { isFullError } from '../../full-disk.ts';
 import type { RowContent } from '../../row/state.ts';
@@ -38,7 +38,7 @@ export class RowWriter implements PendingWrite, LoadingOwner {
   revision = 0;
   /** The clock time at which the store last had that revision. */
   confirmedAt = -Infinity;
-  /** Whether a load has found another token. */
+  /** Whether a load has found another token or epoch. */
   isDeposed = false;
   readonly #row: RowView;
   readonly #listener: WriteListener;
@@ -58,8 +58,10 @@ export class RowWriter implements PendingWrite, LoadingOwner {
     return this.#row.location.shard;
   }
 
-  found(token: number | undefined): void {
-    this.isDeposed ||= token !== this.#row.location.token;
+  found(token: number | undefined, { epoch, timeline = epoch }: Standing): void {
+    this.#row.epoch ??= epoch;
+    this.#row.timeline ??= timeline;
+    this.isDeposed ||= token !== this.#row.location.token || epoch !== this.#row.epoch;
   }
 
   async load(): Promise<EntityRow | undefined> {
@@ -102,6 +104,7 @@ export class RowWriter implements PendingWrite, LoadingOwner {
     const write = details
       ? { id, shard, token, revision, status, states, wakeAt, data, details }
       : { id, shard, token, revision, status, states, wakeAt, data };
+    if (this.#row.epoch) Object.assign(write, { epoch: this.#row.epoch });
     return history ? Object.assign(write, { history }) : write;
   }
 

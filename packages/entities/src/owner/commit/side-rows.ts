@@ -9,12 +9,24 @@ import { receiptExpiry } from '../step/receipts.ts';
 const INLINE_RECEIPTS = 16;
 
 /**
- * Creates a row for a receipt or a page in the shard of its entity, or deletes an unchanged one. If the write is
+ * Creates a row for a receipt or for messages in the shard of its entity, or deletes an unchanged one. If the write is
  * refused, either the row exists, or the token is outdated and the next write of the entity fails too.
  */
-export async function writeSideRow({ host, location }: RowView, id: string, content: RowContent | null): Promise<void> {
+export async function writeSideRow(
+  { host, location, epoch }: RowView,
+  id: string,
+  content: RowContent | null,
+): Promise<void> {
   const wakeAt = content && Math.ceil(content.expiresAt);
-  const columns = { ...location, id, status: null, states: [], wakeAt, revision: content ? 1 : 2 };
+  const columns = {
+    ...location,
+    ...(epoch && { epoch }),
+    id,
+    status: null,
+    states: [],
+    wakeAt,
+    revision: content ? 1 : 2,
+  };
   const take = () => ({ ...columns, data: content && packBytes(content) });
   await new Promise((committed, failed) => host.context.table.write({ id, take, committed, failed }));
   host.wakeBy(wakeAt);

@@ -169,7 +169,7 @@ export class Driver implements WriteListener {
       case 'unload':
         this.isClosed = true;
         this.isIdle = false;
-        this.#machine.kill();
+        this.#machine.unload();
         return void this.#listener.unload(detail);
     }
   }

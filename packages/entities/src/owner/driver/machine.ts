@@ -1,6 +1,12 @@
 import { address } from '@synod/protocol';
-import { type ActorStep, type CellDriver, DrivenCell, internalsOf } from '@synod/runtime/internal/hosting';
-import type { ActorRecord } from '@synod/statechart/internal/host';
+import {
+  type ActorStep,
+  type CellDriver,
+  DrivenCell,
+  internalsOf,
+  type RestoredPromises,
+} from '@synod/runtime/internal/hosting';
+import type { ActorRecord, PromiseStart } from '@synod/statechart/internal/host';
 import { entityParkedError } from '../../errors.ts';
 import type { HistoryEntry } from '../../history/format.ts';
 import { entityActorName, idOfRow } from '../../ids.ts';
@@ -14,10 +20,12 @@ import { errorTextOf, requestEntry } from '../step/entries.ts';
 import { noteOfFailure } from '../step/failures.ts';
 import { receiptExpiry } from '../step/receipts.ts';
 import { changeStep, machineStep, Step, type StepCause, type StepUndo, undoStep } from '../step/step.ts';
+import { EntityPromises } from './promises.ts';
 
 export interface MachineListener {
   /** Asks for a commit. */
   flush(): void;
+  commit(): Promise<void>;
   /** Receives each step that is stored and can no longer be undone, and each stored undo. */
   publish(step: Pick<Step, 'kind' | 'state' | 'messages'>): void;
 }
@@ -35,6 +43,8 @@ export class EntityMachine implements CellDriver {
   #committing: Step[] | undefined;
   /** The restored record, until a step replaces it. It differs from that of the row after a migration. */
   #migrated: ActorRecord | undefined;
+  /** Created for the first promise. */
+  #runner: EntityPromises | undefined;
   #waiters: Set<() => void> | undefined;
 
   constructor(row: CachedRow, listener: MachineListener) {
@@ -52,13 +62,26 @@ export class EntityMachine implements CellDriver {
 
   /** The actors of its running promises. */
   get promises(): readonly object[] {
-    return this.cell?.promises ?? [];
+    return this.cell?.promises.filter((actor) => !this.#runner?.waiting.has(actor)) ?? [];
   }
 
   /** Whether new promises are left to the next owner. One with a near deadline must start now. */
   get isLeaving(): boolean {
     const { host, location, state, now } = this.#row;
     return host.isLeaving(location.shard) && firstTimerOf(state) > now + 3 * host.context.handOverMs;
+  }
+
+  get #promises(): EntityPromises {
+    this.#runner ??= new EntityPromises(this.#row, () => this.#listener.commit());
+    return this.#runner;
+  }
+
+  restored(promises: RestoredPromises): void {
+    if (this.#row.state.runs) this.#promises.restored(promises);
+  }
+
+  runPromise(start: PromiseStart, dueTimers: DrivenCell['dueTimers'], isRestored: boolean): Promise<unknown> {
+    return this.#promises.run(start, dueTimers, isRestored);
   }
 
   read(): ActorRecord | undefined {
@@ -125,7 +148,14 @@ export class EntityMachine implements CellDriver {
 
   delete(request?: NumberedRequest): void {
     const row = this.#row;
-    const cleared = { actor: null, isBusy: false, error: null, attempts: undefined, failures: undefined };
+    const cleared = {
+      actor: null,
+      isBusy: false,
+      error: null,
+      attempts: undefined,
+      failures: undefined,
+      runs: undefined,
+    };
     const [expiresAt, deletedAt] = [receiptExpiry(row.host.context, row.now), row.state.revision + 1];
     this.kill();
     row.discardDamage();
@@ -136,6 +166,11 @@ export class EntityMachine implements CellDriver {
     this.cell?.remove();
     this.#migrated = undefined;
     this.#checkWaiters();
+  }
+
+  unload(): void {
+    this.kill();
+    this.#runner?.memory.unload();
   }
 
   seal(): void {
@@ -157,16 +192,18 @@ export class EntityMachine implements CellDriver {
 
   #stageTransition(effects: ActorStep): Step | undefined {
     const row = this.#row;
+    const runs = effects.promises?.length ? this.#promises.recordsOf(effects.promises) : undefined;
     if (effects.isRestore && !addsWork(row.state, effects)) {
       // A migration alone is not stored, so that a rollback stays possible.
       this.#migrated = effects.record;
+      if (runs && runs.length > (row.state.runs?.length ?? 0)) row.note({ runs });
       return undefined;
     }
     const cause: StepCause | undefined = effects.receipt ?? this.starting;
     const outcome = effects.causes[0]?.outcome;
     if (cause && !cause.state) cause.outcome = outcome && (outcome.taken || outcome.guards);
     const messages = effects.outputs.length ? outboxMessagesOf(effects.outputs, row.host, row.state.revision + 1) : [];
-    const step = machineStep(row, { effects, cause, messages, migrated: this.#migrated }, row.now);
+    const step = machineStep(row, { effects, cause, messages, runs, migrated: this.#migrated }, row.now);
     this.#stage(step);
     if (cause) cause.state = step.state;
     this.#migrated = undefined;
@@ -203,6 +240,7 @@ export class EntityMachine implements CellDriver {
     const { host, id } = this.#row;
     if (effects) this.cell?.finish(effects);
     if (kind === 'note') return;
+    this.#runner?.memory.keepOnly(step.state.runs ?? []);
     this.#listener.publish(step);
     for (const output of effects?.outputs ?? [])
       if (output.kind === 'emit') host.context.emit(idOfRow(id), output.event);

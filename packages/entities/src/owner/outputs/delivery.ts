@@ -9,11 +9,12 @@ import { MAX_VALUE_BYTES, packArgument } from '../../values.ts';
 import type { CachedRow } from '../commit/cached-row.ts';
 import type { EntityHost } from '../context.ts';
 import { Slots } from '../slots.ts';
+import { keepMessage } from './keep.ts';
 import { pause } from './pause.ts';
 
 /** Whether a receiver has rejected a message for good. It stores the code, so that a late copy is rejected too. */
 export const isFinalRejection = (error: unknown): error is SynodError =>
-  isSynodError(error) && ['ENTITY_NOT_FOUND', 'ENTITY_DONE', 'EVENT_REFUSED'].includes(error.code);
+  isSynodError(error) && ['ENTITY_NOT_FOUND', 'ENTITY_DONE', 'EVENT_REFUSED', 'EVENT_NOT_TAKEN'].includes(error.code);
 
 /** The first and the longest pause between two tries, in milliseconds. */
 const RETRY_MS = 100;
@@ -30,7 +31,7 @@ export const outboxMessagesOf = (
 ): OutboxMessage[] =>
   outputs.flatMap((output) => {
     if (output.kind !== 'send' || output.to !== ENTITY_OUTBOX) return [];
-    const { name, id, ...content } = output.message as EntityMessage;
+    const { name, id, isOptional, ...content } = output.message as EntityMessage;
     checkEntitiesName(name);
     checkEntityId(id);
     const event = packArgument(name, 'event', content.event);
@@ -38,7 +39,16 @@ export const outboxMessagesOf = (
     const bytes = event.length + (input?.length ?? 0);
     if (bytes > MAX_VALUE_BYTES) throw entityTooLargeError('The message with its input', bytes, MAX_VALUE_BYTES);
     const version = host.context.peers.get(name)?.version ?? 0;
-    return { key: `m${host.nextId()}`, name, id, event, revision, version, ...(input && { input }) };
+    return {
+      key: `m${host.nextId()}`,
+      name,
+      id,
+      event,
+      revision,
+      version,
+      ...(input && { input }),
+      ...(isOptional && { isOptional }),
+    };
   });
 
 /** Tells the sender's machine of a rejected message. Resolves with false if that must be tried again. */
@@ -48,6 +58,7 @@ interface Sender {
   readonly row: CachedRow;
   readonly isClosed: boolean;
   flush(): void;
+  commit(): Promise<void>;
 }
 
 /** Delivers the stored messages of one entity: one at a time to each receiver, and to different receivers side by side. */
@@ -58,6 +69,8 @@ export class OutboxDelivery {
   readonly #queues = new Map<string, Set<OutboxMessage>>();
   /** The receivers whose last try has failed. */
   readonly #failing = new Set<string>();
+  /** The messages that must be kept, with the codes of their rejections. */
+  readonly #unclaimed = new WeakMap<OutboxMessage, string>();
   readonly #slots = new Slots(MAX_IN_FLIGHT);
   /** The function that ends each pause. */
   readonly #pauses = new Set<() => void>();
@@ -74,7 +87,10 @@ export class OutboxDelivery {
 
   /** Adds a message whose step is stored, and can no longer be undone. `isLoaded`: an earlier owner may have tried it. */
   add(message: OutboxMessage, isLoaded: boolean): void {
-    const receiver = `${message.name}/${message.id}`;
+    const code = isLoaded && this.#sender.row.state.unclaimed?.find(([key]) => key === message.key)?.[1];
+    if (code) this.#unclaimed.set(message, code);
+    // A message that is being kept does not hold up the later ones.
+    const receiver = this.#unclaimed.has(message) ? message.key : `${message.name}/${message.id}`;
     const queue = this.#queues.get(receiver) ?? new Set();
     this.#queues.set(receiver, queue.add(message));
     if (queue.size === 1) void this.#deliverAll(receiver, queue, isLoaded);
@@ -93,20 +109,23 @@ export class OutboxDelivery {
       }
       this.#failing.delete(receiver);
       queue.delete(message);
-      this.#sender.row.removeMessage(message);
+      if (this.#unclaimed.has(message) && receiver !== message.key) this.add(message, false);
+      else this.#sender.row.removeMessage(message);
       this.#sender.flush();
     }
     this.#queues.delete(receiver);
   }
 
-  /** Returns whether the message has taken effect, or was rejected for good. */
+  /** Returns whether the message has taken effect, was rejected for good, or has been kept. */
   async #deliver(message: OutboxMessage, pauseMs: number, isLoaded: boolean): Promise<boolean> {
     const { row } = this.#sender;
     const { peers, warn, version, name: own } = row.host.context;
-    const { name, id, revision, ...content } = message;
+    const { name, id, revision, isOptional, from = idOfRow(row.id), ...content } = message;
+    const code = this.#unclaimed.get(message);
     await this.#slots.acquire();
     try {
       if (this.#sender.isClosed) return false;
+      if (code) return await keepMessage(this.#sender, { from, message, code, at: Math.floor(row.now) });
       const peer = peers.get(name);
       if (!peer)
         throw new Error(`this instance has no entities "${name}"; call entities() for them on every instance.`);
@@ -114,17 +133,24 @@ export class OutboxDelivery {
       if (message.version === 0 && versionOf(row.state.actor) > version)
         throw new Error('a newer version has sent it.');
       const [backlog, isRepeat] = [row.outbox?.weight ?? 0, isLoaded || pauseMs > RETRY_MS];
-      const sender: EntityOperation['sender'] = [own, idOfRow(row.id)];
-      await peer.request(id, { type: 'send', ...content, sender, backlog, isRepeat });
+      const sender: EntityOperation['sender'] = [own, from];
+      const conditions = { mustBeTaken: !isOptional, ...(row.epoch && { epoch: row.epoch }) };
+      await peer.request(id, { type: 'send', ...content, ...conditions, sender, backlog, isRepeat });
       return true;
     } catch (error) {
       const isFinal = isFinalRejection(error);
-      const text = `A message from ${row.label} to ${entityLabel(name, id)} ${isFinal ? 'was rejected' : 'is still waiting'}`;
-      if (isFinal || pauseMs > MAX_RETRY_MS || isSynodError(error, 'ENTITY_TIMEOUT'))
+      const text = `A message from ${entityLabel(own, from)} to ${entityLabel(name, id)} ${isFinal ? 'was rejected' : 'is still waiting'}`;
+      if (isFinal ? error.code !== 'EVENT_NOT_TAKEN' : pauseMs > MAX_RETRY_MS || isSynodError(error, 'ENTITY_TIMEOUT'))
         warn('ENTITY_UNDELIVERED', `${text}: ${describeError(error)}`);
-      return isFinal && this.#notify(message, error.code, isLoaded);
+      return isFinal && this.#report(message, error.code, isLoaded);
     } finally {
       this.#slots.release();
     }
+  }
+
+  async #report(message: OutboxMessage, code: string, isLoaded: boolean): Promise<boolean> {
+    const isReported = await this.#notify(message, code, isLoaded);
+    if (isReported && !message.isOptional && this.#sender.row.outbox?.has(message)) this.#unclaimed.set(message, code);
+    return isReported;
   }
 }

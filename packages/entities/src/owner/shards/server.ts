@@ -11,6 +11,7 @@ import type { Remains } from '../driver/driver.ts';
 import { EntityActivation } from '../turn/activation.ts';
 import { ActiveEntities } from './active-entities.ts';
 import { finishPromises, unloadEntities } from './hand-over.ts';
+import { KeptSweeper } from './kept-sweeper.ts';
 import { StalledSenders } from './stalled-senders.ts';
 import { StoreFailures } from './store-failures.ts';
 import { EntityWaker } from './waker.ts';
@@ -30,6 +31,8 @@ export class EntityServer implements ShardServer, EntityHost {
   readonly #tokens = new Map<number, number>();
   readonly #active: ActiveEntities;
   readonly waker: EntityWaker;
+  readonly keptSweeper: KeptSweeper;
+  readonly pauses = new Set<() => void>();
   readonly #pending = { requests: 0, polls: 0 };
   readonly #failures: StoreFailures;
   readonly #stalled: StalledSenders;
@@ -45,6 +48,7 @@ export class EntityServer implements ShardServer, EntityHost {
     this.#active = new ActiveEntities(context);
     this.#failures = new StoreFailures(context.clock, (row) => this.wake(row) !== undefined);
     this.#stalled = new StalledSenders(context.clock, (row) => this.wake(row) ?? this.wakeBy(0));
+    this.keptSweeper = new KeptSweeper(context, this.#tokens);
     this.waker = new EntityWaker(context, this);
   }
 
@@ -114,6 +118,7 @@ export class EntityServer implements ShardServer, EntityHost {
     if ((this.#tokens.get(shard) ?? token) !== token) this.lose([shard]);
     this.#tokens.set(shard, token);
     this.#leaving.delete(shard);
+    this.keptSweeper.schedule();
     this.#stalled.clear();
     for (const [id, remains] of [...this.#remains]) if (remains.shard === shard) void this.wake({ id, shard });
     this.waker.rescan();
@@ -151,6 +156,8 @@ export class EntityServer implements ShardServer, EntityHost {
     this.#tokens.clear();
     this.#active.close();
     this.waker.close();
+    this.keptSweeper.cancel();
+    for (const end of this.pauses) end();
     this.#failures.close();
     this.#stalled.clear();
   }

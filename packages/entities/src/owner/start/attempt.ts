@@ -127,8 +127,8 @@ export class Attempt implements Suspect {
   }
 
   #watch(leftMs: number): void {
-    const { clock } = this.#row.host.context;
-    this.#quarantine.watch(leftMs);
+    const { clock, leaseMs } = this.#row.host.context;
+    this.#quarantine.watch(leftMs, leaseMs);
     const begunAt = this.#row.now;
     this.#timer = clock.setTimer(() => {
       // A blocked process may have lost its lease without knowing it yet.

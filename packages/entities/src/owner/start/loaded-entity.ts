@@ -78,6 +78,8 @@ export class LoadedEntity {
   /** Starts the machine, unless it cannot run or has an `obstacle`. `isForMessage`: a repeated message is about to arrive. */
   async start(isForMessage = false, operation?: EntityOperation): Promise<void> {
     const { row, machine } = this;
+    const { startUp, instance } = row.host.context;
+    if (startUp.isOpening) await startUp.ended(instance);
     if (this.driver.isClosed) return;
     const { isBusy, attempts } = row.state;
     const isUnfinished = isBusy || !!attempts?.deaths || firstTimerOf(row.state) < row.now;

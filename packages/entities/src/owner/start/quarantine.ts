@@ -30,6 +30,7 @@ export class Quarantine {
   #quietUntil = 0;
   #watchedUntil = 0;
   #blockedAt = -Infinity;
+  #blockedMs = BLOCKED_MS;
   #tickedAt = 0;
   #timer: Timer | undefined;
 
@@ -44,8 +45,9 @@ export class Quarantine {
     return this.#blockedAt > time;
   }
 
-  /** Call it when a counted start begins. */
-  watch(ms: number): void {
+  /** Call it when a counted start begins. A delay that can end a short lease counts as blocked too. */
+  watch(ms: number, leaseMs: number): void {
+    this.#blockedMs = Math.min(this.#blockedMs, Math.max(leaseMs / 2, 1.5 * TICK_MS));
     this.#watchedUntil = Math.max(this.#watchedUntil, this.#clock.now() + ms);
     this.#keepTicking();
   }
@@ -66,7 +68,7 @@ export class Quarantine {
 
   #checkDelay(): void {
     const now = this.#clock.now();
-    if (this.#timer && now - this.#tickedAt > BLOCKED_MS) this.#blockedAt = wallTime(this.#clock);
+    if (this.#timer && now - this.#tickedAt > this.#blockedMs) this.#blockedAt = wallTime(this.#clock);
     this.#tickedAt = now;
   }
 

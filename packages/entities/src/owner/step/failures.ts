@@ -1,9 +1,10 @@
 import { isSynodError } from '@synod/protocol';
 import { describeError } from '@synod/protocol/internal';
 import type { JournalCause, JournalFailure } from '@synod/runtime/internal/hosting';
+import type { ActorRecord } from '@synod/statechart/internal/host';
 import type { NumberedRequest } from '../../requests.ts';
 import { redactedError } from '../../row/details.ts';
-import { type EntityState, type FailedRequest, MAX_REQUEST_AGE_MS } from '../../row/state.ts';
+import { type EntityState, type FailedRequest, MAX_REQUEST_AGE_MS, type RunRecord } from '../../row/state.ts';
 import { childPathOf, type PromiseFailures } from '../../row/unfinished.ts';
 import type { RowView } from '../context.ts';
 import { failureEntry } from './entries.ts';
@@ -13,26 +14,34 @@ const MAX_FAILED_REQUESTS = 16;
 /** A row keeps the errors of this many promises, each up to this length. */
 const [MAX_FAILURES, MAX_ERROR_LENGTH] = [8, 300];
 
+function withFailure({ state, host }: RowView, all: PromiseFailures | undefined, id: string, cause: unknown) {
+  const failures = 1 + (all?.find((each) => each.id === id)?.failures ?? 0);
+  const text = redactedError(state.actor as ActorRecord, describeError(cause), host.context.redact);
+  const others = all?.filter((each) => each.id !== id) ?? [];
+  return [...others, { id, error: text.slice(0, MAX_ERROR_LENGTH).toWellFormed(), failures }].slice(-MAX_FAILURES);
+}
+
 /** Counts the results among the causes of a row's next step. With `thrown`, that step has failed. */
 export function failuresAfter(
-  { state, host }: RowView,
+  row: RowView,
   causes: readonly JournalCause[],
   thrown?: JournalFailure,
 ): PromiseFailures | undefined {
-  let all = state.failures;
+  let all = row.state.failures;
   for (const { child, target, event } of causes) {
-    if (child === undefined || !state.actor) continue;
+    if (child === undefined || !row.state.actor) continue;
     const id = childPathOf(target, child);
-    const failures = 1 + (all?.find((each) => each.id === id)?.failures ?? 0);
-    all = all?.filter((each) => each.id !== id);
-    if (!thrown && !event.type.startsWith('xstate.error.')) continue;
-    const text = redactedError(state.actor, describeError((thrown ?? event).error), host.context.redact);
-    all = [...(all ?? []), { id, error: text.slice(0, MAX_ERROR_LENGTH).toWellFormed(), failures }].slice(
-      -MAX_FAILURES,
-    );
+    if (thrown || event.type.startsWith('xstate.error.')) all = withFailure(row, all, id, (thrown ?? event).error);
+    else all = all?.filter((each) => each.id !== id);
   }
   return all;
 }
+
+/** The row's change after a promise has failed in an attempt that was not its last. */
+export const noteOfRetry = (row: RowView, run: RunRecord, error: unknown): Partial<EntityState> => ({
+  runs: row.state.runs?.map((each) => (each.id === run.id ? { ...run, path: each.path } : each)),
+  failures: withFailure(row, row.state.failures, run.path.join('/'), error),
+});
 
 /** A request that fails leaves no receipt, so it fails again if its answer is lost. Returns undefined for such a repetition. */
 function withFailedRequest(

@@ -42,9 +42,10 @@ export function recordRequest(
   isFirst: boolean,
   outcome?: StoredOutcome,
 ): void {
+  const rejection = operation.mustBeTaken && outcome !== true ? { code: 'EVENT_NOT_TAKEN' } : undefined;
   // An event that repeats the key of a creation or a deletion is not taken.
   if (isFirst && operation.key !== undefined)
-    draft.receipts = withKey(draft.receipts, operation, operation.sender ? undefined : { outcome: outcome ?? [] });
+    draft.receipts = withKey(draft.receipts, operation, operation.sender ? rejection : { outcome: outcome ?? [] });
   if (operation.sender) return;
   // The request's caller becomes the last one.
   const others: CallerRecord[] = [];

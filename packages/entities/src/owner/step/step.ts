@@ -51,7 +51,7 @@ export interface StepCause extends JournalReceipt {
   readonly request?: NumberedRequest | undefined;
   /** The request for the history, if it gets no receipt. */
   readonly operation?: EntityOperation | undefined;
-  /** The message that the event `entity.undelivered` reports. */
+  /** The message that the event `entity.undelivered` or `entity.notTaken` reports. */
   readonly undelivered?: OutboxMessage | undefined;
   /** The state after its last step so far, and the outcome of its event. */
   state?: EntityState | undefined;
@@ -62,6 +62,7 @@ export interface MachineInput {
   readonly effects: ActorStep;
   readonly cause: StepCause | undefined;
   readonly messages: readonly OutboxMessage[];
+  readonly runs: EntityState['runs'];
   /** The record from which the step began, if the row has an older one. */
   readonly migrated: ActorRecord | undefined;
 }
@@ -83,6 +84,7 @@ function stepTo(row: RowView, draft: EntityDraft, now: number, reason?: Recorded
   const step = new Step(row, effects);
   step.state = draft;
   if (draft.revision > row.state.revision) step.kind = 'step';
+  if (draft.runs) draft.runsRevision = draft.revision;
   if (draft.history && !(draft.actor && row.state.actor))
     draft.history = { ...draft.history, first: draft.history.next, oldestAt: null, digest: null };
   if (reason && draft.actor && row.isRecording)
@@ -108,6 +110,7 @@ export function machineStep(row: RowView, input: MachineInput, now: number): Ste
   state.revision++;
   state.actor = effects.record;
   state.isBusy = effects.isBusy;
+  if (input.runs || before.runs) state.runs = input.runs;
   const isChange = effects.hasChanged || effects.causes[0]?.outcome?.taken === true;
   stampTimes(state, origin, now, isChange && !effects.isRestore);
   const failures = failuresAfter(row, effects.causes);
@@ -119,7 +122,9 @@ export function machineStep(row: RowView, input: MachineInput, now: number): Ste
   checkSize(row, state, step.packed.length, messages);
   step.messages = messages;
   if (isFirst) step.answers = answersAfter(row.answers, before, row.host, now);
-  const { request, undelivered } = (isFirst && cause) || {};
+  const request = isFirst ? cause?.request : undefined;
+  // A rejected message stays in the outbox unless its sender takes the report.
+  const undelivered = isFirst && cause?.outcome === true ? cause.undelivered : undefined;
   if (undelivered) step.removed = [undelivered];
   const sequence = (state.history?.next ?? 0) - 1;
   if (effects.hasEffects) step.undo = { before, request, undelivered, migrated, entry: reason?.entry, sequence };
@@ -152,11 +157,11 @@ export function changeStep(
 /** Takes back the row's last step. The record of the failure replaces that of the step. */
 export function undoStep(row: RowView, undo: StepUndo, now: number): Step {
   const { before, request, undelivered, entry, sequence, error } = undo;
-  const { actor, isBusy, updatedAt, enteredAt, failures } = before;
+  const { actor, isBusy, updatedAt, enteredAt, failures, runs } = before;
   // Clients that read the store may have seen the step, and notice a change only by its revision.
   const revision = row.state.revision + 1;
   const receipts = request && withoutReceipt(row.state, request);
-  const change = { actor, isBusy, updatedAt, enteredAt, failures, revision, ...receipts };
+  const change = { actor, isBusy, updatedAt, enteredAt, failures, runs, revision, ...receipts };
   return {
     ...noteStep(row, change, now, entry && { entry: asFailure(entry, error), replaces: sequence }),
     kind: 'undo',

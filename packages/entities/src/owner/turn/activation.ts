@@ -84,6 +84,10 @@ export class EntityActivation {
     this.entity.driver.flush();
   }
 
+  commit(): Promise<void> {
+    return this.entity.driver.commit();
+  }
+
   /** Starts the due work of a row that the store has reported at a revision. */
   wake(revision: number): Promise<unknown> {
     const { row, entity } = this;

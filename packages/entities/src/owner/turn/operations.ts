@@ -32,6 +32,7 @@ export function performRequest(entity: LoadedEntity, work: QueuedWork, request: 
     entity.checkUsable();
     return isMigration ? migrateEntity(entity, request.operation) : undefined;
   }
+  if (work.isOutdated) throw new SynodError('ENTITY_STORE_REWOUND', "The store may have lost the sender's step.");
   if (receipt?.code) throw new SynodError(receipt.code, `The entity ${row.label} has rejected the message.`);
   const kind = classifyRequest(row.state, request, row.now);
   if (kind === 'applied') return type === 'delete' ? undefined : earlierAnswer(entity, request);
@@ -76,8 +77,8 @@ async function receive(entity: LoadedEntity, request: NumberedRequest, isAlone: 
   const { row } = entity;
   try {
     if (request.operation.input && !row.state.actor) await entity.create(request);
-    await sendRequest(entity, request, isAlone);
-    return null;
+    const after = await sendRequest(entity, request, isAlone);
+    if (after?.outcome === true || !request.operation.mustBeTaken) return null;
   } catch (error) {
     if (isFinalRejection(error)) {
       const receipts = withKey(row.state.receipts, request.operation, { code: error.code });
@@ -85,6 +86,7 @@ async function receive(entity: LoadedEntity, request: NumberedRequest, isAlone: 
     }
     throw error;
   }
+  throw new SynodError('EVENT_NOT_TAKEN', `The entity ${row.label} has not taken the event.`);
 }
 
 function sendRequest(entity: LoadedEntity, request: NumberedRequest, isAlone: boolean) {
@@ -117,7 +119,7 @@ function errorOfEvent(row: CachedRow, error: SynodError): SynodError {
   return error.definite && isSynodError(error.cause, 'ENTITY_BUSY') ? error.cause : error;
 }
 
-/** Gives a machine the event `entity.undelivered`, in the step that removes the message from its outbox. Returns false if it cannot take it yet. */
+/** Reports a rejected message to its sender. If that takes the report, the step removes the message. Returns false if it must wait. */
 export async function reportUndelivered(
   entity: LoadedEntity,
   message: OutboxMessage,
@@ -128,9 +130,12 @@ export async function reportUndelivered(
   const { name, id, revision = 0 } = message;
   // A later entity with the same id has not sent the message.
   if (!row.outbox?.has(message) || revision <= (row.state.deletedAt ?? 0)) return true;
+  const type = code === 'EVENT_NOT_TAKEN' ? 'entity.notTaken' : 'entity.undelivered';
+  // A wildcard in a machine for an earlier release does not expect this event.
+  if (type === 'entity.notTaken' && !row.host.context.machine.events.includes(type)) return !entity.isStranded;
   await entity.start(isRepeat);
   if (entity.obstacle || entity.isStranded) return false;
-  const event = { type: 'entity.undelivered', name, id, event: unpackArgument(message.event), code };
+  const event = { type, name, id, event: unpackArgument(message.event), code };
   try {
     await send(entity, event, { undelivered: message }, true);
     entity.refusedReports = 0;

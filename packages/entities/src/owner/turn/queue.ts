@@ -9,6 +9,8 @@ export class QueuedWork {
   receipt: KeyReceipt | undefined;
   /** Whether the row is loaded for it, and so needs no confirmation. */
   isFresh = false;
+  /** Whether it is a message from an earlier epoch of the store. */
+  isOutdated = false;
   isAlone = false;
   /** Whether it may have had an effect. */
   hasBegun = false;

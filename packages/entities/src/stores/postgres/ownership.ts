@@ -87,7 +87,7 @@ function sendUpdate(set: PostgresSet, send: SendHeartbeat, update: OwnershipUpda
   const { member, evict, assign } = update;
   const beat = () => set.checked((stored) => send({ set: set.id, condition: set.conditionOf(stored), member }));
   if (evict.length === 0 && assign.length === 0) return beat();
-  const changed = set.write<OwnershipColumns>('ownership', update);
+  const changed = set.checked((stored) => set.write<OwnershipColumns>(stored, 'ownership', update));
   if (evict.some(({ id }) => id === member.id)) return changed;
   return new Promise((resolve, reject) => {
     // Failures are left to the update itself.

@@ -15,7 +15,7 @@ import {
   type SummaryJson,
   safeTime,
 } from './columns.ts';
-import type { PostgresSet } from './set.ts';
+import type { PostgresSet, StoredSet } from './set.ts';
 
 /** After a commit has met a lock, commits first look for locked rows for this many milliseconds. */
 const CAUTION_MS = 10_000;
@@ -81,6 +81,14 @@ const refuseLocked = ({ database: { query, schema }, id }: PostgresSet, writes: 
     SELECT count(*) FROM unnest(ARRAY[${writes.map((write) => sqlText(write.id))}]::text[]) wanted, LATERAL (
       SELECT FROM ${schema}.entities WHERE set_id = ${id} AND id = wanted AND xmax <> 0 FOR NO KEY UPDATE NOWAIT) e`);
 
+/** Refuses the writes of other epochs. They may depend on commits that a failover has lost. */
+async function commitIn(set: PostgresSet, stored: StoredSet, writes: readonly EntityWrite[]) {
+  const isCurrent = ({ epoch = stored.epoch }: EntityWrite) => epoch === stored.epoch;
+  const refused = await set.write<string[]>(stored, 'commit', ...encodeWrites(writes.filter(isCurrent)));
+  for (const write of writes) if (!isCurrent(write)) refused?.push(write.id);
+  return refused;
+}
+
 export function postgresRows(set: PostgresSet): Pick<EntityTable, 'commit' | 'load' | 'due' | 'list' | 'history'> {
   const { schema } = set.database;
   let cautiousUntil = 0;
@@ -88,7 +96,7 @@ export function postgresRows(set: PostgresSet): Pick<EntityTable, 'commit' | 'lo
     async commit(writes) {
       try {
         if (performance.now() < cautiousUntil) await refuseLocked(set, writes);
-        return await set.write('commit', ...encodeWrites(writes));
+        return await set.checked((stored) => commitIn(set, stored, writes));
       } catch (error) {
         if (isLockTimeout(error)) cautiousUntil = performance.now() + CAUTION_MS;
         throw error;
@@ -99,14 +107,18 @@ export function postgresRows(set: PostgresSet): Pick<EntityTable, 'commit' | 'lo
       const standing = `UNION ALL SELECT json_build_object('tokens', ARRAY[${tokens}])::text
         FROM ${schema}.entity_sets WHERE id = $1`;
       const some = `entity_load_some($1, $2, ${postpone ? MAX_ROW_BYTES : MAX_INTEGER})`;
+      let reached = set.stored;
       const rows = await set.read<RowJson | string | { tokens: number[] }>(
-        ({ identity }) => `SELECT ${schema}.${identity ? some : 'entity_load($1, $2)'} ${tokens ? standing : ''}`,
+        (stored) => {
+          reached = stored;
+          return `SELECT ${schema}.${stored.identity ? some : 'entity_load($1, $2)'} ${tokens ? standing : ''}`;
+        },
         set.id,
         ids,
       );
       for (const row of rows)
         if (typeof row === 'string') postpone?.(row);
-        else if ('tokens' in row) check?.found(row);
+        else if ('tokens' in row) check?.found({ ...row, epoch: reached.epoch, timeline: reached.timeline });
       return rows.filter((row) => Array.isArray(row)).map(decodeRow);
     },
     async due({ shards, from, until, after, limit }) {

@@ -25,6 +25,8 @@ export interface StoredSet {
   readonly epoch: string;
   /** Stands in for `identity`. It names the table in this cluster and its physical copies, if the role may know that. */
   readonly lineage?: string | undefined;
+  /** Changes when a standby is promoted, if the server tells that. */
+  readonly timeline?: string | undefined;
   readonly members: readonly string[];
 }
 
@@ -50,7 +52,12 @@ async function findSet({ leaseQuery, schema }: PostgresDatabase, name: string): 
     FROM pg_control_system(), pg_database WHERE datname = current_database() AND ${epochOf(schema)} = $1`,
     found.epoch,
   ).catch(noRowsIf(UNAVAILABLE));
-  return { ...found, lineage };
+  // Some managed servers have no WAL files, and fail with codes of their own.
+  const [timeline] = await leaseQuery<string>(
+    `SELECT to_json(left(pg_walfile_name(pg_current_wal_lsn()), 8)) WHERE ${epochOf(schema)} = $1`,
+    found.epoch,
+  ).catch(() => []);
+  return { ...found, lineage, timeline: lineage && timeline && `${lineage} ${timeline}` };
 }
 
 /** The entities of one name in one database. Each query checks that it has reached them, since a pooler may change the server at any time. */
@@ -101,16 +108,21 @@ export class PostgresSet {
     });
   }
 
-  write<Result>(kind: 'commit' | 'ownership', request: object, data?: Buffer, history?: object): Promise<Result> {
+  /** Call it within `checked`. */
+  async write<Result>(
+    { identity, epoch }: StoredSet,
+    kind: 'commit' | 'ownership',
+    request: object,
+    data?: Buffer,
+    history?: object,
+  ): Promise<Result | undefined> {
     const { schema, query } = this.database;
     const values = [kind, this.id, JSON.stringify(request), data];
     const call = `CALL ${schema}.entity_write_if($1, $2, $3, $4, $5, $6, $7, NULL)`;
-    return this.checked(async ({ identity, epoch }) => {
-      const [result] = await (identity
-        ? query<Result>(call, ...values, JSON.stringify(history), identity, epoch)
-        : query<Result>(schema1WriteSql(schema, `${epochOf(schema)} = $5`), ...values, epoch));
-      return result;
-    });
+    const [result] = await (identity
+      ? query<Result>(call, ...values, JSON.stringify(history), identity, epoch)
+      : query<Result>(schema1WriteSql(schema, `${epochOf(schema)} = $5`), ...values, epoch));
+    return result;
   }
 
   /** Runs `call`, which has no effect and no result if the condition of `stored` fails. Then it looks for the set, and tries once more. */

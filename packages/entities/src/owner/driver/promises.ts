@@ -1,0 +1,139 @@
+import type { DrivenCell, RestoredPromises } from '@synod/runtime/internal/hosting';
+import { idPathOf, type PromiseStart } from '@synod/statechart/internal/host';
+import { attached } from '../../attached.ts';
+import type { RunRecord } from '../../row/state.ts';
+import type { PromisePolicy } from '../../types.ts';
+import type { CachedRow } from '../commit/cached-row.ts';
+import { pause } from '../outputs/pause.ts';
+import { Slots } from '../slots.ts';
+import { noteOfRetry } from '../step/failures.ts';
+import { RunMemory } from './runs.ts';
+
+/** The default of `backoffMs`, and how often it doubles. */
+const BACKOFF_MS = 1_000;
+const MAX_DOUBLINGS = 6;
+
+/** A promise that ignores its abort counts toward `concurrency` for this many milliseconds. It may never end. */
+const ABORTED_MS = 30_000;
+
+/** How often a waiting promise checks whether its shard stays after all, in milliseconds. */
+const LEAVING_MS = 1_000;
+
+const slotsOn = attached('promiseSlots', () => new Map<unknown, Slots>());
+
+type DueTimers = DrivenCell['dueTimers'];
+type PromiseActor = PromiseStart['actor'];
+
+/** Decides when the promises of one entity call their functions. */
+export class EntityPromises {
+  readonly memory: RunMemory;
+  /** The actors that wait for their turn or for their next attempt. A hand-over does not wait for them. */
+  readonly waiting = new WeakSet<object>();
+  readonly #row: CachedRow;
+  readonly #commit: () => Promise<void>;
+  readonly #ids = new WeakMap<object, string>();
+  /** The actors that get a remembered result through the mailbox. */
+  readonly #resolved = new WeakSet<object>();
+
+  constructor(row: CachedRow, commit: () => Promise<void>) {
+    this.#row = row;
+    this.#commit = commit;
+    this.memory = new RunMemory(row);
+  }
+
+  /** The field `runs` of a row with these unfinished promises. */
+  recordsOf(actors: readonly PromiseActor[]): RunRecord[] {
+    const stored = new Map(this.#row.state.runs?.map((run) => [run.id, run]));
+    return actors.map((actor) => ({ ...stored.get(this.#idOf(actor)), id: this.#idOf(actor), path: idPathOf(actor) }));
+  }
+
+  restored({ promiseAt, resolve }: RestoredPromises): void {
+    for (const run of this.#row.state.runs ?? []) {
+      const [actor, success] = [promiseAt(run.path), this.memory.successOf(run.id)];
+      if (!actor) continue;
+      this.memory.checkRepetition(run);
+      this.#ids.set(actor, run.id);
+      if (!success) continue;
+      this.#resolved.add(actor);
+      resolve(actor, success.output);
+    }
+  }
+
+  run(start: PromiseStart, dueTimers: DueTimers, isRestored: boolean): Promise<unknown> {
+    const { actors, startUp, instance, ownership } = this.#row.host.context;
+    const [id, policy] = [this.#idOf(start.actor), actors.get(start.actor.src)];
+    if (this.#resolved.delete(start.actor)) return new Promise(() => {});
+    // On a lone instance, only the app itself can have created the entity.
+    const mayBeEarly = isRestored || startUp.isOpening || ownership().members.length > 1;
+    const obstacle = this.memory.earlierCall(id) ?? (mayBeEarly ? startUp.ended(instance) : undefined) ?? dueTimers();
+    if (!policy && !obstacle && !this.memory.successOf(id)) return this.memory.call(id, start);
+    return Promise.resolve(obstacle).then(() => {
+      const success = this.memory.successOf(id);
+      return success ? success.output : this.#attempt(id, start, policy ?? {}, dueTimers);
+    });
+  }
+
+  async #attempt(id: string, start: PromiseStart, policy: PromisePolicy, dueTimers: DueTimers): Promise<unknown> {
+    const row = this.#row;
+    const { attempts = 1, backoffMs = BACKOFF_MS, retryIf = () => true, concurrency } = policy;
+    const {
+      actor,
+      args: { signal },
+    } = start;
+    const { failures: stored = 0, retryAt = 0 } = row.state.runs?.find((run) => run.id === id) ?? {};
+    // The clock that has set `retryAt` may have been ahead.
+    let pauseMs = Math.min(retryAt - row.now, backoffMs * 2 ** MAX_DOUBLINGS);
+    for (let failures = stored + 1; ; failures++) {
+      this.waiting.add(actor);
+      await this.#pause(pauseMs, signal);
+      const release = concurrency && !signal.aborted ? await this.#acquire(start, concurrency) : undefined;
+      try {
+        while (row.host.isLeaving(row.location.shard) && !signal.aborted) await this.#pause(LEAVING_MS, signal);
+        this.waiting.delete(actor);
+        if (!signal.aborted) await dueTimers(true);
+        signal.throwIfAborted();
+        return await this.memory.call(id, start);
+      } catch (error) {
+        if (signal.aborted || failures >= attempts || !retryIf(error)) throw error;
+        pauseMs = backoffMs * 2 ** Math.min(failures - 1, MAX_DOUBLINGS);
+        row.note(noteOfRetry(row, { id, path: idPathOf(actor), failures, retryAt: row.now + pauseMs }, error));
+      } finally {
+        release?.();
+      }
+      this.waiting.add(actor);
+      await this.#commit();
+    }
+  }
+
+  /** Waits for a turn, and returns the function that ends it. */
+  async #acquire({ actor: { src }, args: { signal } }: PromiseStart, concurrency: number): Promise<() => void> {
+    const { host } = this.#row;
+    const slots = slotsOn(host).get(src) ?? new Slots(concurrency);
+    slotsOn(host).set(src, slots);
+    await slots.acquire();
+    let isHeld = true;
+    const release = () => {
+      signal.removeEventListener('abort', expire);
+      if (isHeld) slots.release();
+      isHeld = false;
+    };
+    const expire = () => void pause(host.context.clock, ABORTED_MS, host.pauses).then(release);
+    signal.addEventListener('abort', expire);
+    return release;
+  }
+
+  async #pause(ms: number, signal: AbortSignal): Promise<void> {
+    if (ms <= 0 || signal.aborted) return;
+    const ends = new Set<() => void>();
+    const paused = pause(this.#row.host.context.clock, ms, ends);
+    const [end] = [...ends] as [() => void];
+    signal.addEventListener('abort', end);
+    await paused;
+    signal.removeEventListener('abort', end);
+  }
+
+  #idOf(actor: object): string {
+    if (!this.#ids.has(actor)) this.#ids.set(actor, this.#row.host.nextId());
+    return this.#ids.get(actor) as string;
+  }
+}

@@ -1,0 +1,31 @@
+import { keptRowOf } from '../../row/kept.ts';
+import type { KeptRecord } from '../../row/state.ts';
+import { eventTypeOf } from '../../row/waiting.ts';
+import type { CachedRow } from '../commit/cached-row.ts';
+import { writeSideRow } from '../commit/side-rows.ts';
+
+/** A row marks at most this many messages at once, so that the marks fit beside the largest step. */
+const MAX_UNCLAIMED = 256;
+
+/** Moves a message from its sender's outbox to a row of its own. Returns false if it must wait. */
+export async function keepMessage(
+  sender: { readonly row: CachedRow; commit(): Promise<void> },
+  kept: KeptRecord,
+): Promise<boolean> {
+  const { row } = sender;
+  const { message, code } = kept;
+  const others = () => row.state.unclaimed?.filter(([key]) => key !== message.key) ?? [];
+  if (others().length >= MAX_UNCLAIMED) return false;
+  // Without this mark, the sender could take the report after a crash, although the message is kept.
+  row.note({ unclaimed: [...others(), [message.key, code]] });
+  await sender.commit();
+  const { id, content } = keptRowOf(kept);
+  await writeSideRow(row, id, content);
+  row.removeMessage(message);
+  row.note({ unclaimed: others() });
+  row.host.keptSweeper.schedule();
+  const { name, warn } = row.host.context;
+  const text = `The entities "${message.name}" have rejected a message "${eventTypeOf(message)}" of "${name}" with ${code}, and its sender has not handled that. It is kept; resend or drop it, or send such messages with optional: true.`;
+  warn('ENTITY_MESSAGE_KEPT', text);
+  return true;
+}

@@ -1,0 +1,40 @@
+import type { BatchedTable } from '../batched-table.ts';
+import { isKeptRowId, keptRowId, resentKeyOf } from '../ids.ts';
+import type { DueRow } from '../store.ts';
+import { ABSENT_ENTITY, KEPT_FORMAT, KEPT_FROM, type KeptRecord, type RowContent } from './state.ts';
+import { eventTypeOf } from './waiting.ts';
+
+// A message that its receiver has rejected, and whose rejection its sender has not taken, gets a row of its own in the
+// sender's shard. To resend it, an operator moves it to the outbox of that same row, so it is never in both places.
+
+/** A message is kept for this many milliseconds. A kind keeps this many for each receiving kind and event type. */
+export const KEEP_MS = 30 * 86_400_000;
+export const MAX_KEPT = 10_000;
+
+const PAGE = 512;
+
+export const keptRowOf = (kept: KeptRecord): { id: string; content: RowContent } => ({
+  id: keptRowId(`${kept.message.name}/${eventTypeOf(kept.message)}`, kept.message.key),
+  content: { ...ABSENT_ENTITY, format: KEPT_FORMAT, kept, expiresAt: KEPT_FROM + kept.at },
+});
+
+/** The row after its message is dropped. It stays, because the sender may still repeat the write that has created it. */
+export const droppedContent = (now: number): RowContent => ({ ...ABSENT_ENTITY, expiresAt: now + KEEP_MS });
+
+/** The message needs a new key, because its receiver remembers the rejection. */
+export const resentContent = (rowId: string, { from, message }: KeptRecord, now: number): RowContent => ({
+  ...droppedContent(now),
+  format: KEPT_FORMAT,
+  outbox: [{ ...message, key: resentKeyOf(rowId), revision: 0, from }],
+});
+
+/** Yields pages of the rows with kept messages, oldest first. */
+export async function* keptRows(table: Pick<BatchedTable, 'call'>, count: number): AsyncGenerator<DueRow[]> {
+  const query = { shards: [...Array(count).keys()], from: KEPT_FROM, until: Number.MAX_SAFE_INTEGER, limit: PAGE };
+  for (let after: DueRow | undefined; ; ) {
+    const rows = await table.call((store) => store.due({ ...query, after }));
+    yield rows.filter(({ id }) => isKeptRowId(id));
+    if (rows.length < PAGE) return;
+    after = rows.at(-1);
+  }
+}

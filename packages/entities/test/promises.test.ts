@@ -1,0 +1,210 @@
+/** @module-tag slow */
+
+import { createMemoryStorage, createSystem, createVirtualClock } from '@synod/runtime';
+import { beforeEach, describe, expect, it, vi } from 'vitest';
+import { assign, createMachine, fromPromise, setup } from 'xstate';
+import { entities } from '../src/index.ts';
+import { localStore } from '../src/stores/local/index.ts';
+import { range, type StoreFault, TestInstances } from './instances.ts';
+
+type Charge = (args: { signal: AbortSignal }) => Promise<unknown>;
+
+const orderWith = (charge: Charge, deadlineMs = 86_400_000, afterwards = 'paid') =>
+  setup({ actors: { charge: fromPromise(charge) } }).createMachine({
+    id: 'order',
+    context: { results: [] },
+    initial: 'paying',
+    states: {
+      paying: {
+        invoke: {
+          src: 'charge',
+          onDone: {
+            target: afterwards,
+            reenter: true,
+            actions: assign({ results: ({ context, event }) => [...context.results, event.output] }),
+          },
+          onError: 'failed',
+        },
+        after: { [deadlineMs]: 'expired' },
+      },
+      paid: {},
+      failed: {},
+      expired: {},
+    },
+  });
+
+const never = () => new Promise<never>(() => {});
+
+let test: TestInstances;
+beforeEach(() => {
+  test = new TestInstances();
+});
+
+async function open(machine: ReturnType<typeof orderWith>, options = {}, node = 'a') {
+  const orders = await test.open(node, machine, options);
+  const after = (ms: number, id = '1') => test.clock.advance(ms).then(() => test.settle(orders.get(id).getSnapshot()));
+  await test.settle(orders.get('1').getOrCreate());
+  return { orders, after };
+}
+
+async function failStore(fault: StoreFault, ms: number) {
+  test.storeFault = () => fault;
+  await test.clock.advance(ms);
+  test.storeFault = () => undefined;
+}
+
+describe('a promise that has succeeded', () => {
+  it.each(['refused', 'lost', 'late', 'hangs'] as const)('does not run again after the fault "%s"', async (fault) => {
+    const charge = vi.fn<Charge>(({ signal }) => test.sleep(100).then(() => signal.aborted));
+    const { after } = await open(orderWith(charge, 10_000));
+    await failStore(fault, 20_000);
+    expect(await after(20_000)).toMatchObject({ value: 'paid', context: { results: [false] } });
+    expect(charge).toHaveBeenCalledOnce();
+  });
+
+  it('does not answer for the next promise with the same id', async () => {
+    let calls = 0;
+    const { after } = await open(
+      orderWith(() => (++calls > 3 ? never() : test.sleep(100).then(() => calls)), undefined, 'paying'),
+    );
+    await failStore('lost', 150);
+    expect((await after(10_000))?.context.results).toEqual([1, 2, 3]);
+  });
+
+  it('parks its entity if its result cannot be stored, also after a resume', async () => {
+    const charge = vi.fn(async () => new (class Decimal {})());
+    const { orders, after } = await open(orderWith(charge));
+    expect((await after(90_000))?.status).toBe('parked');
+    await test.settle(orders.get('1').resume());
+    expect((await after(90_000))?.status).toBe('parked');
+    expect(charge).toHaveBeenCalledOnce();
+  });
+});
+
+describe('a promise that outlasts its lease', () => {
+  it('goes on if it uses only its input', async () => {
+    const charge = vi.fn(() => test.sleep(40_000));
+    const { after } = await open(orderWith(charge));
+    await failStore('refused', 10_000);
+    expect((await after(31_000))?.value).toBe('paid');
+    expect(charge).toHaveBeenCalledOnce();
+  });
+
+  it('starts again if it can have seen its abort', async () => {
+    const { after } = await open(orderWith(({ signal }) => test.sleep(8_000).then(() => signal.aborted)));
+    await failStore('refused', 10_000);
+    expect((await after(30_000))?.context.results).toEqual([false]);
+  });
+
+  it('parks its entity after 20 interruptions', async () => {
+    const charge = vi.fn<Charge>(({ signal: _ }) => never());
+    const { after } = await open(orderWith(charge));
+    for (const _ of range(22)) await failStore('refused', 6_000).then(() => test.clock.advance(8_000));
+    expect(await after(0)).toMatchObject({ status: 'parked', error: expect.stringContaining('interrupted 20 times') });
+    expect(charge).toHaveBeenCalledTimes(20);
+  });
+});
+
+describe('a stored promise', () => {
+  it('does not start after its deadline', async () => {
+    const charge = vi.fn(never);
+    await open(orderWith(charge, 30_000));
+    await test.kill('a');
+    await test.clock.advance(60_000);
+    const { after } = await open(orderWith(charge, 30_000));
+    expect((await after(1_000))?.value).toBe('expired');
+    expect(charge).toHaveBeenCalledOnce();
+  });
+
+  it('does not start after its deadline under `persist`', async () => {
+    const [charge, clock] = [vi.fn(never), createVirtualClock()];
+    const system = await createSystem({ node: 'a', clock, storage: createMemoryStorage() });
+    const spawn = () => system.spawn('order', orderWith(charge, 30_000), { persist: true });
+    await (await spawn()).stop();
+    await clock.advance(60_000);
+    const order = await spawn();
+    await clock.advance(1_000);
+    expect([order.getSnapshot().value, charge.mock.calls.length]).toEqual(['expired', 1]);
+    await system.shutdown();
+  });
+
+  it('waits until the app has opened its other kinds', async () => {
+    await test.start('a');
+    const [system, store, charge] = [test.nodes.system('a'), localStore(), vi.fn(never)];
+    const options = { system, store, name: 'order', machine: orderWith(charge), handOverMs: 0 };
+    const before = await entities(options);
+    await before.get('1').create();
+    await test.settle(before.close());
+    const orders = await entities(options);
+    const slow: typeof store = { open: (table) => test.sleep(3_000).then(() => store.open(table)) };
+    void entities({ system, store: slow, name: 'account', machine: createMachine({}) });
+    void orders.get('1').getSnapshot();
+    await test.clock.advance(2_900);
+    expect(charge).toHaveBeenCalledOnce();
+    await test.clock.advance(1_000);
+    expect(charge).toHaveBeenCalledTimes(2);
+  });
+});
+
+describe('the option `actors`', () => {
+  it('counts attempts and keeps their pauses across a crash', async () => {
+    const times: number[] = [];
+    const machine = orderWith(() => Promise.reject(new Error(`down ${times.push(test.clock.now())}`)));
+    const options = { actors: { charge: { attempts: 4, backoffMs: 10_000 } } };
+    const first = await open(machine, options);
+    expect((await first.after(11_000))?.waiting.promises).toMatchObject([
+      { failures: 2, error: expect.stringContaining('down 2') },
+    ]);
+    await test.kill('a');
+    const { after } = await open(machine, options, 'b');
+    expect((await after(100_000))?.value).toBe('failed');
+    expect(times.map((ms) => Math.floor(ms / 1_000))).toEqual([0, 10, 30, 70]);
+  });
+
+  it.each([
+    ['failed', { retryIf: () => false }],
+    ['expired', { backoffMs: 6_000 }],
+  ])('makes no further attempt once the order has %s', async (value, policy) => {
+    const charge = vi.fn(() => Promise.reject(new Error('declined')));
+    const { after } = await open(orderWith(charge, 5_000), { actors: { charge: { attempts: 3, ...policy } } });
+    expect([(await after(20_000))?.value, charge.mock.calls.length]).toEqual([value, 1]);
+  });
+
+  it('limits the calls of a host, and skips those whose deadline passes in the queue', async () => {
+    const charge = vi.fn(() => test.sleep(1_000));
+    const { orders } = await open(orderWith(charge, 2_500), { actors: { charge: { concurrency: 2 } } });
+    await test.settle(Promise.all(range(10).map((id) => orders.get(`${id}`).getOrCreate())));
+    const calls = [];
+    for (const _ of range(5)) calls.push(await test.clock.advance(900).then(() => charge.mock.calls.length));
+    expect(calls).toEqual([2, 4, 6, 6, 6]);
+  });
+
+  it('frees the turn of an aborted promise that never ends', async () => {
+    const charge = vi.fn(never);
+    const { orders } = await open(orderWith(charge), { actors: { charge: { concurrency: 1 } } });
+    await test.settle(Promise.all([orders.get('2').create(), orders.get('1').delete()]));
+    await test.clock.advance(29_000);
+    expect(charge).toHaveBeenCalledOnce();
+    await test.clock.advance(2_000);
+    expect(charge).toHaveBeenCalledTimes(2);
+  });
+
+  it('lets a shutdown skip the promises that only wait', async () => {
+    await open(
+      orderWith(() => Promise.reject(new Error('down'))),
+      { actors: { charge: { attempts: 2, backoffMs: 60_000 } } },
+    );
+    await test.shutdown('a');
+    expect(test.clock.now()).toBeLessThan(1_000);
+  });
+
+  it.each([
+    { chrage: {} },
+    { charge: 3 },
+    { charge: { attempts: 0 } },
+    { charge: { retries: 3 } },
+    { charge: { backoffMs: 1 } },
+  ])('refuses %j', async (actors) => {
+    await expect(open(orderWith(never), { actors })).rejects.toMatchObject({ code: 'ENTITY_INVALID' });
+  });
+});
