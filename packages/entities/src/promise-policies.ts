@@ -33,9 +33,10 @@ export function readPromisePolicies({ machine, actors }: EntitiesOptions): Reado
     if (!names.has(name))
       throw invalid('', `name a promise of the machine's setup: ${[...names].join(', ') || 'it has none'}`);
     if (typeof policy !== 'object' || !policy) throw invalid('', example);
-    checkOptions(`actors.${name}`, policy, 'attempts backoffMs retryIf concurrency', {
-      refuse: ({ key }) => invalid(`.${key}`, 'use attempts, backoffMs, retryIf or concurrency'),
-    });
+    const refuse = ({ key, advice }: { key: string; advice: string }) => {
+      throw invalid(`.${key}`, advice);
+    };
+    checkOptions(`actors.${name}`, policy, 'attempts backoffMs retryIf concurrency', { refuse });
     for (const [field, least] of Object.entries(MINIMA)) {
       const value = policy[field as keyof typeof MINIMA] ?? least;
       if (!Number.isSafeInteger(value) || value < least) throw invalid(`.${field}`, `use a whole number from ${least}`);

@@ -12,7 +12,9 @@ const MIGRATED = {
   SnapshotRecord: 'value context input output historyValue children ended',
   ChildRecord: 'snapshot src systemId syncSnapshot invoked',
   TimerRecord: 'source target id event delayMs dueAt',
-  EntityState: 'actor outbox page enteredAt',
+  EntityState: 'actor outbox page enteredAt kept runs',
+  KeptRecord: 'message',
+  RunRecord: 'path',
   RowContent: 'pages',
   OutboxMessage: 'event input version',
 };
@@ -34,8 +36,10 @@ const BOOKKEEPING = {
   ChildRecord: 'id unlisted',
   TimerRecord: 'replaced',
   EntityState: `format revision isBusy receipts hasSpilled callers forgottenAt expiresAt deletedAt parkedBy attempts
-    updatedAt timedRevision failedRequests`,
-  OutboxMessage: 'key name id revision',
+    updatedAt timedRevision failedRequests runsRevision unclaimed`,
+  KeptRecord: 'from code at',
+  RunRecord: 'id failures retryAt',
+  OutboxMessage: 'key name id revision isOptional from',
   PageReference: 'id sent',
   StoredAnswers: 'revision',
   AttemptsRecord: 'deaths deathsAlone watchMs at by',

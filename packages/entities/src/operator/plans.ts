@@ -56,6 +56,7 @@ function editOf(context: PlanContext, before: RowContent, cause: HistoryEntry['k
   const { kind, row, now, by, settings } = context;
   const isStep = cause !== 'start';
   const draft = { ...before, ...change, revision: before.revision + Number(isStep) };
+  if (draft.runs) draft.runsRevision = draft.revision;
   stampTimes(draft, before, now, cause === 'resumed');
   const rules = {
     historyMs: settings?.historyMs || (hasGap(before) ? 0 : (before.history?.historyMs ?? 0)),

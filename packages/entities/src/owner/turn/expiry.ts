@@ -1,5 +1,5 @@
 import type { BatchedTable } from '../../batched-table.ts';
-import { rowIdOf } from '../../ids.ts';
+import { rowIdOfMessage } from '../../ids.ts';
 import { type KeyReceipt, MIN_KEEP_MS, type RowContent, stateIfReadable } from '../../row/state.ts';
 import type { CachedRow } from '../commit/cached-row.ts';
 import { receiptExpiry } from '../step/receipts.ts';
@@ -23,7 +23,7 @@ export async function expireRow(row: CachedRow): Promise<void> {
   const check = async (receipt: KeyReceipt): Promise<KeyReceipt> => {
     const { sender, ...settled } = receipt;
     const table = sender && context.peers.get(sender[0])?.table;
-    const content = table && (await loadContent(table, rowIdOf(sender[1])));
+    const content = table && (await loadContent(table, rowIdOfMessage(receipt.key, sender[1])));
     return !content || content.pages || content.outbox.some(({ key }) => key === receipt.key) ? receipt : settled;
   };
   // Keep the receipts for one more `keyTtlMs`, because duplicates may still be in flight.
