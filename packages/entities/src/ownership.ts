@@ -1,19 +1,19 @@
 import {
   emptyOwnershipTable,
   haveSameTokens,
-  type OwnershipMember,
   type OwnershipTable,
   type OwnershipUpdate,
   type VersionDemand,
 } from '@synod/machines/internal/shard-ownership';
 import { instance } from '@synod/machines/shard-ownership';
 import { describeError } from '@synod/protocol/internal';
-import type { Actor, System } from '@synod/runtime';
+import type { Actor } from '@synod/runtime';
 import { internalsOf } from '@synod/runtime/internal/hosting';
 import { BehaviorSubject, filter, firstValueFrom, takeUntil } from 'rxjs';
 import type { EmittedFrom } from 'xstate';
 import type { HostHealth } from './health.ts';
 import { newestStayingVersion } from './routing/members.ts';
+import type { EntitySettings } from './settings.ts';
 
 /** A lone instance needs this many updates to join, take part, and claim its shards. */
 const START_UPDATES = 3;
@@ -30,11 +30,9 @@ export interface ShardServer {
   revalidate?(): void;
 }
 
-export interface OwnershipOptions extends Pick<OwnershipMember, 'id' | 'url' | 'version' | 'leaseMs'> {
-  readonly system: System;
-  /** The name of the entities. */
-  readonly name: string;
-  readonly shards: number;
+export interface OwnershipOptions
+  extends Pick<EntitySettings, 'system' | 'name' | 'shards' | 'url' | 'version' | 'leaseMs'> {
+  readonly id: string;
   readonly server: ShardServer;
   /** Without it, the instance always takes its share. */
   readonly health?: HostHealth;
@@ -183,16 +181,12 @@ class OwnerDriver implements Ownership {
     } catch (error) {
       this.#error = error;
       await this.#dispatch({ type: 'update.failed', heartbeat });
-      this.#logLapse(error);
+      if (this.#hasLoggedLapse || !this.#actor.getSnapshot().matches({ open: { lease: 'lapsed' } })) return;
+      this.#hasLoggedLapse = true;
+      const { system, name } = this.#options;
+      const text = `This instance serves no shards of the entities "${name}". It cannot renew its lease: ${describeError(error)}`;
+      internalsOf(system).host.warn('ENTITY_STORE_UNAVAILABLE', text);
     }
-  }
-
-  #logLapse(error: unknown): void {
-    if (this.#hasLoggedLapse || !this.#actor.getSnapshot().matches({ open: { lease: 'lapsed' } })) return;
-    this.#hasLoggedLapse = true;
-    const { system, name } = this.#options;
-    const text = `This instance serves no shards of the entities "${name}". It cannot renew its lease: ${describeError(error)}`;
-    internalsOf(system).host.warn('ENTITY_STORE_UNAVAILABLE', text);
   }
 
   #publish(): void {

@@ -32,6 +32,7 @@ export class EntityListener {
   readonly #settings: EntitySettings;
   readonly #server: EntityServer;
   readonly #ownership: Ownership;
+  readonly #unknownCaller: string;
   /** By the caller's node and id. */
   readonly #callers = new Map<string, CallerTries>();
   #members = new Map<string, OwnershipMember>();
@@ -42,6 +43,7 @@ export class EntityListener {
     this.#settings = settings;
     this.#server = server;
     this.#ownership = ownership;
+    this.#unknownCaller = `${settings.system.node} does not know this instance.`;
     ownership.table$.subscribe(({ members }) => {
       this.#members = new Map(members.map((member) => [member.id, member]));
       this.#sweep();
@@ -122,10 +124,6 @@ export class EntityListener {
     if (version <= own) return this.#server.handle(batch);
     this.#ownership.demand({ shard, token, version });
     return Promise.resolve(awaitingVersion(batch, version));
-  }
-
-  get #unknownCaller(): string {
-    return `${this.#settings.system.node} does not know this instance.`;
   }
 
   #pack(results: EntityResult[]): Uint8Array {

@@ -10,6 +10,8 @@ type StoreChoice = Pick<ImportEntitiesOptions, 'system' | 'store' | 'peers'>;
 export const isSameStore = (a: EntityStore, b: EntityStore): boolean =>
   a === b || (Object.hasOwn(a, 'dump') && a.dump === b.dump);
 
+export const wrongStoreError = (text: string) => new SynodError('ENTITY_INVALID', text);
+
 async function findStore({ system, store, peers }: StoreChoice): Promise<EntityStore> {
   if (store && peers) throw entityInvalidError('options', 'give either peers or store');
   if (store) {
@@ -21,8 +23,7 @@ async function findStore({ system, store, peers }: StoreChoice): Promise<EntityS
   if (peers || !first) return storeOf({ peers });
   const other = others.find(([, each]) => !isSameStore(first[1], each));
   if (!other) return first[1];
-  throw new SynodError(
-    'ENTITY_INVALID',
+  throw wrongStoreError(
     `The entities "${first[0]}" and "${other[0]}" have different stores; make one call for each, with the option store.`,
   );
 }

@@ -10,7 +10,7 @@ import { attached } from '../attached.ts';
 import { entityInvalidError } from '../errors.ts';
 import { storesOf } from '../open-stores.ts';
 import type { StorePart } from '../store.ts';
-import { chooseStore, isSameStore } from './choose-store.ts';
+import { chooseStore, isSameStore, wrongStoreError } from './choose-store.ts';
 import { TransferCounter } from './counter.ts';
 import { encodeExport } from './format.ts';
 import type { ExportEntitiesOptions, TransferProgress } from './types.ts';
@@ -22,12 +22,9 @@ async function* readStore(options: ExportEntitiesOptions, counter: TransferCount
   yield* counter.count(store.dump(options.system), options);
   const [missing] = expected.find(([name]) => !counter.kinds.has(name)) ?? [];
   if (missing !== undefined)
-    throw new SynodError(
-      'ENTITY_INVALID',
-      `The store has left out the entities "${missing}"; open them, and try again.`,
-    );
+    throw wrongStoreError(`The store has left out the entities "${missing}"; open them, and try again.`);
   if (counter.kinds.size === 0)
-    throw new SynodError('ENTITY_INVALID', "The store has no kind of entities; check that it is the app's store.");
+    throw wrongStoreError("The store has no kind of entities; check that it is the app's store.");
 }
 
 async function* gzipped(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void> {

@@ -97,7 +97,7 @@ export class Stream {
     const [{ signal }, openedAt] = [this.#current, Date.now()];
     const unread = new Set(watchers.keys());
     let loading: ReturnType<typeof setTimeout> | undefined;
-    const error = await read(this.#endpoint, [...unread], signal, (id, message) => {
+    const error = await this.#read([...unread], signal, (id, message) => {
       this.#admitted.add(id);
       loading ??= setTimeout(onLoaded, LOADING_MS);
       if (unread.delete(id) && unread.size === 0) onLoaded();
@@ -119,30 +119,25 @@ export class Stream {
     else onLoaded();
     for (const [id, watcher] of watchers) if (!goesOn || !kept.has(id)) watcher.ended(error);
   }
-}
 
-/** Reads one stream to its end, and returns the error that has ended it. */
-function read(
-  endpoint: Endpoint,
-  ids: string[],
-  closed: AbortSignal,
-  receive: (id: string, message: StreamMessage) => void,
-) {
-  const call = { method: 'POST', headers: { accept: EVENT_STREAM }, body: JSON.stringify({ ids }) } as const;
-  let rest = '';
-  return withTimeout(SILENCE_MS, closed, (signal, extend) =>
-    followText(endpoint, call, signal, (text) => {
-      extend();
-      // The handler writes each message as one line.
-      const lines = (rest + text).split('\n');
-      rest = lines.pop() ?? '';
-      for (const line of lines) {
-        if (signal.aborted || !line.startsWith('data:')) continue;
-        const message: StreamMessage = JSON.parse(line.slice('data:'.length));
-        if (message.id !== undefined) receive(message.id, message);
-        else if ('error' in message) return problemError(message.error);
-      }
-      return undefined;
-    }),
-  ).catch(unreachableError);
+  /** Reads one stream to its end, and returns the error that has ended it. */
+  #read(ids: string[], closed: AbortSignal, receive: (id: string, message: StreamMessage) => void) {
+    const call = { method: 'POST', headers: { accept: EVENT_STREAM }, body: JSON.stringify({ ids }) } as const;
+    let rest = '';
+    return withTimeout(SILENCE_MS, closed, (signal, extend) =>
+      followText(this.#endpoint, call, signal, (text) => {
+        extend();
+        // The handler writes each message as one line.
+        const lines = (rest + text).split('\n');
+        rest = lines.pop() ?? '';
+        for (const line of lines) {
+          if (signal.aborted || !line.startsWith('data:')) continue;
+          const message: StreamMessage = JSON.parse(line.slice('data:'.length));
+          if (message.id !== undefined) receive(message.id, message);
+          else if ('error' in message) return problemError(message.error);
+        }
+        return undefined;
+      }),
+    ).catch(unreachableError);
+  }
 }

@@ -26,21 +26,6 @@ export function serveEntities<
 ): EntitiesHandler<TypesOf<TEvents, TView, TSchema>, TCaller> {
   const service = new EntityService(entities as unknown as Entities, options as unknown as ServeOptions);
   const subscriptions = new StreamSubscriptions(service);
-  const route = async (request: Request, id: string | undefined): Promise<Response> => {
-    const isRead = request.method === 'GET' || request.method === 'HEAD';
-    if (!isRead) refuseCrossSite(request, options.origins);
-    if (id === undefined) return subscriptions.open(request);
-    const headers = { ...PRIVATE_HEADERS };
-    if (isRead) {
-      const shown = await service.read(id, await service.authenticate(request));
-      if (!shown) throw NOT_VISIBLE;
-      return Response.json(shown, { headers: { ...headers, [READ_HEADER]: '1' } });
-    }
-    const [perform, status] = request.method === 'PUT' ? [createForCaller, 201] : [sendForCaller, 200];
-    const shown = await perform(service, await readHttpWrite(service, request, id));
-    subscriptions.watches.noteWrite(id);
-    return shown ? Response.json(shown, { status, headers }) : new Response(null, { status: 204, headers });
-  };
   const handle = async (request: Request) => {
     let methods = ['POST'];
     try {
@@ -48,7 +33,19 @@ export function serveEntities<
       if (id !== undefined) methods = ['GET', 'HEAD', 'POST', ...(options.create ? ['PUT'] : [])];
       if (!methods.includes(request.method))
         throw new HttpRefusal(405, 'ENTITY_METHOD_NOT_ALLOWED', `This path supports only ${methods.join(', ')}.`);
-      return await route(request, id);
+      const isRead = request.method === 'GET' || request.method === 'HEAD';
+      if (!isRead) refuseCrossSite(request, options.origins);
+      if (id === undefined) return await subscriptions.open(request);
+      const headers = { ...PRIVATE_HEADERS };
+      if (isRead) {
+        const shown = await service.read(id, await service.authenticate(request));
+        if (!shown) throw NOT_VISIBLE;
+        return Response.json(shown, { headers: { ...headers, [READ_HEADER]: '1' } });
+      }
+      const [perform, status] = request.method === 'PUT' ? [createForCaller, 201] : [sendForCaller, 200];
+      const shown = await perform(service, await readHttpWrite(service, request, id));
+      subscriptions.watches.noteWrite(id);
+      return shown ? Response.json(shown, { status, headers }) : new Response(null, { status: 204, headers });
     } catch (error) {
       return responseOfProblem(service.report(error), methods.join(', '));
     }

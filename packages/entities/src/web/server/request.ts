@@ -15,17 +15,13 @@ export function entityIdOf(request: Request): string | undefined {
   const { pathname, searchParams } = new URL(request.url);
   const segment = pathname.slice(pathname.lastIndexOf('/') + 1);
   if (segment === NO_ID && !searchParams.has('id')) return undefined;
-  const id = segment === NO_ID ? searchParams.get('id') : decodeSegment(segment);
-  if (isEntityId(id)) return id;
-  throw new HttpRefusal(400, 'ENTITY_INVALID', 'The path must end with a percent-encoded id of 1 to 1,024 bytes.');
-}
-
-function decodeSegment(segment: string): string | undefined {
   try {
-    return decodeURIComponent(segment);
+    const id = segment === NO_ID ? searchParams.get('id') : decodeURIComponent(segment);
+    if (isEntityId(id)) return id;
   } catch {
-    return undefined;
+    // A malformed escape is refused like any other invalid id.
   }
+  throw new HttpRefusal(400, 'ENTITY_INVALID', 'The path must end with a percent-encoded id of 1 to 1,024 bytes.');
 }
 
 /** Browsers send `Sec-Fetch-Site` only to HTTPS and localhost, and `Origin` with every write. Other programs send neither. */

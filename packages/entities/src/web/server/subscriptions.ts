@@ -33,13 +33,6 @@ function streamsOf({ instance }: EntityService): Set<ViewStream> {
   return streams;
 }
 
-/** A new handler may replace another one or run beside it. Only a new request finds out which one serves a route. */
-function endEarlierStreams({ instance }: EntityService): void {
-  if (!internalsOf(instance.system).reuse) return;
-  for (const stream of reloadableStreams.get(instance) ?? []) stream.end();
-  reloadableStreams.delete(instance);
-}
-
 async function streamIdsOf(request: Request): Promise<string[]> {
   const { ids } = Object(await readJsonBody(request, MAX_IDS_BYTES));
   if (Array.isArray(ids) && ids.length > 0 && ids.length <= MAX_STREAM_IDS && ids.every(isEntityId))
@@ -59,7 +52,11 @@ export class StreamSubscriptions {
   constructor(service: EntityService) {
     this.#service = service;
     this.watches = new SharedWatches(service);
-    endEarlierStreams(service);
+    // A new handler may replace another one or run beside it. Only a new request finds out which one serves a route.
+    if (internalsOf(service.instance.system).reuse) {
+      for (const stream of streamsOf(service)) stream.end();
+      reloadableStreams.delete(service.instance);
+    }
     const close = () => {
       this.#isClosed = true;
       for (const stream of this.#streams) stream.end(entitiesClosedError());

@@ -9,17 +9,12 @@ import { HttpRefusal, invalidField, NOT_VISIBLE } from './problems.ts';
 import { checkPayload, idempotencyKeyOf, readJsonBody } from './request.ts';
 import { callApp, type EntityService, isDenial } from './service.ts';
 
-interface HttpWrite {
-  readonly id: string;
-  readonly by: unknown;
-  readonly key: string | undefined;
-  readonly body: unknown;
-}
+type HttpWrite = Readonly<Awaited<ReturnType<typeof readHttpWrite>>>;
 
 /** Undefined if the write has taken effect, and its caller has no view now. */
 type Written = ViewedEntity | undefined;
 
-export async function readHttpWrite(service: EntityService, request: Request, id: string): Promise<HttpWrite> {
+export async function readHttpWrite(service: EntityService, request: Request, id: string) {
   const by = await service.authenticate(request);
   await callApp('Storing the caller', () => packCaller(service.entities.name, by));
   const key = idempotencyKeyOf(request);
