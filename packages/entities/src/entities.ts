@@ -15,6 +15,7 @@ import { leaveInstance } from './leave.ts';
 import { exposeEntitiesToInspector } from './observe/inspection.ts';
 import { partsOfEntities } from './observe/parts.ts';
 import { storeOf, storesOf } from './open-stores.ts';
+import { keptMessagesOf } from './operator/kept-messages.ts';
 import type { EntityPeer, OwnerContext } from './owner/context.ts';
 import { EntityServer } from './owner/shards/server.ts';
 import { openReloadable } from './reload/handles.ts';
@@ -23,7 +24,7 @@ import { registerHost } from './reload/stale-hosts.ts';
 import { startClientRole, startHostRole } from './roles.ts';
 import { withoutClients } from './routing/members.ts';
 import { ENTITIES_OPTIONS, type EntitySettings, readEntitySettings } from './settings.ts';
-import type { EntityFields, EntityTable } from './store.ts';
+import type { EntityFields, EntityStore, EntityTable } from './store.ts';
 import { storedEntities } from './stored-entities.ts';
 import type { Entities, EntitiesOptions, Entity } from './types.ts';
 
@@ -67,13 +68,18 @@ async function openInstance(
     await table.close().then(() => Promise.reject(historyUnsupportedError()));
   storesOf(system).set(name, store);
   const leaseMs = store.isExclusive ? Number.MAX_SAFE_INTEGER : settings.leaseMs;
-  return startInstance({ ...settings, shards: table.shards, leaseMs }, table);
+  return startInstance({ ...settings, shards: table.shards, leaseMs }, store, table);
 }
 
-async function startInstance(settings: EntitySettings, opened: EntityTable): Promise<EntitiesInstance> {
+async function startInstance(
+  settings: EntitySettings,
+  store: EntityStore,
+  opened: EntityTable,
+): Promise<EntitiesInstance> {
   const { system, name } = settings;
   const peers = peersOf(system);
   const table = new BatchedTable(opened, settings);
+  const kind = { name, access: { system, store }, opened, table };
   const emitted$ = new Subject<{ id: string; event: EventObject }>();
   const owner: OwnerContext = {
     ...settings,
@@ -131,6 +137,7 @@ async function startInstance(settings: EntitySettings, opened: EntityTable): Pro
       return new EntityHandle(settings, calls, table, id) as unknown as Entity;
     },
     ...catalogOf(settings, { table, opened, ownership, calls }),
+    keptMessages: keptMessagesOf(kind, { server, ownership, isClosed: () => closing !== undefined }),
     emitted$: emitted$.asObservable(),
     status,
     close: () => leave(),

@@ -24,4 +24,5 @@ export type {
   Entity,
   EntityRequestOptions,
   EntityWriteOptions,
+  KeptMessage,
 } from './types.ts';

@@ -1,10 +1,19 @@
 import type { OwnershipTable } from '@synod/machines/internal/shard-ownership';
 import type { Migration, System } from '@synod/runtime';
 import type { Observable } from 'rxjs';
-import type { AnyStateMachine, ContextFrom, EmittedFrom, EventFrom, InputFrom, StateValue } from 'xstate';
+import type {
+  AnyEventObject,
+  AnyStateMachine,
+  ContextFrom,
+  EmittedFrom,
+  EventFrom,
+  InputFrom,
+  StateValue,
+} from 'xstate';
 import type { EntityCounts, EntityListQuery, ListedEntity } from './catalog/types.ts';
 import type { FieldValues } from './fields.ts';
 import type { HistoryRange, HistoryRecord } from './history/types.ts';
+import type { EntityNotTaken, EntityUndelivered } from './send-to-entity.ts';
 import type { EntitySnapshot, SentSnapshot } from './snapshot-types.ts';
 import type { EntityFields, EntityStore } from './store.ts';
 
@@ -151,6 +160,29 @@ export interface EntitiesStatus {
   readonly ownership: OwnershipTable;
 }
 
+/** A message that the entity `id` of the kind `name` has rejected, and whose sender has not handled that. */
+export interface KeptMessage {
+  readonly key: string;
+  /** The id of its sender, which may have been deleted. */
+  readonly from: string;
+  readonly name: string;
+  readonly id: string;
+  readonly event: AnyEventObject;
+  readonly code: (EntityUndelivered | EntityNotTaken)['code'];
+  /** In milliseconds since 1970. */
+  readonly keptAt: number;
+}
+
+/** The kept messages that the entities of one kind have sent. Only one `resend` or `drop` of a key succeeds. */
+export interface KeptMessages {
+  /** Reads them from the store, oldest first. The events are not redacted. */
+  list(): AsyncGenerator<KeptMessage, void>;
+  /** Resolves once the message waits for delivery. If it is rejected again, it gets a new key. @throws SynodError `ENTITY_MESSAGE_NOT_FOUND`. */
+  resend(key: string): Promise<void>;
+  /** Deletes the message without telling its sender. @throws SynodError `ENTITY_MESSAGE_NOT_FOUND`. */
+  drop(key: string): Promise<void>;
+}
+
 /** All entities of one machine. */
 export interface Entities<TMachine extends AnyStateMachine = AnyStateMachine, TFields = EntityFields> {
   readonly name: string;
@@ -162,6 +194,7 @@ export interface Entities<TMachine extends AnyStateMachine = AnyStateMachine, TF
   count(query?: Omit<EntityListQuery<TMachine, TFields>, 'after'>): Promise<EntityCounts>;
   /** Stores all entities of earlier versions migrated, and updates their fields. After a failure, call it again. It rules out a rollback. */
   migrateAll(options?: MigrateAllOptions): Promise<MigrationProgress>;
+  readonly keptMessages: KeptMessages;
   /** The events that the entities on this instance emit, each at most once, after its step is stored. */
   readonly emitted$: Observable<{ readonly id: string; readonly event: EmittedFrom<TMachine> }>;
   status(): EntitiesStatus;

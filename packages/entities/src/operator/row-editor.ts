@@ -1,37 +1,68 @@
+import type { OwnershipUpdate } from '@synod/machines/internal/shard-ownership';
 import { randomKey } from '@synod/runtime';
 import { internalsOf, wallTime } from '@synod/runtime/internal/hosting';
 import { entityBusyError, entityTooLargeError, storeUnavailableError } from '../errors.ts';
 import { instanceIdOf } from '../ids.ts';
-import { CLIENT_VERSION, EDITOR_NODE, guestMember } from '../routing/members.ts';
+import { CLIENT_VERSION, EDITOR_NODE, guestMember, isHostMember } from '../routing/members.ts';
 import { type EntityRow, type EntityWrite, MAX_ROW_BYTES } from '../store.ts';
-import type { StoredKind } from './store-access.ts';
+import type { Deployment, StoreAccess, StoredKind } from './store-access.ts';
 
 const MAX_TRIES = 10;
+
+/** The node name under which a process is listed as a client, after it has resent messages. */
+export const RESENDER_NODE = 'synod-entities-resend';
+
+/** The lease of a client that only reads the ownership table, in milliseconds. */
+const GUEST_MS = 5_000;
+
+/** A kind that the command or an instance has open. */
+export type EditedKind = Omit<StoredKind, 'access'> & { readonly access: Omit<StoreAccess, 'kinds'> };
+
+type Owners = Pick<Deployment, 'hosts' | 'tokens'>;
+
+const longestLeaseOf = ({ hosts }: Owners): number => Math.max(0, ...hosts.map(({ leaseMs }) => leaseMs));
 
 export type RowEdit = Omit<EntityWrite, 'id' | 'shard' | 'token' | 'revision'>;
 
 /**
  * Changes rows without owning their shards. A write names the next revision and the shard's current token, so it fails
  * if the owner has written first. If it succeeds, the owner's next write or read of its copy fails, and the owner loads
- * the row again. An owner runs effects only after its commit.
+ * the row again. An owner runs effects only after its commit. A write also names the epoch in which the row was read.
  * `version` is that of the machine whose records the edits store, if they store any.
  */
-export function rowEditor({ access, name, opened, table }: StoredKind, version = CLIENT_VERSION) {
-  const now = () => wallTime(internalsOf(access.system).host.clock);
-  let tokens: Promise<readonly number[]> | undefined;
+export function rowEditor({ access, name, table }: EditedKind, version = CLIENT_VERSION) {
+  const { clock } = internalsOf(access.system).host;
+  const now = () => wallTime(clock);
+  let owners: Promise<Owners> | undefined;
+  let listing: { readonly until: number; readonly done?: Promise<void> } | undefined;
 
   /** Stores the result of `plan`, or returns it if it is text. `plan` runs again if the row has changed meanwhile. */
   async function change<Skip extends string>(id: string, plan: (row: EntityRow, now: number) => RowEdit | Skip) {
+    let tried: typeof owners;
     for (let tries = 0; tries < MAX_TRIES; tries++) {
-      const row = await table.load(id);
+      let epoch: string | undefined;
+      // All shards have the same epoch.
+      const row = await table.load(id, { shard: 0, found: (_, standing) => (epoch = standing.epoch) });
       if (!row) return 'unchanged';
       const edit = plan(row, now());
       if (typeof edit === 'string') return edit;
       const bytes = edit.data?.length ?? 0;
       if (bytes > MAX_ROW_BYTES) throw entityTooLargeError('The changed entity', bytes, MAX_ROW_BYTES);
-      if (!tokens || tries > 0) tokens = readTokens();
+      if (!owners || owners === tried) owners = readOwners();
+      tried = owners;
+      const { tokens } = await owners.catch((error: unknown) => {
+        owners = undefined;
+        throw error;
+      });
       const { shard, revision } = row;
-      const write = { ...edit, id, shard, token: (await tokens)[shard] as number, revision: revision + 1 };
+      const write = {
+        ...edit,
+        ...(epoch && { epoch }),
+        id,
+        shard,
+        token: tokens[shard] as number,
+        revision: revision + 1,
+      };
       const isStored = await new Promise((committed, failed) =>
         table.write({ id, take: () => write, committed, failed }),
       ).catch((error: Error) => Promise.reject(storeUnavailableError(error.cause ?? error, false)));
@@ -42,20 +73,43 @@ export function rowEditor({ access, name, opened, table }: StoredKind, version =
 
   /** Lists this process as a client for one lease. Hosts that see it look for due rows before their next full scan. */
   async function announce(): Promise<void> {
-    const { hosts = [] } = (tokens && (await access.deployment?.(name))) || {};
-    if (hosts.length > 0) await enter(CLIENT_VERSION, Math.max(...hosts.map(({ leaseMs }) => leaseMs)));
+    const leaseMs = owners && longestLeaseOf(await readOwners());
+    if (leaseMs) await enter(guest(EDITOR_NODE, leaseMs));
   }
 
-  async function readTokens(): Promise<readonly number[]> {
-    if (access.deployment) return (await access.deployment(name)).tokens;
-    // The local store keeps its members in memory, and records the version of the one that writes.
-    return (await enter(version, Number.MAX_SAFE_INTEGER)).shards.map(({ token }) => token);
+  /** Hosts look for unsent messages for as long as this client is listed, so one listing serves many changes. */
+  async function announceMessages(): Promise<void> {
+    if (access.store.isExclusive) return;
+    try {
+      if (!listing || clock.now() >= listing.until) listing = { until: Infinity, done: listResender() };
+      await listing.done;
+    } catch {
+      // The hosts find the rows in their next full scan.
+      listing = undefined;
+    }
   }
 
-  function enter(listedVersion: number, leaseMs: number) {
-    const member = guestMember(instanceIdOf(now(), randomKey(), false), EDITOR_NODE, leaseMs, 1, listedVersion);
-    return opened.updateOwnership({ member, evict: [], assign: [] });
+  async function listResender(): Promise<void> {
+    const begunAt = clock.now();
+    const leaseMs = longestLeaseOf(await readOwners());
+    if (leaseMs) await enter(guest(RESENDER_NODE, leaseMs));
+    listing = { until: begunAt + leaseMs / 2 };
   }
 
-  return { change, announce };
+  async function readOwners(): Promise<Owners> {
+    if (access.deployment) return access.deployment(name);
+    // The local store keeps its members in memory, and records the version of the one that writes. A client leaves at once.
+    const member = guest(RESENDER_NODE, GUEST_MS, version);
+    const { members, shards } = await enter(member, isHostMember(member) ? [] : [{ id: member.id, heartbeat: 1 }]);
+    const hosts = access.store.isExclusive ? [] : members.filter(isHostMember);
+    return { hosts, tokens: shards.map(({ token }) => token) };
+  }
+
+  const guest = (node: string, leaseMs: number, listedVersion?: number) =>
+    guestMember(instanceIdOf(now(), randomKey(), false), node, leaseMs, 1, listedVersion);
+
+  const enter = (member: OwnershipUpdate['member'], evict: OwnershipUpdate['evict'] = []) =>
+    table.call((store) => store.updateOwnership({ member, evict, assign: [] }));
+
+  return { change, announce, announceMessages };
 }

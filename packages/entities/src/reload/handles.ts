@@ -26,6 +26,13 @@ export async function openReloadable(settings: EntitySettings, open: OpenInstanc
     },
     count: (query) => kind.call((api) => api.count(query)),
     migrateAll: (options) => kind.call((api) => api.migrateAll(options)),
+    keptMessages: {
+      async *list() {
+        yield* await kind.call((api) => api.keptMessages.list());
+      },
+      resend: (key) => kind.call((api) => api.keptMessages.resend(key)),
+      drop: (key) => kind.call((api) => api.keptMessages.drop(key)),
+    },
     emitted$: kind.emittedOfNewLoad(),
     status: () => kind.current.status(),
     close: () => kind.close(),

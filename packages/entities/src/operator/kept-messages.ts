@@ -1,0 +1,91 @@
+import { SynodError } from '@synod/protocol';
+import { internalsOf } from '@synod/runtime/internal/hosting';
+import { LOAD_PAGE } from '../catalog/rows.ts';
+import { entitiesClosedError } from '../errors.ts';
+import { KEPT_PREFIX } from '../ids.ts';
+import type { Ownership } from '../ownership.ts';
+import { droppedContent, keptRows, resentContent } from '../row/kept.ts';
+import { KEPT_FROM, type KeptRecord, type RowContent, stateIfReadable, stateOfRow, wakeTimeOf } from '../row/state.ts';
+import type { EntityRow } from '../store.ts';
+import type { KeptMessage, KeptMessages } from '../types.ts';
+import { packBytes, unpackArgument } from '../values.ts';
+import { type EditedKind, RESENDER_NODE, rowEditor } from './row-editor.ts';
+
+const KEY = /^[\da-f]{8}-[\da-f]{24}$/;
+
+/** The instance on which an app handles kept messages. */
+interface Instance {
+  readonly server: { serves(shard: number): boolean; wakeBy(time: number): void };
+  readonly ownership: Ownership;
+  isClosed(): boolean;
+}
+
+/** The keys of all kept messages, oldest first. */
+export async function keptKeysOf({ table, opened }: EditedKind): Promise<string[]> {
+  const keys: string[] = [];
+  for await (const page of keptRows(table, opened.shards))
+    for (const { id } of page) keys.push(id.slice(KEPT_PREFIX.length));
+  return keys;
+}
+
+/** Yields the messages that are still kept under these keys. */
+export async function* readKept({ access, name, table }: EditedKind, keys: readonly string[]) {
+  const read = async (key: string): Promise<KeptMessage[]> => {
+    const content = stateIfReadable(await table.load(KEPT_PREFIX + key));
+    const text = `The kept message ${key} of the entities "${name}" cannot be read; upgrade Synod, or drop it.`;
+    if (!content) internalsOf(access.system).host.warn('ENTITY_UNREADABLE', text);
+    if (!content?.kept) return [];
+    const { from, message, code, at } = content.kept;
+    const event = unpackArgument(message.event);
+    return [{ key, from, name: message.name, id: message.id, event, code, keptAt: at } as KeptMessage];
+  };
+  for (let start = 0; start < keys.length; start += LOAD_PAGE)
+    yield* (await Promise.all(keys.slice(start, start + LOAD_PAGE).map(read))).flat();
+}
+
+export function keptMessagesOf(kind: EditedKind, instance?: Instance): KeptMessages {
+  const editor = rowEditor(kind);
+  const checkOpen = () => {
+    if (instance?.isClosed()) throw entitiesClosedError();
+  };
+  instance?.ownership.table$.subscribe(({ members }) => {
+    if (members.some(({ node }) => node === RESENDER_NODE)) instance.server.wakeBy(0);
+  });
+
+  async function replace(key: string, contentOf: (row: EntityRow, now: number) => RowContent): Promise<void> {
+    const plan = (row: EntityRow, now: number) => {
+      checkOpen();
+      if ((row.wakeAt ?? 0) < KEPT_FROM) return 'unchanged';
+      const content = contentOf(row, now);
+      return { status: null, states: [], wakeAt: wakeTimeOf(content, content.outbox.length), data: packBytes(content) };
+    };
+    checkOpen();
+    if (KEY.test(key) && (await editor.change(KEPT_PREFIX + key, plan)) === 'changed') return;
+    throw new SynodError(
+      'ENTITY_MESSAGE_NOT_FOUND',
+      `The entities "${kind.name}" keep no message with the key ${JSON.stringify(String(key).slice(0, 100))}. It may have been resent or dropped; list the messages again.`,
+    );
+  }
+
+  return {
+    async *list() {
+      checkOpen();
+      // The keys are read first, so a loop that resends each message ends even if they are kept again.
+      yield* readKept(kind, await keptKeysOf(kind));
+    },
+    async resend(key) {
+      let shard: number | undefined;
+      try {
+        await replace(key, (row, now) => {
+          shard = row.shard;
+          return resentContent(row.id, stateOfRow(row, `message ${key}`).kept as KeptRecord, now);
+        });
+      } finally {
+        // A write that has failed may still be stored.
+        if (shard !== undefined && instance?.server.serves(shard)) instance.server.wakeBy(0);
+        else if (shard !== undefined) await editor.announceMessages();
+      }
+    },
+    drop: (key) => replace(key, (_, now) => droppedContent(now)),
+  };
+}
