@@ -1,7 +1,6 @@
 import type { AnyMachineSnapshot, AnyStateMachine, EventObject } from 'xstate';
 import { describeError } from '../errors.ts';
 import { isMachine } from '../open/functions.ts';
-import { spawnChild } from '../xstate.ts';
 import type { ActorHost } from './actor-host.ts';
 import { resolveLinks, StorageDecoder } from './decoder.ts';
 import { EndedActor } from './ended-actor.ts';
@@ -15,6 +14,7 @@ import {
 } from './fit-states.ts';
 import { type DelayedTransition, type MigratedTimer, migrateTimers } from './fit-timers.ts';
 import { checkInput, migratedTimerEvent, migrateValues } from './fit-values.ts';
+import { addChild, explained, INIT, lengthOf } from './gained.ts';
 import { HostedActor } from './hosted-actor.ts';
 import { type InternalActor, isMachineSnapshot } from './internals.ts';
 import { convertsEvent, type Migration, migratedValue, migrationsFrom, type Versions } from './migration.ts';
@@ -79,16 +79,6 @@ interface DecodedTimer extends TimerRecord {
 }
 
 const keyOf = (path: ActorIdPath): string => path.join('\0');
-
-const INIT: EventObject = { type: 'xstate.init' };
-
-/** A placeholder for the event that entered a state, which is not stored. */
-const UNKNOWN_EVENT = new Proxy(INIT, {
-  get(event, field) {
-    if (field in event || typeof field === 'symbol') return event[field as 'type'];
-    throw new Error(`it reads event.${field}, but the event that entered the state is not stored`);
-  },
-});
 
 class Restoration implements RestoreResult {
   readonly actor: HostedActor;
@@ -278,39 +268,4 @@ class Restoration implements RestoreResult {
       this.added.push(what);
     }
   }
-}
-
-function explained<T>(what: string, work: () => T): T {
-  try {
-    return work();
-  } catch (cause) {
-    throw new Error(`${what}: ${describeError(cause)}`, { cause });
-  }
-}
-
-const argumentsOf = (self: InternalActor) => ({
-  context: (self._snapshot as AnyMachineSnapshot).context,
-  event: UNKNOWN_EVENT,
-  self,
-  system: self.system,
-});
-
-/** The length of a delay in milliseconds. */
-function lengthOf(actor: InternalActor, { delay, source }: DelayedTransition): number {
-  const { machine } = actor._snapshot as AnyMachineSnapshot;
-  const given: unknown = typeof delay === 'string' ? machine.implementations.delays[delay] : delay;
-  const compute = () => (typeof given === 'function' ? given(argumentsOf(actor)) : given);
-  return Math.max(0, explained(`the delay ${delay} of ${stateLabelOf(source)} cannot start`, compute) || 0);
-}
-
-/** Creates the child as XState does when it enters the state. The child starts with its parent. */
-function addChild(parent: InternalActor, { definition }: ActiveInvoke): void {
-  const action = spawnChild(definition.src as never, { ...definition, syncSnapshot: !!definition.onSnapshot } as never);
-  const { resolve } = action as unknown as { resolve(...args: unknown[]): [AnyMachineSnapshot] };
-  const [snapshot] = resolve(parent._actorScope, parent._snapshot, argumentsOf(parent), undefined, action);
-  const child = snapshot.children[definition.id] as InternalActor | undefined;
-  if (!child) throw new Error(`the machine has no logic "${definition.src}"`);
-  parent._snapshot = snapshot;
-  // XState does not start a child that is immediately done or failed, but its parent must still be notified.
-  if (child._snapshot.status !== 'active') parent._actorScope.defer(() => child.start());
 }

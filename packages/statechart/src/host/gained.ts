@@ -1,0 +1,54 @@
+import type { AnyMachineSnapshot, EventObject } from 'xstate';
+import { describeError } from '../errors.ts';
+import { spawnChild } from '../xstate.ts';
+import type { ActiveInvoke } from './fit-children.ts';
+import { stateLabelOf } from './fit-states.ts';
+import type { DelayedTransition } from './fit-timers.ts';
+import type { InternalActor } from './internals.ts';
+
+// Sets up the delays and invokes that the states of a restored actor have gained.
+
+export const INIT: EventObject = { type: 'xstate.init' };
+
+/** A placeholder for the event that entered a state, which is not stored. */
+const UNKNOWN_EVENT = new Proxy(INIT, {
+  get(event, field) {
+    if (field in event || typeof field === 'symbol') return event[field as 'type'];
+    throw new Error(`it reads event.${field}, but the event that entered the state is not stored`);
+  },
+});
+
+export function explained<T>(what: string, work: () => T): T {
+  try {
+    return work();
+  } catch (cause) {
+    throw new Error(`${what}: ${describeError(cause)}`, { cause });
+  }
+}
+
+const argumentsOf = (self: InternalActor) => ({
+  context: (self._snapshot as AnyMachineSnapshot).context,
+  event: UNKNOWN_EVENT,
+  self,
+  system: self.system,
+});
+
+/** The length of a delay in milliseconds. */
+export function lengthOf(actor: InternalActor, { delay, source }: DelayedTransition): number {
+  const { machine } = actor._snapshot as AnyMachineSnapshot;
+  const given: unknown = typeof delay === 'string' ? machine.implementations.delays[delay] : delay;
+  const compute = () => (typeof given === 'function' ? given(argumentsOf(actor)) : given);
+  return Math.max(0, explained(`the delay ${delay} of ${stateLabelOf(source)} cannot start`, compute) || 0);
+}
+
+/** Creates the child as XState does when it enters the state. The child starts with its parent. */
+export function addChild(parent: InternalActor, { definition }: ActiveInvoke): void {
+  const action = spawnChild(definition.src as never, { ...definition, syncSnapshot: !!definition.onSnapshot } as never);
+  const { resolve } = action as unknown as { resolve(...args: unknown[]): [AnyMachineSnapshot] };
+  const [snapshot] = resolve(parent._actorScope, parent._snapshot, argumentsOf(parent), undefined, action);
+  const child = snapshot.children[definition.id] as InternalActor | undefined;
+  if (!child) throw new Error(`the machine has no logic "${definition.src}"`);
+  parent._snapshot = snapshot;
+  // XState does not start a child that is immediately done or failed, but its parent must still be notified.
+  if (child._snapshot.status !== 'active') parent._actorScope.defer(() => child.start());
+}
