@@ -190,7 +190,7 @@ it.each<[string, (context: Args['context']) => unknown, string]>([
 
 it('lists the values that a migration leaves unconverted, and repeats steps with converted ones', async () => {
   const entry = [
-    raise({ type: 'ADD', n: 1 }, { delay: 600_000 }),
+    raise({ type: 'ADD', n: 1 } as AnyEventObject, { delay: 600_000 }),
     spawnChild('charge', { id: 'charge', input: { n: 2 } }),
   ];
   const machine: AnyStateMachine = createMachine(
@@ -209,4 +209,21 @@ it('lists the values that a migration leaves unconverted, and repeats steps with
   ]);
   const complete = await check({ input: cents, events: { ADD: cents }, actors: { charge: { input: cents } } });
   expect(complete).toMatchObject({ unconverted: [], steps: { same: 2 } });
+});
+
+it('checks the unsent and kept messages in both directions', async () => {
+  const system = await createSystem({ node: 'a', storage: createMemoryStorage(), log() {} });
+  onTestFinished(() => system.shutdown());
+  const sends = (to: string) => createMachine({ entry: sendToEntity(to, '2', { type: 'ADD', n: 1 }) });
+  const machine = sends('closed');
+  const claims = await entities({ system, name: 'claim', machine });
+  const payers = await entities({ system, name: 'payer', machine: sends('claim') });
+  for (const each of [claims, payers]) await each.get('1').create();
+  await expect.poll(async () => (await payers.get('1').getSnapshot())?.waiting?.unsent, { timeout: 20_000 }).toBe(0);
+  const check = (events = {}) =>
+    checkUpgrade(machine, machine, { version: 2, migrate: { 1: { context: Object, events } }, entities: claims });
+  const [unsent, kept] = ['closed', 'claim'].map((to) => ({ cause: `the message ADD to "${to}"`, ids: ['2'] }));
+  expect((await check()).unconverted).toMatchObject([unsent, kept]);
+  expect((await check({ ADD: Object })).unconverted).toMatchObject([unsent]);
+  await expect(check({ ADD() {} })).rejects.toThrow('cannot be migrated from version 1');
 });

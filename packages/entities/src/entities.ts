@@ -112,6 +112,8 @@ async function startInstance(
   peers.set(name, {
     table,
     version: settings.version,
+    migrate: settings.migrate,
+    shards: settings.shards,
     revalidate: () => server.revalidate(),
     request: (id, operation) => calls.request(id, operation),
   });
@@ -143,7 +145,7 @@ async function startInstance(
     close: () => leave(),
   };
   Object.defineProperty(api, Symbol.for('synod.storedEntities'), {
-    value: () => storedEntities(table, name, settings.redact),
+    value: () => storedEntities(table, name, settings.redact, peers),
   });
   partsOfEntities.set(api, { owner, server, calls });
   if (settings.isHost)

@@ -6,10 +6,25 @@ import { entityLabel } from './errors.ts';
 import { readHistory } from './history/read.ts';
 import { Redactor } from './history/redact.ts';
 import { idOfRow } from './ids.ts';
-import { stateOfRow } from './row/state.ts';
+import type { EntityPeer } from './owner/context.ts';
+import { valuesOfMessage } from './row/message-versions.ts';
+import { KEPT_FROM, stateIfReadable, stateOfRow } from './row/state.ts';
+import { loadOutbox } from './row/waiting.ts';
+import type { DueRow } from './store.ts';
 
-/** Lets `checkUpgrade` read the stored entities without starting them. */
-export async function* storedEntities(table: BatchedTable, name: string, secrets: readonly string[]) {
+/** The ranges of `wakeAt` in rows with unsent messages, and in those with kept ones. */
+const WAKE_TIMES_OF_MESSAGES = [
+  [0, 0],
+  [KEPT_FROM, Number.MAX_SAFE_INTEGER],
+] as const;
+
+/** Lets `checkUpgrade` read the stored entities without starting them, and then the messages from and to them. */
+export async function* storedEntities(
+  table: BatchedTable,
+  name: string,
+  secrets: readonly string[],
+  peers: ReadonlyMap<string, EntityPeer>,
+) {
   const redact = (actor: ActorRecord) => new Redactor(secrets).actor(actor);
   const pages = pagesOfRows({ list: (query) => table.call((store) => store.list(query)) }, {}, undefined, LOAD_PAGE);
   for await (const page of pages) {
@@ -26,5 +41,24 @@ export async function* storedEntities(table: BatchedTable, name: string, secrets
       // A store in this process may answer without a turn of the event loop, which would hold up requests and signals.
       await nextTurn();
     }
+  }
+  for (const [sender, peer] of peers)
+    for (const [from, until] of WAKE_TIMES_OF_MESSAGES)
+      for await (const message of storedMessages(peer, from, until)) {
+        const { id, name: receiver, version = 0 } = message;
+        if (sender === name || receiver === name) yield { id, receiver, version, values: valuesOfMessage(message) };
+      }
+}
+
+async function* storedMessages({ table, shards }: EntityPeer, from: number, until: number) {
+  const query = { shards: [...Array(shards).keys()], from, until, limit: LOAD_PAGE };
+  for (let after: DueRow | undefined; ; await nextTurn()) {
+    const page = await table.call((store) => store.due({ ...query, after }));
+    for (const row of await Promise.all(page.map(({ id }) => table.load(id)))) {
+      const state = stateIfReadable(row);
+      if (state) yield* state.kept ? [state.kept.message] : await loadOutbox(state, (id) => table.load(id));
+    }
+    if (page.length < LOAD_PAGE) return;
+    after = page.at(-1);
   }
 }

@@ -2,6 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { type AnyStateMachine, assign, createMachine, fromPromise, fromTransition, raise, spawnChild } from 'xstate';
+import { sendToEntity } from '../src/index.ts';
 import { TestInstances } from './instances.ts';
 
 type Sum = { amount: number };
@@ -62,7 +63,7 @@ it('converts delayed events, and the state of a child that is no machine', async
   const add = assign(({ context, event, self }) => ({
     amount: context.amount + event.amount + self.getSnapshot().children.fees?.getSnapshot().context.amount,
   }));
-  const entry = [raise({ type: 'ADD', amount: 2 }, { delay: 60_000 }), spawnChild('fees', { id: 'fees' })];
+  const entry = [raise({ type: 'ADD', amount: 2 } as never, { delay: 60_000 }), spawnChild('fees', { id: 'fees' })];
   const fees = fromTransition((state) => state, { amount: 1 });
   const { test, deploy } = await stored(chart({ entry, on: { ADD: { actions: add } } }, { fees }));
   const migration = { context: cents, events: { ADD: cents }, actors: { fees: { context: cents } } };
@@ -99,3 +100,25 @@ it.each([{ host: false }, { version: 2 }])(
     expect(answers).toEqual([true, false, false]);
   },
 );
+
+it.each([
+  ['its receiver', { input: { amount: 1 } }, [500, 300]],
+  ['its sender after a rejection', {}, [700, undefined]],
+])('a stored message waits for a working migration, and is converted for %s', async (_, options, expected) => {
+  const add = { actions: assign(({ context, event }) => ({ amount: context.amount + (event.event ?? event).amount })) };
+  const PAY = { actions: sendToEntity('payee', '2', { type: 'ADD', amount: 2 }, options) };
+  const payer = chart({ on: { PAY, 'entity.undelivered': add } });
+  const payee = chart({ id: 'payee', context: ({ input }: { input: Sum }) => input, on: { ADD: add } });
+  const { test, deploy } = await stored(payer);
+  const first = await deploy({});
+  await test.open('a', payee, { host: false });
+  await test.settle(first.send({ type: 'PAY' }));
+  const amountsWith = async (ADD: (old: unknown) => never) => {
+    const versions = { version: 2, migrate: { 1: { context: cents, input: cents, events: { ADD } } } };
+    const both = [await deploy(versions), (await test.open('a', payee, versions)).get('2')];
+    await test.clock.advance(10_000);
+    return test.settle(Promise.all(both.map(async (each) => (await each.getSnapshot())?.context.amount)));
+  };
+  expect(await amountsWith(() => ({}) as never)).toEqual([500, undefined]);
+  expect(await amountsWith(cents as never)).toEqual(expected);
+});

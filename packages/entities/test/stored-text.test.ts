@@ -10,7 +10,7 @@ it.each(['\ud83c', `${'🎲'.repeat(50)}\udfb2\ud83c`, '\ufdd0\ufdefd83c'])(
     const data = { [text]: [text, new Map([[text, new Set([text])]]), new Error(text)] };
     const child = createMachine({ on: { PING: { actions: sendParent({ type: 'PONG' }) } } });
     const start = enqueueActions(({ enqueue, event }) => {
-      enqueue.assign(({ spawn }) => ({ data: event.data, ref: spawn('child', { id: text, systemId: text }) }));
+      enqueue.assign(({ spawn }) => ({ data: Object(event).data, ref: spawn('child', { id: text, systemId: text }) }));
       enqueue.sendTo(text, { type: 'PING' }, { id: text, delay: 30_000 });
     });
     const compare = enqueueActions(({ enqueue, context, self, system }) => {

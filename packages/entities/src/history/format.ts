@@ -1,6 +1,6 @@
 import { brotliCompressSync, brotliDecompressSync, constants } from 'node:zlib';
 import { unredactedJson } from '@synod/protocol/internal';
-import type { ActorRecord } from '@synod/statechart/internal/host';
+import { type ActorRecord, hasEscape } from '@synod/statechart/internal/host';
 import { applyPatch, type Patch } from '../patch.ts';
 import type { HistoryRow } from '../store.ts';
 import { decodeStored, packBytes, packTransient, storableText, unpackBytes } from '../values.ts';
@@ -75,10 +75,11 @@ function dataOf(content: RecordContent): Uint8Array {
 
 /** Whether `JSON.stringify` shows a stored value as it is. */
 function isJson(value: unknown): boolean {
+  if (typeof value === 'string') return !hasEscape(value);
   if (typeof value !== 'object' || value === null) return typeof value !== 'bigint';
   if (Array.isArray(value)) return value.every(isJson);
   if (value.constructor !== Object) return false;
-  for (const key in value) if (key[6] === '$' || !isJson(value[key as never])) return false;
+  for (const key in value) if (key[6] === '$' || hasEscape(key) || !isJson(value[key as never])) return false;
   return true;
 }
 

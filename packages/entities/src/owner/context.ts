@@ -13,6 +13,8 @@ import type { EntityWrite } from '../store.ts';
 export interface EntityPeer {
   readonly table: BatchedTable;
   readonly version: number;
+  readonly migrate: EntitySettings['migrate'];
+  readonly shards: number;
   revalidate(): void;
   request(id: string, operation: EntityOperation): Promise<StoredSnapshots>;
 }

@@ -7,7 +7,10 @@ import type { StepTransaction } from './transaction.ts';
 export interface ActorHost extends TimerHost {
   /** Whether effects wait for `runEffects`. Otherwise they run during their step, as under `createActor`. */
   readonly defersEffects: boolean;
-  /** Whether restored children skip the `onSnapshot` event that XState sends when they start. */
+  /**
+   * Set for entities. Restored children skip the `onSnapshot` event that XState sends when they start. The app has no
+   * reference to the actor, so finished children that the machine cannot reach are dropped.
+   */
   readonly restoresSilently?: boolean;
   /**
    * Requests a step for an event from a promise, a callback or a sender that is not part of the machine. The host

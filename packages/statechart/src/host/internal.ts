@@ -13,9 +13,11 @@ export {
   checkVersions,
   convertsEvent,
   leafPathsOf,
+  type MessageValues,
   MISSING_MIGRATION,
   type Migration,
   migratedEvent,
+  migratedMessage,
   migratedValue,
   migrationsFrom,
   type Versions,
@@ -26,5 +28,6 @@ export type { ActorRecord } from './record.ts';
 export { restoreActor } from './restore.ts';
 export { type ActorTree, saveActor } from './save.ts';
 export type { HostedTimer } from './scheduler.ts';
+export { hasEscape } from './storable.ts';
 export { traitsByKey, type ValueTraits } from './traits.ts';
 export { StepTransaction, type StepTrigger } from './transaction.ts';

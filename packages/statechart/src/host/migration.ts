@@ -37,6 +37,11 @@ export interface Versions {
   readonly migrate?: Readonly<Record<number, Migration>> | undefined;
 }
 
+export interface MessageValues {
+  readonly event: EventObject;
+  readonly input?: unknown;
+}
+
 const invalid = (why: string) => new SynodError('MIGRATION_INVALID', `Invalid version or migration: ${why}.`);
 
 const isRecord = (value: unknown): value is object => typeof value === 'object' && value !== null;
@@ -178,4 +183,17 @@ export class StateIndex {
   #pathStart(id: string): number {
     return id.startsWith(`${this.#machineId}.`) ? this.#machineId.length + 1 : id.indexOf('.') + 1;
   }
+}
+
+/**
+ * Converts a stored message for the version `from` of its receiver. Returns undefined if no migration concerns it.
+ * A version of 0 is unknown, and then throws if any migration concerns the message.
+ */
+export function migratedMessage(message: MessageValues, from: number, versions: Versions): MessageValues | undefined {
+  const migrations = from > 0 ? migrationsFrom(from, versions) : Object.values(versions.migrate ?? {});
+  const convertsInput = 'input' in message && migrations.some(({ input }) => input);
+  if (!convertsInput && !convertsEvent(message.event, migrations)) return undefined;
+  if (from === 0) throw new Error('it was stored without the version of its receiver');
+  const event = migratedEvent(message.event, migrations);
+  return convertsInput ? { event, input: migratedValue(message.input, 'input', migrations) } : { ...message, event };
 }

@@ -35,6 +35,15 @@ export const saveActor = (
   options?: EncoderOptions,
 ): ActorRecord => new Saving(name, tree, stopping, options).record(version);
 
+/** The actors to which stored values refer, with their ancestors. @throws SynodError `NOT_SERIALISABLE`. */
+export function referencedActorsOf(tree: ActorTree, stopping: readonly InternalActor[]): ReadonlySet<InternalActor> {
+  const saving = new Saving(tree.root.id, tree, stopping);
+  saving.referenced = new Set();
+  saving.record(1);
+  for (const { _parent } of saving.referenced) if (_parent) saving.referenced.add(_parent);
+  return saving.referenced;
+}
+
 // A record stays in memory until the actor's next step. Records share their empty parts, to spare the garbage collector.
 const ROOT_PATH: ActorIdPath = [];
 const NO_FIELDS = Object.freeze({});
@@ -46,6 +55,7 @@ interface SaveLocation {
 }
 
 class Saving {
+  referenced: Set<InternalActor> | undefined;
   readonly #tree: ActorTree;
   readonly #places = new Map<InternalActor, SaveLocation>();
   readonly #encoder: StorageEncoder;
@@ -110,6 +120,7 @@ class Saving {
   }
 
   #linkTo(actor: InternalActor): ActorLink | undefined {
+    this.referenced?.add(actor);
     const place = this.#places.get(actor);
     if (place) return new ActorLink(place.path);
     const parent = actor._parent && this.#linkTo(actor._parent);

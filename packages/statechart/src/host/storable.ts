@@ -71,7 +71,7 @@ export const unescapeText = (text: string): string =>
     : text;
 
 /** An escape has six characters. The test of the length is faster than the search. */
-const hasEscape = (text: string): boolean => text.length >= 6 && text.includes(ESCAPE);
+export const hasEscape = (text: string): boolean => text.length >= 6 && text.includes(ESCAPE);
 
 /** As `escapeText`, for an id or a key that may be no text. */
 export const escapeId = <T>(id: T): T => (typeof id === 'string' ? (escapeText(id) as T) : id);

@@ -61,6 +61,11 @@ export class StepTransaction {
     return false;
   }
 
+  /** The actors that the step may have changed. */
+  get touched(): Iterable<InternalActor> {
+    return this.#before.keys();
+  }
+
   /** Lets an actor of the machine handle an event. */
   deliver(target: InternalActor, event: EventObject): void {
     const outer = this.trigger;

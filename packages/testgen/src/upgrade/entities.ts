@@ -1,12 +1,18 @@
 import { isSynodError, SynodError } from '@synod/protocol';
 import { canonical, describeError, redactValue, withPatchedGlobals } from '@synod/protocol/internal';
-import { type ActorRecord, checkVersions, type Versions } from '@synod/statechart/internal/host';
+import {
+  type ActorRecord,
+  checkVersions,
+  convertsEvent,
+  migratedMessage,
+  type Versions,
+} from '@synod/statechart/internal/host';
 import type { AnyStateMachine } from 'xstate';
 import type { PayloadOptions } from '../payloads/options.ts';
 import { judgeStep } from './judge.ts';
 import type { Release } from './repeat.ts';
 import { reasonOfFailure, restorerOf } from './restore.ts';
-import { STORED_ENTITIES, type StoredEntity } from './stored.ts';
+import { STORED_ENTITIES, type StoredEntity, type StoredMessage } from './stored.ts';
 
 /** Options of `checkUpgrade` for stored entities. */
 export interface EntityUpgradeOptions extends Versions, Pick<PayloadOptions, 'inputs'> {
@@ -35,7 +41,7 @@ export interface EntityUpgradeReport {
   /** The entities that have a recorded step. */
   readonly withHistory: number;
   readonly steps: { readonly same: number; readonly different: number; readonly unchecked: number };
-  /** The running and parked entities that would not restore. */
+  /** The running and parked entities that would not restore, and the messages whose migration fails. */
   readonly unrestorable: readonly UpgradeFinding[];
   /** The finished entities that would not restore. They stay readable with their old context. */
   readonly outdated: readonly UpgradeFinding[];
@@ -120,6 +126,25 @@ class EntityCheck {
     if (this.progress.steps > steps) this.#withHistory++;
   }
 
+  /** The findings omit the text of an error, which may quote a secret. */
+  checkMessage({ receiver, id, version, values }: StoredMessage, name: string): void {
+    const [old, next] = this.#releases;
+    const [isIncoming, what] = [receiver === name, `the message ${values.event.type} to "${receiver}"`];
+    const from = isIncoming ? version : (old.version ?? 1);
+    const migrations = Object.entries(next.migrate ?? {}).flatMap(([key, each]) => (Number(key) >= from ? each : []));
+    if (migrations.some(({ context }) => context)) {
+      const own = isIncoming ? migrations : [];
+      const { unconverted } = this.#found;
+      if (Object.keys(values.event).length > 1 && !convertsEvent(values.event, own)) unconverted.add(what, id);
+      if (values.input !== undefined && !own.some(({ input }) => input)) unconverted.add(`the input of ${what}`, id);
+    }
+    try {
+      if (isIncoming) migratedMessage(values, version, next);
+    } catch {
+      this.#found.unrestorable.add(`${what} cannot be migrated from version ${version || 'unknown'}`, id);
+    }
+  }
+
   /** Restores and starts an actor. */
   #start(record: ActorRecord) {
     const restored = this.#restore(record);
@@ -182,7 +207,7 @@ export async function checkEntityUpgrade(
 ): Promise<EntityUpgradeReport> {
   checkVersions(options);
   const { entities, signal, onProgress } = options;
-  const read: (() => AsyncIterable<StoredEntity>) | undefined = Object(entities)[STORED_ENTITIES];
+  const read: (() => AsyncIterable<StoredEntity | StoredMessage>) | undefined = Object(entities)[STORED_ENTITIES];
   if (!read)
     throw new SynodError(
       'UPGRADE_UNCHECKED',
@@ -191,6 +216,10 @@ export async function checkEntityUpgrade(
   const check = new EntityCheck(before, after, options);
   for await (const entity of read()) {
     signal?.throwIfAborted();
+    if ('receiver' in entity) {
+      check.checkMessage(entity, entities.name);
+      continue;
+    }
     await check.check(entity, signal);
     onProgress?.({ ...check.progress });
   }

@@ -1,9 +1,9 @@
-import type { ActorRecord, EventOutcome } from '@synod/statechart/internal/host';
+import type { ActorRecord, EventOutcome, MessageValues } from '@synod/statechart/internal/host';
 import type { AnyEventObject } from 'xstate';
 
 // The data that the result of `entities` supplies to `checkUpgrade`.
 
-/** The key of a function that yields each `StoredEntity`. */
+/** The key of a function that yields each `StoredEntity` and `StoredMessage`. */
 export const STORED_ENTITIES = Symbol.for('synod.storedEntities');
 
 export interface StoredEntity {
@@ -13,6 +13,14 @@ export interface StoredEntity {
   /** Hides the values that the history hides. */
   redact(actor: ActorRecord): ActorRecord;
   history(): AsyncIterable<StoredStep> | readonly StoredStep[];
+}
+
+/** An unsent or kept message, with the name, id and version of its receiver. */
+export interface StoredMessage {
+  readonly receiver: string;
+  readonly id: string;
+  readonly version: number;
+  readonly values: MessageValues;
 }
 
 export interface StoredEvent {

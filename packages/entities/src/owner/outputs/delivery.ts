@@ -132,6 +132,8 @@ export class OutboxDelivery {
       // The receiver's version is unknown if its entities were not open during the step.
       if (message.version === 0 && versionOf(row.state.actor) > version)
         throw new Error('a newer version has sent it.');
+      if (message.version === 0 && !isLoaded)
+        for (const each of [message, content]) Object.assign(each, { version: peer.version });
       const [backlog, isRepeat] = [row.outbox?.weight ?? 0, isLoaded || pauseMs > RETRY_MS];
       const sender: EntityOperation['sender'] = [own, from];
       const conditions = { mustBeTaken: !isOptional, ...(row.epoch && { epoch: row.epoch }) };

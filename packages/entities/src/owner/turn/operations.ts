@@ -2,6 +2,7 @@ import { isSynodError, type Message, SynodError } from '@synod/protocol';
 import { entityDoneError, entityNotFoundError, entityParkedError, entityTimeoutError } from '../../errors.ts';
 import { hasKeptAnswers } from '../../releases/rows.ts';
 import type { NumberedRequest, StoredSnapshot } from '../../requests.ts';
+import { currentMessage } from '../../row/message-versions.ts';
 import { type EntityState, entityStatusOf, type OutboxMessage, storedSnapshotOf } from '../../row/state.ts';
 import { withUnsent } from '../../row/waiting.ts';
 import { unpackArgument } from '../../values.ts';
@@ -76,8 +77,10 @@ async function earlierAnswer({ row, driver }: LoadedEntity, { caller, sequence }
 async function receive(entity: LoadedEntity, request: NumberedRequest, isAlone: boolean): Promise<null> {
   const { row } = entity;
   try {
-    if (request.operation.input && !row.state.actor) await entity.create(request);
-    const after = await sendRequest(entity, request, isAlone);
+    const operation = currentMessage(request.operation, row.host.context.name, row.host.context);
+    const current = operation === request.operation ? request : { ...request, operation };
+    if (operation.input && !row.state.actor) await entity.create(current);
+    const after = await sendRequest(entity, current, isAlone);
     if (after?.outcome === true || !request.operation.mustBeTaken) return null;
   } catch (error) {
     if (isFinalRejection(error)) {
@@ -135,7 +138,16 @@ export async function reportUndelivered(
   if (type === 'entity.notTaken' && !row.host.context.machine.events.includes(type)) return !entity.isStranded;
   await entity.start(isRepeat);
   if (entity.obstacle || entity.isStranded) return false;
-  const event = { type, name, id, event: unpackArgument(message.event), code };
+  const receiver = row.host.context.peers.get(name);
+  if (!receiver) return false;
+  let current: OutboxMessage;
+  try {
+    current = currentMessage(message, name, receiver);
+  } catch {
+    // The machine would misread the old event, so the message is kept.
+    return true;
+  }
+  const event = { type, name, id, event: unpackArgument(current.event), code };
   try {
     await send(entity, event, { undelivered: message }, true);
     entity.refusedReports = 0;

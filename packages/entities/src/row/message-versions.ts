@@ -1,0 +1,28 @@
+import { type Message, SynodError } from '@synod/protocol';
+import { describeError } from '@synod/protocol/internal';
+import { type MessageValues, migratedMessage, type Versions } from '@synod/statechart/internal/host';
+import { packArgument, unpackArgument } from '../values.ts';
+import type { OutboxMessage } from './state.ts';
+
+// A stored message keeps its first form. Its receiver's migrations convert it each time that a machine gets it.
+
+type PackedMessage = Partial<Pick<OutboxMessage, 'event' | 'input' | 'version'>>;
+
+export const valuesOfMessage = ({ event, input }: PackedMessage): MessageValues => ({
+  event: unpackArgument(event as Uint8Array) as Message,
+  ...(input && { input: unpackArgument(input) }),
+});
+
+/** @throws SynodError `MIGRATION_INVALID` if the message must wait for a repair, or `EVENT_REFUSED` if its version is unknown. */
+export function currentMessage<T extends PackedMessage>(message: T, name: string, receiver: Versions): T {
+  if (!receiver.migrate || message.version === receiver.version) return message;
+  try {
+    const values = migratedMessage(valuesOfMessage(message), message.version ?? 0, receiver);
+    if (!values) return message;
+    const input = message.input && { input: packArgument(name, 'input', values.input) };
+    return { ...message, ...input, event: packArgument(name, 'event', values.event) };
+  } catch (cause) {
+    const text = `A stored message for the entities "${name}" cannot be migrated: ${describeError(cause)}`;
+    throw new SynodError(message.version ? 'MIGRATION_INVALID' : 'EVENT_REFUSED', text, { cause });
+  }
+}

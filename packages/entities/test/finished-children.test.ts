@@ -1,0 +1,32 @@
+/** @module-tag slow */
+
+import { expect, it } from 'vitest';
+import { type AnyActorRef, type AnyStateMachine, assign, createMachine, fromPromise, sendTo, spawnChild } from 'xstate';
+import { sendToEntity } from '../src/index.ts';
+import { stateOfRow } from '../src/row/state.ts';
+import { range, TestInstances } from './instances.ts';
+
+const count = ({ self }: { self: AnyActorRef }) => Object.keys(self.getSnapshot().children).length;
+const spawns = spawnChild('pay', { id: ({ event }) => Object(event).id });
+const keeps = assign(({ spawn, event }) => ({ [event.id]: spawn('pay', { id: event.id }) }));
+
+it.each<[string, unknown, unknown, number]>([
+  ['cannot reach them', spawns, [sendToEntity('a', '1', ({ event }) => event), (_: unknown, n: 1) => n], 1],
+  ['names one', spawns, sendTo('0', { type: 'X' }), 1],
+  ['refers to them', keeps, [], 9],
+  ['computes a target', spawns, sendTo(({ event }) => Object(event).id, { type: 'X' }), 9],
+  ['reads its children', spawns, assign({ n: count }), 9],
+  ['passes its arguments on', spawns, assign((args) => ({ n: count(args) })), 9],
+])('the finished children of a machine that %s', async (name, pay, other, expected) => {
+  const on = { PAY: { actions: pay }, OTHER: { actions: other } };
+  const actors = { pay: fromPromise(async () => 1) };
+  const machine: AnyStateMachine = createMachine({ id: 'account', on } as never, { actors });
+  const test = new TestInstances();
+  const account = (await test.open('a', machine)).get('1');
+  await test.settle(account.create());
+  for (const id of range(9)) await test.settle(account.send({ type: 'PAY', id: String(id) }));
+  await test.shutdown('a');
+  const rows = await test.tables.get('account')?.load(['1']);
+  const ids = Object.keys(stateOfRow(rows?.[0], '').actor?.snapshot.children ?? {});
+  expect([ids.length, ids[0]]).toEqual([expected, name === 'cannot reach them' ? '8' : '0']);
+});
