@@ -34,6 +34,8 @@ import type { CellOptions } from './types.ts';
 /** The durable field that holds a persisted machine. */
 export const ACTOR_FIELD = 'actor';
 
+const MANY_FINISHED = 200;
+
 export const actorFieldChanges = (value: unknown): readonly DurableChange[] => [
   { field: ACTOR_FIELD, kind: 'value', value },
 ];
@@ -97,7 +99,7 @@ export abstract class ActorCell extends Cell implements ActorHost {
   /** Resolves after the steps of the overdue timers, and with `isLate` after the current step. Returns undefined if there are none. */
   dueTimers(isLate = false): Promise<void> | undefined {
     const now = this.wallTime();
-    const due = this.live?.timers.filter(({ dueAt, delayMs }) => delayMs > 0 && dueAt <= now) ?? [];
+    const due = this.live?.timers.filter(({ dueAt, delayMs }) => delayMs > 0 && dueAt < now) ?? [];
     if (due.length === 0 && !(isLate && this.isHeld)) return undefined;
     // The clock may not have posted them yet. A timer that is posted twice fires once.
     for (const timer of due.sort((a, b) => a.dueAt - b.dueAt)) this.postTimer(timer);
@@ -189,6 +191,7 @@ export abstract class ActorCell extends Cell implements ActorHost {
     try {
       const stored = this.#policy.fit(this.host, () => store(this.save(step)));
       this.#isAudited = this.#policy.hasAudited;
+      if (step.deliveries > 1) this.#checkChildren();
       return stored;
     } catch (error) {
       step.failure = { error };
@@ -243,6 +246,13 @@ export abstract class ActorCell extends Cell implements ActorHost {
     if (!this.host.tracer.watched) return;
     const isOutdated = isAfterEffects || failed.microsteps > 0 || failed.deliveries > 1;
     for (const record of this.present()) if (isOutdated) this.host.tracer.record(record);
+  }
+
+  #checkChildren(): void {
+    const { snapshot, living } = this.live as HostedActor;
+    if (Object.keys(snapshot.children).length < living.size + MANY_FINISHED) return;
+    const text = `An actor of the machine "${snapshot.machine.id}" stores over ${MANY_FINISHED} finished children with each step; remove them with stopChild.`;
+    this.host.warn('CHILDREN_ACCUMULATE', text);
   }
 
   #create(seed: number): () => StepTransaction {

@@ -20,12 +20,8 @@ import { ActorStep, isPromise } from './actor-step.ts';
 import type { ActorJournal, JournalReceipt } from './journal.ts';
 import type { CellOptions } from './types.ts';
 
-/** The unfinished promises of a restored machine. */
-export interface RestoredPromises {
-  promiseAt(storedPath: readonly string[]): PromiseStart['actor'] | undefined;
-  /** Gives a promise its output, before any timer fires. */
-  resolve(actor: PromiseStart['actor'], output: unknown): void;
-}
+/** Finds a promise of a restored machine. If it is resolved at once, its step comes before any timer. */
+export type RestoredPromises = (storedPath: readonly string[]) => PromiseStart['actor'] | undefined;
 
 export interface CellDriver extends Pick<ActorJournal, 'ownAddress' | 'isLeaving' | 'read' | 'matches'> {
   /** Must pass the step to `prepare`, store it, call `runEffects` if it has any, and then `finish`. A failed step goes to `undo`. */
@@ -210,8 +206,7 @@ export class DrivenCell extends ActorCell {
   }
 
   protected override restored(result: ReturnType<typeof restoreActor>): void {
-    const promiseAt = (path: readonly string[]) => [result.actorAt(path)].find((actor) => actor && isPromise(actor));
-    this.#driver.restored?.({ promiseAt, resolve: (actor, output) => result.actor.resolve(actor, output) });
+    this.#driver.restored?.((path) => [result.actorAt(path)].find((actor) => actor && isPromise(actor)));
   }
 
   protected run(take: () => StepTransaction, cause: StepCause): void {

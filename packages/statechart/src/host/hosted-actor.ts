@@ -221,11 +221,6 @@ export class HostedActor implements Interceptor, ActorTree {
     return this.#host.runPromise ? this.#host.runPromise(start) : start.create(start.args);
   }
 
-  /** Requests the step in which a promise gets its output. */
-  resolve(actor: InternalActor, data: unknown): void {
-    this.onRelay({ source: actor, target: actor, event: { type: 'xstate.promise.resolve', data } as EventObject });
-  }
-
   onStrayError(actor: InternalActor, error: unknown, isFatal: boolean): void {
     if (!isFatal || !this.living.has(actor)) return this.#host.effectFailed?.(error);
     this.#request(actor, { type: 'xstate.error' }, () => this.living.has(actor) && this.#crash(actor, error));

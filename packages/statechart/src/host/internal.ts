@@ -8,7 +8,7 @@ export { StorageDecoder } from './decoder.ts';
 export { type EncoderOptions, StorageEncoder } from './encoder.ts';
 export { type EventReads, eventReadsOf } from './event-reads.ts';
 export { HostedActor } from './hosted-actor.ts';
-export { DELIVER, hasEffects, idPathOf, settleChild } from './internals.ts';
+export { DELIVER, hasEffects, idPathOf, resolvePromise, settleChild } from './internals.ts';
 export {
   checkVersions,
   convertsEvent,

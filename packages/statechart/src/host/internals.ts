@@ -68,3 +68,7 @@ export const idPathOf = ({ _parent, id }: InternalActor): readonly string[] =>
 export function settleChild(child: InternalActor, status: string, { output, error }: Record<string, unknown>): void {
   child._snapshot = { ...child._snapshot, status, output, error } as never;
 }
+
+/** Gives a promise its output, as its logic does. */
+export const resolvePromise = (actor: InternalActor, data: unknown): void =>
+  actor.system._relay(actor, actor, { type: 'xstate.promise.resolve', data } as EventObject);

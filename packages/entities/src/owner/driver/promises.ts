@@ -1,5 +1,5 @@
 import type { DrivenCell, RestoredPromises } from '@synod/runtime/internal/hosting';
-import { idPathOf, type PromiseStart } from '@synod/statechart/internal/host';
+import { idPathOf, type PromiseStart, resolvePromise } from '@synod/statechart/internal/host';
 import { attached } from '../../attached.ts';
 import type { RunRecord } from '../../row/state.ts';
 import type { PromisePolicy } from '../../types.ts';
@@ -47,7 +47,7 @@ export class EntityPromises {
     return actors.map((actor) => ({ ...stored.get(this.#idOf(actor)), id: this.#idOf(actor), path: idPathOf(actor) }));
   }
 
-  restored({ promiseAt, resolve }: RestoredPromises): void {
+  restored(promiseAt: RestoredPromises): void {
     for (const run of this.#row.state.runs ?? []) {
       const [actor, success] = [promiseAt(run.path), this.memory.successOf(run.id)];
       if (!actor) continue;
@@ -55,7 +55,7 @@ export class EntityPromises {
       this.#ids.set(actor, run.id);
       if (!success) continue;
       this.#resolved.add(actor);
-      resolve(actor, success.output);
+      resolvePromise(actor, success.output);
     }
   }
 
