@@ -107,6 +107,12 @@ function testLease(): void {
     expect(texts.filter((text) => /INSERT|CALL/.test(text))).toHaveLength(1);
   });
 
+  test('a transaction that creates another schema, as an import does, delays no start', async () => {
+    await hold(postgresSchema('other'));
+    await admin.query('DROP SCHEMA IF EXISTS synod CASCADE');
+    expect((await open()).table.shards).toBe(SHARDS);
+  });
+
   test('an assignment that waits for a commit renews the lease, and lands later', async () => {
     const { beat } = await open();
     const end = await hold('SELECT pg_advisory_xact_lock_shared(1400467055, 1)');

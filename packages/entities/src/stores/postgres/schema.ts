@@ -238,11 +238,13 @@ export function postgresSchema(schema = 'synod'): string {
       `"${schema}" cannot name the schema; use 1–63 lower-case letters, digits or underscores, and no digit first.`,
     );
   const quoted = `"${schema}"`;
+  // Releases up to 0.4.0 take the lock 0 exclusively. The schema's own lock is negative, unlike those of sets.
   return `DO $schema$ DECLARE
   usual_timeout text := current_setting('lock_timeout');
   granting text;
 BEGIN
-PERFORM pg_advisory_xact_lock(${LOCK_CLASS}, 0);
+PERFORM pg_advisory_xact_lock_shared(${LOCK_CLASS}, 0);
+PERFORM pg_advisory_xact_lock(${LOCK_CLASS}, -1 - (hashtext('${schema}') & 2147483647));
 IF NOT EXISTS (SELECT FROM pg_tables WHERE schemaname = '${schema}' AND tablename = 'entity_schema') THEN
 IF NOT EXISTS (SELECT FROM pg_namespace WHERE nspname = '${schema}') THEN CREATE SCHEMA ${quoted}; END IF;
 ${createSchema1(quoted)}
