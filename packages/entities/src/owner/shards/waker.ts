@@ -1,5 +1,6 @@
 import { describeError } from '@synod/protocol/internal';
 import type { Timer } from '@synod/runtime';
+import { isSideRowId } from '../../ids.ts';
 import { WAKE_AHEAD_MS, WAKE_SCAN_MS } from '../../row/retention.ts';
 import type { DueRow } from '../../store.ts';
 import type { OwnerContext } from '../context.ts';
@@ -48,6 +49,10 @@ export class EntityWaker {
   readonly #unfinished = new Lane(PAGE);
   readonly #backlog = new Lane(MAX_BACKLOG);
   readonly #timely = new Lane(PAGE);
+  /** Expires the rows of keys and pages, which the lanes of timers skip. */
+  readonly #sideRows: Lane;
+  /** The latest `wakeAt` of a skipped row. */
+  #skippedUntil = 0;
   #timer: Timer | undefined;
   /** The clock times of the next check and of the next full scan. */
   #checkAt = Infinity;
@@ -59,6 +64,7 @@ export class EntityWaker {
   constructor(context: OwnerContext, target: WakeTarget) {
     this.#context = context;
     this.#target = target;
+    this.#sideRows = new Lane(Math.min(PAGE, Math.ceil(context.maxActive / 4)));
   }
 
   /** Call it once the instance has started, because steps need its ownership table. */
@@ -88,7 +94,7 @@ export class EntityWaker {
 
   #scheduleNext(): void {
     const { clock, wallTime } = this.#context;
-    const first = Math.min(this.#unfinished.from, this.#backlog.from, this.#timely.from);
+    const first = Math.min(this.#unfinished.from, this.#backlog.from, this.#timely.from, this.#sideRows.from);
     // The time of day can jump, unless the clock is virtual.
     const longestMs = 'advance' in clock ? FULL_SCAN_MS : WAKE_SCAN_MS;
     this.#schedule(Math.max(WAKE_SCAN_MS, Math.min(longestMs, first - WAKE_AHEAD_MS - wallTime())));
@@ -122,6 +128,7 @@ export class EntityWaker {
     this.#begin(this.#unfinished, 0);
     this.#begin(this.#backlog, overdue);
     this.#begin(this.#timely, now + WAKE_AHEAD_MS);
+    this.#begin(this.#sideRows, now);
     this.#scheduleNext();
   }
 
@@ -141,14 +148,24 @@ export class EntityWaker {
     });
   }
 
+  /** Whether another lane wakes a row. */
+  #skips(lane: Lane, { id, wakeAt }: DueRow): boolean {
+    if (lane === this.#sideRows) return !isSideRowId(id);
+    if (lane === this.#unfinished || !isSideRowId(id)) return false;
+    this.#sideRows.include(wakeAt);
+    this.#skippedUntil = Math.max(this.#skippedUntil, wakeAt);
+    return true;
+  }
+
   /** Returns the time from which the lane must be scanned next. */
   async #scan(lane: Lane, from: number, until: number): Promise<number> {
-    const { table } = this.#context;
+    const { table, internals } = this.#context;
     const { shards } = this.#target;
     if (shards.length === 0) return Infinity;
     for (let after: DueRow | undefined; !this.#isClosed; ) {
       const rows = await table.call((store) => store.due({ shards, from, until, after, limit: PAGE }));
       for (const row of rows) {
+        if (this.#skips(lane, row)) continue;
         await lane.slots.acquire();
         const woken = this.#target.wake(row, row.revision, lane === this.#backlog);
         void Promise.resolve(woken).then(() => lane.slots.release());
@@ -156,7 +173,10 @@ export class EntityWaker {
       }
       if (rows.length < PAGE) break;
       after = rows.at(-1);
+      // A store in this process may answer without a turn of the event loop.
+      await new Promise<void>(internals.host.later);
     }
+    if (lane === this.#sideRows && this.#skippedUntil > until) return until + 1;
     if (lane !== this.#timely || this.#isClosed) return Infinity;
     const later = { shards, from: until + 1, until: Number.MAX_SAFE_INTEGER, limit: 1 };
     return (await table.call((store) => store.due(later)))[0]?.wakeAt ?? Infinity;
