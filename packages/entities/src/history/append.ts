@@ -77,6 +77,7 @@ export function appendRecord(
     patchBytes: isPatch ? kept.patchBytes + row.data.length : 0,
     digest: isLarge ? digestOf(whole) : null,
   };
+  if (before?.hasRemains) Object.assign(mark, { hasRemains: true });
   if (isLarge) lastActors.set(mark, actor);
   lastSecrets.set(mark, secrets);
   return { mark, row };

@@ -5,12 +5,18 @@ import { packTransient } from '../values.ts';
 import { ActorSequence, decodeRecord, encodeRecord, type HistoryMark, type RecordContent } from './format.ts';
 import { historyRows } from './read.ts';
 
-/** The limits of one round of expiry, for which the entity's requests wait. */
-const MAX_RECORDS = 1_024;
+/** The limits of one round of expiry or deletion, for which the entity's requests wait. */
+export const MAX_RECORDS = 1_024;
 const MAX_BYTES = 4_194_304;
 
 /** Records expire in groups, so that an entity is loaded for them at most eight times in `historyMs`. */
 export const expiryDelayOf = (historyMs: number): number => historyMs + Math.max(1_000, historyMs / 8);
+
+/** The mark after an entity's deletion. The records of a long history stay for later rounds. */
+export function withoutRecords(mark: HistoryMark): HistoryMark {
+  const empty = { ...mark, first: mark.next, oldestAt: null, digest: null };
+  return mark.next - mark.first > MAX_RECORDS ? { ...empty, hasRemains: true } : empty;
+}
 
 export interface HistoryExpiry extends Pick<HistoryMark, 'first' | 'oldestAt'> {
   /** Replaces the record `first`. Missing if nothing has expired, or if the expired records are damaged. */

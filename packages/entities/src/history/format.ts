@@ -29,6 +29,8 @@ export interface HistoryMark extends HistoryRules {
   /** The records from `first` to before `next` exist. */
   readonly first: number;
   readonly next: number;
+  /** Set while the store may have records before `first`, which a deleted entity has left. */
+  readonly hasRemains?: true | undefined;
   /** When this history began. It tells the records from those of another entity with the same id. */
   readonly since: number;
   /** The entity's revision at the last record. If the entity has another one, steps were not recorded. */

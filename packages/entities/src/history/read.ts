@@ -78,7 +78,11 @@ export async function* readHistory(
     for await (const row of historyRows(table, rowId, wanted, wanted + 1))
       from = Math.min(wanted, readable(label, () => decodeRecord(row)).base);
   const actors = new ActorSequence();
-  for await (const row of historyRows(table, rowId, Math.max(from, mark.first), mark.next)) {
+  let expected = Math.max(from, mark.first);
+  for await (const row of historyRows(table, rowId, expected, mark.next)) {
+    // A deletion in parts may overtake the reading.
+    if (row.sequence > expected && (await loadMark(table, rowId, label))?.since !== mark.since) return;
+    expected = row.sequence + 1;
     const content = readable(label, () => decodeRecord(row));
     if (content.since !== mark.since || (row.sequence >= mark.next && content.entry.kind !== 'start')) return;
     const actor = readable(label, () => actors.actorOf(content));

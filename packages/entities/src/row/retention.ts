@@ -22,8 +22,10 @@ export const historyExpiryOf = (settings: Retention, state: EntityState): number
 export const deletionTimeOf = ({ keepDoneMs }: Retention, state: EntityState): number =>
   entityStatusOf(state) === 'done' ? (state.updatedAt ?? Infinity) + keepDoneMs : Infinity;
 
-export const cleanUpTimeOf = (settings: Retention, state: EntityState): number =>
-  state.actor ? Math.min(historyExpiryOf(settings, state), deletionTimeOf(settings, state)) : Infinity;
+export function cleanUpTimeOf(settings: Retention, state: EntityState): number {
+  if (state.history?.hasRemains) return 0;
+  return state.actor ? Math.min(historyExpiryOf(settings, state), deletionTimeOf(settings, state)) : Infinity;
+}
 
 /** The column `wakeAt`. Rows are loaded ahead of it, which a clean-up does not need. */
 export function wakeColumnOf(settings: Retention, state: EntityState, unsent: number): number | null {

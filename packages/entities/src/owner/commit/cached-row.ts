@@ -63,7 +63,7 @@ export class CachedRow implements RowView {
 
   /** The size of the records in the next write. */
   get historyBytes(): number {
-    return (this.#commit?.writes[0]?.history ?? this.#history)?.bytes ?? 0;
+    return (this.#commit?.writes[0]?.history ?? this.#history)?.weight ?? 0;
   }
 
   get isRecording(): boolean {
@@ -142,7 +142,7 @@ export class CachedRow implements RowView {
 
   /** Prepares the deletion of an unreadable row, whose history has an unknown extent. */
   discardDamage(): void {
-    if (this.damage) this.#deleteRecords(Number.MAX_SAFE_INTEGER);
+    if (this.damage) this.deleteRecords(Number.MAX_SAFE_INTEGER);
     this.damage = undefined;
   }
 
@@ -155,7 +155,7 @@ export class CachedRow implements RowView {
 
   /** Queues the deletion of the row, and of any records that its entity has left behind. */
   delete(): void {
-    if (this.state.history) this.#deleteRecords(this.state.history.next);
+    if (this.state.history) this.deleteRecords(this.state.history.next);
     this.state = ABSENT_ENTITY;
     this.#addWrite({ status: null, states: [], wakeAt: null, data: null, history: this.#history });
   }
@@ -175,7 +175,8 @@ export class CachedRow implements RowView {
 
   #setState(state: EntityState): void {
     const first = state.history?.first ?? 0;
-    if (first > (this.state.history?.first ?? 1)) this.#deleteRecords(first);
+    const count = first - (this.state.history?.first ?? 1);
+    if (count > 0 && !state.history?.hasRemains) this.deleteRecords(first, count);
     this.state = state;
     this.#packed = undefined;
     this.#hasChanged = true;
@@ -186,10 +187,10 @@ export class CachedRow implements RowView {
     this.outbox.add(message);
   }
 
-  #deleteRecords(before: number): void {
+  deleteRecords(before: number, count = 0): void {
     if (!this.host.context.table.hasHistory) return;
     this.#history ??= new PendingHistory();
-    this.#history.deleteBefore(before);
+    this.#history.deleteBefore(before, count);
   }
 
   #addWrite(values: RowValues): void {

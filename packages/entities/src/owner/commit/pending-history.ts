@@ -1,9 +1,14 @@
 import { bytesOfRecord, MAX_HISTORY_BYTES } from '../../history/format.ts';
 import type { HistoryRow, HistoryWrite } from '../../store.ts';
 
+/** A deleted record counts as this many bytes, so that a commit of many entities deletes about 16,000 records at most. */
+const DELETION_BYTES = 64;
+
 /** The changes to a history that wait for the next write of its entity's row. */
 export class PendingHistory {
-  bytes = 0;
+  /** Its share of a commit, in bytes. */
+  weight = 0;
+  #bytes = 0;
   #from: number | undefined;
   #put: HistoryRow[] = [];
 
@@ -12,7 +17,7 @@ export class PendingHistory {
   }
 
   hasRoomFor(row: HistoryRow): boolean {
-    return this.bytes === 0 || this.bytes + bytesOfRecord(row) <= MAX_HISTORY_BYTES;
+    return this.#bytes === 0 || this.#bytes + bytesOfRecord(row) <= MAX_HISTORY_BYTES;
   }
 
   put(row: HistoryRow): void {
@@ -20,11 +25,14 @@ export class PendingHistory {
     if (!isInOrder) this.#put = this.#put.filter(({ sequence }) => sequence !== row.sequence);
     this.#put.push(row);
     if (!isInOrder) this.#put.sort((a, b) => a.sequence - b.sequence);
-    this.bytes += bytesOfRecord(row);
+    const bytes = bytesOfRecord(row);
+    this.#bytes += bytes;
+    this.weight += bytes;
   }
 
-  deleteBefore(from: number): void {
-    this.#from = Math.max(from, this.#from ?? 0);
+  deleteBefore(from: number, count: number): void {
+    this.weight += count * DELETION_BYTES;
+    this.#from = Math.max(from, this.#from ?? from);
     this.#put = this.#put.filter(({ sequence }) => sequence >= from);
   }
 }

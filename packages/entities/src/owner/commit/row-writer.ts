@@ -51,7 +51,7 @@ export class RowWriter implements PendingWrite, LoadingOwner {
   }
 
   get historyBytes(): number {
-    return this.#commit ? (this.#commit.writes[0]?.history?.bytes ?? 0) : this.#row.historyBytes;
+    return this.#commit ? (this.#commit.writes[0]?.history?.weight ?? 0) : this.#row.historyBytes;
   }
 
   get shard(): number {

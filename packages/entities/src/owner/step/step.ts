@@ -1,5 +1,6 @@
 import type { ActorStep, JournalReceipt } from '@synod/runtime/internal/hosting';
 import type { ActorRecord } from '@synod/statechart/internal/host';
+import { withoutRecords } from '../../history/expire.ts';
 import type { HistoryEntry } from '../../history/format.ts';
 import type { EntityOperation, NumberedRequest, StoredOutcome } from '../../requests.ts';
 import { answersAfter, type KeptAnswer, NO_ANSWERS } from '../../row/answers.ts';
@@ -85,8 +86,7 @@ function stepTo(row: RowView, draft: EntityDraft, now: number, reason?: Recorded
   step.state = draft;
   if (draft.revision > row.state.revision) step.kind = 'step';
   if (draft.runs) draft.runsRevision = draft.revision;
-  if (draft.history && !(draft.actor && row.state.actor))
-    draft.history = { ...draft.history, first: draft.history.next, oldestAt: null, digest: null };
+  if (draft.history && !(draft.actor && row.state.actor)) draft.history = withoutRecords(draft.history);
   if (reason && draft.actor && row.isRecording)
     step.history = recordChange(draft, row.state, reason, row.host.context, now);
   return step;

@@ -1,5 +1,5 @@
 import { describeError } from '@synod/protocol/internal';
-import { expiryDelayOf, planExpiry } from '../../history/expire.ts';
+import { expiryDelayOf, MAX_RECORDS, planExpiry } from '../../history/expire.ts';
 import type { HistoryMark } from '../../history/format.ts';
 import {
   cleanUpTimeOf,
@@ -13,6 +13,46 @@ import type { LoadedEntity } from '../start/loaded-entity.ts';
 
 /** The pause after a history could not be read, in milliseconds. */
 const RETRY_MS = 60_000;
+
+/** A search from this sequence number finds all records of an id, whatever its row says. */
+const LOWEST_SEQUENCE = -(2 ** 31);
+
+/** The number of the oldest stored record, or Infinity without one. After a failure it is undefined, and the row wakes again. */
+async function oldestRecord({ row: { host, id, wakeAt } }: LoadedEntity): Promise<number | undefined> {
+  try {
+    const rows = await host.context.table.call(async (store) =>
+      store.history?.({ id, from: LOWEST_SEQUENCE, limit: 1 }),
+    );
+    return rows?.[0]?.sequence ?? Infinity;
+  } catch (error) {
+    host.context.warn('ENTITY_STORE_UNAVAILABLE', describeError(error));
+    return void host.wakeBy(wakeAt);
+  }
+}
+
+/** Deletes one part of the records that a deleted entity has left. */
+async function deleteRemains(entity: LoadedEntity): Promise<boolean> {
+  const { row, driver } = entity;
+  await driver.commit();
+  const oldest = await oldestRecord(entity);
+  if (oldest === undefined) return false;
+  const mark = row.state.history as HistoryMark;
+  const end = Math.min(mark.first, oldest + MAX_RECORDS);
+  row.deleteRecords(end, MAX_RECORDS);
+  row.note({ history: { ...mark, hasRemains: end < mark.first || undefined } });
+  return row.host.context.table.keepsHistory;
+}
+
+async function deleteFinished(entity: LoadedEntity): Promise<boolean> {
+  const { row, machine } = entity;
+  const { history } = row.state;
+  const oldest = history ? await oldestRecord(entity) : Infinity;
+  if (oldest === undefined) return false;
+  // A step on 0.4.0 drops `hasRemains`.
+  if (history && oldest < history.first) row.note({ history: { ...history, hasRemains: true } });
+  machine.delete();
+  return row.state.history?.hasRemains === true;
+}
 
 async function expireHistory({ row, driver }: LoadedEntity, now: number): Promise<void> {
   const { context } = row.host;
@@ -37,12 +77,14 @@ async function expireHistory({ row, driver }: LoadedEntity, now: number): Promis
 export async function cleanUp(entity: LoadedEntity): Promise<boolean> {
   const { row, machine, isStranded } = entity;
   const { host, state, wakeAt, now } = row;
-  if (isStranded || !state.actor) return false;
+  if (isStranded) return false;
+  if (state.history?.hasRemains) return deleteRemains(entity);
+  if (!state.actor) return false;
   // A running machine may still undo its last step.
-  if (deletionTimeOf(host.context, state) <= now && !machine.isRunning) machine.delete();
-  else if (historyExpiryOf(host.context, state) <= now) return expireHistory(entity, now).then(() => true);
+  if (deletionTimeOf(host.context, state) <= now && !machine.isRunning) return deleteFinished(entity);
+  if (historyExpiryOf(host.context, state) <= now) return expireHistory(entity, now).then(() => true);
   // The options have changed, and the old deadline would hide the timers after it.
-  else if (wakeAt && !row.hasWrites && wakeAt !== wakeColumnOf(host.context, state, row.unsent)) row.note({});
+  if (wakeAt && !row.hasWrites && wakeAt !== wakeColumnOf(host.context, state, row.unsent)) row.note({});
   else if (wakeAt && wakeAt > cleanUpTimeOf(host.context, state)) host.wakeBy(wakeAt);
   return false;
 }

@@ -1,4 +1,5 @@
 import type { BatchedTable } from '../../batched-table.ts';
+import { withoutRecords } from '../../history/expire.ts';
 import { rowIdOfMessage } from '../../ids.ts';
 import { type KeyReceipt, MIN_KEEP_MS, type RowContent, stateIfReadable } from '../../row/state.ts';
 import type { CachedRow } from '../commit/cached-row.ts';
@@ -13,6 +14,8 @@ export async function expireRow(row: CachedRow): Promise<void> {
   const { actor, expiresAt, receipts, page } = row.state;
   const { now } = row;
   if (row.damage || actor || row.unsent > 0 || expiresAt > now) return;
+  const history = row.state.history && withoutRecords(row.state.history);
+  if (history?.hasRemains) return row.note({ history });
   if (page) {
     const sender = row.host.mayNamePage(page.of, row.id) ? undefined : await loadContent(context.table, page.of);
     const isNeeded = !sender || sender.pages?.some(({ id }) => id === row.id);
