@@ -132,7 +132,8 @@ export class ValueEncoder {
       typeof redact === 'function' ? redact(value, [...this.#path]) : isListedName(redact, name) || undefined;
     if (isHidden) return SECRET_PLACEHOLDER;
     if (isHidden === false || (key === 'value' && xstate.isMachineSnapshot(holder))) this.#secrecy = 'shown';
-    else if (this.#secrecy === 'default' && isCredentialField(holder, name, value)) this.#secrecy = 'credential';
+    else if (this.#secrecy === 'default' && isCredentialField(holder, name, value) && !secretNames?.exempts(this.#path))
+      this.#secrecy = 'credential';
     return serialize ? serialize(value, [...this.#path]) : value;
   }
 

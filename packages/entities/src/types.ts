@@ -51,7 +51,7 @@ export interface EntitiesOptions<TMachine extends AnyStateMachine = AnyStateMach
   readonly migrate?: Readonly<Record<number, Migration>> | undefined;
   /** The least time for which the record of a step is kept, in milliseconds. Default 0: no steps are recorded. */
   readonly historyMs?: number | undefined;
-  /** Further names of fields whose values the history hides, at any depth. */
+  /** Further names of fields whose values the history hides, at any depth. `!fromToken` exempts a field from the built-in names. */
   readonly redact?: readonly string[] | undefined;
   /** Returns the values that `list` shows and selects by: text, numbers, booleans, Dates or null, 4 KiB in all. They are not redacted. */
   readonly fields?:

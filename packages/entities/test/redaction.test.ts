@@ -55,3 +55,18 @@ test('hides a cleared secret after an unload, also in the key of the request', a
   await t.settle(entity.send(set({ password: null, error }), { key: LEAK }));
   expect((await historyOf(t, entity))[1]).toMatchObject({ key: '(secret)', context: { error: 'refused (secret)' } });
 });
+
+test('an exemption shows exactly its field, in the history and in the inspector', async () => {
+  const redact = ['iban', '!payments.authorization', '!from_token', '!secret', '!iban'];
+  const valuesWith = (hidden: string) => ({
+    payments: [{ authorization: { cents: 2_500, cvc: hidden }, headers: { authorization: hidden } }],
+    fromToken: 'ETH',
+    clientSecret: hidden,
+    iban: hidden,
+  });
+  const { t, entity } = await start(valuesWith(LEAK), { redact });
+  const expected = valuesWith('(secret)');
+  expect(await historyOf(t, entity)).toMatchObject([{ input: expected, context: expected }]);
+  const reader = Reflect.get(t.nodes.system('a').trace$, Symbol.for('synod.entityReaders')).get('claim');
+  expect(await t.settle(reader.entity({ id: '1' }))).toMatchObject({ context: expected });
+});

@@ -49,9 +49,12 @@ export function isHiddenEntry(item: unknown): item is readonly [string, string] 
 /** Stored traces have a placeholder for any value under these names, and a replay must give the same records. */
 const HIDDEN_EVEN_IF_EMPTY = /(token|secret|password|authorization|cookie)$/i;
 
+/** A test for the names that an app has declared harmless. */
+export type Exemption = ((key: string) => boolean) | undefined;
+
 /** Whether a trace replaces the whole value of a field. Flags, empty values and collections of fencing tokens stay. */
-export function isHiddenInTrace(holder: object, key: string, value: unknown): boolean {
-  if (!isCredentialField(holder, key, value)) return false;
+export function isHiddenInTrace(holder: object, key: string, value: unknown, isExempt?: Exemption): boolean {
+  if (!isCredentialField(holder, key, value) || isExempt?.(key)) return false;
   if (HIDDEN_EVEN_IF_EMPTY.test(key)) return true;
   if (typeof value !== 'object' || value === null) return typeof value !== 'boolean' && (value ?? '') !== '';
   return !/tokens$/i.test(key) || !holdsOnlyNumbers(value);

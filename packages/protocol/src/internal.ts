@@ -157,7 +157,7 @@ export {
 export { isStatusChart, statusChart, statusTransitions } from './observer/status-chart.ts';
 export { type Held, holdWeakly } from './observer/weak.ts';
 export { isObject, isPlain, isPlainObject } from './plain.ts';
-export { plainJson, type TraceLimits, unredactedJson } from './plain-json.ts';
+export { plainJson, plainJsonExcept, type TraceLimits, unredactedJson } from './plain-json.ts';
 export {
   type EvidenceFact,
   type EvidenceWait,
@@ -171,7 +171,7 @@ export { RandomStream, seedOf } from './random-stream.ts';
 export { redactValue } from './redact-value.ts';
 export { perform } from './released.ts';
 export { areThereSecrets } from './secret-marks.ts';
-export { SecretNames } from './secret-names.ts';
+export { isExemption, SecretNames } from './secret-names.ts';
 export type { DiskLoss, MajorityProgress, ObservedStep, Simulation } from './simulation.ts';
 export type { ChannelMessage, SnapshotEvent, SnapshotRecipe, SnapshotRequest } from './snapshot.ts';
 export type { Cases, CheckFaults, Model, Mutant, NetworkOrder, Roles } from './specification.ts';

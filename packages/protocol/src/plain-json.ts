@@ -1,5 +1,5 @@
 import { describeError } from '@synod/statechart/internal';
-import { isHiddenEntry, isHiddenInTrace, SECRET_PLACEHOLDER } from './credentials.ts';
+import { type Exemption, isHiddenEntry, isHiddenInTrace, SECRET_PLACEHOLDER } from './credentials.ts';
 import { keyWithoutCredentials, withoutCredentials } from './credentials-in-text.ts';
 
 /** Limits for a value that is written as JSON. */
@@ -25,6 +25,10 @@ export interface TraceLimits {
 export function plainJson(value: unknown, limits: TraceLimits): unknown {
   return new PlainJson(limits, true).of(value, 0);
 }
+
+/** Like `plainJson`, but the names that pass `isExempt` do not hide their fields. */
+export const plainJsonExcept = (value: unknown, limits: TraceLimits, isExempt: Exemption): unknown =>
+  new PlainJson(limits, true, isExempt).of(value, 0);
 
 /** Converts a whole value to plain JSON with its credentials. The result is for comparisons, not for output. */
 export const unredactedJson = (value: unknown): unknown => new PlainJson({}, false).of(value, 0);
@@ -72,11 +76,13 @@ class PlainJson {
   readonly #items: number;
   readonly #characters: number;
   readonly #redacts: boolean;
+  readonly #isExempt: Exemption;
   #left: number;
   /** The objects that enclose the current one, to detect cycles. */
   readonly #around = new Set<object>();
 
-  constructor({ depth, items, characters, values }: TraceLimits, redacts: boolean) {
+  constructor({ depth, items, characters, values }: TraceLimits, redacts: boolean, isExempt?: Exemption) {
+    this.#isExempt = isExempt;
     this.#redacts = redacts;
     this.#depth = depth ?? Number.POSITIVE_INFINITY;
     this.#items = items ?? Number.POSITIVE_INFINITY;
@@ -131,7 +137,9 @@ class PlainJson {
       const key = String(name);
       shown.push([
         this.#redacts ? keyWithoutCredentials(key, shown.length) : key,
-        this.#redacts && isHiddenInTrace(holder, key, value) ? SECRET_PLACEHOLDER : this.of(value, depth),
+        this.#redacts && isHiddenInTrace(holder, key, value, this.#isExempt)
+          ? SECRET_PLACEHOLDER
+          : this.of(value, depth),
       ]);
       if (shown.length >= most && size > shown.length) {
         shown.push(['…', `${size - shown.length} more`]);

@@ -1,4 +1,4 @@
-import { isHiddenEntry, isHiddenInTrace, SECRET_PLACEHOLDER } from './credentials.ts';
+import { type Exemption, isHiddenEntry, isHiddenInTrace, SECRET_PLACEHOLDER } from './credentials.ts';
 import { keyWithoutCredentials, withoutCredentials } from './credentials-in-text.ts';
 import { isList, isMap } from './hide-secrets.ts';
 import { secretsOfEvent } from './secret-marks.ts';
@@ -8,16 +8,17 @@ import { Sequence } from './sequence.ts';
  * Prepares a value for display. Hides what a trace file hides: the fields in `names`, the secrets of messages, and
  * credentials. Only containers that hold a secret are copied, and they keep the number and order of their entries.
  */
-export const redactValue = <T>(value: T, names: readonly string[] = []): T => redact(value, names, new Set()) as T;
+export const redactValue = <T>(value: T, names: readonly string[] = [], isExempt?: Exemption): T =>
+  redact(value, names, new Set(), isExempt) as T;
 
-function redact(value: unknown, outer: readonly string[], around: Set<object>): unknown {
+function redact(value: unknown, outer: readonly string[], around: Set<object>, isExempt: Exemption): unknown {
   if (typeof value === 'string') return withoutCredentials(value);
   if (typeof value !== 'object' || value === null || ArrayBuffer.isView(value)) return value;
   if (around.has(value)) return '(cycle)';
   around.add(value);
   const names = [...outer, ...secretsOfEvent(value)];
-  const inner = (part: unknown) => redact(part, names, around);
-  const shown = isList(value) ? redactList(value, inner) : redactObject(value, names, inner);
+  const inner = (part: unknown) => redact(part, names, around, isExempt);
+  const shown = isList(value) ? redactList(value, inner) : redactObject(value, names, inner, isExempt);
   around.delete(value);
   return shown;
 }
@@ -29,12 +30,17 @@ function redactList(list: Iterable<unknown>, inner: (part: unknown) => unknown):
   return list instanceof Sequence ? Sequence.from(shown, list.start) : shown;
 }
 
-function redactObject(value: object, names: readonly string[], inner: (part: unknown) => unknown): unknown {
+function redactObject(
+  value: object,
+  names: readonly string[],
+  inner: (part: unknown) => unknown,
+  isExempt: Exemption,
+): unknown {
   const isHidden = (key: unknown, item: unknown) =>
     typeof key === 'string' &&
     item !== undefined &&
     item !== null &&
-    (names.includes(key) || (typeof item !== 'boolean' && isHiddenInTrace(value, key, item)));
+    (names.includes(key) || (typeof item !== 'boolean' && isHiddenInTrace(value, key, item, isExempt)));
   let isChanged = false;
   const entries = (isMap(value) ? [...value] : Object.entries(value)).map(([key, item], at) => {
     const name = typeof key === 'string' ? keyWithoutCredentials(key, at) : inner(key);

@@ -18,15 +18,23 @@ const matches = (part: string, name: string): boolean => part.endsWith(name) || 
 const pathOf = (name: string): string[] =>
   partsOf(name.replace(ROOT, '')).filter((part, _, all) => all.length === 1 || !/^(\*+|\d+)$/.test(part));
 
+/** Whether a name in `redact` exempts a field from the built-in names. */
+export const isExemption = (name: string): boolean => name.startsWith('!');
+
 const byOption = new WeakMap<readonly string[], SecretNames>();
 
 /** Matches the names and paths in the option `redact` of entities. */
 export class SecretNames {
   readonly #paths: readonly (readonly string[])[];
+  readonly #exemptions: readonly (readonly string[])[];
   readonly #knownKeys = new Map<string, boolean>();
 
   private constructor(names: readonly string[]) {
-    this.#paths = names.map(pathOf).filter((path) => path.length > 0);
+    this.#paths = names
+      .filter((name) => !isExemption(name))
+      .map(pathOf)
+      .filter((path) => path.length > 0);
+    this.#exemptions = names.filter(isExemption).map((name) => pathOf(name.slice(1)));
   }
 
   static of(names: readonly string[]): SecretNames | undefined {
@@ -53,6 +61,16 @@ export class SecretNames {
       let found = 0;
       return parts.some((part) => matches(part, path[found] as string) && ++found === path.length);
     });
+  }
+
+  /** Whether a key is the last part of an exemption. */
+  readonly mayExempt = (key: string): boolean => this.#exemptions.some((path) => path.at(-1) === partsOf(key).at(-1));
+
+  /** Whether the field at the end of `keys` is exempt. Only whole names match, and only indexes may lie between them. */
+  exempts(keys: readonly string[]): boolean {
+    if (this.#exemptions.length === 0) return false;
+    const parts = keys.flatMap(partsOf).filter((part) => !/^\d+$/.test(part));
+    return this.#exemptions.some((path) => parts.slice(-path.length).join('.') === path.join('.'));
   }
 
   /** Whether a label makes the field `value` secret, as in `{ name: 'iban', value }`. */

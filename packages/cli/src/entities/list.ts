@@ -5,9 +5,10 @@ import {
   openKind,
   type StoreAccess,
   type StoredKind,
+  storedSecretNames,
   warningsOf,
 } from '@synod/entities/internal/operator';
-import { redactValue, truncateText } from '@synod/protocol/internal';
+import { redactValue, SecretNames, truncateText } from '@synod/protocol/internal';
 import { usageError } from '@synod/terminal/options';
 import { formatCount, Output } from '@synod/terminal/output';
 import { writeOut } from '@synod/terminal/stdout';
@@ -42,12 +43,20 @@ const cellsOf = ({ id, status, states, updatedAt, version, fields, error }: List
   truncateText(error ?? '', 100),
 ];
 
+/** Loads a row's exemptions only if one of its fields would be hidden. */
+async function withoutSecretFields(kind: StoredKind, row: ListedEntity): Promise<ListedEntity> {
+  if (redactValue(row.fields) === row.fields) return row;
+  const names = SecretNames.of(await storedSecretNames(kind, row.id));
+  const isExempt = names && ((key: string) => names.exempts([key]) && !names.hides([], key));
+  return { ...row, fields: redactValue(row.fields, [], isExempt) };
+}
+
 async function listKind(kind: StoredKind, flags: ListFlags, output: Output): Promise<void> {
   const { json, limit = process.stdout.isTTY && !json ? TERMINAL_LIMIT : Infinity } = flags;
   await printQueryWarnings(kind, flags);
   let count = 0;
   for await (const page of listStored(kind, queryOf(flags))) {
-    const rows = page.slice(0, limit - count).map((row) => ({ ...row, fields: redactValue(row.fields) }));
+    const rows = await Promise.all(page.slice(0, limit - count).map((row) => withoutSecretFields(kind, row)));
     const text = json
       ? rows.map((row) => JSON.stringify(row)).join('\n')
       : tableText([HEADINGS, ...rows.map(cellsOf)])

@@ -1,5 +1,12 @@
 import { type EntityReport, openKind, reportEntity } from '@synod/entities/internal/operator';
-import { describeState, formatCompact, plainJson, redactValue, truncateText } from '@synod/protocol/internal';
+import {
+  describeState,
+  formatCompact,
+  plainJsonExcept,
+  redactValue,
+  SecretNames,
+  truncateText,
+} from '@synod/protocol/internal';
 import { countWithNoun, Output } from '@synod/terminal/output';
 import { printQueryWarnings } from './list.ts';
 import { type StoreFlags, withStore } from './store.ts';
@@ -12,12 +19,13 @@ const valueText = (value: unknown, length: number) =>
   value === undefined ? '' : truncateText(formatCompact(value), length);
 
 /** Converts the app's values to JSON, and leaves the names of states as they are. */
-function withPlainValues<T extends object>(source: T, names: readonly string[] | undefined): T {
+function withPlainValues<T extends object>(source: T, names: readonly string[] | undefined, all: readonly string[]): T {
+  const mayExempt = SecretNames.of(all)?.mayExempt;
   const values = Object.entries(source)
     .filter(
       ([key, value]) => value !== undefined && ['context', 'output', 'event', 'further', 'input', 'by'].includes(key),
     )
-    .map(([key, value]) => [key, plainJson(redactValue(value, names), {})]);
+    .map(([key, value]) => [key, plainJsonExcept(redactValue(value, names, mayExempt), {}, mayExempt)]);
   return { ...source, ...Object.fromEntries(values) };
 }
 
@@ -53,7 +61,7 @@ function stepCells(step: Step): string[] {
   return [String(sequence), timeText(at), kind, what, who, resultText(step)];
 }
 
-function reportText(name: string, report: EntityReport): string {
+function reportText(name: string, report: Omit<EntityReport, 'redact'>): string {
   const { id, status, value, error = '', fields, history } = report;
   const waiting = status === 'active' ? ['an event'] : [];
   const work = waitingLines(report.waiting);
@@ -76,11 +84,11 @@ function reportText(name: string, report: EntityReport): string {
 
 export async function runShow(name: string, id: string, flags: ShowFlags): Promise<void> {
   const output = new Output(flags.json === true);
-  const stored = await withStore(flags, 'getSnapshot() and history', (access) =>
+  const { redact, ...stored } = await withStore(flags, 'getSnapshot() and history', (access) =>
     openKind(access, name, (kind) => printQueryWarnings(kind, flags).then(() => reportEntity(kind, id, flags))),
   );
-  const history = stored.history.map((step) => withPlainValues(step, flags.redact));
-  const report = { ...withPlainValues(stored, flags.redact), history };
+  const history = stored.history.map((step) => withPlainValues(step, flags.redact, redact));
+  const report = { ...withPlainValues(stored, flags.redact, redact), history };
   output.result(reportText(name, report), { kind: name, ...report });
   if (history.length === flags.last && history[0]?.kind !== 'created')
     output.remark('Raise --last for earlier records.');

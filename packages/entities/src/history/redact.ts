@@ -141,8 +141,8 @@ export class Redactor {
 
   readonly #plainField = (value: unknown, key: string): unknown => {
     if (this.#echoes && key === 'type') return value;
-    if (!this.#names || this.#echoes) return this.#value(value);
-    if (this.#names.hides(this.#path, key)) return this.#hide(value);
+    if (!this.#names) return this.#value(value);
+    if (!this.#echoes && this.#names.hides(this.#path, key)) return this.#hide(value);
     this.#path.push(key);
     const shown = this.#value(value);
     this.#path.pop();
@@ -174,7 +174,8 @@ export class Redactor {
       if (typeof key !== 'string') return [this.#value(key), this.#value(value)];
       const isHidden =
         typeof value !== 'boolean' &&
-        (isHiddenInTrace(holder, key, value) || (key === 'value' && this.#names?.hidesValueOf(this.#path, holder)));
+        ((isHiddenInTrace(holder, key, value) && !this.#names?.exempts([...this.#path, key])) ||
+          (key === 'value' && this.#names?.hidesValueOf(this.#path, holder)));
       const name = this.#isEchoKey(key)
         ? `${this.#text(key)} #${at + 1}`
         : keyWithoutCredentials(key, at, this.#names?.endsPath);

@@ -1,4 +1,11 @@
-import { plainJson, redactValue, unredactedJson, VIEWER_LIMITS } from '@synod/protocol/internal';
+import {
+  plainJson,
+  plainJsonExcept,
+  redactValue,
+  SecretNames,
+  unredactedJson,
+  VIEWER_LIMITS,
+} from '@synod/protocol/internal';
 import type { ActorRecord } from '@synod/statechart/internal/host';
 import { Redactor } from '../history/redact.ts';
 import type { OwnerContext } from '../owner/context.ts';
@@ -20,19 +27,21 @@ export interface InspectedEntities {
 export function shownValue({ redact }: EntitySettings, value: unknown, actor?: ActorRecord | null): unknown {
   const redactor = new Redactor(redact);
   if (actor) redactor.actor(actor);
-  return shownBy(redactor, value);
+  return shownBy(redactor, redact, value);
 }
 
 /** Like `shownValue`, for a value that may quote the secrets within `quoted`. */
 export function shownBeside({ redact }: EntitySettings, value: unknown, quoted: unknown): unknown {
   const redactor = new Redactor(redact);
   redactor.entry({ kind: 'created', input: unredactedJson(quoted) });
-  return shownBy(redactor, value);
+  return shownBy(redactor, redact, value);
 }
 
-function shownBy(redactor: Redactor, value: unknown): unknown {
+function shownBy(redactor: Redactor, names: readonly string[], value: unknown): unknown {
   if (value === undefined) return undefined;
-  const input = typeof value === 'string' ? value : plainJson(redactValue(value), VIEWER_LIMITS);
+  const mayExempt = SecretNames.of(names)?.mayExempt;
+  const input =
+    typeof value === 'string' ? value : plainJsonExcept(redactValue(value, [], mayExempt), VIEWER_LIMITS, mayExempt);
   const shown = redactor.entry({ kind: 'created', input }).input;
   // Cutting a text first could leave a part of a secret.
   return typeof shown === 'string' ? plainJson(shown, { characters: MAX_TEXT }) : shown;

@@ -1,5 +1,5 @@
 // For the command `synod entities`. This entry is not published.
 
-export { countStored, type EntityReport, listStored, reportEntity, warningsOf } from './read.ts';
+export { countStored, type EntityReport, listStored, reportEntity, storedSecretNames, warningsOf } from './read.ts';
 export { migrateStored, type RepairOptions, type RepairResult, resumeStored } from './repair.ts';
 export { localAccess, openKind, postgresAccess, type StoreAccess, type StoredKind } from './store-access.ts';

@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
+import { isExemption } from '@synod/protocol/internal';
 import {
   entityInvalidError,
   entityLabel,
@@ -58,9 +59,10 @@ function editOf(context: PlanContext, before: RowContent, cause: HistoryEntry['k
   const draft = { ...before, ...change, revision: before.revision + Number(isStep) };
   if (draft.runs) draft.runsRevision = draft.revision;
   stampTimes(draft, before, now, cause === 'resumed');
+  const storedNames = before.history?.redact.filter((name) => !settings || !isExemption(name)) ?? [];
   const rules = {
     historyMs: settings?.historyMs || (hasGap(before) ? 0 : (before.history?.historyMs ?? 0)),
-    redact: [...new Set([...(before.history?.redact ?? []), ...(settings?.redact ?? [])])],
+    redact: [...new Set([...storedNames, ...(settings?.redact ?? [])])],
     keepDoneMs: settings?.keepDoneMs ?? Infinity,
   };
   Object.assign(draft, newSecretNames(draft, rules.redact));

@@ -9,7 +9,7 @@ import { Redactor } from '../history/redact.ts';
 import type { HistoryRecord } from '../history/types.ts';
 import { checkEntityId, rowIdOf } from '../ids.ts';
 import type { StoredSnapshot } from '../requests.ts';
-import { stateOfRow, storedSnapshotOf, versionOf } from '../row/state.ts';
+import { stateIfReadable, stateOfRow, storedSnapshotOf, versionOf } from '../row/state.ts';
 import { loadWaiting } from '../row/waiting.ts';
 import type { EntityWaiting } from '../snapshot-types.ts';
 import { decodeStored } from '../values.ts';
@@ -22,6 +22,8 @@ export interface EntityReport extends ListedEntity {
   readonly context: unknown;
   readonly output: unknown;
   readonly waiting: EntityWaiting;
+  /** The names with which it was redacted. */
+  readonly redact: readonly string[];
   readonly history: readonly HistoryRecord[];
 }
 
@@ -62,6 +64,10 @@ export async function warningsOf(kind: StoredKind, query: EntityListQuery): Prom
   return warnings;
 }
 
+/** The option `redact`, as an entity's history has stored it. */
+export const storedSecretNames = async ({ table }: StoredKind, id: string): Promise<readonly string[]> =>
+  stateIfReadable(await table.load(rowIdOf(id)))?.history?.redact ?? [];
+
 /** `last` limits the history. `redact` adds to the secret names that the history has stored. */
 export async function reportEntity(
   kind: StoredKind,
@@ -94,6 +100,7 @@ export async function reportEntity(
     ...(redactor.entry({ kind: 'created', input: texts }).input as typeof texts),
     version: versionOf(state.actor),
     revision: state.revision,
+    redact: names,
     history,
   };
 }

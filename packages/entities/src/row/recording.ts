@@ -1,3 +1,4 @@
+import { isExemption } from '@synod/protocol/internal';
 import type { ActorRecord } from '@synod/statechart/internal/host';
 import { appendRecord, hasRecords } from '../history/append.ts';
 import type { HistoryEntry, HistoryMark, HistoryRules } from '../history/format.ts';
@@ -23,12 +24,14 @@ export interface MarkedRecord {
 export const hasGap = ({ actor, history, revision }: EntityState): boolean =>
   actor !== null && (!hasRecords(history) || history?.revision !== revision);
 
-/** The change that stores new secret names, if there are any. No patch may follow a record with other names. */
+/** The change that stores new secret names or ends an exemption, if one is needed. No patch may follow a record with other names. */
 export function newSecretNames(
   { history }: EntityState,
   redact: readonly string[],
 ): { history: HistoryMark } | undefined {
-  if (!history || redact.every((name) => history.redact.includes(name))) return undefined;
+  if (!history) return undefined;
+  const endsExemption = history.redact.some((name) => isExemption(name) && !redact.includes(name));
+  if (!endsExemption && redact.every((name) => history.redact.includes(name))) return undefined;
   return { history: { ...history, redact, digest: null } };
 }
 
