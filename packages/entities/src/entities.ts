@@ -16,6 +16,7 @@ import { exposeEntitiesToInspector } from './observe/inspection.ts';
 import { partsOfEntities } from './observe/parts.ts';
 import { storeOf, storesOf } from './open-stores.ts';
 import { keptMessagesOf } from './operator/kept-messages.ts';
+import { warnOfConflicts } from './option-conflicts.ts';
 import type { EntityPeer, OwnerContext } from './owner/context.ts';
 import { EntityServer } from './owner/shards/server.ts';
 import { openReloadable } from './reload/handles.ts';
@@ -41,6 +42,7 @@ export async function entities<TMachine extends AnyStateMachine, TFields extends
 ): Promise<Entities<TMachine, TFields>> {
   checkNodeOptions('entities', options, ENTITIES_OPTIONS, { log: logOf(options.system) });
   const settings = readEntitySettings(options as EntitiesOptions);
+  warnOfConflicts(settings);
   // Each start needs a new instance id. Otherwise its requests would look like repeats.
   const open = (own = readEntitySettings(options as EntitiesOptions)) =>
     own.startUp.open(own.instance, () => openInstance(own, options));

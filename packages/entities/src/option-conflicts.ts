@@ -1,0 +1,16 @@
+import { isExemption, SecretNames } from '@synod/protocol/internal';
+import { MIN_KEEP_MS } from './row/state.ts';
+import type { EntitySettings } from './settings.ts';
+
+/** Logs the options that defeat each other. */
+export function warnOfConflicts(settings: EntitySettings): void {
+  const { name, historyMs, keepDoneMs, keyTtlMs, timeoutMs, redact } = settings;
+  const warn = (text: string) => settings.warn('OPTION_CONFLICT', `The entities "${name}" ${text}.`);
+  if (keepDoneMs < historyMs)
+    warn(`lose their history after keepDoneMs (${keepDoneMs}), before historyMs (${historyMs}); raise keepDoneMs`);
+  if (Number.isFinite(timeoutMs) && Math.max(keyTtlMs, MIN_KEEP_MS) < timeoutMs)
+    warn(`forget a key after keyTtlMs (${keyTtlMs}), before its request's timeoutMs (${timeoutMs}); raise keyTtlMs`);
+  for (const exemption of redact.filter(isExemption))
+    if (SecretNames.of(redact)?.hides([], exemption.slice(1)))
+      warn(`ignore "${exemption}", because another name in redact hides that field; remove one of them`);
+}
