@@ -183,6 +183,8 @@ export interface EntityTable {
   search?(query: SearchQuery): Promise<readonly EntitySummary[]>;
   /** Without this method, Synod counts the pages of `list`. */
   groups?(filter: RowFilter): Promise<readonly RowGroup[]>;
+  /** Quickly counts the entities in each state, for the dashboard. It may lack recent writes, and omit states. */
+  estimate?(): Promise<readonly (readonly [state: string, count: number])[]>;
   close(): Promise<void>;
 }
 

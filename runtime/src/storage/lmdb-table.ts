@@ -57,6 +57,10 @@ export const tableReader = (file: LoggedFile, table: string): TableReader => ({
       throw error instanceof RecordError ? storageCorruptError(file.path, error.message) : error;
     }
   },
+  estimate(prefix) {
+    const start = keyStart(table, prefix);
+    return file.unchecked.isEmpty ? file.database.getKeysCount({ start, end: keyAfterPrefix(start) }) : undefined;
+  },
   keys(prefix, from, limit) {
     const [start, end] = [keyStart(table, from), keyAfterPrefix(keyStart(table, prefix))];
     // As Latin-1 text, keys sort in the order of their bytes.

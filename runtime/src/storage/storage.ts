@@ -19,6 +19,8 @@ export interface TableReader {
   get(key: string): Uint8Array | undefined;
   /** The first `limit` keys with `prefix`, starting at `from`, which has that prefix. Keys sort by their bytes in UTF-8. */
   keys(prefix: string, from: string, limit: number): string[];
+  /** The number of keys with `prefix`, if it can be found quickly. It may lack recent writes. */
+  estimate?(prefix: string): number | undefined;
 }
 
 /** A durable sorted map. Unlike the state of an actor, it is read key by key. */

@@ -56,6 +56,7 @@ export function ChartCard(props: DashboardProps) {
             {counts?.result && !isOldCount(counts.ageMs) && (
               <span class="hint">counted {formatAge(counts.ageMs)} ago</span>
             )}
+            {!!counts?.estimate?.length && <span class="hint">estimated; may lack recent changes</span>}
             <button type="button" aria-pressed={fits} onClick={() => setFits(!fits)}>
               Fit
             </button>
@@ -130,7 +131,8 @@ interface FiguresProps extends Pick<DashboardProps, 'counts'> {
 
 function StateFigures({ box: { key, x, y, width, height, header }, path, counts, isLeaf }: FiguresProps) {
   const { count = 0, parked = 0, since } = counts?.result?.states.find((state) => state.path === path) ?? {};
-  const total = counts?.result ? formatCount(count) : '–';
+  const estimate = counts?.estimate?.find(([state]) => state === path)?.[1];
+  const total = counts?.result ? formatCount(count) : estimate ? `≈${formatCount(estimate)}` : '–';
   const stay = since === undefined ? '' : `longest ${formatAge(scanTime(counts) - since)}`;
   const badge = `${formatCount(parked)} parked`;
   const badgeWidth = 7 * badge.length + 12;

@@ -74,7 +74,8 @@ const scanned = <Schema extends v.GenericSchema>(result: Schema) =>
   v.object({ result: v.optional(result), failure: error, ageMs: v.number(), now: v.number() });
 
 export const SCAN_ANSWERS = {
-  counts: scanned(counts),
+  /** `estimate` has rough numbers by state while `result` is missing. */
+  counts: v.object({ ...scanned(counts).entries, estimate: v.optional(v.array(v.tuple([v.string(), count]))) }),
   search: scanned(v.array(row)),
   parked: scanned(v.object({ total: count, ids: v.array(text) })),
 };

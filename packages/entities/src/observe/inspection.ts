@@ -45,6 +45,7 @@ export function exposeEntitiesToInspector(settings: EntitySettings, table: Entit
     const { failure, ...latest } = await scans.read(JSON.stringify(query), run);
     return { ...latest, failure: shownValue(settings, failure), now: settings.wallTime() };
   };
+  const estimates = new PacedScans();
   let counts: Counts | undefined;
   const checkCounts = (rows: readonly SeenRow[], search?: DashboardSearch) => {
     if (counts && contradictsCounts(counts, rows, search)) scans.outdate(JSON.stringify(COUNTS));
@@ -66,7 +67,11 @@ export function exposeEntitiesToInspector(settings: EntitySettings, table: Entit
       return rows.map(({ id, status, states }) => ({ id: idOfRow(id), status, states, shard: shardOfRow(id, shards) }));
     },
     ...oneEntityReader(inspected, (row) => checkCounts([row])),
-    counts: () => scan(COUNTS, async () => (counts = await countEntities(inspected))),
+    async counts() {
+      const estimate = counts ? undefined : estimates.read('states', async () => table.estimate?.());
+      const answer = await scan(COUNTS, async () => (counts = await countEntities(inspected)));
+      return answer.result ? answer : { ...answer, estimate: (await estimate)?.result };
+    },
     search: (query: DashboardSearch) =>
       scan(query, async () => {
         const rows = await searchEntities(inspected, query);

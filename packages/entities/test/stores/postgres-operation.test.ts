@@ -215,6 +215,12 @@ function testRows(): void {
     expect(await commit()).toEqual([]);
   });
 
+  test('an estimate counts the entities in each state', async () => {
+    const { table } = await open();
+    await table.commit([['a', 'a.b'], ['a'], ['a']].map((states, at) => entityWrite(`${at}`, { states })));
+    expect(Object.fromEntries((await table.estimate?.()) ?? [])).toEqual({ a: 3, 'a.b': 1 });
+  });
+
   test('a load postpones the rows after the first megabyte', async () => {
     const { table } = await open();
     const [ids, postponed] = [numberedIds(4), [] as string[]];

@@ -108,7 +108,15 @@ function groupsSql(set: PostgresSet, rows: string, width: number): string {
       WHERE set_id = ${set.id} AND state_hash >= bounded.state_hash ORDER BY state_hash LIMIT 1) example`;
 }
 
-export function postgresSearch(set: PostgresSet): Required<Pick<EntityTable, 'search' | 'groups'>> {
+/** Reads the index of states, and one row for each hash. */
+const estimateSql = ({ id, database: { schema } }: PostgresSet): string =>
+  `SELECT json_build_array(state, sum(size)) FROM (
+    SELECT state_hash, count(*) AS size FROM ${schema}.entities WHERE set_id = ${id} AND state_hash IS NOT NULL GROUP BY 1
+  ) counted, LATERAL (SELECT states FROM ${schema}.entities
+    WHERE set_id = ${id} AND state_hash >= counted.state_hash ORDER BY state_hash LIMIT 1) example, unnest(states) state
+  GROUP BY state`;
+
+export function postgresSearch(set: PostgresSet): Required<Pick<EntityTable, 'search' | 'groups' | 'estimate'>> {
   let widest = 4;
   async function groups(filter: RowFilter): Promise<RowGroup[]> {
     const width = widest;
@@ -123,6 +131,7 @@ export function postgresSearch(set: PostgresSet): Required<Pick<EntityTable, 'se
   }
   return {
     groups,
+    estimate: () => scan(set, {}, { lane: 'groups', plan: () => ({ select: estimateSql(set) }) }),
     search: async (query) =>
       (await scan<SummaryJson>(set, query, { lane: 'search', plan: searchPlan(query) })).map(decodeSummary),
   };

@@ -76,6 +76,7 @@ function* scan(source: TableReader, prefix: string, from: string, count: number)
 export function readLayers({ layers }: RowLayers, table: TableReader): TableReader {
   const newestFirst = [table, ...layers.map(readPages)].reverse();
   return {
+    estimate: (prefix) => table.estimate?.(prefix),
     get(key) {
       for (const source of newestFirst) {
         const value = source.get(key);

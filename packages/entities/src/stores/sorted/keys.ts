@@ -30,6 +30,7 @@ export const numberEntry = (key: string, number: number): TableChange => [key, B
 /** Reads a value with a wrong checksum as an empty one, instead of throwing. */
 export const tolerantReader = (reader: TableReader): TableReader => ({
   keys: (prefix, from, limit) => reader.keys(prefix, from, limit),
+  estimate: (prefix) => reader.estimate?.(prefix),
   get(key) {
     try {
       return reader.get(key);

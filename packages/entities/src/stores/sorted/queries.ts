@@ -83,13 +83,28 @@ async function listRows(system: System, read: StorageTable['read'], query: Summa
   return rows;
 }
 
+/** Counts the index keys of one state after another. */
+async function estimateStates(system: System, read: StorageTable['read']): Promise<[string, number][]> {
+  const counts: [string, number][] = [];
+  for (let from = 's'; ; await nextTurn(system)) {
+    const [prefix, count] = await read((reader) => {
+      const found = reader.keys('s', from, 1)[0]?.match(/^s"(?:[^"\\]|\\.)*"/)?.[0];
+      return found ? ([found, reader.estimate?.(found)] as const) : [];
+    });
+    if (!prefix || count === undefined) return counts;
+    if (count > 0) counts.push([JSON.parse(prefix.slice(1)), count]);
+    // The character after the closing quote is `#`.
+    from = `${prefix.slice(0, -1)}#`;
+  }
+}
+
 /** The queries of a table, given a linearizable `read`. */
 export const rowQueries = (
   system: System,
   shards: number,
   read: StorageTable['read'],
   ownership: () => OwnershipTable | null | undefined,
-): Pick<EntityTable, 'load' | 'history' | 'due' | 'list'> => ({
+): Pick<EntityTable, 'load' | 'history' | 'due' | 'list' | 'estimate'> => ({
   load: (ids, _postpone, check) =>
     read((reader) => {
       check?.found({ tokens: check.shards.map((shard) => ownership()?.shards[shard]?.token) });
@@ -98,4 +113,5 @@ export const rowQueries = (
   history: (query) => read((reader) => historyPage(reader, query)),
   due: (query) => read((reader) => dueRows(tolerantReader(reader), query)),
   list: (query) => listRows(system, read, query),
+  estimate: () => estimateStates(system, read),
 });
