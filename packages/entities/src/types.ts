@@ -86,7 +86,10 @@ export interface EntityRequestOptions {
 
 /** The options of a request that changes an entity. */
 export interface EntityWriteOptions extends EntityRequestOptions {
-  /** An idempotency key of at most 256 characters. A later request with the same key changes nothing, and gets the current snapshot. */
+  /**
+   * An idempotency key of at most 256 characters. A later request with the same key changes nothing, and gets the current snapshot.
+   * An event on which the machine throws leaves its key unused.
+   */
   readonly key?: string | undefined;
   /** The caller, such as a user: a storable value of at most 4,096 bytes. The history records it, and `callerOf(event)` returns that of `send`. */
   readonly by?: unknown;

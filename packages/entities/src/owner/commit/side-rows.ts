@@ -16,20 +16,25 @@ export async function writeSideRow(
   { host, location, epoch }: RowView,
   id: string,
   content: RowContent | null,
-): Promise<void> {
+  revision = content ? 1 : 2,
+): Promise<boolean> {
   const wakeAt = content && Math.ceil(content.expiresAt);
-  const columns = {
-    ...location,
-    ...(epoch && { epoch }),
-    id,
-    status: null,
-    states: [],
-    wakeAt,
-    revision: content ? 1 : 2,
-  };
+  const columns = { ...location, ...(epoch && { epoch }), id, status: null, states: [], wakeAt, revision };
   const take = () => ({ ...columns, data: content && packBytes(content) });
-  await new Promise((committed, failed) => host.context.table.write({ id, take, committed, failed }));
+  const isStored = await new Promise<boolean>((committed, failed) =>
+    host.context.table.write({ id, take, committed, failed }),
+  );
   host.wakeBy(wakeAt);
+  return isStored;
+}
+
+/** The row of a key's earlier use may still exist, and would expire too soon. */
+async function replaceSideRow(row: RowView, id: string, content: RowContent, revision = 1): Promise<void> {
+  if (await writeSideRow(row, id, content, revision)) return;
+  const next = ((await row.host.context.table.load(id))?.revision ?? 0) + 1;
+  // Either the token is outdated, or the row has expired just now.
+  if (next === revision) await writeSideRow(row, id, content, next);
+  else await replaceSideRow(row, id, content, next);
 }
 
 /** The receipt of a message can outlive its entity's row, so it is always looked up. */
@@ -48,7 +53,7 @@ export const mustSpillReceipts = ({ receipts }: EntityState): boolean => receipt
 export async function spillReceipts(row: RowView, now: number): Promise<Partial<EntityState>> {
   const expiresAt = receiptExpiry(row.host.context, now);
   const spill = (receipt: KeyReceipt) =>
-    writeSideRow(row, receiptRowId(row.id, receipt.key), { ...ABSENT_ENTITY, receipts: [receipt], expiresAt });
+    replaceSideRow(row, receiptRowId(row.id, receipt.key), { ...ABSENT_ENTITY, receipts: [receipt], expiresAt });
   await Promise.all(row.state.receipts.map(spill));
   return { receipts: [], hasSpilled: true };
 }

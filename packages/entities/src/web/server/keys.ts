@@ -1,6 +1,6 @@
 import { fingerprint, receiptRowId, rowIdOf } from '../../ids.ts';
 import type { OwnerContext } from '../../owner/context.ts';
-import { stateIfReadable } from '../../row/state.ts';
+import { type KeyReceipt, stateIfReadable } from '../../row/state.ts';
 
 // Stores keep the results of `callerKey`, so no version may change them.
 
@@ -19,12 +19,11 @@ export const callerIdentity = (caller: unknown): string =>
 export const callerKey = (caller: unknown, method: string, key: string): string =>
   `http:${fingerprint(JSON.stringify([callerIdentity(caller), method, key]))}`;
 
-/** Whether the write with a key has taken effect. Reading its receipt from the store cannot cause a step. */
-export async function wasApplied({ table }: OwnerContext, id: string, key: string): Promise<boolean> {
+/** The receipt of the write with a key. Reading it from the store cannot cause a step. */
+export async function storedReceipt({ table }: OwnerContext, id: string, key: string): Promise<KeyReceipt | undefined> {
   // `EntityHandle` adds this prefix to the keys of apps.
   const stored = `k${key}`;
   const findIn = async (rowId: string) =>
     stateIfReadable(await table.load(rowId))?.receipts.find((each) => each.key === stored);
-  const receipt = (await findIn(rowIdOf(id))) ?? (await findIn(receiptRowId(rowIdOf(id), stored)));
-  return receipt !== undefined && (receipt.outcome ?? true) === true;
+  return (await findIn(rowIdOf(id))) ?? (await findIn(receiptRowId(rowIdOf(id), stored)));
 }

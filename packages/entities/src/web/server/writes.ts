@@ -4,7 +4,7 @@ import { withDefinite } from '../../errors.ts';
 import type { EntitySnapshot } from '../../snapshot-types.ts';
 import { packCaller } from '../../values.ts';
 import type { ViewedEntity } from '../wire.ts';
-import { callerKey, wasApplied } from './keys.ts';
+import { callerKey, storedReceipt } from './keys.ts';
 import { HttpRefusal, invalidField, NOT_VISIBLE } from './problems.ts';
 import { checkPayload, idempotencyKeyOf, readJsonBody } from './request.ts';
 import { callApp, type EntityService, isDenial } from './service.ts';
@@ -30,7 +30,8 @@ export async function sendForCaller(service: EntityService, { id, by, key, body 
     event = await checkedEvent(service, body);
   } catch (error) {
     // An earlier try of this request may have removed the view, or passed an earlier schema.
-    if (key && (await wasApplied(service.instance, id, key))) return service.read(id, by);
+    const receipt = key && (await storedReceipt(service.instance, id, key));
+    if (receipt && (receipt.outcome ?? true) === true) return service.read(id, by);
     throw error;
   }
   const snapshot = await service.entities.get(id).send(event, { by, key });
@@ -50,7 +51,7 @@ async function checkedEvent(service: EntityService, body: unknown): Promise<Even
 export async function createForCaller(service: EntityService, { id, by, key, body }: HttpWrite): Promise<Written> {
   const { create } = service.options;
   // `create.input` may refuse a second time, for example because of a quota.
-  if (key && (await wasApplied(service.instance, id, key))) return service.read(id, by);
+  if (key && (await storedReceipt(service.instance, id, key))) return service.read(id, by);
   const forbidden = () => new HttpRefusal(403, 'ENTITY_FORBIDDEN', 'You may not create an entity with this id.');
   const checked = await checkPayload(create?.schema ?? true, body);
   const input = await callApp('The option "create"', () => create?.input(checked, by, id));
