@@ -9,6 +9,7 @@ import { startCommand, synod, synodJson, WITHIN } from '@synod/test-support/comm
 import { temporaryFile } from '@synod/test-support/nats-server';
 import { lacksPostgres, postgresPool, startPostgres } from '@synod/test-support/postgres';
 import { expect, it, onTestFinished } from 'vitest';
+import { createMachine } from 'xstate';
 import { bank, first, second } from './fixtures/operated-orders.ts';
 
 const MODULE = fileURLToPath(new URL('fixtures/operated-orders.ts', import.meta.url));
@@ -116,6 +117,22 @@ it('migrates without effects, and keeps what the module does not mention', { tag
   expect(await migrate('withNewField')).toMatch(/^migrated 2 /);
   expect(await migrate('withNewField')).toMatch(/^migrated 0 /);
   expect(await json('list order --where rank=1 --limit 1')).toMatchObject({ id: '1' });
+});
+
+it('shows an exempt field until the app ends the exemption', async () => {
+  const directory = newPath();
+  const { json } = commandsFor('--data', directory);
+  const machine = createMachine({ context: { fromToken: 'ETH' } });
+  for (const redact of [['!fromToken'], []]) {
+    const kind = { machine, redact, fields: () => ({ fromToken: 'ETH' }) };
+    const { system, orders } = await startApp(onDisk(directory), kind);
+    await orders.get('1').getOrCreate();
+    await orders.migrateAll();
+    await system.shutdown();
+    const shown = { fromToken: redact.length > 0 ? 'ETH' : '(secret)' };
+    expect(await json('list order')).toMatchObject({ fields: shown });
+    expect(await json('show order 1')).toMatchObject({ context: shown, history: [{ context: shown }] });
+  }
 });
 
 it('refuses a missing directory and a replica', async () => {
