@@ -157,7 +157,7 @@ export {
 export { isStatusChart, statusChart, statusTransitions } from './observer/status-chart.ts';
 export { type Held, holdWeakly } from './observer/weak.ts';
 export { isObject, isPlain, isPlainObject } from './plain.ts';
-export { plainJson, plainJsonExcept, type TraceLimits, unredactedJson } from './plain-json.ts';
+export { plainJson, type TraceLimits, unredactedJson } from './plain-json.ts';
 export {
   type EvidenceFact,
   type EvidenceWait,

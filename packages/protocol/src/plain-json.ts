@@ -22,13 +22,9 @@ export interface TraceLimits {
  * Placeholders replace cycles and secrets. `toJSON` is used where an object has it, as XState's actors do. A list that is too long keeps its
  * last items, because the newest entries of a log matter most.
  */
-export function plainJson(value: unknown, limits: TraceLimits): unknown {
-  return new PlainJson(limits, true).of(value, 0);
+export function plainJson(value: unknown, limits: TraceLimits, isExempt?: Exemption): unknown {
+  return new PlainJson(limits, true, isExempt).of(value, 0);
 }
-
-/** Like `plainJson`, but the names that pass `isExempt` do not hide their fields. */
-export const plainJsonExcept = (value: unknown, limits: TraceLimits, isExempt: Exemption): unknown =>
-  new PlainJson(limits, true, isExempt).of(value, 0);
 
 /** Converts a whole value to plain JSON with its credentials. The result is for comparisons, not for output. */
 export const unredactedJson = (value: unknown): unknown => new PlainJson({}, false).of(value, 0);

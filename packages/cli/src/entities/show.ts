@@ -2,7 +2,7 @@ import { type EntityReport, openKind, reportEntity } from '@synod/entities/inter
 import {
   describeState,
   formatCompact,
-  plainJsonExcept,
+  plainJson,
   redactValue,
   SecretNames,
   truncateText,
@@ -25,7 +25,7 @@ function withPlainValues<T extends object>(source: T, names: readonly string[] |
     .filter(
       ([key, value]) => value !== undefined && ['context', 'output', 'event', 'further', 'input', 'by'].includes(key),
     )
-    .map(([key, value]) => [key, plainJsonExcept(redactValue(value, names, mayExempt), {}, mayExempt)]);
+    .map(([key, value]) => [key, plainJson(redactValue(value, names, mayExempt), {}, mayExempt)]);
   return { ...source, ...Object.fromEntries(values) };
 }
 

@@ -1,11 +1,4 @@
-import {
-  plainJson,
-  plainJsonExcept,
-  redactValue,
-  SecretNames,
-  unredactedJson,
-  VIEWER_LIMITS,
-} from '@synod/protocol/internal';
+import { plainJson, redactValue, SecretNames, unredactedJson, VIEWER_LIMITS } from '@synod/protocol/internal';
 import type { ActorRecord } from '@synod/statechart/internal/host';
 import { Redactor } from '../history/redact.ts';
 import type { OwnerContext } from '../owner/context.ts';
@@ -41,7 +34,7 @@ function shownBy(redactor: Redactor, names: readonly string[], value: unknown): 
   if (value === undefined) return undefined;
   const mayExempt = SecretNames.of(names)?.mayExempt;
   const input =
-    typeof value === 'string' ? value : plainJsonExcept(redactValue(value, [], mayExempt), VIEWER_LIMITS, mayExempt);
+    typeof value === 'string' ? value : plainJson(redactValue(value, [], mayExempt), VIEWER_LIMITS, mayExempt);
   const shown = redactor.entry({ kind: 'created', input }).input;
   // Cutting a text first could leave a part of a secret.
   return typeof shown === 'string' ? plainJson(shown, { characters: MAX_TEXT }) : shown;
