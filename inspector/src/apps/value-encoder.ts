@@ -131,9 +131,9 @@ export class ValueEncoder {
     const isHidden =
       typeof redact === 'function' ? redact(value, [...this.#path]) : isListedName(redact, name) || undefined;
     if (isHidden) return SECRET_PLACEHOLDER;
+    const isDefault = this.#secrecy === 'default' && !secretNames?.exempts(this.#path);
     if (isHidden === false || (key === 'value' && xstate.isMachineSnapshot(holder))) this.#secrecy = 'shown';
-    else if (this.#secrecy === 'default' && isCredentialField(holder, name, value) && !secretNames?.exempts(this.#path))
-      this.#secrecy = 'credential';
+    else if (isDefault && isCredentialField(holder, name, value)) this.#secrecy = 'credential';
     return serialize ? serialize(value, [...this.#path]) : value;
   }
 

@@ -30,10 +30,8 @@ export class SecretNames {
   readonly #knownKeys = new Map<string, boolean>();
 
   private constructor(names: readonly string[]) {
-    this.#paths = names
-      .filter((name) => !isExemption(name))
-      .map(pathOf)
-      .filter((path) => path.length > 0);
+    const hidden = names.filter((name) => !isExemption(name));
+    this.#paths = hidden.map(pathOf).filter((path) => path.length > 0);
     this.#exemptions = names.filter(isExemption).map((name) => pathOf(name.slice(1)));
   }
 
