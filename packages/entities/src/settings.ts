@@ -53,7 +53,10 @@ export interface EntitySettings
 export function checkNumericOption(option: NumericOption, value: number): number {
   const [, min, max] = NUMBERS[option];
   if (value >= min && value <= max && Math.floor(value) === value) return value;
-  throw entityInvalidError(`option ${option}: ${value}`, `use a whole number from ${min} to ${max}`);
+  throw entityInvalidError(
+    `option ${option}: ${typeof value === 'string' ? JSON.stringify(value) : value}`,
+    `use a whole number from ${min} to ${max}`,
+  );
 }
 
 /** @throws SynodError `ENTITY_INVALID`, `MIGRATION_INVALID`. */
@@ -80,6 +83,8 @@ export function readEntitySettings(options: EntitiesOptions): EntitySettings {
       'option redact',
       `use a list of field names, with at most ${MAX_REDACT_LENGTH} characters in all`,
     );
+  if (store && typeof store.open !== 'function' && !('then' in store))
+    throw entityInvalidError('option store', 'use a store such as postgresStore(pool)');
   if (peers && store) throw entityInvalidError('options', 'give either peers or store');
   if (peers?.length && !transport)
     throw entityInvalidError('option peers', 'give the system a transport that reaches them');

@@ -86,6 +86,12 @@ describe.each(['local', 'remote'])('a %s entity', (place) => {
     expect(await test.ids(orders.list())).toEqual([...ids, 'ann@example.com/17'].sort());
   });
 
+  it('warns of a key in place of the options', async () => {
+    const { test, order } = await start();
+    await test.settle(order.send({ type: 'ADD', item: 'x' }, 'key' as never));
+    expect(test.logs).toMatchObject([{ code: 'OPTION_UNKNOWN' }]);
+  });
+
   it('refuses bad input and keeps its state', async () => {
     const { test, orders, order, fails } = await start();
     for (const id of ['', 17, '\ud800', 'x'.repeat(1_025)])
@@ -189,14 +195,18 @@ it('migrates an entity on load, and parks it if the new machine lacks its state'
   expect(test.clock.pending).toBe(0);
 });
 
-it.each([{ name: 'a b' }, { shards: 0 }, { idleMs: Number.NaN }, { peers: ['b'] }, { url: 'ws://0.0.0.0:7000' }])(
-  'refuses the options %o',
-  async (options) => {
-    await expect(new TestInstances().open('a', orderMachine, options)).rejects.toMatchObject({
-      code: 'ENTITY_INVALID',
-    });
-  },
-);
+it.each([
+  { name: 'a b' },
+  { shards: 0 },
+  { store: {} as never },
+  { idleMs: Number.NaN },
+  { peers: ['b'] },
+  { url: 'ws://0.0.0.0:7000' },
+])('refuses the options %o', async (options) => {
+  await expect(new TestInstances().open('a', orderMachine, options)).rejects.toMatchObject({
+    code: 'ENTITY_INVALID',
+  });
+});
 
 it('takes its types from the machine', () => {
   const use = async (orders: Entities<typeof orderMachine>) => {

@@ -30,3 +30,13 @@ it.each<[string, unknown, unknown, number]>([
   const ids = Object.keys(stateOfRow(rows?.[0], '').actor?.snapshot.children ?? {});
   expect([ids.length, ids[0]]).toEqual([expected, name === 'cannot reach them' ? '8' : '0']);
 });
+
+it('warns once many finished children must stay', async () => {
+  const config = { id: 'account', on: { PAY: { actions: keeps } } };
+  const machine: AnyStateMachine = createMachine(config as never, { actors: { pay: fromPromise(async () => 1) } });
+  const test = new TestInstances();
+  const account = (await test.open('a', machine)).get('1');
+  await test.settle(account.create());
+  await test.settle(Promise.all(range(205).map((id) => account.send({ type: 'PAY', id: String(id) }))));
+  expect(test.logs).toMatchObject([{ code: 'CHILDREN_ACCUMULATE' }]);
+});

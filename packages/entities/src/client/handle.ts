@@ -164,6 +164,8 @@ export class EntityHandle {
   #addOptions(operation: EntityOperation, options: EntityWriteOptions): void {
     const method = operation.type === 'read' ? 'getSnapshot' : operation.type;
     checkOptions(method, options, 'key by timeoutMs', { log: this.#settings });
+    if (typeof options === 'string')
+      this.#settings.warn('OPTION_UNKNOWN', `${method} ignores a text in place of its options; pass { key }.`);
     const { key, by, timeoutMs } = options;
     if (timeoutMs !== undefined) checkNumericOption('timeoutMs', timeoutMs);
     if (key !== undefined) {

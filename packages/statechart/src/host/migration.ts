@@ -62,7 +62,10 @@ export const CONVERTED_FIELDS = ['context', 'input', 'output'] as const;
 
 /** @throws SynodError `MIGRATION_INVALID`. */
 export function checkVersions({ version = 1, migrate }: Versions): void {
-  if (!Number.isSafeInteger(version) || version < 1) throw invalid(`version is ${version}; use a whole number from 1`);
+  if (!Number.isSafeInteger(version) || version < 1)
+    throw invalid(
+      `version is ${typeof version === 'string' ? JSON.stringify(version) : version}; use a whole number from 1`,
+    );
   if (migrate === undefined) return;
   if (!isRecord(migrate)) throw invalid('migrate is no object; write { 1: { states, context } }');
   for (const [from, migration] of Object.entries(migrate)) {
