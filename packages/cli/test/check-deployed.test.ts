@@ -59,6 +59,32 @@ it('delivers the messages of entities once and in order, or tells the sender', a
 });
 
 it.each([
+  ['GUARDED', false, 'entity.notTaken', 'EVENT_NOT_TAKEN'],
+  ['UNKNOWN', false, 'entity.notTaken', 'EVENT_NOT_TAKEN'],
+  ['FORBIDDEN', false, 'entity.notTaken', 'EVENT_NOT_TAKEN'],
+  ['WATCHED', false, 'entity.notTaken', 'EVENT_NOT_TAKEN'],
+  ['TAKEN', false, 'entity.notTaken', ''],
+  ['GUARDED', true, 'entity.notTaken', ''],
+  ['GUARDED', false, 'entity.*', ''],
+])('reports %s (optional: %s) to a handler of %s as "%s"', async (type, optional, handled, logs) => {
+  const machine = createMachine({
+    initial: 'a',
+    states: { a: { always: { guard: ({ event }) => event.type === 'WATCHED', target: 'b' } }, b: {} },
+    on: { GUARDED: { guard: () => false, target: '.b' }, FORBIDDEN: {}, TAKEN: { actions: () => {} } },
+  });
+  const sender = createMachine({
+    context: { log: '' },
+    entry: sendToEntity('r', '1', { type }, { input: {}, optional }),
+    on: { [handled]: log('code') },
+  });
+  const deploy = [
+    { entity: 's', id: '1' },
+    { entity: 'r', machine },
+  ];
+  expect(await logsOf(sender, 's/1', { deploy, ...(handled === 'entity.*' && { outside: [] }) })).toBe(logs);
+});
+
+it.each([
   ['a crash', { crashes: 1, cases: { actors: { charge: { fail: [] } } } }, 4],
   ['a rejection without onError', { crashes: 0, ignore: ['error'] }, 3],
 ] as const)('charges twice after %s, unless the call has a key', async (_, faults, steps) => {

@@ -153,8 +153,8 @@ export class App {
     if (this.options.waits?.length) parts.push(zone.nowMs);
     for (const [member, world] of worlds) parts.push(member.name, this.#values.ofText(this.relevance.keyOf(world)));
     for (const [{ name }, steps] of awaited) parts.push(`p${id(name)},${steps}`);
-    for (const { from, to, event, create, isAtRisk } of messages)
-      parts.push(`m${[from.name, to.name, event, create, isAtRisk].map(id)}`);
+    for (const { from, to, event, create, isOptional, isAtRisk } of messages)
+      parts.push(`m${[from.name, to.name, event, create, isOptional, isAtRisk].map(id)}`);
     if (sends.length > 0)
       parts.push(sends.map((each) => `s${[each.member.name, senderIndexOf(worlds, each), each.type].map(id)}`).sort());
     if (calls.length === 0) return parts.join('|');

@@ -21,6 +21,7 @@ import { displayValueOnOneLine } from '../values/literal.ts';
 import type { App } from './app.ts';
 import { type AppMember, activeActorsOf, type MemberInput } from './member.ts';
 import { appOptionsError } from './options.ts';
+import { REJECTION_EVENTS } from './outside.ts';
 import {
   type AppState,
   expiredTimersOf,
@@ -103,19 +104,21 @@ export class AppDraft {
   }
 
   deliver(message: MessageInFlight, input: Input): void {
-    const { from, to, event, create } = message;
+    const { from, to, event, create, isOptional } = message;
     this.remove(message);
     if (create && !this.state.worlds.has(to)) this.run(to, { action: { kind: 'start', input: create.input } });
     const status = this.state.worlds.get(to)?.status;
-    if (!to.isEntity || event.type === 'entity.undelivered') {
+    if (!to.isEntity || REJECTION_EVENTS.includes(event.type)) {
       if (status === 'active') this.run(to, input);
       return;
     }
-    if (status === 'active' && !this.#attempt(to, input)) return;
-    const code = status === 'active' ? 'EVENT_REFUSED' : status ? 'ENTITY_DONE' : 'ENTITY_NOT_FOUND';
     const [name, ...id] = to.name.split('/');
-    const notice = { type: 'entity.undelivered', name, id: id.join('/'), event, code };
-    this.#post({ from, to: from, event: notice });
+    const report = (type: string, code: string) =>
+      this.#post({ from, to: from, event: { type, name, id: id.join('/'), event, code } as EventObject });
+    if (status !== 'active') return report('entity.undelivered', status ? 'ENTITY_DONE' : 'ENTITY_NOT_FOUND');
+    if (this.#attempt(to, input)) return report('entity.undelivered', 'EVENT_REFUSED');
+    if (isOptional || !from.machine.events.includes('entity.notTaken')) return;
+    if (!to.hasTaken(this.members.at(-1)?.result as PureStepResult)) report('entity.notTaken', 'EVENT_NOT_TAKEN');
   }
 
   /** Crashes a node. Its messages may not have left yet, and those for it may be in its mailboxes. */
@@ -211,6 +214,7 @@ export class AppDraft {
         to,
         event,
         ...(isAtRisk && { isAtRisk }),
+        ...(forEntity?.isOptional && { isOptional: true }),
         ...(forEntity && 'input' in forEntity && { create: { input: forEntity.input } }),
       });
   }

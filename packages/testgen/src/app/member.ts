@@ -1,8 +1,15 @@
-import { type Address, actorOf, nodeOf } from '@synod/protocol';
+import { type Address, actorOf, chartOf, nodeOf } from '@synod/protocol';
 import { isPlainObject } from '@synod/protocol/internal';
-import { inputFromTrace, type PureActorState, seedFrom, withSender } from '@synod/statechart/internal';
+import {
+  inputFromTrace,
+  type PureActorState,
+  type PureStepResult,
+  seedFrom,
+  withSender,
+} from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import type { CheckPayloads } from '../payloads/create.ts';
+import { ChartIndex } from '../targets/chart-index.ts';
 import { memoizeWeak } from '../values/memoize.ts';
 import { MachineModel, type ModelInput } from '../world/model.ts';
 import type { LazySubjectState } from '../world/world.ts';
@@ -23,6 +30,8 @@ export const activeActorsOf = memoizeWeak(({ open, status }: LazySubjectState): 
     ({ started, snapshot }) => status === 'active' && started && snapshot.status === 'active',
   ),
 );
+
+const indexOf = memoizeWeak((machine: AnyStateMachine) => new ChartIndex(chartOf(machine)));
 
 /** One root machine of an app, with its place in the deployment. */
 export class AppMember extends MachineModel<MemberInput> {
@@ -55,6 +64,14 @@ export class AppMember extends MachineModel<MemberInput> {
     this.payloads = payloads;
     this.callers = actor ? undefined : payloads.callers;
     this.outside = outside;
+  }
+
+  /** Whether the event of a step has itself taken a transition with a target or an action. */
+  hasTaken({ transitions }: PureStepResult): boolean {
+    const first = transitions
+      .flatMap(({ transition }) => indexOf(this.machine).transitions.get(transition)?.transition ?? [])
+      .find(({ kind, targets, actions }) => kind === 'always' || targets.length + actions.length > 0);
+    return first?.kind === 'event';
   }
 
   /** Copies an action for the machine, with the fields that the runtime adds. */

@@ -6,6 +6,9 @@ import { eventDescriptorsOf } from '../world/unhandled.ts';
 /** XState 4's own events. Migrated machines may still have handlers for them. */
 const V4_EVENT = /^(done\.(invoke|state)|error\.platform)\b/;
 
+/** The events that tell an entity of a rejected message. */
+export const REJECTION_EVENTS = ['entity.undelivered', 'entity.notTaken'];
+
 const levelOf = (path: string) => (path === '' ? 'root' : 'child');
 
 /** Decides which event types come from outside to one root machine, and which to its descendants. */
@@ -27,7 +30,7 @@ export class OutsideEvents {
     this.#listed = listed;
     this.#ofCallbacks = { root: callbackEventTypesOf(root), child: children.flatMap(callbackEventTypesOf) };
     this.#throughRoot = new Set(eventDescriptorsOf(root));
-    this.#internal = { root: new Set(['entity.undelivered', ...own.self, ...remote]), child: new Set(own.down) };
+    this.#internal = { root: new Set([...REJECTION_EVENTS, ...own.self, ...remote]), child: new Set(own.down) };
     for (const child of children) {
       const { self, up, down } = sentEventTypesOf(child);
       const handled = eventDescriptorsOf(child);

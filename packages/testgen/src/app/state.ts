@@ -35,6 +35,8 @@ export interface MessageInFlight {
   readonly event: EventObject;
   /** Set if the message creates a missing entity. */
   readonly create?: { readonly input: unknown };
+  /** Whether the receiving entity may ignore it. */
+  readonly isOptional?: true;
   /** Whether its sender or receiver has crashed, so that losing it does not count as a drop. */
   readonly isAtRisk?: boolean;
 }
