@@ -50,7 +50,7 @@ it.each([
   'an action needs the permission of the app (%j) and a page that may act (%s)',
   async (access, operator, text, callers) => {
     const resume = vi.fn((_query: unknown, _by: string) => []);
-    const readers = new Map([['order', { resume }]]);
+    const readers = new Map([['order', { resume, resend: resume, drop: resume }]]);
     const trace$ = { subscribe: () => ({ unsubscribe() {} }), [Symbol.for('synod.entityReaders')]: readers };
     const publisher = new EntityPublisher(trace$, access);
     const send = (sent: string): void => void publisher.answer(sent, (line) => queries.receive(socket, line));
@@ -62,5 +62,8 @@ it.each([
     );
     expect(JSON.stringify(reply)).toContain(text);
     expect(resume.mock.calls.map(([, by]) => by)).toEqual(callers);
+    for (const kind of ['resend', 'drop'] as const)
+      await new Promise((resolve) => queries.ask({ ...frame, query: { kind, key: 'k' } }, resolve, operator));
+    expect(resume).toHaveBeenCalledTimes(3 * callers.length);
   },
 );

@@ -2,7 +2,7 @@
 
 import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { type Entities, type EntitiesOptions, entities } from '@synod/entities';
+import { type Entities, type EntitiesOptions, entities, sendToEntity } from '@synod/entities';
 import { postgresStore } from '@synod/entities/postgres';
 import { createLmdbStorage, createSystem, createVirtualClock, type SystemOptions } from '@synod/runtime';
 import { startCommand, synod, synodJson, WITHIN } from '@synod/test-support/command/synod';
@@ -149,6 +149,37 @@ it('refuses a missing directory and a replica', async () => {
   expect(await run('resume order 1')).toMatchObject(refusal(1, 'replicated store; call resume() in the app'));
 });
 
+/** Keeps two messages, and returns the app. Their receiver is created afterwards. */
+async function keepMessages(options: Partial<SystemOptions>, kind: object = {}) {
+  const app = await startApp(options, kind);
+  const send = sendToEntity('order', ODD_ID, { type: 'HOLD', password: 'hunter2', plate: 'XY-1', total: 5n });
+  const machine = createMachine({ entry: [send, send] as never });
+  const tills = await entities({ system: app.system, name: 'till', machine, ...kind });
+  await tills.get('1').getOrCreate();
+  await expect.poll(async () => (await tills.get('1').getSnapshot())?.waiting.unsent, WITHIN).toBe(0);
+  await app.orders.get(ODD_ID).getOrCreate('UK');
+  return app;
+}
+
+it('lists, resends and drops kept messages', async () => {
+  const directory = newPath();
+  const { run, json } = commandsFor('--data', directory);
+  await (await keepMessages(onDisk(directory))).system.shutdown();
+  expect((await run('list')).out).toContain('0 parked), 2 kept messages');
+  const { out } = await run('kept till --redact plate');
+  expect(out).toMatch(/^KEY .*\n(.* ENTITY_NOT_FOUND .*HOLD.*\n){2}$/);
+  for (const hidden of ['hunter2', 'XY-1', '\x1b']) expect(out).not.toContain(hidden);
+  const [one, other] = out.match(/^\w{8}-\w+/gm) ?? [];
+  expect(await json('kept till --limit 1')).toMatchObject({ key: one, id: ODD_ID, event: { password: '(secret)' } });
+  expect(await json(`drop till ${one}`)).toEqual({ kind: 'till', dropped: one });
+  expect(await run(`resend till ${one} ${other}`)).toMatchObject({
+    out: `resent ${other}\n`,
+    ...refusal(1, 'no message'),
+  });
+  const { orders } = await keepMessages(onDisk(directory));
+  await orders.get(ODD_ID).waitFor(({ value }) => value === 'held');
+});
+
 it.skipIf(lacksPostgres)('repairs entities beside a lone host on PostgreSQL', { tags: 'exhaustive' }, async () => {
   const [{ url }, directory] = await Promise.all([startPostgres(), stoppedShop()]);
   const [pool, { run, json }] = [postgresPool(url), commandsFor('--postgres', url)];
@@ -181,6 +212,11 @@ it.skipIf(lacksPostgres)('repairs entities beside a lone host on PostgreSQL', { 
   await order.waitFor(({ status }) => status === 'done');
   const history = ['created', 'event', 'migrated', 'event', 'result'].map((kind) => ({ kind }));
   expect([await json('show order 1'), bank.charges]).toMatchObject([{ history }, 3]);
+
+  const { orders } = await keepMessages({}, { store: postgresStore(pool, { schema: 'tills' }) });
+  const [key] = (await run('kept till --schema tills')).out.match(/^\w{8}-\w+/gm) ?? [];
+  expect(await run(`resend till ${key} --schema tills`)).toMatchObject({ code: 0 });
+  await orders.get(ODD_ID).waitFor(({ value }) => value === 'held');
 });
 
 it('opens a directory that was made without a cluster, and fails an export into a closed pipe', async () => {

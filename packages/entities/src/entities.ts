@@ -109,7 +109,8 @@ async function startInstance(
     pending: calls.size,
     ownership: withoutClients(ownership.table$.value),
   });
-  cleanUps.push(exposeEntitiesToInspector(settings, opened, { status, peers, get: (id) => api.get(id) }));
+  const keptMessages = keptMessagesOf(kind, { server, ownership, isClosed: () => closing !== undefined });
+  cleanUps.push(exposeEntitiesToInspector(settings, kind, { status, peers, keptMessages, get: (id) => api.get(id) }));
   cleanUps.push(await listen().catch(abort));
   peers.set(name, {
     table,
@@ -141,7 +142,7 @@ async function startInstance(
       return new EntityHandle(settings, calls, table, id) as unknown as Entity;
     },
     ...catalogOf(settings, { table, opened, ownership, calls }),
-    keptMessages: keptMessagesOf(kind, { server, ownership, isClosed: () => closing !== undefined }),
+    keptMessages,
     emitted$: emitted$.asObservable(),
     status,
     close: () => leave(),

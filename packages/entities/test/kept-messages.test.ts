@@ -1,15 +1,26 @@
 /** @module-tag slow */
-import { describe, expect, it } from 'vitest';
+import { PassThrough, Readable } from 'node:stream';
+import { createSystem } from '@synod/runtime';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { type AnyEventObject, assign, createMachine } from 'xstate';
-import { type Entities, type EntitiesOptions, type KeptMessage, sendToEntity } from '../src/index.ts';
+import {
+  type Entities,
+  type EntitiesOptions,
+  type EntityTable,
+  entities,
+  exportEntities,
+  importEntities,
+  type KeptMessage,
+  sendToEntity,
+} from '../src/index.ts';
+import { KEEP_MS, keptRowOf, MAX_KEPT } from '../src/row/kept.ts';
+import { packArgument, packBytes } from '../src/values.ts';
 import { range, TestInstances } from './instances.ts';
 import { CustomStore } from './upgrade/custom-store.ts';
 
 const account = createMachine({
   id: 'account',
   context: { balance: 0, isOpen: false },
-  initial: 'active',
-  states: { active: { on: { END: 'ended' } }, ended: { type: 'final' } },
   on: {
     OPEN: { actions: assign({ isOpen: true }) },
     CREDIT: {
@@ -51,7 +62,7 @@ function payerOf(handled: readonly string[]) {
   });
 }
 
-type Options = Pick<EntitiesOptions, 'store' | 'peers' | 'host' | 'leaseMs'>;
+type Options = Pick<EntitiesOptions, 'store' | 'peers' | 'host' | 'leaseMs' | 'redact'>;
 
 async function listed({ keptMessages }: Pick<Entities, 'keptMessages'>): Promise<KeptMessage[]> {
   const messages: KeptMessage[] = [];
@@ -60,8 +71,8 @@ async function listed({ keptMessages }: Pick<Entities, 'keptMessages'>): Promise
 }
 
 async function openBank(world: TestInstances, node: string, handled: readonly string[] = [], options: Options = {}) {
-  const accounts = await world.open(node, account, options);
-  const payers = await world.open(node, payerOf(handled), options);
+  const accounts = await world.open(node, account, { shards: 2, ...options });
+  const payers = await world.open(node, payerOf(handled), { shards: 2, ...options });
   const kept = () => world.settle(listed(payers));
   return {
     world,
@@ -74,12 +85,12 @@ async function openBank(world: TestInstances, node: string, handled: readonly st
     unlock: () => world.settle(accounts.get('a').send({ type: 'OPEN' })),
     async pay(event: AnyEventObject = { type: 'PAY' }, count = 1) {
       await world.settle(Promise.all(range(count).map(() => payers.get('p').send(event))));
-      await pass(world, 1_000);
+      await world.clock.advance(1_000);
     },
   };
 }
 
-const pass = (world: TestInstances, ms: number) => world.settle(world.sleep(ms));
+const tableOf = (world: TestInstances) => world.tables.get('payer') as EntityTable;
 
 async function newBank(handled: readonly string[] = [], options: Options = {}, world = new TestInstances()) {
   const bank = await openBank(world, 'n1', handled, options);
@@ -104,7 +115,7 @@ describe('keptMessages', () => {
     expect(await kept()).toEqual(Array(2).fill({ ...message, key: expect.any(String), keptAt: expect.any(Number) }));
     const [first = '', second = ''] = await keys();
     await world.settle(Promise.all([drop(first), resend(second)]));
-    await pass(world, 3_000);
+    await world.clock.advance(3_000);
     expect(await kept()).toMatchObject([message]);
     const [again = ''] = await keys();
     for (const key of [first, second, '', '\0', first.replace(/\w/g, '0'), undefined as never])
@@ -112,9 +123,195 @@ describe('keptMessages', () => {
     await bank.unlock();
     const results = await world.settle(Promise.allSettled([resend(again), bank.payers.keptMessages.resend(again)]));
     expect(results.filter(({ status }) => status === 'rejected')).toMatchObject([{ reason: NOT_FOUND }]);
-    await pass(world, 3_000);
+    await world.clock.advance(3_000);
     expect([await bank.balance(), await kept()]).toEqual([5, []]);
     await world.settle(payers.close());
     await expect(drop(again)).rejects.toMatchObject({ code: 'SYSTEM_STOPPED' });
+  });
+
+  it('announces many resends once, and leaves the entities of the hosts in memory', async () => {
+    const { world, pay, unlock, balance, payers } = await newBank();
+    await pay(undefined, 40);
+    await unlock();
+    const client = await openBank(world, 'n2', [], { host: false });
+    const updates = vi.spyOn(tableOf(world), 'updateOwnership');
+    for (const key of await client.keys()) await world.settle(client.payers.keptMessages.resend(key));
+    await world.clock.advance(3_000);
+    expect(await balance()).toBe(200);
+    expect(updates.mock.calls.filter(([{ member, evict }]) => member.isLeaving && !evict.length)).toHaveLength(1);
+    const loads = vi.spyOn(tableOf(world), 'load');
+    await world.settle(payers.get('p').send({ type: 'NOTIFY' }));
+    expect(loads).not.toHaveBeenCalled();
+  });
+
+  it('names the epoch of its read in the write', async () => {
+    const { world, pay, keys, payers } = await newBank();
+    await pay();
+    const { load } = tableOf(world);
+    tableOf(world).load = (ids, _, check) => load(ids).finally(() => check?.found({ tokens: [], epoch: 'second' }));
+    const commit = vi.spyOn(tableOf(world), 'commit');
+    await world.settle(payers.keptMessages.drop(String(await keys())));
+    expect(commit.mock.calls).toMatchObject([[[{ epoch: 'second' }]]]);
+  });
+
+  it('shows the inspector no secrets, and payloads only with the permission for history', async () => {
+    const { world, pay } = await newBank([], { redact: ['plate'] });
+    await pay({ type: 'PAY', message: { ...CREDIT, plate: 'XY-private', note: 'car XY-private', token: 'private' } });
+    const reader = Reflect.get(world.nodes.system('n1').trace$, Symbol.for('synod.entityReaders')).get('payer');
+    const list = (query = {}) => world.settle<{ key: string; event: string }[]>(reader.kept(query));
+    const [shown] = await list({ permitsHistory: true });
+    expect(shown?.event).toContain('amount');
+    expect(shown?.event).not.toContain('private');
+    expect(await list()).toMatchObject([{ event: 'CREDIT', to: 'account/a' }]);
+    await world.settle(reader.drop({ kind: 'drop', key: shown?.key }));
+    expect([await list(), world.logs.at(-1)?.code]).toEqual([[], 'ENTITY_OPERATED']);
+  });
+
+  it('follows a reload, and survives an export', async () => {
+    const start = async (node: string) => {
+      const system = await createSystem({ node, reuse: `kept-${node}`, log: false });
+      onTestFinished(() => system.shutdown());
+      return system;
+    };
+    const [source, target] = [await start('source'), await start('target')];
+    const options = { name: 'payer', machine: payerOf([]), shards: 2 };
+    await entities({ system: source, name: 'account', machine: account, shards: 2 });
+    const payers = await entities({ system: source, ...options });
+    await payers.get('p').create();
+    await payers.get('p').send({ type: 'PAY' });
+    await expect.poll(() => listed(payers)).toHaveLength(1);
+    const to = new PassThrough();
+    const [chunks] = await Promise.all([to.toArray(), exportEntities({ system: source, to })]);
+    expect(await importEntities({ system: target, from: Readable.from(chunks) })).toMatchObject({ entities: 1 });
+    const receiver = (await entities({ system: target, name: 'account', machine: account })).get('a');
+    const imported = await entities({ system: target, ...options });
+    await entities({ system: target, ...options });
+    expect(await listed(imported)).toEqual(await listed(payers));
+    await receiver.create();
+    await receiver.send({ type: 'OPEN' });
+    for await (const { key } of imported.keptMessages.list()) await imported.keptMessages.resend(key);
+    await receiver.waitFor(({ context }) => context.balance === 5);
+  });
+});
+
+describe('a rejected message', () => {
+  const [NOT_TAKEN, MISSING] = ['EVENT_NOT_TAKEN', 'ENTITY_NOT_FOUND'];
+
+  it.each<[string, string[], object, string[], string[]]>([
+    ['a guard refuses it', BOTH, {}, [`entity.notTaken ${NOT_TAKEN}`], []],
+    ['its event is unknown', BOTH, { message: { type: 'ODD' } }, [`entity.notTaken ${NOT_TAKEN}`], []],
+    ['its receiver throws', BOTH, { message: { type: 'THROW' } }, ['entity.undelivered EVENT_REFUSED'], []],
+    ['its sender lacks entity.notTaken', ['entity.undelivered'], {}, [], [NOT_TAKEN]],
+    ['its sender lacks entity.undelivered', ['entity.notTaken'], { to: 'b' }, [], [MISSING]],
+    ['a guard refuses the report', BOTH, { message: { ...CREDIT, isIgnored: true } }, [], [NOT_TAKEN]],
+    ['only a wildcard matches entity.notTaken', ['*'], {}, [], [NOT_TAKEN]],
+    ['a wildcard matches entity.undelivered', ['*'], { to: 'b' }, [`entity.undelivered ${MISSING}`], []],
+    ['it is optional and ignored', BOTH, { type: 'NOTIFY' }, [], []],
+    ['it is optional and reported', BOTH, { type: 'NOTIFY', to: 'b' }, [`entity.undelivered ${MISSING}`], []],
+    ['it is optional and unhandled', [], { type: 'NOTIFY', to: 'b' }, [], []],
+    ['its sender has finished', BOTH, { type: 'LAST' }, [], [NOT_TAKEN]],
+  ])('has one fate if %s', async (_, handled, event, reported, codes) => {
+    const { world, payers, pay, reports, kept } = await newBank(handled);
+    await pay({ type: 'PAY', ...event });
+    expect([await reports(), (await kept()).map(({ code }) => code)]).toEqual([reported, codes]);
+    expect(world.logs.filter(({ code }) => code === 'ENTITY_MESSAGE_KEPT')).toHaveLength(codes.length);
+    expect(await world.settle(payers.get('p').getSnapshot())).toMatchObject({ waiting: { unsent: 0 } });
+  });
+
+  it('outlives its sender, is not reported to a new one, and is no entity', async () => {
+    const { world, accounts, payers, pay, reports, kept } = await newBank(BOTH, { store: undefined });
+    await world.settle(accounts.close());
+    await pay();
+    await world.settle(Promise.all([payers.get('p').delete(), payers.get('p').create()]));
+    await world.open('n1', account, { store: undefined });
+    await world.clock.advance(6_000);
+    expect(await reports()).toEqual([]);
+    await world.settle(payers.get('p').delete());
+    await world.clock.advance(2 * 86_400_000);
+    expect(await kept()).toMatchObject([{ from: 'p' }]);
+    expect(await world.ids(payers.list())).toEqual([]);
+    expect(await world.settle(payers.count())).toMatchObject({ total: 0 });
+    expect(await world.settle(payers.migrateAll())).toMatchObject({ checked: 0 });
+    expect(payers.status().active).toBe(0);
+  });
+
+  it('expires by its age, and by the number of newer ones of its type', async () => {
+    const world = new TestInstances();
+    await world.clock.advance(KEEP_MS);
+    const { payers } = await newBank([], { leaseMs: 100_000 }, world);
+    const token = payers.status().ownership.shards[0]?.token as number;
+    const writeOf = (type: string, at: number) => {
+      const message = { key: `m${at}`, name: 'account', id: 'a', event: packArgument('account', 'event', { type }) };
+      const { id, content } = keptRowOf({ from: 'p', message, code: NOT_TAKEN, at });
+      return {
+        id,
+        shard: 0,
+        token,
+        revision: 1,
+        status: null,
+        states: [],
+        wakeAt: content.expiresAt,
+        data: packBytes(content),
+      };
+    };
+    const flood = range(MAX_KEPT + 1).map((at) => writeOf('PING', KEEP_MS - 20_000 + at));
+    const writes = [writeOf('CREDIT', 1), writeOf('CREDIT', 600_000), ...flood];
+    await tableOf(world).commit(writes);
+    await world.clock.advance(65_000);
+    const ids = writes.slice(0, 4).map(({ id }) => id);
+    expect((await tableOf(world).load(ids)).map(({ id }) => id)).toEqual([ids[1], ids[3]]);
+    expect(world.logs.map(({ code }) => code)).toContain('ENTITY_MESSAGE_EXPIRED');
+  });
+});
+
+describe.each([
+  ['lost', false],
+  ['late', false],
+  ['refused', true],
+  ['lost', true],
+] as const)('if any one commit is %s (crash: %s)', (fault, isCrash) => {
+  type Bank = Awaited<ReturnType<typeof newBank>>;
+
+  /** Yields the bank after each run. The host that follows a crash takes all reports. */
+  async function* runs(handled: string[], begin: (bank: Bank) => Promise<unknown>) {
+    for (let nth = 0; ; nth++) {
+      const bank = await newBank(handled, { leaseMs: 3_000 });
+      const { world } = bank;
+      let commits = 0;
+      await begin(bank);
+      world.storeFault = (_, method) => {
+        if (method !== 'commit' || commits++ !== nth) return undefined;
+        if (isCrash) queueMicrotask(() => void world.kill('n1'));
+        return fault;
+      };
+      await world.clock.advance(1_500);
+      if (commits <= nth) return expect(nth).toBeGreaterThan(1);
+      const next = isCrash ? await openBank(world, 'n2', BOTH) : bank;
+      await world.clock.advance(6_000);
+      yield next;
+    }
+  }
+
+  it.each([[[]], [BOTH]])('a message is either reported or kept (%j)', async (handled) => {
+    const begin = async ({ world, payers }: Bank) => {
+      let isStored = false;
+      void payers
+        .get('p')
+        .send({ type: 'PAY' })
+        .then(() => (isStored = true));
+      while (!isStored) await world.clock.advance(1);
+    };
+    for await (const { reports, kept } of runs(handled, begin))
+      expect([await reports(), await kept()].flat()).toHaveLength(1);
+  });
+
+  it.each([true, false])('a resent message takes effect once, or is kept once (open: %s)', async (isOpen) => {
+    const begin = async ({ pay, unlock, keys, payers }: Bank) => {
+      await pay();
+      if (isOpen) await unlock();
+      payers.keptMessages.resend(String(await keys())).catch(() => {});
+    };
+    for await (const { balance, reports, kept } of runs([], begin))
+      expect([Number(await balance()) + 5 * (await kept()).length, await reports()]).toEqual([5, []]);
   });
 });

@@ -1,8 +1,9 @@
-import { useEffect } from 'preact/hooks';
+import { useEffect, useState } from 'preact/hooks';
 import { countOf, formatCount } from '../../../src/pure/dashboard/words.ts';
 import { nodesByEntityType, useEntityQuery } from '../../state/entities.ts';
 import { changeEntitySelection, shownEntityType } from '../../state/entity-selection.ts';
 import { chosenViews } from '../../state/panes.ts';
+import { KeptMessagesDialog } from './kept-messages.tsx';
 import type { EntitiesProps } from './selection.ts';
 import { ShardOwners } from './shard-owners.tsx';
 import { entitySummaries } from './summaries.ts';
@@ -10,7 +11,8 @@ import { entitySummaries } from './summaries.ts';
 /** The dashboard's part of the top bar. */
 export function DashboardBar() {
   const name = shownEntityType.value;
-  const { overview, error } = entitySummaries.value.get(name) ?? {};
+  const { overview, counts, error } = entitySummaries.value.get(name) ?? {};
+  const [showsKept, setShowsKept] = useState(false);
   return (
     <>
       <nav class="entity-types" aria-label="Entity types">
@@ -19,6 +21,12 @@ export function DashboardBar() {
         ))}
       </nav>
       {overview && !error && <InstanceCount {...overview} />}
+      {!!counts?.result?.kept && (
+        <button type="button" class="bad" onClick={() => setShowsKept(true)}>
+          {countOf(counts.result.kept, 'kept message')}
+        </button>
+      )}
+      {showsKept && overview && <KeptMessagesDialog {...{ name, overview }} onClose={() => setShowsKept(false)} />}
       <span class="space" />
       <button type="button" popovertarget="instances" disabled={!overview}>
         Instances
@@ -44,7 +52,7 @@ function TypeButton({ name }: { name: string }) {
   useEffect(() => {
     entitySummaries.value = new Map(entitySummaries.peek()).set(name, { overview, counts, error });
   }, [overview, counts, error]);
-  const { total, parked = 0 } = counts?.result ?? {};
+  const { total, parked = 0, kept = 0 } = counts?.result ?? {};
   return (
     <button
       type="button"
@@ -53,6 +61,7 @@ function TypeButton({ name }: { name: string }) {
     >
       {name} {total !== undefined && formatCount(total)}
       {parked > 0 && name !== shownEntityType.value && <span class="bad"> · {formatCount(parked)} parked</span>}
+      {kept > 0 && name !== shownEntityType.value && <span class="bad"> · {formatCount(kept)} kept</span>}
     </button>
   );
 }

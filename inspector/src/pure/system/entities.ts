@@ -19,6 +19,8 @@ export const PERMISSION_OF_QUERY: Readonly<Record<string, EntityPermission>> = {
   record: 'history',
   test: 'history',
   resume: 'actions',
+  resend: 'actions',
+  drop: 'actions',
 };
 
 export const permissionAdvice = (permission: EntityPermission): string =>
@@ -33,6 +35,8 @@ const query = v.variant('kind', [
   ...ONE_ENTITY_QUERIES,
   ...SCAN_QUERIES,
   v.strictObject({ kind: v.literal('resume'), ids: v.pipe(v.array(text), v.maxLength(100)) }),
+  v.strictObject({ kind: v.literal('kept') }),
+  v.strictObject({ kind: v.picklist(['resend', 'drop']), key: text }),
   v.strictObject({
     kind: v.literal('list'),
     state: v.optional(v.pipe(text, v.excludes('\0'))),
@@ -70,6 +74,10 @@ export const ENTITY_ANSWER_SCHEMAS = {
   ...SCAN_ANSWERS,
   /** The entities that could not be resumed. */
   resume: v.array(v.object({ id: text, error: v.string() })),
+  /** The oldest kept messages. Without the permission `history`, `event` is only the type. */
+  kept: v.array(v.object({ key: text, from: text, to: v.string(), event: text, code: text, ageMs: v.number() })),
+  resend: v.null(),
+  drop: v.null(),
   list: v.array(v.object({ id: text, status, states: v.array(v.string()), shard: count })),
 };
 export type EntityAnswer<Kind extends EntityQuery['kind']> = v.InferOutput<(typeof ENTITY_ANSWER_SCHEMAS)[Kind]>;

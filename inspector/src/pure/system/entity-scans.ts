@@ -43,6 +43,8 @@ const counts = v.object({
   states: v.array(v.object({ path: v.string(), count, parked: count, done: count, since: time })),
   /** The largest groups of parked entities. With `isVaried`, their errors differ in ids or numbers. */
   causes: v.array(v.object({ key: text, error, count, isVaried: v.boolean(), firstAt: time })),
+  /** The number of kept messages. Publishers up to 0.4.0 omit it. */
+  kept: v.optional(count),
   limitation: error,
 });
 export type EntityCounts = v.InferOutput<typeof counts>;

@@ -5,7 +5,7 @@ import { parseDuration } from '../keys/options.ts';
 const EXIT_HELP = `
 Exit status:
   0  success
-  1  the store refused or failed, or some entities could not be changed
+  1  the store refused or failed, or some entities or messages could not be changed
   2  invalid input: flags, arguments, a module or a file
   3  incomplete: stopped by Ctrl-C, entities left to the app, or an unknown outcome`;
 
@@ -59,6 +59,8 @@ const withFilters = (command: Command): Command =>
     .option('--entered-before <time>', 'in its state since before this time', parseMoment);
 
 const KIND = 'the option name of entities(), such as order';
+const LIMIT = ['--limit <count>', 'list at most this many (default: 100 at a terminal, otherwise all)', count] as const;
+const REDACT = ['--redact <name>', 'also hide the fields with this name; may be repeated', collectRepeated] as const;
 const BY = ['--by <name>', 'the caller that the history records (default: your user name)'] as const;
 
 /** Adds `synod entities` and its subcommands. */
@@ -73,7 +75,7 @@ export function addEntitiesCommand(program: Command): void {
     'order --state review --entered-before 7d --where country=UK',
   ])
     .argument('[kind]', KIND)
-    .option('--limit <count>', 'list at most this many (default: 100 at a terminal, otherwise all)', count);
+    .option(...LIMIT);
   withFilters(list)
     .addOption(new Option('--status <status>', 'with this status').choices(['active', 'done', 'parked']))
     .action(async (kind, flags) => (await import('../entities/list.ts')).runList(kind, flags));
@@ -82,7 +84,7 @@ export function addEntitiesCommand(program: Command): void {
     .argument('<kind>', KIND)
     .argument('<id>', 'the id of the entity')
     .option('--last <count>', 'number of history records', count, 20)
-    .option('--redact <name>', 'also hide the fields with this name; may be repeated', collectRepeated)
+    .option(...REDACT)
     .action(async (kind, id, flags) => (await import('../entities/show.ts')).runShow(kind, id, flags));
 
   const resume = addCommand(entities, 'resume', 'let parked entities run again', [
@@ -103,7 +105,25 @@ export function addEntitiesCommand(program: Command): void {
     .argument('<module>', 'FILE#EXPORT with the options of entities(): { name, machine, version, migrate, ... }')
     .option(...BY)
     .action(async (module, flags) => (await import('../entities/repair.ts')).runMigrate(module, flags));
+  addKeptCommands(entities);
   addTransferCommands(entities);
+}
+
+function addKeptCommands(entities: Command): void {
+  addCommand(entities, 'kept', 'list the rejected messages that their senders have not handled', ['order'])
+    .argument('<kind>', 'the kind of the senders')
+    .option(...LIMIT)
+    .option(...REDACT)
+    .action(async (kind, flags) => (await import('../entities/kept.ts')).runKept(kind, flags));
+
+  const about = { resend: 'send kept messages again', drop: 'delete kept messages without telling their senders' };
+  for (const call of ['resend', 'drop'] as const)
+    addCommand(entities, call, about[call], ['order 5d41402a-bc4b2a76b9719d911017c592'])
+      .argument('<kind>', 'the kind of the senders')
+      .argument('<keys...>', 'keys from "synod entities kept"')
+      .action(async (kind, keys, flags) =>
+        (await import('../entities/kept.ts')).runKeptChange(call, kind, keys, flags),
+      );
 }
 
 function addTransferCommands(entities: Command): void {

@@ -1,6 +1,7 @@
 import type { EntityListQuery, ListedEntity } from '@synod/entities';
 import {
   countStored,
+  keptKeysOf,
   listStored,
   openKind,
   type StoreAccess,
@@ -10,10 +11,10 @@ import {
 } from '@synod/entities/internal/operator';
 import { redactValue, SecretNames, truncateText } from '@synod/protocol/internal';
 import { usageError } from '@synod/terminal/options';
-import { formatCount, Output } from '@synod/terminal/output';
+import { countWithNoun, formatCount, Output } from '@synod/terminal/output';
 import { writeOut } from '@synod/terminal/stdout';
 import { type StoreFlags, withStore } from './store.ts';
-import { entitiesText, fieldsText, printWarning, tableText, timeText } from './text.ts';
+import { entitiesText, fieldsText, printWarning, TERMINAL_LIMIT, tableText, timeText } from './text.ts';
 
 export interface FilterFlags extends StoreFlags, Omit<EntityListQuery, 'version' | 'after'> {
   readonly machineVersion?: number;
@@ -21,7 +22,6 @@ export interface FilterFlags extends StoreFlags, Omit<EntityListQuery, 'version'
 
 type ListFlags = FilterFlags & { readonly limit?: number };
 
-const TERMINAL_LIMIT = 100;
 const HEADINGS = ['ID', 'STATUS', 'STATE', 'UPDATED', 'VERSION', 'FIELDS', 'ERROR'];
 
 export function queryOf(flags: FilterFlags): EntityListQuery {
@@ -88,8 +88,10 @@ async function countKinds(access: StoreAccess, flags: ListFlags, output: Output)
         path,
         formatCount(count).padStart(width),
       ]);
-      const text = `${name}: ${entitiesText(counts.total)} (${statuses.join(', ')})\n${tableText(states)}`;
-      output.result(text.trimEnd(), { kind: name, ...counts });
+      const keptMessages = (await keptKeysOf(kind)).length;
+      const kept = keptMessages > 0 ? `, ${countWithNoun(keptMessages, 'kept message')}` : '';
+      const text = `${name}: ${entitiesText(counts.total)} (${statuses.join(', ')})${kept}\n${tableText(states)}`;
+      output.result(text.trimEnd(), { kind: name, ...counts, keptMessages });
     });
 }
 

@@ -2,6 +2,9 @@ import { escapeLine, formatCompact, withoutCredentials } from '@synod/protocol/i
 import { formatCount, formatTable, paint } from '@synod/terminal/output';
 import { writeErr } from '@synod/terminal/stdout';
 
+/** The default length of a list at a terminal. */
+export const TERMINAL_LIMIT = 100;
+
 export const entitiesText = (count: number): string => `${formatCount(count)} ${count === 1 ? 'entity' : 'entities'}`;
 
 export const timeText = (time: number | undefined): string =>

@@ -2,12 +2,15 @@ import { chartOf } from '@synod/protocol';
 import { describeError } from '@synod/protocol/internal';
 import { entityBusyError } from '../errors.ts';
 import { idOfRow, rowIdOf, shardOfRow } from '../ids.ts';
+import { keptKeysOf } from '../operator/kept-messages.ts';
+import type { EditedKind } from '../operator/row-editor.ts';
 import { stateIfReadable } from '../row/state.ts';
 import type { EntitySettings } from '../settings.ts';
-import type { EntityTable, SummaryQuery } from '../store.ts';
+import type { SummaryQuery } from '../store.ts';
 import type { Entities, Entity } from '../types.ts';
 import { countEntities, type DashboardFilter, type DashboardSearch, findParked, searchEntities } from './dashboard.ts';
 import { type InspectedEntities, shownBeside, shownValue } from './inspected.ts';
+import { keptReader } from './kept.ts';
 import { oneEntityReader } from './one-entity.ts';
 import { PacedScans } from './paced-scans.ts';
 import { type Counts, contradictsCounts, type SeenRow } from './stale-counts.ts';
@@ -26,12 +29,13 @@ const ACTION_TIMEOUT_MS = 4_000;
 
 const COUNTS = { kind: 'counts' };
 
-type Instance = Pick<Entities, 'status' | 'get'> & Pick<InspectedEntities, 'peers'>;
+type Instance = Pick<Entities, 'status' | 'get' | 'keptMessages'> & Pick<InspectedEntities, 'peers'>;
 
 /** Lets `publishTrace` reach the entities. Reads wake none of them. Returns a function that removes this access. */
-export function exposeEntitiesToInspector(settings: EntitySettings, table: EntityTable, instance: Instance) {
+export function exposeEntitiesToInspector(settings: EntitySettings, kind: EditedKind, instance: Instance) {
   const { system, name, machine, shards } = settings;
   const { status, get, peers } = instance;
+  const table = kind.opened;
   let reads = 0;
   const limited = <T>(read: () => Promise<T>): Promise<T> => {
     if (reads >= MAX_READS) throw entityBusyError(`${MAX_READS} reads by the inspector`);
@@ -50,7 +54,12 @@ export function exposeEntitiesToInspector(settings: EntitySettings, table: Entit
   const checkCounts = (rows: readonly SeenRow[], search?: DashboardSearch) => {
     if (counts && contradictsCounts(counts, rows, search)) scans.outdate(JSON.stringify(COUNTS));
   };
+  const kept = keptReader(inspected, kind, instance.keptMessages);
+  const changeKept: typeof kept.change = (query, by) => kept.change(query, by).finally(() => scans.outdate());
   const reader = {
+    kept: kept.list,
+    resend: changeKept,
+    drop: changeKept,
     hide: (value: unknown, quoted: unknown) => shownBeside(settings, value, quoted),
     load: () => ({ active: status().active }),
     overview() {
@@ -69,7 +78,10 @@ export function exposeEntitiesToInspector(settings: EntitySettings, table: Entit
     ...oneEntityReader(inspected, (row) => checkCounts([row])),
     async counts() {
       const estimate = counts ? undefined : estimates.read('states', async () => table.estimate?.());
-      const answer = await scan(COUNTS, async () => (counts = await countEntities(inspected)));
+      const answer = await scan(COUNTS, async () => {
+        counts = await countEntities(inspected);
+        return { ...counts, kept: (await keptKeysOf(kind)).length };
+      });
       return answer.result ? answer : { ...answer, estimate: (await estimate)?.result };
     },
     search: (query: DashboardSearch) =>

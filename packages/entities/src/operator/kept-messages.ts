@@ -1,7 +1,9 @@
 import { SynodError } from '@synod/protocol';
+import { redactValue, SecretNames, unredactedJson } from '@synod/protocol/internal';
 import { internalsOf } from '@synod/runtime/internal/hosting';
 import { LOAD_PAGE } from '../catalog/rows.ts';
 import { entitiesClosedError } from '../errors.ts';
+import { Redactor } from '../history/redact.ts';
 import { KEPT_PREFIX } from '../ids.ts';
 import type { Ownership } from '../ownership.ts';
 import { droppedContent, keptRows, resentContent } from '../row/kept.ts';
@@ -20,23 +22,32 @@ interface Instance {
   isClosed(): boolean;
 }
 
-/** The keys of all kept messages, oldest first. */
-export async function keptKeysOf({ table, opened }: EditedKind): Promise<string[]> {
+/** The keys of the kept messages, oldest first. */
+export async function keptKeysOf({ table, opened }: EditedKind, limit = Infinity): Promise<string[]> {
   const keys: string[] = [];
   for await (const page of keptRows(table, opened.shards))
-    for (const { id } of page) keys.push(id.slice(KEPT_PREFIX.length));
+    for (const { id } of page) if (keys.push(id.slice(KEPT_PREFIX.length)) >= limit) return keys;
   return keys;
 }
 
-/** Yields the messages that are still kept under these keys. */
-export async function* readKept({ access, name, table }: EditedKind, keys: readonly string[]) {
+function redacted(event: unknown, names: readonly string[]): unknown {
+  const { input } = new Redactor(names).entry({ kind: 'created', input: unredactedJson(event) });
+  return redactValue(input, [], SecretNames.of(names)?.mayExempt);
+}
+
+/** Yields the messages that are still kept under these keys. With `secrets`, each event is JSON without those and credentials. */
+export async function* readKept(
+  { access, name, table }: EditedKind,
+  keys: readonly string[],
+  secrets?: readonly string[],
+) {
   const read = async (key: string): Promise<KeptMessage[]> => {
     const content = stateIfReadable(await table.load(KEPT_PREFIX + key));
     const text = `The kept message ${key} of the entities "${name}" cannot be read; upgrade Synod, or drop it.`;
     if (!content) internalsOf(access.system).host.warn('ENTITY_UNREADABLE', text);
     if (!content?.kept) return [];
     const { from, message, code, at } = content.kept;
-    const event = unpackArgument(message.event);
+    const event = secrets ? redacted(unpackArgument(message.event), secrets) : unpackArgument(message.event);
     return [{ key, from, name: message.name, id: message.id, event, code, keptAt: at } as KeptMessage];
   };
   for (let start = 0; start < keys.length; start += LOAD_PAGE)

@@ -1,0 +1,30 @@
+import { formatCompact, truncateText } from '@synod/protocol/internal';
+import { keptKeysOf, readKept } from '../operator/kept-messages.ts';
+import type { EditedKind } from '../operator/row-editor.ts';
+import type { KeptMessages } from '../types.ts';
+import type { InspectedEntities } from './inspected.ts';
+
+const MAX_LISTED = 50;
+const MAX_EVENT_LENGTH = 300;
+
+/** Answers the inspector's queries about kept messages. */
+export function keptReader({ settings, limited }: InspectedEntities, kind: EditedKind, messages: KeptMessages) {
+  async function list(permitsHistory: boolean) {
+    const shown = [];
+    for await (const message of readKept(kind, await keptKeysOf(kind, MAX_LISTED), settings.redact)) {
+      const { key, from, name, id, code, keptAt } = message;
+      const { type, ...payload } = message.event;
+      const event = truncateText(permitsHistory ? `${type} ${formatCompact(payload)}` : String(type), MAX_EVENT_LENGTH);
+      shown.push({ key, from, to: `${name}/${id}`, event, code, ageMs: settings.wallTime() - keptAt });
+    }
+    return shown;
+  }
+  return {
+    list: ({ permitsHistory = false }) => limited(() => list(permitsHistory)),
+    async change({ kind: call, key }: { kind: 'resend' | 'drop'; key: string }, by = 'inspector') {
+      await messages[call](key);
+      settings.warn('ENTITY_OPERATED', `The ${by} ${call}s the kept message ${key} of the entities "${kind.name}".`);
+      return null;
+    },
+  };
+}
