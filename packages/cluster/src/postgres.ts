@@ -13,6 +13,8 @@ import { promisify } from 'node:util';
 import { SynodError } from '@synod/protocol';
 import { describeError } from '@synod/protocol/internal';
 
+export type StandbyMode = 'sync' | 'async';
+
 export interface PostgresServer {
   /** The superuser's URL, with a random password. */
   readonly url: string;
@@ -23,8 +25,12 @@ export interface PostgresServer {
   crash(): Promise<void>;
   /** Stops the server if it runs, then starts it with the same port and data. */
   restart(): Promise<void>;
-  /** Starts a copy with the same settings as this server's synchronous standby. Commits then wait while the standby is down. */
-  startStandby(): Promise<PostgresServer>;
+  /** Starts a copy with the same settings as this server's standby. With `sync`, the default, commits wait while the standby is down. */
+  startStandby(mode?: StandbyMode): Promise<PostgresServer>;
+  /** Disconnects a running standby from its primary for good. */
+  stopReplication(): Promise<void>;
+  /** Runs a statement, and returns its rows as text. */
+  sql(text: string): Promise<string>;
   /** Makes a running standby a primary. It does nothing on a primary. */
   promote(): Promise<void>;
   /** Ends the server, and deletes its data. */
@@ -150,8 +156,13 @@ async function startServer(
     const url = `postgres://postgres:${password}@127.0.0.1:${port}/postgres`;
     const sql = (text: string) => run('psql', '-XAt', '-p', String(port), '-c', text);
     return {
-      ...{ url, port, stop: () => end('SIGINT'), crash: () => end('SIGQUIT'), restart, close },
-      startStandby: async () => makeSynchronous(await startServer(options, password, port), sql),
+      ...{ url, port, stop: () => end('SIGINT'), crash: () => end('SIGQUIT'), restart, close, sql },
+      startStandby: async (mode = 'sync') => attachStandby(await startServer(options, password, port), mode, sql),
+      async stopReplication() {
+        await sql("ALTER SYSTEM SET primary_conninfo = ''");
+        await sql('SELECT pg_reload_conf()');
+        while (await sql('SELECT 1 FROM pg_stat_wal_receiver')) await setTimeout(20);
+      },
       async promote() {
         // The replay of the last changes could cancel a query that waits in `pg_promote`.
         if (existsSync(join(cwd, 'data', 'standby.signal'))) await run('pg_ctl', 'promote', '-D', 'data', '-w');
@@ -163,15 +174,18 @@ async function startServer(
   }
 }
 
-async function makeSynchronous(
+async function attachStandby(
   standby: PostgresServer,
+  mode: StandbyMode,
   onPrimary: (sql: string) => Promise<string>,
 ): Promise<PostgresServer> {
   const deadline = performance.now() + CATCH_UP_MS;
   try {
-    await onPrimary("ALTER SYSTEM SET synchronous_standby_names = '*'");
+    await onPrimary(`ALTER SYSTEM SET synchronous_standby_names = '${mode === 'sync' ? '*' : ''}'`);
     await onPrimary('SELECT pg_reload_conf()');
-    while (!(await onPrimary("SELECT 1 FROM pg_stat_replication WHERE sync_state = 'sync'"))) {
+    while (
+      !(await onPrimary(`SELECT 1 FROM pg_stat_replication WHERE state = 'streaming' AND sync_state = '${mode}'`))
+    ) {
       if (performance.now() > deadline) throw new Error('the standby has not caught up');
       await setTimeout(100);
     }

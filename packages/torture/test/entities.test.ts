@@ -6,6 +6,7 @@ import { emptyDirectory, MAIN, startCommand, startCommandWith } from '@synod/tes
 import { describe, expect, it } from 'vitest';
 import { type AccountEntry, AccountJournal, hashWithEntry } from '../src/entities/journal.ts';
 import { judgeEntities, missingCoverage, type RecordedPayment } from '../src/entities/judge.ts';
+import { entriesOf } from '../src/entities/stored-history.ts';
 
 const entry = (kind: AccountEntry['kind'], id: number, more?: Partial<AccountEntry>): AccountEntry => ({
   ...{ kind, id, attempt: 0, at: 100, version: 2, ...more },
@@ -91,6 +92,28 @@ describe('the judge of tortured entities', () => {
     expect(judgeEntities(history).problems).toEqual([expect.stringContaining(problem)]);
   });
 
+  it('lets a failover lose a whole payment, until that is repeated', () => {
+    const history = { ...correctHistory(), isLossy: true };
+    history.payments[3].attempts.push('ok');
+    expect(judgeEntities(history).problems).toEqual([]);
+    Object.assign(history.payments[3], { isRepeated: true });
+    history.a.entries.splice(4, 2, entry('accepted', 1));
+    expect(judgeEntities(history).problems).toEqual([
+      expect.stringContaining('applied 2 times'),
+      expect.stringContaining('message arrived 1 times, not 0'),
+      expect.stringContaining('repeated with its key, but has no effect'),
+    ]);
+  });
+
+  it('reads a journal from a stored history', () => {
+    const { entries } = correctHistory().a;
+    const records = [0, 2, 2, 3, 4, 6].map((length, sequence) => ({
+      ...{ sequence, length, kind: 'event' as const, hash: 0 },
+      last: entries.slice(0, length).slice(-2),
+    }));
+    expect(entriesOf(records)).toEqual(entries);
+  });
+
   it('names the kinds of work that a history lacks', () => {
     expect(missingCoverage(judgeEntities(correctHistory()).covered, true)).toEqual([]);
     const { covered } = judgeEntities({ ...correctHistory(), payments: [], accounts: [] });
@@ -152,6 +175,13 @@ describe('synod torture entities', () => {
     expect(await refused('torture', 'entities', '--faults', 'db-crash')).toEqual({
       status: 2,
       says: expect.stringMatching(/^USAGE: Unknown fault "db-crash"/),
+    });
+  });
+
+  it('refuses an asynchronous standby without failovers', async () => {
+    expect(await refused('torture', 'entities', '--async-standby')).toEqual({
+      status: 2,
+      says: expect.stringMatching(/^USAGE: --async-standby needs/),
     });
   });
 

@@ -46,6 +46,9 @@ ${listed(ENTITY_FAULTS)}
 adds:
 ${listed(DATABASE_FAULTS)}
 
+With --async-standby, failovers lose acknowledged steps. Money must still be conserved, and
+repeating all payments with their keys must apply each once. At least one failover must lose steps.
+
 Examples:
   synod torture entities --minutes 20
   synod torture entities --store postgres --faults kill,deploy,db-failover`;
@@ -127,6 +130,7 @@ function addEntitiesTorture(torture: Command): void {
         .choices(['replicated', 'postgres'])
         .default('replicated'),
     )
+    .option('--async-standby', 'with --store postgres: fail over to a standby that lags, and so lose commits')
     .option('--minutes <minutes>', 'duration of the phase with faults', parsePositive)
     .option('--seconds <seconds>', 'the same, in seconds; default: 60', parsePositive)
     .option('--faults <list>', 'faults to inject, separated by commas, or all or none', 'all')

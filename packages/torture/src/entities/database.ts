@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { setTimeout } from 'node:timers/promises';
-import { type PostgresServer, startPostgresServer } from '@synod/cluster/postgres';
+import { type PostgresServer, type StandbyMode, startPostgresServer } from '@synod/cluster/postgres';
 import { SynodError } from '@synod/protocol';
 
 /** @throws SynodError `POSTGRES_DRIVER_MISSING`. */
@@ -54,11 +54,17 @@ class DatabaseProxy {
   }
 }
 
+/** Each step has a history record, and none expires during a run. Returns NaN if Ctrl-C has stopped the server. */
+const countSteps = (server: PostgresServer): Promise<number> =>
+  server.sql('SELECT count(*) FROM synod.entity_history').then(Number, () => Number.NaN);
+
 /** A temporary PostgreSQL server, with a proxy for each instance. Its crashes, restarts and failovers run one at a time. */
 export class FaultyDatabase {
   failovers = 0;
+  /** The number of failovers that have lost committed steps. */
+  lossyFailovers = 0;
   readonly #proxies: ReadonlyMap<string, DatabaseProxy>;
-  readonly #needsStandby: boolean;
+  readonly #mode: StandbyMode | undefined;
   #primary: PostgresServer;
   #standby: PostgresServer | undefined;
   /** The port to which the proxies connect. It changes only after a promotion, because a standby's reads may be stale. */
@@ -67,21 +73,21 @@ export class FaultyDatabase {
   #isCrashed = false;
   #isStandbyCut = false;
 
-  private constructor(primary: PostgresServer, slots: readonly string[], needsStandby: boolean) {
+  private constructor(primary: PostgresServer, slots: readonly string[], mode: StandbyMode | undefined) {
     this.#primary = primary;
     this.#port = primary.port;
-    this.#needsStandby = needsStandby;
+    this.#mode = mode;
     this.#proxies = new Map(slots.map((slot) => [slot, new DatabaseProxy(() => this.#port)]));
   }
 
   /** @throws SynodError `POSTGRES_DRIVER_MISSING`, `POSTGRES_NOT_STARTED`. */
-  static async start(slots: readonly string[], needsStandby: boolean): Promise<FaultyDatabase> {
+  static async start(slots: readonly string[], mode: StandbyMode | undefined): Promise<FaultyDatabase> {
     await loadPg();
     // A standby inherits the setting, so after its promotion commits wait for the next standby.
-    const primary = await startPostgresServer({ settings: { synchronous_standby_names: needsStandby ? '*' : '' } });
-    const database = new FaultyDatabase(primary, slots, needsStandby);
+    const primary = await startPostgresServer({ settings: { synchronous_standby_names: mode === 'sync' ? '*' : '' } });
+    const database = new FaultyDatabase(primary, slots, mode);
     try {
-      if (needsStandby) database.#standby = await primary.startStandby();
+      if (mode) database.#standby = await primary.startStandby(mode);
       for (const { server } of database.#proxies.values()) await once(server.listen(0, '127.0.0.1'), 'listening');
       return database;
     } catch (error) {
@@ -115,10 +121,11 @@ export class FaultyDatabase {
     });
   }
 
-  /** Stops the standby, so that it misses all further commits. No failover begins within `leastMs`. */
+  /** Makes the standby miss all further commits. A synchronous standby is not promoted within `leastMs`. */
   cutStandby(leastMs: number): Promise<void> {
     return this.#enqueue(async () => {
       this.#isStandbyCut = true;
+      if (this.#mode === 'async') return this.#standby?.stopReplication().catch(this.#standby.crash);
       await this.#standby?.crash();
       await setTimeout(leastMs);
     });
@@ -128,12 +135,15 @@ export class FaultyDatabase {
   failOver(): Promise<void> {
     return this.#enqueue(async () => {
       if (!this.#isStandbyCut || !this.#standby) return;
+      const isAsync = this.#mode === 'async';
+      if (isAsync && this.#isCrashed) await this.#startPrimary().catch(() => {});
+      const steps = isAsync ? await countSteps(this.#primary) : 0;
       await this.#primary.close();
       this.#primary = this.#standby;
       this.#standby = undefined;
       this.#isStandbyCut = false;
       // Ctrl-C also ends PostgreSQL's programs, so the first try may fail.
-      await this.#startPrimary().catch(() => this.#startPrimary());
+      await (isAsync ? this.#promote(steps) : this.#startPrimary()).catch(() => this.#startPrimary());
       this.failovers++;
     });
   }
@@ -158,10 +168,15 @@ export class FaultyDatabase {
   async #startPrimary(): Promise<void> {
     await this.#primary.restart();
     this.#isCrashed = false;
-    if (!this.#needsStandby || this.#standby) return;
+    if (this.#mode && !this.#standby) await this.#promote(0);
+  }
+
+  /** `steps`: the former primary had at least this many. */
+  async #promote(steps: number): Promise<void> {
     await this.#primary.promote();
+    if (steps > 0 && (await countSteps(this.#primary)) < steps) this.lossyFailovers++;
     this.#port = this.#primary.port;
-    this.#standby = await this.#primary.startStandby();
+    this.#standby = await this.#primary.startStandby(this.#mode);
   }
 
   #enqueue(action: () => Promise<void>): Promise<void> {

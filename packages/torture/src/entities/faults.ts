@@ -61,7 +61,7 @@ export const DATABASE_FAULTS: FleetFaults = {
     }),
   },
   'db-failover': {
-    about: 'isolates the standby beyond statement_timeout, kills the primary, promotes the standby',
+    about: 'isolates the standby, kills the primary, promotes the standby, and builds a new one',
     draw: () => ({
       what: 'cut the standby off before a failover',
       begin: async (to) => to.database?.cutStandby(2 * STATEMENT_TIMEOUT_MS),

@@ -11,6 +11,8 @@ export interface RecordedPayment extends Payment {
   readonly attempts: ('ok' | 'failed' | 'unknown')[];
   /** If the first attempt succeeded: whether its snapshot was that of its own step. */
   snapshot?: 'own' | 'later' | 'earlier';
+  /** Whether it was acknowledged again after the last failover. */
+  isRepeated?: boolean;
 }
 
 export interface FinalAccount {
@@ -29,6 +31,8 @@ export interface EntityHistory {
   readonly parked: readonly string[];
   /** The accounts whose timers or promises had not finished before the final reads loaded them. */
   readonly stuck: readonly string[];
+  /** Whether failovers may have lost commits. The responses during the faults then prove nothing. */
+  readonly isLossy?: boolean;
 }
 
 const nothingCovered = () => ({
@@ -72,7 +76,7 @@ export function judgeEntities(history: EntityHistory): { problems: string[]; cov
   const surplus = accounts.reduce((sum, { balance }) => sum + balance - OPENING_BALANCE, 0);
   if (surplus !== 0) problems.push(`money is not conserved: the total has changed by ${surplus}`);
   for (const { payment, steps } of payments.values()) {
-    const problem = requestProblem(payment, steps) ?? effectProblem(payment, steps);
+    const problem = requestProblem(payment, steps, history) ?? effectProblem(payment, steps);
     if (problem) problems.push(`payment ${payment.id} from ${payment.from} to ${payment.to}: ${problem}`);
     count(covered, payment, steps);
   }
@@ -80,10 +84,12 @@ export function judgeEntities(history: EntityHistory): { problems: string[]; cov
 }
 
 function requestProblem(
-  { attempts, snapshot, hasKey }: RecordedPayment,
+  { attempts, snapshot, hasKey, isRepeated }: RecordedPayment,
   { accepted }: PaymentSteps,
+  { isLossy }: EntityHistory,
 ): string | undefined {
   if (accepted.length > 1) return `it was applied ${accepted.length} times`;
+  if (isLossy) return isRepeated && !accepted[0] ? 'it was repeated with its key, but has no effect' : undefined;
   if (!accepted[0]) return attempts.includes('ok') ? 'it was acknowledged, but is lost' : undefined;
   if (snapshot === 'earlier') return 'it got a snapshot without its own step';
   if (snapshot === 'later' && !hasKey) return 'it had no key, but got the snapshot of a later step';

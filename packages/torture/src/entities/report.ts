@@ -19,6 +19,9 @@ export interface EntityTortureReport {
   readonly starts: number;
   /** The number of PostgreSQL standbys that were promoted. */
   readonly failovers: number;
+  /** The number of failovers to an asynchronous standby that lost committed steps. */
+  readonly lossyFailovers: number;
+  readonly asyncStandby: boolean;
   readonly store: string;
   readonly seed: number;
   readonly data: string | null;
@@ -32,23 +35,28 @@ const listCounts = (counts: Readonly<Record<string, number>>): string =>
     .map(([name, count]) => `${formatCount(count)} ${name}`)
     .join(', ') || 'none';
 
-function headline({ problems, missing, isComplete }: EntityTortureReport): string {
+function headline({ problems, missing, isComplete, asyncStandby }: EntityTortureReport): string {
   if (problems.length > 0)
     return failureLine(`${formatCount(problems.length)} ${problems.length === 1 ? 'problem' : 'problems'}`);
   if (missing.length > 0) return `Unknown: the run had no ${missing.join(', no ')}; give it more time.`;
-  return successLine(`No step was lost or doubled${isComplete ? '' : ' so far'}, and money is conserved`);
+  const result = asyncStandby ? 'Each repeated payment was applied once' : 'No step was lost or doubled';
+  return successLine(`${result}${isComplete ? '' : ' so far'}, and money is conserved`);
 }
 
 export function describeEntityTorture(report: EntityTortureReport): string {
   const { problems, data } = report;
   const count = (name: keyof EntityCoverage) => formatCount(report.covered[name]);
+  const snapshots = `${count('ownSnapshots')} of the payment's own step, ${count('laterSnapshots')} of a later step`;
+  const standby = report.asyncStandby
+    ? `an asynchronous standby, of which ${formatCount(report.lossyFailovers)} lost commits`
+    : 'a synchronous standby';
   return [
     headline(report),
     ...problems.slice(0, MOST_PROBLEMS).map((problem) => problem.replace(/\.?$/, '.')),
     '',
     `payments    ${count('acknowledged')} acknowledged: ${count('keyless')} without a key, ${count('retried')} sent more than once`,
     `attempts    ${count('definiteErrors')} with a definite error, ${count('unknownOutcomes')} with an unknown outcome`,
-    `snapshots   ${count('ownSnapshots')} of the payment's own step, ${count('laterSnapshots')} of a later step`,
+    ...(report.asyncStandby ? [] : [`snapshots   ${snapshots}`]),
     `errors      ${listCounts(report.errors)}`,
     `messages    ${count('messages')}`,
     `timers      ${count('timers')}, including ${count('dormantTimers')} of dormant accounts`,
@@ -57,7 +65,7 @@ export function describeEntityTorture(report: EntityTortureReport): string {
     `history     ${count('records')} records`,
     `accounts    ${formatCount(report.accounts)}; the largest context had ${formatCount(report.largestBytes)} bytes`,
     `faults      ${listCounts(report.faults)}`,
-    ...(report.store === 'postgres' ? [`failovers   ${formatCount(report.failovers)} to a synchronous standby`] : []),
+    ...(report.store === 'postgres' ? [`failovers   ${formatCount(report.failovers)} to ${standby}`] : []),
     `processes   ${formatCount(report.starts)}`,
     ...(data ? [`data        ${data}`] : []),
     ...(problems.length > 0 ? [`repeat      ${report.repeat}`] : []),

@@ -2,6 +2,7 @@ import { randomInt } from 'node:crypto';
 import { rm, rmdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { interruptible, untilAborted } from '@synod/terminal/interrupt';
+import { usageError } from '@synod/terminal/options';
 import { EXIT, formatCount, type Output, paint } from '@synod/terminal/output';
 import { createStatusLine } from '@synod/terminal/progress';
 import { prepareRunDirectory } from '../directory.ts';
@@ -22,6 +23,7 @@ export interface EntityTortureOptions
   readonly store: 'replicated' | 'postgres';
   /** Payments a second. */
   readonly rate: number;
+  readonly asyncStandby?: boolean;
 }
 
 /** The gap between the starts of two faults, in milliseconds. A failover waits for a lease, so shorter gaps would let little work through. */
@@ -31,17 +33,20 @@ const NO_HISTORY: EntityHistory = { payments: [], accounts: [], version: 1, park
 
 /** Moves money between entities under faults, and checks their guarantees. Returns the exit code. */
 export async function runEntityTorture(options: EntityTortureOptions, output: Output): Promise<number> {
-  const { store, nodes, rate, seed = randomInt(2 ** 31) } = options;
+  const { store, nodes, rate, asyncStandby = false, seed = randomInt(2 ** 31) } = options;
   const seconds = runSecondsOf(options);
   const lengthMs = seconds * 1_000;
   const table = { ...ENTITY_FAULTS, ...(store === 'postgres' && DATABASE_FAULTS) };
   const kinds = parseFaultKinds(options.faults, Object.keys(table));
+  if (asyncStandby && !kinds.includes('db-failover'))
+    throw usageError('--async-standby needs --store postgres and the fault db-failover.');
+  const weighted = asyncStandby ? [...kinds, 'db-failover', 'db-failover'] : kinds;
   const slots = Array.from({ length: nodes }, (_, at) => `n${at + 1}`);
-  const plan = planFaultsFrom(table, { seed, nodes: slots, kinds, lengthMs, gapMs: GAP_MS });
+  const plan = planFaultsFrom(table, { seed, nodes: slots, kinds: weighted, lengthMs, gapMs: GAP_MS });
   const directory = await prepareRunDirectory(options.data);
-  const repeat = `synod torture entities --store ${store} --seconds ${seconds} --faults ${kinds.join(',') || 'none'} --nodes ${nodes} --rate ${rate} --seed ${seed}`;
+  const repeat = `synod torture entities --store ${store}${asyncStandby ? ' --async-standby' : ''} --seconds ${seconds} --faults ${kinds.join(',') || 'none'} --nodes ${nodes} --rate ${rate} --seed ${seed}`;
   output.remark(`${repeat}\nData in ${directory}. Ctrl-C ends the faults and checks what was done so far.`);
-  const run = new EntityTortureRun({ store, slots, plan, directory, seed, rate, lengthMs, output });
+  const run = new EntityTortureRun({ store, asyncStandby, slots, plan, directory, seed, rate, lengthMs, output });
   const { history, records, ...result } = await run.run().catch(async (error: unknown) => {
     // This removes only an empty directory.
     if (options.data === undefined) await rmdir(directory).catch(() => {});
@@ -56,6 +61,7 @@ export async function runEntityTorture(options: EntityTortureOptions, output: Ou
   for (const record of records) if (record.type === 'fault') faults[record.kind] = (faults[record.kind] ?? 0) + 1;
   const missing = missingCoverage(covered, history.version > 1);
   if (kinds.length > 0 && records.length === 0) missing.push('fault');
+  if (asyncStandby && result.lossyFailovers === 0) missing.push('failover that lost commits');
   const verdict = problems.length > 0 ? 'violated' : result.isComplete && missing.length === 0 ? 'ok' : 'unknown';
   const data = options.data !== undefined || problems.length > 0 ? directory : null;
   if (data)
@@ -67,13 +73,14 @@ export async function runEntityTorture(options: EntityTortureOptions, output: Ou
   const report: EntityTortureReport = {
     verdict,
     ...{ problems, missing, covered, faults, ...result, accounts: history.accounts.length },
-    ...{ version: history.version, store, seed, data, repeat },
+    ...{ version: history.version, store, asyncStandby, seed, data, repeat },
   };
   output.result(describeEntityTorture(report), report);
   return { ok: EXIT.ok, violated: EXIT.failed, unknown: EXIT.unknown }[verdict];
 }
 
 interface EntityRunOptions extends Pick<EntityTortureOptions, 'store' | 'rate'> {
+  readonly asyncStandby: boolean;
   readonly slots: readonly string[];
   readonly plan: readonly PlannedFault<InstanceFleet>[];
   readonly directory: string;
@@ -106,20 +113,21 @@ class EntityTortureRun {
   }
 
   async #withInstances(signal: AbortSignal) {
-    const { store, slots, plan, directory, seed } = this.#options;
+    const { store, asyncStandby, slots, plan, directory, seed } = this.#options;
     const problem = (text: string) => {
       if (!this.problems.has(text)) this.#print(`problem: ${text}`);
       this.problems.add(text);
     };
     const needsStandby = plan.some(({ kind }) => kind === 'db-failover');
-    const database = store === 'postgres' ? await FaultyDatabase.start(slots, needsStandby) : undefined;
+    const mode = asyncStandby ? 'async' : needsStandby ? 'sync' : undefined;
+    const database = store === 'postgres' ? await FaultyDatabase.start(slots, mode) : undefined;
     const fleet = new InstanceFleet({ slots, directory, database, problem });
     this.#fleet = fleet;
     // Ctrl-C also stops the database, which the final reads need.
     const restartDatabase = () => void database?.restart().catch(() => {});
     signal.addEventListener('abort', restartDatabase);
     try {
-      const workload = new PaymentWorkload(fleet, seed, problem);
+      const workload = new PaymentWorkload(fleet, seed, problem, asyncStandby);
       await Promise.race([fleet.restart(), untilAborted(signal)]);
       const isOpen = await workload.open(signal);
       const records = isOpen ? await this.#injectFaults(fleet, workload, signal) : [];
@@ -134,6 +142,7 @@ class EntityTortureRun {
         largestBytes,
         starts: fleet.starts,
         failovers: database?.failovers ?? 0,
+        lossyFailovers: database?.lossyFailovers ?? 0,
       };
     } finally {
       signal.removeEventListener('abort', restartDatabase);

@@ -7,13 +7,19 @@ export interface AccountRecord extends Pick<HistoryRecord, 'sequence' | 'kind'> 
   readonly payment?: number | undefined;
   readonly length: number;
   readonly hash: number;
+  /** The end of the journal. A step adds at most two entries. */
+  readonly last: readonly AccountEntry[];
 }
 
 export function accountRecordOf({ sequence, kind, event, outcome, context }: HistoryRecord): AccountRecord {
   const { offset, entries, hash } = context as AccountContext;
   const payment = outcome?.taken ? (event?.payment ?? event?.output)?.id : undefined;
-  return { sequence, kind, payment, length: offset + entries.length, hash };
+  return { sequence, kind, payment, length: offset + entries.length, hash, last: entries.slice(-2) };
 }
+
+/** The journal according to a stored history. */
+export const entriesOf = (records: readonly AccountRecord[]): AccountEntry[] =>
+  records.flatMap(({ length, last }, at) => last.slice(last.length - length + (records[at - 1]?.length ?? 0)));
 
 /** The journal entries that each kind of step may add. */
 const ADDED: Readonly<Record<string, readonly string[]>> = {

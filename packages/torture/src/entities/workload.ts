@@ -4,9 +4,10 @@ import { SeededRandom } from '../draw.ts';
 import { sleep } from '../nemesis.ts';
 import type { InstanceFleet } from './fleet.ts';
 import type { InstanceProcess } from './instance.ts';
-import { AccountJournal, type Payment } from './journal.ts';
+import { AccountJournal, hashWithEntry, type Payment } from './journal.ts';
 import { type EntityHistory, type FinalAccount, judgeEntities, type RecordedPayment } from './judge.ts';
 import { ACCOUNT_OPTIONS, type InstanceRequest, type InstanceResponse } from './messages.ts';
+import { entriesOf } from './stored-history.ts';
 
 const ACCOUNTS = Array.from({ length: 40 }, (_, at) => `account-${at + 1}`);
 /**
@@ -38,6 +39,7 @@ const DELAYS_MS = {
 } as const;
 /** An action throws on the first attempt of one in so many payments. The number is prime, so that it hits each form. */
 const THROW_EVERY = 11;
+const ALL_ENTRIES = Number.MAX_SAFE_INTEGER;
 const MAX_ATTEMPTS = 4;
 const MAX_IN_FLIGHT = 500;
 /** How long instances without faults get to finish their work, in milliseconds. */
@@ -59,6 +61,14 @@ async function poll<T>(attempt: () => Promise<T>, accept: (result: T) => boolean
   }
 }
 
+/** Calls `work` for each item, 16 at a time. A call that returns false ends its share of the work. */
+async function forEach<T>(items: IterableIterator<T>, work: (item: T) => Promise<boolean>): Promise<void> {
+  const next = async () => {
+    for (const item of items) if (!(await work(item))) return;
+  };
+  await Promise.all(Array.from({ length: 16 }, next));
+}
+
 /** The clients: they order payments at random instances, and collect the journals from the responses. */
 export class PaymentWorkload {
   readonly payments: RecordedPayment[] = [];
@@ -69,13 +79,16 @@ export class PaymentWorkload {
   largestBytes = 0;
   readonly #fleet: InstanceFleet;
   readonly #problem: (text: string) => void;
+  /** Whether failovers may lose commits. All payments then have keys, and the journals come from the stored histories. */
+  readonly #isLossy: boolean;
   readonly #draw: SeededRandom;
   readonly #routes: SeededRandom;
   readonly #journals = new Map<string, AccountJournal>();
   /** The accounts and error codes with a reported problem, which later responses would repeat. */
   readonly #reported = new Set<string>();
 
-  constructor(fleet: InstanceFleet, seed: number, problem: (text: string) => void) {
+  constructor(fleet: InstanceFleet, seed: number, problem: (text: string) => void, isLossy: boolean) {
+    this.#isLossy = isLossy;
     this.#fleet = fleet;
     this.#problem = problem;
     this.#draw = new SeededRandom(seed, 'payments');
@@ -109,7 +122,7 @@ export class PaymentWorkload {
           amount: draw.whole(1, 100),
           delayMs: draw.whole(least, most),
         } as const;
-        const hasKey = draw.one([true, false]);
+        const hasKey = draw.one([true, false]) || this.#isLossy;
         if (inFlight.size >= MAX_IN_FLIGHT) continue;
         const paid: Promise<void> = this.#pay(payment, hasKey, isDormant).finally(() => inFlight.delete(paid));
         inFlight.add(paid);
@@ -119,8 +132,27 @@ export class PaymentWorkload {
     await Promise.all(inFlight);
   }
 
-  /** Waits until the healed instances are idle, and reads all accounts. Returns undefined if one is unreadable. */
+  /** Returns the history to judge. If failovers may lose commits, it must be correct before and after all payments are repeated. */
   async finish(): Promise<EntityHistory | undefined> {
+    const history = await this.#settle();
+    if (!this.#isLossy || !history || judgeEntities(history).problems.length > 0) return history;
+    await forEach(this.payments.values(), (payment) => this.#repeat(payment));
+    return this.#settle();
+  }
+
+  async #repeat(recorded: RecordedPayment): Promise<boolean> {
+    const { id, mode, from, to, amount, attempts } = recorded;
+    if (recorded.isDormant) await this.#retry({ type: 'open', account: from });
+    // An account runs one promise at a time, and may have lost many.
+    const payment = { id, mode, from, to, amount, delayMs: mode === 'promise' ? 0 : recorded.delayMs };
+    const event = { type: 'PAY', payment, attempt: attempts.length, throws: false, collected: ALL_ENTRIES } as const;
+    const { error } = await this.#retry({ type: 'pay', account: from, event, key: `payment-${id}` });
+    recorded.isRepeated = !error;
+    return !error;
+  }
+
+  /** Waits until the healed instances are idle, and reads all accounts. Returns undefined if one is unreadable. */
+  async #settle(): Promise<EntityHistory | undefined> {
     const list = async (query: EntityListQuery) => (await this.#retry({ type: 'list', query })).ids ?? [];
     // Poll with `list`, which loads no entity. A read would restart timers and promises, and hide a failure to resume
     // them unprompted.
@@ -136,7 +168,8 @@ export class PaymentWorkload {
     const read = async () => {
       const accounts = await this.#readAccounts();
       const parked = await list({ status: 'parked' });
-      return accounts && { payments: this.payments, accounts, version: this.#fleet.version, parked, stuck };
+      const { version } = this.#fleet;
+      return accounts && { payments: this.payments, accounts, version, parked, stuck, isLossy: this.#isLossy };
     };
     // The reads are not atomic, and a message may still be in transit. Journals only grow, so reading again hides no violation.
     return poll(read, (history) => !history || judgeEntities(history).problems.length === 0);
@@ -153,18 +186,20 @@ export class PaymentWorkload {
 
   async #readAccounts(): Promise<FinalAccount[] | undefined> {
     const accounts: FinalAccount[] = [];
-    const shared = this.#journals.entries();
-    const read = async () => {
-      for (const [id, { entries }] of shared) {
-        const { context, error } = await this.#retry({ type: 'read', account: id });
-        if (error) return;
-        if (!context) return this.#problem(`${id} was created, but is lost`);
-        const { records } = await this.#retry({ type: 'history', account: id });
-        if (!records) return;
-        accounts.push({ id, balance: context.balance, version: context.version, entries, records });
-      }
-    };
-    await Promise.all(Array.from({ length: 16 }, read));
+    await forEach(this.#journals.entries(), async ([id, journal]) => {
+      const { context, error } = await this.#retry({ type: 'read', account: id });
+      if (error) return false;
+      if (!context && this.#mayBeLost(id)) return this.#journals.delete(id);
+      if (!context) this.#problem(`${id} was created, but is lost`);
+      const { records } = await this.#retry({ type: 'history', account: id });
+      if (!context || !records) return false;
+      const length = context.offset + context.entries.length;
+      const entries = this.#isLossy ? entriesOf(records).slice(0, length) : journal.entries;
+      if (this.#isLossy && entries.reduce(hashWithEntry, 0) !== context.hash)
+        this.#reportOnce(id, `${id} has a state that its stored history does not lead to`);
+      accounts.push({ id, balance: context.balance, version: context.version, entries, records });
+      return true;
+    });
     return accounts.length === this.#journals.size ? accounts : undefined;
   }
 
@@ -182,7 +217,8 @@ export class PaymentWorkload {
       const event = { type: 'PAY', payment, attempt, throws, collected: this.#collected(account) } as const;
       const { error, context } = await this.#request({ type: 'pay', account, event, key }, instance);
       const journal = this.#journals.get(account);
-      if (attempt === 0 && context && journal) recorded.snapshot = journal.compareWithStep(context, payment);
+      if (attempt === 0 && context && journal && !this.#isLossy)
+        recorded.snapshot = journal.compareWithStep(context, payment);
       attempts.push(error ? (error.definite ? 'failed' : 'unknown') : 'ok');
       const repeats = error !== undefined || (!isDormant && this.#routes.between(0, 1) < 0.2);
       if (!hasKey || !repeats || attempts.length === MAX_ATTEMPTS) break;
@@ -197,7 +233,12 @@ export class PaymentWorkload {
   }
 
   #collected(account: string): number {
-    return this.#journals.get(account)?.entries.length ?? 0;
+    return this.#isLossy ? ALL_ENTRIES : (this.#journals.get(account)?.entries.length ?? 0);
+  }
+
+  /** A failover can lose the creation of a dormant account. */
+  #mayBeLost(account: string): boolean {
+    return this.#isLossy && !ACCOUNTS.includes(account);
   }
 
   /** Repeats a request while no fault is active, so it must succeed in the end. */
@@ -226,14 +267,15 @@ export class PaymentWorkload {
         error.code === 'ENTITY_PARKED' &&
         error.message.includes('stored by version') &&
         instance.config.version < this.#fleet.version;
-      if (!isPlanned && !isStranded && !EXPECTED_ERRORS.includes(error.code))
+      const isLost = error.code === 'ENTITY_NOT_FOUND' && this.#mayBeLost(account);
+      if (!isPlanned && !isStranded && !isLost && !EXPECTED_ERRORS.includes(error.code))
         this.#reportOnce(error.code, `a request failed with ${error.code}: ${error.message}`);
     }
     if (!context) return response;
     this.largestBytes = Math.max(this.largestBytes, JSON.stringify(context).length);
     const journal = this.#journals.get(account) ?? new AccountJournal();
     this.#journals.set(account, journal);
-    const problem = journal.add(context, collected);
+    const problem = !this.#isLossy && journal.add(context, collected);
     if (problem) this.#reportOnce(account, `${account} ${problem}`);
     return response;
   }
