@@ -9,6 +9,7 @@ import { MAX_VALUE_BYTES, packArgument } from '../../values.ts';
 import type { CachedRow } from '../commit/cached-row.ts';
 import type { EntityHost } from '../context.ts';
 import { Slots } from '../slots.ts';
+import { knownEpochsOf, receivingEpochOf } from './epochs.ts';
 import { keepMessage } from './keep.ts';
 import { pause } from './pause.ts';
 
@@ -123,10 +124,10 @@ export class OutboxDelivery {
     const { name, id, revision, isOptional, from = idOfRow(row.id), ...content } = message;
     const code = this.#unclaimed.get(message);
     await this.#slots.acquire();
+    const peer = peers.get(name);
     try {
       if (this.#sender.isClosed) return false;
       if (code) return await keepMessage(this.#sender, { from, message, code, at: Math.floor(row.now) });
-      const peer = peers.get(name);
       if (!peer)
         throw new Error(`this instance has no entities "${name}"; call entities() for them on every instance.`);
       // The receiver's version is unknown if its entities were not open during the step.
@@ -136,10 +137,12 @@ export class OutboxDelivery {
         for (const each of [message, content]) Object.assign(each, { version: peer.version });
       const [backlog, isRepeat] = [row.outbox?.weight ?? 0, isLoaded || pauseMs > RETRY_MS];
       const sender: EntityOperation['sender'] = [own, from];
-      const conditions = { mustBeTaken: !isOptional, ...(row.epoch && { epoch: row.epoch }) };
+      const epoch = row.epoch && (await receivingEpochOf(row, peer));
+      const conditions = { mustBeTaken: !isOptional, ...(epoch && { epoch }) };
       await peer.request(id, { type: 'send', ...content, ...conditions, sender, backlog, isRepeat });
       return true;
     } catch (error) {
+      if (peer && isSynodError(error, 'ENTITY_STORE_REWOUND')) knownEpochsOf(peer).clear();
       const isFinal = isFinalRejection(error);
       const text = `A message from ${entityLabel(own, from)} to ${entityLabel(name, id)} ${isFinal ? 'was rejected' : 'is still waiting'}`;
       if (isFinal ? error.code !== 'EVENT_NOT_TAKEN' : pauseMs > MAX_RETRY_MS || isSynodError(error, 'ENTITY_TIMEOUT'))

@@ -1,5 +1,5 @@
 import { isSynodError } from '@synod/protocol';
-import type { EntityOperation, EntityResult } from '../../requests.ts';
+import type { EntityResult } from '../../requests.ts';
 import { findReceipt } from '../commit/side-rows.ts';
 import type { Watchers } from '../outputs/watchers.ts';
 import type { LoadedEntity } from '../start/loaded-entity.ts';
@@ -18,21 +18,12 @@ export const hasKey = ({ request }: QueuedWork): boolean => request?.operation.k
 const isRepeatedMessage = ({ request, receipt }: QueuedWork): boolean =>
   !receipt && !!request?.operation.sender && (request.operation.isRepeat === true || request.isFirst === false);
 
-/** Asks the sender's store for its epoch. That may be another store than the receiver's. */
-async function isOfCurrentEpoch({ row }: LoadedEntity, { sender, epoch }: EntityOperation): Promise<boolean> {
-  const table = sender && row.host.context.peers.get(sender[0])?.table;
-  let isCurrent = false;
-  await table?.load('', { shard: 0, found: (_, now) => (isCurrent = now.epoch === epoch) }).catch(() => {});
-  return isCurrent;
-}
-
 /** Looks up the keys of a turn, and starts the machine if it is needed. Returns why the turn must wait, if it must. */
 export async function prepareTurn(entity: LoadedEntity, turn: readonly QueuedWork[]): Promise<string | undefined> {
   const lookUp = async (work: QueuedWork) => {
     const operation = work.request?.operation;
     work.receipt = operation && (await findReceipt(entity.row, operation));
-    if (operation?.epoch && operation.epoch !== entity.row.epoch)
-      work.isOutdated = !(await isOfCurrentEpoch(entity, operation));
+    work.isOutdated = !!operation?.epoch && operation.epoch !== entity.row.epoch;
   };
   await Promise.all(turn.map(lookUp));
   const isForMessage = turn.some(isRepeatedMessage);

@@ -10,6 +10,9 @@ const MISSING = ['3F000', '42P01', '42703', '42883'];
 /** The SQLSTATEs of a function that is forbidden, missing or unsupported. */
 const UNAVAILABLE = ['42501', '42883', '0A000'];
 
+/** The SQLSTATEs that do not come from a failed connection, a lack of resources, a lock, a cancellation or a shutdown. */
+const LASTING = /^(?!08|28|53|55P03|57)(\d|P0|XX)/;
+
 /** Logical replication copies no sequence. Each try to add a set then skips one id that is in use. */
 const MAX_OPEN_TRIES = 1_000;
 
@@ -56,7 +59,7 @@ async function findSet({ leaseQuery, schema }: PostgresDatabase, name: string): 
   const [timeline] = await leaseQuery<string>(
     `SELECT to_json(left(pg_walfile_name(pg_current_wal_lsn()), 8)) WHERE ${epochOf(schema)} = $1`,
     found.epoch,
-  ).catch(() => []);
+  ).catch((error) => (LASTING.test(sqlStateOf(error)) ? [] : Promise.reject(error)));
   return { ...found, lineage, timeline: lineage && timeline && `${lineage} ${timeline}` };
 }
 
