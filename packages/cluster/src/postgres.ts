@@ -4,6 +4,7 @@ import { type ChildProcess, execFile, execFileSync, spawn } from 'node:child_pro
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { chownSync, existsSync, mkdtempSync, readdirSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
 import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
@@ -128,8 +129,8 @@ async function startServer(
   };
   const close = async () => {
     await end('SIGQUIT');
+    await rm(cwd, { recursive: true, force: true, maxRetries: 3 });
     process.off('exit', remove);
-    remove();
   };
   process.once('exit', remove);
   try {

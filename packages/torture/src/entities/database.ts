@@ -54,9 +54,9 @@ class DatabaseProxy {
   }
 }
 
-/** Each step has a history record, and none expires during a run. Returns NaN if Ctrl-C has stopped the server. */
+/** Each step has a history record, and none expires during a run. */
 const countSteps = (server: PostgresServer): Promise<number> =>
-  server.sql('SELECT count(*) FROM synod.entity_history').then(Number, () => Number.NaN);
+  server.sql('SELECT count(*) FROM synod.entity_history').then(Number);
 
 /** A temporary PostgreSQL server, with a proxy for each instance. Its crashes, restarts and failovers run one at a time. */
 export class FaultyDatabase {
@@ -84,7 +84,8 @@ export class FaultyDatabase {
   static async start(slots: readonly string[], mode: StandbyMode | undefined): Promise<FaultyDatabase> {
     await loadPg();
     // A standby inherits the setting, so after its promotion commits wait for the next standby.
-    const primary = await startPostgresServer({ settings: { synchronous_standby_names: mode === 'sync' ? '*' : '' } });
+    const settings = { synchronous_standby_names: mode === 'sync' ? '*' : '', fsync: mode === 'async' ? 'off' : 'on' };
+    const primary = await startPostgresServer({ settings });
     const database = new FaultyDatabase(primary, slots, mode);
     try {
       if (mode) database.#standby = await primary.startStandby(mode);
@@ -136,15 +137,17 @@ export class FaultyDatabase {
     return this.#enqueue(async () => {
       if (!this.#isStandbyCut || !this.#standby) return;
       const isAsync = this.#mode === 'async';
-      if (isAsync && this.#isCrashed) await this.#startPrimary().catch(() => {});
-      const steps = isAsync ? await countSteps(this.#primary) : 0;
-      await this.#primary.close();
+      // This fails if Ctrl-C has stopped the servers.
+      if (isAsync) await this.#prepareLoss(this.#standby).catch(() => {});
+      const former = this.#primary;
+      await former.crash();
       this.#primary = this.#standby;
       this.#standby = undefined;
       this.#isStandbyCut = false;
       // Ctrl-C also ends PostgreSQL's programs, so the first try may fail.
-      await (isAsync ? this.#promote(steps) : this.#startPrimary()).catch(() => this.#startPrimary());
+      await (isAsync ? this.#promote() : this.#startPrimary()).catch(() => this.#startPrimary());
       this.failovers++;
+      await former.close();
     });
   }
 
@@ -168,13 +171,18 @@ export class FaultyDatabase {
   async #startPrimary(): Promise<void> {
     await this.#primary.restart();
     this.#isCrashed = false;
-    if (this.#mode && !this.#standby) await this.#promote(0);
+    if (this.#mode && !this.#standby) await this.#promote();
   }
 
-  /** `steps`: the former primary had at least this many. */
-  async #promote(steps: number): Promise<void> {
+  async #prepareLoss(standby: PostgresServer): Promise<void> {
+    if (this.#isCrashed) await this.#startPrimary();
+    // Every other failover takes almost no time, so that leases and requests outlive it.
+    if (this.failovers % 2 === 0) await standby.promote();
+    if ((await countSteps(standby)) < (await countSteps(this.#primary))) this.lossyFailovers++;
+  }
+
+  async #promote(): Promise<void> {
     await this.#primary.promote();
-    if (steps > 0 && (await countSteps(this.#primary)) < steps) this.lossyFailovers++;
     this.#port = this.#primary.port;
     this.#standby = await this.#primary.startStandby(this.#mode);
   }
