@@ -152,7 +152,7 @@ it('refuses a missing directory and a replica', async () => {
 /** Keeps two messages, and returns the app. Their receiver is created afterwards. */
 async function keepMessages(options: Partial<SystemOptions>, kind: object = {}) {
   const app = await startApp(options, kind);
-  const send = sendToEntity('order', ODD_ID, { type: 'HOLD', password: 'hunter2', plate: 'XY-1', total: 5n });
+  const send = sendToEntity('order', ODD_ID, { type: 'HOLD', password: 'hunter2', plate: 'XY-1', iban: 'DE7', n: 5n });
   const machine = createMachine({ entry: [send, send] as never });
   const tills = await entities({ system: app.system, name: 'till', machine, ...kind });
   await tills.get('1').getOrCreate();
@@ -168,7 +168,7 @@ it('lists, resends and drops kept messages', async () => {
   expect((await run('list')).out).toContain('0 parked), 2 kept messages');
   const { out } = await run('kept till --redact plate');
   expect(out).toMatch(/^KEY .*\n(.* ENTITY_NOT_FOUND .*HOLD.*\n){2}$/);
-  for (const hidden of ['hunter2', 'XY-1', '\x1b']) expect(out).not.toContain(hidden);
+  for (const hidden of ['hunter2', 'XY-1', 'DE7', '\x1b']) expect(out).not.toContain(hidden);
   const [one, other] = out.match(/^\w{8}-\w+/gm) ?? [];
   expect(await json('kept till --limit 1')).toMatchObject({ key: one, id: ODD_ID, event: { password: '(secret)' } });
   expect(await json(`drop till ${one}`)).toEqual({ kind: 'till', dropped: one });

@@ -115,6 +115,7 @@ async function startInstance(
   peers.set(name, {
     table,
     version: settings.version,
+    redact: settings.redact,
     migrate: settings.migrate,
     shards: settings.shards,
     revalidate: () => server.revalidate(),

@@ -37,7 +37,7 @@ const BOOKKEEPING = {
   TimerRecord: 'replaced',
   EntityState: `format revision isBusy receipts hasSpilled callers forgottenAt expiresAt deletedAt parkedBy attempts
     updatedAt timedRevision failedRequests runsRevision unclaimed`,
-  KeptRecord: 'from code at',
+  KeptRecord: 'from code at redact',
   RunRecord: 'id failures retryAt',
   OutboxMessage: 'key name id revision isOptional from',
   PageReference: 'id sent',

@@ -46,8 +46,9 @@ export async function* readKept(
     const text = `The kept message ${key} of the entities "${name}" cannot be read; upgrade Synod, or drop it.`;
     if (!content) internalsOf(access.system).host.warn('ENTITY_UNREADABLE', text);
     if (!content?.kept) return [];
-    const { from, message, code, at } = content.kept;
-    const event = secrets ? redacted(unpackArgument(message.event), secrets) : unpackArgument(message.event);
+    const { from, message, code, at, redact = [] } = content.kept;
+    const stored = unpackArgument(message.event);
+    const event = secrets ? redacted(stored, [...secrets, ...redact]) : stored;
     return [{ key, from, name: message.name, id: message.id, event, code, keptAt: at } as KeptMessage];
   };
   for (let start = 0; start < keys.length; start += LOAD_PAGE)

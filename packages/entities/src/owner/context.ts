@@ -13,6 +13,7 @@ import type { EntityWrite } from '../store.ts';
 export interface EntityPeer {
   readonly table: BatchedTable;
   readonly version: number;
+  readonly redact: readonly string[];
   readonly migrate: EntitySettings['migrate'];
   readonly shards: number;
   revalidate(): void;

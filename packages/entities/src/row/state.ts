@@ -50,6 +50,8 @@ export interface KeptRecord {
   readonly message: OutboxMessage;
   readonly code: string;
   readonly at: number;
+  /** The names that its sender and its receiver hide. */
+  readonly redact?: readonly string[];
 }
 
 /** An unfinished promise. Its `id` stays the same when it starts again. */

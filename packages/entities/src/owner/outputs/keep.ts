@@ -1,3 +1,4 @@
+import { isExemption } from '@synod/protocol/internal';
 import { keptRowOf } from '../../row/kept.ts';
 import type { KeptRecord } from '../../row/state.ts';
 import { eventTypeOf } from '../../row/waiting.ts';
@@ -19,12 +20,13 @@ export async function keepMessage(
   // Without this mark, the sender could take the report after a crash, although the message is kept.
   row.note({ unclaimed: [...others(), [message.key, code]] });
   await sender.commit();
-  const { id, content } = keptRowOf(kept);
+  const { name, warn, redact, peers } = row.host.context;
+  const names = [...redact, ...(peers.get(message.name)?.redact ?? [])];
+  const { id, content } = keptRowOf({ ...kept, redact: names.filter((each) => !isExemption(each)) });
   await writeSideRow(row, id, content);
   row.removeMessage(message);
   row.note({ unclaimed: others() });
   row.host.keptSweeper.schedule();
-  const { name, warn } = row.host.context;
   const text = `The entities "${message.name}" have rejected a message "${eventTypeOf(message)}" of "${name}" with ${code}, and its sender has not handled that. It is kept; resend or drop it, or send such messages with optional: true.`;
   warn('ENTITY_MESSAGE_KEPT', text);
   return true;
