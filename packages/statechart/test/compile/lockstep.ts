@@ -6,7 +6,7 @@ import { compile, createEngine, type Effect, type Engine } from '../../src/index
 
 /** The result or error of a step. */
 type StepResult =
-  | { readonly snapshot: AnyMachineSnapshot; readonly effects: readonly Effect[] }
+  | { readonly snapshot: AnyMachineSnapshot; readonly effects: readonly Effect[]; readonly shown: string }
   | { readonly error: unknown };
 
 /** Runs the compiled and the interpreted engine side by side, and asserts that their results are equal. */
@@ -35,14 +35,14 @@ export class Lockstep {
     const interpreted = attempt(() => this.#interpreted.step(before.interpreted, event, note(taken)));
     const compiled = attempt(() => this.#compiled.step(before.compiled, event, note(takenToo)));
     const where = `${JSON.stringify(before.interpreted.value)} on ${canonical(event)}`;
-    expect(takenToo, where).toEqual(taken);
+    expectSame(takenToo.join('\n'), taken.join('\n'), where);
     const both = this.#same(interpreted, compiled, where);
     if (both) {
       // A guard listener must not change the result.
       const told = attempt(() => this.#compiled.step(before.compiled, event, undefined, () => {}));
       this.#same(interpreted, told, `${where}, asking of guards`);
       // The engines must agree on whether the snapshot changed, and accept each other's snapshots.
-      expect(both.compiled === before.compiled, where).toBe(both.interpreted === before.interpreted);
+      expectSame(both.compiled === before.compiled, both.interpreted === before.interpreted, where);
       this.#same(
         interpreted,
         attempt(() => this.#compiled.step(before.interpreted, event)),
@@ -64,10 +64,14 @@ export class Lockstep {
       );
       return undefined;
     }
-    expect(show(compiled.snapshot), where).toBe(show(interpreted.snapshot));
-    expect(canonical(compiled.effects), where).toBe(canonical(interpreted.effects));
+    expectSame(compiled.shown, interpreted.shown, where);
     return { interpreted: interpreted.snapshot, compiled: compiled.snapshot, effects: interpreted.effects };
   }
+}
+
+/** Calls `expect` only for a difference, because it takes longer than a step. */
+function expectSame<T>(actual: T, expected: T, where: string): void {
+  if (actual !== expected) expect(actual, where).toBe(expected);
 }
 
 /** Records the reported transitions. */
@@ -82,11 +86,14 @@ export interface Both {
 }
 
 function attempt(compute: () => { snapshot: unknown; effects: readonly Effect[] }): StepResult {
+  let result: ReturnType<typeof compute>;
   try {
-    return compute() as StepResult;
+    result = compute();
   } catch (error) {
     return { error };
   }
+  const snapshot = result.snapshot as AnyMachineSnapshot;
+  return { snapshot, effects: result.effects, shown: `${show(snapshot)}\n${canonical(result.effects)}` };
 }
 
 const text = (error: unknown): string =>
