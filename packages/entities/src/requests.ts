@@ -38,7 +38,7 @@ const operation = v.object({
   isRepeat: v.exactOptional(v.boolean()),
   /** Whether the message is rejected if it takes no transition. Senders of earlier releases would not understand that. */
   mustBeTaken: v.exactOptional(v.boolean()),
-  /** The epoch of the store in which the sender has the message. */
+  /** The only epoch of the receiver's store in which the message may be taken. */
   epoch: v.exactOptional(textSchema),
   /** Makes a `read` store the migrated entity. */
   isMigration: v.exactOptional(v.boolean()),

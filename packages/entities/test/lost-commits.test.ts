@@ -40,7 +40,10 @@ class WithStandby extends TestInstances {
     const table: EntityTable = {
       ...primary,
       due: (query) => current().due(query),
-      updateOwnership: (update) => standby.updateOwnership(update).then(() => primary.updateOwnership(update)),
+      updateOwnership: async (update) => {
+        if (!this.isLagging && !this.isPromoted) await standby.updateOwnership(update);
+        return (this.isPromoted ? standby : primary).updateOwnership(update);
+      },
       load: (ids, postpone, check) =>
         current().load(ids, postpone, check && { ...check, found: (now) => check.found({ ...now, epoch: epoch() }) }),
       commit: async (writes) => {
@@ -100,4 +103,30 @@ describe.each([
     await wait();
     expect(await centsOf(y)).toBe(1);
   });
+});
+
+test('the undo of a lost step spares another step with the same revision', async () => {
+  const world = new WithStandby();
+  await world.addTable('payee', 'first');
+  const fail = () => {
+    world.storeFault = (node) => (node === 'a' ? 'refused' : undefined);
+    throw new Error('planned');
+  };
+  const add = assign({ cents: ({ context }) => context.cents + 1 });
+  const machine = createMachine({
+    id: 'payee',
+    context: { cents: 0 },
+    on: { CREDIT: { actions: add }, FAIL: { actions: [add, fail] } },
+  });
+  await world.settle((await world.open('c', machine)).get('y').create());
+  await world.kill('c');
+  // The standby misses the token of a, and gives the same one to b.
+  world.isLagging = true;
+  const onA = (await world.open('a', machine)).get('y');
+  await expect(world.settle(onA.send({ type: 'FAIL' }))).rejects.toMatchObject({ definite: false });
+  world.isPromoted = true;
+  await world.settle((await world.open('b', machine)).get('y').send({ type: 'CREDIT' }));
+  await world.kill('b');
+  world.storeFault = () => undefined;
+  expect(await world.settle(onA.getSnapshot())).toMatchObject({ context: { cents: 1 } });
 });

@@ -27,10 +27,13 @@ function resolveAll(waiters: Waiters): undefined {
   if (waiters) for (const resolve of waiters) resolve();
 }
 
+/** In another timeline, a different step may have the same revision and token. */
+type OwedUndo = StepUndo & Pick<CachedRow, 'timeline'>;
+
 /** The state that an unloaded entity passes on to its next activation. */
 export interface Remains {
   readonly chart: typeof CLOSED;
-  readonly undo: StepUndo | undefined;
+  readonly undo: OwedUndo | undefined;
   /** The store may have only the newest of them. */
   readonly answers: readonly KeptAnswer[];
 }
@@ -53,7 +56,7 @@ export class Driver implements WriteListener {
   #chart = CLOSED;
   readonly #machine: EntityMachine;
   readonly #listener: DriverListener;
-  #undo: StepUndo | undefined;
+  #undo: OwedUndo | undefined;
   #isParked = false;
   /** The callers that wait for the next commit, for the current one, and for a confirmation. */
   #next: Waiters;
@@ -181,7 +184,8 @@ export class Driver implements WriteListener {
     if (isDeposed && this.#listener.firstOperation?.type !== 'read') throw outdatedError();
     await row.adopt(stored);
     const space = row.host.spaceRulesOf(row.id);
-    const revision = this.#undo && !row.damage && space.makesOptionalWrites ? row.state.revision : null;
+    const owesUndo = this.#undo && this.#undo.timeline === row.timeline;
+    const revision = owesUndo && !row.damage && space.makesOptionalWrites ? row.state.revision : null;
     const isMislabelled = !!stored && stored.status !== row.status;
     const isDeletionOnFullDisk = space.replacesFence(this.#listener.firstOperation);
     this.#isParked = row.state.error !== null;
@@ -213,7 +217,7 @@ export class Driver implements WriteListener {
     const undo = this.#machine.carryOut();
     if (!this.isClosed) this.#current = resolveAll(this.#current);
     if (!undo) return this.#isParked ? { ...ACTED, isParked: true } : ACTED;
-    this.#undo = undo;
+    this.#undo = { ...undo, timeline: this.row.timeline };
     return { type: 'ActionThrew', revision: undo.before.revision + 1 };
   }
 }
