@@ -92,6 +92,10 @@ export const PAGE_SETUPS: Record<string, (host: SnippetHost, code: string) => Pr
   'packages/entities/README.md': async (host) => ({ system: await host.system('n1'), chargeCard: async () => {} }),
   'packages/entities/DEPLOY.md': async (host, code) =>
     code.includes('migrateAll') ? orders(host) : { machine, store: undefined },
+  'packages/entities/MONEY.md': async (host) => ({
+    system: await host.system('n1'),
+    bank: { pay: async () => {}, settle: async () => true },
+  }),
   'packages/entities/OBSERVE.md': orders,
   async 'packages/kv/TRANSACTIONS.md'(host) {
     const kv = await host.own.createKvNode({ system: await host.system('n1'), peers: [] });

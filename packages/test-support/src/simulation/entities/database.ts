@@ -27,12 +27,18 @@ function withRecords(stored: Records, put: Records, from = 0): Records {
 export class SimulatedDatabase {
   /** The ids of the rows that another session has locked. */
   readonly locked = new Set<string>();
+  timeline = 0;
+  #epoch = 0;
   readonly #world: SimulatedWorld;
   readonly #tables = new Map<string, Contents>();
   readonly #resetListeners: (() => void)[] = [];
 
   constructor(world: SimulatedWorld) {
     this.#world = world;
+  }
+
+  get rows(): EntityRow[] {
+    return [...this.#tables.values()].flatMap(({ rows }) => [...rows.values()]);
   }
 
   storeFor(process: VirtualProcess): EntityStore {
@@ -58,20 +64,32 @@ export class SimulatedDatabase {
     }
   }
 
-  /** Takes a backup, and returns the function that restores it. */
-  backUp(): () => void {
+  /** Takes a backup, and returns the function that restores it. Instances learn of that after `noticeMs`. */
+  backUp(noticeMs = () => 0): () => void {
     const copies = [...this.#tables.values()].map(
       (table) => [table, { ...table, rows: new Map(table.rows), histories: new Map(table.histories) }] as const,
     );
     return () => {
       for (const [table, copy] of copies) Object.assign(table, copy);
-      for (const listener of this.#resetListeners) listener();
+      for (const listener of this.#resetListeners) this.#world.time.setTimer(listener, noticeMs());
     };
   }
 
+  /** Promotes a standby that lacks the commits of the next `lagMs`. Without a lag, the database only restarts. */
+  async failOver(lagMs: number, noticeMs: () => number): Promise<void> {
+    const [restore, copied] = [this.backUp(noticeMs), new Set(this.rows)];
+    if (lagMs > 0) await this.#world.sleep(lagMs);
+    if (this.rows.some((row) => !copied.has(row))) this.#world.count('failover that loses commits');
+    this.#world.note(`a failover loses ${lagMs} ms`);
+    restore();
+    this.#epoch++;
+    if (lagMs > 0) this.timeline++;
+  }
+
   #tableOf(contents: Contents): EntityTable {
-    const store = ({ token, data, history, ...row }: EntityWrite): boolean => {
+    const store = ({ token, epoch, data, history, ...row }: EntityWrite): boolean => {
       const { ownership, rows, histories } = contents;
+      if (epoch !== undefined && epoch !== `${this.#epoch}`) return false;
       if (ownership.shards[row.shard]?.token !== token || (rows.get(row.id)?.revision ?? 0) !== row.revision - 1)
         return false;
       if (data) rows.set(row.id, { ...row, data: new Uint8Array(data) });
@@ -85,7 +103,11 @@ export class SimulatedDatabase {
         contents.ownership = updateOwnership(contents.ownership, update);
         return contents.ownership;
       },
-      load: async (ids) => ids.flatMap((id) => contents.rows.get(id) ?? []),
+      load: async (ids, _postpone, check) => {
+        const tokens = check?.shards.map((shard) => contents.ownership.shards[shard]?.token) ?? [];
+        check?.found({ tokens, epoch: `${this.#epoch}`, timeline: `${this.timeline}` });
+        return ids.flatMap((id) => contents.rows.get(id) ?? []);
+      },
       commit: async (writes) => {
         const bytes = writes.reduce((sum, { data }) => sum + (data?.length ?? 0), 0);
         const isValid =

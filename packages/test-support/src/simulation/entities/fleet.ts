@@ -1,6 +1,6 @@
 import { type Entities, type Entity, type EntityStore, entities } from '@synod/entities';
 import { replicatedStore } from '@synod/entities/replicated';
-import type { RandomStream } from '@synod/protocol/internal';
+import { processWide, type RandomStream } from '@synod/protocol/internal';
 import type { LogEntry } from '@synod/runtime';
 import { localStore } from '../../../../entities/src/stores/local/index.ts';
 import type { Incarnation, SimulatedWorld, Stop } from '../world.ts';
@@ -31,6 +31,20 @@ const GRACE_MS = 40_000;
 /** The errors with which a process may fail to start or stop by itself, because faults cause them. */
 const EXPECTED: readonly unknown[] = ['STORAGE_FULL', 'ENTITY_STORE_UNAVAILABLE'];
 
+/** The ids of instances come from `crypto`, and their order affects a run. Returns the function that undoes the change. */
+function seedCrypto(world: SimulatedWorld): () => void {
+  const random = world.random('crypto');
+  const own = Object.getOwnPropertyDescriptor(crypto, 'getRandomValues');
+  const seeded = (bytes: Uint8Array) =>
+    Object.assign(
+      bytes,
+      bytes.map(() => random.integer(0, 255)),
+    );
+  Object.assign(crypto, { getRandomValues: seeded });
+  return () =>
+    own ? Object.defineProperty(crypto, 'getRandomValues', own) : Reflect.deleteProperty(crypto, 'getRandomValues');
+}
+
 /** The processes of a plan. Like a process supervisor, it restarts each one that has ended. */
 export class Fleet {
   readonly world: SimulatedWorld;
@@ -60,8 +74,18 @@ export class Fleet {
     this.#random = world.random('fleet');
   }
 
-  start(): void {
+  /** Runs the processes until `scenario` has finished or a property is violated. */
+  async run(scenario: () => Promise<void>): Promise<void> {
     for (const node of this.nodes) this.world.background(() => this.#supervise(node));
+    const restoreCrypto = seedCrypto(this.world);
+    try {
+      await this.world.run(scenario);
+    } finally {
+      restoreCrypto();
+      for (const { process } of this.instances.values()) process.isDead = true;
+      // A killed host stays in the real process's registry, where the next run would find it.
+      processWide('entityHosts', () => new Map()).clear();
+    }
   }
 
   /** Waits until one of `nodes` takes requests, and returns its instance. */
@@ -146,7 +170,7 @@ export class Fleet {
       this.instances.set(node, instance);
       this.setClockError(node, this.#clockErrors.get(node) ?? 0);
       world.background(async () => {
-        const error = await this.#open(instance).then(
+        const error = await this.open(instance).then(
           () => instance.system.closed,
           (thrown) => thrown,
         );
@@ -158,7 +182,8 @@ export class Fleet {
     }
   }
 
-  async #open(instance: Instance): Promise<void> {
+  /** Opens the kinds of the app. */
+  protected async open(instance: Instance): Promise<void> {
     const { plan, app } = this;
     const { isHost, system, version, process } = instance;
     const options = {

@@ -92,9 +92,9 @@ export interface EntityPlan {
   readonly rounds: readonly (Drill | 'storm')[];
 }
 
-export function drawPlan(seed: number): EntityPlan {
+export function drawPlan(seed: number, chosen?: Store): EntityPlan {
   const random = streamOf(seed, 'plan');
-  const store = random.pick<Store>(['local', 'local', 'replicated', 'database', 'database', 'database']);
+  const store = chosen ?? random.pick<Store>(['local', 'local', 'replicated', 'database', 'database', 'database']);
   // Each ingredient has its own random numbers, so that a new one does not change the choice of the others.
   const halfOf = <Name extends string>(ingredients: Record<Name, readonly Store[]>) =>
     (Object.keys(ingredients) as Name[]).filter(

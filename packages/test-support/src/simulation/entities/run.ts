@@ -1,4 +1,3 @@
-import { processWide } from '@synod/protocol/internal';
 import { type RunResult, SimulatedWorld, type WorldOptions } from '../world.ts';
 import { ANSWER_MS, Callers } from './callers.ts';
 import { checkService, ROUNDS, type Stage } from './drills.ts';
@@ -20,38 +19,15 @@ export async function runPlan(plan: EntityPlan, print?: WorldOptions['print']): 
   const fleet = new Fleet(world, plan);
   const callers = new Callers(fleet);
   const [traffic, nemesis] = [new Traffic(callers), new EntityNemesis(fleet)];
-  const restoreCrypto = seedCrypto(world);
-  try {
-    await world.run(() => runRounds({ world, fleet, callers, traffic, nemesis, random: world.random('rounds') }));
-  } finally {
-    restoreCrypto();
-    for (const { process } of fleet.instances.values()) process.isDead = true;
-    // A killed host stays in the real process's registry, where the next run would find it.
-    processWide('entityHosts', () => new Map()).clear();
-  }
+  await fleet.run(() => runRounds({ world, fleet, callers, traffic, nemesis, random: world.random('rounds') }));
   if (!world.counts['a request takes effect once']) world.fail('a run checks something', 'no event took effect');
   return world.result;
-}
-
-/** The ids of instances come from `crypto`, and their order affects a run. Returns the function that undoes the change. */
-function seedCrypto(world: SimulatedWorld): () => void {
-  const random = world.random('crypto');
-  const own = Object.getOwnPropertyDescriptor(crypto, 'getRandomValues');
-  const seeded = (bytes: Uint8Array) =>
-    Object.assign(
-      bytes,
-      bytes.map(() => random.integer(0, 255)),
-    );
-  Object.assign(crypto, { getRandomValues: seeded });
-  return () =>
-    own ? Object.defineProperty(crypto, 'getRandomValues', own) : Reflect.deleteProperty(crypto, 'getRandomValues');
 }
 
 async function runRounds(stage: Stage): Promise<void> {
   const { world, fleet, callers } = stage;
   const { store, features, rounds } = fleet.plan;
   for (const each of [`the store "${store}"`, ...features]) world.count(`seed with ${each}`);
-  fleet.start();
   await Promise.all(LASTING.map((id) => callers.succeeds('an entity is created', callers.getOrCreate(id))));
   for (const round of rounds) {
     const timer = world.time.setTimer(() => world.fail('a round ends', `"${round}" does not`), ROUND_MS);
