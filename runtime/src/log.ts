@@ -102,7 +102,7 @@ export class Reporter {
   /** `first` is the lowest count that is logged. */
   #report(failure: Omit<LogEntry, 'node' | 'count'>, first = 1, key = `${failure.code} ${failure.text}`): void {
     if (!this.#log) return;
-    const count = this.#count(key);
+    const count = this.#count(key, failure.code);
     if (count < first || !/^10*$/.test(String(count))) return;
     try {
       this.#log({ ...failure, node: this.#node, count });
@@ -111,14 +111,15 @@ export class Reporter {
     }
   }
 
-  /** Counts an occurrence of a failure, and returns the total. */
-  #count(failure: string): number {
+  /** Counts an occurrence of a failure, and returns the total. Beyond the limit, the failures with one code count together. */
+  #count(failure: string, code: string): number {
     const now = this.#clock.now();
     const isNew = !this.#seen.has(failure);
     if (isNew && this.#seen.size >= MAX_FAILURES) {
       for (const [key, { at }] of this.#seen) if (at <= now - QUIET_MS) this.#seen.delete(key);
     }
-    const key = isNew && this.#seen.size >= MAX_FAILURES ? 'others' : failure;
+    const group = this.#seen.has(code) || this.#seen.size < 2 * MAX_FAILURES ? code : 'others';
+    const key = isNew && this.#seen.size >= MAX_FAILURES ? group : failure;
     const before = this.#seen.get(key);
     const count = before && before.at > now - QUIET_MS ? before.count + 1 : 1;
     this.#seen.set(key, { count, at: now });

@@ -84,6 +84,8 @@ describe('the log', () => {
     const { system, entries } = await start();
     for (let count = 0; count < 1_000; count++) system.send(`a${count}@n1`, { type: 'Reserve' });
     expect(entries.length).toBeLessThan(110);
+    system.failed('Another task', new Error('unrelated'));
+    expect(entries.at(-1)?.text).toContain('Another task');
   });
 
   it('goes to the console by default, as one line without control characters', async () => {

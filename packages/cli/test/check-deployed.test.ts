@@ -62,7 +62,7 @@ it.each([
   ['GUARDED', false, 'entity.notTaken', 'EVENT_NOT_TAKEN'],
   ['UNKNOWN', false, 'entity.notTaken', 'EVENT_NOT_TAKEN'],
   ['FORBIDDEN', false, 'entity.notTaken', 'EVENT_NOT_TAKEN'],
-  ['WATCHED', false, 'entity.notTaken', 'EVENT_NOT_TAKEN'],
+  ['WATCHED', false, 'entity.notTaken', ''],
   ['TAKEN', false, 'entity.notTaken', ''],
   ['GUARDED', true, 'entity.notTaken', ''],
   ['GUARDED', false, 'entity.*', ''],
@@ -74,7 +74,10 @@ it.each([
   });
   const sender = createMachine({
     context: { log: '' },
-    entry: sendToEntity('r', '1', { type }, { input: {}, optional }),
+    entry: [
+      sendToEntity('r', '1', { type: 'CREATING' }, { input: {} }),
+      sendToEntity('r', '1', { type }, { optional }),
+    ],
     on: { [handled]: log('code') },
   });
   const deploy = [

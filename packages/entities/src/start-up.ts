@@ -5,6 +5,14 @@ import { attached } from './attached.ts';
 /** An app that has opened no kind for this many milliseconds has opened them all. */
 const QUIET_MS = 250;
 
+/** An app with slow work between its kinds may still open one this many milliseconds after the last. */
+const SLOW_MS = 30_000;
+
+/** Whether an error comes from the use of a variable that has no value yet. */
+export const isAccessToUnset = (error: unknown): boolean =>
+  (error instanceof ReferenceError || error instanceof TypeError) &&
+  /before initializ|of (undefined|null)/.test(error.message);
+
 /** Tells when an app has opened its kinds. Until then, the work of one kind could call another that does not exist yet. */
 export class StartUp {
   static readonly of = attached('entityStartUps', (system: System) => new StartUp(system));
@@ -12,6 +20,9 @@ export class StartUp {
   /** The ids of the instances that were opened in the current start-up. A later one does not hold up those that already run. */
   readonly #held = new Set<string>();
   readonly #waiting: (() => void)[] = [];
+  /** The number of kinds that have been opened. */
+  opened = 0;
+  #openedAt = 0;
   #opening = 0;
   #timer: Timer | undefined;
 
@@ -24,6 +35,10 @@ export class StartUp {
     return this.#opening > 0;
   }
 
+  get mayGoOn(): boolean {
+    return this.isOpening || this.#host.clock.now() < this.#openedAt + SLOW_MS;
+  }
+
   async open<T>(instance: string, open: () => Promise<T>): Promise<T> {
     const { clock, later } = this.#host;
     this.#held.add(instance);
@@ -32,6 +47,8 @@ export class StartUp {
       return await open();
     } finally {
       this.#opening--;
+      this.opened++;
+      this.#openedAt = clock.now();
       this.#timer?.cancel();
       // A test need not move its virtual clock.
       if ('advance' in clock) later(() => this.#end());

@@ -205,7 +205,13 @@ describe('a rejected message', () => {
     ['its sender lacks entity.undelivered', ['entity.notTaken'], { to: 'b' }, [], [MISSING]],
     ['a guard refuses the report', BOTH, { message: { ...CREDIT, isIgnored: true } }, [], [NOT_TAKEN]],
     ['only a wildcard matches entity.notTaken', ['*'], {}, [], [NOT_TAKEN]],
-    ['a wildcard matches entity.undelivered', ['*'], { to: 'b' }, [`entity.undelivered ${MISSING}`], []],
+    [
+      'a wildcard matches entity.undelivered',
+      ['*'],
+      { to: 'b' },
+      [`entity.undelivered ${MISSING}`],
+      ['ENTITY_MESSAGE_IN_DOUBT'],
+    ],
     ['it is optional and ignored', BOTH, { type: 'NOTIFY' }, [], []],
     ['it is optional and reported', BOTH, { type: 'NOTIFY', to: 'b' }, [`entity.undelivered ${MISSING}`], []],
     ['it is optional and unhandled', [], { type: 'NOTIFY', to: 'b' }, [], []],
@@ -313,5 +319,35 @@ describe.each([
     };
     for await (const { balance, reports, kept } of runs([], begin))
       expect([Number(await balance()) + 5 * (await kept()).length, await reports()]).toEqual([5, []]);
+  });
+});
+
+describe('a message without a transition of its own', () => {
+  const counts = { actions: assign({ count: 1 }) };
+  const isDue = ({ context, event }: { context: { count?: number }; event: AnyEventObject }) =>
+    event.amount && !context.count;
+  it.each<[string, object, boolean]>([
+    ['creates its receiver', {}, true],
+    ['causes an `always` transition', { always: { guard: isDue, ...counts } }, true],
+    ['is only logged by a wildcard', { on: { '*': { actions: () => {} } } }, true],
+    ['reaches a wildcard behind its guard', { on: { CREDIT: { guard: () => false, ...counts }, '*': counts } }, true],
+    ['is stored by a wildcard', { on: { '*': counts } }, false],
+  ])('is not refunded if it %s', async (name, config, isKept) => {
+    const world = new TestInstances();
+    const accounts = await world.open('n1', createMachine({ id: 'account', ...config }));
+    const refund = vi.fn();
+    const payers = await world.open(
+      'n1',
+      createMachine({
+        id: 'payer',
+        entry: sendToEntity('account', 'a', CREDIT, { input: {} }),
+        on: { 'entity.notTaken': { actions: () => refund() } },
+      }),
+    );
+    if (!name.startsWith('creates')) await world.settle(accounts.get('a').create());
+    await world.settle(payers.get('p').create());
+    await world.clock.advance(1_000);
+    expect(await world.settle(listed(payers))).toMatchObject(isKept ? [{ code: 'ENTITY_MESSAGE_IN_DOUBT' }] : []);
+    expect(refund).not.toHaveBeenCalled();
   });
 });

@@ -81,6 +81,31 @@ describe('a promise that has succeeded', () => {
   });
 });
 
+describe('a running promise with a signal', () => {
+  const start = async (chargeMs: number) => {
+    const charge = vi.fn<Charge>(({ signal }) => test.sleep(chargeMs).then(() => signal.aborted));
+    const order = orderWith(charge);
+    const failing = { src: fromPromise(() => test.sleep(10).then(() => JSON.parse(''))) };
+    const machine = createMachine({ ...order.config, invoke: failing } as never, order.implementations as never);
+    return { ...(await open(machine as never)), charge, signal: charge.mock.calls[0]?.[0].signal };
+  };
+
+  it('is called once although its machine keeps restarting', async () => {
+    const { after, charge } = await start(2_000);
+    expect((await after(20_000))?.context.results).toEqual([false]);
+    expect(charge).toHaveBeenCalledOnce();
+  });
+
+  it.each(['parked', 'deleted', 'handed over'])('is aborted once its restarting entity is %s', async (end) => {
+    const { after, orders, signal } = await start(1e9);
+    await after(1_000);
+    expect(signal?.aborted).toBe(false);
+    if (end === 'parked') await after(90_000);
+    else await test.settle(end === 'deleted' ? orders.get('1').delete() : orders.close());
+    expect(signal?.aborted).toBe(true);
+  });
+});
+
 describe('a promise that outlasts its lease', () => {
   it('goes on if it uses only its input', async () => {
     const charge = vi.fn(() => test.sleep(40_000));
@@ -128,6 +153,19 @@ describe('a stored promise', () => {
     await system.shutdown();
   });
 
+  it.each([
+    [5_000, 'paid'],
+    [40_000, 'failed'],
+  ])('that misses a kind which opens after %i ms is %s', async (ms, value) => {
+    await open(orderWith(never), { handOverMs: 0 });
+    await test.shutdown('a');
+    const { after } = await open(orderWith(async () => accounts.name));
+    await test.clock.advance(ms);
+    const accounts = await test.open('a', createMachine({ id: 'account' }));
+    expect((await after(2_000))?.value).toBe(value);
+    expect(test.logs).toMatchObject([{ code: 'ENTITY_OPENED_LATE' }]);
+  });
+
   it('waits until the app has opened its other kinds', async () => {
     await test.start('a');
     const [system, store, charge] = [test.nodes.system('a'), localStore(), vi.fn(never)];
@@ -163,11 +201,24 @@ describe('the option `actors`', () => {
 
   it.each([
     ['failed', { retryIf: () => false }],
+    ['failed', { retryIf: async () => false }],
     ['expired', { backoffMs: 6_000 }],
   ])('makes no further attempt once the order has %s', async (value, policy) => {
     const charge = vi.fn(() => Promise.reject(new Error('declined')));
     const { after } = await open(orderWith(charge, 5_000), { actors: { charge: { attempts: 3, ...policy } } });
     expect([(await after(20_000))?.value, charge.mock.calls.length]).toEqual([value, 1]);
+  });
+
+  it('parks an entity without `onError` after the last attempt', async () => {
+    const charge = vi.fn(() => Promise.reject(new Error('declined')));
+    const machine = setup({ actors: { charge: fromPromise(charge) } }).createMachine({
+      id: 'order',
+      invoke: { src: 'charge' },
+    });
+    const { after, orders } = await open(machine as never, { actors: { charge: { attempts: 2 } } });
+    expect([(await after(90_000))?.status, charge.mock.calls.length]).toEqual(['parked', 2]);
+    await test.settle(orders.get('1').resume());
+    expect([(await after(90_000))?.status, charge.mock.calls.length]).toEqual(['parked', 3]);
   });
 
   it('limits the calls of a host, and skips those whose deadline passes in the queue', async () => {

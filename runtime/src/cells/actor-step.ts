@@ -58,6 +58,17 @@ export class ActorStep implements JournalStep {
     return this.transaction.effects.length > 0 && !this.transaction.failure;
   }
 
+  /** Whether only transitions on `*` have taken its event. */
+  get isTakenByWildcard(): boolean {
+    return this.transaction.triggers[0]?.selected?.every(({ eventType }) => eventType === '*') ?? false;
+  }
+
+  /** Whether it sends to another actor, or starts or stops one. */
+  get reachesOthers(): boolean {
+    const { deliveries, effects } = this.transaction;
+    return deliveries > 1 || [...effects, ...this.outputs].some(({ kind }) => kind !== 'action' && kind !== 'emit');
+  }
+
   get failure(): JournalFailure | undefined {
     const { failure } = this.transaction;
     return failure && { ...failure, cause: this.causes.at(-1) ?? this.previous?.causes[0], receipt: this.receipt };

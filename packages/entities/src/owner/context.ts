@@ -36,6 +36,9 @@ export interface EntityHost {
   readonly context: OwnerContext;
   /** The functions that end the pauses which outlive an entity. */
   readonly pauses: Set<() => void>;
+  /** The calls of promises that have outlived their machines. They are aborted when their shard leaves. */
+  readonly detachedCalls: Set<{ readonly shard: number; abort(): void }>;
+  serves(shard: number): boolean;
   readonly keptSweeper: { schedule(): void };
   /** Whether new promises of a shard are left to its next owner. */
   isLeaving(shard: number): boolean;

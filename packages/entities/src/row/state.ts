@@ -152,6 +152,8 @@ export interface EntityState {
   readonly runsRevision?: number;
   /** The messages of the outbox that are about to be kept. Their sender no longer gets a report. */
   readonly unclaimed?: readonly (readonly [key: string, code: string])[] | undefined;
+  /** The key of the message whose `input` has created the entity. */
+  readonly createdBy?: string | undefined;
   readonly kept?: KeptRecord;
   /** Set in a row that holds unsent messages of the row `of`. */
   readonly page?: { readonly of: string; readonly messages: readonly OutboxMessage[] };

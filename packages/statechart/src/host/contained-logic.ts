@@ -9,9 +9,14 @@ export interface PromiseStart {
   readonly actor: InternalActor;
   readonly args: Parameters<Parameters<typeof fromPromise>[0]>[0];
   readonly create: (args: object) => PromiseLike<unknown>;
+  /** Contains the errors of the listeners of a signal that replaces `args.signal`. */
+  guard(signal: Target): void;
+  /** During an abort: whether the host is ending the whole machine. */
+  hasMachineEnded(): boolean;
 }
 
 export interface Container {
+  readonly isMuted: boolean;
   /** Receives an error of an effect that XState does not see. With `isFatal`, the actor cannot go on. */
   onStrayError(actor: InternalActor, error: unknown, isFatal: boolean): void;
   onPromise(start: PromiseStart): PromiseLike<unknown>;
@@ -46,8 +51,10 @@ export function containedLogic(logic: AnyActorLogic, of: (actor: InternalActor) 
     return typeof cleanup === 'function' ? () => catchRejection(cleanup(), report(false)) : undefined;
   });
   const promise = fromPromise((args) => {
-    guardListeners(args.signal, (error) => onError(args.self as never, error, false));
-    return of(args.self as never).onPromise({ actor: args.self as never, args, create });
+    const actor = args.self as never;
+    const guard = (signal: Target) => guardListeners(signal, (error) => onError(actor, error, false));
+    guard(args.signal);
+    return of(actor).onPromise({ actor, args, create, guard, hasMachineEnded: () => of(actor).isMuted });
   });
   const same = [callback, promise].find((each) => sourceOf(each) === sourceOf(logic));
   const result = same ? ({ ...logic, start: same.start, transition: same.transition } as AnyActorLogic) : logic;

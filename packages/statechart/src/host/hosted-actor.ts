@@ -36,7 +36,7 @@ export class HostedActor implements Interceptor, ActorTree {
   /** Collects the events that deferred effects send while they run. */
   #sent: ActorDelivery[] | undefined;
   /** True while actors are being stopped silently. */
-  #isMuted = false;
+  isMuted = false;
   #skipsSnapshots = false;
 
   constructor(machine: AnyStateMachine, id: string, start: HostedStart, host: ActorHost) {
@@ -104,7 +104,7 @@ export class HostedActor implements Interceptor, ActorTree {
       const sent: ActorDelivery[] = [];
       this.#sent = sent;
       step.deliveries = deliveries;
-      for (const effect of effects) if (!step.failure && !this.#isMuted) this.#run(effect, step);
+      for (const effect of effects) if (!step.failure && !this.isMuted) this.#run(effect, step);
       this.#sent = undefined;
       for (const delivery of sent) this.onRelay(delivery);
     });
@@ -112,9 +112,9 @@ export class HostedActor implements Interceptor, ActorTree {
 
   /** Undoes the given steps, latest first. If they stopped promises or callbacks, returns a step that restarts them. */
   undo(...steps: readonly StepTransaction[]): (() => StepTransaction) | undefined {
-    this.#isMuted = true;
+    this.isMuted = true;
     const stopped = steps.flatMap((step) => step.undo(this.living)).filter((actor) => this.living.has(actor));
-    this.#isMuted = false;
+    this.isMuted = false;
     for (const actor of this.living)
       if (actor.options.systemId && actor._processingStatus === RUNNING)
         actor.system._set(actor.options.systemId, actor);
@@ -123,7 +123,7 @@ export class HostedActor implements Interceptor, ActorTree {
 
   /** Stops all actors: promises are aborted, and callbacks clean up. */
   end(): void {
-    this.#isMuted = true;
+    this.isMuted = true;
     for (const actor of [...this.living]) actor._stop();
     this.scheduler.clear();
   }
@@ -145,7 +145,7 @@ export class HostedActor implements Interceptor, ActorTree {
   onRelay(delivery: ActorDelivery): void {
     const step = this.#step;
     const { source, target, event } = delivery;
-    if (this.#isMuted || step?.failure) return;
+    if (this.isMuted || step?.failure) return;
     if (this.#skipsSnapshots && event.type.startsWith('xstate.snapshot.')) return;
     if (!step) return this.#request(source, event, () => this.onRelay(delivery));
     const isEffect = !isInterceptedBy(target, this) || (hasEffects(target) && (source !== target || !!this.#sent));
@@ -155,7 +155,7 @@ export class HostedActor implements Interceptor, ActorTree {
   }
 
   onStart(actor: InternalActor): void {
-    if (this.#isMuted || this.#step?.failure) return;
+    if (this.isMuted || this.#step?.failure) return;
     this.#step?.touch(actor);
     if (!this.#host.defersEffects || !hasEffects(actor)) {
       if (this.#step && hasEffects(actor)) this.#step.hasActed = true;
@@ -169,14 +169,14 @@ export class HostedActor implements Interceptor, ActorTree {
 
   onStop(actor: InternalActor): void {
     const step = this.#step;
-    if (!step && !this.#isMuted) return this.#request(undefined, { type: 'xstate.stop' }, () => this.onStop(actor));
-    if (step?.failure && !this.#isMuted) return;
+    if (!step && !this.isMuted) return this.#request(undefined, { type: 'xstate.stop' }, () => this.onStop(actor));
+    if (step?.failure && !this.isMuted) return;
     const run = () => {
       this.#step?.touch(actor);
       this.living.delete(actor);
       originalMethodsOf(actor)._stop.call(actor);
     };
-    if (this.#isMuted || actor._processingStatus !== RUNNING || !hasEffects(actor)) run();
+    if (this.isMuted || actor._processingStatus !== RUNNING || !hasEffects(actor)) run();
     else this.#effect({ actor, kind: 'other', run });
     step?.stopped.push(actor);
   }
@@ -195,7 +195,7 @@ export class HostedActor implements Interceptor, ActorTree {
   onError(actor: InternalActor, error: unknown): void {
     if (actor._parent) {
       if (typeof error === 'object' && error) thrownObjects.add(error);
-      if (this.#isMuted) this.#host.effectFailed?.(error);
+      if (this.isMuted) this.#host.effectFailed?.(error);
       // XState throws the error globally for each subscriber that has no handler for it.
       if (this.#host.defersEffects)
         for (const observer of actor.observers) if (!Object(observer).error) actor.observers.delete(observer);
@@ -207,7 +207,7 @@ export class HostedActor implements Interceptor, ActorTree {
   }
 
   onEmit(actor: InternalActor, event: EventObject, emit: (event: EventObject) => void): void {
-    if (this.#isMuted || actor._processingStatus === STOPPED) return;
+    if (this.isMuted || actor._processingStatus === STOPPED) return;
     if (!this.#step) return this.#request(actor, event, () => this.onEmit(actor, event, emit));
     this.#step.emitted.push({ event, isRoot: !actor._parent });
     emit(event);

@@ -106,7 +106,8 @@ export class AppDraft {
   deliver(message: MessageInFlight, input: Input): void {
     const { from, to, event, create, isOptional } = message;
     this.remove(message);
-    if (create && !this.state.worlds.has(to)) this.run(to, { action: { kind: 'start', input: create.input } });
+    const creates = create && !this.state.worlds.has(to);
+    if (creates) this.run(to, { action: { kind: 'start', input: create.input } });
     const status = this.state.worlds.get(to)?.status;
     if (!to.isEntity || REJECTION_EVENTS.includes(event.type)) {
       if (status === 'active') this.run(to, input);
@@ -117,7 +118,7 @@ export class AppDraft {
       this.#post({ from, to: from, event: { type, name, id: id.join('/'), event, code } as EventObject });
     if (status !== 'active') return report('entity.undelivered', status ? 'ENTITY_DONE' : 'ENTITY_NOT_FOUND');
     if (this.#attempt(to, input)) return report('entity.undelivered', 'EVENT_REFUSED');
-    if (isOptional || !from.machine.events.includes('entity.notTaken')) return;
+    if (isOptional || creates || !from.machine.events.includes('entity.notTaken')) return;
     if (!to.hasTaken(this.members.at(-1)?.result as PureStepResult)) report('entity.notTaken', 'EVENT_NOT_TAKEN');
   }
 

@@ -66,12 +66,11 @@ export class AppMember extends MachineModel<MemberInput> {
     this.outside = outside;
   }
 
-  /** Whether the event of a step has itself taken a transition with a target or an action. */
+  /** Whether a step has taken a transition with a target or an action. */
   hasTaken({ transitions }: PureStepResult): boolean {
-    const first = transitions
+    return transitions
       .flatMap(({ transition }) => indexOf(this.machine).transitions.get(transition)?.transition ?? [])
-      .find(({ kind, targets, actions }) => kind === 'always' || targets.length + actions.length > 0);
-    return first?.kind === 'event';
+      .some(({ targets, actions }) => targets.length + actions.length > 0);
   }
 
   /** Copies an action for the machine, with the fields that the runtime adds. */

@@ -21,6 +21,7 @@ import { noteOfFailure } from '../step/failures.ts';
 import { receiptExpiry } from '../step/receipts.ts';
 import { changeStep, machineStep, Step, type StepCause, type StepUndo, undoStep } from '../step/step.ts';
 import { EntityPromises } from './promises.ts';
+import { RunMemory } from './runs.ts';
 
 export interface MachineListener {
   /** Asks for a commit. */
@@ -74,6 +75,11 @@ export class EntityMachine implements CellDriver {
   get #promises(): EntityPromises {
     this.#runner ??= new EntityPromises(this.#row, () => this.#listener.commit());
     return this.#runner;
+  }
+
+  /** The write that has ended a promise of an earlier activation may have taken effect. */
+  loaded(): void {
+    if (RunMemory.hasRunsOf(this.#row)) this.#promises.follow(this.#row.state);
   }
 
   restored(promises: RestoredPromises): void {
@@ -240,7 +246,7 @@ export class EntityMachine implements CellDriver {
     const { host, id } = this.#row;
     if (effects) this.cell?.finish(effects);
     if (kind === 'note') return;
-    this.#runner?.memory.keepOnly(step.state.runs ?? []);
+    this.#runner?.follow(step.state);
     this.#listener.publish(step);
     for (const output of effects?.outputs ?? [])
       if (output.kind === 'emit') host.context.emit(idOfRow(id), output.event);

@@ -1,7 +1,8 @@
 import type { DrivenCell, RestoredPromises } from '@synod/runtime/internal/hosting';
 import { idPathOf, type PromiseStart, resolvePromise } from '@synod/statechart/internal/host';
 import { attached } from '../../attached.ts';
-import type { RunRecord } from '../../row/state.ts';
+import type { EntityState, RunRecord } from '../../row/state.ts';
+import { isAccessToUnset } from '../../start-up.ts';
 import type { PromisePolicy } from '../../types.ts';
 import type { CachedRow } from '../commit/cached-row.ts';
 import { pause } from '../outputs/pause.ts';
@@ -16,8 +17,8 @@ const MAX_DOUBLINGS = 6;
 /** A promise that ignores its abort counts toward `concurrency` for this many milliseconds. It may never end. */
 const ABORTED_MS = 30_000;
 
-/** How often a waiting promise checks whether its shard stays after all, in milliseconds. */
-const LEAVING_MS = 1_000;
+/** How often a waiting promise checks whether its shard stays after all, or a kind has opened, in milliseconds. */
+const CHECK_MS = 1_000;
 
 const slotsOn = attached('promiseSlots', () => new Map<unknown, Slots>());
 
@@ -34,6 +35,9 @@ export class EntityPromises {
   readonly #ids = new WeakMap<object, string>();
   /** The actors that get a remembered result through the mailbox. */
   readonly #resolved = new WeakSet<object>();
+
+  /** The errors of last attempts, by the id of the run. A restart of the machine gets them again, without a call. */
+  readonly #lastErrors = new Map<string, unknown>();
 
   constructor(row: CachedRow, commit: () => Promise<void>) {
     this.#row = row;
@@ -65,12 +69,42 @@ export class EntityPromises {
     if (this.#resolved.delete(start.actor)) return new Promise(() => {});
     // On a lone instance, only the app itself can have created the entity.
     const mayBeEarly = isRestored || startUp.isOpening || ownership().members.length > 1;
-    const obstacle = this.memory.earlierCall(id) ?? (mayBeEarly ? startUp.ended(instance) : undefined) ?? dueTimers();
-    if (!policy && !obstacle && !this.memory.successOf(id)) return this.memory.call(id, start);
-    return Promise.resolve(obstacle).then(() => {
+    if (this.#lastErrors.has(id)) return Promise.reject(this.#lastErrors.get(id));
+    const own =
+      mayBeEarly && startUp.mayGoOn ? { ...start, create: (args: object) => this.#callEarly(start, args) } : start;
+    const earlier = this.memory.earlierCall(id, start);
+    const obstacle = earlier ?? (mayBeEarly ? startUp.ended(instance) : undefined) ?? dueTimers();
+    if (!policy && !obstacle && !this.memory.successOf(id)) return this.memory.call(id, own);
+    return Promise.allSettled([obstacle]).then(() => {
       const success = this.memory.successOf(id);
-      return success ? success.output : this.#attempt(id, start, policy ?? {}, dueTimers);
+      return success ? success.output : this.#attempt(id, own, policy ?? {}, dueTimers);
     });
+  }
+
+  /** Call it with each stored state. */
+  follow(state: EntityState): void {
+    this.memory.follow(state);
+    for (const id of this.#lastErrors.keys())
+      if (state.error !== null || !state.runs?.some((run) => run.id === id)) this.#lastErrors.delete(id);
+  }
+
+  /** Holds back the error of a call that may have missed a kind, and repeats the call if the app then opens one. */
+  async #callEarly(start: PromiseStart, args: object): Promise<unknown> {
+    const { startUp, warn, name } = this.#row.host.context;
+    const [{ signal }, { opened }] = [start.args, startUp];
+    try {
+      return await start.create(args);
+    } catch (error) {
+      if (!isAccessToUnset(error)) throw error;
+      warn(
+        'ENTITY_OPENED_LATE',
+        `A promise of the entities "${name}" has failed, perhaps because the app is still starting.`,
+        error,
+      );
+      while (startUp.opened === opened && startUp.mayGoOn && !signal.aborted) await this.#pause(CHECK_MS, signal);
+      if (startUp.opened === opened || signal.aborted) throw error;
+      return this.#callEarly(start, args);
+    }
   }
 
   async #attempt(id: string, start: PromiseStart, policy: PromisePolicy, dueTimers: DueTimers): Promise<unknown> {
@@ -88,13 +122,15 @@ export class EntityPromises {
       await this.#pause(pauseMs, signal);
       const release = concurrency && !signal.aborted ? await this.#acquire(start, concurrency) : undefined;
       try {
-        while (row.host.isLeaving(row.location.shard) && !signal.aborted) await this.#pause(LEAVING_MS, signal);
+        while (row.host.isLeaving(row.location.shard) && !signal.aborted) await this.#pause(CHECK_MS, signal);
         this.waiting.delete(actor);
         if (!signal.aborted) await dueTimers(true);
         signal.throwIfAborted();
         return await this.memory.call(id, start);
       } catch (error) {
-        if (signal.aborted || failures >= attempts || !retryIf(error)) throw error;
+        const isLast = signal.aborted || failures >= attempts || !(await retryIf(error));
+        if (isLast && policy.attempts && !signal.aborted) this.#lastErrors.set(id, error);
+        if (isLast || signal.aborted) throw error;
         pauseMs = backoffMs * 2 ** Math.min(failures - 1, MAX_DOUBLINGS);
         row.note(noteOfRetry(row, { id, path: idPathOf(actor), failures, retryAt: row.now + pauseMs }, error));
       } finally {

@@ -1,7 +1,8 @@
 import type { PromiseStart } from '@synod/statechart/internal/host';
 import { attached } from '../../attached.ts';
-import type { RunRecord } from '../../row/state.ts';
+import type { EntityState, RunRecord } from '../../row/state.ts';
 import type { RowView } from '../context.ts';
+import { PromiseCall } from './call.ts';
 
 /** An entity is parked once it has been loaded this often for one promise, each time within `FORGET_MS` of the last. */
 const MAX_INTERRUPTIONS = 20;
@@ -15,9 +16,7 @@ interface Run {
   readonly calledAt: number;
   interruptions: number;
   wasInterrupted: boolean;
-  success: { readonly output: unknown } | undefined;
-  /** Set while it runs, unless it has used more than its input. Only then can an abort change its result. */
-  unaware: Promise<unknown> | undefined;
+  readonly call: PromiseCall;
 }
 
 /** The runs of the entities that have left a system's memory, oldest first. */
@@ -38,64 +37,53 @@ export class RunMemory {
     unloadedOn(system).delete(this.#key);
   }
 
+  static hasRunsOf({ host: { context }, id }: RowView): boolean {
+    const unloaded = unloadedOn(context.system);
+    return unloaded.size > 0 && unloaded.has(`${context.name}/${id}`);
+  }
+
   get #origin(): string {
     return `${this.#row.host.context.version} ${this.#row.timeline}`;
   }
 
-  successOf(id: string): Run['success'] {
+  successOf(id: string): PromiseCall['success'] {
     const run = this.#runs.get(id);
-    return run?.origin === this.#origin ? run.success : undefined;
+    return run?.origin === this.#origin ? run.call.success : undefined;
   }
 
-  /** Resolves when an earlier call that may still succeed has ended. Returns undefined if there is none. */
-  earlierCall(id: string): Promise<unknown> | undefined {
-    const run = this.#runs.get(id);
-    return run?.origin === this.#origin && run.instance === this.#row.host.context.instance ? run.unaware : undefined;
+  /** The result of an earlier call that may still succeed. Returns undefined if there is none. */
+  earlierCall(id: string, start: PromiseStart): Promise<unknown> | undefined {
+    const { origin, instance, call } = this.#runs.get(id) ?? {};
+    if (origin !== this.#origin || instance !== this.#row.host.context.instance || !call?.maySucceed) return undefined;
+    call.follow(start);
+    return call.result;
   }
 
   /** Throws if the promise keeps being interrupted. */
   checkRepetition({ id, path }: RunRecord): void {
     if ((this.#runs.get(id)?.interruptions ?? 0) < MAX_INTERRUPTIONS || this.successOf(id)) return;
+    this.#runs.get(id)?.call.abort();
     this.#runs.delete(id);
     throw new Error(`its promise "${path.join('/')}" was interrupted ${MAX_INTERRUPTIONS} times in a row.`);
   }
 
-  call(id: string, { args, create }: PromiseStart): Promise<unknown> {
+  call(id: string, start: PromiseStart): Promise<unknown> {
     const { instance, clock } = this.#row.host.context;
     const [last, calledAt] = [this.#runs.get(id), clock.now()];
     const interruptions = last?.instance === instance && calledAt < last.calledAt + FORGET_MS ? last.interruptions : 0;
-    const run: Run = {
-      origin: this.#origin,
-      instance,
-      calledAt,
-      interruptions,
-      wasInterrupted: false,
-      success: undefined,
-      unaware: undefined,
-    };
-    let isAware = false;
-    const get = (_: object, field: string | symbol) => {
-      isAware ||= field !== 'input';
-      if (isAware) run.unaware = undefined;
-      return Reflect.get(args, field);
-    };
-    const promise = Promise.resolve(create(new Proxy(args, { get })));
-    const end = (success?: Run['success']) => {
-      run.unaware = undefined;
-      if (!(isAware && args.signal.aborted)) run.success = success;
-    };
-    const ended = promise.then(
-      (output) => end({ output }),
-      () => end(),
-    );
-    if (!isAware) run.unaware = ended;
-    this.#runs.set(id, run);
-    return promise;
+    last?.call.abort();
+    const call = new PromiseCall(this.#row, start);
+    this.#runs.set(id, { origin: this.#origin, instance, calledAt, interruptions, wasInterrupted: false, call });
+    return call.result;
   }
 
-  keepOnly(unfinished: readonly RunRecord[]): void {
-    const ids = new Set(unfinished.map(({ id }) => id));
-    for (const id of this.#runs.keys()) if (!ids.has(id)) this.#runs.delete(id);
+  /** Forgets the promises that a stored state no longer has. Aborts those, and all of a parked entity. */
+  follow({ runs = [], error }: EntityState): void {
+    const ids = new Set(runs.map(({ id }) => id));
+    for (const [id, { call }] of this.#runs) {
+      if (!ids.has(id) || error !== null) call.abort();
+      if (!ids.has(id)) this.#runs.delete(id);
+    }
   }
 
   unload(): void {

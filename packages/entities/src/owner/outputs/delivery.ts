@@ -10,12 +10,15 @@ import type { CachedRow } from '../commit/cached-row.ts';
 import type { EntityHost } from '../context.ts';
 import { Slots } from '../slots.ts';
 import { knownEpochsOf, receivingEpochOf } from './epochs.ts';
-import { keepMessage } from './keep.ts';
+import { keepMessage, markedCodeOf } from './keep.ts';
 import { pause } from './pause.ts';
+
+/** These rejections are logged only if the message is kept. */
+const NOT_TAKEN = ['EVENT_NOT_TAKEN', 'ENTITY_MESSAGE_IN_DOUBT'];
 
 /** Whether a receiver has rejected a message for good. It stores the code, so that a late copy is rejected too. */
 export const isFinalRejection = (error: unknown): error is SynodError =>
-  isSynodError(error) && ['ENTITY_NOT_FOUND', 'ENTITY_DONE', 'EVENT_REFUSED', 'EVENT_NOT_TAKEN'].includes(error.code);
+  isSynodError(error) && ['ENTITY_NOT_FOUND', 'ENTITY_DONE', 'EVENT_REFUSED', ...NOT_TAKEN].includes(error.code);
 
 /** The first and the longest pause between two tries, in milliseconds. */
 const RETRY_MS = 100;
@@ -88,7 +91,7 @@ export class OutboxDelivery {
 
   /** Adds a message whose step is stored, and can no longer be undone. `isLoaded`: an earlier owner may have tried it. */
   add(message: OutboxMessage, isLoaded: boolean): void {
-    const code = isLoaded && this.#sender.row.state.unclaimed?.find(([key]) => key === message.key)?.[1];
+    const code = isLoaded && markedCodeOf(this.#sender.row, message);
     if (code) this.#unclaimed.set(message, code);
     // A message that is being kept does not hold up the later ones.
     const receiver = this.#unclaimed.has(message) ? message.key : `${message.name}/${message.id}`;
@@ -145,7 +148,7 @@ export class OutboxDelivery {
       if (peer && isSynodError(error, 'ENTITY_STORE_REWOUND')) knownEpochsOf(peer).clear();
       const isFinal = isFinalRejection(error);
       const text = `A message from ${entityLabel(own, from)} to ${entityLabel(name, id)} ${isFinal ? 'was rejected' : 'is still waiting'}`;
-      if (isFinal ? error.code !== 'EVENT_NOT_TAKEN' : pauseMs > MAX_RETRY_MS || isSynodError(error, 'ENTITY_TIMEOUT'))
+      if (isFinal ? !NOT_TAKEN.includes(error.code) : pauseMs > MAX_RETRY_MS || isSynodError(error, 'ENTITY_TIMEOUT'))
         warn('ENTITY_UNDELIVERED', `${text}: ${describeError(error)}`);
       return isFinal && this.#report(message, error.code, isLoaded);
     } finally {
@@ -155,7 +158,8 @@ export class OutboxDelivery {
 
   async #report(message: OutboxMessage, code: string, isLoaded: boolean): Promise<boolean> {
     const isReported = await this.#notify(message, code, isLoaded);
-    if (isReported && !message.isOptional && this.#sender.row.outbox?.has(message)) this.#unclaimed.set(message, code);
+    if (isReported && !message.isOptional && this.#sender.row.outbox?.has(message))
+      this.#unclaimed.set(message, markedCodeOf(this.#sender.row, message) ?? code);
     return isReported;
   }
 }

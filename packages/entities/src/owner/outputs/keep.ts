@@ -1,12 +1,15 @@
 import { isExemption } from '@synod/protocol/internal';
 import { keptRowOf } from '../../row/kept.ts';
-import type { KeptRecord } from '../../row/state.ts';
+import type { KeptRecord, OutboxMessage } from '../../row/state.ts';
 import { eventTypeOf } from '../../row/waiting.ts';
 import type { CachedRow } from '../commit/cached-row.ts';
 import { writeSideRow } from '../commit/side-rows.ts';
 
 /** A row marks at most this many messages at once, so that the marks fit beside the largest step. */
 const MAX_UNCLAIMED = 256;
+
+export const markedCodeOf = ({ state }: CachedRow, message: OutboxMessage): string | undefined =>
+  state.unclaimed?.find(([key]) => key === message.key)?.[1];
 
 /** Moves a message from its sender's outbox to a row of its own. Returns false if it must wait. */
 export async function keepMessage(
@@ -16,7 +19,7 @@ export async function keepMessage(
   const { row } = sender;
   const { message, code } = kept;
   const others = () => row.state.unclaimed?.filter(([key]) => key !== message.key) ?? [];
-  if (others().length >= MAX_UNCLAIMED) return false;
+  if (others().length >= MAX_UNCLAIMED && !markedCodeOf(row, message)) return false;
   // Without this mark, the sender could take the report after a crash, although the message is kept.
   row.note({ unclaimed: [...others(), [message.key, code]] });
   await sender.commit();

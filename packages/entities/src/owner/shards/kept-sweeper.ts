@@ -2,7 +2,8 @@ import { describeError } from '@synod/protocol/internal';
 import type { Timer } from '@synod/runtime';
 import { groupOfKeptRow } from '../../ids.ts';
 import { KEEP_MS, keptRows, MAX_KEPT } from '../../row/kept.ts';
-import { KEPT_FROM } from '../../row/state.ts';
+import { KEPT_FROM, stateIfReadable } from '../../row/state.ts';
+import { eventTypeOf } from '../../row/waiting.ts';
 import type { DueRow } from '../../store.ts';
 import type { OwnerContext } from '../context.ts';
 
@@ -56,6 +57,7 @@ export class KeptSweeper {
     const { table, name, warn } = this.#context;
     const token = this.#tokens.get(shard);
     if (token === undefined) return;
+    const { message, from } = stateIfReadable(await table.load(id))?.kept ?? {};
     const take = () => ({
       id,
       shard,
@@ -67,7 +69,10 @@ export class KeptSweeper {
       data: null,
     });
     if (!(await new Promise((committed, failed) => table.write({ id, take, committed, failed })))) return;
-    const text = `A kept message of the entities "${name}" was deleted, because it was 30 days old or ${MAX_KEPT} of its type are newer.`;
+    const route = message
+      ? `"${eventTypeOf(message)}" from ${name}/${from} to ${message.name}/${message.id}`
+      : `of "${name}"`;
+    const text = `A kept message ${route} was deleted, because it was 30 days old or ${MAX_KEPT} of its type are newer.`;
     warn('ENTITY_MESSAGE_EXPIRED', text);
   }
 }

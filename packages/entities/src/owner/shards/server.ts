@@ -32,6 +32,7 @@ export class EntityServer implements ShardServer, EntityHost {
   readonly #active: ActiveEntities;
   readonly waker: EntityWaker;
   readonly keptSweeper: KeptSweeper;
+  readonly detachedCalls: EntityHost['detachedCalls'] = new Set();
   readonly pauses = new Set<() => void>();
   readonly #pending = { requests: 0, polls: 0 };
   readonly #failures: StoreFailures;
@@ -153,7 +154,7 @@ export class EntityServer implements ShardServer, EntityHost {
   }
 
   close(): void {
-    this.#tokens.clear();
+    this.#release(this.shards);
     this.#active.close();
     this.waker.close();
     this.keptSweeper.cancel();
@@ -224,6 +225,7 @@ export class EntityServer implements ShardServer, EntityHost {
   /** Stops taking requests for shards, and returns their entities. */
   #release(shards: readonly number[]): EntityActivation[] {
     for (const shard of shards) this.#tokens.delete(shard);
+    for (const call of this.detachedCalls) if (!this.serves(call.shard)) call.abort();
     // The shard's next token fences all writes, but an undo stays owed.
     for (const [id, { shard, undo }] of this.#remains) if (!undo && !this.serves(shard)) this.#remains.delete(id);
     return this.#active.inShards(shards);

@@ -41,8 +41,9 @@ export function recordRequest(
   now: number,
   isFirst: boolean,
   outcome?: StoredOutcome,
+  code?: string,
 ): void {
-  const rejection = operation.mustBeTaken && outcome !== true ? { code: 'EVENT_NOT_TAKEN' } : undefined;
+  const rejection = code ? { code } : undefined;
   // An event that repeats the key of a creation or a deletion is not taken.
   if (isFirst && operation.key !== undefined)
     draft.receipts = withKey(draft.receipts, operation, operation.sender ? rejection : { outcome: outcome ?? [] });

@@ -11,6 +11,7 @@ import { packTransient } from '../../values.ts';
 import type { RowView } from '../context.ts';
 import { asFailure, requestEntry, stepEntry } from './entries.ts';
 import { failuresAfter } from './failures.ts';
+import { rejectionOf, takeReport } from './fates.ts';
 import { checkSize } from './limits.ts';
 import { recordRequest, withoutReceipt } from './receipts.ts';
 
@@ -115,16 +116,20 @@ export function machineStep(row: RowView, input: MachineInput, now: number): Ste
   stampTimes(state, origin, now, isChange && !effects.isRestore);
   const failures = failuresAfter(row, effects.causes);
   if (failures) state.failures = failures;
-  if (cause?.request) recordRequest(state, cause.request, now, isFirst, cause.outcome);
+  const request = isFirst ? cause?.request : undefined;
+  const code = request?.operation.mustBeTaken
+    ? rejectionOf(row.host.context.machine, origin, effects, request.operation.key)
+    : undefined;
+  if (cause?.request) recordRequest(state, cause.request, now, isFirst, cause.outcome, code);
+  if (!before.actor && cause?.operation?.sender) state.createdBy = cause.operation.key;
+  const undelivered =
+    isFirst && cause?.undelivered && cause.outcome === true ? takeReport(state, effects, cause.undelivered) : undefined;
   const reason = row.isRecording ? reasonOf(before, input) : undefined;
   const step = stepTo(row, state, now, reason, effects);
   step.packed = packTransient(state);
   checkSize(row, state, step.packed.length, messages);
   step.messages = messages;
   if (isFirst) step.answers = answersAfter(row.answers, before, row.host, now);
-  const request = isFirst ? cause?.request : undefined;
-  // A rejected message stays in the outbox unless its sender takes the report.
-  const undelivered = isFirst && cause?.outcome === true ? cause.undelivered : undefined;
   if (undelivered) step.removed = [undelivered];
   const sequence = (state.history?.next ?? 0) - 1;
   if (effects.hasEffects) step.undo = { before, request, undelivered, migrated, entry: reason?.entry, sequence };

@@ -174,6 +174,7 @@ export class EntityActivation {
     if (entity.driver.remains.chart.context.owesFence) return;
     // The current owner may still undo the step of a message.
     if (entity.driver.writer.isDeposed) return this.#watchers.add(row.state);
+    entity.machine.loaded();
     this.publish({ kind: 'step', state: row.state, messages: row.outbox?.messages ?? [] }, true);
     await resumeAfterRollback(entity);
   }

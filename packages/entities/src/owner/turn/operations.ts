@@ -80,8 +80,7 @@ async function receive(entity: LoadedEntity, request: NumberedRequest, isAlone: 
     const operation = currentMessage(request.operation, row.host.context.name, row.host.context);
     const current = operation === request.operation ? request : { ...request, operation };
     if (operation.input && !row.state.actor) await entity.create(current);
-    const after = await sendRequest(entity, current, isAlone);
-    if (after?.outcome === true || !request.operation.mustBeTaken) return null;
+    await sendRequest(entity, current, isAlone);
   } catch (error) {
     if (isFinalRejection(error)) {
       const receipts = withKey(row.state.receipts, request.operation, { code: error.code });
@@ -89,7 +88,9 @@ async function receive(entity: LoadedEntity, request: NumberedRequest, isAlone: 
     }
     throw error;
   }
-  throw new SynodError('EVENT_NOT_TAKEN', `The entity ${row.label} has not taken the event.`);
+  const code = row.state.receipts.find(({ key }) => key === request.operation.key)?.code;
+  if (code) throw new SynodError(code, `The entity ${row.label} has not taken the event.`);
+  return null;
 }
 
 function sendRequest(entity: LoadedEntity, request: NumberedRequest, isAlone: boolean) {
@@ -133,6 +134,7 @@ export async function reportUndelivered(
   const { name, id, revision = 0 } = message;
   // A later entity with the same id has not sent the message.
   if (!row.outbox?.has(message) || revision <= (row.state.deletedAt ?? 0)) return true;
+  if (code === 'ENTITY_MESSAGE_IN_DOUBT') return true;
   const type = code === 'EVENT_NOT_TAKEN' ? 'entity.notTaken' : 'entity.undelivered';
   // A wildcard in a machine for an earlier release does not expect this event.
   if (type === 'entity.notTaken' && !row.host.context.machine.events.includes(type)) return !entity.isStranded;

@@ -1,0 +1,30 @@
+import type { ActorStep } from '@synod/runtime/internal/hosting';
+import type { AnyStateMachine } from 'xstate';
+import { createPatch } from '../../patch.ts';
+import type { EntityDraft, EntityState, OutboxMessage } from '../../row/state.ts';
+
+/**
+ * The code with which the step of a message rejects it, or undefined if it is taken. A sender may refund a message
+ * that is not taken, so one that may have had an effect is left to an operator.
+ */
+export function rejectionOf(
+  machine: AnyStateMachine,
+  before: EntityState,
+  step: ActorStep,
+  key: string | undefined,
+): string | undefined {
+  const [cause] = step.causes;
+  if (!cause?.outcome?.taken)
+    return step.hasChanged || before.createdBy === key ? 'ENTITY_MESSAGE_IN_DOUBT' : 'EVENT_NOT_TAKEN';
+  if (!step.isTakenByWildcard) return undefined;
+  // A wildcard may only log an event that is unknown, or that a guard has refused.
+  const hasEffect = step.reachesOthers || createPatch(before.actor, step.record, true) !== undefined;
+  return hasEffect && !machine.events.includes(cause.event.type) ? undefined : 'ENTITY_MESSAGE_IN_DOUBT';
+}
+
+/** Returns the message if the step that takes its report removes it. A wildcard may have refunded it or only logged it, so then it is kept. */
+export function takeReport(draft: EntityDraft, step: ActorStep, message: OutboxMessage): OutboxMessage | undefined {
+  if (message.isOptional || !step.isTakenByWildcard) return message;
+  draft.unclaimed = [...(draft.unclaimed ?? []), [message.key, 'ENTITY_MESSAGE_IN_DOUBT']];
+  return undefined;
+}
