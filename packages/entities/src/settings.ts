@@ -1,7 +1,7 @@
 import { checkSupported } from '@synod/protocol/internal';
 import { type Clock, randomKey } from '@synod/runtime';
 import { internalsOf, wallTime } from '@synod/runtime/internal/hosting';
-import { checkVersions } from '@synod/statechart/internal/host';
+import { checkVersions, warnOfUnknownNames } from '@synod/statechart/internal/host';
 import { entityInvalidError } from './errors.ts';
 import { checkEntitiesName, instanceIdOf } from './ids.ts';
 import { readPromisePolicies } from './promise-policies.ts';
@@ -97,6 +97,7 @@ export function readEntitySettings(options: EntitiesOptions): EntitySettings {
   const numbers = {} as Record<NumericOption, number>;
   for (const key of Object.keys(NUMBERS) as NumericOption[])
     numbers[key] = checkNumericOption(key, options[key] ?? NUMBERS[key][0]);
+  warnOfUnknownNames(machine, options, host);
   const { clock, warn } = host;
   const instance = instanceIdOf(wallTime(clock), randomKey(), transport !== undefined);
   const [actors, startUp] = [readPromisePolicies(options), StartUp.of(system)];

@@ -169,8 +169,9 @@ export class EntityHandle {
     const { key, by, timeoutMs } = options;
     if (timeoutMs !== undefined) checkNumericOption('timeoutMs', timeoutMs);
     if (key !== undefined) {
-      if (typeof key !== 'string' || key === '' || key.length > MAX_KEY_LENGTH || !key.isWellFormed())
+      if (typeof key !== 'string' || key === '' || key.length > MAX_KEY_LENGTH)
         throw entityInvalidError('key', `use text of 1 to ${MAX_KEY_LENGTH} characters`);
+      if (!key.isWellFormed()) throw entityInvalidError('key', 'it has half a character, such as a cut emoji');
       // The keys of messages between entities begin with "m".
       operation.key = `k${key}`;
     }

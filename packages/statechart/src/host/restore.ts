@@ -36,7 +36,7 @@ export interface RestoreResult {
   readonly actor: HostedActor;
   /** The timers, invokes and context fields that the restore has added, such as `the context field "discount"`. */
   readonly added: readonly string[];
-  /** The values that stay as they are although a migration converts the context, such as `the input of "charge"`. */
+  /** The values that stay as they are although a migration has `context` or `events`, such as `the input of "charge"`. */
   readonly unconverted: readonly string[];
   /** Finds an actor by its path in the record, even if a migration has renamed it. */
   actorAt(path: ActorIdPath): InternalActor | undefined;
@@ -93,7 +93,7 @@ class Restoration implements RestoreResult {
   readonly #ended = new Map<ActorLink, EndedActor>();
   readonly #isMigrated: boolean;
   readonly #now: number;
-  #convertsContext = false;
+  #convertsValues = false;
 
   constructor(name: string, machine: AnyStateMachine, record: ActorRecord, versions: Versions, host: ActorHost) {
     const [from, to] = [record.machineVersion ?? 1, versions.version ?? 1];
@@ -123,7 +123,7 @@ class Restoration implements RestoreResult {
     this.#collect(this.actor.root, plan, snapshot);
     if (this.#decoder.hasLinks) for (const { actor } of this.#actors.values()) this.#link(actor);
     for (const each of this.#actors.values()) this.#complete(each.actor, each.plan);
-    if (!this.#convertsContext) this.unconverted.length = 0;
+    if (!this.#convertsValues) this.unconverted.length = 0;
   }
 
   actorAt(path: ActorIdPath): InternalActor | undefined {
@@ -171,7 +171,7 @@ class Restoration implements RestoreResult {
   #convert(snapshot: SnapshotRecord, migrations: readonly Migration[], path: ActorIdPath, name: string): void {
     const copyOf = this.#copiers.get(keyOf(path));
     if (!copyOf) return;
-    this.#convertsContext ||= migrations.some(({ context }) => context);
+    this.#convertsValues ||= migrations.some(({ context, events }) => context ?? events);
     for (const field of migrateValues(snapshot, migrations, copyOf)) this.unconverted.push(`the ${field} of ${name}`);
   }
 

@@ -4,7 +4,9 @@ import {
   type ActorRecord,
   checkVersions,
   convertsEvent,
+  type Migration,
   migratedMessage,
+  unknownNames,
   type Versions,
 } from '@synod/statechart/internal/host';
 import type { AnyStateMachine } from 'xstate';
@@ -47,7 +49,7 @@ export interface EntityUpgradeReport {
   readonly outdated: readonly UpgradeFinding[];
   readonly different: readonly UpgradeFinding[];
   readonly unchecked: readonly UpgradeFinding[];
-  /** The stored values that stay as they are, although a migration converts the context. */
+  /** The stored values that stay as they are, although a migration has `context` or `events`. */
   readonly unconverted: readonly UpgradeFinding[];
   /** The timers, invokes and context fields that a restore adds. */
   readonly added: readonly string[];
@@ -78,6 +80,9 @@ const NO_STEPS = ['start', 'parked', 'resumed', 'migrated'];
 
 const WITHHELD = 'the error is withheld, because it may quote a secret';
 
+const childIdsOf = ({ children = {} }: ActorRecord['snapshot']): string[] =>
+  Object.entries(children).flatMap(([id, { snapshot }]) => [id, ...childIdsOf(snapshot)]);
+
 class EntityCheck {
   readonly progress = { entities: 0, steps: 0 };
   readonly #found = {
@@ -88,6 +93,8 @@ class EntityCheck {
     unconverted: new Findings(),
   };
   readonly #added = new Set<string>();
+  /** The ids of the stored children, and the types of the incoming messages. */
+  readonly #storedNames = new Set<string>();
   readonly #releases: readonly [Release, Release];
   readonly #restore: ReturnType<typeof restorerOf>;
   #withHistory = 0;
@@ -108,6 +115,7 @@ class EntityCheck {
     try {
       record = entity.actor();
       if (!record) return;
+      for (const id of childIdsOf(record.snapshot)) this.#storedNames.add(id);
       const { added, unconverted } = this.#start(record);
       for (const each of added) this.#added.add(each);
       for (const each of unconverted) this.#found.unconverted.add(each, entity.id);
@@ -132,7 +140,8 @@ class EntityCheck {
     const [isIncoming, what] = [receiver === name, `the message ${values.event.type} to "${receiver}"`];
     const from = isIncoming ? version : (old.version ?? 1);
     const migrations = Object.entries(next.migrate ?? {}).flatMap(([key, each]) => (Number(key) >= from ? each : []));
-    if (migrations.some(({ context }) => context)) {
+    if (isIncoming) this.#storedNames.add(values.event.type);
+    if (migrations.some(({ context, events }) => context ?? events)) {
       const own = isIncoming ? migrations : [];
       const { unconverted } = this.#found;
       if (Object.keys(values.event).length > 1 && !convertsEvent(values.event, own)) unconverted.add(what, id);
@@ -184,6 +193,14 @@ class EntityCheck {
     }
   }
 
+  /** Synod 0.4.0 accepts an unknown actor whose migration has only the fields of that release. */
+  get misspelt(): Iterable<string> {
+    const [{ machine, version = 1 }, { migrate }] = this.#releases;
+    const mayExist = (name: string, actor?: Migration) =>
+      this.#storedNames.has(name) || (!!actor && !actor.events && !actor.input && !actor.output);
+    return unknownNames(machine, migrate?.[version] ?? {}, mayExist);
+  }
+
   get report(): EntityUpgradeReport {
     const { unrestorable, outdated, different, unchecked, unconverted } = this.#found;
     return {
@@ -229,11 +246,12 @@ export async function checkEntityUpgrade(
       'UPGRADE_UNCHECKED',
       `The store has no entities "${entities.name}"; check the name and the store.`,
     );
-  if (report.unrestorable.length === 0) return report;
   const failures = report.unrestorable.map(({ cause, count, ids }) => {
     const some = ids.slice(0, 3).map((id) => JSON.stringify(id));
     return `${count} of ${report.entities}, such as ${some.join(', ')}: ${cause}`;
   });
+  failures.unshift(...check.misspelt);
+  if (failures.length === 0) return report;
   const heading = `Stored entities "${entities.name}" would not restore in the new machine:`;
   throw new SynodError('UPGRADE_FAILED', [heading, ...failures.slice(0, 20)].join('\n- '), {
     details: { failures, report },

@@ -13,6 +13,7 @@ import {
   checkVersions,
   type Migration,
   saveActor,
+  unknownNames,
   type Versions,
 } from '@synod/statechart/internal/host';
 import type { AnyStateMachine } from 'xstate';
@@ -54,7 +55,7 @@ export interface UpgradeReport {
   readonly isComplete: boolean;
   /** The timers, invokes and context fields that a restore adds. */
   readonly added: readonly string[];
-  /** The stored values that stay as they are, although a migration converts the context. */
+  /** The stored values that stay as they are, although a migration has `context` or `events`. */
   readonly unconverted: readonly string[];
 }
 
@@ -127,7 +128,9 @@ function checkReachable(before: AnyStateMachine, after: AnyStateMachine, options
       if (!failures.has(kind)) failures.set(kind, `${way}: ${reason}`);
     }
   }
-  for (const unknown of unknownKeys(before, options.migrate?.[from] ?? {}, childIds)) failures.set(unknown, unknown);
+  const migration = options.migrate?.[from] ?? {};
+  for (const text of unknownStates(before, migration)) failures.set(text, text);
+  for (const text of unknownNames(before, migration, (name) => childIds.has(name))) failures.set(text, text);
   if (failures.size > 0) throw failed(before, [...failures.values()]);
   const unreached = [...machines]
     .flatMap(([prefix, { root }]) => restingStates(root, prefix !== '').map((path) => prefix + path))
@@ -162,33 +165,19 @@ function* reachable(machine: AnyStateMachine, options: PayloadOptions): Generato
   }
 }
 
-/**
- * Describes the keys of a migration that match no state or actor of the old machine. A restore silently ignores such
- * keys.
- */
-function unknownKeys(
-  machine: AnyStateMachine,
-  { states = {}, actors = {} }: Migration,
-  childIds: ReadonlySet<string>,
-): readonly string[] {
+/** Describes the keys of `states` that match no state of the old machine. A restore ignores such keys. */
+function* unknownStates(machine: AnyStateMachine, { states = {}, actors = {} }: Migration): Generator<string> {
   const pathsOf = (state: AnyStateMachine['root']): string[] => [
     state.path.join('.'),
     ...Object.values(state.states).flatMap(pathsOf),
   ];
-  const unknown = (what: string) => `The migration names ${what}, which "${machine.id}" does not have`;
-  const ofActors = Object.entries(actors).flatMap(([name, migration]) => {
-    const logic = machine.implementations.actors[name];
-    return isMachine(logic)
-      ? unknownKeys(logic, migration, childIds)
-      : logic || childIds.has(name)
-        ? []
-        : unknown(`the child machine "${name}"`);
-  });
   const paths = pathsOf(machine.root);
-  return [
-    ...Object.keys(states).flatMap((path) => (paths.includes(path) ? [] : unknown(`the state "${path}"`))),
-    ...ofActors,
-  ];
+  for (const path of Object.keys(states))
+    if (!paths.includes(path)) yield `The migration names the state "${path}", which "${machine.id}" does not have`;
+  for (const [name, migration] of Object.entries(actors)) {
+    const logic = machine.implementations.actors[name];
+    if (isMachine(logic)) yield* unknownStates(logic, migration);
+  }
 }
 
 /** Returns the paths of the leaf states in which a machine can be between steps. */
