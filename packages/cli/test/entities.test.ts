@@ -176,6 +176,10 @@ it('lists, resends and drops kept messages', async () => {
     out: `resent ${other}\n`,
     ...refusal(1, 'no message'),
   });
+  expect((await run('list')).out).toContain('0 parked), 1 waiting resent message');
+  expect(await json('kept till --resent')).toEqual(
+    expect.objectContaining({ key: other, version: 1, event: { type: 'HOLD' } }),
+  );
   const { orders } = await keepMessages(onDisk(directory));
   await orders.get(ODD_ID).waitFor(({ value }) => value === 'held');
 });

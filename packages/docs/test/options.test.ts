@@ -110,6 +110,7 @@ beforeAll(async () => {
     System: system,
     RemoteActor: system.at('a').actor('absent'),
     Entities: kinds,
+    KeptMessages: kinds.keptMessages,
     Entity: kinds.get('1'),
     ReplicatedEntityStore: replicatedStore({ peers: [] }),
     KvApi: node,

@@ -171,15 +171,18 @@ export interface KeptMessage {
   readonly name: string;
   readonly id: string;
   readonly event: AnyEventObject;
-  readonly code: (EntityUndelivered | EntityNotTaken)['code'];
+  readonly input?: unknown;
+  /** The version of the receiver's machine whose form `event` and `input` have, or null if it is unknown. */
+  readonly version: number | null;
+  readonly code: (EntityUndelivered | EntityNotTaken)['code'] | 'ENTITY_MESSAGE_IN_DOUBT' | 'ENTITY_UNDELIVERED';
   /** In milliseconds since 1970. */
   readonly keptAt: number;
 }
 
 /** The kept messages that the entities of one kind have sent. Only one `resend` or `drop` of a key succeeds. */
 export interface KeptMessages {
-  /** Reads them from the store, oldest first. The events are not redacted. */
-  list(): AsyncGenerator<KeptMessage, void>;
+  /** Reads them from the store, oldest first and not redacted. `resent` selects the resent messages that still wait. */
+  list(options?: { readonly resent?: boolean }): AsyncGenerator<KeptMessage, void>;
   /** Resolves once the message waits for delivery. If it is rejected again, it gets a new key. @throws SynodError `ENTITY_MESSAGE_NOT_FOUND`. */
   resend(key: string): Promise<void>;
   /** Deletes the message without telling its sender. @throws SynodError `ENTITY_MESSAGE_NOT_FOUND`. */

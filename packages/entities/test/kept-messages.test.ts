@@ -111,7 +111,7 @@ describe('keptMessages', () => {
     const { world, payers, kept, keys } = other ? await openBank(bank.world, 'n2', [], { ...options, ...other }) : bank;
     const { resend, drop } = payers.keptMessages;
     await bank.pay(undefined, 2);
-    const message = { from: 'p', name: 'account', id: 'a', event: CREDIT, code: 'EVENT_NOT_TAKEN' };
+    const message = { from: 'p', name: 'account', id: 'a', event: CREDIT, version: 1, code: 'EVENT_NOT_TAKEN' };
     expect(await kept()).toEqual(Array(2).fill({ ...message, key: expect.any(String), keptAt: expect.any(Number) }));
     const [first = '', second = ''] = await keys();
     await world.settle(Promise.all([drop(first), resend(second)]));

@@ -1,6 +1,6 @@
 import { type Address, type Protocol, SynodError } from '@synod/protocol';
 import { checkSupported, impureProtocol, isProtocol, liveActorReasonOf } from '@synod/protocol/internal';
-import { checkVersions, isMadeOfRules, pureEngineFor } from '@synod/statechart/internal/host';
+import { checkVersions, isMadeOfRules, pureEngineFor, warnOfUnknownNames } from '@synod/statechart/internal/host';
 import type { AnyStateMachine } from 'xstate';
 import type { Cell } from '../cell.ts';
 import type { CellHost } from '../host.ts';
@@ -23,6 +23,7 @@ export function createCell(
   checkSupported(isProtocol(logic) ? logic.machine : logic);
   if (!isProtocol(logic)) {
     checkVersions(options);
+    if (options.migrate) warnOfUnknownNames(logic, options, host);
     if (!options.persist && isMadeOfRules(logic)) return new RulesCell(host, address, bareProtocol(logic), options);
     const mayBeRestored = options.persist || options.version !== undefined || host.isResumed;
     const engine = !mayBeRestored && pureEngineFor(logic);

@@ -22,10 +22,10 @@ export function KeptMessagesDialog({ name, overview, onClose }: EntitiesProps & 
       <form method="dialog">
         <button type="submit">Close</button>
       </form>
-      {answer?.map(({ key, from, to, event, code, ageMs }) => (
+      {answer?.map(({ key, from, to, event, detail, ageMs }) => (
         <section key={key} class="kept-message">
           <p>
-            <bdi>{`${name}/${from}`}</bdi> → <bdi>{to}</bdi>: {code}, {formatAge(ageMs)} ago
+            <bdi>{`${name}/${from}`}</bdi> → <bdi>{to}</bdi>: {detail}, {formatAge(ageMs)} ago
           </p>
           <code>{event}</code>
           {(forbidden ? [] : (['Resend', 'Drop'] as const)).map((action) => (

@@ -75,7 +75,7 @@ export const ENTITY_ANSWER_SCHEMAS = {
   /** The entities that could not be resumed. */
   resume: v.array(v.object({ id: text, error: v.string() })),
   /** The oldest kept messages. Without the permission `history`, `event` is only the type. */
-  kept: v.array(v.object({ key: text, from: text, to: v.string(), event: text, code: text, ageMs: v.number() })),
+  kept: v.array(v.object({ key: text, from: text, to: v.string(), event: text, detail: text, ageMs: v.number() })),
   resend: v.null(),
   drop: v.null(),
   list: v.array(v.object({ id: text, status, states: v.array(v.string()), shard: count })),

@@ -114,6 +114,7 @@ function addKeptCommands(entities: Command): void {
     .argument('<kind>', 'the kind of the senders')
     .option(...LIMIT)
     .option(...REDACT)
+    .option('--resent', 'list the resent messages that still wait for their receivers')
     .action(async (kind, flags) => (await import('../entities/kept.ts')).runKept(kind, flags));
 
   const about = { resend: 'send kept messages again', drop: 'delete kept messages without telling their senders' };

@@ -6,23 +6,23 @@ import { writeOut } from '@synod/terminal/stdout';
 import { type StoreFlags, withStore } from './store.ts';
 import { fieldsText, printWarning, TERMINAL_LIMIT, tableText, timeText } from './text.ts';
 
-type KeptFlags = StoreFlags & { readonly limit?: number; readonly redact?: readonly string[] };
+type KeptFlags = StoreFlags & Readonly<{ limit?: number; redact?: readonly string[]; resent?: boolean }>;
 
-export function runKept(name: string, flags: KeptFlags): Promise<void> {
+export function runKept(name: string, { resent = false, ...flags }: KeptFlags): Promise<void> {
   const { json = false, redact = [], limit = process.stdout.isTTY && !json ? TERMINAL_LIMIT : Infinity } = flags;
   const list = async (kind: StoredKind) => {
-    const keys = await keptKeysOf(kind);
-    const rows = [['KEY', 'KEPT', 'FROM', 'TO', 'CODE', 'EVENT']];
-    for await (const message of readKept(kind, keys.slice(0, limit), redact)) {
-      const { key, keptAt, from, name: to, id, code } = message;
+    const keys = await keptKeysOf(kind, { resent });
+    const rows = [['KEY', resent ? 'RESENT' : 'KEPT', 'VERSION', 'FROM', 'TO', 'CODE', 'EVENT']];
+    for await (const message of readKept(kind, keys.slice(0, limit), { secrets: redact, resent })) {
+      const { key, keptAt, from, name: to, id, version, code } = message;
       const { type, ...payload } = message.event;
       const event = truncateText(`${type} ${fieldsText(payload)}`, 100);
       if (json) await new Promise((resolve) => writeOut(`${JSON.stringify(message)}\n`, resolve));
-      else rows.push([key, timeText(keptAt), from, `${to}/${id}`, code, event]);
+      else rows.push([key, timeText(keptAt), String(version ?? 'unknown'), from, `${to}/${id}`, code, event]);
     }
     if (rows.length > 1) writeOut(`${tableText(rows)}\n`);
     const rest = keys.length > limit ? '; raise --limit to see all.' : '';
-    new Output(json).remark(countWithNoun(keys.length, 'kept message') + rest);
+    new Output(json).remark(countWithNoun(keys.length, resent ? 'waiting resent message' : 'kept message') + rest);
   };
   return withStore(flags, 'keptMessages.list', (access) => openKind(access, name, list));
 }

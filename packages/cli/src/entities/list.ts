@@ -90,8 +90,10 @@ async function countKinds(access: StoreAccess, flags: ListFlags, output: Output)
       ]);
       const keptMessages = (await keptKeysOf(kind)).length;
       const kept = keptMessages > 0 ? `, ${countWithNoun(keptMessages, 'kept message')}` : '';
-      const text = `${name}: ${entitiesText(counts.total)} (${statuses.join(', ')})${kept}\n${tableText(states)}`;
-      output.result(text.trimEnd(), { kind: name, ...counts, keptMessages });
+      const resentMessages = (await keptKeysOf(kind, { resent: true })).length;
+      const resent = resentMessages > 0 ? `, ${countWithNoun(resentMessages, 'waiting resent message')}` : '';
+      const text = `${name}: ${entitiesText(counts.total)} (${statuses.join(', ')})${kept}${resent}\n${tableText(states)}`;
+      output.result(text.trimEnd(), { kind: name, ...counts, keptMessages, resentMessages });
     });
 }
 

@@ -11,11 +11,13 @@ const MAX_EVENT_LENGTH = 300;
 export function keptReader({ settings, limited }: InspectedEntities, kind: EditedKind, messages: KeptMessages) {
   async function list(permitsHistory: boolean) {
     const shown = [];
-    for await (const message of readKept(kind, await keptKeysOf(kind, MAX_LISTED), settings.redact)) {
-      const { key, from, name, id, code, keptAt } = message;
+    const keys = await keptKeysOf(kind, { limit: MAX_LISTED });
+    for await (const message of readKept(kind, keys, { secrets: settings.redact })) {
+      const { key, from, name, id, version, code, keptAt } = message;
       const { type, ...payload } = message.event;
       const event = truncateText(permitsHistory ? `${type} ${formatCompact(payload)}` : String(type), MAX_EVENT_LENGTH);
-      shown.push({ key, from, to: `${name}/${id}`, event, code, ageMs: settings.wallTime() - keptAt });
+      const detail = `version ${version ?? 'unknown'}, ${code}`;
+      shown.push({ key, from, to: `${name}/${id}`, event, detail, ageMs: settings.wallTime() - keptAt });
     }
     return shown;
   }

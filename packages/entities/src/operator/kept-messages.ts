@@ -1,16 +1,17 @@
 import { SynodError } from '@synod/protocol';
-import { redactValue, SecretNames, unredactedJson } from '@synod/protocol/internal';
+import { checkOptions, redactValue, SecretNames, unredactedJson } from '@synod/protocol/internal';
 import { internalsOf } from '@synod/runtime/internal/hosting';
 import { LOAD_PAGE } from '../catalog/rows.ts';
 import { entitiesClosedError } from '../errors.ts';
 import { Redactor } from '../history/redact.ts';
 import { KEPT_PREFIX } from '../ids.ts';
 import type { Ownership } from '../ownership.ts';
-import { droppedContent, keptRows, resentContent } from '../row/kept.ts';
+import { droppedContent, keptRows, resentContent, resentRecordOf } from '../row/kept.ts';
+import { valuesOfMessage } from '../row/message-versions.ts';
 import { KEPT_FROM, type KeptRecord, type RowContent, stateIfReadable, stateOfRow, wakeTimeOf } from '../row/state.ts';
 import type { EntityRow } from '../store.ts';
 import type { KeptMessage, KeptMessages } from '../types.ts';
-import { packBytes, unpackArgument } from '../values.ts';
+import { packBytes } from '../values.ts';
 import { type EditedKind, RESENDER_NODE, rowEditor } from './row-editor.ts';
 
 const KEY = /^[\da-f]{8}-[\da-f]{24}$/;
@@ -22,10 +23,13 @@ interface Instance {
   isClosed(): boolean;
 }
 
-/** The keys of the kept messages, oldest first. */
-export async function keptKeysOf({ table, opened }: EditedKind, limit = Infinity): Promise<string[]> {
+/** The keys of the kept messages, oldest first, or of the resent ones that wait. */
+export async function keptKeysOf(
+  { table, opened }: EditedKind,
+  { limit = Infinity, resent = false } = {},
+): Promise<string[]> {
   const keys: string[] = [];
-  for await (const page of keptRows(table, opened.shards))
+  for await (const page of keptRows(table, opened.shards, resent))
     for (const { id } of page) if (keys.push(id.slice(KEPT_PREFIX.length)) >= limit) return keys;
   return keys;
 }
@@ -39,17 +43,21 @@ function redacted(event: unknown, names: readonly string[]): unknown {
 export async function* readKept(
   { access, name, table }: EditedKind,
   keys: readonly string[],
-  secrets?: readonly string[],
+  { secrets, resent }: { secrets?: readonly string[]; resent?: boolean },
 ) {
   const read = async (key: string): Promise<KeptMessage[]> => {
     const content = stateIfReadable(await table.load(KEPT_PREFIX + key));
     const text = `The kept message ${key} of the entities "${name}" cannot be read; upgrade Synod, or drop it.`;
     if (!content) internalsOf(access.system).host.warn('ENTITY_UNREADABLE', text);
-    if (!content?.kept) return [];
-    const { from, message, code, at, redact = [] } = content.kept;
-    const stored = unpackArgument(message.event);
-    const event = secrets ? redacted(stored, [...secrets, ...redact]) : stored;
-    return [{ key, from, name: message.name, id: message.id, event, code, keptAt: at } as KeptMessage];
+    const record = content && (resent ? resentRecordOf(content) : content.kept);
+    if (!record) return [];
+    const { from, message, code, at, redact = [] } = record;
+    const { name: to, id, version } = message;
+    const stored = valuesOfMessage(message);
+    // The row of a resent message lacks the names to redact.
+    const event = resent ? { type: stored.event.type } : stored.event;
+    const values = secrets ? { event: redacted(event, [...secrets, ...redact]) } : stored;
+    return [{ key, from, name: to, id, ...values, version: version || null, code, keptAt: at } as KeptMessage];
   };
   for (let start = 0; start < keys.length; start += LOAD_PAGE)
     yield* (await Promise.all(keys.slice(start, start + LOAD_PAGE).map(read))).flat();
@@ -80,10 +88,11 @@ export function keptMessagesOf(kind: EditedKind, instance?: Instance): KeptMessa
   }
 
   return {
-    async *list() {
+    async *list(options = {}) {
+      checkOptions('keptMessages.list', options, 'resent');
       checkOpen();
       // The keys are read first, so a loop that resends each message ends even if they are kept again.
-      yield* readKept(kind, await keptKeysOf(kind));
+      yield* readKept(kind, await keptKeysOf(kind, options), options);
     },
     async resend(key) {
       let shard: number | undefined;

@@ -27,8 +27,8 @@ export async function openReloadable(settings: EntitySettings, open: OpenInstanc
     count: (query) => kind.call((api) => api.count(query)),
     migrateAll: (options) => kind.call((api) => api.migrateAll(options)),
     keptMessages: {
-      async *list() {
-        yield* await kind.call((api) => api.keptMessages.list());
+      async *list(options) {
+        yield* await kind.call((api) => api.keptMessages.list(options));
       },
       resend: (key) => kind.call((api) => api.keptMessages.resend(key)),
       drop: (key) => kind.call((api) => api.keptMessages.drop(key)),

@@ -28,9 +28,17 @@ export const resentContent = (rowId: string, { from, message }: KeptRecord, now:
   outbox: [{ ...message, key: resentKeyOf(rowId), revision: 0, from }],
 });
 
-/** Yields pages of the rows with kept messages, oldest first. */
-export async function* keptRows(table: Pick<BatchedTable, 'call'>, count: number): AsyncGenerator<DueRow[]> {
-  const query = { shards: [...Array(count).keys()], from: KEPT_FROM, until: Number.MAX_SAFE_INTEGER, limit: PAGE };
+export const resentRecordOf = ({ outbox: [message], expiresAt }: RowContent): KeptRecord | undefined =>
+  message && { from: message.from as string, message, code: 'ENTITY_UNDELIVERED', at: expiresAt - KEEP_MS };
+
+/** Yields pages of the rows with kept messages, oldest first, or of those whose resent messages wait. */
+export async function* keptRows(
+  table: Pick<BatchedTable, 'call'>,
+  count: number,
+  resent = false,
+): AsyncGenerator<DueRow[]> {
+  const [from, until] = resent ? [0, 0] : [KEPT_FROM, Number.MAX_SAFE_INTEGER];
+  const query = { shards: [...Array(count).keys()], from, until, limit: PAGE };
   for (let after: DueRow | undefined; ; ) {
     const rows = await table.call((store) => store.due({ ...query, after }));
     yield rows.filter(({ id }) => isKeptRowId(id));

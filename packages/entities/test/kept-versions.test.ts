@@ -1,0 +1,56 @@
+import { expect, it } from 'vitest';
+import { type AnyEventObject, assign, createMachine } from 'xstate';
+import { type EntitiesOptions, type KeptMessage, sendToEntity } from '../src/index.ts';
+import { TestInstances } from './instances.ts';
+
+const CREDIT = { type: 'CREDIT', sum: 10 };
+const CENTS = { events: { CREDIT: (old: AnyEventObject) => ({ ...old, sum: 100 * old.sum }) } };
+
+const account = createMachine({
+  id: 'account',
+  context: { sum: 0 },
+  on: { CREDIT: { actions: assign({ sum: ({ context, event }) => context.sum + event.sum }) } },
+});
+
+async function newBank(sending = {}, world = new TestInstances()) {
+  const payer = createMachine({ id: 'payer', entry: sendToEntity('account', 'a', CREDIT, sending) });
+  const payers = await world.open('n1', payer, { shards: 2 });
+  const read = async (resent: boolean) => {
+    const messages: KeptMessage[] = [];
+    for await (const message of payers.keptMessages.list({ resent })) messages.push(message);
+    return messages;
+  };
+  const open = (versions: Pick<EntitiesOptions, 'version' | 'migrate'> = {}) =>
+    world.open('n1', account, { shards: 2, ...versions });
+  const list = (resent = false) => world.clock.advance(30_000).then(() => world.settle(read(resent)));
+  return { world, payers, open, list };
+}
+
+it('lists a resent message with its version until it is delivered', async () => {
+  const { world, payers, open, list } = await newBank();
+  const first = await open();
+  await world.settle(payers.get('p').create());
+  const [kept] = (await list()) as [KeptMessage];
+  expect([kept.version, await list(true)]).toEqual([1, []]);
+  await world.settle(first.get('a').create().then(first.close));
+  await world.settle(payers.keptMessages.resend(kept.key));
+  const keptAt = expect.closeTo(kept.keptAt + 60_000, -4);
+  expect([await list(), await list(true)]).toEqual([[], [{ ...kept, code: 'ENTITY_UNDELIVERED', keptAt }]]);
+  const second = await open({ version: 2, migrate: { 1: CENTS } });
+  expect([await list(), await list(true)]).toEqual([[], []]);
+  expect(await world.settle(second.get('a').getSnapshot())).toMatchObject({ context: { sum: 1_000 } });
+});
+
+it('lists all that is needed to send a message without a version by hand', async () => {
+  const [world, sending] = [new TestInstances(), { input: { owner: 'ann' } }];
+  const old = await newBank(sending, world);
+  await world.settle(old.payers.get('p').create().then(old.payers.close));
+  const { payers, open, list } = await newBank(sending, world);
+  const receiver = (await open({ version: 2, migrate: { 1: CENTS } })).get('a');
+  const [{ key, event, input, version }] = (await list()) as [KeptMessage];
+  expect([version, input]).toEqual([null, { owner: 'ann' }]);
+  await world.settle(receiver.getOrCreate(input as object));
+  const { context } = await world.settle(receiver.send(CENTS.events.CREDIT(event), { key }));
+  await world.settle(payers.keptMessages.drop(key));
+  expect([context.sum, await list()]).toEqual([1_000, []]);
+});
