@@ -45,7 +45,7 @@ export async function entities<TMachine extends AnyStateMachine, TFields extends
   warnOfConflicts(settings);
   // Each start needs a new instance id. Otherwise its requests would look like repeats.
   const open = (own = readEntitySettings(options as EntitiesOptions)) =>
-    own.startUp.open(own.instance, () => openInstance(own, options));
+    own.startUp.open(own, () => openInstance(own, options));
   const api = settings.internals.reuse ? await openReloadable(settings, open) : (await open(settings)).api;
   return api as unknown as Entities<TMachine, TFields>;
 }

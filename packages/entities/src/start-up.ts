@@ -6,12 +6,7 @@ import { attached } from './attached.ts';
 const QUIET_MS = 250;
 
 /** An app with slow work between its kinds may still open one this many milliseconds after the last. */
-const SLOW_MS = 30_000;
-
-/** Whether an error comes from the use of a variable that has no value yet. */
-export const isAccessToUnset = (error: unknown): boolean =>
-  (error instanceof ReferenceError || error instanceof TypeError) &&
-  /before initializ|of (undefined|null)/.test(error.message);
+const SLOW_MS = 10_000;
 
 /** Tells when an app has opened its kinds. Until then, the work of one kind could call another that does not exist yet. */
 export class StartUp {
@@ -20,9 +15,9 @@ export class StartUp {
   /** The ids of the instances that were opened in the current start-up. A later one does not hold up those that already run. */
   readonly #held = new Set<string>();
   readonly #waiting: (() => void)[] = [];
-  /** The number of kinds that have been opened. */
-  opened = 0;
-  #openedAt = 0;
+  /** The names of the kinds that the app has opened at its start, and the clock time until which more may follow. */
+  readonly #names = new Set<string>();
+  #slowUntil = Infinity;
   #opening = 0;
   #timer: Timer | undefined;
 
@@ -35,20 +30,28 @@ export class StartUp {
     return this.#opening > 0;
   }
 
-  get mayGoOn(): boolean {
-    return this.isOpening || this.#host.clock.now() < this.#openedAt + SLOW_MS;
+  get size(): number {
+    return this.#names.size;
   }
 
-  async open<T>(instance: string, open: () => Promise<T>): Promise<T> {
+  /** Whether the app has fewer than `count` kinds, and may still open the others. */
+  awaits(count: number): boolean {
+    return this.size < count && this.#host.clock.now() < this.#slowUntil;
+  }
+
+  async open<T>({ name, instance }: Record<'name' | 'instance', string>, open: () => Promise<T>): Promise<T> {
     const { clock, later } = this.#host;
+    const isAtStart = clock.now() < this.#slowUntil;
+    if (isAtStart) this.#slowUntil = Infinity;
     this.#held.add(instance);
     this.#opening++;
     try {
-      return await open();
+      const opened = await open();
+      if (isAtStart) this.#names.add(name);
+      return opened;
     } finally {
       this.#opening--;
-      this.opened++;
-      this.#openedAt = clock.now();
+      if (!this.isOpening && this.#slowUntil === Infinity) this.#slowUntil = clock.now() + SLOW_MS;
       this.#timer?.cancel();
       // A test need not move its virtual clock.
       if ('advance' in clock) later(() => this.#end());

@@ -212,6 +212,13 @@ describe('a rejected message', () => {
       [`entity.undelivered ${MISSING}`],
       ['ENTITY_MESSAGE_IN_DOUBT'],
     ],
+    [
+      'a partial wildcard matches',
+      ['entity.*'],
+      { to: 'b' },
+      [`entity.undelivered ${MISSING}`],
+      ['ENTITY_MESSAGE_IN_DOUBT'],
+    ],
     ['it is optional and ignored', BOTH, { type: 'NOTIFY' }, [], []],
     ['it is optional and reported', BOTH, { type: 'NOTIFY', to: 'b' }, [`entity.undelivered ${MISSING}`], []],
     ['it is optional and unhandled', [], { type: 'NOTIFY', to: 'b' }, [], []],

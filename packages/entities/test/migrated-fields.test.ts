@@ -36,7 +36,7 @@ const BOOKKEEPING = {
   ChildRecord: 'id unlisted',
   TimerRecord: 'replaced',
   EntityState: `format revision isBusy receipts hasSpilled callers forgottenAt expiresAt deletedAt parkedBy attempts
-    updatedAt timedRevision failedRequests runsRevision createdBy unclaimed`,
+    updatedAt timedRevision failedRequests runsRevision createdBy kinds unclaimed`,
   KeptRecord: 'from code at redact',
   RunRecord: 'id failures retryAt',
   OutboxMessage: 'key name id revision isOptional from',

@@ -96,12 +96,11 @@ describe('a running promise with a signal', () => {
     expect(charge).toHaveBeenCalledOnce();
   });
 
-  it.each(['parked', 'deleted', 'handed over'])('is aborted once its restarting entity is %s', async (end) => {
+  it.each(['deleted', 'handed over'])('is aborted once its parked entity is %s', async (end) => {
     const { after, orders, signal } = await start(1e9);
-    await after(1_000);
+    expect((await after(90_000))?.status).toBe('parked');
     expect(signal?.aborted).toBe(false);
-    if (end === 'parked') await after(90_000);
-    else await test.settle(end === 'deleted' ? orders.get('1').delete() : orders.close());
+    await test.settle(end === 'deleted' ? orders.get('1').delete() : orders.close());
     expect(signal?.aborted).toBe(true);
   });
 });
@@ -157,13 +156,30 @@ describe('a stored promise', () => {
     [5_000, 'paid'],
     [40_000, 'failed'],
   ])('that misses a kind which opens after %i ms is %s', async (ms, value) => {
+    await test.open('a', createMachine({ id: 'account' }));
     await open(orderWith(never), { handOverMs: 0 });
     await test.shutdown('a');
     const { after } = await open(orderWith(async () => accounts.name));
     await test.clock.advance(ms);
     const accounts = await test.open('a', createMachine({ id: 'account' }));
     expect((await after(2_000))?.value).toBe(value);
-    expect(test.logs).toMatchObject([{ code: 'ENTITY_OPENED_LATE' }]);
+    expect(test.logs).toMatchObject(value === 'paid' ? [] : [{ code: 'ENTITY_OPENED_LATE' }]);
+  });
+
+  it.each([
+    ['sum', 'parked'],
+    ['note', 'active'],
+  ])('whose input needs its event, after a migration of "%s", is %s', async (field, status) => {
+    const machine = createMachine({
+      id: 'order',
+      context: { sum: 5, note: 5 },
+      invoke: { src: fromPromise(never), input: ({ context, event }) => context.sum * event.input.count },
+    });
+    await test.settle((await test.open('a', machine, { handOverMs: 0 })).get('1').create({ count: 2 }));
+    await test.shutdown('a');
+    const migrate = { 1: { context: (old: object) => ({ ...old, [field]: 500 }) } };
+    const { after } = await open(machine as never, { version: 2, migrate });
+    expect((await after(2_000))?.status).toBe(status);
   });
 
   it('waits until the app has opened its other kinds', async () => {
@@ -219,6 +235,27 @@ describe('the option `actors`', () => {
     expect([(await after(90_000))?.status, charge.mock.calls.length]).toEqual(['parked', 2]);
     await test.settle(orders.get('1').resume());
     expect([(await after(90_000))?.status, charge.mock.calls.length]).toEqual(['parked', 3]);
+  });
+
+  it('repeats calls and steps with unchanged values', async () => {
+    const asked: unknown[] = [];
+    const charge = fromPromise<number[], number[]>(async ({ input }) => {
+      if (asked.push(input.shift()) < 3) throw new Error('down');
+      test.storeFault = (_, method) => (method === 'commit' ? 'refused' : undefined);
+      return input;
+    });
+    const machine = setup({ actors: { charge } }).createMachine({
+      id: 'order',
+      invoke: {
+        src: 'charge',
+        input: () => [1, 2, 3],
+        onDone: { actions: assign({ next: ({ event }) => event.output.shift() }) },
+      },
+    });
+    const { after } = await open(machine as never, { actors: { charge: { attempts: 3 } } });
+    await test.clock.advance(4_000);
+    test.storeFault = () => undefined;
+    expect([asked, (await after(5_000))?.context]).toEqual([[1, 1, 1], { next: 2 }]);
   });
 
   it('limits the calls of a host, and skips those whose deadline passes in the queue', async () => {

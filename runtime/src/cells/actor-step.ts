@@ -58,9 +58,9 @@ export class ActorStep implements JournalStep {
     return this.transaction.effects.length > 0 && !this.transaction.failure;
   }
 
-  /** Whether only transitions on `*` have taken its event. */
+  /** Whether only transitions on wildcards have taken its event. */
   get isTakenByWildcard(): boolean {
-    return this.transaction.triggers[0]?.selected?.every(({ eventType }) => eventType === '*') ?? false;
+    return this.transaction.triggers[0]?.selected?.every(({ eventType }) => eventType.endsWith('*')) ?? false;
   }
 
   /** Whether it sends to another actor, or starts or stops one. */

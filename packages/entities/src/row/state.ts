@@ -154,6 +154,8 @@ export interface EntityState {
   readonly unclaimed?: readonly (readonly [key: string, code: string])[] | undefined;
   /** The key of the message whose `input` has created the entity. */
   readonly createdBy?: string | undefined;
+  /** The number of kinds that the app opens at its start. The entity's promises wait for that many. */
+  readonly kinds?: number | undefined;
   readonly kept?: KeptRecord;
   /** Set in a row that holds unsent messages of the row `of`. */
   readonly page?: { readonly of: string; readonly messages: readonly OutboxMessage[] };

@@ -49,17 +49,35 @@ export function checkInput(
   const [child, input] = [children[id]?.getSnapshot(), invoke?.definition.input];
   if (status !== 'active' || child?.status !== 'active' || !('input' in child) || typeof input !== 'function') return;
   if (!migrations.slice(inputAfter).some((each) => each.context)) return;
-  const [fresh, old, again] = [context, contextAfter(migrations.slice(0, inputAfter)), context].map((each) => {
+  const before = contextAfter(migrations.slice(0, inputAfter));
+  let readsEvent = false;
+  const get = (_: object, field: string | symbol) => {
+    readsEvent = true;
+    return field === 'type' ? 'xstate.init' : undefined;
+  };
+  const [fresh, old, again] = [context, before, context].map((each) => {
     try {
-      return input({ context: each, event: { type: 'xstate.init' }, self: self as never });
+      return input({ context: each, event: new Proxy({ type: 'xstate.init' }, { get }), self: self as never });
     } catch {
       return undefined;
     }
   });
-  if (isOutdated(child.input, fresh, old, again))
+  if (
+    isOutdated(child.input, fresh, old, again) ||
+    (readsEvent && mayUseChange(String(input), Object(before), context))
+  )
     throw new Error(
       `its actor "${storedId}" runs with an input from the old context; convert it with "input" in "actors"`,
     );
+}
+
+/** An input that needs its event cannot be computed again. Tells whether its function names a converted field, or may hide one. */
+function mayUseChange(source: string, before: Fields, after: Fields): boolean {
+  const changed = Object.keys({ ...before, ...after }).filter((key) => !isSame(before[key], after[key]));
+  if (!changed.some((key) => key in before)) return false;
+  const words = source.split(/[^\w$]+/);
+  const isOpaque = !words.includes('event') || /\bcontext\b.*\bcontext\b(?!\??\.)/s.test(source);
+  return isOpaque || changed.some((key) => words.includes(key));
 }
 
 /** Whether a part of the `fresh` input is neither stored, nor follows from the `old` context. Parts that vary, such as times, do not count. */

@@ -1,5 +1,6 @@
 import type { PromiseStart } from '@synod/statechart/internal/host';
 import type { RowView } from '../context.ts';
+import { copyData } from './copy.ts';
 
 /**
  * One call of a promise's function. It has a signal of its own, so that it can go on while its machine is restored on
@@ -8,6 +9,7 @@ import type { RowView } from '../context.ts';
 export class PromiseCall {
   readonly result: Promise<unknown>;
   readonly shard: number;
+  /** A copy, because a step that is not stored may change the output in place. */
   success: { readonly output: unknown } | undefined;
   readonly #host: RowView['host'];
   #controller: AbortController | undefined;
@@ -28,7 +30,7 @@ export class PromiseCall {
     this.follow(start);
     this.result = Promise.resolve(start.create(new Proxy(start.args, { get })));
     this.result.then(
-      (output) => this.#end({ output }),
+      (output) => this.#end({ output: copyData(output) }),
       () => this.#end(),
     );
   }

@@ -209,7 +209,9 @@ export class EntityMachine implements CellDriver {
     const outcome = effects.causes[0]?.outcome;
     if (cause && !cause.state) cause.outcome = outcome && (outcome.taken || outcome.guards);
     const messages = effects.outputs.length ? outboxMessagesOf(effects.outputs, row.host, row.state.revision + 1) : [];
-    const step = machineStep(row, { effects, cause, messages, runs, migrated: this.#migrated }, row.now);
+    const [{ startUp }, { kinds: former = 0 }] = [row.host.context, row.state];
+    const kinds = startUp.awaits(former) ? former : startUp.size;
+    const step = machineStep(row, { effects, cause, messages, runs, kinds, migrated: this.#migrated }, row.now);
     this.#stage(step);
     if (cause) cause.state = step.state;
     this.#migrated = undefined;

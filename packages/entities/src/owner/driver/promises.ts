@@ -2,12 +2,12 @@ import type { DrivenCell, RestoredPromises } from '@synod/runtime/internal/hosti
 import { idPathOf, type PromiseStart, resolvePromise } from '@synod/statechart/internal/host';
 import { attached } from '../../attached.ts';
 import type { EntityState, RunRecord } from '../../row/state.ts';
-import { isAccessToUnset } from '../../start-up.ts';
 import type { PromisePolicy } from '../../types.ts';
 import type { CachedRow } from '../commit/cached-row.ts';
 import { pause } from '../outputs/pause.ts';
 import { Slots } from '../slots.ts';
 import { noteOfRetry } from '../step/failures.ts';
+import { copyData } from './copy.ts';
 import { RunMemory } from './runs.ts';
 
 /** The default of `backoffMs`, and how often it doubles. */
@@ -18,7 +18,7 @@ const MAX_DOUBLINGS = 6;
 const ABORTED_MS = 30_000;
 
 /** How often a waiting promise checks whether its shard stays after all, or a kind has opened, in milliseconds. */
-const CHECK_MS = 1_000;
+const CHECK_MS = 250;
 
 const slotsOn = attached('promiseSlots', () => new Map<unknown, Slots>());
 
@@ -59,7 +59,7 @@ export class EntityPromises {
       this.#ids.set(actor, run.id);
       if (!success) continue;
       this.#resolved.add(actor);
-      resolvePromise(actor, success.output);
+      resolvePromise(actor, copyData(success.output));
     }
   }
 
@@ -70,14 +70,14 @@ export class EntityPromises {
     // On a lone instance, only the app itself can have created the entity.
     const mayBeEarly = isRestored || startUp.isOpening || ownership().members.length > 1;
     if (this.#lastErrors.has(id)) return Promise.reject(this.#lastErrors.get(id));
-    const own =
-      mayBeEarly && startUp.mayGoOn ? { ...start, create: (args: object) => this.#callEarly(start, args) } : start;
     const earlier = this.memory.earlierCall(id, start);
-    const obstacle = earlier ?? (mayBeEarly ? startUp.ended(instance) : undefined) ?? dueTimers();
-    if (!policy && !obstacle && !this.memory.successOf(id)) return this.memory.call(id, own);
+    const missing = () => this.#missingKinds(start.args.signal);
+    const app = mayBeEarly ? (startUp.ended(instance)?.then(missing) ?? missing()) : undefined;
+    const obstacle = earlier ?? app ?? dueTimers();
+    if (!policy && !obstacle && !this.memory.successOf(id)) return this.memory.call(id, start);
     return Promise.allSettled([obstacle]).then(() => {
       const success = this.memory.successOf(id);
-      return success ? success.output : this.#attempt(id, own, policy ?? {}, dueTimers);
+      return success ? copyData(success.output) : this.#attempt(id, start, policy ?? {}, dueTimers);
     });
   }
 
@@ -88,23 +88,19 @@ export class EntityPromises {
       if (state.error !== null || !state.runs?.some((run) => run.id === id)) this.#lastErrors.delete(id);
   }
 
-  /** Holds back the error of a call that may have missed a kind, and repeats the call if the app then opens one. */
-  async #callEarly(start: PromiseStart, args: object): Promise<unknown> {
+  /** Waits for as many kinds as the app had when it stored the entity. Returns undefined if they are open. */
+  #missingKinds(signal: AbortSignal): Promise<void> | undefined {
     const { startUp, warn, name } = this.#row.host.context;
-    const [{ signal }, { opened }] = [start.args, startUp];
-    try {
-      return await start.create(args);
-    } catch (error) {
-      if (!isAccessToUnset(error)) throw error;
-      warn(
-        'ENTITY_OPENED_LATE',
-        `A promise of the entities "${name}" has failed, perhaps because the app is still starting.`,
-        error,
-      );
-      while (startUp.opened === opened && startUp.mayGoOn && !signal.aborted) await this.#pause(CHECK_MS, signal);
-      if (startUp.opened === opened || signal.aborted) throw error;
-      return this.#callEarly(start, args);
-    }
+    const { kinds = 0 } = this.#row.state;
+    const wait = async () => {
+      while (startUp.awaits(kinds) && !signal.aborted) await this.#pause(CHECK_MS, signal);
+      if (startUp.size < kinds && !signal.aborted)
+        warn(
+          'ENTITY_OPENED_LATE',
+          `The promises of the entities "${name}" start although only ${startUp.size} of the former ${kinds} kinds are open.`,
+        );
+    };
+    return startUp.awaits(kinds) ? wait() : undefined;
   }
 
   async #attempt(id: string, start: PromiseStart, policy: PromisePolicy, dueTimers: DueTimers): Promise<unknown> {
@@ -126,7 +122,9 @@ export class EntityPromises {
         this.waiting.delete(actor);
         if (!signal.aborted) await dueTimers(true);
         signal.throwIfAborted();
-        return await this.memory.call(id, start);
+        // A call may change its input in place.
+        const input = attempts > 1 ? copyData(start.args.input) : start.args.input;
+        return await this.memory.call(id, { ...start, args: { ...start.args, input } });
       } catch (error) {
         const isLast = signal.aborted || failures >= attempts || !(await retryIf(error));
         if (isLast && policy.attempts && !signal.aborted) this.#lastErrors.set(id, error);

@@ -77,12 +77,13 @@ export class RunMemory {
     return call.result;
   }
 
-  /** Forgets the promises that a stored state no longer has. Aborts those, and all of a parked entity. */
-  follow({ runs = [], error }: EntityState): void {
+  /** Aborts and forgets the promises that a stored state no longer has. */
+  follow({ runs = [] }: EntityState): void {
     const ids = new Set(runs.map(({ id }) => id));
     for (const [id, { call }] of this.#runs) {
-      if (!ids.has(id) || error !== null) call.abort();
-      if (!ids.has(id)) this.#runs.delete(id);
+      if (ids.has(id)) continue;
+      call.abort();
+      this.#runs.delete(id);
     }
   }
 

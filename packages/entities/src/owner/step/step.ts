@@ -64,6 +64,7 @@ export interface MachineInput {
   readonly effects: ActorStep;
   readonly cause: StepCause | undefined;
   readonly messages: readonly OutboxMessage[];
+  readonly kinds: number;
   readonly runs: EntityState['runs'];
   /** The record from which the step began, if the row has an older one. */
   readonly migrated: ActorRecord | undefined;
@@ -111,6 +112,7 @@ export function machineStep(row: RowView, input: MachineInput, now: number): Ste
   state.revision++;
   state.actor = effects.record;
   state.isBusy = effects.isBusy;
+  if (input.kinds > 1 || before.kinds) state.kinds = input.kinds;
   if (input.runs || before.runs) state.runs = input.runs;
   const isChange = effects.hasChanged || effects.causes[0]?.outcome?.taken === true;
   stampTimes(state, origin, now, isChange && !effects.isRestore);
