@@ -109,7 +109,7 @@ async function startInstance(
     pending: calls.size,
     ownership: withoutClients(ownership.table$.value),
   });
-  const keptMessages = keptMessagesOf(kind, { server, ownership, isClosed: () => closing !== undefined });
+  const keptMessages = keptMessagesOf(kind, { server, ownership, isClosed: () => peers.get(name)?.table !== table });
   cleanUps.push(exposeEntitiesToInspector(settings, kind, { status, peers, keptMessages, get: (id) => api.get(id) }));
   cleanUps.push(await listen().catch(abort));
   peers.set(name, {

@@ -23,7 +23,7 @@ export interface PromisePolicy {
   readonly attempts?: number | undefined;
   /** The pause after the first failure, in milliseconds. It doubles up to six times. Default 1,000. */
   readonly backoffMs?: number | undefined;
-  /** If it returns false, the machine gets the error at once. */
+  /** Unless it returns true, the machine gets the error at once. */
   readonly retryIf?: ((error: unknown) => boolean | Promise<boolean>) | undefined;
   /** The most calls that run at once on one host, for all entities of the kind. Default: no limit. */
   readonly concurrency?: number | undefined;

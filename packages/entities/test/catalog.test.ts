@@ -148,3 +148,11 @@ test.for(['list', 'count'])('an empty %s warns of a state that the machine lacks
     await (method === 'list' ? world.ids(claims.list({ state })) : world.settle(claims.count({ state })));
   expect(world.logs).toMatchObject([{ code: 'ENTITY_INVALID', text: expect.stringContaining('no state "second"') }]);
 });
+
+test('does not take a new entity without states for an old one', async () => {
+  const world = new TestInstances();
+  const accounts = await world.open('a', createMachine({ id: 'account' }));
+  await world.clock.advance(1_000);
+  const { updatedAt } = await world.settle(accounts.get('1').create());
+  expect((await world.settle(accounts.list().next())).value).toMatchObject({ updatedAt, enteredAt: undefined });
+});

@@ -267,6 +267,34 @@ describe('the option `actors`', () => {
     expect(calls).toEqual([2, 4, 6, 6, 6]);
   });
 
+  it('names the call that holds up the others', async () => {
+    const { orders } = await open(orderWith(never), { actors: { charge: { concurrency: 1 } } });
+    await test.settle(orders.get('2').create());
+    await test.clock.advance(61_000);
+    expect(test.logs).toMatchObject([{ code: 'ENTITY_PROMISE_QUEUED', text: expect.stringMatching(/order.+1/) }]);
+    await test.shutdown('a');
+    await test.clock.advance(1_000);
+    expect(test.clock.pending).toBe(0);
+  });
+
+  it('keeps its limit when the kind is opened again', async () => {
+    const charge = vi.fn(() => test.sleep(12_000));
+    const options = { actors: { charge: { concurrency: 1 } } };
+    await test.settle((await open(orderWith(charge), options)).orders.close());
+    const { after } = await open(orderWith(charge), options);
+    expect([(await after(10_000))?.value, charge.mock.calls.length]).toEqual(['paid', 1]);
+  });
+
+  it('logs a `retryIf` that throws', async () => {
+    const charge = { attempts: 3, retryIf: () => JSON.parse('') };
+    const { after } = await open(
+      orderWith(() => Promise.reject(new Error('down'))),
+      { actors: { charge } },
+    );
+    expect((await after(100))?.value).toBe('failed');
+    expect(test.logs).toMatchObject([{ text: expect.stringContaining('retryIf') }]);
+  });
+
   it('frees the turn of an aborted promise that never ends', async () => {
     const charge = vi.fn(never);
     const { orders } = await open(orderWith(charge), { actors: { charge: { concurrency: 1 } } });

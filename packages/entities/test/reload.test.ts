@@ -135,3 +135,11 @@ it('names this process if it already has the port or the entities', async () => 
   await load('a', { system });
   await expect(load('b', { system })).rejects.toThrow(/same process.*reuse/);
 });
+
+it('lists kept messages during a reload', async () => {
+  const { keptMessages } = await load('a');
+  const [reloaded, firsts] = [load('b'), [] as Promise<{ done?: boolean }>[]];
+  for (const _ of range(100)) await firsts.push(keptMessages.list().next());
+  await reloaded;
+  expect((await Promise.all(firsts)).every(({ done }) => done)).toBe(true);
+});

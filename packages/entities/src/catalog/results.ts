@@ -14,7 +14,7 @@ export function listedEntityOf(row: EntitySummary, state?: string): ListedEntity
     states: [...states],
     fields: { ...details?.fields },
     updatedAt: details?.updatedAt,
-    enteredAt: details && entryTimeOf(row, state),
+    enteredAt: details?.enteredAt.length ? entryTimeOf(row, state) : undefined,
     version: details?.version,
     error: details?.error ?? undefined,
   };

@@ -104,7 +104,7 @@ export async function searchEntities(
       id: idOfRow(summary.id),
       status: summary.status,
       states: summary.states,
-      enteredAt: summary.details && entryTimeOf(summary, filter.state),
+      enteredAt: summary.details?.enteredAt.length ? entryTimeOf(summary, filter.state) : undefined,
       fields,
       ...(row && (await waitsOf(entities, row, permitsHistory))),
     });

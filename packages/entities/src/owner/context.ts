@@ -34,8 +34,6 @@ export type RowLocation = Pick<EntityWrite, 'id' | 'shard' | 'token'>;
 /** The server of an entity, as the entity's parts see it. */
 export interface EntityHost {
   readonly context: OwnerContext;
-  /** The functions that end the pauses which outlive an entity. */
-  readonly pauses: Set<() => void>;
   /** The calls of promises that have outlived their machines. They are aborted when their shard leaves. */
   readonly detachedCalls: Set<{ readonly shard: number; abort(): void }>;
   serves(shard: number): boolean;

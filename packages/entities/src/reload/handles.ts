@@ -28,7 +28,13 @@ export async function openReloadable(settings: EntitySettings, open: OpenInstanc
     migrateAll: (options) => kind.call((api) => api.migrateAll(options)),
     keptMessages: {
       async *list(options) {
-        yield* await kind.call((api) => api.keptMessages.list(options));
+        // The first read fails on code that is being replaced, so it belongs to the call.
+        const { first, rest } = await kind.call(async (api) => {
+          const messages = api.keptMessages.list(options);
+          return { first: await messages.next(), rest: messages };
+        });
+        if (!first.done) yield first.value;
+        yield* rest;
       },
       resend: (key) => kind.call((api) => api.keptMessages.resend(key)),
       drop: (key) => kind.call((api) => api.keptMessages.drop(key)),

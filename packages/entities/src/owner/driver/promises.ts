@@ -1,12 +1,11 @@
 import type { DrivenCell, RestoredPromises } from '@synod/runtime/internal/hosting';
 import { idPathOf, type PromiseStart, resolvePromise } from '@synod/statechart/internal/host';
-import { attached } from '../../attached.ts';
 import type { EntityState, RunRecord } from '../../row/state.ts';
 import type { PromisePolicy } from '../../types.ts';
 import type { CachedRow } from '../commit/cached-row.ts';
 import { pause } from '../outputs/pause.ts';
-import { Slots } from '../slots.ts';
 import { noteOfRetry } from '../step/failures.ts';
+import { takeTurn } from './concurrency.ts';
 import { copyData } from './copy.ts';
 import { RunMemory } from './runs.ts';
 
@@ -14,13 +13,8 @@ import { RunMemory } from './runs.ts';
 const BACKOFF_MS = 1_000;
 const MAX_DOUBLINGS = 6;
 
-/** A promise that ignores its abort counts toward `concurrency` for this many milliseconds. It may never end. */
-const ABORTED_MS = 30_000;
-
 /** How often a waiting promise checks whether its shard stays after all, or a kind has opened, in milliseconds. */
 const CHECK_MS = 250;
-
-const slotsOn = attached('promiseSlots', () => new Map<unknown, Slots>());
 
 type DueTimers = DrivenCell['dueTimers'];
 type PromiseActor = PromiseStart['actor'];
@@ -105,7 +99,7 @@ export class EntityPromises {
 
   async #attempt(id: string, start: PromiseStart, policy: PromisePolicy, dueTimers: DueTimers): Promise<unknown> {
     const row = this.#row;
-    const { attempts = 1, backoffMs = BACKOFF_MS, retryIf = () => true, concurrency } = policy;
+    const { attempts = 1, backoffMs = BACKOFF_MS, concurrency } = policy;
     const {
       actor,
       args: { signal },
@@ -116,17 +110,19 @@ export class EntityPromises {
     for (let failures = stored + 1; ; failures++) {
       this.waiting.add(actor);
       await this.#pause(pauseMs, signal);
-      const release = concurrency && !signal.aborted ? await this.#acquire(start, concurrency) : undefined;
+      const release = concurrency && !signal.aborted ? await takeTurn(row, start, concurrency) : undefined;
       try {
         while (row.host.isLeaving(row.location.shard) && !signal.aborted) await this.#pause(CHECK_MS, signal);
         this.waiting.delete(actor);
         if (!signal.aborted) await dueTimers(true);
         signal.throwIfAborted();
+        const success = this.memory.successOf(id);
+        if (success) return copyData(success.output);
         // A call may change its input in place.
         const input = attempts > 1 ? copyData(start.args.input) : start.args.input;
         return await this.memory.call(id, { ...start, args: { ...start.args, input } });
       } catch (error) {
-        const isLast = signal.aborted || failures >= attempts || !(await retryIf(error));
+        const isLast = signal.aborted || failures >= attempts || !(await this.#mayRetry(policy, error));
         if (isLast && policy.attempts && !signal.aborted) this.#lastErrors.set(id, error);
         if (isLast || signal.aborted) throw error;
         pauseMs = backoffMs * 2 ** Math.min(failures - 1, MAX_DOUBLINGS);
@@ -139,21 +135,13 @@ export class EntityPromises {
     }
   }
 
-  /** Waits for a turn, and returns the function that ends it. */
-  async #acquire({ actor: { src }, args: { signal } }: PromiseStart, concurrency: number): Promise<() => void> {
-    const { host } = this.#row;
-    const slots = slotsOn(host).get(src) ?? new Slots(concurrency);
-    slotsOn(host).set(src, slots);
-    await slots.acquire();
-    let isHeld = true;
-    const release = () => {
-      signal.removeEventListener('abort', expire);
-      if (isHeld) slots.release();
-      isHeld = false;
-    };
-    const expire = () => void pause(host.context.clock, ABORTED_MS, host.pauses).then(release);
-    signal.addEventListener('abort', expire);
-    return release;
+  async #mayRetry({ retryIf }: PromisePolicy, error: unknown): Promise<boolean> {
+    try {
+      return !retryIf || (await retryIf(error));
+    } catch (cause) {
+      this.#row.host.context.system.failed(`The function retryIf of ${this.#row.label}`, cause);
+      return false;
+    }
   }
 
   async #pause(ms: number, signal: AbortSignal): Promise<void> {

@@ -33,7 +33,6 @@ export class EntityServer implements ShardServer, EntityHost {
   readonly waker: EntityWaker;
   readonly keptSweeper: KeptSweeper;
   readonly detachedCalls: EntityHost['detachedCalls'] = new Set();
-  readonly pauses = new Set<() => void>();
   readonly #pending = { requests: 0, polls: 0 };
   readonly #failures: StoreFailures;
   readonly #stalled: StalledSenders;
@@ -158,7 +157,6 @@ export class EntityServer implements ShardServer, EntityHost {
     this.#active.close();
     this.waker.close();
     this.keptSweeper.cancel();
-    for (const end of this.pauses) end();
     this.#failures.close();
     this.#stalled.clear();
   }
