@@ -125,12 +125,14 @@ function addEntitiesTorture(torture: Command): void {
   torture
     .command('entities')
     .description('move money between entities under faults, and check their steps, messages, timers and promises')
+    .optionsGroup('Store:')
     .addOption(
       new Option('--store <store>', 'where the entities are stored')
         .choices(['replicated', 'postgres'])
         .default('replicated'),
     )
     .option('--async-standby', 'with --store postgres: fail over to a standby that lags, and so lose commits')
+    .optionsGroup('Options:')
     .option('--minutes <minutes>', 'duration of the phase with faults', parsePositive)
     .option('--seconds <seconds>', 'the same, in seconds; default: 60', parsePositive)
     .option('--faults <list>', 'faults to inject, separated by commas, or all or none', 'all')
