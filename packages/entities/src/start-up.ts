@@ -59,7 +59,7 @@ export class StartUp {
     }
   }
 
-  /** Returns undefined if the kind's work need not wait. */
+  /** Resolves when the start-up has ended. Returns undefined if the kind's work need not wait. */
   ended(instance: string): Promise<void> | undefined {
     return this.#held.has(instance) ? new Promise((resolve) => this.#waiting.push(resolve)) : undefined;
   }

@@ -61,7 +61,7 @@ export interface RowView {
   readonly host: EntityHost;
   readonly state: EntityState;
   readonly answers: readonly KeptAnswer[];
-  /** Those of the store when the row was loaded; see `LoadCheck`. */
+  /** The store's epoch and timeline when the row was loaded; see `LoadCheck`. */
   epoch: string | undefined;
   timeline: string | undefined;
   readonly historyBytes: number;

@@ -147,7 +147,7 @@ export interface EntityState {
   readonly timedRevision?: number;
   readonly history?: HistoryMark;
   readonly failedRequests?: readonly FailedRequest[];
-  /** They hold for the revision `runsRevision`. */
+  /** The unfinished promises. The list holds only for the revision `runsRevision`. */
   readonly runs?: readonly RunRecord[] | undefined;
   readonly runsRevision?: number;
   /** The messages of the outbox that are about to be kept. Their sender no longer gets a report. */

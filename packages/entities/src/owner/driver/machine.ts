@@ -77,7 +77,7 @@ export class EntityMachine implements CellDriver {
     return this.#runner;
   }
 
-  /** The write that has ended a promise of an earlier activation may have taken effect. */
+  /** Aborts the calls of an earlier activation whose promises the loaded row no longer has. */
   loaded(): void {
     if (RunMemory.hasRunsOf(this.#row)) this.#promises.follow(this.#row.state);
   }

@@ -75,7 +75,7 @@ export class EntityPromises {
     });
   }
 
-  /** Call it with each stored state. */
+  /** Forgets the calls and errors of promises that have ended. Call it with each stored state. */
   follow(state: EntityState): void {
     this.memory.follow(state);
     for (const id of this.#lastErrors.keys())
