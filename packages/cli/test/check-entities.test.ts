@@ -60,7 +60,7 @@ it('repeats events, results and timers across a migration, without effects or wr
   const migrate = { 1: { states: { paying: 'sending' }, delays: { 1: 9 } } };
   const renamed = claimWith({ paying: 'sending', delay: 9 });
   expect(await checkUpgrade(claimWith(), renamed, { version: 2, migrate, entities: claims })).toMatchObject({
-    ...{ entities: 1, withHistory: 1, different: [], unchecked: [] },
+    ...{ entities: 1, withHistory: 1, senders: ['claim'], different: [], unchecked: [] },
     steps: { same: 5 },
   });
   const { different } = await checkUpgrade(claimWith(), claimWith({ role: 'clerk', fee: 1 }), { entities: claims });

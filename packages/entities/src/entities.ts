@@ -87,6 +87,7 @@ async function startInstance(
     ...settings,
     table,
     peers,
+    closedVersions: new Map(),
     ownership: () => ownership.table$.value,
     emit: (id, event) => emitted$.next({ id, event }),
   };
@@ -118,13 +119,15 @@ async function startInstance(
     redact: settings.redact,
     migrate: settings.migrate,
     shards: settings.shards,
+    closedVersions: owner.closedVersions,
     revalidate: () => server.revalidate(),
     request: (id, operation) => calls.request(id, operation),
   });
-  cleanUps.push(
-    () => peers.delete(name),
-    () => calls.close(),
-  );
+  const removePeer = () => {
+    peers.delete(name);
+    for (const { closedVersions } of peers.values()) closedVersions.set(name, settings.version);
+  };
+  cleanUps.push(removePeer, () => calls.close());
 
   let closing: Promise<void> | undefined;
   const leave = (holdRequests?: () => void) => {

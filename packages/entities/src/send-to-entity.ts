@@ -1,9 +1,6 @@
-import { type Address, type Message, sendToActor } from '@synod/protocol';
-import { checkOptions } from '@synod/protocol/internal';
+import { type Message, sendToActor } from '@synod/protocol';
+import { checkOptions, ENTITY_OUTBOX } from '@synod/protocol/internal';
 import type { AnyActorLogic, EventFromLogic, EventObject, InputFrom, MachineContext } from 'xstate';
-
-/** The address of all messages between entities. Their owner stores them, so they never reach a transport. */
-export const ENTITY_OUTBOX: Address = 'outbox@synod.entities';
 
 /** The message that `sendToEntity` sends to `ENTITY_OUTBOX`. */
 export interface EntityMessage {

@@ -42,12 +42,14 @@ export async function* storedEntities(
       await nextTurn();
     }
   }
-  for (const [sender, peer] of peers)
+  for (const [sender, peer] of peers) {
+    yield { sender };
     for (const [from, until] of WAKE_TIMES_OF_MESSAGES)
       for await (const message of storedMessages(peer, from, until)) {
         const { id, name: receiver, version = 0 } = message;
         if (sender === name || receiver === name) yield { id, receiver, version, values: valuesOfMessage(message) };
       }
+  }
 }
 
 async function* storedMessages({ table, shards }: EntityPeer, from: number, until: number) {

@@ -227,7 +227,10 @@ describe('a rejected message', () => {
     const { world, payers, pay, reports, kept } = await newBank(handled);
     await pay({ type: 'PAY', ...event });
     expect([await reports(), (await kept()).map(({ code }) => code)]).toEqual([reported, codes]);
-    expect(world.logs.filter(({ code }) => code === 'ENTITY_MESSAGE_KEPT')).toHaveLength(codes.length);
+    const logged = world.logs.filter(({ code }) => code === 'ENTITY_MESSAGE_KEPT');
+    expect(logged.map(({ text }) => text.includes('may have refunded'))).toEqual(
+      codes.map((code) => code === 'ENTITY_MESSAGE_IN_DOUBT'),
+    );
     expect(await world.settle(payers.get('p').getSnapshot())).toMatchObject({ waiting: { unsent: 0 } });
   });
 

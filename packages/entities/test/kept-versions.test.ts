@@ -49,8 +49,51 @@ it('lists all that is needed to send a message without a version by hand', async
   const receiver = (await open({ version: 2, migrate: { 1: CENTS } })).get('a');
   const [{ key, event, input, version }] = (await list()) as [KeptMessage];
   expect([version, input]).toEqual([null, { owner: 'ann' }]);
+  expect(world.logs.find(({ code }) => code === 'ENTITY_MESSAGE_KEPT')?.text).toContain('send it by hand');
   await world.settle(receiver.getOrCreate(input as object));
   const { context } = await world.settle(receiver.send(CENTS.events.CREDIT(event), { key }));
   await world.settle(payers.keptMessages.drop(key));
   expect([context.sum, await list()]).toEqual([1_000, []]);
+});
+
+it.each([
+  ['the same version', { version: 2, migrate: { 1: CENTS } }, 10],
+  ['an earlier version', {}, 1_000],
+])('gives a message %s of a receiver that has closed before its sender', async (_, former, sum) => {
+  const { world, payers, open } = await newBank();
+  const closed = await open(former);
+  await world.settle(closed.get('a').create().then(closed.close));
+  await world.settle(payers.get('p').create().then(payers.close));
+  const { list } = await newBank({}, world);
+  const accounts = await open({ version: 2, migrate: { 1: CENTS } });
+  expect(await list()).toEqual([]);
+  expect(await world.settle(accounts.get('a').getSnapshot())).toMatchObject({ context: { sum } });
+});
+
+it('does not give a new sender the version of a receiver that has closed before it opened', async () => {
+  const { world, payers: old, open } = await newBank();
+  const closed = await open();
+  await world.settle(closed.get('a').create().then(closed.close).then(old.close));
+  const { payers, list } = await newBank({}, world);
+  await world.settle(payers.get('p').create());
+  const accounts = await open({ version: 2, migrate: { 1: CENTS } });
+  expect(await list()).toEqual([]);
+  expect(await world.settle(accounts.get('a').getSnapshot())).toMatchObject({ context: { sum: 10 } });
+});
+
+it('refuses the step of an actor that is no entity, whose message would be lost', async () => {
+  const world = new TestInstances();
+  await world.start('n1');
+  const job = createMachine({
+    initial: 'due',
+    states: { due: { on: { PAY: { target: 'paid', actions: sendToEntity('account', 'a', CREDIT) } } }, paid: {} },
+  });
+  for (const persist of [true, false]) {
+    const actor = await world.settle(world.nodes.system('n1').spawn(`job-${persist}`, job, { persist }));
+    await expect(world.settle(actor.dispatch({ type: 'PAY' }))).rejects.toMatchObject({
+      code: 'EVENT_REFUSED',
+      cause: { code: 'ENTITY_REQUIRED' },
+    });
+    expect(actor.getSnapshot().value).toBe('due');
+  }
 });

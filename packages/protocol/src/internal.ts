@@ -172,6 +172,7 @@ export { redactValue } from './redact-value.ts';
 export { perform } from './released.ts';
 export { areThereSecrets } from './secret-marks.ts';
 export { isExemption, SecretNames } from './secret-names.ts';
+export { ENTITY_OUTBOX } from './send-to-actor.ts';
 export type { DiskLoss, MajorityProgress, ObservedStep, Simulation } from './simulation.ts';
 export type { ChannelMessage, SnapshotEvent, SnapshotRecipe, SnapshotRequest } from './snapshot.ts';
 export type { Cases, CheckFaults, Model, Mutant, NetworkOrder, Roles } from './specification.ts';

@@ -1,5 +1,5 @@
-import { isSynodError } from '@synod/protocol';
-import type { DurableChange, DurableState } from '@synod/protocol/internal';
+import { isSynodError, SynodError } from '@synod/protocol';
+import { type DurableChange, type DurableState, ENTITY_OUTBOX } from '@synod/protocol/internal';
 import type { ActorRecord, HostedActor, StepTransaction } from '@synod/statechart/internal/host';
 import { actorCrashedError } from '../system-errors.ts';
 import { ACTOR_FIELD, ActorCell, actorFieldChanges, outputsOf, type StepCause } from './actor-cell.ts';
@@ -11,6 +11,14 @@ interface Stored {
   /** Whether the step was written. `hasChanged` cannot tell, because an effect that fails changes its actor. */
   readonly isWritten: boolean;
   readonly release: (isKept?: boolean) => void;
+}
+
+/** Only an entity has an outbox, so the step of another actor would lose these messages. */
+function refuseEntityMessages(step: StepTransaction): void {
+  if (step.failure || !step.emitted.some(({ event }) => 'to' in event && event.to === ENTITY_OUTBOX)) return;
+  const text =
+    'sendToEntity works only in an entity. Run this machine with entities(), or call the entity in a promise.';
+  step.failure = { error: new SynodError('ENTITY_REQUIRED', text) };
 }
 
 /**
@@ -46,6 +54,7 @@ export class HostingCell extends ActorCell {
     const { live } = this;
     this.isHeld = true;
     const step = take();
+    if (step.emitted.length > 0) refuseEntityMessages(step);
     const mustSave = this.isDurable && this.live === live && !step.failure && step.hasChanged;
     const changes = mustSave ? this.saveStep(step, actorFieldChanges) : undefined;
     if (!live || this.live !== live) return this.#interrupted(step, cause, before);

@@ -16,6 +16,7 @@ export interface EntityPeer {
   readonly redact: readonly string[];
   readonly migrate: EntitySettings['migrate'];
   readonly shards: number;
+  readonly closedVersions: OwnerContext['closedVersions'];
   revalidate(): void;
   request(id: string, operation: EntityOperation): Promise<StoredSnapshots>;
 }
@@ -25,6 +26,8 @@ export interface OwnerContext extends EntitySettings {
   readonly table: BatchedTable;
   /** By the name of the entities. */
   readonly peers: ReadonlyMap<string, EntityPeer>;
+  /** The versions of the kinds that have closed while this one was open. Its machine still sends to those versions. */
+  readonly closedVersions: Map<string, number>;
   ownership(): OwnershipTable;
   emit(id: string, event: EventObject): void;
 }

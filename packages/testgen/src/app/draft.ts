@@ -1,6 +1,6 @@
 import { missingGlobalAdvice } from '@synod/files/internal/modules';
 import { isSynodError, SynodError } from '@synod/protocol';
-import { canonical, describeError, isPlainObject } from '@synod/protocol/internal';
+import { canonical, describeError, ENTITY_OUTBOX, isPlainObject } from '@synod/protocol/internal';
 import {
   logicKindOf,
   type PureActorRef,
@@ -35,9 +35,6 @@ export const NO_STOPPED_RECEIVERS = 'No event is sent to a stopped actor';
 
 /** The maximum of equal messages, and of equal abandoned calls. Retries would otherwise pile them up without end. */
 const MAX_COPIES = 2;
-
-/** The address to which `sendToEntity` sends. */
-const ENTITY_OUTBOX = 'outbox@synod.entities';
 
 /** The errors of a step that XState would have too. */
 const MACHINE_ERRORS = /_THREW$|^(MACHINE_LOOPS|ACTOR_MISSING|SYSTEM_ID_TAKEN)$/;

@@ -14,7 +14,7 @@ import type { PayloadOptions } from '../payloads/options.ts';
 import { judgeStep } from './judge.ts';
 import type { Release } from './repeat.ts';
 import { reasonOfFailure, restorerOf } from './restore.ts';
-import { STORED_ENTITIES, type StoredEntity, type StoredMessage } from './stored.ts';
+import { STORED_ENTITIES, type StoredEntity, type StoredMessage, type StoredSender } from './stored.ts';
 
 /** Options of `checkUpgrade` for stored entities. */
 export interface EntityUpgradeOptions extends Versions, Pick<PayloadOptions, 'inputs'> {
@@ -42,6 +42,8 @@ export interface EntityUpgradeReport {
   readonly entities: number;
   /** The entities that have a recorded step. */
   readonly withHistory: number;
+  /** The open kinds, whose unsent and kept messages were read. The messages of other kinds are not checked. */
+  readonly senders: readonly string[];
   readonly steps: { readonly same: number; readonly different: number; readonly unchecked: number };
   /** The running and parked entities that would not restore, and the messages whose migration fails. */
   readonly unrestorable: readonly UpgradeFinding[];
@@ -85,6 +87,7 @@ const childIdsOf = ({ children = {} }: ActorRecord['snapshot']): string[] =>
 
 class EntityCheck {
   readonly progress = { entities: 0, steps: 0 };
+  readonly senders: string[] = [];
   readonly #found = {
     unrestorable: new Findings(),
     outdated: new Findings(),
@@ -206,6 +209,7 @@ class EntityCheck {
     return {
       entities: this.progress.entities,
       withHistory: this.#withHistory,
+      senders: this.senders,
       steps: { same: this.#same, different: different.total, unchecked: unchecked.total },
       unrestorable: unrestorable.list,
       outdated: outdated.list,
@@ -224,7 +228,8 @@ export async function checkEntityUpgrade(
 ): Promise<EntityUpgradeReport> {
   checkVersions(options);
   const { entities, signal, onProgress } = options;
-  const read: (() => AsyncIterable<StoredEntity | StoredMessage>) | undefined = Object(entities)[STORED_ENTITIES];
+  const read: (() => AsyncIterable<StoredEntity | StoredSender | StoredMessage>) | undefined =
+    Object(entities)[STORED_ENTITIES];
   if (!read)
     throw new SynodError(
       'UPGRADE_UNCHECKED',
@@ -233,12 +238,12 @@ export async function checkEntityUpgrade(
   const check = new EntityCheck(before, after, options);
   for await (const entity of read()) {
     signal?.throwIfAborted();
-    if ('receiver' in entity) {
-      check.checkMessage(entity, entities.name);
-      continue;
+    if ('sender' in entity) check.senders.push(entity.sender);
+    else if ('receiver' in entity) check.checkMessage(entity, entities.name);
+    else {
+      await check.check(entity, signal);
+      onProgress?.({ ...check.progress });
     }
-    await check.check(entity, signal);
-    onProgress?.({ ...check.progress });
   }
   const { report } = check;
   if (report.entities === 0)

@@ -3,7 +3,7 @@ import type { AnyEventObject } from 'xstate';
 
 // The data that the result of `entities` supplies to `checkUpgrade`.
 
-/** The key of a function that yields each `StoredEntity` and `StoredMessage`. */
+/** The key of a function that yields each `StoredEntity`, and then each `StoredSender` with its `StoredMessage`s. */
 export const STORED_ENTITIES = Symbol.for('synod.storedEntities');
 
 export interface StoredEntity {
@@ -13,6 +13,11 @@ export interface StoredEntity {
   /** Hides the values that the history hides. */
   redact(actor: ActorRecord): ActorRecord;
   history(): AsyncIterable<StoredStep> | readonly StoredStep[];
+}
+
+/** An open kind, whose unsent and kept messages follow. */
+export interface StoredSender {
+  readonly sender: string;
 }
 
 /** An unsent or kept message, with the name, id and version of its receiver. */

@@ -1,4 +1,5 @@
 import { address } from '@synod/protocol';
+import { ENTITY_OUTBOX } from '@synod/protocol/internal';
 import {
   type ActorStep,
   type CellDriver,
@@ -13,7 +14,6 @@ import { entityActorName, idOfRow } from '../../ids.ts';
 import { createPatch } from '../../patch.ts';
 import type { EntityOperation, NumberedRequest } from '../../requests.ts';
 import { type EntityState, firstTimerOf, versionOf } from '../../row/state.ts';
-import { ENTITY_OUTBOX } from '../../send-to-entity.ts';
 import type { CachedRow } from '../commit/cached-row.ts';
 import { outboxMessagesOf } from '../outputs/delivery.ts';
 import { errorTextOf, requestEntry } from '../step/entries.ts';

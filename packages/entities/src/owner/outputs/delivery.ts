@@ -1,10 +1,10 @@
 import { isSynodError, type SynodError } from '@synod/protocol';
-import { type ActorOutput, describeError } from '@synod/protocol/internal';
+import { type ActorOutput, describeError, ENTITY_OUTBOX } from '@synod/protocol/internal';
 import { entityLabel, entityTooLargeError } from '../../errors.ts';
 import { checkEntitiesName, checkEntityId, idOfRow } from '../../ids.ts';
 import type { EntityOperation } from '../../requests.ts';
 import { type OutboxMessage, versionOf } from '../../row/state.ts';
-import { ENTITY_OUTBOX, type EntityMessage } from '../../send-to-entity.ts';
+import type { EntityMessage } from '../../send-to-entity.ts';
 import { MAX_VALUE_BYTES, packArgument } from '../../values.ts';
 import type { CachedRow } from '../commit/cached-row.ts';
 import type { EntityHost } from '../context.ts';
@@ -42,7 +42,7 @@ export const outboxMessagesOf = (
     const input = 'input' in content ? packArgument(name, 'input', content.input) : undefined;
     const bytes = event.length + (input?.length ?? 0);
     if (bytes > MAX_VALUE_BYTES) throw entityTooLargeError('The message with its input', bytes, MAX_VALUE_BYTES);
-    const version = host.context.peers.get(name)?.version ?? 0;
+    const version = host.context.peers.get(name)?.version ?? host.context.closedVersions.get(name) ?? 0;
     return {
       key: `m${host.nextId()}`,
       name,
@@ -133,7 +133,7 @@ export class OutboxDelivery {
       if (code) return await keepMessage(this.#sender, { from, message, code, at: Math.floor(row.now) });
       if (!peer)
         throw new Error(`this instance has no entities "${name}"; call entities() for them on every instance.`);
-      // The receiver's version is unknown if its entities were not open during the step.
+      // The receiver's version is unknown if its entities had not opened before the step.
       if (message.version === 0 && versionOf(row.state.actor) > version)
         throw new Error('a newer version has sent it.');
       if (message.version === 0 && !isLoaded)

@@ -11,6 +11,14 @@ const MAX_UNCLAIMED = 256;
 export const markedCodeOf = ({ state }: CachedRow, message: OutboxMessage): string | undefined =>
   state.unclaimed?.find(([key]) => key === message.key)?.[1];
 
+function adviceFor({ message, code }: KeptRecord): string {
+  if (code === 'ENTITY_MESSAGE_IN_DOUBT')
+    return 'It may have changed its receiver, or its sender may have refunded it. Look at both before you resend or drop it.';
+  if (!message.version && code === 'EVENT_REFUSED')
+    return 'Its version is unknown. If a migration concerns it, convert it and send it by hand. Otherwise resend or drop it.';
+  return 'Its sender has not handled that. Remove the cause and resend it. If it is a mere notification, drop it and use optional: true.';
+}
+
 /** Moves a message from its sender's outbox to a row of its own. Returns false if it must wait. */
 export async function keepMessage(
   sender: { readonly row: CachedRow; commit(): Promise<void> },
@@ -30,7 +38,7 @@ export async function keepMessage(
   row.removeMessage(message);
   row.note({ unclaimed: others() });
   row.host.keptSweeper.schedule();
-  const text = `The entities "${message.name}" have rejected a message "${eventTypeOf(message)}" of "${name}" with ${code}, and its sender has not handled that. It is kept; resend or drop it, or send such messages with optional: true.`;
-  warn('ENTITY_MESSAGE_KEPT', text);
+  const text = `The entities "${message.name}" have rejected a message "${eventTypeOf(message)}" of "${name}" with ${code}, and it is kept.`;
+  warn('ENTITY_MESSAGE_KEPT', `${text} ${adviceFor(kept)}`);
   return true;
 }
