@@ -1,6 +1,10 @@
 import { type Entities, type EntityStore, entities } from '@synod/entities';
 import { Fleet, type Instance } from '../entities/fleet.ts';
+import type { Incarnation, Stop } from '../world.ts';
 import { DEADLINE_MS, kindsOf, type OutsideCalls, unitsPerDollar } from './machines.ts';
+
+/** The time in which an app may close its kinds, in milliseconds. */
+const CLOSING_MS = 40_000;
 
 /** The processes of the bank, and the outside bank that they call. */
 export class BankFleet extends Fleet {
@@ -9,6 +13,7 @@ export class BankFleet extends Fleet {
   /** New processes lack the migrations from the versions before this one. */
   firstMigration = 1;
   readonly #random = this.world.random('outside bank');
+  readonly #stops = this.world.random('stops');
 
   /** Calls a kind on any instance. Returns false if the call fails, or its process ends. */
   async attempt(name: string, call: (kind: Entities) => Promise<unknown>): Promise<boolean> {
@@ -19,6 +24,21 @@ export class BankFleet extends Fleet {
       process.run(() => call(kinds.get(name) as Entities).then(() => resolve(true), failed));
       if (process.isDead) resolve(false);
     });
+  }
+
+  /** In half of the graceful stops, the app first closes its kinds one after the other. */
+  override async stop(incarnation: Incarnation, how: Stop): Promise<void> {
+    const instance = this.instances.get(incarnation.node);
+    const isOpen = instance?.process === incarnation.process && instance.phase === 'open';
+    if (isOpen && how === 'graceful stop' && this.#stops.chance(0.5)) {
+      instance.phase = 'stopping';
+      this.world.count('kinds closed in turn');
+      const closed = instance.process.sleep(0).then(async () => {
+        for (const kind of instance.kinds.values()) await kind.close();
+      });
+      await Promise.race([closed, this.world.sleep(CLOSING_MS)]);
+    }
+    await super.stop(incarnation, how);
   }
 
   protected override async open(instance: Instance): Promise<void> {
