@@ -7,6 +7,7 @@ import type { System } from './system.ts';
 export type { ActorStep } from './cells/actor-step.ts';
 export { type CellDriver, DrivenCell, type RestoredPromises } from './cells/driven-cell.ts';
 export type { JournalCause, JournalFailure, JournalReceipt } from './cells/journal.ts';
+export type { DrivenPromise } from './cells/sent-events.ts';
 export type { LeasedCellOptions } from './cells/types.ts';
 export { wallTime } from './clock.ts';
 export { logOf } from './log-of.ts';

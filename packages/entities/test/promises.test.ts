@@ -105,6 +105,68 @@ describe('a running promise with a signal', () => {
   });
 });
 
+describe('a promise that sends events to its machine', () => {
+  type Report = (row: number) => void;
+  const INPUTS = {
+    'a reference': ({ self }) => ({ parent: self }),
+    'a reference in a Map': ({ self }) => ({ actors: new Map([['parent', self]]) }),
+  };
+
+  async function start(work: (report: Report) => Promise<unknown>, input = INPUTS['a reference']) {
+    const job = vi.fn(({ input: { parent, actors } }) =>
+      work((row) => (parent ?? actors.get('parent')).send({ type: 'ROW', row })),
+    );
+    const machine = createMachine({
+      id: 'order',
+      context: { rows: [] },
+      initial: 'importing',
+      states: { importing: { invoke: { src: fromPromise(job), input, onDone: 'imported' } }, imported: {} },
+      on: {
+        ROW: { actions: assign({ rows: ({ context, event }) => [...new Set([...context.rows, event.row])] }) },
+        SPOIL: { actions: assign(({ context }) => JSON.parse(Object.assign(context, { note: '' }).note)) },
+      },
+    });
+    return { ...(await open(machine as never)), job };
+  }
+
+  const threeRows = async (report: Report) => {
+    for (const row of range(3)) await test.sleep(100).then(() => report(row));
+  };
+  const IMPORTED = { value: 'imported', context: { rows: [0, 1, 2] } };
+
+  it.each(Object.entries(INPUTS))('through %s starts again when its machine restarts', async (_, input) => {
+    const { orders, after } = await start(threeRows, input);
+    await test.clock.advance(150);
+    await expect(test.settle(orders.get('1').send({ type: 'SPOIL' }))).rejects.toMatchObject({ code: 'EVENT_REFUSED' });
+    expect(await after(10_000)).toMatchObject(IMPORTED);
+  });
+
+  it.each([50, 150, 250])('loses no event if writes fail after %i ms', async (ms) => {
+    const { after } = await start(threeRows);
+    await test.clock.advance(ms);
+    await failStore('refused', 100);
+    expect(await after(10_000)).toMatchObject(IMPORTED);
+  });
+
+  it('loses no event that it sends as it starts', async () => {
+    let calls = 0;
+    const { after } = await start(async (report) => {
+      if (++calls === 1) test.storeFault = () => 'refused';
+      test.clock.setTimer(() => (test.storeFault = () => undefined), 100);
+      range(3).forEach(report);
+    });
+    expect(await after(10_000)).toMatchObject(IMPORTED);
+  });
+
+  it('does not run again if its events are stored, and only its result is not', async () => {
+    const { after, job } = await start((report) => threeRows(report).then(() => test.sleep(100)));
+    await test.clock.advance(350);
+    await failStore('refused', 100);
+    expect(await after(10_000)).toMatchObject(IMPORTED);
+    expect(job).toHaveBeenCalledOnce();
+  });
+});
+
 describe('a promise that outlasts its lease', () => {
   it('goes on if it uses only its input', async () => {
     const charge = vi.fn(() => test.sleep(40_000));

@@ -8,7 +8,7 @@ import {
   StepTransaction,
   type Versions,
 } from '@synod/statechart/internal/host';
-import type { AnyStateMachine } from 'xstate';
+import type { AnyStateMachine, EventObject } from 'xstate';
 import type { Timer } from '../clock.ts';
 import type { SystemInternals } from '../create-host.ts';
 import type { ArrivedMessage } from '../mailbox.ts';
@@ -18,6 +18,7 @@ import { SYSTEM_ACTOR } from '../watches.ts';
 import { ActorCell, actorFieldChanges, type StepCause } from './actor-cell.ts';
 import { ActorStep, isPromise } from './actor-step.ts';
 import type { ActorJournal, JournalReceipt } from './journal.ts';
+import { type DrivenPromise, SentEvents } from './sent-events.ts';
 import type { CellOptions } from './types.ts';
 
 /** Finds a promise of a restored machine. If it is resolved at once, its step comes before any timer. */
@@ -27,7 +28,7 @@ export interface CellDriver extends Pick<ActorJournal, 'ownAddress' | 'isLeaving
   /** Must pass the step to `prepare`, store it, call `runEffects` if it has any, and then `finish`. A failed step goes to `undo`. */
   take?(step: ActorStep): void;
   restored?(promises: RestoredPromises): void;
-  runPromise?(start: PromiseStart, dueTimers: ActorCell['dueTimers'], isRestored: boolean): Promise<unknown>;
+  runPromise?(start: DrivenPromise, dueTimers: ActorCell['dueTimers'], isRestored: boolean): Promise<unknown>;
   whenStored?(callback: () => void): void;
 }
 
@@ -39,6 +40,7 @@ export class DrivenCell extends ActorCell {
   readonly #driver: CellDriver;
   readonly #cells: SystemInternals['cells'];
   readonly #sender = address(SYSTEM_ACTOR, nodeOf(this.address));
+  #sent = new SentEvents();
   #restarting: SynodError | undefined;
   #isKilled = false;
   /** The starts of the promises that are left to the actor's next host. */
@@ -99,7 +101,9 @@ export class DrivenCell extends ActorCell {
     if (step.isWritten) this.#traceWrite();
     // Once the effects of an event have run, it can no longer be refused.
     const cause = step.previous ? { entry: step.cause.entry } : step.cause;
-    return new ActorStep(this.live?.runEffects(step.transaction) ?? new StepTransaction(), cause, step);
+    const next = this.live?.runEffects(step.transaction) ?? new StepTransaction();
+    this.#sent.started(next);
+    return new ActorStep(next, cause, step);
   }
 
   /** Passes the saved step to `store` if it must be stored, and shows it to the actor's subscribers. It may make the step fail. */
@@ -138,6 +142,7 @@ export class DrivenCell extends ActorCell {
   /** Answers the caller, and sends the outputs if the step has succeeded. Call it after the commit. */
   finish(step: ActorStep): void {
     if (this.#isKilled) return (step.receipt ?? step.cause.spawn)?.reject(notStoredError());
+    step.transaction.isStored = true;
     if (step.hasEffects) this.settle(step.transaction, step.isStart);
     else if (step.isWritten || (step.undone?.isWritten && !step.cause.start)) this.#traceWrite();
     if (step.transaction.failure) return step.answer?.();
@@ -201,8 +206,13 @@ export class DrivenCell extends ActorCell {
     return { cancel() {} };
   }
 
+  override request(step: () => StepTransaction, event: EventObject): void {
+    super.request(this.#sent.request(step, event), event);
+  }
+
   override runPromise(start: PromiseStart): PromiseLike<unknown> {
-    return this.#driver.runPromise?.(start, this.dueTimers.bind(this), this.recovered) ?? super.runPromise(start);
+    const driven = { ...start, lastEvent: () => this.#sent.last };
+    return this.#driver.runPromise?.(driven, this.dueTimers.bind(this), this.recovered) ?? super.runPromise(start);
   }
 
   protected override restored(result: ReturnType<typeof restoreActor>): void {
@@ -251,6 +261,7 @@ export class DrivenCell extends ActorCell {
   #restart(): ActorStep {
     this.phase = 'backingOff';
     this.release();
+    this.#sent = new SentEvents();
     try {
       return this.takeFirst();
     } catch (error) {

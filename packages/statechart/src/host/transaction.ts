@@ -45,6 +45,8 @@ export class StepTransaction {
   hasStarted = false;
   /** Whether stored data other than a snapshot has changed. */
   isDirty = false;
+  /** Whether the step has been committed. Only the cells of entities set it. */
+  isStored = false;
   /** The number of events delivered in this step, used to detect endless loops. */
   deliveries = 0;
   microsteps = 0;

@@ -1,6 +1,18 @@
-import type { PromiseStart } from '@synod/statechart/internal/host';
+import type { DrivenPromise } from '@synod/runtime/internal/hosting';
 import type { RowView } from '../context.ts';
 import { copyData } from './copy.ts';
+
+/** Whether a value has a function, as each actor does. */
+function hasFunction(value: unknown): boolean {
+  const parts = new Set([value]);
+  for (const part of parts) {
+    if (typeof part === 'function') return true;
+    if (typeof part !== 'object' || part === null || ArrayBuffer.isView(part)) continue;
+    const isCollection = part instanceof Map || part instanceof Set;
+    for (const each of isCollection ? part : Object.values(part)) parts.add(each);
+  }
+  return false;
+}
 
 /**
  * One call of a promise's function. It has a signal of its own, so that it can go on while its machine is restored on
@@ -9,22 +21,25 @@ import { copyData } from './copy.ts';
 export class PromiseCall {
   readonly result: Promise<unknown>;
   readonly shard: number;
-  /** A copy, because a step that is not stored may change the output in place. */
-  success: { readonly output: unknown } | undefined;
   readonly #host: RowView['host'];
+  readonly #start: DrivenPromise;
+  /** A copy, because a step that is not stored may change the output in place. */
+  #success: { readonly output: unknown } | undefined;
+  #lastEvent: ReturnType<DrivenPromise['lastEvent']>;
   #controller: AbortController | undefined;
-  /** Whether it has used `self`, `system` or `emit`, which end with its machine. */
-  #isBound = false;
+  /** Whether it has used `self`, `system` or `emit`. */
+  #hasUsedScope = false;
   #hasLostMachine = false;
   #isAborted = false;
   #hasEnded = false;
 
-  constructor({ host, location }: RowView, start: PromiseStart) {
+  constructor({ host, location }: RowView, start: DrivenPromise) {
     this.#host = host;
+    this.#start = start;
     this.shard = location.shard;
     const get = (args: object, field: string | symbol) => {
       if (field === 'signal') return this.#signalFor(start);
-      this.#isBound ||= field !== 'input';
+      this.#hasUsedScope ||= field !== 'input';
       return Reflect.get(args, field);
     };
     this.follow(start);
@@ -35,13 +50,24 @@ export class PromiseCall {
     );
   }
 
+  /** Its result. That is incomplete, and so missing, until the events that it may have sent are stored. */
+  get success(): { readonly output: unknown } | undefined {
+    const lacksEvents = this.#lastEvent && !this.#lastEvent.step?.isStored && this.#isBound;
+    return lacksEvents ? undefined : this.#success;
+  }
+
+  /** Whether it can reach the actors of its machine. A restored machine has other ones. */
+  get #isBound(): boolean {
+    return this.#hasUsedScope || hasFunction(this.#start.args.input);
+  }
+
   /** Whether it still runs, and cannot have noticed an interruption. */
   get maySucceed(): boolean {
     return !this.#hasEnded && !(this.#isAborted && this.#controller) && !(this.#hasLostMachine && this.#isBound);
   }
 
   /** Ties the call to the actor that waits for its result. */
-  follow({ args, hasMachineEnded }: PromiseStart): void {
+  follow({ args, hasMachineEnded }: DrivenPromise): void {
     args.signal.addEventListener('abort', () => {
       this.#hasLostMachine = true;
       if (hasMachineEnded() && this.maySucceed && this.#host.serves(this.shard)) this.#host.detachedCalls.add(this);
@@ -55,7 +81,7 @@ export class PromiseCall {
     if (!this.#hasEnded) this.#controller?.abort();
   }
 
-  #signalFor({ guard }: PromiseStart): AbortSignal {
+  #signalFor({ guard }: DrivenPromise): AbortSignal {
     if (this.#controller) return this.#controller.signal;
     this.#controller = new AbortController();
     guard(this.#controller.signal);
@@ -64,7 +90,8 @@ export class PromiseCall {
   }
 
   #end(success?: PromiseCall['success']): void {
-    if (this.maySucceed) this.success = success;
+    if (this.maySucceed) this.#success = success;
+    this.#lastEvent = this.#start.lastEvent();
     this.#hasEnded = true;
     this.#host.detachedCalls.delete(this);
   }

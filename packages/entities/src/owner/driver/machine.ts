@@ -4,10 +4,11 @@ import {
   type ActorStep,
   type CellDriver,
   DrivenCell,
+  type DrivenPromise,
   internalsOf,
   type RestoredPromises,
 } from '@synod/runtime/internal/hosting';
-import type { ActorRecord, PromiseStart } from '@synod/statechart/internal/host';
+import type { ActorRecord } from '@synod/statechart/internal/host';
 import { entityParkedError } from '../../errors.ts';
 import type { HistoryEntry } from '../../history/format.ts';
 import { entityActorName, idOfRow } from '../../ids.ts';
@@ -86,7 +87,7 @@ export class EntityMachine implements CellDriver {
     if (this.#row.state.runs) this.#promises.restored(promises);
   }
 
-  runPromise(start: PromiseStart, dueTimers: DrivenCell['dueTimers'], isRestored: boolean): Promise<unknown> {
+  runPromise(start: DrivenPromise, dueTimers: DrivenCell['dueTimers'], isRestored: boolean): Promise<unknown> {
     return this.#promises.run(start, dueTimers, isRestored);
   }
 

@@ -1,5 +1,5 @@
-import type { DrivenCell, RestoredPromises } from '@synod/runtime/internal/hosting';
-import { idPathOf, type PromiseStart, resolvePromise } from '@synod/statechart/internal/host';
+import type { DrivenCell, DrivenPromise, RestoredPromises } from '@synod/runtime/internal/hosting';
+import { idPathOf, resolvePromise } from '@synod/statechart/internal/host';
 import type { EntityState, RunRecord } from '../../row/state.ts';
 import type { PromisePolicy } from '../../types.ts';
 import type { CachedRow } from '../commit/cached-row.ts';
@@ -17,7 +17,7 @@ const MAX_DOUBLINGS = 6;
 const CHECK_MS = 250;
 
 type DueTimers = DrivenCell['dueTimers'];
-type PromiseActor = PromiseStart['actor'];
+type PromiseActor = DrivenPromise['actor'];
 
 /** Decides when the promises of one entity call their functions. */
 export class EntityPromises {
@@ -57,7 +57,7 @@ export class EntityPromises {
     }
   }
 
-  run(start: PromiseStart, dueTimers: DueTimers, isRestored: boolean): Promise<unknown> {
+  run(start: DrivenPromise, dueTimers: DueTimers, isRestored: boolean): Promise<unknown> {
     const { actors, startUp, instance, ownership } = this.#row.host.context;
     const [id, policy] = [this.#idOf(start.actor), actors.get(start.actor.src)];
     if (this.#resolved.delete(start.actor)) return new Promise(() => {});
@@ -97,7 +97,7 @@ export class EntityPromises {
     return startUp.awaits(kinds) ? wait() : undefined;
   }
 
-  async #attempt(id: string, start: PromiseStart, policy: PromisePolicy, dueTimers: DueTimers): Promise<unknown> {
+  async #attempt(id: string, start: DrivenPromise, policy: PromisePolicy, dueTimers: DueTimers): Promise<unknown> {
     const row = this.#row;
     const { attempts = 1, backoffMs = BACKOFF_MS, concurrency } = policy;
     const {

@@ -1,4 +1,4 @@
-import type { PromiseStart } from '@synod/statechart/internal/host';
+import type { DrivenPromise } from '@synod/runtime/internal/hosting';
 import { attached } from '../../attached.ts';
 import type { EntityState, RunRecord } from '../../row/state.ts';
 import type { RowView } from '../context.ts';
@@ -52,7 +52,7 @@ export class RunMemory {
   }
 
   /** The result of an earlier call that may still succeed. Returns undefined if there is none. */
-  earlierCall(id: string, start: PromiseStart): Promise<unknown> | undefined {
+  earlierCall(id: string, start: DrivenPromise): Promise<unknown> | undefined {
     const { origin, instance, call } = this.#runs.get(id) ?? {};
     if (origin !== this.#origin || instance !== this.#row.host.context.instance || !call?.maySucceed) return undefined;
     call.follow(start);
@@ -67,7 +67,7 @@ export class RunMemory {
     throw new Error(`its promise "${path.join('/')}" was interrupted ${MAX_INTERRUPTIONS} times in a row.`);
   }
 
-  call(id: string, start: PromiseStart): Promise<unknown> {
+  call(id: string, start: DrivenPromise): Promise<unknown> {
     const { instance, clock } = this.#row.host.context;
     const [last, calledAt] = [this.#runs.get(id), clock.now()];
     const interruptions = last?.instance === instance && calledAt < last.calledAt + FORGET_MS ? last.interruptions : 0;
