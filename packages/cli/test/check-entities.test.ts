@@ -209,6 +209,13 @@ it('lists the values that a migration leaves unconverted, and repeats steps with
   ]);
   const complete = await check({ input: cents, events: { ADD: cents }, actors: { charge: { input: cents } } });
   expect(complete).toMatchObject({ unconverted: [], steps: { same: 2 } });
+  const migrate = { 1: { context: cents }, 2: { events: { ADD: Object }, actors: { charge: { input: Object } } } };
+  const later = await checkUpgrade(machine, machine, { version: 3, from: 1, migrate, entities: claims });
+  expect(later.unconverted).toMatchObject([
+    { cause: 'the context of the machine' },
+    { cause: 'the input of "charge"' },
+    { cause: 'the delayed event ADD' },
+  ]);
 });
 
 it('checks the unsent and kept messages in both directions', async () => {
@@ -225,5 +232,8 @@ it('checks the unsent and kept messages in both directions', async () => {
   const [unsent, kept] = ['closed', 'claim'].map((to) => ({ cause: `the message ADD to "${to}"`, ids: ['2'] }));
   expect((await check()).unconverted).toMatchObject([unsent, kept]);
   expect((await check({ ADD: Object })).unconverted).toMatchObject([unsent]);
+  const migrate = { 1: { context: Object }, 2: { context: Object, events: { ADD: Object } } };
+  const later = await checkUpgrade(machine, machine, { version: 3, from: 1, migrate, entities: claims });
+  expect(later.unconverted).toMatchObject([unsent, kept]);
   await expect(check({ ADD() {} })).rejects.toThrow('cannot be migrated from version 1');
 });

@@ -19,6 +19,7 @@ import { keptMessagesOf } from './operator/kept-messages.ts';
 import { warnOfConflicts } from './option-conflicts.ts';
 import type { EntityPeer, OwnerContext } from './owner/context.ts';
 import { EntityServer } from './owner/shards/server.ts';
+import { ReceiverVersions } from './receiver-versions.ts';
 import { openReloadable } from './reload/handles.ts';
 import type { EntitiesInstance } from './reload/kind.ts';
 import { registerHost } from './reload/stale-hosts.ts';
@@ -87,7 +88,7 @@ async function startInstance(
     ...settings,
     table,
     peers,
-    closedVersions: new Map(),
+    receivers: new ReceiverVersions(settings, peers),
     ownership: () => ownership.table$.value,
     emit: (id, event) => emitted$.next({ id, event }),
   };
@@ -113,24 +114,11 @@ async function startInstance(
   const keptMessages = keptMessagesOf(kind, { server, ownership, isClosed: () => peers.get(name)?.table !== table });
   cleanUps.push(exposeEntitiesToInspector(settings, kind, { status, peers, keptMessages, get: (id) => api.get(id) }));
   cleanUps.push(await listen().catch(abort));
-  peers.set(name, {
-    table,
-    version: settings.version,
-    redact: settings.redact,
-    migrate: settings.migrate,
-    shards: settings.shards,
-    closedVersions: owner.closedVersions,
-    revalidate: () => server.revalidate(),
-    request: (id, operation) => calls.request(id, operation),
-  });
-  const removePeer = () => {
-    peers.delete(name);
-    for (const { closedVersions } of peers.values()) closedVersions.set(name, settings.version);
-  };
-  cleanUps.push(removePeer, () => calls.close());
+  cleanUps.push(addPeer(server, calls), () => calls.close());
 
   let closing: Promise<void> | undefined;
   const leave = (holdRequests?: () => void) => {
+    if (!closing) for (const { receivers } of peers.values()) receivers.closing(name);
     closing ??= leaveInstance(server, ownership, calls, holdRequests).then(stop);
     return closing;
   };
@@ -158,4 +146,23 @@ async function startInstance(
   if (settings.isHost)
     void Promise.resolve(settings.startUp.ended(settings.instance)).then(() => closing || server.waker.open());
   return { api, leave };
+}
+
+/** Lets the other kinds send to an instance. Returns the function that ends this. */
+function addPeer(server: EntityServer, calls: EntityCalls): () => void {
+  const { system, name, instance, table, version, redact, migrate, shards, receivers } = server.context;
+  const peers = peersOf(system);
+  for (const peer of peers.values()) peer.receivers.opened(name);
+  peers.set(name, {
+    instance,
+    table,
+    version,
+    redact,
+    migrate,
+    shards,
+    receivers,
+    revalidate: () => server.revalidate(),
+    request: (id, operation) => calls.request(id, operation),
+  });
+  return () => peers.delete(name);
 }

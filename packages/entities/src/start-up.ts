@@ -59,6 +59,11 @@ export class StartUp {
     }
   }
 
+  /** Whether an instance was opened in a start-up that has not ended. */
+  holds(instance: string): boolean {
+    return this.#held.has(instance);
+  }
+
   /** Resolves when the start-up has ended. Returns undefined if the kind's work need not wait. */
   ended(instance: string): Promise<void> | undefined {
     return this.#held.has(instance) ? new Promise((resolve) => this.#waiting.push(resolve)) : undefined;

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { type AnyEventObject, assign, createMachine } from 'xstate';
 import { type EntitiesOptions, type KeptMessage, sendToEntity } from '../src/index.ts';
-import { TestInstances } from './instances.ts';
+import { range, TestInstances } from './instances.ts';
 
 const CREDIT = { type: 'CREDIT', sum: 10 };
 const CENTS = { events: { CREDIT: (old: AnyEventObject) => ({ ...old, sum: 100 * old.sum }) } };
@@ -96,4 +96,15 @@ it('refuses the step of an actor that is no entity, whose message would be lost'
     });
     expect(actor.getSnapshot().value).toBe('due');
   }
+});
+
+it('lists the kept messages of one sender in the order of sending', async () => {
+  const world = new TestInstances();
+  const entry = range(12).map((sum) => sendToEntity('payer', 'nobody', { type: 'CREDIT', sum }));
+  const payers = await world.open('n1', createMachine({ id: 'payer', entry }), { store: undefined });
+  await world.settle(payers.get('p').create());
+  await world.clock.advance(1_000);
+  const sums = [];
+  for await (const { event } of payers.keptMessages.list()) sums.push(event.sum);
+  expect(sums).toEqual(range(12));
 });

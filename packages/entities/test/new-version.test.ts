@@ -40,14 +40,41 @@ describe('a version without an entry', () => {
   });
 });
 
+describe('an invoked machine whose input came from a converted context', () => {
+  const renamed = ({ amount }: Sum) => ({ sum: amount });
+  it.each<[string, object, string]>([
+    ['parks the entity', { context: cents }, 'parked'],
+    ['needs more than a conversion of its input', { context: cents, actors: { pay: { input: cents } } }, 'parked'],
+    ['goes on with a converted context', { context: cents, actors: { pay: { context: cents } } }, 'active'],
+    ['goes on if another field changes', { context: (old: Sum) => ({ ...old, note: '' }) }, 'active'],
+    ['goes on if the field is only renamed', { context: renamed }, 'active'],
+  ])('%s', async (_, migration, status) => {
+    const pay = createMachine({ context: ({ input }) => ({ amount: input.due }) });
+    const parentWith = (field: string) =>
+      chart(
+        { context: { [field]: 5 }, invoke: { src: 'pay', input: ({ context }) => ({ due: context[field] }) } },
+        { pay },
+      );
+    const { read } = await stored(parentWith('amount'));
+    const next = parentWith(migration.context === renamed ? 'sum' : 'amount');
+    expect((await read({ version: 2, migrate: { 1: migration } }, next))?.status).toBe(status);
+  });
+});
+
 describe('the input of a running promise', () => {
   const converts = { context: cents, actors: { charge: { input: cents } } };
+  const convertsBack = { context: back, actors: { charge: { input: back } } };
+  const keeps = { actors: { charge: { input: Object } } };
   const amount = ({ context }: Args) => ({ sum: { amount: context.amount, key: Math.random() }, ...context });
   it.each<[string, (args: Args) => unknown, object, number[]]>([
     ['is converted once, although it is the context', ({ context }) => context, { 1: converts }, [5, 500]],
     ['parks the entity if it is outdated', amount, { 1: { context: cents } }, [5]],
     ['is outdated beside a random field', (args) => amount(args).sum, { 1: { context: cents } }, [5]],
     ['is outdated if only the way back omits it', amount, { 1: converts, 2: { context: back } }, [5]],
+    ['is outdated if only the way back converts it', amount, { 1: { context: cents }, 2: convertsBack }, [5]],
+    ['is outdated although a later entry converts it', amount, { 1: { context: cents }, 2: keeps }, [5]],
+    ['is converted there and back', amount, { 1: converts, 2: convertsBack }, [5, 5]],
+    ['stays on the way there and back', amount, { 1: { context: cents }, 2: { context: back } }, [5, 5]],
     ['stays if it is unaffected', () => ({ amount: 1, key: Math.random() }), { 1: { context: cents } }, [1, 1]],
   ])('%s', async (_, input, migrate, expected) => {
     const charged: number[] = [];

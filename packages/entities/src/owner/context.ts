@@ -2,6 +2,7 @@ import type { OwnershipTable } from '@synod/machines/internal/shard-ownership';
 import type { EventObject } from 'xstate';
 import type { BatchedTable } from '../batched-table.ts';
 import type { SpaceRules } from '../full-disk.ts';
+import type { ReceiverVersions } from '../receiver-versions.ts';
 import type { EntityOperation, StoredSnapshots } from '../requests.ts';
 import type { KeptAnswer } from '../row/answers.ts';
 import type { Outbox } from '../row/outbox.ts';
@@ -11,12 +12,13 @@ import type { EntityWrite } from '../store.ts';
 
 /** Gives an entity access to the table and the requests of a named entity type on this instance. */
 export interface EntityPeer {
+  readonly instance: string;
   readonly table: BatchedTable;
   readonly version: number;
   readonly redact: readonly string[];
   readonly migrate: EntitySettings['migrate'];
   readonly shards: number;
-  readonly closedVersions: OwnerContext['closedVersions'];
+  readonly receivers: ReceiverVersions;
   revalidate(): void;
   request(id: string, operation: EntityOperation): Promise<StoredSnapshots>;
 }
@@ -26,8 +28,7 @@ export interface OwnerContext extends EntitySettings {
   readonly table: BatchedTable;
   /** By the name of the entities. */
   readonly peers: ReadonlyMap<string, EntityPeer>;
-  /** The versions of the kinds that have closed while this one was open. Its machine still sends to those versions. */
-  readonly closedVersions: Map<string, number>;
+  readonly receivers: ReceiverVersions;
   ownership(): OwnershipTable;
   emit(id: string, event: EventObject): void;
 }

@@ -7,7 +7,7 @@ import {
   stateLabelOf,
   unmigratedMachineHasState,
 } from './fit-states.ts';
-import { type Migration, migrationEntry } from './migration.ts';
+import { type Migration, migrationEntry, UNCHANGED } from './migration.ts';
 import type { ChildRecord, MachineStateNode } from './record.ts';
 
 // Compares the stored children of a machine with the invokes of its active states.
@@ -22,10 +22,9 @@ export interface MigratedChild {
   readonly id: string;
   readonly record: ChildRecord;
   readonly logic: AnyActorLogic;
+  /** One for each of the parent's migrations. */
   readonly migrations: readonly Migration[];
   readonly invoke: ActiveInvoke | undefined;
-  /** The number of the parent's migrations up to the last one that converts the child's input. */
-  readonly inputAfter: number;
 }
 
 /** Matches the id that XState generates for an invoke: its index and its state's id. */
@@ -49,7 +48,7 @@ export function migrateChildren(fitting: SnapshotToRestore, active: readonly Mac
   const byPosition = new Map<MachineStateNode, string>();
   for (const [storedId, record] of Object.entries(snapshot.children)) {
     const isInvoked = record.invoked ?? (isOld && (isInline(record.src) || hasDefaultId(fitting, storedId)));
-    const { id, src, isNamed, migrations, inputAfter } = moved(fitting, storedId, record.src, isInvoked);
+    const { id, src, isNamed, migrations } = moved(fitting, storedId, record.src, isInvoked);
     if (id === null) continue;
     const invoke = invokes.findLast(({ definition }) => definition.id === id);
     const isSame = invoke && (isNamed || invoke.definition.src === src || [src, invoke.definition.src].every(isInline));
@@ -77,7 +76,7 @@ export function migrateChildren(fitting: SnapshotToRestore, active: readonly Mac
       throw new Error(
         `its actor "${storedId}" is done, so its new onDone would never be taken; move the state in "states", or run the actor again with null in "children"`,
       );
-    kept.set(id, { storedId, id, record, logic: logic as AnyActorLogic, migrations, invoke, inputAfter });
+    kept.set(id, { storedId, id, record, logic: logic as AnyActorLogic, migrations, invoke });
   }
   const ended = (snapshot.ended ?? []).map((id) => moved(fitting, id, '', true).id);
   const mayHaveEnded = (id: string) => isOld && !DEFAULT_ID.test(id) && mayStopChild(machine, id);
@@ -123,18 +122,16 @@ function moved(
 ) {
   const index = stateIndexOf(machine);
   const migrations: Migration[] = [];
-  let [id, src, isNamed, inputAfter] = [storedId, storedSrc, false, 0];
+  let [id, src, isNamed] = [storedId, storedSrc, false];
   const withState = (move: (stateId: string) => string) =>
     isInvoked ? id.replace(DEFAULT_ID, (_, position: string, stateId: string) => position + move(stateId)) : id;
-  for (const [at, migration] of all.entries()) {
+  for (const migration of all) {
     const given = migrationEntry(migration.children, id);
-    if (given === null) return { id: null, src, isNamed, migrations, inputAfter };
-    const own = migrationEntry(migration.actors, id) ?? migrationEntry(migration.actors, src);
-    if (own) migrations.push(own);
-    if (own?.input) inputAfter = at + 1;
+    if (given === null) return { id: null, src, isNamed, migrations };
+    migrations.push(migrationEntry(migration.actors, id) ?? migrationEntry(migration.actors, src) ?? UNCHANGED);
     isNamed ||= given !== undefined;
     id = given ?? withState((stateId) => index.movedId(stateId, migration));
     src = migrationEntry(migration.ids, src) ?? src;
   }
-  return { id: withState((stateId) => index.find(stateId)?.id ?? stateId), src, isNamed, migrations, inputAfter };
+  return { id: withState((stateId) => index.find(stateId)?.id ?? stateId), src, isNamed, migrations };
 }

@@ -1,5 +1,5 @@
 import type { AnyStateMachine, StateValue } from 'xstate';
-import { leafPathsOf, type Migration, migratedStatePath, StateIndex } from './migration.ts';
+import { hasEntries, leafPathsOf, type Migration, migratedStatePath, StateIndex } from './migration.ts';
 import type { MachineStateNode, SnapshotRecord } from './record.ts';
 
 // Migrates the states, history and context of a stored snapshot. Each function throws an Error that describes any mismatch.
@@ -99,7 +99,7 @@ export function migrateHistory(fitting: SnapshotToRestore): void {
 
 /** Migrates the context. If the machine's context is an object, its new fields get their initial values; returns their names. */
 export function migrateContext({ machine, migrations, snapshot }: SnapshotToRestore): readonly string[] {
-  const stored = migrations.length > 0 ? Object.keys(snapshot.context) : [];
+  const stored = hasEntries(migrations) ? Object.keys(snapshot.context) : [];
   for (const { context } of migrations) {
     if (!context) continue;
     const migrated = context(snapshot.context);
@@ -124,7 +124,7 @@ export function migrateContext({ machine, migrations, snapshot }: SnapshotToRest
 export const unmigratedMachineHasState = (
   { machine, migrations }: SnapshotToRestore,
   test: (state: MachineStateNode) => boolean,
-): boolean => migrations.length === 0 && [...stateIndexOf(machine).byPath.values()].some(test);
+): boolean => !hasEntries(migrations) && [...stateIndexOf(machine).byPath.values()].some(test);
 
 /** Whether the new version would exit a state on an event that the stored actor has already consumed. */
 export function exitsOnConsumedEvent(

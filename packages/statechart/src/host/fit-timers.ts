@@ -4,7 +4,7 @@ import {
   type SnapshotToRestore,
   unmigratedMachineHasState,
 } from './fit-states.ts';
-import { migrationEntry } from './migration.ts';
+import { hasEntries, migrationEntry } from './migration.ts';
 import { AFTER_TIMER_PREFIX, type MachineStateNode, type TimerRecord } from './record.ts';
 
 // Compares the stored timers of a machine with the `after` of its active states.
@@ -59,7 +59,7 @@ export function migrateTimers(
 
 /** Finds the delay for a stored timer id. Returns null if a migration cancels it. */
 function match(fitting: SnapshotToRestore, delays: readonly DelayedTransition[], id: string) {
-  const same = fitting.migrations.length === 0 && delays.find(({ eventType }) => eventType === id);
+  const same = !hasEntries(fitting.migrations) && delays.find(({ eventType }) => eventType === id);
   if (same) return { delay: same, isChanged: false };
   // Both the key of the delay and the id of the state may contain dots.
   for (let dot = id.indexOf('.', AFTER_TIMER_PREFIX.length); dot > 0; dot = id.indexOf('.', dot + 1)) {

@@ -2,7 +2,7 @@ import type { AnyMachineSnapshot, EventObject } from 'xstate';
 import { receivedAt, senderOf, withSender } from '../sender.ts';
 import type { MigratedChild } from './fit-children.ts';
 import type { InternalActor } from './internals.ts';
-import { CONVERTED_FIELDS, type Migration, migratedEvent, migratedValue } from './migration.ts';
+import { CONVERTED_FIELDS, type ConvertedField, type Migration, migratedEvent, migratedValue } from './migration.ts';
 import type { SnapshotRecord } from './record.ts';
 import { type Fields, isActor } from './storable.ts';
 import { itemsOf } from './traits.ts';
@@ -10,65 +10,74 @@ import { itemsOf } from './traits.ts';
 // Migrates the app's values outside a machine's context. A migration may change its argument in place, so it gets a
 // copy that shares nothing with other values.
 
-/** Converts the fields of a snapshot in place. Returns the names of those that hold data, and have no conversion. */
+/** Converts the fields of a snapshot in place. Returns the names of those that hold data. */
 export function migrateValues(
   snapshot: SnapshotRecord,
   migrations: readonly Migration[],
   copyOf: (field: string) => unknown,
-): readonly string[] {
+): readonly ConvertedField[] {
   const fields = snapshot as unknown as Fields;
   const isStored = {
     context: fields.context !== undefined,
     input: snapshot.status === 'active' && 'input' in fields,
     output: snapshot.status === 'done',
   };
-  const unconverted: string[] = [];
-  for (const field of CONVERTED_FIELDS.filter((each) => isStored[each])) {
-    if (!migrations.some((each) => each[field])) unconverted.push(field);
+  const stored = CONVERTED_FIELDS.filter((each) => isStored[each]);
+  for (const field of stored) {
     // `migrateContext` converts the context of a machine.
-    else if (field !== 'context' || !snapshot.children) fields[field] = migratedValue(copyOf(field), field, migrations);
+    if (field === 'context' && snapshot.children) continue;
+    if (migrations.some((each) => each[field])) fields[field] = migratedValue(copyOf(field), field, migrations);
   }
-  return unconverted.filter((field) => fields[field] !== undefined && !isSame(fields[field], {}));
+  return stored.filter((field) => fields[field] !== undefined && !isSame(fields[field], {}));
 }
 
 /** The converted event keeps its sender. */
 export const migratedTimerEvent = (event: EventObject, migrations: readonly Migration[]): EventObject =>
   withSender(migratedEvent(event, migrations), senderOf(event), receivedAt(event), 'from' in event);
 
+/** Returns a stored field of an actor after its first `count` migrations. */
+export type ValueAfter = (field: ConvertedField, count: number) => unknown;
+
 /**
- * Throws if a running child has an input that the migration of its parent's context has outdated. The input is not
- * replaced by a new one, because it may hold an idempotency key. `contextAfter` applies migrations to the stored context.
+ * Throws if a migration of a parent's context has outdated the input of a running child, or the context of a child machine.
+ * The input is not replaced by a new one, because it may hold an idempotency key.
  */
 export function checkInput(
   self: InternalActor,
-  { id, storedId, invoke, inputAfter }: MigratedChild,
+  { id, storedId, invoke, migrations: own }: MigratedChild,
   migrations: readonly Migration[],
-  contextAfter: (migrations: readonly Migration[]) => unknown,
+  [parentAfter, childAfter]: readonly [ValueAfter, ValueAfter],
 ): void {
   const { context, children, status } = self._snapshot as AnyMachineSnapshot;
   const [child, input] = [children[id]?.getSnapshot(), invoke?.definition.input];
-  if (status !== 'active' || child?.status !== 'active' || !('input' in child) || typeof input !== 'function') return;
-  if (!migrations.slice(inputAfter).some((each) => each.context)) return;
-  const before = contextAfter(migrations.slice(0, inputAfter));
+  if (status !== 'active' || child?.status !== 'active' || typeof input !== 'function') return;
+  const field = 'input' in child ? 'input' : 'context';
   let readsEvent = false;
-  const get = (_: object, field: string | symbol) => {
+  const get = (_: object, name: string | symbol) => {
     readsEvent = true;
-    return field === 'type' ? 'xstate.init' : undefined;
+    return name === 'type' ? 'xstate.init' : undefined;
   };
-  const [fresh, old, again] = [context, before, context].map((each) => {
+  const inputOf = (each: unknown) => {
     try {
-      return input({ context: each, event: new Proxy({ type: 'xstate.init' }, { get }), self: self as never });
+      return input({ context: each as never, event: new Proxy({ type: 'xstate.init' }, { get }), self: self as never });
     } catch {
       return undefined;
     }
-  });
-  if (
-    isOutdated(child.input, fresh, old, again) ||
-    (readsEvent && mayUseChange(String(input), Object(before), context))
-  )
-    throw new Error(
-      `its actor "${storedId}" runs with an input from the old context; convert it with "input" in "actors"`,
-    );
+  };
+  // A conversion answers only for its own version, so each series of migrations between two of them is checked.
+  for (let from = 0, to = 0; from < own.length; from = ++to) {
+    while (to < own.length && !own[to]?.[field]) to++;
+    if (!migrations.slice(from, to).some((each) => each.context)) continue;
+    const [before, after] = [parentAfter('context', from), to < own.length ? parentAfter('context', to) : context];
+    const [fresh, old, again] = [after, before, after].map(inputOf);
+    if (
+      isOutdated(field, childAfter(field, from), fresh, old, again) ||
+      (readsEvent && mayUseChange(String(input), Object(before), Object(after)))
+    )
+      throw new Error(
+        `its actor "${storedId}" runs with an input from the old context; convert it with "${field}" in "actors" of each entry that changes that context`,
+      );
+  }
 }
 
 /** An input that needs its event cannot be computed again. Tells whether its function names a converted field, or may hide one. */
@@ -81,11 +90,13 @@ function mayUseChange(source: string, before: Fields, after: Fields): boolean {
 }
 
 /** Whether a part of the `fresh` input is neither stored, nor follows from the `old` context. Parts that vary, such as times, do not count. */
-function isOutdated(...inputs: unknown[]): boolean {
+function isOutdated(field: ConvertedField, ...inputs: unknown[]): boolean {
   const [stored, fresh, old, again] = inputs;
+  // A machine does not keep its input, so a renamed part cannot be compared with anything.
+  if (field === 'context' && old === undefined) return false;
   if (fresh === undefined || isSame(fresh, stored) || isSame(fresh, old)) return false;
   if (fresh?.constructor !== Object) return isSame(fresh, again);
-  return Object.keys(fresh).some((key) => isOutdated(...inputs.map((each) => Object(each)[key])));
+  return Object.keys(fresh).some((key) => isOutdated(field, ...inputs.map((each) => Object(each)[key])));
 }
 
 function isSame(a: unknown, b: unknown): boolean {

@@ -11,8 +11,9 @@ export { unknownNames, warnOfUnknownNames } from './fit-names.ts';
 export { HostedActor } from './hosted-actor.ts';
 export { DELIVER, hasEffects, idPathOf, resolvePromise, settleChild } from './internals.ts';
 export {
+  changesValues,
   checkVersions,
-  convertsEvent,
+  conversionsOfEvent,
   leafPathsOf,
   type MessageValues,
   MISSING_MIGRATION,

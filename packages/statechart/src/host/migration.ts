@@ -59,6 +59,7 @@ const MAPS = new Map<string, (value: unknown) => boolean>([
 
 /** The fields of a snapshot that a function of the same name converts. */
 export const CONVERTED_FIELDS = ['context', 'input', 'output'] as const;
+export type ConvertedField = (typeof CONVERTED_FIELDS)[number];
 
 /** @throws SynodError `MIGRATION_INVALID`. */
 export function checkVersions({ version = 1, migrate }: Versions): void {
@@ -88,6 +89,14 @@ function checkMigration(migration: Migration, place: string): void {
   for (const [name, child] of Object.entries(migration.actors ?? {})) checkMigration(child, `${place}.actors.${name}`);
 }
 
+/** Stands for a version without an entry for a child, so that its migrations have the positions of its parent's. */
+export const UNCHANGED: Migration = {};
+
+export const hasEntries = (migrations: readonly Migration[]): boolean => migrations.some((each) => each !== UNCHANGED);
+
+/** Whether a migration may change the meaning of other values too. */
+export const changesValues = ({ context, events }: Migration): boolean => !!(context ?? events);
+
 /** Begins the reason why a value of an earlier version is refused. */
 export const MISSING_MIGRATION = 'migrate has no entry for version';
 
@@ -114,14 +123,21 @@ function convert(value: unknown, conversion: Conversion | undefined, field: stri
   return converted;
 }
 
-export const migratedValue = (
-  value: unknown,
-  field: (typeof CONVERTED_FIELDS)[number],
-  migrations: readonly Migration[],
-): unknown => migrations.reduce((old, migration) => convert(old, migration[field], field), value);
+export const migratedValue = (value: unknown, field: ConvertedField, migrations: readonly Migration[]): unknown =>
+  migrations.reduce((old, migration) => convert(old, migration[field], field), value);
 
 export const convertsEvent = ({ type }: EventObject, migrations: readonly Migration[]): boolean =>
   migrations.some(({ events }) => migrationEntry(events, type));
+
+/** Tells for each migration whether it converts an event, whose type may change on the way. It may change the event in place. */
+export function conversionsOfEvent(event: EventObject, migrations: readonly Migration[]): boolean[] {
+  let current = event;
+  return migrations.map((migration) => {
+    const isConverted = convertsEvent(current, [migration]);
+    current = migratedEvent(current, [migration]);
+    return isConverted;
+  });
+}
 
 export const migratedEvent = (event: EventObject, migrations: readonly Migration[]): EventObject =>
   migrations.reduce((old, { events }) => {

@@ -13,11 +13,19 @@ import {
   stateLabelOf,
 } from './fit-states.ts';
 import { type DelayedTransition, type MigratedTimer, migrateTimers } from './fit-timers.ts';
-import { checkInput, migratedTimerEvent, migrateValues } from './fit-values.ts';
+import { checkInput, migratedTimerEvent, migrateValues, type ValueAfter } from './fit-values.ts';
 import { addChild, explained, INIT, lengthOf } from './gained.ts';
 import { HostedActor } from './hosted-actor.ts';
 import { type InternalActor, isMachineSnapshot } from './internals.ts';
-import { convertsEvent, type Migration, migratedValue, migrationsFrom, type Versions } from './migration.ts';
+import {
+  changesValues,
+  conversionsOfEvent,
+  convertsEvent,
+  type Migration,
+  migratedValue,
+  migrationsFrom,
+  type Versions,
+} from './migration.ts';
 import {
   type ActorIdPath,
   type ActorRecord,
@@ -36,7 +44,7 @@ export interface RestoreResult {
   readonly actor: HostedActor;
   /** The timers, invokes and context fields that the restore has added, such as `the context field "discount"`. */
   readonly added: readonly string[];
-  /** The values that stay as they are although a migration has `context` or `events`, such as `the input of "charge"`. */
+  /** The values that a migration with `context` or `events` leaves as they are, such as `the input of "charge"`. */
   readonly unconverted: readonly string[];
   /** Finds an actor by its path in the record, even if a migration has renamed it. */
   actorAt(path: ActorIdPath): InternalActor | undefined;
@@ -83,7 +91,6 @@ const keyOf = (path: ActorIdPath): string => path.join('\0');
 class Restoration implements RestoreResult {
   readonly actor: HostedActor;
   readonly added: string[] = [];
-  readonly unconverted: string[] = [];
   readonly #decoder = new StorageDecoder();
   readonly #stored = new Map<string, DecodedTimer[]>();
   readonly #actors = new Map<string, { readonly actor: InternalActor; readonly plan: RestorePlan }>();
@@ -93,7 +100,10 @@ class Restoration implements RestoreResult {
   readonly #ended = new Map<ActorLink, EndedActor>();
   readonly #isMigrated: boolean;
   readonly #now: number;
-  #convertsValues = false;
+  /** The stored values. Each tells for each migration whether that converts it. */
+  readonly #values: [name: string, conversions: () => boolean[]][] = [];
+  /** The positions of the migrations that change values of any actor. */
+  readonly #changing = new Set<number>();
 
   constructor(name: string, machine: AnyStateMachine, record: ActorRecord, versions: Versions, host: ActorHost) {
     const [from, to] = [record.machineVersion ?? 1, versions.version ?? 1];
@@ -123,7 +133,11 @@ class Restoration implements RestoreResult {
     this.#collect(this.actor.root, plan, snapshot);
     if (this.#decoder.hasLinks) for (const { actor } of this.#actors.values()) this.#link(actor);
     for (const each of this.#actors.values()) this.#complete(each.actor, each.plan);
-    if (!this.#convertsValues) this.unconverted.length = 0;
+  }
+
+  get unconverted(): readonly string[] {
+    const isMissed = (isConverted: boolean, at: number) => !isConverted && this.#changing.has(at);
+    return this.#values.filter(([, conversions]) => conversions().some(isMissed)).map(([name]) => name);
   }
 
   actorAt(path: ActorIdPath): InternalActor | undefined {
@@ -171,8 +185,9 @@ class Restoration implements RestoreResult {
   #convert(snapshot: SnapshotRecord, migrations: readonly Migration[], path: ActorIdPath, name: string): void {
     const copyOf = this.#copiers.get(keyOf(path));
     if (!copyOf) return;
-    this.#convertsValues ||= migrations.some(({ context, events }) => context ?? events);
-    for (const field of migrateValues(snapshot, migrations, copyOf)) this.unconverted.push(`the ${field} of ${name}`);
+    for (const [at, migration] of migrations.entries()) if (changesValues(migration)) this.#changing.add(at);
+    for (const field of migrateValues(snapshot, migrations, copyOf))
+      this.#values.push([`the ${field} of ${name}`, () => migrations.map((each) => !!each[field])]);
   }
 
   /** Migrates a stored snapshot and its children's snapshots in place, so that XState can restore them. */
@@ -236,11 +251,15 @@ class Restoration implements RestoreResult {
   }
 
   /** Adds the timers of an actor, and the invokes that the record lacks. */
-  #complete(source: InternalActor, { path, children, migrations, timers, delays, invokes }: RestorePlan): void {
+  #complete(source: InternalActor, own: RestorePlan): void {
+    const { children, migrations, timers, delays, invokes } = own;
     const linked = (value: unknown) => resolveLinks(value, (link) => this.#resolve(link));
-    const contextAfter = (some: readonly Migration[]) =>
-      linked(migratedValue(this.#copiers.get(keyOf(path))?.('context'), 'context', some));
-    if (this.#isMigrated) for (const [child] of children) checkInput(source, child, migrations, contextAfter);
+    const valuesOf =
+      ({ path, migrations }: RestorePlan): ValueAfter =>
+      (field, count) =>
+        linked(migratedValue(this.#copiers.get(keyOf(path))?.(field), field, migrations.slice(0, count)));
+    if (this.#isMigrated)
+      for (const [child, plan] of children) checkInput(source, child, migrations, [valuesOf(own), valuesOf(plan)]);
     for (const { timer, delay } of timers) {
       const { actor: target, plan } = this.#actors.get(keyOf(timer.target)) ?? {};
       if (!target || !plan) continue;
@@ -249,7 +268,11 @@ class Restoration implements RestoreResult {
       const event = linked(
         isConverted ? migratedTimerEvent(copyOfEvent(), plan.migrations) : timer.event,
       ) as EventObject;
-      if (!isConverted && Object.keys(event).length > 1) this.unconverted.push(`the delayed event ${event.type}`);
+      if (this.#isMigrated && Object.keys(event).length > 1)
+        this.#values.push([
+          `the delayed event ${event.type}`,
+          () => conversionsOfEvent(copyOfEvent(), plan.migrations),
+        ]);
       const delayMs = delay ? lengthOf(source, delay) : timer.delayMs;
       const startedAt = Number.isFinite(timer.dueAt) ? timer.dueAt - timer.delayMs : this.#now;
       const dueAt = delay ? startedAt + delayMs : timer.dueAt;

@@ -2,8 +2,9 @@ import { isSynodError, SynodError } from '@synod/protocol';
 import { canonical, describeError, redactValue, withPatchedGlobals } from '@synod/protocol/internal';
 import {
   type ActorRecord,
+  changesValues,
   checkVersions,
-  convertsEvent,
+  conversionsOfEvent,
   type Migration,
   migratedMessage,
   unknownNames,
@@ -144,13 +145,15 @@ class EntityCheck {
     const from = isIncoming ? version : (old.version ?? 1);
     const migrations = Object.entries(next.migrate ?? {}).flatMap(([key, each]) => (Number(key) >= from ? each : []));
     if (isIncoming) this.#storedNames.add(values.event.type);
-    if (migrations.some(({ context, events }) => context ?? events)) {
-      const own = isIncoming ? migrations : [];
-      const { unconverted } = this.#found;
-      if (Object.keys(values.event).length > 1 && !convertsEvent(values.event, own)) unconverted.add(what, id);
-      if (values.input !== undefined && !own.some(({ input }) => input)) unconverted.add(`the input of ${what}`, id);
-    }
+    const own = isIncoming ? migrations : [];
+    const isMissed = (conversions: readonly unknown[]) =>
+      migrations.some((each, at) => changesValues(each) && !conversions[at]);
+    const { unconverted } = this.#found;
     try {
+      const conversions = conversionsOfEvent(structuredClone(values.event), own);
+      if (Object.keys(values.event).length > 1 && isMissed(conversions)) unconverted.add(what, id);
+      if (values.input !== undefined && isMissed(own.map(({ input }) => input)))
+        unconverted.add(`the input of ${what}`, id);
       if (isIncoming) migratedMessage(values, version, next);
     } catch {
       this.#found.unrestorable.add(`${what} cannot be migrated from version ${version || 'unknown'}`, id);

@@ -2,6 +2,7 @@ import { isSynodError, type SynodError } from '@synod/protocol';
 import { type ActorOutput, describeError, ENTITY_OUTBOX } from '@synod/protocol/internal';
 import { entityLabel, entityTooLargeError } from '../../errors.ts';
 import { checkEntitiesName, checkEntityId, idOfRow } from '../../ids.ts';
+import { UNKNOWN_VERSION } from '../../receiver-versions.ts';
 import type { EntityOperation } from '../../requests.ts';
 import { type OutboxMessage, versionOf } from '../../row/state.ts';
 import type { EntityMessage } from '../../send-to-entity.ts';
@@ -42,7 +43,7 @@ export const outboxMessagesOf = (
     const input = 'input' in content ? packArgument(name, 'input', content.input) : undefined;
     const bytes = event.length + (input?.length ?? 0);
     if (bytes > MAX_VALUE_BYTES) throw entityTooLargeError('The message with its input', bytes, MAX_VALUE_BYTES);
-    const version = host.context.peers.get(name)?.version ?? host.context.closedVersions.get(name) ?? 0;
+    const version = host.context.receivers.of(name);
     return {
       key: `m${host.nextId()}`,
       name,
@@ -78,6 +79,7 @@ export class OutboxDelivery {
   readonly #slots = new Slots(MAX_IN_FLIGHT);
   /** The function that ends each pause. */
   readonly #pauses = new Set<() => void>();
+  #keptAt = 0;
 
   constructor(sender: Sender, notify: NotifySender) {
     this.#sender = sender;
@@ -123,21 +125,18 @@ export class OutboxDelivery {
   /** Returns whether the message has taken effect, was rejected for good, or has been kept. */
   async #deliver(message: OutboxMessage, pauseMs: number, isLoaded: boolean): Promise<boolean> {
     const { row } = this.#sender;
-    const { peers, warn, version, name: own } = row.host.context;
+    const { peers, warn, startUp, instance, name: own } = row.host.context;
     const { name, id, revision, isOptional, from = idOfRow(row.id), ...content } = message;
     const code = this.#unclaimed.get(message);
+    if (message.version === UNKNOWN_VERSION) await startUp.ended(instance);
     await this.#slots.acquire();
     const peer = peers.get(name);
     try {
       if (this.#sender.isClosed) return false;
-      if (code) return await keepMessage(this.#sender, { from, message, code, at: Math.floor(row.now) });
+      if (code) return await keepMessage(this.#sender, { from, message, code, at: this.#nextKeptAt() });
       if (!peer)
         throw new Error(`this instance has no entities "${name}"; call entities() for them on every instance.`);
-      // The receiver's version is unknown if its entities had not opened before the step.
-      if (message.version === 0 && versionOf(row.state.actor) > version)
-        throw new Error('a newer version has sent it.');
-      if (message.version === 0 && !isLoaded)
-        for (const each of [message, content]) Object.assign(each, { version: peer.version });
+      if (message.version === UNKNOWN_VERSION) Object.assign(content, this.#findVersion(message, isLoaded));
       const [backlog, isRepeat] = [row.outbox?.weight ?? 0, isLoaded || pauseMs > RETRY_MS];
       const sender: EntityOperation['sender'] = [own, from];
       const epoch = row.epoch && (await receivingEpochOf(row, peer));
@@ -154,6 +153,23 @@ export class OutboxDelivery {
     } finally {
       this.#slots.release();
     }
+  }
+
+  /** The receiver's version is unknown if its kind opens after the step. Only the code that took the step can still find it. */
+  #findVersion(message: OutboxMessage, isLoaded: boolean): Pick<OutboxMessage, 'version'> | undefined {
+    const { state, host } = this.#sender.row;
+    if (versionOf(state.actor) > host.context.version) throw new Error('a newer version has sent it.');
+    if (isLoaded) return undefined;
+    const found = { version: host.context.receivers.of(message.name) };
+    if (found.version === UNKNOWN_VERSION) throw new Error('the entities of its receiver are being replaced.');
+    Object.assign(message, found);
+    return found;
+  }
+
+  /** Kept messages are sorted by this time, so it must grow. */
+  #nextKeptAt(): number {
+    this.#keptAt = Math.max(Math.floor(this.#sender.row.now), this.#keptAt + 1);
+    return this.#keptAt;
   }
 
   async #report(message: OutboxMessage, code: string, isLoaded: boolean): Promise<boolean> {
