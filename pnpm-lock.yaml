@@ -1315,10 +1315,6 @@ importers:
         version: 5.33.3
 
   packages/statechart:
-    dependencies:
-      fastest-levenshtein:
-        specifier: 'catalog:'
-        version: 1.0.16
     devDependencies:
       xstate:
         specifier: 'catalog:'

@@ -1,5 +1,5 @@
 import { type Address, actorOf, address, type Message, nodeOf, SynodError } from '@synod/protocol';
-import { Observable, ReplaySubject } from 'rxjs';
+import { Observable, Subject } from 'rxjs';
 import * as v from 'valibot';
 import type { Cell } from './cell.ts';
 import type { Clock, Timer } from './clock.ts';
@@ -10,7 +10,8 @@ import { SYSTEM_ACTOR, WATCH_RENEWAL_MS } from './watches.ts';
 
 /** A subscription to a remote actor's snapshots. */
 interface Read {
-  readonly snapshots$: ReplaySubject<RemoteSnapshot>;
+  readonly snapshots$: Subject<RemoteSnapshot>;
+  latest?: RemoteSnapshot;
   /** The last version that arrived. */
   seen: string;
   /** The incarnation of the node that sent that version. */
@@ -44,14 +45,15 @@ export class RemoteSnapshots {
   of(actor: Address): Observable<RemoteSnapshot> {
     return new Observable((subscriber) => {
       const known = this.#reads.get(actor);
-      const read = known ?? {
-        snapshots$: new ReplaySubject<RemoteSnapshot>(1),
+      const read: Read = known ?? {
+        snapshots$: new Subject(),
         seen: '',
         incarnationId: undefined,
         renewal: undefined,
       };
       this.#reads.set(actor, read);
       read.snapshots$.subscribe(subscriber);
+      if (read.latest) subscriber.next(read.latest);
       if (!known) this.#ask(actor, read);
       return () => read.snapshots$.observed || this.#end(actor, read);
     });
@@ -112,7 +114,8 @@ export class RemoteSnapshots {
     read.incarnationId = life;
     if (snapshot && version !== undefined && version !== read.seen) {
       read.seen = version;
-      read.snapshots$.next(snapshot as unknown as RemoteSnapshot);
+      read.latest = snapshot as unknown as RemoteSnapshot;
+      read.snapshots$.next(read.latest);
     }
     if (status === 'ended') this.#end(actor, read);
     else if (read.snapshots$.observed) this.#ask(actor, read);

@@ -1,5 +1,4 @@
 // The one check for unknown keys in the options of public functions, and in the exports that commands read.
-import { distance } from 'fastest-levenshtein';
 
 type Word<S> = Exclude<S extends `${infer Name}\n` ? Name : S, ''>;
 type Words<S, Found = never> = S extends `${infer Name} ${infer Rest}`
@@ -111,6 +110,20 @@ function adviceFor(key: string, names: readonly string[], places: Places) {
   }
   const closest = meant ?? names.find((name) => name.startsWith(key) || key.startsWith(name));
   return { meant, advice: closest ? `the closest name is "${closest}"` : `use ${names.join(', ')}` };
+}
+
+/** The Levenshtein distance. Every page loads this module, and a library would add half a kilobyte to it. */
+function distance(from: string, to: string): number {
+  let row = Array.from({ length: to.length + 1 }, (_, at) => at);
+  for (const letter of from.split('')) {
+    const above = row;
+    let left = Infinity;
+    row = above.map((edits, at) => {
+      left = Math.min(left + 1, edits + 1, (above[at - 1] ?? Infinity) + Number(letter !== to[at - 1]));
+      return left;
+    });
+  }
+  return row[to.length] as number;
 }
 
 const lettersOf = (name: string): string => [...name].sort().join('');

@@ -1,6 +1,7 @@
 import { type Address, address, type Message, nodeOf, SynodError } from '@synod/protocol';
 import { describeError, durableRecord, isSentBeforeDurable } from '@synod/protocol/internal';
 import {
+  dropFinishedChildren,
   type HostedTimer,
   hasEffects,
   type PromiseStart,
@@ -37,6 +38,7 @@ export class DrivenCell extends ActorCell {
   readonly defersEffects = true;
   /** Unloading and restoring the actor must be invisible to its machine. */
   readonly restoresSilently = true;
+  readonly endStep = dropFinishedChildren;
   readonly #driver: CellDriver;
   readonly #cells: SystemInternals['cells'];
   readonly #sender = address(SYSTEM_ACTOR, nodeOf(this.address));

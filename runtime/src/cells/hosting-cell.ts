@@ -17,7 +17,7 @@ interface Stored {
 function refuseEntityMessages(step: StepTransaction): void {
   if (step.failure || !step.emitted.some(({ event }) => 'to' in event && event.to === ENTITY_OUTBOX)) return;
   const text =
-    'sendToEntity works only in an entity. Run this machine with entities(), or call the entity in a promise.';
+    'sendToEntity works only in an entity; run this machine with entities().';
   step.failure = { error: new SynodError('ENTITY_REQUIRED', text) };
 }
 

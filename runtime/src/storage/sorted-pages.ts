@@ -17,7 +17,7 @@ const GROUP_BYTES = 262_144;
 const MEASURE_BYTES = 512;
 const LENGTH_BYTES = 3;
 
-export const NO_BYTES = new Uint8Array(0);
+const NO_BYTES = new Uint8Array(0);
 const bytesOfPage = (page: Page): number => page[0].length + page[1].length;
 
 const NOT_ASCII = /[\u0080-\uffff]/;
@@ -26,7 +26,7 @@ const NOT_ASCII = /[\u0080-\uffff]/;
 export const sortableKey = (key: string): string =>
   NOT_ASCII.test(key) ? String.fromCharCode(...new TextEncoder().encode(key)) : key;
 
-function originalKey(sortable: string): string {
+export function originalKey(sortable: string): string {
   if (!NOT_ASCII.test(sortable)) return sortable;
   const bytes = Uint8Array.from(sortable, (byte) => byte.charCodeAt(0));
   return new TextDecoder('utf-8', { ignoreBOM: true }).decode(bytes);

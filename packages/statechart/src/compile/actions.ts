@@ -1,6 +1,6 @@
 import type { AnyStateMachine } from 'xstate';
 import { type ActionRule, applyRuleEffects, type EffectExecutor } from '../rules.ts';
-import { ACTOR_ACTION_CREATORS, resolveBuiltInAction, spawnFunctionOf } from './actors.ts';
+import type { LiveActors } from './actors.ts';
 import {
   mergeIntoContext,
   type RaiseOptions,
@@ -36,7 +36,7 @@ type Queued = (frame: MacrostepFrame) => void;
 /** Compiles the actions of one machine. Actions that involve other actors are supported only in a live actor. */
 export class ActionCompiler {
   readonly #machineId: string;
-  readonly #isLive: boolean;
+  readonly #actors: LiveActors | undefined;
   readonly #implementations: MachineImplementations;
   readonly #guards = new Map<string, CompiledGuard>();
   readonly #named = new Map<string, ActionInstruction>();
@@ -51,9 +51,9 @@ export class ActionCompiler {
     raise: (event, options = {} as never) => this.#raise(this.#frame as MacrostepFrame, event, options, undefined),
   };
 
-  constructor(machine: AnyStateMachine, isLive: boolean) {
+  constructor(machine: AnyStateMachine, actors: LiveActors | undefined) {
     this.#machineId = machine.id;
-    this.#isLive = isLive;
+    this.#actors = actors;
     this.#implementations = implementationsOf(machine);
   }
 
@@ -69,7 +69,7 @@ export class ActionCompiler {
   }
 
   #action(source: ActionSource, code: ChartFunction | undefined, place: string): CompiledAction {
-    const id = this.#machineId;
+    const [id, actors] = [this.#machineId, this.#actors];
     if (!code || !('resolve' in code)) {
       const type =
         typeof source === 'string'
@@ -95,7 +95,7 @@ export class ActionCompiler {
       case 'xstate.log':
         return (frame, params) => runLog(id, frame, code, params);
       default:
-        if (this.#isLive) return (frame, params) => this.#perform(frame, resolveBuiltInAction(frame, code, params));
+        if (actors) return (frame, params) => this.#perform(frame, actors.resolveBuiltInAction(frame, code, params));
         throw compileUnsupportedError(id, type?.replace('xstate.', '') ?? 'an action that resolves itself', place);
     }
   }
@@ -113,7 +113,7 @@ export class ActionCompiler {
 
   /** Returns the `spawn` function for an `assign()` or the context factory. */
   spawn(frame: MacrostepFrame, place = 'an assign()'): SpawnFunction {
-    if (this.#isLive) return spawnFunctionOf(frame);
+    if (this.#actors) return this.#actors.spawnFunctionOf(frame);
     return () => {
       throw compileUnsupportedError(this.#machineId, 'spawn', place);
     };
@@ -162,11 +162,12 @@ export class ActionCompiler {
   #createEnqueue() {
     const push = (queued: Queued) => void this.#queued?.push(queued);
     const other =
-      (construct: keyof typeof ACTOR_ACTION_CREATORS) =>
+      (construct: keyof LiveActors['ACTOR_ACTION_CREATORS']) =>
       (...args: unknown[]): void => {
-        if (!this.#isLive) throw compileUnsupportedError(this.#machineId, construct, 'an enqueueActions()');
-        const code = ACTOR_ACTION_CREATORS[construct](...args);
-        push((frame) => this.#perform(frame, resolveBuiltInAction(frame, code, undefined)));
+        const actors = this.#actors;
+        if (!actors) throw compileUnsupportedError(this.#machineId, construct, 'an enqueueActions()');
+        const code = actors.ACTOR_ACTION_CREATORS[construct](...args);
+        push((frame) => this.#perform(frame, actors.resolveBuiltInAction(frame, code, undefined)));
       };
     return Object.assign(
       (source: ActionSource) => {

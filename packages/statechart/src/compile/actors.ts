@@ -12,6 +12,7 @@ import type { ActionInstruction } from './instruction.ts';
 import type { ActionSource, ChartFunction, InvokeNode } from './nodes.ts';
 
 // Actions that involve other actors need a live actor. This module delegates them to XState, one action at a time.
+// Only `compileLogic` imports it, so other apps do not load it.
 
 /** The `resolve` of XState's built-in actions (5.33). It returns the new snapshot, the resolved params, and further actions. */
 type Resolve = (
@@ -26,11 +27,7 @@ type Resolve = (
 type RetryResolve = (scope: unknown, snapshot: AnyMachineSnapshot, params: unknown) => void;
 
 /** Resolves a built-in action with XState's code and passes it to the actor. Returns any further actions to run. */
-export function resolveBuiltInAction(
-  frame: MacrostepFrame,
-  code: ChartFunction,
-  params: unknown,
-): readonly ActionSource[] {
+function resolveBuiltInAction(frame: MacrostepFrame, code: ChartFunction, params: unknown): readonly ActionSource[] {
   const args = actionArgsOf(frame);
   const before = frame.snapshot();
   const extra = { internalQueue: frame.queue, deferredActorIds: frame.entering?.ids };
@@ -47,18 +44,18 @@ export function resolveBuiltInAction(
   return further ?? [];
 }
 
-export const beginStateEntry = (frame: MacrostepFrame, ids: readonly string[]): void => {
+const beginStateEntry = (frame: MacrostepFrame, ids: readonly string[]): void => {
   frame.entering = { ids, retries: [] };
 };
 
-export const finishStateEntry = (frame: MacrostepFrame): void => {
+const finishStateEntry = (frame: MacrostepFrame): void => {
   const { entering } = frame;
   frame.entering = undefined;
   for (const retry of entering?.retries ?? []) retry();
 };
 
 /** Stops a child by id like XState's `stopChild`, without the intermediate copy of the snapshot. */
-export const stopInvokeInstruction = ({ id }: InvokeNode): ActionInstruction => {
+const stopInvokeInstruction = ({ id }: InvokeNode): ActionInstruction => {
   const { execute } = xstateStopChild(id) as unknown as ChartFunction;
   return {
     params: undefined,
@@ -78,14 +75,14 @@ function without(children: MacrostepFrame['children'], id: string): MacrostepFra
 }
 
 /** Returns the action that starts an invoked actor. */
-export const startInvokeAction = (invoke: InvokeNode): ActionSource =>
+const startInvokeAction = (invoke: InvokeNode): ActionSource =>
   xstateSpawnChild(
     invoke.src as never,
     { ...invoke, syncSnapshot: Boolean(invoke.onSnapshot) } as never,
   ) as unknown as ChartFunction;
 
 /** Stops the children of a machine that has ended. */
-export function stopAllChildren(frame: MacrostepFrame): void {
+function stopAllChildren(frame: MacrostepFrame): void {
   for (const child of Object.values(frame.children))
     resolveBuiltInAction(frame, xstateStopChild(child as AnyActorRef) as unknown as ChartFunction, undefined);
 }
@@ -93,7 +90,7 @@ export function stopAllChildren(frame: MacrostepFrame): void {
 const ASSIGN = xstateAssign({}) as unknown as { readonly resolve: Resolve };
 
 /** Gets XState's `spawn` by running an otherwise empty `assign()`. */
-export function spawnFunctionOf(frame: MacrostepFrame): SpawnFunction {
+function spawnFunctionOf(frame: MacrostepFrame): SpawnFunction {
   return (src, options) => {
     let made: unknown;
     const assignment = ({ spawn }: { readonly spawn: SpawnFunction }) => {
@@ -116,7 +113,7 @@ export function spawnFunctionOf(frame: MacrostepFrame): SpawnFunction {
 }
 
 /** The methods of `enqueue` that involve other actors. */
-export const ACTOR_ACTION_CREATORS = {
+const ACTOR_ACTION_CREATORS = {
   sendTo: xstateSendTo,
   sendParent: xstateSendParent,
   spawnChild: xstateSpawnChild,
@@ -124,3 +121,16 @@ export const ACTOR_ACTION_CREATORS = {
 } as unknown as Readonly<
   Record<'sendTo' | 'sendParent' | 'spawnChild' | 'stopChild', (...args: unknown[]) => ChartFunction>
 >;
+
+export const LIVE_ACTORS = {
+  ACTOR_ACTION_CREATORS,
+  beginStateEntry,
+  finishStateEntry,
+  resolveBuiltInAction,
+  spawnFunctionOf,
+  startInvokeAction,
+  stopAllChildren,
+  stopInvokeInstruction,
+};
+
+export type LiveActors = typeof LIVE_ACTORS;

@@ -2,7 +2,7 @@ import type { AnyMachineSnapshot, AnyStateMachine } from 'xstate';
 import { type ChartState, chartOf, type TransitionRef } from '../chart.ts';
 import { type Dialect, dialectOf } from '../dialect.ts';
 import { ActionCompiler } from './actions.ts';
-import { beginStateEntry, finishStateEntry, startInvokeAction, stopInvokeInstruction } from './actors.ts';
+import type { LiveActors } from './actors.ts';
 import { type CompiledGuard, compileGuard } from './guards.ts';
 import type { ActionInstruction } from './instruction.ts';
 import {
@@ -47,15 +47,18 @@ export class CompiledChart {
   readonly #states = new Map<StateNode, CompiledState>();
   readonly #transitions = new Map<TransitionNode, CompiledTransition>();
   readonly actions: ActionCompiler;
+  /** Undefined if the machine may not use other actors. */
+  readonly actors: LiveActors | undefined;
 
   /** @throws SynodError `COMPILE_UNSUPPORTED` */
-  constructor(machine: AnyStateMachine, isLive: boolean) {
+  constructor(machine: AnyStateMachine, actors: LiveActors | undefined) {
     this.machine = machine;
+    this.actors = actors;
     this.root = rootStateOf(machine);
     this.dialect = dialectOf(machine);
-    this.actions = new ActionCompiler(machine, isLive);
+    this.actions = new ActionCompiler(machine, actors);
     const refs = refsOf(chartOf(machine).root);
-    for (const node of walkStates(this.root)) this.#compile(node, refs, isLive);
+    for (const node of walkStates(this.root)) this.#compile(node, refs);
     this.methods = machine.resolveState({ value: {} } as never);
   }
 
@@ -67,23 +70,27 @@ export class CompiledChart {
     return this.#transitions.get(transition) as CompiledTransition;
   }
 
-  #compile(node: StateNode, refs: ReadonlyMap<string, readonly TransitionRef[]>, isLive: boolean): void {
+  #compile(node: StateNode, refs: ReadonlyMap<string, readonly TransitionRef[]>): void {
     if (node.type === 'history')
       throw compileUnsupportedError(this.machine.id, 'a history state', `state "${node.id}"`);
     const { invoke } = node;
-    if (invoke.length > 0 && !isLive) throw compileUnsupportedError(this.machine.id, 'invoke', `state "${node.id}"`);
+    const actors = invoke.length > 0 ? this.actors : undefined;
+    if (invoke.length > 0 && !actors) throw compileUnsupportedError(this.machine.id, 'invoke', `state "${node.id}"`);
     const actions = (sources: readonly ActionSource[], place: string) =>
       sources.map((source) => this.actions.compile(source, place));
     const ids = invoke.map(({ id }) => id);
     this.#states.set(node, {
       entry: [
-        ...(invoke.length > 0 ? [instruction((frame) => beginStateEntry(frame, ids))] : []),
-        ...actions([...node.entry, ...invoke.map(startInvokeAction)], `the entry of state "${node.id}"`),
+        ...(actors ? [instruction((frame) => actors.beginStateEntry(frame, ids))] : []),
+        ...actions(
+          [...node.entry, ...(actors ? invoke.map(actors.startInvokeAction) : [])],
+          `the entry of state "${node.id}"`,
+        ),
       ],
       exit: actions(node.exit, `the exit of state "${node.id}"`),
       initial: actions(node.initial.actions, `the initial transition of state "${node.id}"`),
-      entered: invoke.length > 0 ? [instruction(finishStateEntry)] : [],
-      stops: invoke.map(stopInvokeInstruction),
+      entered: actors ? [instruction(actors.finishStateEntry)] : [],
+      stops: actors ? invoke.map(actors.stopInvokeInstruction) : [],
     });
     // This order must match the order of transitions in `chartOf`.
     const all = [...[...node.transitions.values()].flat(), ...(node.always ?? [])];

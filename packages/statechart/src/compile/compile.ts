@@ -14,6 +14,7 @@ import type {
 import { checkOptions } from '../check-options.ts';
 import { checkXState } from '../check-xstate.ts';
 import { createEngine, type Engine, type EngineRules } from '../step.ts';
+import { LIVE_ACTORS } from './actors.ts';
 import { runAssign } from './builtins.ts';
 import { ConfigurationCache } from './configurations.ts';
 import { Macrostep, type MacrostepOptions } from './macrostep.ts';
@@ -80,7 +81,7 @@ export function compile<TMachine extends AnyStateMachine>(
  * @throws SynodError `COMPILE_UNSUPPORTED` for a machine with history states.
  */
 export const compileLogic = <TMachine extends AnyStateMachine>(machine: TMachine): LogicOf<TMachine> =>
-  logicOf(machine, new ConfigurationCache(machine, true));
+  logicOf(machine, new ConfigurationCache(machine, LIVE_ACTORS));
 
 function logicOf<TMachine extends AnyStateMachine>(
   machine: TMachine,

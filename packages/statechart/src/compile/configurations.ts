@@ -1,6 +1,7 @@
 import type { AnyMachineSnapshot, AnyStateMachine } from 'xstate';
 import { assert } from '../assert.ts';
 import { checkSupported } from '../supported.ts';
+import type { LiveActors } from './actors.ts';
 import { CompiledChart } from './chart.ts';
 import { type ConfigurationRegistry, StateConfiguration } from './configuration.ts';
 import { ContextMerger } from './contexts.ts';
@@ -27,13 +28,10 @@ export class ConfigurationCache implements ConfigurationRegistry {
   readonly #byOrder = new Map<string, StateConfiguration>();
   readonly #byNodes = new WeakMap<readonly StateNode[], StateConfiguration>();
 
-  readonly #isLive: boolean;
-
-  /** @throws SynodError `COMPILE_UNSUPPORTED`. Other actors are supported only with `isLive`. */
-  constructor(machine: AnyStateMachine, isLive = false) {
+  /** @throws SynodError `COMPILE_UNSUPPORTED`. Other actors are supported only with `actors`. */
+  constructor(machine: AnyStateMachine, actors?: LiveActors) {
     checkSupported(machine);
-    this.chart = new CompiledChart(machine, isLive);
-    this.#isLive = isLive;
+    this.chart = new CompiledChart(machine, actors);
     const { root } = this.chart;
     const states = initialStates(root);
     // XState's pre-initial snapshot already has the initial state value.
@@ -64,7 +62,7 @@ export class ConfigurationCache implements ConfigurationRegistry {
       `${machine.id}: the snapshot is of another machine; compile the machine it was made with, or let it restore the snapshot`,
     );
     assert(
-      this.#isLive || Object.keys(snapshot.children).length === 0,
+      this.chart.actors || Object.keys(snapshot.children).length === 0,
       `${machine.id}: the snapshot has children, which a compiled machine does not; use createEngine(machine) of @synod/protocol`,
     );
     const configuration = this.of(nodes);

@@ -4,7 +4,6 @@ import type { TransitionRef } from '../chart.ts';
 import type { Effect } from '../effects.ts';
 import { MAX_HOSTED_STEPS, MAX_MICROSTEPS, type TakenTransitions } from '../step.ts';
 import { runInstructions } from './actions.ts';
-import { stopAllChildren } from './actors.ts';
 import type { StateConfiguration } from './configuration.ts';
 import type { ConfigurationCache } from './configurations.ts';
 import type { ContextMerger } from './contexts.ts';
@@ -124,7 +123,7 @@ export class Macrostep implements MacrostepFrame {
     }
     const last = this.snapshot();
     // As in XState, the final snapshot still lists the stopped children.
-    if (this.status !== 'active') stopAllChildren(this);
+    if (this.status !== 'active') this.#configurations.chart.actors?.stopAllChildren(this);
     return last;
   }
 
@@ -142,7 +141,8 @@ export class Macrostep implements MacrostepFrame {
   }
 
   #end(status: 'stopped' | 'error', error: unknown): AnyMachineSnapshot {
-    if (status === 'stopped' || this.#configurations.chart.dialect.stopsChildrenOnError) stopAllChildren(this);
+    const { dialect, actors } = this.#configurations.chart;
+    if (status === 'stopped' || dialect.stopsChildrenOnError) actors?.stopAllChildren(this);
     this.status = status;
     this.error = error;
     this.changes++;

@@ -1,5 +1,6 @@
 import type { EventObject, InspectionEvent } from 'xstate';
 import type { PromiseStart } from './contained-logic.ts';
+import type { ActorTree } from './save.ts';
 import type { TimerHost } from './scheduler.ts';
 import type { StepTransaction } from './transaction.ts';
 
@@ -7,11 +8,10 @@ import type { StepTransaction } from './transaction.ts';
 export interface ActorHost extends TimerHost {
   /** Whether effects wait for `runEffects`. Otherwise they run during their step, as under `createActor`. */
   readonly defersEffects: boolean;
-  /**
-   * Set for entities. Restored children skip the `onSnapshot` event that XState sends when they start. The app has no
-   * reference to the actor, so finished children that the machine cannot reach are dropped.
-   */
+  /** Set for entities. Restored children skip the `onSnapshot` event that XState sends when they start. */
   readonly restoresSilently?: boolean;
+  /** Runs as the last part of each step that has not failed. Entities drop their finished children here. */
+  endStep?(tree: ActorTree, step: StepTransaction): void;
   /**
    * Requests a step for an event from a promise, a callback or a sender that is not part of the machine. The host
    * calls `step` when it is ready.

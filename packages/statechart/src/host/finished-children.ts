@@ -9,7 +9,7 @@ import type { StepTransaction } from './transaction.ts';
 /** The search for references costs as much as a step, so it waits for this many finished children. */
 const BATCH = 8;
 
-/** Removes the finished children that their parents can no longer reach. The removal is undone with the step. */
+/** Removes the finished children that their parents can no longer reach. The removal is undone with the step. The app must have no reference to the machine. */
 export function dropFinishedChildren(tree: ActorTree, step: StepTransaction): void {
   let parents: Set<InternalActor> | undefined;
   for (const { _parent, _snapshot } of step.touched)

@@ -5,7 +5,6 @@ import { MAX_HOSTED_STEPS } from '../step.ts';
 import { createActor } from '../xstate.ts';
 import type { ActorHost } from './actor-host.ts';
 import type { PromiseStart } from './contained-logic.ts';
-import { dropFinishedChildren } from './finished-children.ts';
 import { type Interceptor, interceptActor, interceptSystem, isInterceptedBy, restartLogic } from './interception.ts';
 import {
   hasEffects,
@@ -134,7 +133,7 @@ export class HostedActor implements Interceptor, ActorTree {
     this.#step = this.scheduler.transaction = step;
     try {
       work(step);
-      if (this.#host.restoresSilently && !step.failure) dropFinishedChildren(this, step);
+      if (!step.failure) this.#host.endStep?.(this, step);
     } catch (error) {
       step.failure ??= { error };
     }

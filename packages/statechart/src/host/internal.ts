@@ -7,6 +7,7 @@ export { isHostedPromise, type PromiseStart } from './contained-logic.ts';
 export { StorageDecoder } from './decoder.ts';
 export { type EncoderOptions, StorageEncoder } from './encoder.ts';
 export { type EventReads, eventReadsOf } from './event-reads.ts';
+export { dropFinishedChildren } from './finished-children.ts';
 export { unknownNames, warnOfUnknownNames } from './fit-names.ts';
 export { HostedActor } from './hosted-actor.ts';
 export { DELIVER, hasEffects, idPathOf, resolvePromise, settleChild } from './internals.ts';

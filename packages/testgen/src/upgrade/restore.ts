@@ -3,6 +3,7 @@ import { describeError } from '@synod/protocol/internal';
 import {
   type ActorHost,
   type ActorRecord,
+  dropFinishedChildren,
   restoreActor,
   saveActor,
   type Versions,
@@ -19,6 +20,7 @@ import { stepOrError } from '../world/try-step.ts';
 export const IDLE_HOST: ActorHost = {
   defersEffects: true,
   restoresSilently: true,
+  endStep: dropFinishedChildren,
   wallTime: () => 0,
   setTimer: () => ({ cancel() {} }),
   request() {},
