@@ -6,7 +6,7 @@ import { attached } from './attached.ts';
 const QUIET_MS = 250;
 
 /** An app with slow work between its kinds may still open one this many milliseconds after the last. */
-const SLOW_MS = 10_000;
+export const SLOW_MS = 10_000;
 
 /** Tells when an app has opened its kinds. Until then, the work of one kind could call another that does not exist yet. */
 export class StartUp {

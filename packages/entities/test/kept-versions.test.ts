@@ -20,7 +20,7 @@ async function newBank(sending = {}, world = new TestInstances()) {
     for await (const message of payers.keptMessages.list({ resent })) messages.push(message);
     return messages;
   };
-  const open = (versions: Pick<EntitiesOptions, 'version' | 'migrate'> = {}) =>
+  const open = (versions: Pick<EntitiesOptions, 'version' | 'migrate' | 'host'> = {}) =>
     world.open('n1', account, { shards: 2, ...versions });
   const list = (resent = false) => world.clock.advance(30_000).then(() => world.settle(read(resent)));
   return { world, payers, open, list };
@@ -107,4 +107,15 @@ it('lists the kept messages of one sender in the order of sending', async () => 
   const sums = [];
   for await (const { event } of payers.keptMessages.list()) sums.push(event.sum);
   expect(sums).toEqual(range(12));
+});
+
+it('stores the version of a receiver that opens after the step, while the message still waits', async () => {
+  const { world, payers, open } = await newBank();
+  await world.settle(payers.get('p').create());
+  await open({ host: false });
+  await world.clock.advance(1_000);
+  await world.kill('n1');
+  const { list } = await newBank({}, world);
+  await open({ version: 2, migrate: { 1: CENTS } });
+  expect(await list()).toMatchObject([{ code: 'ENTITY_NOT_FOUND', version: 1 }]);
 });

@@ -61,6 +61,25 @@ describe('an invoked machine whose input came from a converted context', () => {
   });
 });
 
+it.each([
+  ['a promise', 'input', fromPromise(() => new Promise(() => {}))],
+  ['a machine', 'context', createMachine({ context: ({ input }) => input })],
+])('a later rename does not hide that the unit of %s is outdated', async (_, field, pay) => {
+  const parentWith = (key: string) =>
+    chart(
+      { context: { [key]: 5 }, invoke: { src: 'pay', input: ({ context }) => ({ [key]: context[key] }) } },
+      { pay },
+    );
+  const renamed = ({ amount }: Sum) => ({ sum: amount });
+  const second = { context: renamed, actors: { pay: { [field]: renamed } } };
+  const statusAfter = async (first: object) => {
+    const { read } = await stored(parentWith('amount'));
+    return (await read({ version: 3, migrate: { 1: first, 2: second } }, parentWith('sum')))?.status;
+  };
+  expect(await statusAfter({ context: cents })).toBe('parked');
+  expect(await statusAfter({ context: cents, actors: { pay: { [field]: cents } } })).toBe('active');
+});
+
 describe('the input of a running promise', () => {
   const converts = { context: cents, actors: { charge: { input: cents } } };
   const convertsBack = { context: back, actors: { charge: { input: back } } };

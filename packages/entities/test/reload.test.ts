@@ -144,39 +144,48 @@ it('lists kept messages during a reload', async () => {
   expect((await Promise.all(firsts)).every(({ done }) => done)).toBe(true);
 });
 
-it.each([
-  ['sender', 0],
-  ['sender', 3_000],
-  ['receiver', 0],
-  ['receiver', 3_000],
-])('keeps the unit of a message if a new version loads the %s first, beside a promise of %i ms', async (first, ms) => {
-  const time = new TestInstances();
-  const system = await createSystem({ node: 'a', reuse: crypto.randomUUID(), clock: time.clock });
-  onTestFinished(() => system.kill());
-  const cents = (old) => ({ ...old, sum: 100 * old.sum });
-  const open = (name: string, version: number) => {
-    const machine = createMachine({
-      context: { sum: 0 },
-      invoke: { src: fromPromise(() => time.sleep(ms)) },
-      on: {
-        PAY: { actions: sendToEntity('receiver', '1', { type: 'CREDIT', sum: version > 1 ? 100 : 1 }) },
-        CREDIT: { actions: assign({ sum: ({ context, event }) => context.sum + event.sum }) },
-      },
+const RELOADS = ['sender', 'receiver'].flatMap((first) => [
+  { first, promiseMs: 0, pauseMs: 0 },
+  { first, promiseMs: 3_000, pauseMs: 0 },
+  { first, promiseMs: 0, pauseMs: 2_000 },
+]);
+
+it.each([false, true].flatMap((isRefused) => RELOADS.map((reload) => ({ ...reload, isRefused }))))(
+  'keeps the unit of a message while a reload raises both versions: %j',
+  async ({ first, promiseMs, pauseMs, isRefused }) => {
+    const time = new TestInstances();
+    const system = await createSystem({ node: 'a', reuse: crypto.randomUUID(), clock: time.clock });
+    onTestFinished(() => system.kill());
+    const cents = (old) => ({ ...old, sum: 100 * old.sum });
+    const open = (name: string, version: number) => {
+      const machine = createMachine({
+        context: { sum: 0 },
+        invoke: { src: fromPromise(() => time.sleep(promiseMs)) },
+        on: {
+          PAY: { actions: sendToEntity('receiver', '1', { type: 'CREDIT', sum: version > 1 ? 100 : 1 }) },
+          CREDIT: {
+            guard: () => !isRefused,
+            actions: assign({ sum: ({ context, event }) => context.sum + event.sum }),
+          },
+          'entity.notTaken': { actions: assign({ sum: ({ context, event }) => context.sum + event.event.sum }) },
+        },
+      });
+      const migrate = version > 1 ? { 1: { context: cents, events: { CREDIT: cents } } } : undefined;
+      return entities({ system, name, machine, version, migrate });
+    };
+    const kinds = { sender: (await open('sender', 1)).get('1'), receiver: (await open('receiver', 1)).get('1') };
+    const second = first === 'sender' ? 'receiver' : 'sender';
+    await time.settle(kinds[first].create());
+    await time.clock.advance(10_000);
+    await time.settle(kinds[second].create());
+    const loaded = open(first, 2).then(async () => {
+      const paid = kinds.sender.send({ type: 'PAY' });
+      if (pauseMs > 0) await time.sleep(pauseMs);
+      return Promise.all([paid, open(second, 2)]);
     });
-    const migrate = version > 1 ? { 1: { context: cents, events: { CREDIT: cents } } } : undefined;
-    return entities({ system, name, machine, version, migrate });
-  };
-  const [sender, receiver] = [(await open('sender', 1)).get('1'), (await open('receiver', 1)).get('1')];
-  const second = first === 'sender' ? receiver : sender;
-  await time.settle((first === 'sender' ? sender : receiver).create());
-  await time.clock.advance(10_000);
-  await time.settle(second.create());
-  const loaded = open(first, 2).then(() => {
-    const paid = sender.send({ type: 'PAY' });
-    return Promise.all([paid, open(first === 'sender' ? 'receiver' : 'sender', 2)]);
-  });
-  await time.clock.advance(1_000);
-  await time.settle(Promise.all([loaded, sender.send({ type: 'PAY' })]));
-  await time.clock.advance(30_000);
-  expect((await time.settle(receiver.getSnapshot()))?.context).toEqual({ sum: 200 });
-});
+    await time.clock.advance(1_000);
+    await time.settle(Promise.all([loaded, kinds.sender.send({ type: 'PAY' })]));
+    await time.clock.advance(30_000);
+    expect((await time.settle(kinds[isRefused ? 'sender' : 'receiver'].getSnapshot()))?.context).toEqual({ sum: 200 });
+  },
+);

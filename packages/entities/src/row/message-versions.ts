@@ -13,6 +13,12 @@ export const valuesOfMessage = ({ event, input }: PackedMessage): MessageValues 
   ...(input && { input: unpackArgument(input) }),
 });
 
+/** The options `version` and `migrate` as an earlier version had them. */
+export const versionsUpTo = (version: number, { migrate }: Versions): Versions => ({
+  version,
+  migrate: migrate && Object.fromEntries(Object.entries(migrate).filter(([from]) => Number(from) < version)),
+});
+
 /** @throws SynodError `MIGRATION_INVALID` if the message must wait for a repair, or `EVENT_REFUSED` if its version is unknown. */
 export function currentMessage<T extends PackedMessage>(message: T, name: string, receiver: Versions): T {
   if (!receiver.migrate || message.version === receiver.version) return message;

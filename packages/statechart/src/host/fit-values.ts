@@ -35,48 +35,46 @@ export function migrateValues(
 export const migratedTimerEvent = (event: EventObject, migrations: readonly Migration[]): EventObject =>
   withSender(migratedEvent(event, migrations), senderOf(event), receivedAt(event), 'from' in event);
 
-/** Returns a stored field of an actor after its first `count` migrations. */
-export type ValueAfter = (field: ConvertedField, count: number) => unknown;
-
 /**
  * Throws if a migration of a parent's context has outdated the input of a running child, or the context of a child machine.
- * The input is not replaced by a new one, because it may hold an idempotency key.
+ * The input is not replaced by a new one, because it may hold an idempotency key. `contextAfter` applies migrations to the stored context.
  */
 export function checkInput(
   self: InternalActor,
   { id, storedId, invoke, migrations: own }: MigratedChild,
   migrations: readonly Migration[],
-  [parentAfter, childAfter]: readonly [ValueAfter, ValueAfter],
+  contextAfter: (migrations: readonly Migration[]) => unknown,
 ): void {
   const { context, children, status } = self._snapshot as AnyMachineSnapshot;
   const [child, input] = [children[id]?.getSnapshot(), invoke?.definition.input];
   if (status !== 'active' || child?.status !== 'active' || typeof input !== 'function') return;
   const field = 'input' in child ? 'input' : 'context';
+  if (migrations.every((each, at) => !each.context || own[at]?.[field])) return;
+  // The child matches the context that has had only the migrations which convert the child too.
+  const before = unlessThrown(() => contextAfter(migrations.filter((_, at) => own[at]?.[field])));
   let readsEvent = false;
   const get = (_: object, name: string | symbol) => {
     readsEvent = true;
     return name === 'type' ? 'xstate.init' : undefined;
   };
-  const inputOf = (each: unknown) => {
-    try {
-      return input({ context: each as never, event: new Proxy({ type: 'xstate.init' }, { get }), self: self as never });
-    } catch {
-      return undefined;
-    }
-  };
-  // A conversion answers only for its own version, so each series of migrations between two of them is checked.
-  for (let from = 0, to = 0; from < own.length; from = ++to) {
-    while (to < own.length && !own[to]?.[field]) to++;
-    if (!migrations.slice(from, to).some((each) => each.context)) continue;
-    const [before, after] = [parentAfter('context', from), to < own.length ? parentAfter('context', to) : context];
-    const [fresh, old, again] = [after, before, after].map(inputOf);
-    if (
-      isOutdated(field, childAfter(field, from), fresh, old, again) ||
-      (readsEvent && mayUseChange(String(input), Object(before), Object(after)))
-    )
-      throw new Error(
-        `its actor "${storedId}" runs with an input from the old context; convert it with "${field}" in "actors" of each entry that changes that context`,
-      );
+  const event = new Proxy({ type: 'xstate.init' }, { get });
+  const [fresh, old, again] = [context, before, context].map((each) =>
+    unlessThrown(() => input({ context: each, event, self: self as never })),
+  );
+  if (
+    isOutdated(field, child[field], fresh, old, again) ||
+    (readsEvent && mayUseChange(String(input), Object(before), context))
+  )
+    throw new Error(
+      `its actor "${storedId}" may run with an input from the old context; convert it with "${field}" in "actors" of each entry that has "context"`,
+    );
+}
+
+function unlessThrown(compute: () => unknown): unknown {
+  try {
+    return compute();
+  } catch {
+    return undefined;
   }
 }
 
@@ -93,7 +91,7 @@ function mayUseChange(source: string, before: Fields, after: Fields): boolean {
 function isOutdated(field: ConvertedField, ...inputs: unknown[]): boolean {
   const [stored, fresh, old, again] = inputs;
   // A machine does not keep its input, so a renamed part cannot be compared with anything.
-  if (field === 'context' && old === undefined) return false;
+  if (field === 'context' && (old === undefined || Number.isNaN(old))) return false;
   if (fresh === undefined || isSame(fresh, stored) || isSame(fresh, old)) return false;
   if (fresh?.constructor !== Object) return isSame(fresh, again);
   return Object.keys(fresh).some((key) => isOutdated(field, ...inputs.map((each) => Object(each)[key])));

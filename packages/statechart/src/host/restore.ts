@@ -13,7 +13,7 @@ import {
   stateLabelOf,
 } from './fit-states.ts';
 import { type DelayedTransition, type MigratedTimer, migrateTimers } from './fit-timers.ts';
-import { checkInput, migratedTimerEvent, migrateValues, type ValueAfter } from './fit-values.ts';
+import { checkInput, migratedTimerEvent, migrateValues } from './fit-values.ts';
 import { addChild, explained, INIT, lengthOf } from './gained.ts';
 import { HostedActor } from './hosted-actor.ts';
 import { type InternalActor, isMachineSnapshot } from './internals.ts';
@@ -251,15 +251,11 @@ class Restoration implements RestoreResult {
   }
 
   /** Adds the timers of an actor, and the invokes that the record lacks. */
-  #complete(source: InternalActor, own: RestorePlan): void {
-    const { children, migrations, timers, delays, invokes } = own;
+  #complete(source: InternalActor, { path, children, migrations, timers, delays, invokes }: RestorePlan): void {
     const linked = (value: unknown) => resolveLinks(value, (link) => this.#resolve(link));
-    const valuesOf =
-      ({ path, migrations }: RestorePlan): ValueAfter =>
-      (field, count) =>
-        linked(migratedValue(this.#copiers.get(keyOf(path))?.(field), field, migrations.slice(0, count)));
-    if (this.#isMigrated)
-      for (const [child, plan] of children) checkInput(source, child, migrations, [valuesOf(own), valuesOf(plan)]);
+    const contextAfter = (some: readonly Migration[]) =>
+      linked(migratedValue(this.#copiers.get(keyOf(path))?.('context'), 'context', some));
+    if (this.#isMigrated) for (const [child] of children) checkInput(source, child, migrations, contextAfter);
     for (const { timer, delay } of timers) {
       const { actor: target, plan } = this.#actors.get(keyOf(timer.target)) ?? {};
       if (!target || !plan) continue;

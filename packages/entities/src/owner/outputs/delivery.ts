@@ -136,7 +136,7 @@ export class OutboxDelivery {
       if (code) return await keepMessage(this.#sender, { from, message, code, at: this.#nextKeptAt() });
       if (!peer)
         throw new Error(`this instance has no entities "${name}"; call entities() for them on every instance.`);
-      if (message.version === UNKNOWN_VERSION) Object.assign(content, this.#findVersion(message, isLoaded));
+      if (message.version === UNKNOWN_VERSION) Object.assign(content, this.#findVersion(message));
       const [backlog, isRepeat] = [row.outbox?.weight ?? 0, isLoaded || pauseMs > RETRY_MS];
       const sender: EntityOperation['sender'] = [own, from];
       const epoch = row.epoch && (await receivingEpochOf(row, peer));
@@ -155,14 +155,17 @@ export class OutboxDelivery {
     }
   }
 
-  /** The receiver's version is unknown if its kind opens after the step. Only the code that took the step can still find it. */
-  #findVersion(message: OutboxMessage, isLoaded: boolean): Pick<OutboxMessage, 'version'> | undefined {
-    const { state, host } = this.#sender.row;
+  /** The receiver's version is unknown if its kind opens after the step. Only the instance that took the step can still find it. */
+  #findVersion(message: OutboxMessage): Pick<OutboxMessage, 'version'> | undefined {
+    const { row } = this.#sender;
+    const { state, host } = row;
     if (versionOf(state.actor) > host.context.version) throw new Error('a newer version has sent it.');
-    if (isLoaded) return undefined;
+    if (!message.key.startsWith(`m${host.context.instance}.`)) return undefined;
     const found = { version: host.context.receivers.of(message.name) };
     if (found.version === UNKNOWN_VERSION) throw new Error('the entities of its receiver are being replaced.');
     Object.assign(message, found);
+    row.note({});
+    this.#sender.flush();
     return found;
   }
 

@@ -1,8 +1,9 @@
 import { isSynodError, type Message, SynodError } from '@synod/protocol';
 import { entityDoneError, entityNotFoundError, entityParkedError, entityTimeoutError } from '../../errors.ts';
+import { UNKNOWN_VERSION } from '../../receiver-versions.ts';
 import { hasKeptAnswers } from '../../releases/rows.ts';
 import type { NumberedRequest, StoredSnapshot } from '../../requests.ts';
-import { currentMessage } from '../../row/message-versions.ts';
+import { currentMessage, versionsUpTo } from '../../row/message-versions.ts';
 import { type EntityState, entityStatusOf, type OutboxMessage, storedSnapshotOf } from '../../row/state.ts';
 import { withUnsent } from '../../row/waiting.ts';
 import { unpackArgument } from '../../values.ts';
@@ -140,11 +141,12 @@ export async function reportUndelivered(
   if (type === 'entity.notTaken' && !row.host.context.machine.events.includes(type)) return !entity.isStranded;
   await entity.start(isRepeat);
   if (entity.obstacle || entity.isStranded) return false;
-  const receiver = row.host.context.peers.get(name);
-  if (!receiver) return false;
+  const [receiver, version] = [row.host.context.peers.get(name), row.host.context.receivers.of(name)];
+  if (!receiver || version === UNKNOWN_VERSION) return false;
   let current: OutboxMessage;
   try {
-    current = currentMessage(message, name, receiver);
+    // During a reload, the sender may not know the receiver's latest version yet.
+    current = currentMessage(message, name, versionsUpTo(version, receiver));
   } catch {
     // The machine would misread the old event, so the message is kept.
     return true;
