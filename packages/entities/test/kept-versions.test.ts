@@ -1,6 +1,7 @@
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { type AnyEventObject, assign, createMachine } from 'xstate';
-import { type EntitiesOptions, type KeptMessage, sendToEntity } from '../src/index.ts';
+import { type EntitiesOptions, entities, type KeptMessage, sendToEntity } from '../src/index.ts';
+import { localStore } from '../src/stores/local/index.ts';
 import { range, TestInstances } from './instances.ts';
 
 const CREDIT = { type: 'CREDIT', sum: 10 };
@@ -118,4 +119,20 @@ it('stores the version of a receiver that opens after the step, while the messag
   const { list } = await newBank({}, world);
   await open({ version: 2, migrate: { 1: CENTS } });
   expect(await list()).toMatchObject([{ code: 'ENTITY_NOT_FOUND', version: 1 }]);
+});
+
+it('creates no entity while the kind of its receiver is opening', async () => {
+  const world = new TestInstances();
+  await world.start('n1');
+  const [system, store] = [world.nodes.system('n1'), localStore()];
+  const machine = createMachine({ entry: sendToEntity('account', 'a', CREDIT) });
+  const payers = await entities({ system, store, name: 'payer', machine });
+  const slow: typeof store = { open: (table) => world.sleep(3_000).then(() => store.open(table)) };
+  void entities({ system, store: slow, name: 'account', machine: account });
+  const created = vi.fn();
+  void payers.get('p').create().then(created);
+  await world.clock.advance(2_900);
+  expect(created).not.toHaveBeenCalled();
+  await world.clock.advance(1_000);
+  expect(created).toHaveBeenCalled();
 });
