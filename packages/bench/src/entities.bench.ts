@@ -30,6 +30,7 @@ const COLUMNS: Columns = {
   cpuRatio: ['ratio by CPU time', 2],
   longRatio: ['step after long / short history', 2],
   pageMs: ['page ms', 1],
+  estimateMs: ['estimate ms'],
   countMs: ['count ms'],
   exportMs: ['export ms'],
   exportMb: ['export MB', 1],

@@ -1,8 +1,9 @@
 // Measurements that run in a server's process.
 import { Writable } from 'node:stream';
+import { setTimeout } from 'node:timers/promises';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
-import { type Entities, exportEntities } from '@synod/entities';
+import { type Entities, type EntityTable, exportEntities } from '@synod/entities';
 import type { System } from '@synod/runtime';
 import { median } from 'simple-statistics';
 import { type benchOrderMachine, ORDER_EVENTS } from './order.ts';
@@ -11,6 +12,9 @@ type Orders = Pick<Entities<typeof benchOrderMachine>, 'get' | 'list' | 'count'>
 
 const SHORT_HISTORY = 100;
 const STEPS_AT_ONCE = 500;
+/** An estimate may lack recent writes, and so all orders of a smaller store. */
+const ESTIMATED_FROM = 100_000;
+const ESTIMATE_ATTEMPTS = 300;
 const MEMORY_SAMPLE_BYTES = 4_000_000;
 
 async function timed(work: () => Promise<unknown>): Promise<number> {
@@ -34,8 +38,23 @@ export async function probeLongHistory(orders: Orders, records: number): Promise
   return median(long.times) / median(short.times);
 }
 
+/** A store on disk has no estimate until it has checked its file, so this waits for the first one. */
+async function timeEstimate(table: EntityTable, stored: number): Promise<number> {
+  for (let left = ESTIMATE_ATTEMPTS; left > 0; left--, await setTimeout(1_000)) {
+    const start = performance.now();
+    const estimate = await table.estimate?.();
+    if (estimate?.length || stored < ESTIMATED_FROM) return performance.now() - start;
+  }
+  throw new Error(`there is no estimate for ${stored} orders`);
+}
+
 /** Times a page of a list by state, and the counts of the dashboard. Also finds the most memory that an export retains. */
-export async function probeQueries(system: System, orders: Orders, stored: number): Promise<Record<string, number>> {
+export async function probeQueries(
+  system: System,
+  orders: Orders,
+  table: EntityTable,
+  stored: number,
+): Promise<Record<string, number>> {
   const pages: number[] = [];
   for (let after = 10; after < 50; after++)
     pages.push(await timed(() => orders.list({ state: 'cart', after: `${after}` }).next()));
@@ -43,6 +62,7 @@ export async function probeQueries(system: System, orders: Orders, stored: numbe
     const { total } = await orders.count();
     if (total < stored) throw new Error(`the count has ${total} of ${stored} orders`);
   });
+  const estimateMs = await timeEstimate(table, stored);
   setFlagsFromString('--expose-gc');
   const collect: () => void = runInNewContext('gc');
   const retained = () => {
@@ -60,5 +80,5 @@ export async function probeQueries(system: System, orders: Orders, stored: numbe
     },
   });
   const exportMs = await timed(() => exportEntities({ system, to }));
-  return { pageMs: median(pages), countMs, exportMs, exportMb: (peak - before) / 1e6 };
+  return { pageMs: median(pages), estimateMs, countMs, exportMs, exportMb: (peak - before) / 1e6 };
 }

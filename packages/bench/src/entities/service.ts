@@ -66,7 +66,7 @@ export async function startEntitiesService(config: OrderServerConfig): Promise<O
       ),
     async probe(name, size) {
       const { probeLongHistory, probeQueries } = await import('./probes.ts');
-      return name === 'history' ? probeLongHistory(orders, size) : probeQueries(system, orders, size);
+      return name === 'history' ? probeLongHistory(orders, size) : probeQueries(system, orders, table, size);
     },
     close: () => system.shutdown().then(() => pool.end()),
   };
