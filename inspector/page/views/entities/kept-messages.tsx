@@ -18,7 +18,12 @@ export function KeptMessagesDialog({ name, overview, onClose }: EntitiesProps & 
   return (
     <dialog ref={dialog} class="dashboard-dialog" aria-label="Kept messages" onClose={onClose}>
       <h3>The oldest kept messages</h3>
-      <p role="status">{error ?? forbidden ?? (status || 'Their senders have not handled their rejection.')}</p>
+      <p role="status">
+        {error ??
+          forbidden ??
+          (status ||
+            'Their receivers have rejected them. If a message is in doubt, look at its sender and its receiver first.')}
+      </p>
       <form method="dialog">
         <button type="submit">Close</button>
       </form>
