@@ -66,7 +66,7 @@ export class StartUp {
 
   /** Resolves when the start-up has ended. Returns undefined if the kind's work need not wait. */
   ended(instance: string): Promise<void> | undefined {
-    return this.#held.has(instance) ? new Promise((resolve) => this.#waiting.push(resolve)) : undefined;
+    return this.holds(instance) ? new Promise((resolve) => this.#waiting.push(resolve)) : undefined;
   }
 
   #end(): void {
