@@ -162,11 +162,11 @@ export class ActionCompiler {
   #createEnqueue() {
     const push = (queued: Queued) => void this.#queued?.push(queued);
     const other =
-      (construct: keyof LiveActors['ACTOR_ACTION_CREATORS']) =>
+      (construct: keyof LiveActors['actionCreators']) =>
       (...args: unknown[]): void => {
         const actors = this.#actors;
         if (!actors) throw compileUnsupportedError(this.#machineId, construct, 'an enqueueActions()');
-        const code = actors.ACTOR_ACTION_CREATORS[construct](...args);
+        const code = actors.actionCreators[construct](...args);
         push((frame) => this.#perform(frame, actors.resolveBuiltInAction(frame, code, undefined)));
       };
     return Object.assign(

@@ -123,7 +123,7 @@ const ACTOR_ACTION_CREATORS = {
 >;
 
 export const LIVE_ACTORS = {
-  ACTOR_ACTION_CREATORS,
+  actionCreators: ACTOR_ACTION_CREATORS,
   beginStateEntry,
   finishStateEntry,
   resolveBuiltInAction,
