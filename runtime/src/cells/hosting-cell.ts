@@ -16,8 +16,7 @@ interface Stored {
 /** Only an entity has an outbox, so the step of another actor would lose these messages. */
 function refuseEntityMessages(step: StepTransaction): void {
   if (step.failure || !step.emitted.some(({ event }) => 'to' in event && event.to === ENTITY_OUTBOX)) return;
-  const text =
-    'sendToEntity works only in an entity; run this machine with entities().';
+  const text = 'sendToEntity works only in an entity; run this machine with entities().';
   step.failure = { error: new SynodError('ENTITY_REQUIRED', text) };
 }
 
