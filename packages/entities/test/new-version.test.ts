@@ -7,6 +7,7 @@ import { TestInstances } from './instances.ts';
 
 type Sum = { amount: number };
 type Args = { context: Sum };
+type AnySums = { context: Record<string, number> };
 
 const chart = (config: object, actors = {}): AnyStateMachine =>
   createMachine({ id: 'account', context: { amount: 5 }, ...config }, { actors });
@@ -42,17 +43,17 @@ describe('a version without an entry', () => {
 
 describe('an invoked machine whose input came from a converted context', () => {
   const renamed = ({ amount }: Sum) => ({ sum: amount });
-  it.each<[string, object, string]>([
+  it.each<[string, Record<string, unknown>, string]>([
     ['parks the entity', { context: cents }, 'parked'],
     ['needs more than a conversion of its input', { context: cents, actors: { pay: { input: cents } } }, 'parked'],
     ['goes on with a converted context', { context: cents, actors: { pay: { context: cents } } }, 'active'],
     ['goes on if another field changes', { context: (old: Sum) => ({ ...old, note: '' }) }, 'active'],
     ['goes on if the field is only renamed', { context: renamed }, 'active'],
   ])('%s', async (_, migration, status) => {
-    const pay = createMachine({ context: ({ input }) => ({ amount: input.due }) });
+    const pay = createMachine({ context: ({ input }: { input: { due: number } }) => ({ amount: input.due }) });
     const parentWith = (field: string) =>
       chart(
-        { context: { [field]: 5 }, invoke: { src: 'pay', input: ({ context }) => ({ due: context[field] }) } },
+        { context: { [field]: 5 }, invoke: { src: 'pay', input: ({ context }: AnySums) => ({ due: context[field] }) } },
         { pay },
       );
     const { read } = await stored(parentWith('amount'));
@@ -67,7 +68,7 @@ it.each([
 ])('a later rename does not hide that the unit of %s is outdated', async (_, field, pay) => {
   const parentWith = (key: string) =>
     chart(
-      { context: { [key]: 5 }, invoke: { src: 'pay', input: ({ context }) => ({ [key]: context[key] }) } },
+      { context: { [key]: 5 }, invoke: { src: 'pay', input: ({ context }: AnySums) => ({ [key]: context[key] }) } },
       { pay },
     );
   const renamed = ({ amount }: Sum) => ({ sum: amount });

@@ -107,7 +107,7 @@ describe('a running promise with a signal', () => {
 
 describe('a promise that sends events to its machine', () => {
   type Report = (row: number) => void;
-  const INPUTS = {
+  const INPUTS: Record<'a reference' | 'a reference in a Map', (args: { self: unknown }) => object> = {
     'a reference': ({ self }) => ({ parent: self }),
     'a reference in a Map': ({ self }) => ({ actors: new Map([['parent', self]]) }),
   };
@@ -118,7 +118,7 @@ describe('a promise that sends events to its machine', () => {
     );
     const machine = createMachine({
       id: 'order',
-      context: { rows: [] },
+      context: { rows: [] as number[] },
       initial: 'importing',
       states: { importing: { invoke: { src: fromPromise(job), input, onDone: 'imported' } }, imported: {} },
       on: {

@@ -156,7 +156,7 @@ it.each([false, true].flatMap((isRefused) => RELOADS.map((reload) => ({ ...reloa
     const time = new TestInstances();
     const system = await createSystem({ node: 'a', reuse: crypto.randomUUID(), clock: time.clock });
     onTestFinished(() => system.kill());
-    const cents = (old) => ({ ...old, sum: 100 * old.sum });
+    const cents = <T extends object>(old: T) => ({ ...old, sum: 100 * Object(old).sum });
     const open = (name: string, version: number) => {
       const machine = createMachine({
         context: { sum: 0 },
@@ -175,7 +175,7 @@ it.each([false, true].flatMap((isRefused) => RELOADS.map((reload) => ({ ...reloa
     };
     const kinds = { sender: (await open('sender', 1)).get('1'), receiver: (await open('receiver', 1)).get('1') };
     const second = first === 'sender' ? 'receiver' : 'sender';
-    await time.settle(kinds[first].create());
+    await time.settle(kinds[first as keyof typeof kinds].create());
     await time.clock.advance(10_000);
     await time.settle(kinds[second].create());
     const loaded = open(first, 2).then(async () => {
