@@ -11,6 +11,7 @@ import { memoizeWeak } from '../values/memoize.ts';
 import { ValueKeys } from '../values/value-keys.ts';
 import { eventDescriptorsOf } from '../world/unhandled.ts';
 import type { Budget } from '../world/work.ts';
+import { Assumptions } from './assumptions.ts';
 import { senderIndexOf } from './callbacks.ts';
 import { AppCoverage } from './coverage.ts';
 import { budgetOf } from './limits.ts';
@@ -45,7 +46,7 @@ export class App {
   /** The gaps that concern only one property, by its name. */
   readonly undecided = new Map<string, string>();
   gaps = new Set<string>();
-  readonly assumptions = new Set<string>();
+  readonly assumptions = new Assumptions();
   /** The properties and fakes that some run has put to use. */
   used = new Set<unknown>();
   /** Set when the app sends an event that was already sent from outside, or when a value is added, so that the search must start again. */
@@ -86,7 +87,7 @@ export class App {
           .map((guards) => (guards ? withGuards(guards, input) : input));
       const inputs = member.payloads.inputs.flatMap(variantsOf);
       if (inputs.length > 1 && this.inputs.size > 0)
-        this.assumptions.add(`${member.name} starts with one inferred input.`);
+        this.assumptions.add('values', `${member.name} starts with one inferred input.`);
       this.inputs.set(member, inputs);
     }
     this.main = [...this.inputs.keys()][0] as AppMember;

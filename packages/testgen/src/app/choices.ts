@@ -123,7 +123,7 @@ function withGuards(app: App, state: AppState, member: AppMember, step: AppStep)
   const world = state.worlds.get(member);
   const input = member.hasGuardStubs && planStep(app, state, step)?.input;
   if (!world || !input) return [step];
-  app.assumptions.add('Named guards that are missing or constant may give either result.');
+  app.assumptions.add('code', 'Named guards that are missing or constant may give either result.');
   return member
     .guardResults(world, { ...input, atMs: state.zone.nowMs })
     .map((guards) => (guards ? { ...step, guards } : step));
@@ -178,12 +178,15 @@ class ActorChoices {
     const relays = kind === 'promise' || kind === 'observable' ? this.#given(actor, 'relay') : this.#relays(actor);
     // A callback fails only if its own code throws.
     if (kind === 'callback') {
-      this.#app.assumptions.add('A callback fails only if it has "fail" cases.');
+      this.#app.assumptions.add('code', 'A callback fails only if it has "fail" cases.');
       const sends = [...relays, ...this.#lostSends(actor, relays)];
       if (sends.length > 0)
-        this.#app.assumptions.add('A callback is assumed not to fall silent while its code can still send an event.');
+        this.#app.assumptions.add(
+          'code',
+          'A callback is assumed not to fall silent while its code can still send an event.',
+        );
       for (const step of sends)
-        if ('relay' in step) this.#app.assumptions.add(assumptionOf(this.#member, actor, step.event.type));
+        if ('relay' in step) this.#app.assumptions.add('code', assumptionOf(this.#member, actor, step.event.type));
       return [...sends, ...this.#given(actor, 'fail')];
     }
     const isFaked = this.#state.calls.some((call) => call.ref === ref);
@@ -204,7 +207,7 @@ class ActorChoices {
       ? activeStates(parent.snapshot).flatMap(({ transitions }) => [...transitions.keys()])
       : [];
     if (descriptors.some((each) => fitsDescriptor(`xstate.error.actor.${ref.id}`, each))) return true;
-    this.#app.assumptions.add('An observable fails only if it has onError or "fail" cases.');
+    this.#app.assumptions.add('code', 'An observable fails only if it has onError or "fail" cases.');
     return false;
   }
 
@@ -246,6 +249,7 @@ class ActorChoices {
     const isShown = written.length > 0 || ordersOf(this.#member, actor).size > 0;
     if (!isShown)
       this.#app.assumptions.add(
+        'code',
         `The code of ${actorTitle(path)} does not show its events, so it may send any; give them as "relay" cases.`,
       );
     const types = isShown

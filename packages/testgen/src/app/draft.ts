@@ -67,6 +67,7 @@ export class AppDraft {
     for (const { to } of this.state.messages.filter((each) => !earlier.includes(each)))
       if (to !== member && !to.isEntity)
         this.#app.assumptions.add(
+          'outer',
           `The check assumes that ${to.name} is spawned before ${member.name}, which sends to it at its start. Otherwise the message can be lost.`,
         );
   }
@@ -189,6 +190,7 @@ export class AppDraft {
     const to = forEntity ? this.#app.entity(forEntity.name, forEntity.id) : this.#app.members.get(address);
     if (!to) {
       this.#app.assumptions.add(
+        'outer',
         `Messages to ${forEntity?.name ?? address} are discarded, because it is not in "deploy".`,
       );
       return;
@@ -205,7 +207,7 @@ export class AppDraft {
       (isAtRisk || this.#app.limits.drops > 0) &&
       this.state.messages.filter(isCopy).length >= MAX_COPIES
     )
-      this.#app.assumptions.add(`At most ${MAX_COPIES} equal messages are in flight; further ones are lost.`);
+      this.#app.assumptions.add('bounds', `At most ${MAX_COPIES} equal messages are in flight; further ones are lost.`);
     else
       this.#post({
         from,
@@ -250,7 +252,7 @@ export class AppDraft {
       if (call.member !== member || (call.ref && active.includes(call.ref))) kept.push(call);
       else if (call.outcome) continue;
       else if (kept.filter(isCopy).length < MAX_COPIES) kept.push({ ...call, ref: undefined });
-      else this.#app.assumptions.add(`At most ${MAX_COPIES} equal calls of stopped promises are pending.`);
+      else this.#app.assumptions.add('bounds', `At most ${MAX_COPIES} equal calls of stopped promises are pending.`);
     }
     this.state.calls = kept;
   }

@@ -27,7 +27,10 @@ export function noteMissingImplementations(app: App): void {
       const used = kind === 'actor' ? usedActorNamesOf(app, machine) : usedGuardNamesOf(machine);
       const missing = [...used].filter((name) => !given[name]).sort();
       if (missing.length === 0) continue;
-      app.assumptions.add(`The check assumes that the app provides these ${kind}s later: ${missing.join(', ')}.`);
+      app.assumptions.add(
+        'code',
+        `The check assumes that the app provides these ${kind}s later: ${missing.join(', ')}.`,
+      );
       // Code can name an implementation too, as in `spawn('load')` or `check('isOk')`.
       const quoted = functionsOf(machine).flatMap(({ fn }) => String(fn).split(/['"`]/));
       const unused = Object.keys(given).filter((name) => !used.has(name) && !quoted.includes(name));
