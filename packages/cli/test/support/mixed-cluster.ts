@@ -143,10 +143,17 @@ export class MixedCluster {
 
   /** Stops a node, and writes until the others have compacted what it lacks. Restarted as `build`, it must get a snapshot in several parts. */
   async restartBehind(node: string, build: Build): Promise<void> {
+    // If the node was catching up when it stopped, the leader keeps 14 MiB of entries or more for it.
+    const hasInstalled = (await this.#missWrites(node, build, 32)) || (await this.#missWrites(node, build, 96));
+    expect(hasInstalled, `${node} has installed a snapshot`).toBe(true);
+  }
+
+  /** Restarts a node after it has missed `writes` of 400 kB. Returns whether it has installed a snapshot. */
+  async #missWrites(node: string, build: Build, writes: number): Promise<boolean> {
     await this.stop(node);
     const prefix = `large/${this.#written.length}/`;
     const { revision } = await this.#client.put(`${prefix}0`, '');
-    for (let count = 0; count < 32; count++) await this.#write(`${prefix}${1 + (count % 4)}`, 400_000);
+    for (let count = 0; count < writes; count++) await this.#write(`${prefix}${1 + (count % 4)}`, 400_000);
     // The others restart, so that neither their send queues nor their histories of changes have what the node has missed.
     const [first, second] = NODES.filter((each) => each !== node) as [string, string];
     for (const [other, running] of [
@@ -160,10 +167,10 @@ export class MixedCluster {
     const { api } = await this.start(node, build, '--join', this.#node(first).address);
     await this.progress();
     // KV_COMPACTED proves that a snapshot was installed: a node that replayed the log could still serve this watch.
-    const told = await firstValueFrom(longTimeoutClient([api]).watch({ prefix }, revision)).catch(
-      (error: unknown) => error,
+    return firstValueFrom(longTimeoutClient([api]).watch({ prefix }, revision)).then(
+      () => false,
+      (error: unknown) => isSynodError(error, 'KV_COMPACTED') || Promise.reject(error),
     );
-    expect(isSynodError(told, 'KV_COMPACTED'), `${node} has installed a snapshot`).toBe(true);
   }
 
   /** Has `node` compare the replicas until it reaches all nodes whose build can compare. They must be equal in each shard. */
