@@ -2,12 +2,16 @@
 const MOST_KINDS = 20;
 const MOST_CHARACTERS = 1_000;
 
+const STACK_FRAME = /\n\s+at .*(?::\d+:\d+\)?|\(<anonymous>\))/g;
+
 /** Collects a module's output, and merges lines that differ only in values. */
 export class CapturedOutput {
   readonly #kinds = new Map<string, { readonly first: string; count: number }>();
   #others = 0;
 
-  add(text: string): void {
+  add(printed: string): void {
+    // The stack of a logged error shows the tool that made the error or called the machine.
+    const text = printed.replaceAll(STACK_FRAME, '').replaceAll(/\n\s+|\n(?=[\]}])/g, ' ');
     const kind = kindOf(text);
     const before = this.#kinds.get(kind);
     if (before) before.count += 1;

@@ -28,6 +28,8 @@ export interface AppReport extends AppFindings {
   readonly machine: string;
   readonly module: string;
   readonly failures: readonly (AppFindings['failures'][number] & { readonly replay: string | null })[];
+  /** Whether the user has given properties. */
+  readonly hasRules: boolean;
   /** Remarks on how the machine was loaded. */
   readonly notes: readonly string[];
   readonly wallSeconds: number;
@@ -61,7 +63,8 @@ export async function checkAppSource(
     );
     return { ...failure, replay: typeof save === 'string' ? saveMachineRun(save, index, run, output) : null };
   });
-  return { machine: machine.id, module, ...result, failures, notes: loadingNotesOf(source), wallSeconds };
+  const hasRules = Boolean(source.options.properties?.length);
+  return { machine: machine.id, module, ...result, failures, hasRules, notes: loadingNotesOf(source), wallSeconds };
 }
 
 /** If the start or a step misses a global that the project's DOM has, searches again with that DOM. */

@@ -3,25 +3,58 @@ import { countWithNoun, failureLine, paint, shellQuote, successLine } from '@syn
 import type { AppOptions, AppResult } from '@synod/testgen';
 import {
   DEFAULT_RUN_LENGTH,
-  DEFAULT_VALUES,
-  describeAppCoverage,
   describeAppFailure,
+  describeAssumption,
   describePropertyExplanation,
   describeStory,
+  withoutInternalIds,
 } from '@synod/testgen/internal';
 import { verdictLine } from '../verdict.ts';
 import type { AppCommandOptions, AppReport } from './check.ts';
 
 const dim = (line: string) => paint('dim', forTerminal(line), process.stdout);
 
+const SHOWN_PLACES = 6;
+
+export const RULE_EXAMPLE = `  export const properties = [{ name: 'Not negative', kind: 'always', holds: (s) => s.context.count >= 0 }];`;
+const NO_RULE = [
+  'Only the built-in rules were checked. To add your own, export them beside the machine:',
+  RULE_EXAMPLE,
+];
+
+export const describeGaps = ({ gaps }: AppResult): readonly string[] => forTerminal(gaps.map(withoutInternalIds));
+
+/** States how far a search that was cut off is complete. */
+export const describeDepth = ({ verdict, depth }: AppResult): string | undefined =>
+  verdict === 'unknown' && depth !== undefined
+    ? `no violation in runs of up to ${countWithNoun(depth, 'step')}`
+    : undefined;
+
+function describeAssumptions({ runs, states, steps, assumptions, unreached }: AppResult): readonly string[] {
+  const size = [
+    runs && countWithNoun(runs, 'random run'),
+    countWithNoun(states, 'state'),
+    countWithNoun(steps, 'step'),
+  ];
+  return [
+    `${size.filter(Boolean).join(', ')}. The verdict rests on these assumptions:`,
+    ...assumptions.map((each, at) => {
+      const kind = each.kind === assumptions[at - 1]?.kind ? '' : each.kind;
+      return `  ${kind.padEnd(8)}${describeAssumption(each, SHOWN_PLACES)}`;
+    }),
+    ...(unreached.length > 0 ? [`No step ended in: ${unreached.join(', ')}.`] : []),
+  ].map(withoutInternalIds);
+}
+
 /** Formats the result of one machine. */
 export const describeAppReport = (report: AppReport, options: AppOptions, flags: AppCommandOptions): string =>
   [
-    ...describeAppCoverage(report).map(dim),
+    ...describeAssumptions(report).map(dim),
     ...forTerminal(report.properties).flatMap(
       ({ name, verdict }) => ({ holds: successLine(name), unknown: `? ${name}`, violated: [] })[verdict],
     ),
-    ...forTerminal(report.gaps),
+    ...(report.hasRules ? [] : NO_RULE),
+    ...describeGaps(report),
     ...describeFindings(report, flags),
     describeVerdict(report, options),
   ].join('\n');
@@ -46,23 +79,26 @@ export function describeFindings(
       ];
     }),
     ...warnings.flatMap((warning) => [
-      `${paint('yellow', 'Warning:', process.stdout)} ${forTerminal(warning.message)}`,
+      `${paint('yellow', 'Warning:', process.stdout)} ${forTerminal(withoutInternalIds(warning.message))}`,
       placeLine(warning),
       ...(trace === false ? [] : forTerminal(describeStory(warning.story))),
     ]),
   ];
 }
 
-function describeVerdict({ verdict, runs, states, gaps }: AppResult, options: AppOptions): string {
-  const { maxEvents, maxValues = DEFAULT_VALUES, maxDepth = DEFAULT_RUN_LENGTH } = options;
+function describeVerdict(result: AppResult, options: AppOptions): string {
+  const { verdict, runs, states, gaps, warnings } = result;
+  const { maxEvents, maxDepth = DEFAULT_RUN_LENGTH } = options;
   return verdictLine(runs && verdict === 'holds' ? 'passed' : verdict, [
+    describeDepth(result),
     runs
       ? `${countWithNoun(runs, 'random run')} of at most ${countWithNoun(maxDepth, 'step')}`
       : countWithNoun(states, 'state'),
     maxEvents !== undefined && `at most ${countWithNoun(maxEvents, 'event')} in a run`,
-    `cases or up to ${countWithNoun(maxValues, 'sample')} for each value`,
     !!options.lateMs && `timers up to ${options.lateMs} ms late`,
     options.deploy && 'faults as listed above',
+    verdict === 'holds' && 'under the assumptions above',
+    warnings.length > 0 && countWithNoun(warnings.length, 'warning'),
     gaps.length > 0 && `${countWithNoun(gaps.length, 'gap')}, listed above`,
   ]);
 }

@@ -3,7 +3,7 @@ import { forTerminal } from '@synod/terminal/escape';
 import { countWithNoun, formatCount, formatTable, paint } from '@synod/terminal/output';
 import type { FoundMachine, ProjectMachines } from '@synod/testgen/internal';
 import type { AppCommandOptions, AppReport } from '../app/check.ts';
-import { describeFindings } from '../app/report.ts';
+import { describeDepth, describeFindings, describeGaps, RULE_EXAMPLE } from '../app/report.ts';
 import { verdictLine } from '../verdict.ts';
 import type { MachineOutcome } from './child.ts';
 import { INTERRUPTED } from './isolate.ts';
@@ -30,19 +30,22 @@ export function describeProject(report: ProjectReport, flags: AppCommandOptions)
   });
   const checked = machines.filter((each) => each.verdict !== 'unchecked');
   const warnings = checked.flatMap((each) => each.warnings).length;
+  const bare = checked.filter(({ hasRules }) => !hasRules).length;
+  const noRule = `Only the built-in rules were checked for ${countWithNoun(bare, 'machine')}. Export your own beside a machine:`;
   return [
     ...machines.flatMap((row) => describeMachine(row, flags)),
     machines.length > 0
       ? formatTable([HEADER, ...machines.map(cellsOf)], (cells) => COLOURS[cells[2] as keyof typeof COLOURS])
       : forTerminal(`No file below ${folder} calls createMachine, and the folder has no specification of a protocol.`),
     ...(excluded.length > 0 ? [dim(`Left out as tests, stories or build output: ${excluded.join(', ')}.`)] : []),
+    ...(bare > 0 ? [noRule, RULE_EXAMPLE] : []),
     verdictLine(verdict, [
       machines.length > 0
         ? `${countWithNoun(machines.length, 'machine')}: ${counts.join(', ')}`
         : `no machine in ${countWithNoun(files, 'source file')}`,
       warnings > 0 && countWithNoun(warnings, 'warning'),
       flags.maxEvents !== undefined && `at most ${countWithNoun(flags.maxEvents, 'event')} in a run`,
-      checked.length > 0 && 'each within the bounds that "synod check FILE#MACHINE" prints',
+      checked.length > 0 && 'each under the assumptions that "synod check FILE#MACHINE" prints',
     ]),
   ].join('\n');
 }
@@ -54,7 +57,7 @@ function describeMachine(row: MachineRow, flags: AppCommandOptions): readonly st
   const lines =
     row.verdict === 'unchecked'
       ? [forTerminal(row.code === undefined ? row.reason : `${row.code}: ${row.reason}`)]
-      : [...forTerminal([...row.notes, ...row.gaps]), ...describeFindings(row, flags)];
+      : [...forTerminal(row.notes), ...describeGaps(row), ...describeFindings(row, flags)];
   const title = row.name === undefined ? placeOf(row) : `${row.file}#${row.name}`;
   return lines.length > 0 ? [paint('bold', forTerminal(title), process.stdout), ...lines, ''] : [];
 }
@@ -64,6 +67,8 @@ function cellsOf(row: MachineRow): readonly string[] {
   const firstClause = (text = '') => truncateText(text.split(/[.;](?: |$)|, and |\n/)[0] as string, REASON_WIDTH);
   if (row.verdict === 'unchecked') return [...start, '-', '-', row.code ?? firstClause(row.reason)];
   const violated = [...new Set(row.failures.map(({ property }) => JSON.stringify(property)))].join(', ');
-  const reason = violated ? truncateText(`violates ${violated}`, REASON_WIDTH) : firstClause(row.gaps[0]);
+  const reason = violated
+    ? truncateText(`violates ${violated}`, REASON_WIDTH)
+    : (describeDepth(row) ?? firstClause(describeGaps(row)[0]));
   return [...start, formatCount(row.states), String(row.warnings.length), reason];
 }

@@ -31,6 +31,7 @@ export const DEFAULT_VALUES = 3;
 
 /** The machines and settings of a check, and what its steps have revealed about them. */
 export class App {
+  readonly machine: AnyStateMachine;
   readonly options: AppOptions;
   readonly properties: readonly AppProperty[];
   readonly members = new Map<string, AppMember>();
@@ -53,28 +54,29 @@ export class App {
   isStale = false;
   /** Is told of each state that the search expands. */
   visited?: { add(state: AppState, stepsTo: () => readonly AppStep[]): void; clear(): void };
+  /** Replaces the steps that the search takes for one actor or timer. */
+  restrict?: (member: AppMember, state: AppState, steps: readonly AppStep[]) => readonly AppStep[];
   /** How often further values have been looked for. */
   valueRounds = 0;
   readonly #descriptors: readonly string[];
-  readonly #machine: AnyStateMachine;
   readonly #values = new ValueInterner();
   readonly #keys = new ValueKeys(this.#values, [], hiddenPartsOf);
   readonly #outsideOf = memoizeWeak((root: AnyStateMachine) => {
     const { deploy = [], outside } = this.options;
-    const machines = deploy.map((place) => place.machine ?? this.#machine);
+    const machines = deploy.map((place) => place.machine ?? this.machine);
     const own = machines.indexOf(root);
     return new OutsideEvents(root, machines.toSpliced(own, 1), outside);
   });
 
   /** @throws SynodError `CHECK_OPTIONS`, `PROPERTY_INVALID`, or an error of `createPayloads`. */
-  constructor(machine: AnyStateMachine, options: AppOptions) {
+  constructor(machine: AnyStateMachine, options: AppOptions, budget?: Budget) {
     checkSupported(machine);
     validateAppOptions(options);
     const { deploy, maxEvents = Infinity, crashes = deploy ? 1 : 0, drops = deploy ? 1 : 0 } = options;
-    this.#machine = machine;
+    this.machine = machine;
     this.options = options;
     this.properties = validateProperties(options.properties ?? []);
-    this.budget = budgetOf(options);
+    this.budget = budget ?? budgetOf(options);
     this.limits = { events: maxEvents, crashes, drops };
     this.roots = deploy?.map((place) => place.machine ?? machine) ?? [machine];
     const places = deploy?.filter((place) => !('entity' in place) || place.id !== undefined) ?? [undefined];
@@ -168,10 +170,10 @@ export class App {
   }
 
   #add(place: DeployedMachine | undefined): AppMember {
-    const machine = place?.machine ?? this.#machine;
+    const machine = place?.machine ?? this.machine;
     const cases = {
       ...(this.options.cases?.callers && { callers: this.options.cases.callers }),
-      ...(machine === this.#machine && this.options.cases),
+      ...(machine === this.machine && this.options.cases),
       ...place?.cases,
       ...(place && 'input' in place && { inputs: [place.input] }),
     };

@@ -2,18 +2,19 @@ import { SynodError } from '@synod/protocol';
 import type { AnyStateMachine, ContextFrom } from 'xstate';
 import { runPaced } from '../explore/pace.ts';
 import { App } from './app.ts';
-import { counted, describeAppCoverage, describeAppFailure } from './describe.ts';
+import { counted, describeAppCoverage, describeAppFailure, withoutInternalIds } from './describe.ts';
 import { AFTER_VIOLATION, DEFAULT_MAX_STATES } from './limits.ts';
 import { Lookahead } from './lookahead.ts';
 import type { AppOptions } from './options.ts';
 import { withDecidingStep } from './passing.ts';
 import { RandomAppRuns } from './random-runs.ts';
 import type { AppResult } from './result.ts';
-import { AppSearch, type Suspect } from './search.ts';
-import { type SearchOutcome, summarise } from './summary.ts';
+import { AppSearch, type SearchOutcome, type Suspect } from './search.ts';
+import { summarise } from './summary.ts';
 import { startApp } from './transition.ts';
 import { gapsOfStoredGlobals } from './uncontrolled.ts';
 import { tryOtherValues } from './untried.ts';
+import { settleGuesses } from './without-guesses.ts';
 
 /**
  * Searches all orders of a machine's outside events, promises, callbacks and timers, and returns what it found.
@@ -30,13 +31,18 @@ export async function searchMachine<TMachine extends AnyStateMachine, TShared>(
 
 /** Returns the verdicts of `searchMachine`, without the costly search for each failure's deciding step. */
 export async function searchApp(app: App): Promise<AppResult> {
+  const { suspects, states, runs, depth } = await searchUntilStable(app);
+  return summarise(app, { suspects: await settleGuesses(app, suspects, searchUntilStable), states, runs, depth });
+}
+
+async function searchUntilStable(app: App): Promise<SearchOutcome> {
   const { options } = app;
   app.relevance.update();
   for (;;) {
     const outcome = await (options.seeds ? takeRandomRuns(app, options.seeds) : takeAllRuns(app));
     app.updateKeys();
     for (const gap of gapsOfStoredGlobals(app)) app.gaps.add(gap);
-    if (!app.isStale) return summarise(app, outcome);
+    if (!app.isStale) return outcome;
     app.forgetRuns();
   }
 }
@@ -51,9 +57,11 @@ export async function checkMachine<TMachine extends AnyStateMachine, TShared>(
   options: AppOptions<ContextFrom<TMachine>, TShared> = {},
 ): Promise<AppResult> {
   const result = await searchMachine(machine, options);
+  const warnings = result.warnings.map(({ message }) => `Warning: ${withoutInternalIds(message)}`);
   if (result.verdict === 'violated') throw new Error(result.failures.flatMap(describeAppFailure).join('\n'));
   if (result.verdict === 'unknown')
-    throw new SynodError('CHECK_INCOMPLETE', [...result.gaps, ...describeAppCoverage(result)].join('\n'));
+    throw new SynodError('CHECK_INCOMPLETE', [...result.gaps, ...warnings, ...describeAppCoverage(result)].join('\n'));
+  for (const warning of warnings) console.warn(`synod: ${warning}`);
   return result;
 }
 
@@ -100,7 +108,7 @@ async function takeAllRuns(app: App): Promise<SearchOutcome> {
   if ((app.budget.exceeded || app.options.signal?.aborted) && app.relevance.update()) {
     for (const [key, { isStuck }] of search.suspects) if (isStuck) search.suspects.delete(key);
     app.gaps.add('The search was cut off.');
-    return search;
+    return { suspects: search.suspects, states: search.states };
   }
   if (search.depth !== undefined) app.gaps.add(describeCutOff(app, search, search.depth));
   else await settleDoubts(app, search);

@@ -29,6 +29,7 @@ export function appChoices(app: App, state: AppState): ReadonlyMap<string, reado
     let placed = member?.name || nth > 0 ? steps.map((step) => placeStep(step, member, nth)) : steps;
     if (member?.hasGuardStubs) placed = placed.flatMap((step) => withGuards(app, state, member, step));
     if (member && app.options.draws) placed = placed.flatMap((step) => withDraws(app, state, member, step));
+    if (member && app.restrict) placed = app.restrict(member, state, placed);
     choices.set(`${member?.name} ${name} ${nth}`, placed);
   };
   for (const [member, world] of state.worlds) {
@@ -91,7 +92,8 @@ function* unhandledEvents(
     const choices = new ActorChoices(app, state, member, world);
     for (const actor of actors) {
       const nth = actors.filter(({ path }) => path === actor.path).indexOf(actor);
-      for (const step of choices.unhandled(actor)) yield [member, placeStep(step, member, nth)];
+      const steps = choices.unhandled(actor).map((step) => placeStep(step, member, nth));
+      for (const step of app.restrict?.(member, state, steps) ?? steps) yield [member, step];
     }
   }
 }

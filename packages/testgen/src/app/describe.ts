@@ -1,3 +1,4 @@
+import { basename } from 'node:path';
 import { canonical, truncateText } from '@synod/protocol/internal';
 import type { EventObject, StateValue } from 'xstate';
 import { describePropertyExplanation } from '../properties/explain.ts';
@@ -6,7 +7,7 @@ import { actorTitle, eventTitle } from '../targets/titles.ts';
 import { displayValueOnOneLine } from '../values/literal.ts';
 import { withActorPaths } from '../values/refs.ts';
 import { activeActorsOf } from './member.ts';
-import type { AppFailure, AppResult } from './result.ts';
+import type { AppAssumption, AppFailure, AppResult } from './result.ts';
 import type { AppState, AppTransition, MemberStep } from './state.ts';
 
 const show = (value: unknown): string => truncateText(displayValueOnOneLine(withActorPaths(value)), 160);
@@ -113,7 +114,7 @@ function tellChanges(
     const was = before?.worlds.get(member)?.open.actors.get(ref)?.snapshot;
     const entered = statesIn(snapshot.value).filter((state) => !statesIn(was?.value).includes(state));
     const fields = was ? changedFields(was.context, snapshot.context) : [];
-    const text = `${entered.length > 0 ? ` → ${entered.join(', ')}` : ''}${fields.length > 0 ? `: ${fields.join(', ')}` : ''}`;
+    const text = `${entered.length > 0 ? ` → ${entered.join(', ')}` : ''}${fields.length > 0 ? `: ${truncateText(fields.join(', '), 400)}` : ''}`;
     return text ? titleOf(path) + text : [];
   });
   return [...events, ...changes];
@@ -131,6 +132,23 @@ export const describeStory = (story: AppFailure['story']): readonly string[] =>
     ...consequences.map((line) => `       ${line}`),
   ]);
 
+/** Rewrites the ids that XState and the charts generate. A key of `cases` stays, because the user must write it. */
+export const withoutInternalIds = (text: string): string =>
+  text
+    .replaceAll(/([^\s"#]+)#([^\s"]+?)\[\d+\]/g, (_, state, event) => `the transition "${event}" of ${state}`)
+    .replaceAll(/(?<=")xstate\.(?:done|error|after|snapshot)\.[^"]+/g, eventTitle)
+    .replaceAll(/actor "xstate\.invoke\.(\d[^"]+)"/g, (_, id) => actorTitle(id))
+    .replaceAll(/(?<!\.)\(machine\)(\.(?=\w))?/g, (_, dot) => (dot ? '' : 'the machine'));
+
+/** Formats an assumption as a sentence with its first `most` places. */
+export function describeAssumption({ text, places }: AppAssumption, most = Infinity): string {
+  if (places.length === 0) return text;
+  const shown = places
+    .slice(0, most)
+    .map(({ name, file, line }) => (file ? `${name} (${basename(file)}:${line})` : name));
+  return `${text}: ${shown.join(', ')}${places.length > most ? ` and ${places.length - most} more` : ''}.`;
+}
+
 /** Formats a failure: the violated property, the reason, the run, and its explanation. */
 export const describeAppFailure = ({
   property,
@@ -141,7 +159,7 @@ export const describeAppFailure = ({
   deciding,
   ...explanation
 }: AppFailure): readonly string[] => [
-  `"${property}" is violated after ${counted(steps.length, 'step')}${seed === undefined ? '' : ` (seed ${seed})`}: ${message}`,
+  `"${property}" is violated after ${counted(steps.length, 'step')}${seed === undefined ? '' : ` (seed ${seed})`}: ${withoutInternalIds(message)}`,
   ...describeStory(story),
   ...describePropertyExplanation(property, explanation),
   ...(deciding ? describeDecidingStep(deciding, story) : []),

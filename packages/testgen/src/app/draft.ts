@@ -286,6 +286,8 @@ function takeMemberStep(member: AppMember, before: MemberStep['world'], input: M
       member,
       input,
       failure: { property: NO_ERRORS, kind: 'error', message, place: place.replaceAll(/#\d+/g, '') },
+      isUnhandled: place !== '',
+      thrown: place ? undefined : world.error,
     };
   } catch (thrown) {
     const error = isSynodError(thrown) ? thrown : new SynodError('ACTION_THREW', describeError(thrown));
@@ -294,6 +296,8 @@ function takeMemberStep(member: AppMember, before: MemberStep['world'], input: M
       member,
       input,
       failure: { place: error.code, ...violationOfError(error, error.code === 'MACHINE_LOOPS') },
+      // The other errors come from XState.
+      thrown: error.code.endsWith('_THREW') ? thrown : undefined,
     };
   }
 }

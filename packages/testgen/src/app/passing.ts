@@ -59,6 +59,7 @@ export function withDecidingStep(
 function findDecidingStep(app: App, failure: AppFailure, onTry?: () => void): AppFailure['deciding'] {
   const failing = followSteps(app, failure.input, failure.steps.map(withoutTime));
   const steps = stepsOf(failing);
+  let withLostEvent: AppFailure['deciding'];
   // A failed request avoids most races without explaining them, so other orders come first.
   for (const vary of [anotherOrder, anotherOutcome, withoutStep]) {
     const limit = app.coverage.steps + MAX_STEPS_PER_VARIATION;
@@ -76,13 +77,24 @@ function findDecidingStep(app: App, failure: AppFailure, onTry?: () => void): Ap
         // The change may need another time for an earlier step. The runs then part there.
         const moved = stepsOf(timed).findIndex(({ atMs }, index) => atMs !== failure.steps[index]?.atMs);
         const deciding = 1 + (moved < 0 ? at : Math.min(moved, at));
-        const story = tellRun(timed).slice(deciding, deciding + SHOWN_STEPS);
-        return { step: deciding, instead: story.map(([text = '']) => text) };
+        const story = tellRun(timed).map(([text = ''], index) =>
+          losesEvent(timed[index] as AppTransition) ? `${text}, and is ignored` : text,
+        );
+        const found = { step: deciding, instead: story.slice(deciding, deciding + SHOWN_STEPS) };
+        // An event that comes too early to be handled explains little.
+        if (!timed.slice(at + 1, at + 2).some(losesEvent)) return found;
+        withLostEvent ??= found;
       }
     }
   }
-  return undefined;
+  return withLostEvent;
 }
+
+/** Whether an outside event finds no handler. */
+const losesEvent = ({ step, members }: AppTransition): boolean =>
+  !!step &&
+  'send' in step &&
+  members.every(({ result }) => result?.transitions.length === 0 && result.guards.length === 0);
 
 /** Lists the steps that need no outside event or fault: results and messages, then timers, then rejections. */
 function pendingSteps(app: App, state: AppState): readonly AppStep[] {

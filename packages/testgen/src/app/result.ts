@@ -24,17 +24,35 @@ export interface AppFailure extends MachineViolation, PropertyExplanation, AppRu
   readonly seed?: number;
 }
 
+/** Something that a verdict rests on. If it is wrong, the check can miss a violation. */
+export interface AppAssumption {
+  readonly kind: 'events' | 'values' | 'code' | 'outer' | 'bounds';
+  /** A sentence, or the title of `places` if there are any. */
+  readonly text: string;
+  /** Only the command finds files and lines. */
+  readonly places: readonly { readonly name: string; readonly file?: string; readonly line?: number }[];
+}
+
+/** A finding that does not change the verdict. */
+export interface AppWarning extends Pick<AppFailure, 'message' | 'input' | 'steps' | 'story'> {
+  readonly kind: 'guess' | 'effect' | 'dropped' | 'stale';
+}
+
 /** The verdict of the check of an app, with its failing runs and its coverage. */
 export interface AppResult {
-  /** `holds` applies within `bounds`, and with `seeds` only to the runs taken. */
+  /** `holds` applies under `assumptions`, and with `seeds` only to the runs taken. */
   readonly verdict: 'holds' | 'violated' | 'unknown';
   readonly failures: readonly AppFailure[];
+  readonly warnings: readonly AppWarning[];
   readonly properties: readonly { readonly name: string; readonly verdict: AppResult['verdict'] }[];
   readonly states: number;
   readonly steps: number;
   /** The number of random runs, with `seeds`. */
   readonly runs?: number;
-  /** What the search assumed, in sentences. */
+  /** For a search that was cut off: it took all runs of up to this many steps. */
+  readonly depth?: number;
+  readonly assumptions: readonly AppAssumption[];
+  /** The assumptions as sentences, and remarks on the search. */
   readonly bounds: readonly string[];
   /** What the search could not cover, with advice. Any entry prevents the verdict `holds`. */
   readonly gaps: readonly string[];

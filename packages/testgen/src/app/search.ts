@@ -20,6 +20,23 @@ export interface Suspect {
   /** Whether the violation is a goal that the last state can no longer achieve. */
   readonly isStuck?: boolean;
   readonly seed?: number | undefined;
+  readonly guess?: Guess | undefined;
+}
+
+/** A choice of the check that a violation rests on, and that the real app may never make. */
+export interface Guess {
+  /** Names the guess, and says how to replace it. */
+  readonly text: string;
+  /** The choice to leave out. Without one, all empty ids are left out. */
+  readonly choice?: AppStep | { readonly input: unknown };
+}
+
+export interface SearchOutcome {
+  readonly suspects: ReadonlyMap<string, Suspect>;
+  readonly states: number;
+  readonly runs?: number | undefined;
+  /** For a search that was cut off: all runs with this many steps are covered. */
+  readonly depth?: number | undefined;
 }
 
 interface SearchNode extends RunNode<AppStep> {

@@ -67,6 +67,10 @@ export interface MemberStep {
   readonly world?: LazySubjectState;
   readonly result?: PureStepResult;
   readonly failure?: MachineViolation | undefined;
+  /** Whether the failure is an actor's rejection without `onError`. */
+  readonly isUnhandled?: boolean;
+  /** The error of the machine's own code. */
+  readonly thrown?: unknown;
 }
 
 /** A step that was taken, or the start. */

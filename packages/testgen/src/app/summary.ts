@@ -1,24 +1,20 @@
-import { machineAndDescendants, truncateText } from '@synod/protocol/internal';
+import { userPlaceOf } from '@synod/files/internal/modules';
+import { isSynodError } from '@synod/protocol';
+import { describeError, machineAndDescendants, truncateText } from '@synod/protocol/internal';
 import { NO_ERRORS } from '../properties/errors.ts';
-import type { CallerSource } from '../steps/subject.ts';
-import { type App, DEFAULT_VALUES } from './app.ts';
-import { confirmSuspect } from './confirm.ts';
-import { counted } from './describe.ts';
+import { distinctByValue } from '../values/identity.ts';
+import type { App } from './app.ts';
+import { noteAssumptions } from './assumed.ts';
+import { confirmSuspect, followSteps, lastOf, stepsOf, timedStepsOf } from './confirm.ts';
+import { describeAssumption, tellRun } from './describe.ts';
 import { NO_STOPPED_RECEIVERS } from './draft.ts';
 import { NO_DEADLOCK, NO_LOOPS } from './goals.ts';
-import { gapOfGuessedValue, withInventedEventNote } from './guesses.ts';
+import { withInventedEventNote } from './guesses.ts';
 import { noteMissingImplementations } from './implementations.ts';
-import { DEFAULT_RUN_LENGTH } from './random-runs.ts';
-import type { AppResult } from './result.ts';
-import type { Suspect } from './search.ts';
+import type { AppResult, AppWarning } from './result.ts';
+import { type SearchOutcome, type Suspect, violationKey } from './search.ts';
 
 const BUILT_IN = { error: NO_ERRORS, stopped: NO_STOPPED_RECEIVERS, loop: NO_LOOPS, deadlock: NO_DEADLOCK };
-
-export interface SearchOutcome {
-  readonly suspects: ReadonlyMap<string, Suspect>;
-  readonly states: number;
-  readonly runs?: number;
-}
 
 /** Returns the names of the user's properties, and then those of the built-in checks. */
 export const propertyNamesOf = ({ properties, options }: App): readonly string[] => [
@@ -27,15 +23,13 @@ export const propertyNamesOf = ({ properties, options }: App): readonly string[]
 ];
 
 /** Confirms the suspects of a search, and states what it covered. */
-export function summarise(app: App, { suspects, states, runs }: SearchOutcome): AppResult {
+export function summarise(app: App, { suspects, states, runs, depth }: SearchOutcome): AppResult {
   const { steps } = app.coverage;
   const names = propertyNamesOf(app);
-  const failures = [...suspects.values()]
-    .flatMap((suspect) => {
-      const gap = gapOfGuessedValue(app, suspect);
-      if (gap) app.gaps.add(gap);
-      return gap ? [] : (confirmSuspect(app, suspect) ?? []);
-    })
+  const distinct = distinctCauses(app, [...suspects.values()]);
+  const warnings = distinct.flatMap((suspect) => warningOfGuess(app, suspect) ?? []);
+  const failures = distinct
+    .flatMap((suspect) => (suspect.guess ? [] : (confirmSuspect(app, suspect) ?? [])))
     .map((failure) => withInventedEventNote(app, failure))
     .sort((a, b) => names.indexOf(a.property) - names.indexOf(b.property));
   const isViolated = (name: string) => failures.some(({ property }) => property === name);
@@ -43,7 +37,10 @@ export function summarise(app: App, { suspects, states, runs }: SearchOutcome): 
     .filter((each) => !app.used.has(each))
     .map(({ name }) => [name, `No run satisfied or violated "${name}"; give cases that lead there.`] as const);
   const undecided = new Map([...unused, ...app.undecided].filter(([name]) => !isViolated(name)));
+  noteAssumptions(app);
   noteMissingImplementations(app);
+  const assumptions = app.assumptions.list();
+  const leftOut = truncateText(app.relevance.leftOut.join(', '), 300);
   const general = [...app.gaps, ...gapsOf(app)];
   const gaps = [...general, ...undecided.values()];
   const unreached = [...app.members.values()].flatMap(({ machine }) =>
@@ -52,6 +49,7 @@ export function summarise(app: App, { suspects, states, runs }: SearchOutcome): 
   return {
     verdict: failures.length > 0 ? 'violated' : gaps.length > 0 ? 'unknown' : 'holds',
     failures,
+    warnings: distinctByValue(warnings, ({ guess }) => guess).map(({ warning }) => warning),
     properties: names.map((name) => ({
       name,
       verdict: isViolated(name) ? 'violated' : general.length > 0 || undecided.has(name) ? 'unknown' : 'holds',
@@ -59,10 +57,39 @@ export function summarise(app: App, { suspects, states, runs }: SearchOutcome): 
     states,
     steps,
     ...(runs !== undefined && { runs }),
-    bounds: [...boundsOf(app), ...(isViolated(NO_ERRORS) ? app.main.payloads.notes : [])],
+    ...(depth !== undefined && { depth }),
+    assumptions,
+    bounds: [
+      ...assumptions.map((each) => describeAssumption(each)),
+      ...(leftOut ? [`Context that decides nothing, and was left out: ${leftOut}.`] : []),
+      ...(isViolated(NO_ERRORS) ? app.main.payloads.notes : []),
+    ],
     gaps,
     unreached: [...new Set(unreached)],
   };
+}
+
+/** Keeps one of the errors that the same code throws in several transitions. A run without a guess is preferred. */
+const distinctCauses = (app: App, suspects: readonly Suspect[]): readonly Suspect[] =>
+  distinctByValue(
+    suspects.toSorted((a, b) => Number(!!a.guess) - Number(!!b.guess)),
+    ({ violation, input, steps }) => {
+      const members = violation.kind === 'error' ? lastOf(followSteps(app, input, steps)).members : [];
+      const thrown = members.find(({ failure }) => failure)?.thrown;
+      const [place, cause] = [userPlaceOf(thrown), isSynodError(thrown) ? thrown.cause : thrown];
+      return place ? `${place} ${describeError(cause)}` : violationKey(violation);
+    },
+  );
+
+function warningOfGuess(app: App, suspect: Suspect): { guess: string; warning: AppWarning } | undefined {
+  const guess = suspect.guess?.text;
+  if (guess === undefined) return undefined;
+  const { violation, input, steps } = suspect;
+  const run = followSteps(app, input, timedStepsOf(followSteps(app, input, steps)));
+  const message = `"${violation.property}" is violated with ${guess}. ${violation.message}`;
+  app.assumptions.add('values', 'The guesses that the warnings name do not occur.');
+  const warning = { kind: 'guess', message, input, steps: stepsOf(run), story: tellRun(run) } as const;
+  return { guess: violation.property + guess, warning };
 }
 
 function* gapsOf({ coverage, options, members, used, relevance }: App): Generator<string> {
@@ -78,45 +105,4 @@ function* gapsOf({ coverage, options, members, used, relevance }: App): Generato
   yield* new Set([...members.values()].flatMap(({ gaps, callers }) => [...gaps, ...(callers?.gaps ?? [])]));
   for (const name of Object.keys(options.fakes ?? {}))
     if (!used.has(name)) yield `No run started a promise "${name}", which has a fake; check its name.`;
-}
-
-const describeCallers = ({ isGiven, known }: CallerSource): string =>
-  `Callers: each outside event comes from ${isGiven ? counted(known.length, 'given caller') : 'callers inferred from the code'}, and without a caller.`;
-
-function* boundsOf({
-  options,
-  members,
-  limits,
-  coverage,
-  assumptions,
-  inputs,
-  main,
-  relevance,
-}: App): Generator<string> {
-  const { maxEvents, maxValues = DEFAULT_VALUES, maxDepth = DEFAULT_RUN_LENGTH, waits, draws } = options;
-  const all = [...members.values()];
-  const outside = [...new Set(all.flatMap((member) => member.outside.offered))].sort();
-  const withheld = [...new Set(all.flatMap((member) => [...member.outside.withheld]))]
-    .filter((type) => !outside.includes(type))
-    .sort();
-  yield `Outside events: ${outside.join(', ') || 'none'}.`;
-  if (withheld.length > 0) yield `Not sent from outside: ${withheld.join(', ')}.`;
-  if (maxEvents !== undefined) yield `A run has at most ${counted(maxEvents, 'event')} from outside or from callbacks.`;
-  if (options.seeds) yield `A run has at most ${counted(maxDepth, 'step')}.`;
-  yield `Values: ${counted(inputs.get(main)?.length ?? 0, 'input')}; for each event and result, its cases, or up to ${counted(maxValues, 'sample')} and those that guards need.`;
-  yield* new Set(all.flatMap(({ callers }) => (callers ? describeCallers(callers) : [])));
-  const throwing = [...new Set(all.flatMap(({ payloads }) => payloads.slots.namesWithSamplesLeftOut()))].sort();
-  if (throwing.length > 0)
-    yield `Guessed samples on which a guard or assignment throws were not tried; give cases for ${throwing.join(', ')}.`;
-  if (options.deploy)
-    yield `Faults: at most ${counted(limits.crashes, 'crash', 'crashes')} and ${counted(limits.drops, 'dropped message')}; messages ${options.reorder ? 'may change' : 'keep'} their order.`;
-  if (waits) yield `Pauses for code that reads the clock: ${waits.map((ms) => `${ms} ms`).join(', ') || 'none'}.`;
-  if (draws) yield `Random numbers: ${counted(draws, 'sequence')} for each step that draws.`;
-  if (options.lateMs) yield `Timers fire up to ${options.lateMs} ms late.`;
-  else if (coverage.hasTimers) yield 'Timers fire on time; "lateMs" lets them be late.';
-  if (coverage.skippedActions.size > 0)
-    yield `Custom actions that were not run: ${truncateText([...coverage.skippedActions].sort().join(', '), 200)}.`;
-  if (relevance.leftOut.length > 0)
-    yield `Context that decides nothing, and was left out: ${truncateText(relevance.leftOut.join(', '), 300)}.`;
-  yield* assumptions;
 }

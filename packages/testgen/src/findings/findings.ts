@@ -7,20 +7,16 @@ import { followSteps, lastOf, stepsOf } from '../app/confirm.ts';
 import { tellRun } from '../app/describe.ts';
 import type { AppOptions } from '../app/options.ts';
 import { withDecidingStep } from '../app/passing.ts';
-import type { AppFailure, AppResult } from '../app/result.ts';
+import type { AppFailure, AppResult, AppWarning } from '../app/result.ts';
 import { type ChartPart, ChartSource, type SourceLine } from '../load/chart-source.ts';
-import { placeOfRun } from './place.ts';
-import { PromiseSamples, type WarningKind } from './warnings.ts';
-
-/** A run that violates no property, but is likely to be a race. */
-export interface AppWarning extends SourceLine, Pick<AppFailure, 'message' | 'input' | 'steps' | 'story'> {
-  readonly kind: WarningKind;
-}
+import { partOfPlace, placeOfRun } from './place.ts';
+import { findRaisedEvents } from './raised-event.ts';
+import { PromiseSamples } from './warnings.ts';
 
 /** A result whose findings have a line, and a file relative to the working directory. */
 export interface AppFindings extends AppResult {
   readonly failures: readonly (AppFailure & SourceLine)[];
-  readonly warnings: readonly AppWarning[];
+  readonly warnings: readonly (AppWarning & SourceLine)[];
 }
 
 /** Like `searchMachine`, for a machine that was loaded from a module. Adds warnings, and the place of each finding. */
@@ -38,12 +34,26 @@ export async function searchLoadedMachine(
     const { file, line } = 'state' in place ? source.locate(place) : place;
     return { file: relative('', file), line };
   };
+  const assumptions = app.assumptions.list((place) => {
+    const part = partOfPlace(place, app.roots);
+    return part && locate(part);
+  });
   const onTry = () => options.onProgress?.(result.states);
   const failures = result.failures.map((failure) => ({
     ...withDecidingStep(machine, options, failure, onTry),
     ...locate(placeOfRun(followSteps(app, failure.input, failure.steps), failure)),
   }));
-  const warnings = withPatchedGlobals(() => samples.warnings(app, onTry)).map(({ kind, message, run, part }) => ({
+  const guesses = [...result.warnings, ...(await findRaisedEvents(app, result))].map(
+    ({ message, input, steps, story }) => ({
+      kind: 'guess' as const,
+      message,
+      ...locate(placeOfRun(followSteps(app, input, steps))),
+      input,
+      steps,
+      story,
+    }),
+  );
+  const races = withPatchedGlobals(() => samples.warnings(app, onTry)).map(({ kind, message, run, part }) => ({
     kind,
     message,
     ...locate(part ?? placeOfRun(run)),
@@ -51,5 +61,5 @@ export async function searchLoadedMachine(
     steps: stepsOf(run),
     story: tellRun(run),
   }));
-  return { ...result, failures, warnings };
+  return { ...result, assumptions, failures, warnings: [...guesses, ...races] };
 }

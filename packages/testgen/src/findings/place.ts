@@ -1,7 +1,15 @@
 import { userPlaceOf } from '@synod/files/internal/modules';
 import { machineAndDescendants } from '@synod/protocol/internal';
-import { activeStates, type PureActorRef, type PureActorState, parentOf } from '@synod/statechart/internal';
+import {
+  functionsIn,
+  invocationsOf,
+  activeStates,
+  type PureActorRef,
+  type PureActorState,
+  parentOf,
+} from '@synod/statechart/internal';
 import type { AnyStateMachine, AnyStateNode } from 'xstate';
+import type { AssumedPlace } from '../app/assumptions.ts';
 import { lastOf, type TakenRun } from '../app/confirm.ts';
 import type { MemberStep } from '../app/state.ts';
 import type { ChartPart, SourceLine } from '../load/chart-source.ts';
@@ -23,13 +31,12 @@ export function placeOfRun(run: TakenRun, violation?: MachineViolation): ChartPa
   const { action } = step.input;
   const path = ('path' in action && action.path) || '';
   const last = lastOf(run).step;
-  const promise = last && 'effect' in last ? last.effect : step.failure?.message.endsWith('add onError.') && path;
+  const promise = last && 'effect' in last ? last.effect : step.isUnhandled && path;
   const taken = step.result?.transitions ?? [];
   const mover = taken.findLast(({ actor }) => actor === '') ?? taken.at(-1);
   const state = innermostState(machineAt(path) ?? machineAt(''));
   if (promise) return invocationAt(actors, promise) ?? state;
-  if (step.failure)
-    return throwingCode(step, before) ?? partNamedIn(step.failure.message, step.member.machine) ?? state;
+  if (step.failure) return throwingCode(step) ?? partNamedIn(step.failure.message, step.member.machine) ?? state;
   if (STUCK.includes(violation?.kind ?? '')) return innermostState(machineAt(''));
   // The first transition of an actor is the one that its event caused.
   const cause = taken.find(({ actor }) => actor === mover?.actor);
@@ -50,16 +57,8 @@ function innermostState(actor: PureActorState | undefined): ChartPart | undefine
   return state && { state, keys: [] };
 }
 
-/** Takes a failed step again, to read the stack of its error. */
-function throwingCode({ member, input }: MemberStep, before: MemberStep['world']): SourceLine | undefined {
-  let error: unknown;
-  try {
-    ({ error } = member.take(input.action.kind === 'start' ? undefined : before, input).world);
-  } catch (thrown) {
-    // The other errors come from XState.
-    if (/_THREW$/.test(Object(thrown).code)) error = thrown;
-  }
-  const [, file, line] = /^(.*):(\d+)$/.exec(userPlaceOf(error) ?? '') ?? [];
+function throwingCode({ thrown }: MemberStep): SourceLine | undefined {
+  const [, file, line] = /^(.*):(\d+)$/.exec(userPlaceOf(thrown) ?? '') ?? [];
   return file === undefined ? undefined : { file, line: Number(line) };
 }
 
@@ -71,11 +70,28 @@ function partNamedIn(text: string, machine: AnyStateMachine): ChartPart | undefi
   return named[0]?.[1];
 }
 
-function* namedParts(state: AnyStateNode): Generator<readonly [name: string, part: ChartPart]> {
-  for (const key of ['entry', 'exit']) yield [`the ${key} of ${state.id} `, { state, keys: [key] }];
+/** Returns the first part of a chart that uses a function or invokes a logic. */
+export function partOfPlace(place: AssumedPlace, roots: readonly AnyStateMachine[]): ChartPart | undefined {
+  if ('keys' in place) return place;
+  for (const machine of roots.flatMap(machineAndDescendants)) {
+    const id = 'logic' in place && invocationsOf(machine).find(({ logic }) => logic === place.logic)?.id;
+    for (const [, part, code] of namedParts(machine.root)) {
+      const index = part.state.invoke.findIndex((each) => each.id === id || each.input === place);
+      if (index >= 0) return { state: part.state, keys: ['invoke', index] };
+      if (functionsIn(machine, code).some(({ fn }) => fn === place)) return part;
+    }
+  }
+  return undefined;
+}
+
+type NamedPart = readonly [name: string, part: ChartPart, code: Parameters<typeof functionsIn>[1]];
+
+function* namedParts(state: AnyStateNode): Generator<NamedPart> {
+  for (const key of ['entry', 'exit'] as const)
+    yield [`the ${key} of ${state.id} `, { state, keys: [key] }, { actions: state[key] }];
   for (const [event, candidates] of [...state.transitions, ['always', state.always ?? []] as const])
-    for (const index of candidates.keys())
-      yield [`${state.id}#${event}[${index}]`, { state, keys: [...keysOfEvent(state, event), index] }];
+    for (const [index, candidate] of candidates.entries())
+      yield [`${state.id}#${event}[${index}]`, { state, keys: [...keysOfEvent(state, event), index] }, candidate];
   for (const child of Object.values(state.states)) yield* namedParts(child);
 }
 

@@ -13,7 +13,7 @@ import { findStaleResult } from './stale-result.ts';
 
 const FINDERS = { dropped: findDroppedEvent, stale: findStaleResult };
 
-export type WarningKind = keyof typeof FINDERS;
+type WarningKind = keyof typeof FINDERS;
 
 /** A suspicion whose run XState has repeated. */
 interface Warning extends Suspicion {

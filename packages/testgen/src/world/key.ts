@@ -4,6 +4,7 @@ import type { AnyStateMachine, Snapshot } from 'xstate';
 import { hiddenPartsOf } from '../code/captured.ts';
 import { ValueInterner } from '../values/interner.ts';
 import { ValueKeys } from '../values/value-keys.ts';
+import { definitionOf } from './definition.ts';
 import { maskedContextOf } from './masked.ts';
 
 interface StateNode {
@@ -94,14 +95,16 @@ export class StateKeys {
     return partOf && kind === 'machine' ? partOf(ref.logic as AnyStateMachine, context) : context;
   }
 
-  /** Returns the constant part of an actor's key. Machines are compared by id, because a factory may create one per actor. */
+  /** Returns the constant part of an actor's key. A logic without a name is compared by its code and data. */
   #head({ ref, path, kind, src, input }: PureActorState): string {
     const known = this.#heads.get(ref);
     if (known !== undefined) return known;
     const { systemId, syncSnapshot } = ref.options;
     const given = this.#options.ignoresInputs ? undefined : input;
     const logic = kind === 'machine' ? (ref.logic as AnyStateMachine).id : this.#ids.of(given);
-    const head = this.values.ofText(`${kind},${src},${logic},${systemId ?? ''},${syncSnapshot === true}`);
+    const isInline = typeof ref.src !== 'string' && kind !== 'promise' && this.#ids instanceof ValueKeys;
+    const code = isInline ? this.#ids.of(definitionOf(ref.logic)) : '';
+    const head = this.values.ofText(`${kind},${src},${logic},${code},${systemId ?? ''},${syncSnapshot === true}`);
     const text = `;${path}:${head}=`;
     this.#heads.set(ref, text);
     return text;

@@ -54,7 +54,7 @@ describe('the deciding step', () => {
   const direct = createMachine({ initial: 'ok', states: { ok: { on: { GO: 'bad' } }, bad: {} } });
 
   it.each([
-    ['has another order', racy, ['load resolves', 'GO arrives']],
+    ['has another order', racy, ['load resolves', 'GO arrives, and is ignored']],
     ['has another outcome', loader('bad', 'ok'), [expect.stringContaining('load rejects')]],
     ['omits an event', direct, []],
   ])('is the same in a check and its replay, if the passing run %s', async (_, machine, instead) => {

@@ -1,0 +1,74 @@
+import { functionsOf, machineAndDescendants } from '@synod/protocol/internal';
+import { actorTitle } from '../targets/titles.ts';
+import type { App } from './app.ts';
+import { appChoices } from './choices.ts';
+import { counted } from './describe.ts';
+import { inventedValueOf, namesOfActor } from './invented.ts';
+import { activeActorsOf } from './member.ts';
+import { DEFAULT_RUN_LENGTH } from './random-runs.ts';
+
+/** Records the assumptions that only a finished search shows. */
+export function noteAssumptions(app: App): void {
+  noteEvents(app);
+  noteValues(app);
+  noteCode(app);
+  noteBounds(app);
+}
+
+function noteEvents({ members, assumptions }: App): void {
+  const all = [...members.values()].map(({ outside }) => outside);
+  const offered = all.flatMap((each) => each.offered).sort();
+  if (offered.length === 0) assumptions.add('events', 'Outside events: none.');
+  for (const type of offered) assumptions.add('events', 'Outside events', type);
+  for (const type of all.flatMap(({ withheld }) => [...withheld]).sort())
+    if (!offered.includes(type)) assumptions.add('events', 'Not sent from outside', type);
+}
+
+function noteValues(app: App): void {
+  const { members, assumptions, main, inputs, coverage } = app;
+  const addSampled = (name: string) => assumptions.add('values', 'Only samples were tried for', name);
+  if (!main.payloads.options?.inputs && inputs.get(main)?.some((each) => each !== undefined)) addSampled('the input');
+  for (const state of coverage.landmarks)
+    for (const step of [...app.offRecord(() => appChoices(app, state)).result.values()].flat()) {
+      const invented = inventedValueOf(members.get(step.on ?? '') ?? main, state, step);
+      if (invented && invented.type === undefined) addSampled('the results and errors of actors');
+      else if (invented?.type && Object.keys(invented.value as object).length > 1) addSampled(invented.type);
+    }
+  for (const { callers, payloads } of members.values()) {
+    const { inputs, events, actors } = payloads.options ?? {};
+    for (const name of Object.keys({ ...(inputs && { 'the input': inputs }), ...events, ...actors }))
+      assumptions.add('values', 'Given cases stand for all values of', actorTitle(name));
+    for (const name of payloads.slots.namesWithSamplesLeftOut())
+      assumptions.add('values', 'Guessed samples on which code throws were left out; give cases for', name);
+    if (!callers) continue;
+    const who = callers.isGiven ? counted(callers.known.length, 'given caller') : 'callers inferred from the code';
+    assumptions.add('values', `Callers: each outside event comes from ${who}, and without a caller.`);
+  }
+}
+
+function noteCode({ coverage, assumptions, roots }: App): void {
+  for (const name of [...coverage.skippedActions].sort())
+    assumptions.add('code', 'Custom actions that were not run', name);
+  for (const { worlds } of coverage.landmarks)
+    for (const actor of [...worlds.values()].flatMap(activeActorsOf))
+      if (actor.kind !== 'machine' && actor.kind !== 'transition')
+        assumptions.add('code', 'Actors that were not run', actorTitle(namesOfActor(actor)[0] ?? ''), actor.ref);
+  const functions = roots.flatMap(machineAndDescendants).flatMap(functionsOf);
+  if (functions.some(({ role, action }) => role !== 'action' || action))
+    assumptions.add('code', 'Guards and assign really ran, many times.');
+}
+
+function noteBounds({ options, limits, coverage, assumptions }: App): void {
+  const { maxEvents, maxDepth = DEFAULT_RUN_LENGTH, waits, draws } = options;
+  const add = (text: string) => assumptions.add('bounds', text);
+  if (maxEvents !== undefined) add(`A run has at most ${counted(maxEvents, 'event')} from outside or from callbacks.`);
+  if (options.seeds) add(`A run has at most ${counted(maxDepth, 'step')}.`);
+  if (options.deploy) {
+    const faults = `${counted(limits.crashes, 'crash', 'crashes')} and ${counted(limits.drops, 'dropped message')}`;
+    add(`Faults: at most ${faults}; messages ${options.reorder ? 'may change' : 'keep'} their order.`);
+  }
+  if (waits) add(`Pauses for code that reads the clock: ${waits.map((ms) => `${ms} ms`).join(', ') || 'none'}.`);
+  if (draws) add(`Random numbers: ${counted(draws, 'sequence')} for each step that draws.`);
+  if (options.lateMs) add(`Timers fire up to ${options.lateMs} ms late.`);
+  else if (coverage.hasTimers) add('Timers fire on time; "lateMs" lets them be late.');
+}

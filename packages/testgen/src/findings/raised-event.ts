@@ -1,0 +1,38 @@
+import { isSynodError } from '@synod/protocol';
+import { App } from '../app/app.ts';
+import { searchApp } from '../app/check.ts';
+import type { AppFailure, AppResult } from '../app/result.ts';
+import { sentEventTypesOf } from '../payloads/sent-events.ts';
+import { Budget } from '../world/work.ts';
+
+const LIMITS = { states: 2_000, work: 20_000 };
+
+/** Finds the violations that occur only if an event that a machine raises also comes from outside, as from a button. */
+export async function findRaisedEvents(app: App, { failures }: AppResult): Promise<readonly AppFailure[]> {
+  const { machine, options } = app;
+  const members = [...app.members.values()];
+  const raised = members.flatMap((each) =>
+    sentEventTypesOf(each.machine).self.filter((type) => each.outside.withheld.has(type)),
+  );
+  if (raised.length === 0 || options.outside || options.seeds) return [];
+  const outside = [...members.flatMap((each) => each.outside.offered), ...raised];
+  try {
+    const result = await searchApp(
+      new App(machine, { ...options, outside, maxStates: LIMITS.states }, new Budget(LIMITS)),
+    );
+    const added = result.failures.filter(
+      ({ property, place }) => !failures.some((each) => each.property === property && each.place === place),
+    );
+    return raised.flatMap((type) => {
+      const failure = added.find(({ steps }) => steps.some((step) => 'send' in step && step.send.type === type));
+      if (!failure) return [];
+      added.splice(added.indexOf(failure), 1);
+      const guess = `if ${type}, which the machine raises, also comes from outside; list the outside events in "outside"`;
+      return { ...failure, message: `"${failure.property}" is violated ${guess}. ${failure.message}` };
+    });
+  } catch (error) {
+    // A property may throw in a state that the app cannot reach. That must not change the verdict.
+    if (isSynodError(error)) return [];
+    throw error;
+  }
+}
