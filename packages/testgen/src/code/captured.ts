@@ -76,7 +76,7 @@ const outerNamesOf = memoizeWeak((fn: Callable): readonly OuterName[] => {
 /** Returns the outer variables that a function uses, without those that its own variables shadow. */
 export const variablesOf = (fn: Callable): ReadonlyMap<string, unknown> =>
   closureOf(fn, [...new Set(outerNamesOf(internFunction(fn)).map(({ path }) => path[0] as string))]);
-const firstVariablesOf = memoizeWeak(variablesOf);
+export const firstVariablesOf = memoizeWeak(variablesOf);
 
 function capturesOf(fn: Callable, variables: ReadonlyMap<string, unknown>, self?: unknown): readonly Capture[] {
   return outerNamesOf(internFunction(fn)).map((each) => {

@@ -3,11 +3,11 @@ import type { AnyStateMachine } from 'xstate';
 import { memoizeWeak } from '../values/memoize.ts';
 import { type Capture, capturesWithHelpers } from './captured.ts';
 import type { Callable } from './source.ts';
-import { CHANGING } from './writes.ts';
+import { CHANGING_METHODS } from './writes.ts';
 
 const isCollection = (value: unknown) => Array.isArray(value) || value instanceof Map || value instanceof Set;
 const changesCollection = ({ use, owner, path }: Capture) =>
-  use === 'call' && isCollection(owner) && CHANGING.has(path.at(-1) as string);
+  use === 'call' && isCollection(owner) && CHANGING_METHODS.has(path.at(-1) as string);
 const writes = (capture: Capture) => capture.use === 'write' || capture.use === 'update' || changesCollection(capture);
 const reads = (capture: Capture) => capture.use !== 'write' && !changesCollection(capture);
 

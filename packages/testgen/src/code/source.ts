@@ -3,6 +3,12 @@ import { memoizeWeak } from '../values/memoize.ts';
 
 export type Callable = (...args: never[]) => unknown;
 
+export const isCallable = (value: unknown): value is Callable => typeof value === 'function';
+
+/** Whether a function is built into the engine. A bound function has no name in its text. */
+export const isNative = (fn: Callable): boolean =>
+  /^function \w+\(\) \{ \[native code\]/.test(Function.prototype.toString.call(fn));
+
 /** Stands for a computed key, or for any field of an object. */
 export const ANY_FIELD = '*';
 

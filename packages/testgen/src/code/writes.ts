@@ -14,7 +14,9 @@ import {
 const words = (text: string): ReadonlySet<string> => new Set(text.split(' '));
 
 /** Methods that change a list, a map or a set. */
-export const CHANGING = words('push pop shift unshift splice sort reverse fill copyWithin set add delete clear');
+export const CHANGING_METHODS = words(
+  'push pop shift unshift splice sort reverse fill copyWithin set add delete clear',
+);
 /** Methods that call a function for each item. */
 const CALLING = words('forEach map flatMap reduce');
 /** JavaScript globals that cannot affect the rest of the app. */
@@ -85,7 +87,7 @@ export const writeTargetOf = (node: AnyNode): AnyNode | undefined =>
     ? node.left
     : node.type === 'UpdateExpression' || (node.type === 'UnaryExpression' && node.operator === 'delete')
       ? node.argument
-      : node.type === 'CallExpression' && CHANGING.has(methodOf(node) ?? '')
+      : node.type === 'CallExpression' && CHANGING_METHODS.has(methodOf(node) ?? '')
         ? node.callee
         : undefined;
 

@@ -86,6 +86,20 @@ export class Effects {
     this.risks.add(derived(this.control, ...values));
   }
 
+  throw(error: Value): void {
+    this.risk(deep(error));
+  }
+
+  /** What a `catch` clause can get. */
+  get caught(): Value {
+    return FORMS.code;
+  }
+
+  /** Evaluates code whose errors are caught. */
+  catching<T>(work: () => T): T {
+    return work();
+  }
+
   decide(...values: readonly Value[]): void {
     this.deciding.add(derived(this.control, deep(...values)));
   }

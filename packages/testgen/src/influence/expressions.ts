@@ -124,9 +124,14 @@ export abstract class ExpressionInterpreter {
         return this.#assign(node.left, operator ? this.#binary(operator, node, scope) : evaluate(node.right), scope);
       }
       default:
-        this.effects.giveUp();
-        return FORMS.code;
+        return this.unknown(node, scope);
     }
+  }
+
+  /** Evaluates syntax that has no model. */
+  protected unknown(_node: AnyNode, _scope: Scope): Value {
+    this.effects.giveUp();
+    return FORMS.code;
   }
 
   #assign(target: AnyNode, value: Value, scope: Scope): Value {

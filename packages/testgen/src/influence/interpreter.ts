@@ -1,6 +1,5 @@
 import type { AnyNode } from 'acorn';
-import { type Callable, type FunctionNode, isFunctionNode, nodesIn, parseFunction } from '../code/source.ts';
-import { memoizeWeak } from '../values/memoize.ts';
+import { type Callable, type FunctionNode, nodesIn, parseFunction } from '../code/source.ts';
 import { builtInNameOf, callBuiltIn } from './built-ins.ts';
 import { ConstantCode } from './constant.ts';
 import { SPREAD } from './created.ts';
@@ -9,6 +8,7 @@ import { ExpressionInterpreter, type NodeOf } from './expressions.ts';
 import { factsOf } from './facts.ts';
 import { CLOCK, EACH, RANDOM } from './place.ts';
 import { BuiltIn, Closure, Scope } from './scope.ts';
+import { hoistedIn, isSupported, readsSnapshot } from './syntax.ts';
 import {
   Cell,
   deep,
@@ -33,20 +33,7 @@ const MAX_DEPTH = 10;
 const MAX_CALLS = 200;
 
 /** The functions of the packages uuid, nanoid, ulid and cuid2. They work on buffers, which the analysis cannot follow. */
-const ID_GENERATORS = /^(v[147]|nanoid|ulid|createId|randomUUID)$/;
-
-const isSupported = memoizeWeak((syntax: FunctionNode): boolean =>
-  nodesIn(syntax).every((node) => {
-    if (isFunctionNode(node)) return !node.async && !node.generator;
-    if (node.type === 'Identifier') return !/^(arguments|eval|__proto__)$/.test(node.name);
-    if (node.type === 'Property' || node.type === 'VariableDeclaration') return /^(init|let|const)$/.test(node.kind);
-    return !/^(This|Class|Tagged|Import|Meta|Labeled|With|Super)/.test(node.type);
-  }),
-);
-
-const readsSnapshot = memoizeWeak((fn: Callable) =>
-  /get(Persisted)?Snapshot|\b_snapshot/.test(Function.prototype.toString.call(fn)),
-);
+export const ID_GENERATORS = /^(v[147]|nanoid|ulid|createId|randomUUID)$/;
 
 /** One call of a function. */
 interface Frame {
@@ -72,7 +59,7 @@ export class Interpreter extends ExpressionInterpreter {
   #applyForm(form: Form, call: Call): Value {
     if (form instanceof BuiltIn) return callBuiltIn(form.name, call);
     if (form instanceof Closure) {
-      const result = this.#enter(form.node, form.scope, form, call);
+      const result = this.enter(form.node, form.scope, form, call);
       if (!result) this.effects.giveUp();
       return result ?? FORMS.code;
     }
@@ -86,11 +73,16 @@ export class Interpreter extends ExpressionInterpreter {
     if (ID_GENERATORS.test(fn.name) && call.args.every((each) => isOnly(each, 'number') && each.sources.size === 0))
       return derived(FORMS.string, dependingOn(CLOCK, RANDOM));
     if (readsSnapshot(fn)) this.effects.giveUp();
-    return (syntax && isSupported(syntax) && this.#enter(syntax, fn, form, call)) || callUnseen(call);
+    return (syntax && isSupported(syntax) && this.enter(syntax, fn, form, call)) || callUnseen(call);
   }
 
   /** Returns undefined for a recursive call, or one beyond the limits. */
-  #enter(node: FunctionNode, outer: Scope | Callable, callee: Form, { site, args }: Call): Value | undefined {
+  protected enter(
+    node: FunctionNode,
+    outer: Scope | Callable,
+    callee: Form,
+    { site, args, receiver }: Call,
+  ): Value | undefined {
     if (this.#frames.length >= MAX_DEPTH || this.#frames.some((frame) => frame.node === node)) return undefined;
     const scope = site.keep(callee, () =>
       outer instanceof Scope || this.#calls++ < MAX_CALLS ? new Scope(outer) : undefined,
@@ -98,7 +90,12 @@ export class Interpreter extends ExpressionInterpreter {
     if (!scope) return undefined;
     const result = scope.keep('result', () => new Cell());
     this.#frames.push({ node, result, exits: NOTHING });
-    for (const param of node.params) scope.declare(param);
+    for (const pattern of [...node.params, ...hoistedIn(node.body)]) scope.declare(pattern);
+    const isArrow = node.type === 'ArrowFunctionExpression';
+    // An arrow function that is called as a method is usually a field of that instance.
+    if (!isArrow || !(outer instanceof Scope))
+      scope.define('this').add(receiver.forms.size > 0 ? receiver : FORMS.code);
+    if (!isArrow) scope.define('arguments').add(listOf(scope.at('arguments'), either(...args)));
     if (node.id) scope.declare(node.id);
     if (node.id) this.bind(node.id, valueOfForm(callee), scope);
     for (const [at, param] of node.params.entries())
@@ -139,8 +136,10 @@ export class Interpreter extends ExpressionInterpreter {
           if (part.type === 'Property') bind(part.value, this.readField(value, part.key, part.computed, scope));
           else bind(part.argument, this.#restOf(target, value, scope));
         return;
+      case 'ChainExpression':
+        return bind(target.expression, value);
       default:
-        effects.giveUp();
+        this.unknown(target, scope);
     }
   }
 
@@ -189,7 +188,7 @@ export class Interpreter extends ExpressionInterpreter {
         for (const { id, init } of node.declarations) this.bind(id, evaluate(init), scope);
         return true;
       case 'ThrowStatement':
-        this.effects.risk(deep(evaluate(node.argument)));
+        this.effects.throw(evaluate(node.argument));
         return false;
       case 'ReturnStatement':
       case 'BreakStatement':
@@ -222,7 +221,8 @@ export class Interpreter extends ExpressionInterpreter {
 
   #hoist(statements: readonly (AnyNode | null | undefined)[], scope: Scope): Scope {
     for (const node of statements) {
-      if (node?.type === 'VariableDeclaration') for (const { id } of node.declarations) scope.declare(id);
+      if (node?.type === 'VariableDeclaration' && node.kind !== 'var')
+        for (const { id } of node.declarations) scope.declare(id);
       if (node?.type !== 'FunctionDeclaration' || !node.id) continue;
       scope.declare(node.id);
       this.bind(node.id, this.evaluate(node, scope), scope);
@@ -265,10 +265,10 @@ export class Interpreter extends ExpressionInterpreter {
   }
 
   #try({ block, handler, finalizer }: NodeOf<'TryStatement'>, scope: Scope): boolean {
-    const afterBlock = this.#run(block, scope);
+    const afterBlock = handler ? this.effects.catching(() => this.#run(block, scope)) : this.#run(block, scope);
     const inner = handler ? scope.inner(handler) : scope;
     if (handler?.param) inner.declare(handler.param);
-    if (handler?.param) this.bind(handler.param, FORMS.code, inner);
+    if (handler?.param) this.bind(handler.param, this.effects.caught, inner);
     const afterHandler =
       !!handler && this.effects.under(this.effects.risks.value, () => this.#run(handler.body, inner));
     return this.#run(finalizer, scope) && (afterBlock || afterHandler);

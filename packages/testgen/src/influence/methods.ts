@@ -3,6 +3,7 @@ import { type Call, callNative, callUnseen, comparisonOf, listOf } from './effec
 import { EACH } from './place.ts';
 import {
   Cell,
+  Container,
   deep,
   derived,
   either,
@@ -48,7 +49,11 @@ const copy = ({ site, receiver }: Call, ...layout: readonly Value[]): Value =>
   listOf(site, itemsOf(receiver), keysOf(receiver), ...layout);
 
 function flattened(call: Call, value: Value): Value {
-  const items = mapForms(value, (form) => (form.kind === 'array' ? itemsOf(valueOfForm(form)) : valueOfForm(form)));
+  const items = mapForms(value, (form) => {
+    const own = valueOfForm(form);
+    if (form.kind === 'array') return itemsOf(own);
+    return form.kind === 'data' && form instanceof Container ? either(own, itemsOf(own)) : own;
+  });
   return listOf(call.site, items, keysOf(value));
 }
 
@@ -126,7 +131,7 @@ const DATE = modelsOf({
   'toString toDateString toLocaleString toLocaleDateString toLocaleTimeString': formatting(FORMS.string),
 });
 
-const METHODS: Readonly<Record<string, ReadonlyMap<string, Model>>> = {
+export const METHODS: Readonly<Record<string, ReadonlyMap<string, Model>>> = {
   array: ARRAY,
   string: STRING,
   number: modelsOf({

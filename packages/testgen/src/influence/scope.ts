@@ -70,8 +70,17 @@ export class Scope extends Site {
     return this.at(node).keep('scope', () => new Scope(this));
   }
 
+  /** The real function whose code has this block. */
+  get owner(): Callable {
+    return this.#outer instanceof Scope ? this.#outer.owner : this.#outer;
+  }
+
+  define(name: string): Variable {
+    return entryOf(this.#variables, name, () => new Variable());
+  }
+
   declare(pattern: AnyNode): void {
-    if (pattern.type === 'Identifier') entryOf(this.#variables, pattern.name, () => new Variable());
+    if (pattern.type === 'Identifier') this.define(pattern.name);
     else if (pattern.type === 'Property') this.declare(pattern.value);
     else if (pattern.type === 'AssignmentPattern') this.declare(pattern.left);
     else for (const child of astChildren(pattern)) this.declare(child);

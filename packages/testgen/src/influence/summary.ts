@@ -1,0 +1,96 @@
+import { ANY_FIELD, type Callable, isCallable } from '../code/source.ts';
+import { tryReadProperty } from '../code/term.ts';
+import { memoizeWeak } from '../values/memoize.ts';
+import { Reference } from './reference.ts';
+import { type Position, Trace, type TracedCall, type Trait } from './trace.ts';
+import { mayReject, PURE_GLOBALS } from './traced-calls.ts';
+import { Tracer } from './tracer.ts';
+import { Cell, NOTHING, untilStable } from './value.ts';
+
+/** What a function and its helpers may do, with any arguments. Whatever was not followed is a `foreign` call. */
+export interface FunctionSummary {
+  /** The parts of its arguments, the outer variables and the globals that it evaluates. */
+  readonly reads: ReadonlyMap<Reference, Position>;
+  /** The fields and outer variables that it changes in place, each with the functions that do so. */
+  readonly changes: ReadonlyMap<Reference, ReadonlySet<Callable>>;
+  readonly calls: readonly TracedCall[];
+  /** What it stores in outer variables. */
+  readonly escapes: ReadonlySet<Reference>;
+  readonly traits: ReadonlySet<Trait>;
+  readonly functions: ReadonlySet<Callable>;
+  /** Whether it may throw, or return a promise that rejects. */
+  readonly mayFail: boolean;
+}
+
+export const summaryOf = memoizeWeak((fn: Callable): FunctionSummary => {
+  const args = [0, 1, 2].map((at) => new Reference('argument', `${at}`, (given) => given[at]).value);
+  const trace = new Trace(fn, args[0] ?? NOTHING);
+  const tracer = new Tracer(trace);
+  const before = Cell.changes;
+  let result = NOTHING;
+  untilStable(() => {
+    result = tracer.run(fn, args);
+  });
+  // No other analysis shares these cells, so none needs to be repeated.
+  Cell.changes = before;
+  const { reads, changes, calls, escapes, traits, mayThrow } = trace;
+  return {
+    reads,
+    changes,
+    calls,
+    escapes,
+    traits,
+    functions: tracer.functions,
+    mayFail: mayThrow || mayReject(result),
+  };
+});
+
+/** Returns the context fields that a function changes in place, as far as its code alone shows. */
+export const fieldsChangedBy = memoizeWeak((fn: Callable): readonly string[] => {
+  const changed = [...summaryOf(fn).changes.keys()].filter(({ name }) => name.startsWith('0.context.'));
+  return [...new Set(changed.map(({ path: [, , field] }) => (typeof field === 'string' ? field : ANY_FIELD)))];
+});
+
+/** Whether a call may change a date, a form or an `AbortController`. Other classes use these names too. */
+export const mayChangeReceiver = ({ callee }: TracedCall): boolean =>
+  /^(set[A-Z]\w+|append|abort)$/.test(String(callee?.key));
+
+/** Whether a function may change an object that it has not created. */
+export const mayMutate = memoizeWeak((fn: Callable): boolean => {
+  const { changes, calls } = summaryOf(fn);
+  return changes.size > 0 || calls.some((call) => call.kind !== 'method' || mayChangeReceiver(call));
+});
+
+/** Whether a custom action changes the context, and uses neither actors nor anything outside the program. */
+export const onlyMutatesContext = memoizeWeak((fn: Callable): boolean => {
+  const { reads, changes, calls, traits } = summaryOf(fn);
+  return (
+    fieldsChangedBy(fn).length > 0 &&
+    !traits.has('isAsync') &&
+    !traits.has('awaits') &&
+    calls.every(({ kind, callee }) => kind === 'method' && callee?.key !== 'getSnapshot') &&
+    [...reads.keys(), ...changes.keys()].every(({ origin, name }) => origin !== 'global' || PURE_GLOBALS.test(name))
+  );
+});
+
+/** False only if the code of a `fromPromise` cannot reject, given that it has an input. */
+export const canReject = (promiseCreator: Callable): boolean => summaryOf(promiseCreator).mayFail;
+
+const ACTING_GLOBALS =
+  /\b(fetch|set(Timeout|Interval|Immediate)|WebSocket|EventSource|Worker|sendBeacon|(set|remove)Item)$/;
+const ACTING_MODULES = ['node:fs', 'node:fs/promises', 'node:child_process'];
+
+const isOfActingModule = (fn: unknown): boolean =>
+  isCallable(fn) && ACTING_MODULES.some((name) => tryReadProperty(process.getBuiltinModule?.(name), fn.name) === fn);
+
+/** Names the calls of a guard, an assignment or `enqueueActions` that may have an effect outside the machine. */
+export function outsideCallsOf(fn: Callable): readonly string[] {
+  const { calls } = summaryOf(fn);
+  const acts = ({ callee, isDiscarded, fn: caller }: TracedCall) =>
+    isOfActingModule(caller) ||
+    callee?.resolve().some(isOfActingModule) ||
+    (callee?.origin === 'global' && ACTING_GLOBALS.test(callee.name)) ||
+    (isDiscarded && callee !== undefined && callee.origin !== 'argument');
+  const outside = calls.filter((call) => call.kind === 'foreign' && !call.isDeferred && acts(call));
+  return [...new Set(outside.map(({ title }) => title || 'a computed function'))];
+}

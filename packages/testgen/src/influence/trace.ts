@@ -1,0 +1,171 @@
+import type { Callable } from '../code/source.ts';
+import { Created } from './created.ts';
+import { Effects, NEW_INSTANCE } from './effects.ts';
+import { EACH, type Key } from './place.ts';
+import { Reference } from './reference.ts';
+import {
+  Cell,
+  Container,
+  either,
+  entryOf,
+  FORMS,
+  type Form,
+  mapForms,
+  mayBe,
+  NOTHING,
+  NULLISH,
+  OPAQUE,
+  type Value,
+  valueOfForm,
+  without,
+} from './value.ts';
+
+/** Where something happens within a function and its helpers. */
+export interface Position {
+  /** The function or helper that has the code. */
+  readonly fn: Callable;
+  /** The call in the function itself that leads there, such as `service.remove`. */
+  readonly title: string;
+  /** Whether the function ignores the result of that call. */
+  readonly isDiscarded: boolean;
+  /** Whether the code is in a closure that the function only creates. */
+  readonly isDeferred: boolean;
+}
+
+export interface TracedCall extends Position {
+  /** A `method` has the name of one of JavaScript or XState, and was taken for it. `foreign` code was not followed. */
+  readonly kind: 'method' | 'send' | 'foreign';
+  readonly callee: Reference | undefined;
+  readonly passed: readonly Reference[];
+}
+
+/** `computes` stands for a call of a built-in function that has no model. */
+export type Trait = 'logs' | 'throws' | 'computes' | 'isAsync' | 'awaits' | 'entersMethod';
+
+/** The result of a built-in function without a model, such as a Map. It may hold its contents at any depth. */
+export class Collection extends Container {
+  readonly kind = 'data';
+  readonly contents = new Cell();
+
+  own(): Value {
+    return either(valueOfForm(this), this.contents.value, FORMS.absent);
+  }
+}
+
+/** Returns the forms of a value, and of the parts of the objects that the function has created. */
+export function formsWithin(value: Value): readonly Form[] {
+  const forms = new Set(value.forms);
+  for (const form of forms)
+    if (form instanceof Created || form instanceof Collection) for (const part of form.own(EACH).forms) forms.add(part);
+  return [...forms];
+}
+
+export const referencesIn = (value: Value): readonly Reference[] =>
+  formsWithin(value).filter((form) => form instanceof Reference);
+
+/** Records what a function does with the values that it has not created. */
+export class Trace extends Effects {
+  readonly reads = new Map<Reference, Position>();
+  readonly changes = new Map<Reference, Set<Callable>>();
+  readonly escapes = new Set<Reference>();
+  readonly traits = new Set<Trait>();
+  calls: TracedCall[] = [];
+  position: Position;
+  mayThrow = false;
+  /** Counts the ways in which the executors of promises may reject. */
+  rejections = 0;
+  readonly #thrown = new Cell();
+
+  constructor(fn: Callable, args: Value) {
+    super(args);
+    this.position = { fn, title: fn.name, isDiscarded: false, isDeferred: false };
+  }
+
+  at<T>(change: Partial<Position>, work: () => T): T {
+    const { position } = this;
+    this.position = { ...position, ...change };
+    const result = work();
+    this.position = position;
+    return result;
+  }
+
+  override risk(): void {
+    this.mayThrow = true;
+  }
+
+  override throw(error: Value): void {
+    this.traits.add('throws');
+    this.#thrown.add(error);
+    this.risk();
+  }
+
+  override get caught(): Value {
+    return either(valueOfForm(NEW_INSTANCE), this.#thrown.value);
+  }
+
+  override catching<T>(work: () => T): T {
+    const { mayThrow } = this;
+    this.mayThrow = false;
+    const result = work();
+    this.mayThrow = mayThrow;
+    return result;
+  }
+
+  /** Evaluates the code of a promise. Foreign code in the result stands for a promise that may reject. */
+  promising(work: () => Value): Value {
+    return this.catching(() => either(work(), this.mayThrow ? FORMS.code : NOTHING));
+  }
+
+  override touch({ forms }: Value): void {
+    for (const form of forms) this.mayThrow ||= mayBeMissing(form);
+  }
+
+  override convert(): Value {
+    return NOTHING;
+  }
+
+  override read(owner: Value, key: Key): Value {
+    this.touch(owner);
+    return mapForms(owner, (form) =>
+      form instanceof Reference || form instanceof Collection
+        ? without(form.own(key), 'absent')
+        : super.read(valueOfForm(form), key),
+    );
+  }
+
+  override write(target: Value, key: Key, value: Value): void {
+    this.touch(target);
+    this.changed.add(target);
+    for (const form of target.forms) {
+      if (form instanceof Created) form.assign(key, value);
+      else if (form instanceof Collection) form.contents.add(value);
+      else if (form instanceof Reference) {
+        form.stored.assign(key, value);
+        this.noteChange(form.at(key), value);
+      } else if (mayBe(valueOfForm(form), ...OPAQUE, 'function')) this.noteCall('foreign', undefined, [value]);
+    }
+  }
+
+  noteChange(target: Reference, value: Value): void {
+    entryOf(this.changes, target, () => new Set<Callable>()).add(this.position.fn);
+    if (target.origin !== 'argument')
+      for (const each of referencesIn(value)) if (each !== target) this.escapes.add(each);
+  }
+
+  noteRead({ forms }: Value): void {
+    if (this.position.isDeferred) return;
+    for (const form of forms)
+      if (form instanceof Reference && !this.reads.has(form)) this.reads.set(form, this.position);
+  }
+
+  noteCall(kind: TracedCall['kind'], callee: Reference | undefined, args: readonly Value[]): void {
+    this.calls.push({ ...this.position, kind, callee, passed: referencesIn(either(...args)) });
+  }
+}
+
+/** Globals, and the fields that XState passes, are taken to exist. */
+function mayBeMissing(form: Form): boolean {
+  if (!(form instanceof Reference)) return form !== NEW_INSTANCE && mayBe(valueOfForm(form), ...NULLISH, ...OPAQUE);
+  if (form.origin === 'outer') return form.path.includes(EACH) || form.resolve().some((value) => value == null);
+  return form.path.length > (form.origin === 'argument' ? 2 : 1);
+}

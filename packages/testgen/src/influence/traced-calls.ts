@@ -1,0 +1,126 @@
+import { CHANGING_METHODS } from '../code/writes.ts';
+import { callBuiltIn } from './built-ins.ts';
+import type { Call } from './effects.ts';
+import { METHODS } from './methods.ts';
+import { EACH } from './place.ts';
+import { Reference } from './reference.ts';
+import { BuiltIn, Closure } from './scope.ts';
+import { Collection, formsWithin, type Trace } from './trace.ts';
+import { either, FORMS, type Form, itemsOf, mayBe, NOTHING, type Value, valueOfForm } from './value.ts';
+
+/** The globals that cannot affect the rest of an app. */
+export const PURE_GLOBALS =
+  /^(Math|Number|String|Boolean|BigInt|Symbol|Array|Uint8Array|Object|Reflect|JSON|Date|(Weak)?(Map|Set)|RegExp|\w*Error|Intl|URL(SearchParams)?|Promise|crypto|performance|console|parse(Int|Float)|is(NaN|Finite)|structuredClone|(en|de)codeURI(Component)?|atob|btoa)(\.|$)/;
+
+const NEVER_THROWING =
+  /^(Math\.|Date|Number|String$|Boolean|parse|is|Array\.isArray|performance\.now|crypto\.randomUUID|\w*Error$)/;
+const CHANGING_FIRST_ARGUMENT = /^(Object|Reflect)\.(set|define|delete)|^crypto\.getRandomValues/;
+const SCHEDULING = /^((window|globalThis)\.)?((set|clear)(Timeout|Interval|Immediate)|requestAnimationFrame|fetch)$/;
+
+const METHOD_NAMES: ReadonlySet<string> = new Set([
+  ...[Array, String, Number, Date, Map, Set, RegExp, Object].flatMap(({ prototype }) =>
+    Object.getOwnPropertyNames(prototype),
+  ),
+  ...['getSnapshot', 'matches', 'can', 'hasTag'],
+]);
+
+export const isMethodName = (name: unknown): name is string => typeof name === 'string' && METHOD_NAMES.has(name);
+
+const RESOLVE = BuiltIn.named('resolve');
+export const REJECT = BuiltIn.named('reject');
+
+/** Whether a value may be a promise that rejects. */
+export const mayReject = (value: Value): boolean =>
+  mayBe(value, 'code') ||
+  [...value.forms].some(
+    (form) =>
+      form instanceof Reference &&
+      (form.origin !== 'outer' || form.resolve().some((each) => each == null || each instanceof Promise)),
+  );
+
+const isCallback = (form: Form): boolean =>
+  form instanceof Closure ||
+  (form instanceof Reference && form.origin === 'outer' && form.resolve().some((each) => typeof each === 'function'));
+
+/** Calls the functions among some forms. */
+export const callEach = ({ invoke }: Call, forms: Iterable<Form>, args: readonly Value[]): Value =>
+  either(...[...forms].filter(isCallback).map((form) => invoke(valueOfForm(form), args)));
+
+/** Models code that is not followed. It gets its arguments, and the results of the functions among them. */
+export function callForeign(trace: Trace, call: Call, callee?: Reference): Value {
+  const forms = formsWithin(either(...call.args));
+  const results = trace.catching(() => callEach(call, forms, Array(4).fill(FORMS.code)));
+  trace.noteCall('foreign', callee, [...call.args, results, callee ? NOTHING : call.receiver]);
+  if (callee?.origin !== 'global' || !SCHEDULING.test(callee.name)) trace.risk();
+  return FORMS.code;
+}
+
+/** Models a built-in function that changes nothing. Its result may hold `held`, and the results of its callbacks. */
+function collect(trace: Trace, call: Call, held: Value): Value {
+  const result = call.site.keep('collection', () => new Collection());
+  const items = either(FORMS.data, itemsOf(either(call.receiver, call.args[0] ?? NOTHING)));
+  result.contents.add(either(held, callEach(call, either(...call.args).forms, [items, items])));
+  trace.traits.add('computes');
+  trace.risk();
+  return valueOfForm(result);
+}
+
+export function callGlobal(trace: Trace, call: Call, callee: Reference): Value {
+  const { name } = callee;
+  const [first = FORMS.undefined, ...rest] = call.args;
+  if (name.startsWith('console.')) {
+    trace.traits.add('logs');
+    return FORMS.undefined;
+  }
+  if (name === 'Promise') return createPromise(trace, call);
+  if (name === 'Promise.resolve') return first;
+  const isIndirect = /^Promise|^Reflect\.(apply|construct)|\*|\.prototype\.(?!hasOwnProperty|toString)/.test(name);
+  if (isIndirect || !PURE_GLOBALS.test(name)) return callForeign(trace, call, callee);
+  if (NEVER_THROWING.test(name)) return FORMS.string;
+  const items = itemsOf(first);
+  trace.noteRead(items);
+  if (/^Object\.(keys|values|entries|assign)$/.test(name)) return callBuiltIn(name, call);
+  if (CHANGING_FIRST_ARGUMENT.test(name)) trace.write(first, EACH, either(...rest));
+  if (/^Object\.(freeze|seal|prevent|set|define)/.test(name)) return first;
+  if (name === 'Reflect.get') return either(items, FORMS.undefined);
+  const plain = { ...call, receiver: NOTHING };
+  if (/^Array(\.of)?$/.test(name)) return collect(trace, plain, either(...call.args));
+  if (/Map$|fromEntries$/.test(name)) return collect(trace, plain, itemsOf(items));
+  return collect(trace, plain, /^(Array|Object|Reflect|Map)\.|Set$/.test(name) ? items : NOTHING);
+}
+
+/** Models a method of JavaScript or XState by its name, because the type of the receiver is not known. */
+export function callByName(trace: Trace, call: Call, name: string): Value {
+  const { receiver, args } = call;
+  const items = itemsOf(receiver);
+  if (mayBe(receiver, 'data')) trace.risk();
+  if (name === 'getSnapshot') return trace.read(receiver, name);
+  if (!CHANGING_METHODS.has(name)) trace.noteRead(items);
+  const model = METHODS.array?.get(name);
+  if (model) return model(call);
+  if (CHANGING_METHODS.has(name)) trace.write(receiver, EACH, either(...args));
+  if (CHANGING_METHODS.has(name) || name === 'valueOf') return receiver;
+  if (name === 'get') return either(items, FORMS.undefined);
+  const isModelled =
+    Object.values(METHODS).some((models) => models.has(name)) || /^(has|hasTag|matches|can)$/.test(name);
+  if (isModelled && name !== 'split' && name !== 'replace') return FORMS.string;
+  return collect(trace, call, either(items, ...args, name === 'flat' ? itemsOf(items) : NOTHING));
+}
+
+function createPromise(trace: Trace, { args: [executor = NOTHING], invoke }: Call): Value {
+  const before = trace.rejections;
+  trace.traits.add('awaits');
+  return trace.promising(() => {
+    invoke(executor, [RESOLVE, REJECT]);
+    return trace.rejections > before ? FORMS.code : FORMS.data;
+  });
+}
+
+/** Models `then`, `catch` and `finally`. */
+export function callOnPromise(trace: Trace, call: Call, name: string): Value {
+  const { receiver, args, invoke } = call;
+  trace.traits.add('awaits');
+  const handled = trace.promising(() => invoke(either(...args), [name === 'catch' ? trace.caught : receiver]));
+  trace.noteCall('foreign', undefined, name === 'catch' ? [receiver] : []);
+  return either(handled, name === 'catch' ? FORMS.data : receiver);
+}

@@ -1,0 +1,53 @@
+import { appendFileSync } from 'node:fs';
+import { expect, it } from 'vitest';
+import { assertEvent, fromPromise } from 'xstate';
+import { canReject, fieldsChangedBy, onlyMutatesContext, outsideCallsOf } from '../../src/influence/summary.ts';
+
+const OUTER = {
+  assertEvent,
+  fromPromise,
+  service: { remove: (id: string) => appendFileSync('never-written.txt', id) },
+  foreign: (() => {}).bind(null),
+  sleep: (ms: number) => new Promise((resolve) => setTimeout(resolve, ms)),
+};
+const compile = (code: string) => new Function(...Object.keys(OUTER), `return ${code}`)(...Object.values(OUTER));
+
+it.each([
+  ['() => new Promise((resolve) => setTimeout(resolve, 1))', false],
+  ['async ({ input }) => { await sleep(input.ms); return { at: Date.now() }; }', false],
+  ['async () => { try { return (await fetch("/")).ok; } catch (error) { return { text: error.message }; } }', false],
+  ['() => fetch("/").then((response) => response.json()).catch(() => null)', false],
+  ['async () => { try { return fetch("/"); } catch { return false; } }', true],
+  ['async () => { try { await fetch("/"); } finally { console.log(1); } }', true],
+  ['async () => { try { await fetch("/"); } catch (error) { throw error; } }', true],
+  ['() => new Promise((_, reject) => setTimeout(reject, 1))', true],
+  ['() => new Promise((resolve) => resolve(fetch("/")))', true],
+  ['() => sleep(1).then(() => JSON.parse("{"))', true],
+  ['async ({ input }) => ({ name: input.user.name })', true],
+  ['({ input }) => input', true],
+  ['() => Promise.reject(1)', true],
+  ['foreign', true],
+])('decides whether %s can reject', (code, expected) => expect(canReject(compile(code))).toBe(expected));
+
+it.each([
+  ['service.remove(event.id)', ['service.remove']],
+  ['return { removed: service.remove(event.id) }', ['service.remove']],
+  ['return { timer: setTimeout(() => {}) }', ['setTimeout']],
+  ['localStorage.setItem("a", localStorage.getItem("b")); foreign()', ['localStorage.setItem', 'foreign']],
+  ['assertEvent(event, "GO"); console.log(event); return { a: foreign(event) }', []],
+  ['enqueue(() => fetch("/")); spawn(fromPromise(() => fetch("/"))); return { later: () => fetch("/") }', []],
+])('names the outside calls of %s', (code, names) =>
+  expect(outsideCallsOf(compile(`({ event, enqueue, spawn }) => { ${code} }`))).toEqual(names),
+);
+
+it.each([
+  ['for (var row of Array.from(context.rows.values())) {} row.done = true', ['rows']],
+  ['new Map(context.rows.map((row) => [row.id, row])).get(1).done = true', ['rows']],
+  ['const mark = (node) => { node.done = true; node.children.forEach(mark); }; mark(context.tree)', ['tree']],
+  ['delete context.user?.name', ['user']],
+  ['Reflect.set(context.user, "name", 1)', ['user']],
+  ['[...context.rows].sort(); Array.from(context.rows).pop(); structuredClone(context).user.name = 1', []],
+])('finds the fields that %s changes', (code, fields) => {
+  const action = compile(`({ context }) => { ${code} }`);
+  expect([fieldsChangedBy(action), onlyMutatesContext(action)]).toEqual([fields, fields.length > 0]);
+});
