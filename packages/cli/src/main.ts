@@ -1,9 +1,11 @@
 #!/usr/bin/env node
 import type { SynodError } from '@synod/protocol';
+import { prepareForMachine } from './start-up.ts';
 import { isSupervised, supervise } from './supervise.ts';
 
 /** Commands that run the user's machine on the main thread, where a signal cannot be handled until the current step ends. */
 const COMPUTING = ['generate', 'mutate', 'property'];
+const LOADING_MACHINES = [...COMPUTING, 'check', 'sim'];
 
 /** `EXIT.internal`, which cannot be imported before XState's version is checked. */
 const INTERNAL = 70;
@@ -17,7 +19,10 @@ process.on('uncaughtExceptionMonitor', () => {
 });
 
 if (COMPUTING.includes(process.argv[2] ?? '') && !isSupervised()) await supervise();
-else await import('./command.ts').catch(reportUnsupportedXState);
+else {
+  if (LOADING_MACHINES.includes(process.argv[2] ?? '')) prepareForMachine(process.argv.slice(2));
+  await import('./command.ts').catch(reportUnsupportedXState);
+}
 
 /** With an unsupported XState, the modules that report errors cannot be loaded either. */
 function reportUnsupportedXState(error: SynodError): void {

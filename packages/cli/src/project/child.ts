@@ -1,11 +1,14 @@
 // The process that loads and checks one machine of a folder.
-import { missingGlobalAdvice, withUserCause } from '@synod/files/internal/modules';
+import nodeModule from 'node:module';
+import { missingGlobalAdvice, remoteCompiler, withUserCause } from '@synod/files/internal/modules';
 import { isSynodError } from '@synod/protocol';
 import { describeError } from '@synod/protocol/internal';
 import { Output } from '@synod/terminal/output';
+import { remoteTypes } from '@synod/testgen/internal/types';
 import { type AppCommandOptions, type AppReport, checkAppSource } from '../app/check.ts';
 import { loadAppSource } from '../app/source.ts';
 import { defineGlobals } from '../commands/machine-options.ts';
+import { askParent } from './requests.ts';
 
 export interface MachineTask {
   readonly module: string;
@@ -37,6 +40,8 @@ for (const event of ['SIGINT', 'uncaughtException']) process.on(event, () => {})
 process.on('disconnect', () => process.exit());
 // Node can then end if a module waits for something that never happens.
 process.channel?.unref();
+remoteCompiler.compile = askParent;
+remoteTypes.read = async (request) => askParent(request);
 
 try {
   const { module, flags } = JSON.parse(process.argv.pop() as string) as MachineTask;
@@ -52,7 +57,10 @@ try {
   };
   onProgress();
   setInterval(onProgress, PROGRESS_INTERVAL_MS);
-  send({ outcome: await checkAppSource(module, source, flags, { onProgress }, new Output(true)) });
+  const outcome = await checkAppSource(module, source, flags, { onProgress }, new Output(true));
+  // Node would write its cache at the exit, but the parent kills this process.
+  Reflect.get(nodeModule, 'flushCompileCache')?.();
+  send({ outcome });
 } catch (thrown) {
   const error = withUserCause(thrown);
   const { code, message } = isSynodError(error) ? error : { code: 'INTERNAL', message: describeError(error) };

@@ -1,6 +1,8 @@
 import { fork } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
+import type { TypeProcess } from '@synod/testgen/internal/types';
 import type { ChildMessage, MachineOutcome, MachineTask } from './child.ts';
+import { answerRequests, HAS_PIPE } from './requests.ts';
 
 const CHILD = fileURLToPath(new URL('./child.js', import.meta.url));
 /** Node's exit status for a top-level await that never settles. */
@@ -9,6 +11,7 @@ const UNSETTLED = 13;
 export const INTERRUPTED = 'The check was interrupted.';
 
 interface Supervision {
+  readonly types: TypeProcess;
   readonly signal: AbortSignal;
   /** How long loading, or one step, may take. */
   readonly patienceSeconds: number;
@@ -19,10 +22,12 @@ interface Supervision {
 /** Checks a machine in a process of its own, because its module may change globals, end the process, or never return. */
 export function checkInOwnProcess(
   task: MachineTask,
-  { signal, patienceSeconds, onProgress, onWarning }: Supervision,
+  { types, signal, patienceSeconds, onProgress, onWarning }: Supervision,
 ): Promise<MachineOutcome> {
   return new Promise((resolve) => {
-    const child = fork(CHILD, [JSON.stringify(task)], { stdio: ['ignore', 'ignore', 'ignore', 'ipc'] });
+    const pipes = HAS_PIPE ? (['pipe'] as const) : [];
+    const child = fork(CHILD, [JSON.stringify(task)], { stdio: ['ignore', 'ignore', 'ignore', 'ipc', ...pipes] });
+    if (HAS_PIPE) child.on('spawn', () => answerRequests(child, types));
     let isLoaded = false;
     let silentSeconds = 0;
     const finish = (outcome: MachineOutcome) => {

@@ -4,6 +4,7 @@ import { interruptible } from '@synod/terminal/interrupt';
 import { countWithNoun, type Output } from '@synod/terminal/output';
 import { createProgressBar } from '@synod/terminal/progress';
 import { type FoundMachine, findMachines } from '@synod/testgen/internal';
+import { TypeProcess } from '@synod/testgen/internal/types';
 import type { AppCommandOptions } from '../app/check.ts';
 import { VERDICT_EXIT } from '../verdict.ts';
 import type { MachineOutcome } from './child.ts';
@@ -37,20 +38,26 @@ async function checkAll(
   const files = runFilesOf(machines, typeof flags.save === 'string' ? flags.save : 'synod-check.json');
   const rows: MachineRow[] = [];
   let done = 0;
-  const check = async ({ file, name, reason }: FoundMachine, save: string | false): Promise<MachineOutcome> => {
+  const check = async (machine: FoundMachine, save: string | false, types: TypeProcess): Promise<MachineOutcome> => {
+    const { file, name, reason } = machine;
     if (reason !== undefined || signal.aborted) return { verdict: 'unchecked', reason: reason ?? INTERRUPTED };
     const module = name === undefined ? file : `${file}#${name}`;
     const onProgress = (states: number) => bar.update(done, `${name ?? file}, ${countWithNoun(states, 'state')}`);
     bar.update(done, `loading ${file}`);
     const onWarning = (text: string) => output.remark(`${file}: ${text}`);
-    return checkInOwnProcess({ module, flags: { ...flags, save } }, { signal, patienceSeconds, onProgress, onWarning });
+    const supervision = { types, signal, patienceSeconds, onProgress, onWarning };
+    return checkInOwnProcess({ module, flags: { ...flags, save } }, supervision);
   };
   const waiting = machines.entries();
   const work = async (): Promise<void> => {
+    const types = new TypeProcess();
     for (const [index, machine] of waiting) {
-      rows[index] = { ...machine, ...(await check(machine, flags.save !== false && (files[index] as string))) };
+      rows[index] = { ...machine, ...(await check(machine, flags.save !== false && (files[index] as string), types)) };
+      // The next machine must not wait for types that took too long.
+      if (types.isBusy) types.stop();
       done++;
     }
+    types.stop();
   };
   await Promise.all(Array.from({ length: Math.min(availableParallelism(), MAX_PROCESSES) }, work)).finally(bar.stop);
   return rows;

@@ -1,4 +1,3 @@
-import { importMetaEnv } from './environment.ts';
 import { tsProjectOf } from './tsconfig.ts';
 
 /** The parts of Babel that these plugins use. */
@@ -24,7 +23,7 @@ interface File {
 
 /** A Babel plugin that imitates Vite: it rewrites imports with `targetOf`, and fills in `import.meta.env`. */
 export const bundlerPlugin =
-  (targetOf: (specifier: string, importer: string) => string) =>
+  (targetOf: (specifier: string, importer: string) => string, envOf: (file: string) => object) =>
   ({ types }: Babel): object => ({
     name: 'bundler',
     pre({ opts: { sourceFileName }, ast: { comments } }: File) {
@@ -52,7 +51,7 @@ export const bundlerPlugin =
           MemberExpression: (path) => {
             const { object, property } = path.node as Node & { readonly object: Node; readonly property: Node };
             if (object.type !== 'MetaProperty') return;
-            if (property.name === 'env') path.replaceWith(types.valueToNode(importMetaEnv(filename)));
+            if (property.name === 'env') path.replaceWith(types.valueToNode(envOf(filename)));
             if (property.name === 'hot') path.replaceWith(types.valueToNode(undefined));
           },
         });

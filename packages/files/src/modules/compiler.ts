@@ -1,7 +1,9 @@
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import { createJiti, type Jiti } from 'jiti';
+import { isDeepStrictEqual } from 'node:util';
+import { createJiti, type Jiti, type TransformOptions } from 'jiti';
 import { assetStub, isAsset, isFileAsset } from './assets.ts';
 import { bundlerPlugin, fieldDecoratorsPlugin } from './babel.ts';
+import { importMetaEnv } from './environment.ts';
 import { tsProjectOf } from './tsconfig.ts';
 import { viteAliasTargets } from './vite-aliases.ts';
 
@@ -20,15 +22,61 @@ const empty = new Set<string>();
 const tsconfigs = new Set<string>();
 export const bundlerFeatures: BundlerFeatures = { empty, tsconfigs };
 
+export type CompileRequest = Omit<TransformOptions, 'babel'>;
+
+/** Compiled code, with the targets of its imports and its `import.meta.env`, which can differ between processes. */
+interface Compiled {
+  code: string;
+  readonly targets: Map<string, string>;
+  env?: object;
+}
+
+/** Where this process asks for compiled code first, so that it need not load Babel. */
+export const remoteCompiler: { compile?: (request: CompileRequest) => Compiled | undefined } = {};
+
+const babel = createJiti(import.meta.url, { fsCache: false });
+const compiledByRequest = new Map<string, Compiled>();
+const FAILED = 'exports.__JITI_ERROR__';
+
 /** Compiles modules on import. The instance is shared, so that each module is loaded once. */
 const compiler: Jiti = createJiti(import.meta.url, {
   fsCache: false,
   jsx: { runtime: 'automatic' },
   virtualModules: assets,
-  // jiti passes the file name to Babel only if source maps are on. Line numbers are kept without them.
-  sourceMaps: true,
-  transformOptions: { babel: { sourceMaps: false, plugins: [fieldDecoratorsPlugin, bundlerPlugin(targetOf)] } },
+  transform(request) {
+    const remote = remoteCompiler.compile?.(request);
+    return remote && appliesHere(remote, request) ? remote : compile(request);
+  },
 });
+
+/** Resolving the imports also registers the stubs of assets. */
+const appliesHere = ({ code, targets, env }: Compiled, { filename = '' }: CompileRequest): boolean =>
+  !code.startsWith(FAILED) &&
+  [...targets].every(([specifier, target]) => targetOf(specifier, filename) === target) &&
+  (!env || isDeepStrictEqual(env, importMetaEnv(filename)));
+
+function compile(request: CompileRequest): Compiled {
+  const compiled: Compiled = { code: '', targets: new Map() };
+  const recordTarget = (specifier: string, importer: string) => {
+    const target = targetOf(specifier, importer);
+    compiled.targets.set(specifier, target);
+    return target;
+  };
+  const plugins = [
+    fieldDecoratorsPlugin,
+    bundlerPlugin(recordTarget, (file) => (compiled.env ??= importMetaEnv(file))),
+  ];
+  compiled.code = babel.transform({ ...request, babel: { sourceFileName: request.filename, plugins } });
+  return compiled;
+}
+
+/** Answers the `remoteCompiler` of another process. A request includes the source, and is compiled once. */
+export function compileForOthers(request: CompileRequest): Compiled {
+  const key = JSON.stringify(request);
+  const compiled = compiledByRequest.get(key) ?? compile(request);
+  compiledByRequest.set(key, compiled);
+  return compiled;
+}
 
 export const importCompiled = (file: string): Promise<object> => compiler.import(pathToFileURL(file).href);
 
@@ -40,7 +88,7 @@ export const evaluateCompiled = async (file: string, source: string): Promise<ob
 export function compileModule(file: string, source: string): string | undefined {
   const { jsx = false } = compiler.options;
   const code = compiler.transform({ filename: file, source, ts: /\.[cm]?tsx?$/.test(file), jsx });
-  return code.startsWith('exports.__JITI_ERROR__') ? undefined : code;
+  return code.startsWith(FAILED) ? undefined : code;
 }
 
 /** Resolves an import to a project file or an asset stub. Other imports are left to Node. */

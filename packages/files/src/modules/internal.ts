@@ -1,6 +1,14 @@
 // For Synod's other packages. This entry is not published.
 
-export { type BundlerFeatures, bundlerFeatures, compileModule, importedFile } from './compiler.ts';
+export {
+  type BundlerFeatures,
+  bundlerFeatures,
+  type CompileRequest,
+  compileForOthers,
+  compileModule,
+  importedFile,
+  remoteCompiler,
+} from './compiler.ts';
 export { installDom, installDomFor, isDomInstalled, missingGlobalAdvice, withDomIfNeeded } from './dom.ts';
 export { describeUserCause, isLibrary, userPlaceOf, withUserCause } from './failure.ts';
 export { exportOf, loadExport, loadModule, loadWithVariable, type ModuleExports } from './module.ts';

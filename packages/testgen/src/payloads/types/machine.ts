@@ -1,16 +1,13 @@
 import { readFile } from 'node:fs/promises';
 import { referenceOf, referenceText } from '@synod/files/internal/modules';
 import { describeError } from '@synod/protocol/internal';
-import { checkSupported, isSynodError, xstate6Error } from '@synod/statechart/internal';
-import type { Checker, Program, Type } from 'typescript/sync';
+import { checkSupported, xstate6Error } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import { membersUsedBy } from '../../code/used.ts';
-import { inlineInvocationsIn } from './invocations.ts';
-import { typeScriptProgramOf } from './project.ts';
-import { TypeReader } from './read.ts';
-import { constrainsValues, type MachineTypes, type TypeShape, unionShape, withoutUndefined } from './shape.ts';
-
-type Compiler = typeof import('typescript/sync');
+import { readExportTypes, type TypeAnswer, type TypeRequest } from './exports.ts';
+import { remoteTypes } from './process.ts';
+import { TypeScriptPrograms } from './project.ts';
+import type { MachineTypes } from './shape.ts';
 
 const TYPESCRIPT = /\.[cm]?tsx?$/;
 /** A JavaScript file has types only if it has JSDoc tags. */
@@ -25,184 +22,29 @@ const JSDOC = /@(type|typedef|param|satisfies|import)\b/;
 export async function loadTypes(from: string | URL, machine?: AnyStateMachine): Promise<MachineTypes> {
   checkSupported(machine);
   const { file, name } = referenceOf(referenceText(from));
-  const found = new Found();
-  try {
-    await withProgram(file, async (compiler, program) => {
-      const { checker } = program.getProject();
-      const reader = new MachineReader(
-        found,
-        checker,
-        new TypeReader(compiler, checker, machine && membersUsedBy(machine)),
-      );
-      const type = machineType(checker, namedTypes(compiler, checker, file, name));
-      if (type && isOfXState6(checker, type)) throw xstate6Error(`The machine of ${file}`);
-      if (type) reader.machine(type);
-      const source = program.getSourceFile(file);
-      for (const { id, logic } of source ? inlineInvocationsIn(await import('typescript/ast'), source) : [])
-        reader.actor(id, checker.getTypeAtLocation(logic));
-    });
-  } catch (cause) {
-    if (isSynodError(cause, 'MACHINE_V6')) throw cause;
-    const isNode = !process.versions.bun && !process.versions.deno;
-    const why = isNode ? describeError(cause).split('\n')[0] : "TypeScript's API needs Node, not Bun or Deno";
-    found.notes.push(
-      `The types of ${file} could not be read (${why}); values are inferred from the machine's functions.`,
-    );
-  }
-  return found;
+  const { types, isXState6, error } = await answerTo({ of: 'machine', file, name }, machine);
+  if (isXState6) throw xstate6Error(`The machine of ${file}`);
+  if (!error) return types;
+  const isNode = !process.versions.bun && !process.versions.deno;
+  const why = isNode ? describeError(error).split('\n')[0] : "TypeScript's API needs Node, not Bun or Deno";
+  const note = `The types of ${file} could not be read (${why}); values are inferred from the machine's functions.`;
+  return { ...types, notes: [note] };
 }
 
-/** Reads the names and types of an exported function's parameters; of services, only the members in `used`. Undefined if it has no readable types. */
-export const loadParameterTypes = (
-  file: string,
-  name: string,
-  used: ReadonlySet<string>,
-): Promise<readonly (readonly [name: string, shape: TypeShape])[] | undefined> =>
-  withProgram(file, async (compiler, program) => {
-    const { checker } = program.getProject();
-    const reader = new TypeReader(compiler, checker, used);
-    const [signature] = namedTypes(compiler, checker, file, name).flatMap(signaturesOf);
-    return signature
-      ?.getParameters()
-      .map((each) => [each.name, reader.shapeOfUsed(checker.getTypeOfSymbol(each))] as const);
-  }).catch(() => undefined);
+/** Reads the names and types of an exported function's parameters. Undefined if it has no readable types. */
+export const loadParameterTypes = async (file: string, name: string, used: ReadonlySet<string>) =>
+  (await answerTo({ of: 'parameters', file, name, used })).parameters;
 
-/** Calls `read` with the TypeScript program of a module, if the module has types. */
-async function withProgram<T>(
-  file: string,
-  read: (compiler: Compiler, program: Program) => Promise<T>,
-): Promise<T | undefined> {
-  if (!TYPESCRIPT.test(file) && !JSDOC.test(await readFile(file, 'utf8'))) return undefined;
-  // The compiler is large, so it is loaded on demand.
-  const compiler = await import('typescript/sync');
-  const api = new compiler.API({ cwd: process.cwd() });
+async function answerTo(wanted: TypeRequest, machine?: AnyStateMachine): Promise<TypeAnswer> {
+  const types: MachineTypes = { events: new Map(), actors: new Map(), notes: [] };
+  const programs = new TypeScriptPrograms();
   try {
-    return await read(compiler, typeScriptProgramOf(compiler, api, file));
+    if (!TYPESCRIPT.test(wanted.file) && !JSDOC.test(await readFile(wanted.file, 'utf8'))) return { types };
+    const request = { used: machine && membersUsedBy(machine), ...wanted };
+    return (await remoteTypes.read?.(request)) ?? (await readExportTypes(programs, request));
+  } catch (error) {
+    return { types, error };
   } finally {
-    api.close();
+    programs.close();
   }
 }
-
-class Found implements MachineTypes {
-  input?: TypeShape;
-  readonly events = new Map<string, TypeShape>();
-  readonly actors = new Map<string, { readonly done?: TypeShape; readonly next?: TypeShape }>();
-  readonly notes: string[] = [];
-
-  event(type: string, shape: TypeShape): void {
-    const known = this.events.get(type);
-    this.events.set(type, known ? unionShape([known, shape]) : shape);
-  }
-}
-
-/** Returns the types of all exports, or that of one export, top-level variable or field. */
-function namedTypes(compiler: Compiler, checker: Checker, file: string, wanted: string | undefined): readonly Type[] {
-  const module = checker.getSymbolOfSourceFile(file);
-  const exports = module ? checker.getExportsOfModule(module) : [];
-  const named = exports.filter(({ name }) => wanted === undefined || name === wanted);
-  if (named.length > 0 || wanted === undefined) return named.map((each) => checker.getTypeOfSymbol(each));
-  const [root = '', ...fields] = wanted.replace(/^(module\.)?exports\./, '').split('.');
-  const variable =
-    exports.find(({ name }) => name === root) ??
-    checker.resolveName(root, compiler.SymbolFlags.Value, { document: file, position: 0 }, true);
-  let type = variable && checker.getTypeOfSymbol(variable);
-  for (const field of fields) type = type && checker.getTypeOfPropertyOfType(type, field);
-  return type ? [type] : [];
-}
-
-/** Returns the type of the named machine, or of the first exported machine. It may be the result of a factory, or the logic of an actor. */
-function machineType(checker: Checker, types: readonly Type[]): Type | undefined {
-  const isAny = (type: Type) => isMachine(type) || isOfXState6(checker, type);
-  return (
-    types.find(isAny) ??
-    types
-      .map((type) => signaturesOf(type)[0]?.getReturnType() ?? type)
-      .flatMap((type) =>
-        type.getSymbol()?.name === 'Promise' && type.isTypeReference() ? checker.getTypeArguments(type) : type,
-      )
-      .flatMap((type) => [
-        type,
-        ...['logic', 'machine'].flatMap((key) => checker.getTypeOfPropertyOfType(type, key) ?? []),
-      ])
-      .find(isAny)
-  );
-}
-
-const signaturesOf = (type: Type) => [...type.getCallSignatures(), ...type.getConstructSignatures()];
-
-const isMachine = (type: Type): boolean => type.getSymbol()?.name === 'StateMachine';
-
-const isOfXState6 = (checker: Checker, type: Type): boolean =>
-  ['initialTransition', 'resolveState'].every((name) => checker.getTypeOfPropertyOfType(type, name));
-
-/** Reads the type arguments of `StateMachine<TContext, TEvent, …>`. */
-class MachineReader {
-  readonly #found: Found;
-  readonly #checker: Checker;
-  readonly #reader: TypeReader;
-  readonly #seen = new Set<number>();
-
-  constructor(found: Found, checker: Checker, reader: TypeReader) {
-    this.#found = found;
-    this.#checker = checker;
-    this.#reader = reader;
-  }
-
-  machine(type: Type, isChild = false): void {
-    if (this.#seen.has(type.id) || !type.isTypeReference()) return;
-    this.#seen.add(type.id);
-    const values = this.#checker.getTypeArguments(type);
-    const names = type
-      .getTarget()
-      .getTypeParameters()
-      .map((parameter) => parameter.getSymbol()?.name);
-    const of = (name: string): Type | undefined => values[names.indexOf(name)];
-    const input = of('TInput');
-    if (input && !isChild) this.#input(this.#reader.shapeOf(input));
-    for (const event of membersOf(of('TEvent'))) this.#event(event);
-    for (const actor of membersOf(of('TActor'))) this.#named(actor);
-  }
-
-  #input(shape: TypeShape): void {
-    if (constrainsValues(shape)) this.#found.input = shape;
-  }
-
-  #event(type: Type): void {
-    const tag = this.#checker.getTypeOfPropertyOfType(type, 'type');
-    const names = membersOf(tag).flatMap((each) => (each.isStringLiteralType() ? [each.value] : []));
-    if (names.length === 0) return;
-    const shape = this.#reader.shapeOf(type);
-    if (shape.kind !== 'object') return;
-    const payload = { ...shape, fields: new Map([...shape.fields].filter(([key]) => key !== 'type')) };
-    for (const name of names) if (!name.startsWith('xstate.')) this.#found.event(name, payload);
-  }
-
-  #named(type: Type): void {
-    const src = this.#checker.getTypeOfPropertyOfType(type, 'src');
-    const logic = this.#checker.getTypeOfPropertyOfType(type, 'logic');
-    if (src?.isStringLiteralType() && logic) this.actor(src.value, logic);
-  }
-
-  /** Reads the types of an actor's output and yielded values. */
-  actor(name: string, logic: Type): void {
-    const property = (of: Type, key: string) => this.#checker.getTypeOfPropertyOfType(of, key);
-    if (isMachine(logic)) return this.machine(logic, true);
-    const snapshot = property(logic, 'transition')?.getCallSignatures()[0]?.getReturnType();
-    const ended = membersOf(snapshot).find((each) => {
-      const status = property(each, 'status');
-      return status?.isStringLiteralType() && status.value === 'done';
-    });
-    const shapeOfField = (whole: Type | undefined, name: string): TypeShape | undefined => {
-      const value = whole && property(whole, name);
-      const shape = value && this.#reader.shapeOf(value);
-      return shape && constrainsValues(shape) ? shape : undefined;
-    };
-    const done = shapeOfField(ended, 'output');
-    // An observable has no value yet when it starts.
-    const next = withoutUndefined(shapeOfField(snapshot, 'context'));
-    if (done || next) this.#found.actors.set(name, { ...(done && { done }), ...(next && { next }) });
-  }
-}
-
-const membersOf = (type: Type | undefined): readonly Type[] =>
-  type === undefined ? [] : type.isUnionType() ? type.getTypes() : [type];

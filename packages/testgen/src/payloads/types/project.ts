@@ -5,8 +5,29 @@ import type { API, ParsedCommandLine, Program } from 'typescript/sync';
 type Compiler = typeof import('typescript/sync');
 type Options = ParsedCommandLine['options'];
 
+/** The compiler parses a file once, as long as a program has it. Each open program costs memory. */
+const MAX_PROGRAMS = 4;
+
+/** The programs of one compiler. Each module has its own, so that it sees no global types that others import. */
+export class TypeScriptPrograms {
+  #api: API | undefined;
+  readonly #open: { readonly file: string; readonly program: Program }[] = [];
+
+  of(compiler: Compiler, file: string): Program {
+    if (this.#open[0]?.file === file) return this.#open[0].program;
+    this.#api ??= new compiler.API({ cwd: process.cwd() });
+    const program = typeScriptProgramOf(compiler, this.#api, file);
+    if (this.#open.unshift({ file, program }) > MAX_PROGRAMS) this.#open.pop()?.program.dispose();
+    return program;
+  }
+
+  close(): void {
+    this.#api?.close();
+  }
+}
+
 /** Creates a TypeScript program of one module and its imports, using its tsconfig.json. The rest of the project is not read. */
-export function typeScriptProgramOf({ ModuleKind, ModuleResolutionKind }: Compiler, api: API, file: string): Program {
+function typeScriptProgramOf({ ModuleKind, ModuleResolutionKind }: Compiler, api: API, file: string): Program {
   const config = configOf(api, file);
   // Include the declaration files, which no module imports. They declare `import.meta.env`, for example.
   const ambient = config?.fileNames.filter((name) => /\.d\.[cm]?ts$/.test(name)) ?? [];

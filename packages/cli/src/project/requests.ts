@@ -1,0 +1,41 @@
+// A machine's process asks its parent for types and compiled code. It blocks for the answer, as `require` must.
+import type { ChildProcess } from 'node:child_process';
+import { readSync, writeFileSync } from 'node:fs';
+import { createInterface } from 'node:readline';
+import type { Duplex } from 'node:stream';
+import { deserialize, serialize } from 'node:v8';
+import { type CompileRequest, compileForOthers } from '@synod/files/internal/modules';
+import type { TypeProcess, TypeRequest } from '@synod/testgen/internal/types';
+
+type Request = CompileRequest | TypeRequest;
+
+const PIPE_FD = 4;
+const encode = (value: unknown): string => `${serialize(value).toString('base64')}\n`;
+const decode = <T>(line: string): T => deserialize(Buffer.from(line, 'base64'));
+
+/** Only Node is known to give a child a pipe that blocks. */
+export const HAS_PIPE = !process.versions.bun && !process.versions.deno;
+
+export function answerRequests(child: ChildProcess, types: TypeProcess): void {
+  // The child may end at any time.
+  const pipe = (child.stdio[PIPE_FD] as Duplex).on('error', () => {});
+  const lines = createInterface(pipe).on('error', () => {});
+  const answerTo = async (line: string) => {
+    const request = decode<Request>(line);
+    return 'source' in request ? compileForOthers(request) : types.read(request);
+  };
+  lines.on('line', async (line) => pipe.write(encode(await answerTo(line).catch(() => undefined))));
+}
+
+export function askParent<Answer>(request: Request): Answer | undefined {
+  if (!HAS_PIPE) return undefined;
+  writeFileSync(PIPE_FD, encode(request));
+  const buffer = Buffer.allocUnsafe(65_536);
+  let line = '';
+  while (!line.endsWith('\n')) {
+    const length = readSync(PIPE_FD, buffer);
+    if (length === 0) return undefined;
+    line += buffer.toString('latin1', 0, length);
+  }
+  return decode(line);
+}

@@ -1,0 +1,19 @@
+import module from 'node:module';
+import { resolve } from 'node:path';
+import { remoteTypes, TypeProcess } from '@synod/testgen/internal/types';
+
+/** Shortens the start of a command that loads a machine. It must run before the command's modules are imported. */
+export function prepareForMachine([command, reference = '', ...flags]: readonly string[]): void {
+  // From version 22.8 on, Node can keep the bytecode of modules, with a hash of their source.
+  const directory: string | undefined = Reflect.get(module, 'enableCompileCache')?.().directory;
+  // The other commands may start the user's own programs.
+  if (directory && command === 'check') process.env.NODE_COMPILE_CACHE ??= directory;
+  const [, path, name] = /^([^-].*\.[cm]?tsx?)(?:#([\w$.]+).*)?$/.exec(reference) ?? [];
+  // A setup module may write files that the compiler must see.
+  if (path === undefined || flags.some((flag) => flag.startsWith('--setup'))) return;
+  // The compiler infers the machine's types while this process loads modules.
+  const types = new TypeProcess();
+  void types.read({ of: 'machine', file: resolve(path), name });
+  remoteTypes.read = (request) => types.read(request).finally(() => request.of === 'machine' && types.stop());
+  process.on('exit', () => types.stop());
+}

@@ -1,0 +1,46 @@
+import { type ChildProcess, fork } from 'node:child_process';
+import type { TypeAnswer, TypeRequest } from './exports.ts';
+
+export type { TypeRequest };
+
+/** Where `loadTypes` asks first. Without an answer, it reads the types itself. */
+export const remoteTypes: { read?: TypeProcess['read'] } = {};
+
+/** Reads types in another process, which starts on demand and runs none of the user's code. */
+export class TypeProcess {
+  #child: ChildProcess | undefined;
+  readonly #waiting: ((answer?: TypeAnswer) => void)[] = [];
+
+  get isBusy(): boolean {
+    return this.#waiting.length > 0;
+  }
+
+  /** Resolves to undefined if the process fails or is stopped. */
+  async read(request: TypeRequest): Promise<TypeAnswer | undefined> {
+    if (process.versions.bun || process.versions.deno) return undefined;
+    this.#child ??= this.#start();
+    this.#child.ref();
+    this.#child.send(request);
+    return new Promise((resolve) => this.#waiting.push(resolve));
+  }
+
+  stop(): void {
+    this.#child?.removeAllListeners('message').kill('SIGKILL');
+    this.#child = undefined;
+    for (const resolve of this.#waiting.splice(0)) resolve();
+  }
+
+  #start(): ChildProcess {
+    const main = new URL('./process-main.js', import.meta.url);
+    // Node parses extra certificates at its start, and this process opens no connection.
+    const env = { ...process.env, NODE_EXTRA_CA_CERTS: undefined };
+    const child = fork(main, { env, execArgv: [], stdio: 'ignore', serialization: 'advanced' });
+    for (const event of ['error', 'exit']) child.on(event, () => child === this.#child && this.stop());
+    child.channel?.unref();
+    return child.on('message', (answer: TypeAnswer) => {
+      this.#waiting.shift()?.(answer);
+      // Node can then end if a user's module waits for something that never happens.
+      if (!this.isBusy) child.unref();
+    });
+  }
+}
