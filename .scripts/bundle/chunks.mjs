@@ -8,6 +8,9 @@ import { libraryOf } from './libraries.mjs';
 /** Libraries that nearly every module needs, and that run everywhere. */
 const COMMON = /^(xstate|valibot|#platform)$/;
 
+/** Modules that count as entries, so that `synod check` loads them without the rest of their packages. */
+const LOADED_ALONE = /\/(inspector\/src\/apps\/predicate-reads|testgen\/src\/(findings\/findings|saved\/file))\.ts$/;
+
 /**
  * Whether a module reads its own path. A chunk may hold only one such module, so that it can be written to that
  * module's folder.
@@ -54,7 +57,8 @@ function entriesByModule(entries, modules, partOf) {
   const found = new Map();
   for (const [entry, { importers, dynamicImporters }] of modules) {
     const isImported = dynamicImporters.length > 0 || importers.some((id) => partOf(id) !== partOf(entry));
-    if (!partOf(entry) || !(isImported || importers.length === 0 || entries.includes(entry))) continue;
+    const isListed = entries.includes(entry) || LOADED_ALONE.test(withSlashes(entry));
+    if (!partOf(entry) || !(isImported || importers.length === 0 || isListed)) continue;
     // The loop also visits the ids that it adds to the set.
     const reached = new Set([entry]);
     for (const id of reached) {

@@ -14,6 +14,11 @@ async function printed(program: string): Promise<string> {
 const HOOK = `import { writeSync } from 'node:fs';
 export const load = (url, context, next) => (writeSync(1, url + ' '), next(url, context));`;
 
+const loadedBy = (entry: string) =>
+  printed(`import { register } from 'node:module';
+    register(${JSON.stringify(`data:text/javascript,${encodeURIComponent(HOOK)}`)});
+    await import('${entry}');`);
+
 const HEAVY = ['@nats-io', 'echarts', 'fast-check', 'hono', 'jiti', 'prom-client', 'tinypool', 'typescript', 'ws'];
 
 it.each([
@@ -29,13 +34,15 @@ it.each([
   ['@synod/entities', []],
   ['./dist/program.js', []],
 ])('importing %s loads no large library except %j', async (entry, needed) => {
-  const loaded = await printed(`import { register } from 'node:module';
-    register(${JSON.stringify(`data:text/javascript,${encodeURIComponent(HOOK)}`)});
-    await import('${entry}');`);
+  const loaded = await loadedBy(entry);
   expect(loaded).toContain('/dist/');
   const isLoaded = (name: string) =>
     [`/node_modules/${name}/`, `/libraries/${name}.`].some((part) => loaded.includes(part));
   expect(HEAVY.filter(isLoaded)).toEqual(needed);
+});
+
+it('the check of a machine loads none of the tools for protocols and traces', async () => {
+  expect(await loadedBy('./dist/app/run.js')).not.toMatch(/\/(checker|simulator|trace)\/dist\/|\/fflate\//);
 });
 
 it("the bundles share Synod's classes with each other, and those of RxJS with the app", async () => {

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { appFolder } from '@synod/test-support/app-folder';
 import { refused } from '@synod/test-support/command/refused';
 import { startCommand, synod } from '@synod/test-support/command/synod';
+import { TypeProcess } from '@synod/testgen/internal/types';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { checkInOwnProcess } from '../src/project/isolate.ts';
 
@@ -88,7 +89,7 @@ it.each([
   const wait = () => vi.advanceTimersByTime(30_000);
   const outcome = checkInOwnProcess(
     { module: join(appFolder({ 'a.mjs': text }), 'a.mjs'), flags: {} },
-    { signal: new AbortController().signal, patienceSeconds: 30, onProgress: wait },
+    { types: new TypeProcess(), signal: new AbortController().signal, patienceSeconds: 30, onProgress: wait },
   );
   if (!loads) wait();
   expect(await outcome).toMatchObject({ verdict: 'unchecked', reason: expect.stringContaining(says) });
@@ -97,4 +98,29 @@ it.each([
 it('shows a mistake in the exports of a module', async () => {
   const folder = appFolder({ 'a.mjs': moduleOf(SOUND, 'export const cases = { input: [] };') });
   expect((await synod('check', folder)).err).toMatch(/a\.mjs: synod: OPTION_UNKNOWN: cases has no option "input"/);
+});
+
+it('gives each machine its own modules, globals, environment and aliases, although they share compiled code', async () => {
+  const user = (name: string) =>
+    moduleOf(
+      SOUND,
+      `process.env.VITE_NAME = '${name}';
+      const { names, env } = require('./env.ts');
+      const { aliased, text } = require('./imports.ts');
+      throw new Error([names.push(1), (globalThis.runs = (globalThis.runs ?? 0) + 1), env, aliased, text].join());`,
+    );
+  const folder = appFolder({
+    'vite.config.ts': "export default { resolve: { alias: { '~': import.meta.dirname } } };",
+    'env.ts': 'export const names = []; export const env = import.meta.env.VITE_NAME;',
+    'imports.ts': "export { aliased } from '~/aliased.ts'; export { text } from './large.ts';",
+    'aliased.ts': "export const aliased = 'alias';",
+    'large.ts': `import raw from './text.txt?raw'; export const text = raw + '${'é'.repeat(300_000)}'.length;`,
+    'text.txt': 'text',
+    'a.ts': user('a'),
+    'b.ts': user('b'),
+  });
+  expect(JSON.parse((await synod('check', folder, '--json')).out).machines).toMatchObject([
+    { reason: expect.stringContaining('1,1,a,alias,text300000') },
+    { reason: expect.stringContaining('1,1,b,alias,text300000') },
+  ]);
 });

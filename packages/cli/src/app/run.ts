@@ -1,4 +1,3 @@
-import { parseSeeds } from '@synod/simulator/internal';
 import { forTerminal } from '@synod/terminal/escape';
 import { interruptible } from '@synod/terminal/interrupt';
 import { usageError } from '@synod/terminal/options';
@@ -22,7 +21,8 @@ export async function runAppCheck(
 ): Promise<number> {
   if (typeof flags.trace === 'string') throw usageError('--trace does not apply to an ordinary machine; use --save.');
   if (flags.seed !== undefined && flags.seeds !== undefined) throw usageError('Give either --seed or --seeds.');
-  const random = command === 'sim' && { seeds: parseSeeds(String(flags.seeds ?? flags.seed ?? DEFAULT_SEEDS)) };
+  const simulator = command === 'sim' && (await import('@synod/simulator/internal'));
+  const random = simulator && { seeds: simulator.parseSeeds(String(flags.seeds ?? flags.seed ?? DEFAULT_SEEDS)) };
   const source = await loadAppSource(module, flags);
   for (const note of loadingNotesOf(source)) output.remark(forTerminal(note, process.stderr));
   const { save: wanted = true } = flags;

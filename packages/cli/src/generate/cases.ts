@@ -1,4 +1,3 @@
-import { readJson } from '@synod/files/internal';
 import { SynodError } from '@synod/protocol';
 import { describeIssues } from '@synod/protocol/internal';
 import { loadExport } from '@synod/testgen/internal';
@@ -28,7 +27,7 @@ const schema = v.strictObject({
  */
 export const loadCases = async (reference: string): Promise<unknown> =>
   /\.jsonc?$/i.test(reference)
-    ? readJson(reference, 'file of cases', 'PAYLOAD_INVALID', checked)
+    ? (await import('@synod/files/internal')).readJson(reference, 'file of cases', 'PAYLOAD_INVALID', checked)
     : loadExport(reference);
 
 function checked(value: unknown): unknown {

@@ -4,7 +4,6 @@ import { checkOptions, isPlain, misspeltName, truncateText } from '@synod/protoc
 import { usageError } from '@synod/terminal/options';
 import { createPayloads, createSubject, loadMachine, loadTypes, type PayloadOptions } from '@synod/testgen';
 import {
-  casesOf,
   literal,
   type MachineImport,
   type ModuleExports,
@@ -44,6 +43,8 @@ async function roleOf(name: string, { role, cases }: MachineSourceOptions): Prom
   if (cases !== undefined) throw usageError(`The specification of ${name} defines its cases; remove --cases.`);
   const specification = await loadNamedSpecification(name);
   const chosen = role ?? requireSingleRole(specification);
+  // Only a protocol needs the simulator and the checker, which `casesOf` imports.
+  const { casesOf } = await import('@synod/testgen/internal');
   const { subject, payloads, sometimes } = casesOf(specification, chosen);
   const { module } = locateSpecification(name);
   return {

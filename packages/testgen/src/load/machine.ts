@@ -1,4 +1,3 @@
-import { readJson } from '@synod/files/internal';
 import {
   exportOf,
   isDomInstalled,
@@ -103,7 +102,10 @@ async function exportsOf(file: string): Promise<ModuleExports> {
       'MACHINE_SCXML',
       `Cannot load ${file}: SCXML is not supported; write the chart as an XState v5 config, in JSON or in a module.`,
     );
-  if (/\.jsonc?$/i.test(file)) return { default: readJson(file, 'chart', 'NOT_A_MACHINE', (chart) => chart) };
+  if (/\.jsonc?$/i.test(file)) {
+    const { readJson } = await import('@synod/files/internal');
+    return { default: readJson(file, 'chart', 'NOT_A_MACHINE', (chart) => chart) };
+  }
   const { value, asked } = await loadInVirtualTime(() => loadModule(file));
   if (asked) readsTimeOnLoad.add(file);
   return value;
