@@ -13,7 +13,7 @@ export function prepareForMachine([command, reference = '', ...flags]: readonly 
   if (path === undefined || flags.some((flag) => flag.startsWith('--setup'))) return;
   // The compiler infers the machine's types while this process loads modules.
   const types = new TypeProcess();
-  void types.read({ of: 'machine', file: resolve(path), name });
+  types.read({ of: 'machine', file: resolve(path), name }).catch(() => {});
   remoteTypes.read = (request) => types.read(request).finally(() => request.of === 'machine' && types.stop());
   process.on('exit', () => types.stop());
 }

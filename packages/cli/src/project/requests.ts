@@ -27,15 +27,21 @@ export function answerRequests(child: ChildProcess, types: TypeProcess): void {
   lines.on('line', async (line) => pipe.write(encode(await answerTo(line).catch(() => undefined))));
 }
 
+let isOpen = HAS_PIPE;
+
+/** Returns undefined once the pipe has failed. The child then does the work itself. */
 export function askParent<Answer>(request: Request): Answer | undefined {
-  if (!HAS_PIPE) return undefined;
-  writeFileSync(PIPE_FD, encode(request));
-  const buffer = Buffer.allocUnsafe(65_536);
-  let line = '';
-  while (!line.endsWith('\n')) {
-    const length = readSync(PIPE_FD, buffer);
-    if (length === 0) return undefined;
-    line += buffer.toString('latin1', 0, length);
+  if (!isOpen) return undefined;
+  try {
+    writeFileSync(PIPE_FD, encode(request));
+    const buffer = Buffer.allocUnsafe(65_536);
+    let line = '';
+    for (let length = readSync(PIPE_FD, buffer); length > 0; length = readSync(PIPE_FD, buffer)) {
+      line += buffer.toString('latin1', 0, length);
+      if (line.endsWith('\n')) return decode(line);
+    }
+  } catch {
+    isOpen = false;
   }
-  return decode(line);
+  return undefined;
 }
