@@ -1,3 +1,4 @@
+import type { Decision } from '@synod/statechart/internal';
 import type { Callable } from '../code/source.ts';
 import type { ChartPart, SourceLine } from '../load/chart-source.ts';
 import type { AppAssumption } from './result.ts';
@@ -7,7 +8,7 @@ type Kind = AppAssumption['kind'];
 const KINDS: readonly Kind[] = ['events', 'values', 'code', 'outer', 'bounds'];
 
 /** A part of a chart, or a function or actor logic that a chart uses. */
-export type AssumedPlace = ChartPart | Callable | { readonly logic: unknown };
+export type AssumedPlace = ChartPart | Decision | Callable | { readonly logic: unknown };
 
 /** Collects what a verdict rests on. */
 export class Assumptions {

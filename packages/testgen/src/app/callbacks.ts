@@ -1,6 +1,12 @@
 import type { PureActorState } from '@synod/statechart/internal';
+import type { EventObject } from 'xstate';
+import { type LiteralFields, literalFieldsOf } from '../code/literal-fields.ts';
 import { type SendOrder, sendOrdersOf } from '../code/send-order.ts';
+import { withFieldValues } from '../payloads/compose.ts';
+import { allowsValue } from '../payloads/space.ts';
 import { actorTitle } from '../targets/titles.ts';
+import { distinctByValue, structuralKey } from '../values/identity.ts';
+import { memoizeWeak } from '../values/memoize.ts';
 import { type AppMember, activeActorsOf } from './member.ts';
 import type { AppState, CallbackSend, MemberStep } from './state.ts';
 
@@ -61,3 +67,37 @@ export function assumptionOf(member: AppMember, actor: PureActorState, type: str
     ? `The code of ${actorTitle(actor.path)} sends at most once for each start: ${once.sort().join(', ')}.`
     : `The check assumes that ${actorTitle(actor.path)} can go on sending${once.length > 0 ? ' the events that its code may repeat' : ''}.`;
 }
+
+const literalsOf = memoizeWeak(({ events }: SendOrder) => [...events].flatMap((each) => literalFieldsOf(each)));
+
+/** Returns the literal fields of each send of a type. Undefined if the type has cases, or the code shows no fields. */
+export function literalSendsOf(
+  member: AppMember,
+  actor: PureActorState,
+  type: string,
+): readonly LiteralFields[] | undefined {
+  const order = ordersOf(member, actor).get(type);
+  const hasFields = order && literalsOf(order).some(({ size }) => size > 1);
+  return hasFields && !member.payloads.slots.event(type).cases ? literalsOf(order) : undefined;
+}
+
+/** Puts the fields that a callback writes as literals into the samples of one event type. */
+export function withLiteralFields(
+  member: AppMember,
+  actor: PureActorState,
+  samples: readonly EventObject[],
+): readonly EventObject[] {
+  const type = samples[0]?.type ?? '';
+  const events = literalSendsOf(member, actor, type)?.flatMap((fields) => {
+    const all = samples.map((sample) => withFieldValues(sample, fields) as EventObject);
+    const allowed = all.filter((event) => allowsValue(member.payloads.slots.event(type), event));
+    return allowed.length > 0 ? allowed : all;
+  });
+  return events ? distinctByValue(events) : samples;
+}
+
+/** Whether a callback's code writes all fields of an event as literals. */
+export const isLiteralSend = (member: AppMember, actor: PureActorState, event: EventObject): boolean =>
+  literalSendsOf(member, actor, event.type)?.some(
+    (fields) => structuralKey(withFieldValues({}, fields)) === structuralKey(event),
+  ) === true;

@@ -14,7 +14,7 @@ import { typesTaken } from '../world/subject.ts';
 import { descriptorsOf, hasEventless, typesUnhandled } from '../world/unhandled.ts';
 import type { LazySubjectState } from '../world/world.ts';
 import { type App, DEFAULT_VALUES } from './app.ts';
-import { advancesCallback, assumptionOf, canSendNow, hasCases, ordersOf } from './callbacks.ts';
+import { advancesCallback, assumptionOf, canSendNow, hasCases, ordersOf, withLiteralFields } from './callbacks.ts';
 import { type AppMember, activeActorsOf } from './member.ts';
 import type { AppState } from './state.ts';
 import { planStep } from './transition.ts';
@@ -257,7 +257,9 @@ class ActorChoices {
     const types = isShown
       ? written.filter(fits(accepted)).filter((type) => canSendNow(this.#state, this.#member, actor, type))
       : accepted.filter((type) => !this.#member.outside.isInternal(type, parent.path));
-    return types.flatMap((type) => this.#events(type, parent)).map((event) => ({ relay: path, event }));
+    return types
+      .flatMap((type) => withLiteralFields(this.#member, actor, this.#events(type, parent)))
+      .map((event) => ({ relay: path, event }));
   }
 
   /** Lists the events that advance a callback although its parent has no handler for them now. */
@@ -266,7 +268,7 @@ class ActorChoices {
     return [...ordersOf(this.#member, actor).keys()]
       .filter((type) => !handled.some((step) => 'relay' in step && step.event.type === type))
       .filter((type) => advancesCallback(this.#state, this.#member, actor, type))
-      .flatMap((type) => (parent ? this.#events(type, parent).slice(0, 1) : []))
+      .flatMap((type) => (parent ? withLiteralFields(this.#member, actor, this.#events(type, parent)).slice(0, 1) : []))
       .map((event) => ({ relay: actor.path, event }));
   }
 

@@ -1,8 +1,10 @@
+import { functionsOn, isMachine, machineAndDescendants } from '@synod/protocol/internal';
 import { activeStates, type PureActorState, transitionRefs } from '@synod/statechart/internal';
 import type { AnyStateMachine, AnyStateNode } from 'xstate';
 import { actionTitle } from '../code/actions.ts';
+import type { Callable } from '../code/source.ts';
 import { DecisionCoverage } from '../payloads/decisions/coverage.ts';
-import { UnlistedLogic } from '../payloads/decisions/unlisted.ts';
+import type { UnlistedLogic } from '../payloads/origins.ts';
 import type { AppState, MemberStep } from './state.ts';
 
 /** An action that creates its child's logic makes a new one in every step. */
@@ -76,7 +78,16 @@ export class AppCoverage {
   }
 
   unlistedIn(roots: readonly AnyStateMachine[]): UnlistedLogic {
-    return new UnlistedLogic(roots, [...this.#actors.values()]);
+    const listed = new Set<unknown>(roots.flatMap(machineAndDescendants));
+    const actors = [...this.#actors.values()].filter(({ path, ref }) => path !== '' && !listed.has(ref.logic));
+    const isCallable = (value: unknown): value is Callable => typeof value === 'function';
+    const machines = actors.map(({ ref }): unknown => ref.logic).filter(isMachine);
+    const reducers = actors.map(({ kind, ref }) => kind === 'transition' && ref.logic.config).filter(isCallable);
+    const readersOf = (type: string) => {
+      const handlers = machines.flatMap((each) => functionsOn(each, type)).flatMap(({ fn, params }) => [fn, params]);
+      return [...handlers.filter(isCallable), ...reducers];
+    };
+    return { machines, reducers, readersOf };
   }
 
   /** Returns the outermost states that were never active. States that can be left within a step are not listed. */

@@ -2,9 +2,7 @@ import { functionsOf, machineAndDescendants } from '@synod/protocol/internal';
 import { VirtualEnvironment, withVirtualEnvironment } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import { membersUsedBy } from '../code/used.ts';
-import { readsOfFunction } from '../payloads/decisions/flows.ts';
-import { EVENT } from '../payloads/decisions/scope.ts';
-import { PayloadSources } from '../payloads/decisions/sources.ts';
+import { DELAYS, PayloadOrigins } from '../payloads/origins.ts';
 import { leavesOf } from '../payloads/vary.ts';
 import { memoizeWeak } from '../values/memoize.ts';
 import type { App } from './app.ts';
@@ -20,18 +18,14 @@ export function addDelayValues(app: App, mayAdd: boolean): boolean {
   const { competingDelays, landmarks } = app.coverage;
   const fixed = [...new Set(competingDelays.values())].filter((each) => each !== undefined);
   if (fixed.length === 0) return false;
-  const reads = app.roots.flatMap(machineAndDescendants).flatMap(delayFunctionsOf).flatMap(readsOfFunction);
-  if (reads.length === 0) return false;
+  if (app.roots.flatMap(machineAndDescendants).flatMap(delayFunctionsOf).length === 0) return false;
   // A payload may have another unit than milliseconds.
   const numbers = [...fixed.flatMap((ms) => [ms + 1, ms, ms - 1]), ...fixed.flatMap((ms) => [ms / 1000, ms * 1001]), 0];
   let isMissing = false;
   app.offRecord(() => {
     const payloads = [chosenInput(app), ...[...landmarks].flatMap((state) => chosenPayloads(app, state))];
     const types = new Set(payloads.map(({ type }) => type));
-    const sources = new PayloadSources(app.roots, types, app.coverage.unlistedIn(app.roots)).on(
-      reads,
-      reads.includes(EVENT) ? types : [],
-    );
+    const sources = new PayloadOrigins(app.roots, types, app.coverage.unlistedIn(app.roots)).of(new Set([DELAYS]));
     for (const payload of payloads.filter(({ space, type }) => space && sources.has(type))) {
       const seen = new Set(payload.tried.flatMap((value) => sidesOf(payload, value, fixed)));
       for (const value of candidatesOf(payload, numbers)) {

@@ -3,6 +3,7 @@ import type { PureActorState } from '@synod/statechart/internal';
 import { schemasOf } from '../payloads/options.ts';
 import { constrainsValues, type TypeShape } from '../payloads/types/shape.ts';
 import type { AppStep } from '../steps/app-step.ts';
+import { isLiteralSend } from './callbacks.ts';
 import { type AppMember, activeActorsOf } from './member.ts';
 import type { AppState } from './state.ts';
 
@@ -45,7 +46,7 @@ export function inventedValueOf(member: AppMember, state: AppState, step: AppSte
     const [field, value] = 'send' in step ? ['send', step.send] : ['event', step.event];
     const { type } = value;
     const given = ofActor ?? options.events?.[type];
-    if (Array.isArray(given)) return undefined;
+    if (Array.isArray(given) || (actor && isLiteralSend(member, actor, value))) return undefined;
     const hasSchema = Boolean(given ?? schemas.events?.[type]);
     return { cases: `events["${type}"]`, field, value, type, hasSchema, shape: options.types?.events.get(type) };
   }

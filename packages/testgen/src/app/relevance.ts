@@ -2,11 +2,12 @@ import { isMachine, machineAndDescendants, type PureActorRef, parentOf } from '@
 import type { AnyStateMachine, EventObject } from 'xstate';
 import { unbound } from '../code/captured.ts';
 import { ANY_FIELD } from '../code/source.ts';
+import { outlineOf } from '../influence/constant.ts';
 import { Created } from '../influence/created.ts';
 import { listOf } from '../influence/effects.ts';
 import { FunctionFlow } from '../influence/function-flow.ts';
 import { addWithOrigins, MachineFlow, type ReceivedEvents, type UsedFunction } from '../influence/machine-flow.ts';
-import { CLOCK, EACH, EVERYTHING, INPUTS, type Place, RANDOM } from '../influence/place.ts';
+import { CLOCK, EACH, EVERYTHING, EventPlace, INPUTS, type Place, RANDOM } from '../influence/place.ts';
 import { Projection } from '../influence/projection.ts';
 import { BuiltIn, Site } from '../influence/scope.ts';
 import {
@@ -22,6 +23,7 @@ import {
   type Value,
   valueOfForm,
 } from '../influence/value.ts';
+import { orderedKey } from '../values/identity.ts';
 import { memoizeWeak } from '../values/memoize.ts';
 import type { StateKeys } from '../world/key.ts';
 import type { LazySubjectState } from '../world/world.ts';
@@ -45,6 +47,10 @@ export class Relevance {
   /** The events of the current step. */
   #received: ReceivedEvents[] = [];
   #projections = new Map<AnyStateMachine, Projection>();
+  /** For each analysed event type, the key of the parts that decide. Undefined for an event of another shape. */
+  readonly #eventKeys = new Map<ReceivedEvents | undefined, (event: EventObject) => string | undefined>();
+  /** The event types of which samples were left out. */
+  readonly #merged = new Set<Place>();
   #keyOf = (world: LazySubjectState) => world.key;
   #analysed = { changes: -1, kept: -1 };
 
@@ -90,6 +96,15 @@ export class Relevance {
     return this.#keyOf(world);
   }
 
+  /** Whether two events of one type differ only in parts that decide nothing for a machine. */
+  areAlike(machine: AnyStateMachine, a: EventObject, b: EventObject): boolean {
+    const received = this.#flows.get(machine)?.received.get(a.type);
+    const keyOf = this.#eventKeys.get(received);
+    if (!received || keyOf?.(a) === undefined || keyOf(a) !== keyOf(b) || this.#needs(EVERYTHING)) return false;
+    this.#merged.add(received.root);
+    return true;
+  }
+
   /** Records an event that a machine gets. Undefined stands for any event. */
   noteEvent(ref: PureActorRef, event: EventObject | undefined): void {
     const { logic, options } = ref;
@@ -119,7 +134,8 @@ export class Relevance {
     const { changes, kept } = this.#analysed;
     if (changes !== Cell.changes && !this.#kept.has(EVERYTHING)) this.#analyse();
     this.#analysed = { changes: Cell.changes, kept: this.#kept.size };
-    if (kept === this.#kept.size) return false;
+    const isInUse = ({ root }: Place) => !(root instanceof EventPlace) || this.#merged.has(root);
+    if (kept === this.#kept.size || (kept >= 0 && ![...this.#kept].slice(kept).some(isInUse))) return false;
     const flows = this.#kept.has(EVERYTHING) ? [] : [...this.#flows.values()];
     this.#projections = new Map(flows.map(({ machine, root }) => [machine, new Projection([root], this.#kept)]));
     const parts = new Map(
@@ -153,6 +169,12 @@ export class Relevance {
       ...[...shape.fields].map(([name, field]) => ifHoldsActor(field.at(root.at(name)))),
     ]);
     addWithOrigins(this.#kept, derived(NOTHING, ...needed), flows);
+    for (const received of flows.flatMap((flow) => [...flow.received.values()])) {
+      const [projection, outlines] = [new Projection([received.root], this.#kept), new Set(received.outlines)];
+      const keyOf = (event: EventObject) =>
+        outlines.has(outlineOf(event)) ? orderedKey(projection.of(event)) : undefined;
+      this.#eventKeys.set(received, memoizeWeak(keyOf));
+    }
   }
 
   #neededOf({ use, result }: UsedFunction, machine: AnyStateMachine): Value {

@@ -1,13 +1,12 @@
 import { parentOf } from '@synod/statechart/internal';
-import { INIT } from '../payloads/decisions/sources.ts';
-import { withoutType } from '../payloads/events.ts';
 import { ACTOR_RESULT_EVENTS } from '../payloads/options.ts';
-import type { SampleSpace } from '../payloads/space.ts';
+import { INIT } from '../payloads/origins.ts';
+import { narrowSpace, type SampleSpace } from '../payloads/space.ts';
 import { type AppStep, causeOf, type StepCause } from '../steps/app-step.ts';
 import { splitGuardedInput, withGuards } from '../values/guarded-input.ts';
-import { distinctByValue, structuralKey } from '../values/identity.ts';
-import { displayValueOnOneLine, literal } from '../values/literal.ts';
+import { structuralKey } from '../values/identity.ts';
 import type { App } from './app.ts';
+import { literalSendsOf } from './callbacks.ts';
 import { appChoices } from './choices.ts';
 import { type AppMember, activeActorsOf, type MemberInput } from './member.ts';
 import type { AppState } from './state.ts';
@@ -67,13 +66,13 @@ export function chosenPayloads(app: App, state: AppState, causes?: readonly Step
     const member = app.members.get(step.on ?? app.main.name);
     const payload = member && causes?.includes(causeOf(step)) !== false && payloadOf(state, member, step);
     if (!payload || !planStep(app, state, step)?.input) continue;
-    const { slot, value, stepWith, path, ...rest } = payload;
+    const { slot, value, stepWith, path, sends, ...rest } = payload;
     const key = `${member.name} ${path} ${rest.type} ${structuralKey(Object(step).by)}`;
     const chosen: ChosenPayload = found.get(key) ?? {
       ...rest,
       member,
       state,
-      space: member.payloads.spaceOf(slot),
+      space: narrowSpace(member.payloads.spaceOf(slot), sends),
       tried: [],
       inputWith: (other) =>
         ({ ...planStep(app, state, stepWith(other))?.input, atMs: state.zone.nowMs }) as MemberInput,
@@ -104,6 +103,7 @@ function payloadOf(state: AppState, member: AppMember, step: AppStep) {
     type,
     path,
     value,
+    sends: kind === 'relay' ? literalSendsOf(member, actor, type) : undefined,
     slot: own ?? slots.event(type),
     place: own
       ? ['actors', actor.src.startsWith('xstate.') || !actor.src ? actor.ref.id : actor.src, kind]
@@ -113,18 +113,8 @@ function payloadOf(state: AppState, member: AppMember, step: AppStep) {
   };
 }
 
-/** Writes the cases for some payloads of one deployed machine as source code, with values that were tried. */
-export function writeCases(payloads: readonly ChosenPayload[]): string {
-  const cases = {};
-  for (const { place, tried } of payloads) {
-    const owner = place
-      .slice(0, -1)
-      .reduce((each, key) => Object.assign(each, { [key]: { ...each[key] } })[key], Object(cases));
-    const values = distinctByValue(place[0] === 'events' ? tried.map(withoutType) : tried);
-    owner[place.at(-1) as string] = values;
-  }
-  const helpers = [...literal(cases, { expected: true }).helpers];
-  const imports = helpers.length > 0 ? `import { ${helpers.join(', ')} } from 'synod/testgen/play'; ` : '';
-  const [text, name] = [displayValueOnOneLine(cases), payloads[0]?.member.name];
-  return imports + (name ? `/* in the entry for ${name} */ cases: ${text},` : `export const cases = ${text};`);
+/** Names the key of `cases` for a payload. An inline actor without an id has no name that its author knows. */
+export function caseKeyOf({ place, member }: ChosenPayload): string {
+  const keys = place.map((key) => (/^\d+\./.test(key) ? '[ID]' : /^[\w$]+$/.test(key) ? `.${key}` : `["${key}"]`));
+  return `cases${keys.join('')}${member.name && ` of ${member.name}`}`;
 }

@@ -7,6 +7,7 @@ import { classifyStateGrowth } from '../search/growth.ts';
 import { type AppStep, causeOf, isEventStep, type StepCause } from '../steps/app-step.ts';
 import type { App } from './app.ts';
 import { appChoices, ignoredEvents } from './choices.ts';
+import { distinctSamples } from './distinct-samples.ts';
 import { type Goal, goalsOf } from './goals.ts';
 import { ContextGrowth } from './growth.ts';
 import type { AppState, AppTransition } from './state.ts';
@@ -146,7 +147,8 @@ export class AppSearch {
     const state = node.state as AppState;
     node.state = undefined;
     if (!this.#causes) this.#app.visited?.add(state, () => stepsTo(node));
-    for (const steps of appChoices(this.#app, state).values()) for (const step of steps) this.#take(node, state, step);
+    for (const steps of appChoices(this.#app, state).values())
+      for (const step of distinctSamples(this.#app, state, steps)) this.#take(node, state, step);
     if (!this.#causes) for (const taken of violatingIgnoredEvents(this.#app, state)) this.#add(taken, node);
   }
 

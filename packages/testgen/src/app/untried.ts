@@ -1,8 +1,9 @@
 import { truncateText } from '@synod/protocol/internal';
+import type { Decision } from '@synod/statechart/internal';
 import type { ConditionRecord, DecisionRecord } from '../payloads/decisions/coverage.ts';
-import { PayloadSources } from '../payloads/decisions/sources.ts';
+import { PayloadOrigins } from '../payloads/origins.ts';
 import type { StepCause } from '../steps/app-step.ts';
-import { distinctByValue, structuralKey } from '../values/identity.ts';
+import { structuralKey } from '../values/identity.ts';
 import type { App } from './app.ts';
 import { followSteps, lastOf } from './confirm.ts';
 import type { AppCoverage } from './coverage.ts';
@@ -10,7 +11,7 @@ import { addDelayValues } from './delay-values.ts';
 import { goalOf } from './goals.ts';
 import { gapOfErrorAfter } from './guesses.ts';
 import { searchOn } from './lookahead.ts';
-import { type ChosenPayload, chosenInput, chosenPayloads, writeCases } from './sampled.ts';
+import { type ChosenPayload, caseKeyOf, chosenInput, chosenPayloads } from './sampled.ts';
 import type { Suspect } from './search.ts';
 import type { AppState } from './state.ts';
 import { ValueSearch } from './value-search.ts';
@@ -24,9 +25,13 @@ const STATES = 3;
 /** How many states after a stuck one are searched for guards. */
 const MAX_STUCK_STATES = 2_000;
 
+/** The most keys of `cases` to suggest for one condition. */
+const MAX_KEYS = 2;
+
 /**
- * Looks for values that give guards the outcomes which the samples did not. If it adds one, it marks the app as stale. Otherwise it records
- * the gaps, and withdraws the stuck runs that another value might continue.
+ * Looks for values that give guards the outcomes which the samples did not. If it adds one, it marks the app as stale.
+ * Otherwise it records the missing outcomes as assumptions, and withdraws the stuck runs that another value might
+ * continue.
  */
 export function* tryOtherValues(
   app: App,
@@ -34,7 +39,7 @@ export function* tryOtherValues(
   isComplete: boolean,
   mayAdd: boolean,
 ): Generator<void> {
-  if (isComplete) for (const gap of yield* new UntriedOutcomes(app, app.coverage, mayAdd).settle()) app.gaps.add(gap);
+  const missing = isComplete ? yield* new UntriedOutcomes(app, app.coverage, mayAdd).settle() : [];
   const needsDelays = isComplete || [...suspects.values()].some(({ isStuck }) => isStuck);
   if (needsDelays && !app.isStale && addDelayValues(app, mayAdd)) {
     if (mayAdd) app.isStale = true;
@@ -47,9 +52,11 @@ export function* tryOtherValues(
     const state = { ...last.state, left: { ...last.state.left, events: Infinity } };
     const { coverage } = app.offRecord(() => searchOn(app, { ...last, state }, property, MAX_STUCK_STATES));
     const helpful = goalOf(app, state, property)?.helpful ?? [];
-    const [untried] = yield* new UntriedOutcomes(app, coverage, mayAdd, helpful).settle();
-    const gap =
-      untried ?? app.offRecord(() => gapOfErrorAfter(app, { input, steps }, suspects.values(), helpful)).result;
+    const outcomes = yield* new UntriedOutcomes(app, coverage, mayAdd, helpful).settle();
+    const untried = outcomes.find(({ isRuledOut }) => !isRuledOut);
+    const gap = untried
+      ? `No sample makes ${untried.text}.`
+      : app.offRecord(() => gapOfErrorAfter(app, { input, steps }, suspects.values(), helpful)).result;
     if (!gap) continue;
     suspects.delete(key);
     app.undecided.set(
@@ -57,6 +64,21 @@ export function* tryOtherValues(
       `"${property}" is undecided: a run is stuck unless another value leads on.${app.gaps.has(gap) ? '' : ` ${gap}`}`,
     );
   }
+  if (app.isStale) return;
+  for (const { text, decision, isCutOff } of missing) {
+    if (isCutOff) app.gaps.add('The search for other values was cut off.');
+    app.assumptions.add('values', 'No sample makes', text, decision);
+  }
+}
+
+/** An outcome that no tried value gives a condition. */
+interface MissingOutcome {
+  readonly text: string;
+  readonly decision: Decision;
+  /** Whether the tried values stand for all others, so that a run which needs the outcome is stuck. */
+  readonly isRuledOut?: boolean;
+  /** Whether the check had to end before it could look for a value, or use one. */
+  readonly isCutOff?: boolean;
 }
 
 const isOpen = ({ outcomes, fields, types }: ConditionRecord<AppState>): boolean =>
@@ -113,20 +135,20 @@ class UntriedOutcomes {
     return this.#app.budget.exceeded === 'time' || this.#app.options.signal?.aborted === true;
   }
 
-  /** Searches for values, and returns a gap for each decision that remains in doubt. */
-  *settle(): Generator<void, readonly string[]> {
+  /** Searches for values, and returns the outcomes that are still missing. */
+  *settle(): Generator<void, readonly MissingOutcome[]> {
     if (!this.#payloads.some(({ space }) => space)) return [];
     const types = new Set([...this.#payloads.map(({ type }) => type), ...this.#foreignTypes]);
     const { roots, coverage } = this.#app;
     const unlisted = coverage.unlistedIn(roots);
-    const influence = new PayloadSources(roots, types, unlisted);
+    const origins = new PayloadOrigins(roots, types, unlisted);
     const readUnlisted = new Set([...types].filter((type) => unlisted.readersOf(type).length > 0));
-    const gaps: string[] = [];
+    const missing: MissingOutcome[] = [];
     for (const decision of this.#open) {
       let isSimple = true;
       // The search for one condition adds those that follow it.
       for (const record of decision.conditions.values()) {
-        const sources = influence.on(record.fields, record.types);
+        const sources = origins.of(record.fields, record.types);
         const sampled = this.#payloads
           .filter(({ type, space }) => space && sources.has(type))
           .filter(
@@ -138,39 +160,41 @@ class UntriedOutcomes {
           );
         const isCopied = sampled.every(({ type }) => sources.get(type));
         isSimple &&= isCopied && sampled.every(({ space }) => record.condition.isSimple && !space?.isOpaque);
-        if (!isOpen(record) || (yield* this.#settleCondition(decision, record, sampled, { isSimple, isCopied })))
-          continue;
-        if (this.#mustStop) return [...gaps, 'The search for other values was cut off.'];
-        gaps.push(describeGap(decision, record, sampled));
+        const doubt =
+          isOpen(record) && (yield* this.#settleCondition(decision, record, sampled, { isSimple, isCopied }));
+        if (doubt)
+          missing.push({ ...doubt, decision: decision.first.decision, text: describeOutcome(record, sampled) });
       }
     }
-    return gaps;
+    return missing;
   }
 
-  /** Returns whether the missing outcome is no gap. */
+  /** Returns undefined if the condition has a new value, or needs none. */
   *#settleCondition(
     decision: DecisionRecord<AppState>,
     record: ConditionRecord<AppState>,
     sampled: readonly ChosenPayload[],
     { isSimple, isCopied }: { readonly isSimple: boolean; readonly isCopied: boolean },
-  ): Generator<void, boolean> {
+  ): Generator<void, Pick<MissingOutcome, 'isRuledOut' | 'isCutOff'> | undefined> {
     const { machine } = decision.first.decision;
     const guards = this.#decisions
       .map(({ first }) => first)
       .filter((each) => each.decision.machine === machine && each.snapshot);
     const search = new ValueSearch(decision, record, guards);
     const endless = sampled.filter(({ space }) => !space?.all);
-    if (endless.length > 0 && this.#mustStop) return false;
+    if (endless.length > 0 && this.#mustStop) return { isCutOff: true };
     for (const payload of promisingOf(endless, search, record)) {
       const trials = search.run(payload, MAX_TRIALS[isSimple ? 'simple' : 'other']);
       let next = trials.next();
       for (; !next.done && !this.#mustStop && this.#trials++ < MAX_ALL_TRIALS; next = trials.next()) yield;
-      if (!next.done && (search.found.length === 0 || this.#mustStop)) return false;
+      if (!next.done && (search.found.length === 0 || this.#mustStop)) return { isCutOff: this.#mustStop };
       if (next.value || search.found.length > 0) break;
     }
     const listed = sampled.flatMap((payload) => (payload.space?.all ?? []).map((value) => [payload, value] as const));
     const added = [...search.found, ...listed].filter(([payload, value]) => this.#add(payload, value));
-    return added.length > 0 ? this.#mayAdd : endless.length === 0 || search.isRuledOut(isSimple, isCopied);
+    if (added.length > 0) return this.#mayAdd ? undefined : { isCutOff: true };
+    if (endless.length === 0 || search.isPreempted) return undefined;
+    return { isRuledOut: search.isRuledOut(isSimple, isCopied) };
   }
 
   /** Adds a value to a payload in all states. Returns whether it is new. */
@@ -197,18 +221,10 @@ function promisingOf(
   return sorted.filter((each) => sorted.filter((other) => placeOf(other) === placeOf(each)).indexOf(each) < STATES);
 }
 
-function describeGap(
-  { first }: DecisionRecord<AppState>,
+function describeOutcome(
   { condition, outcomes }: ConditionRecord<AppState>,
   sampled: readonly ChosenPayload[],
 ): string {
-  const { place, collect } = first.decision;
-  const payloads = distinctByValue(
-    sampled.filter(({ space }) => !space?.all),
-    placeOf,
-  );
-  const members = [...new Set(payloads.map(({ member }) => member))];
-  const lines = members.map((member) => writeCases(payloads.filter((each) => each.member === member)));
-  const test = `"${truncateText(condition.text, 80)}" ${outcomes.has(false)} in ${collect ? '' : 'the guard of '}${place}`;
-  return `No sample makes ${test}. Give these cases, and add such a value if there is one: ${lines.join(' ')}`;
+  const keys = [...new Set(sampled.map(caseKeyOf))].slice(0, MAX_KEYS);
+  return `"${truncateText(condition.text, 60)}" ${outcomes.has(false)} (give ${keys.join(' or ')})`;
 }

@@ -40,6 +40,8 @@ export class ValueSearch {
   #isPossible = false;
   /** Whether an earlier transition takes the event for each such value. */
   #isPreempted = true;
+  /** Whether the steps store only parts of their payloads in the condition's fields. Undefined until one stores. */
+  #storesCopies: boolean | undefined;
   readonly #related: RelatedConditions;
   readonly found: (readonly [ChosenPayload, unknown])[] = [];
   readonly #decision: DecisionRecord<AppState>;
@@ -57,14 +59,19 @@ export class ValueSearch {
       this.#related.add(condition, fields, payload);
   }
 
+  /** Whether values have the outcome, but an earlier transition takes the event for each of them. */
+  get isPreempted(): boolean {
+    return this.#isPossible && this.#isPreempted;
+  }
+
   /**
-   * Whether the tried values stand for all others. `isCopied` says that the payloads reach the condition unchanged. `isSimple` adds that
-   * the decision only compares them.
+   * Whether the tried values stand for all others. `isDirect` says that the payloads reach the condition without an
+   * operator. `isSimple` adds that the decision only compares them.
    */
-  isRuledOut(isSimple: boolean, isCopied: boolean): boolean {
+  isRuledOut(isSimple: boolean, isDirect: boolean): boolean {
     const { areBounds, areOneTest } = this.#related;
-    if (!this.#isPossible) return isSimple && areBounds;
-    return this.#isPreempted || (isCopied && (areBounds || areOneTest));
+    const isCopied = isDirect && (this.#storesCopies ?? this.#record.payload.size > 0);
+    return isCopied && (this.#isPossible ? areBounds || areOneTest : isSimple && areBounds);
   }
 
   /** Tries a payload's samples, and returns whether any of them affects the condition. */
@@ -178,6 +185,8 @@ export class ValueSearch {
     const stored = (changes ?? []).filter((each) =>
       Object.keys(each).some((field) => fields.has(field) || fields.has(ANY_FIELD)),
     );
+    for (const [field, part] of stored.flatMap((each) => Object.entries(each)))
+      if (fields.has(field) && part != null) this.#storesCopies = this.#storesCopies !== false && hasPart(value, part);
     const supposed = stored.flatMap((each) =>
       examples.map(({ call }) =>
         evaluate({ ...call, args: { ...call.args, context: { ...Object(call.args.context), ...each } } }),
@@ -208,6 +217,8 @@ export class ValueSearch {
 }
 
 const evaluate = (call: DecisionCall): Evaluation => ({ call, ...traceDecision(call) });
+
+const hasPart = (value: unknown, part: unknown): boolean => structuralKey(value).includes(structuralKey(part));
 
 /** Returns a key that is equal for values whose parts have the same types. */
 const typesOf = (value: unknown): string =>

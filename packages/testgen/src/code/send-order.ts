@@ -11,6 +11,8 @@ export interface SendOrder {
   readonly previous: Set<string | undefined>;
   /** Whether a listener sends it, which can run at any time. */
   isFree: boolean;
+  /** The expressions that it sends. */
+  readonly events: Set<AnyNode | undefined>;
 }
 
 /** The sends that may precede a place in the code. `pending` types may still come from code that runs later. */
@@ -219,7 +221,7 @@ class SendReader {
     const local = scope.senderOf(callee);
     const senders = args.map((each) => scope.senderOf(each));
     const [first, second] = senders;
-    if (local?.kind === 'sendBack') return this.#send(literalTypeOf(args[0]), this.#all(args, scope, flow));
+    if (local?.kind === 'sendBack') return this.#send(args[0], this.#all(args, scope, flow));
     if (promiseMethodOf(node))
       return isAwaited ? this.#chain(node, scope, flow) : this.#later(flow, () => this.#chain(node, scope, flow));
     if (first?.kind === 'function' && scope.isScheduler(callee))
@@ -265,8 +267,10 @@ class SendReader {
     return this.#mayThrow(join(flow, { sent: types, pending: types, last: [] }));
   }
 
-  #send(type: string, { sent, pending, last }: Flow): Flow {
-    const { after, previous } = this.#orderOf(type);
+  #send(event: AnyNode | undefined, { sent, pending, last }: Flow): Flow {
+    const type = literalTypeOf(event);
+    const { after, previous, events } = this.#orderOf(type);
+    events.add(event);
     for (const each of sent) after.add(each);
     for (const each of last) previous.add(each);
     for (const each of pending) this.#orderOf(each).after.add(type);
@@ -275,7 +279,7 @@ class SendReader {
   }
 
   #orderOf(type: string): SendOrder {
-    const order = this.orders.get(type) ?? { after: new Set(), previous: new Set(), isFree: false };
+    const order = this.orders.get(type) ?? { after: new Set(), previous: new Set(), isFree: false, events: new Set() };
     this.orders.set(type, order);
     return order;
   }

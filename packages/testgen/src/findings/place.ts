@@ -1,9 +1,9 @@
 import { userPlaceOf } from '@synod/files/internal/modules';
 import { machineAndDescendants } from '@synod/protocol/internal';
 import {
+  activeStates,
   functionsIn,
   invocationsOf,
-  activeStates,
   type PureActorRef,
   type PureActorState,
   parentOf,
@@ -73,6 +73,8 @@ function partNamedIn(text: string, machine: AnyStateMachine): ChartPart | undefi
 /** Returns the first part of a chart that uses a function or invokes a logic. */
 export function partOfPlace(place: AssumedPlace, roots: readonly AnyStateMachine[]): ChartPart | undefined {
   if ('keys' in place) return place;
+  if ('place' in place)
+    return partNamedIn(place.place, place.machine) ?? (place.collect && partOfPlace(place.collect, roots));
   for (const machine of roots.flatMap(machineAndDescendants)) {
     const id = 'logic' in place && invocationsOf(machine).find(({ logic }) => logic === place.logic)?.id;
     for (const [, part, code] of namedParts(machine.root)) {

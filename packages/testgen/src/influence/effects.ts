@@ -1,6 +1,6 @@
 import { Constant } from './constant.ts';
 import { Created } from './created.ts';
-import { EACH, EVERYTHING, type Key } from './place.ts';
+import { EACH, EVERYTHING, EventPlace, type Key } from './place.ts';
 import { BuiltIn, type Site } from './scope.ts';
 import { Shaped } from './shape.ts';
 import {
@@ -155,7 +155,8 @@ export class Effects {
       if (form instanceof Shaped) form.shape.add(FORMS.code);
       if (form instanceof Shaped && form.kind === 'object') form.shape.addFields([], () => FORMS.code);
       const isShared = form !== NEW_INSTANCE && !PRIMITIVE.includes(form.kind as 'null');
-      this.mutatesContext ||= isShared && [...old.sources].some(({ parent }) => parent);
+      this.mutatesContext ||=
+        isShared && [...old.sources].some(({ parent, root }) => parent && !(root instanceof EventPlace));
       this.release(value);
     }
   }

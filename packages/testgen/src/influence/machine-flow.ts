@@ -14,7 +14,7 @@ import { ANY_FIELD } from '../code/source.ts';
 import { onlyMutatesContext } from '../code/writes.ts';
 import { outlineOf, valueOfConstant } from './constant.ts';
 import { ANY_PARAMS, FunctionFlow } from './function-flow.ts';
-import { EACH, KEYS, Place, WHOLE } from './place.ts';
+import { EACH, EventPlace, KEYS, Place, WHOLE } from './place.ts';
 import { Shape } from './shape.ts';
 import {
   Cell,
@@ -48,6 +48,7 @@ export interface UsedFunction {
 /** The events of one type that a machine has received. */
 export interface ReceivedEvents {
   readonly shape: Shape;
+  readonly root: EventPlace;
   readonly outlines: Set<string>;
   /** The clock and the random numbers, if a step with such an event has read them. */
   readonly ambient: Cell;
@@ -68,8 +69,10 @@ export class MachineFlow {
   readonly root = new Place();
   readonly shape = new Shape();
   readonly functions: UsedFunction[] = [];
+  /** The event that each function gets if shapes are ignored. */
+  anyEvent = FORMS.data;
   readonly #ignoresShapes: boolean;
-  readonly #received = new Map<string, ReceivedEvents>();
+  readonly received = new Map<string, ReceivedEvents>();
   #lastEvent: EventObject | undefined;
 
   /** With `ignoresShapes`, each field and each event counts as opaque data. */
@@ -93,8 +96,13 @@ export class MachineFlow {
 
   /** Records an event. Undefined stands for any event. */
   receive(event: EventObject | undefined): ReceivedEvents {
-    const create = () => ({ shape: new Shape(), outlines: new Set<string>(), ambient: new Cell() });
-    const known = entryOf(this.#received, event?.type ?? ANY_EVENT, create);
+    const create = () => ({
+      shape: new Shape(),
+      root: new EventPlace(),
+      outlines: new Set<string>(),
+      ambient: new Cell(),
+    });
+    const known = entryOf(this.received, event?.type ?? ANY_EVENT, create);
     // Each microstep repeats its event.
     if (event && event === this.#lastEvent) return known;
     this.#lastEvent = event;
@@ -113,10 +121,12 @@ export class MachineFlow {
         type === ANY_EVENT
           ? use !== 'context'
           : events.has(ANY_EVENT) || [...events].some((one) => fitsDescriptor(type, one));
-      const received = [...this.#received].flatMap(([type, known]) => (fits(type) ? known : []));
+      const received = [...this.received].flatMap(([type, known]) => (fits(type) ? known : []));
       // The output of a machine gets an event that no step processes.
       const unseen = use === 'output' ? FORMS.code : NOTHING;
-      const event = this.#ignoresShapes ? FORMS.data : either(unseen, ...received.map(({ shape }) => shape.at()));
+      const event = this.#ignoresShapes
+        ? this.anyEvent
+        : either(unseen, ...received.map(({ shape, root }) => shape.at(root)));
       flow.effects.ambient = either(...received.map(({ ambient }) => ambient.value));
       const input = use === 'context' ? flow.effects.read(event, 'input') : FORMS.undefined;
       const result = flow.resultFor({ context: use === 'context' ? FORMS.undefined : this.context, event, input });

@@ -31,6 +31,9 @@ export class Place {
   }
 }
 
+/** The root of the paths in the events of one type. */
+export class EventPlace extends Place {}
+
 export const CLOCK = new Place();
 export const RANDOM = new Place();
 /** The inputs of actors that are not machines. */

@@ -67,7 +67,7 @@ export class Shape {
     return new Shape(this.#depth + 1);
   }
 
-  /** Returns the value that code reads at a place with this shape. Events have no place, because no left-out value flows into them. */
+  /** Returns the value that code reads at a place with this shape. */
   at(place?: Place): Value {
     const { object, array } = entryOf(this.#views, place, () => ({
       object: valueOfForm(new Shaped('object', this, place)),

@@ -2,7 +2,6 @@ import type { ContextLookup } from '../code/lens.ts';
 import { encodeFieldPath } from '../code/term.ts';
 import type { ValueInterner } from '../values/interner.ts';
 import type { Ranking } from './choose.ts';
-import { contextLookup } from './lookup.ts';
 
 /** The cache is cleared when it reaches this many contexts. */
 const MAX_CONTEXTS = 4_096;
@@ -44,9 +43,9 @@ export class PayloadCache {
    * Caches the result of `make`, keyed only by the context fields that it reads. Most contexts differ only in other
    * fields.
    */
-  ofParts(context: unknown, make: (look: ContextLookup) => readonly unknown[]): readonly unknown[] {
-    const look = contextLookup(context);
-    const key = () => this.#contexts.of([...this.#parts.values()].map(look));
+  ofParts(look: ContextLookup, make: (look: ContextLookup) => readonly unknown[]): readonly unknown[] {
+    const ids = this.#contexts;
+    const key = () => [...this.#parts.values()].reduce((id, path) => ids.ofPair(id, ids.of(look(path))), 0);
     const known = this.#byParts.get(key());
     if (known) return known;
     const values = make((path) => {

@@ -8,6 +8,8 @@ import { changedContextPaths } from './changed-paths.ts';
 export interface Ranking {
   readonly values: readonly unknown[];
   readonly needed: number;
+  /** How many of the first values each give the event's own guards a new outcome. */
+  readonly outcomes?: number;
   /** The dropped values, grouped by the outcomes of guards and by the assignments that throw. */
   readonly throwing?: readonly (readonly unknown[])[];
 }
@@ -69,7 +71,12 @@ function ordered<T>(
     const key = `${outcomeOf(index)} ${updates.map((each) => each[index] === THREW)}`;
     throwing.set(key, [...(throwing.get(key) ?? []), value]);
   }
-  return { values: [...fresh].map((index) => values[index]), needed, throwing: [...throwing.values()] };
+  return {
+    values: [...fresh].map((index) => values[index]),
+    needed,
+    outcomes: seen.size,
+    throwing: [...throwing.values()],
+  };
 }
 
 /** The guards and assignments that can be evaluated for an event without taking a step. */

@@ -31,6 +31,10 @@ export function composePayload(plain: FieldValues, chosen: FieldValues): unknown
   return root.value;
 }
 
+/** Returns a copy of `base` with other values in some fields. */
+export const withFieldValues = (base: unknown, fields: FieldValues): unknown =>
+  composePayload(new Map(), new Map([['', base], ...fields]));
+
 /** Detects the common case of an event without nested fields. */
 function isFlat(assignment: FieldValues): boolean {
   for (const key of assignment.keys()) if (key === '' || key === '*' || key.includes('\u0000')) return false;

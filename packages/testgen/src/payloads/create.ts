@@ -1,12 +1,16 @@
 import { checkSupported } from '@synod/protocol/internal';
 import type { AnyStateMachine, EventObject } from 'xstate';
-import { membersUsedBy } from '../code/used.ts';
+import { unbound } from '../code/captured.ts';
+import { membersUsedBy, membersUsedByFunction } from '../code/used.ts';
 import type { ActorView, Payloads, PayloadVariants, SubjectState } from '../steps/subject.ts';
+import { memoizeWeak } from '../values/memoize.ts';
 import type { StubCalls } from '../values/returns.ts';
 import type { Predicates } from './callers/analyse.ts';
 import { createCallers } from './callers/callers.ts';
+import { CheckSamples } from './check-samples.ts';
 import { atStart, parentContextOf } from './contexts.ts';
 import { inputsOf } from './inputs.ts';
+import { contextLookup } from './lookup.ts';
 import { inferenceNotes } from './notes.ts';
 import {
   checkPayloadFields,
@@ -16,12 +20,13 @@ import {
   schemasOf,
 } from './options.ts';
 import { eventTypesSentToParent } from './relay.ts';
-import { proposalsOf, samplesForCheck, samplesForTests } from './samples.ts';
+import { proposalsOf, samplesForTests } from './samples.ts';
 import type { PayloadSlot } from './slot.ts';
 import { type ActorValueKind, PayloadSlots } from './slots.ts';
 import { type SampleSpace, sampleSpaceOf } from './space.ts';
 import { createPayloadVariants } from './variants.ts';
 import { WildcardExpander } from './wildcard.ts';
+import { writtenEventsOf } from './written.ts';
 
 export interface PayloadSource extends Payloads {
   /** Notes on values that had to be inferred, each with advice on how to supply them. */
@@ -57,13 +62,25 @@ export function createCheckPayloads(
   isBounded: boolean,
   properties: readonly Predicates[] = [],
 ): CheckPayloads {
-  const source = atStart(() => new PayloadGenerator(machine, options, samplesForCheck, isBounded, properties));
+  const predicates = properties
+    .flatMap(({ holds, when }) => [holds, when])
+    .filter((each) => typeof each === 'function');
+  const names = new Set([
+    ...membersUsedBy(machine),
+    ...predicates.flatMap((each) => [...membersUsedByFunction(unbound(each))]),
+  ]);
+  const written = writtenEventsOf(machine);
+  const samplesOf = memoizeWeak((slot: PayloadSlot) => new CheckSamples(slot, names, written));
+  const samplesForCheck: typeof samplesForTests = (slot, context, limit) => samplesOf(slot).in(context, limit);
+  const source = atStart(() => new PayloadGenerator(machine, options, samplesForCheck, isBounded, properties, names));
   return {
     ...sourceOf(source, options),
     slots: source.slots,
     inputSpace: source.inputSpace,
     spaceOf: (slot) =>
-      slot.cases ? undefined : sampleSpaceOf(slot, (context) => atStart(() => proposalsOf(slot, context))),
+      slot.cases
+        ? undefined
+        : sampleSpaceOf(slot, (context) => atStart(() => proposalsOf(slot, contextLookup(context)))),
   };
 }
 
@@ -98,6 +115,7 @@ class PayloadGenerator implements PayloadSource {
     samplesOf: typeof samplesForTests,
     isBounded: boolean,
     properties: readonly Predicates[] = [],
+    names?: ReadonlySet<string>,
   ) {
     rejectUnknownPayloads(machine, options);
     this.#machine = machine;
@@ -108,7 +126,7 @@ class PayloadGenerator implements PayloadSource {
     this.callers = createCallers(machine, options.callers, properties);
     const infersCallers = this.callers?.isGiven === false;
     checkPayloadFields(options, infersCallers);
-    const { inputs, space } = inputsOf(machine, options, this.#schemas.input);
+    const { inputs, space } = inputsOf(machine, options, this.#schemas.input, names);
     this.inputs = inputs;
     this.inputSpace = space;
     this.slots = new PayloadSlots(machine, options, this.inputs[0], isBounded, this.callers?.known);

@@ -1,7 +1,11 @@
 import type { AnyStateMachine } from 'xstate';
 import type { ContextLookup } from '../code/lens.ts';
 import { encodeFieldPath } from '../code/term.ts';
+import { entryOf } from '../influence/value.ts';
 import { structuralKey } from '../values/identity.ts';
+import type { ValueInterner } from '../values/interner.ts';
+import { memoizeWeak } from '../values/memoize.ts';
+import { PayloadCache } from './cache.ts';
 import { USE_DEFAULT_VALUE } from './infer/candidate.ts';
 import type { FieldConstraint } from './infer/constraints.ts';
 import { pathStartsWith } from './infer/facts.ts';
@@ -15,7 +19,7 @@ const MAX_DERIVED = 4;
  * Limits the values that a model derives from stored payloads. For `event.id !== context.id`, it would otherwise derive a new id from each
  * stored one. Values that the context already holds do not count.
  */
-export function withFiniteValues(model: PayloadModel, machine: AnyStateMachine): PayloadModel {
+export function withFiniteValues(model: PayloadModel, machine: AnyStateMachine, ids: ValueInterner): PayloadModel {
   const fields = fieldsWithPayloads(machine);
   const pools = new Map<string, Map<string, unknown>>();
   const limit = (constraint: FieldConstraint): FieldConstraint => {
@@ -25,7 +29,14 @@ export function withFiniteValues(model: PayloadModel, machine: AnyStateMachine):
     pools.set(encodeFieldPath(path), pool);
     return { ...constraint, draw: (look) => drawFromPool(constraint, look, fields, pool) };
   };
-  return { ...model, ways: model.ways.map((solutions) => solutions.map((solution) => solution.map(limit))) };
+  // Many solutions have the same constraint.
+  const byPath = memoizeWeak((_: FieldConstraint['draw']) => new Map<string, FieldConstraint>());
+  const cached = (constraint: FieldConstraint): FieldConstraint =>
+    entryOf(byPath(constraint.draw), encodeFieldPath(constraint.path), () => {
+      const [cache, { draw }] = [new PayloadCache(ids), limit(constraint)];
+      return { ...constraint, draw: (look) => cache.ofParts(look, draw) };
+    });
+  return { ...model, ways: model.ways.map((solutions) => solutions.map((solution) => solution.map(cached))) };
 }
 
 /** Draws the values of a constraint. A derived value joins the pool. If the pool is full, its members replace the value. */

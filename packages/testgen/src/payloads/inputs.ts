@@ -5,8 +5,10 @@ import { limitPayloads } from './first.ts';
 import { inferInputModel } from './infer/model.ts';
 import { contextLookup } from './lookup.ts';
 import { classifyValueSource, type PayloadOptions } from './options.ts';
+import { boundariesOf, Partition } from './partition.ts';
 import { proposePayloads } from './propose.ts';
 import { MAX_PROPOSALS } from './samples.ts';
+import type { PayloadSlot } from './slot.ts';
 import { type SampleSpace, sampleSpaceOf } from './space.ts';
 import { type PayloadSamples, payloadSamplesOfType, payloadsFromType } from './types/values.ts';
 import { drawValues, payloadsFromSchema, payloadValidatorOf, validateCases } from './values.ts';
@@ -16,11 +18,15 @@ const INPUTS = 4;
 /** The higher limit that applies while further inputs give new guard outcomes. */
 const MAX_INPUTS = 8;
 
-/** Returns the inputs to try. Unless they are cases, `space` describes the other possible ones. */
+/**
+ * Returns the inputs to try. Unless they are cases, `space` describes the other possible ones. With `names`, the fields
+ * that code reads, they include the whole partition.
+ */
 export function inputsOf(
   machine: AnyStateMachine,
   { inputs, types, seed = 0 }: PayloadOptions,
   schema: unknown,
+  names?: ReadonlySet<string>,
 ): { readonly inputs: readonly unknown[]; readonly space?: SampleSpace } {
   const settings = { seed, most: MAX_PROPOSALS, what: 'the input' };
   const given = classifyValueSource(inputs, schema, settings.what);
@@ -28,24 +34,36 @@ export function inputsOf(
   if (given.cases) return { inputs: validateCases(given.cases, validate, settings.what) };
   const model = inferInputModel(machine);
   const look = contextLookup(undefined);
-  const plain = { isEvent: false, shape: (value: unknown) => value };
+  const complete = (chosen: readonly unknown[], all: readonly unknown[], known: Partial<PayloadSlot>) => {
+    const payload = { ...known, isEvent: false, shape: (value: unknown) => value };
+    const partition = names && new Partition(payload, names);
+    const factory = contextFactoryOf(machine);
+    const boundaries =
+      partition?.withFields(
+        boundariesOf(model, look),
+        chosen.filter((each) => each !== undefined),
+      ) ?? [];
+    const further = [
+      ...(partition?.membersAround(chosen[0]) ?? []),
+      ...boundaries.filter((input) => attempt(() => factory?.({ input }))),
+    ];
+    return { inputs: distinctByValue([...chosen, ...further]), space: sampleSpaceOf(payload, () => all) };
+  };
   if (validate || given.arbitrary) {
     const drawn = drawValues(given, seed, validate);
     const all = validate ? payloadsFromSchema(drawn, model, look, validate, settings) : drawn;
-    return {
-      inputs: all.slice(0, INPUTS),
-      space: sampleSpaceOf({ ...plain, drawn, ...(validate && { validate }) }, () => all),
-    };
+    return complete(all.slice(0, INPUTS), all, {
+      ...(!given.arbitrary && given),
+      drawn,
+      ...(validate && { validate }),
+    });
   }
   const typed = types?.input && payloadSamplesOfType(types.input, model, machine);
   if (!typed && model.fields.length === 0) return { inputs: [undefined] };
   const proposed = typed
     ? payloadsFromType(typed, model, look, settings)
     : [undefined, ...proposePayloads(model, look, seed, settings.most).map(({ value }) => value)];
-  return {
-    inputs: chooseInputs(machine, proposed, typed),
-    space: sampleSpaceOf({ ...plain, ...(typed && { typed }) }, () => proposed),
-  };
+  return complete(chooseInputs(machine, proposed, typed), proposed, typed ? { typed } : {});
 }
 
 /** Chooses among inferred inputs. Those that give new guard outcomes come first. */

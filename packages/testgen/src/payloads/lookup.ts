@@ -1,13 +1,19 @@
 import type { ContextLookup } from '../code/lens.ts';
+import { encodeFieldPath } from '../code/term.ts';
+import { entryOf } from '../influence/value.ts';
 import { isActorRef } from '../values/refs.ts';
 
 /** Maximum elements to read from one collection. */
 const MAX_ELEMENTS = 8;
 
-export const contextLookup =
-  (context: unknown): ContextLookup =>
-  (path) =>
-    path.reduce<readonly unknown[]>((values, key) => values.flatMap((value) => partsOf(value, key)), [context]);
+/** Returns the values at a path of a context. For equal paths, it returns the same array. */
+export function contextLookup(context: unknown): ContextLookup {
+  const known = new Map<string, readonly unknown[]>();
+  return (path) =>
+    entryOf(known, encodeFieldPath(path), () =>
+      path.reduce<readonly unknown[]>((values, key) => values.flatMap((value) => partsOf(value, key)), [context]),
+    );
+}
 
 function partsOf(value: unknown, key: string): readonly unknown[] {
   if (typeof value === 'string' || typeof value !== 'object' || value === null) return [];

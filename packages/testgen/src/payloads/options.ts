@@ -5,6 +5,7 @@ import {
   functionsOf,
   invocationsOf,
   machineAndDescendants,
+  misspeltName,
   type UnknownOption,
 } from '@synod/protocol/internal';
 import fc from 'fast-check';
@@ -56,6 +57,14 @@ export function checkPayloadFields(options: PayloadOptions, infersCallers: boole
   };
   checkOptions('cases', options, PAYLOAD_OPTIONS, { refuse });
   checkOptions('cases.schemas', options.schemas, 'input events actors');
+  const owners = { 'cases.actors': options.actors, 'cases.schemas.actors': options.schemas?.actors };
+  for (const [owner, actors] of Object.entries(owners))
+    for (const [name, sources] of Object.entries<ActorSources>(actors ?? {})) {
+      // A list or a schema in place of the object has no key that would show the mistake.
+      const given =
+        Array.isArray(sources) || isStandardSchema(sources) || isArbitrary(sources) ? { values: sources } : sources;
+      checkOptions(`${owner}.${name}`, given as ActorSources, 'done fail relay next');
+    }
 }
 
 export interface MachineSchemas {
@@ -123,10 +132,14 @@ const onlySchemas = (record: Readonly<Record<string, unknown>> = {}): Readonly<R
   Object.fromEntries(Object.entries(record).filter(([, schema]) => isStandardSchema(schema)));
 
 /**
- * Rejects values for events and actors that the machine does not have, which are probably typos.
+ * Rejects values for events and actors that the machine does not have, which are probably typos. Several machines may
+ * share schemas, and spawned actors may have any id, so these get a warning if they resemble a known name.
  * @throws SynodError `PAYLOAD_UNKNOWN`.
  */
-export function rejectUnknownPayloads(machine: AnyStateMachine, { events = {}, actors = {} }: PayloadOptions): void {
+export function rejectUnknownPayloads(
+  machine: AnyStateMachine,
+  { events = {}, actors = {}, schemas }: PayloadOptions,
+): void {
   const family = machineAndDescendants(machine);
   const descriptors = family.flatMap((member) => eventDescriptorsOf(member));
   for (const type of Object.keys(events)) {
@@ -140,10 +153,21 @@ export function rejectUnknownPayloads(machine: AnyStateMachine, { events = {}, a
     ...invocationsOf(member).flatMap(({ id, src }) => [id, src]),
     ...Object.keys(member.implementations.actors),
   ]);
-  // The ids of spawned actors are not known until the machine runs.
-  if (family.some(spawns)) return;
+  warnOfMisspeltKeys('cases.schemas.events', schemas?.events, descriptors);
+  warnOfMisspeltKeys('cases.schemas.actors', schemas?.actors, names);
+  if (family.some(spawns)) {
+    const ids = Object.entries(actors).filter(([id]) => !/\d$/.test(id));
+    warnOfMisspeltKeys('cases.actors', Object.fromEntries(ids), names);
+    return;
+  }
   for (const name of Object.keys(actors))
     if (!names.includes(name.split('/').at(-1) ?? name)) throw unknown(`actor "${name}"`, names);
+}
+
+function warnOfMisspeltKeys(owner: string, given: object | undefined, known: readonly string[]): void {
+  const unused = known.filter((name) => !(name in (given ?? {})));
+  const misspelt = Object.entries(given ?? {}).filter(([key]) => !known.includes(key) && misspeltName(key, unused));
+  checkOptions(owner, Object.fromEntries(misspelt), unused.join(' '));
 }
 
 /** Whether a machine may spawn actors, by an action or within a function. */

@@ -3,6 +3,7 @@ import { structuralKey } from '../values/identity.ts';
 import type { PayloadCache } from './cache.ts';
 import type { EventEvaluators } from './choose.ts';
 import type { PayloadModel } from './infer/model.ts';
+import type { PayloadSchema } from './schema/standard.ts';
 import type { TypeShape } from './types/shape.ts';
 import { type PayloadSamples, payloadSamplesOfType } from './types/values.ts';
 import type { PayloadValidator } from './values.ts';
@@ -10,10 +11,13 @@ import type { PayloadValidator } from './values.ts';
 /** Everything known about one payload: an event type or an actor's result. */
 export interface PayloadSlot {
   readonly what: string;
+  /** Set for an event type. */
+  readonly type?: string;
   readonly model: PayloadModel;
   readonly evaluators: EventEvaluators;
   readonly cases?: readonly unknown[];
   readonly drawn?: readonly unknown[];
+  readonly schema?: PayloadSchema;
   readonly validate?: PayloadValidator;
   /** Samples of the TypeScript type, if the user gave no values. */
   readonly typed?: PayloadSamples;

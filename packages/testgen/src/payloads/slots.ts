@@ -97,6 +97,7 @@ export class PayloadSlots {
       validate && ((event) => (validate(event) === undefined ? undefined : validate(withoutType(event))));
     const place: PayloadSlot = {
       ...this.#given(given, validateEvent, what, (value) => eventFromCase(type, value, what)),
+      type,
       model: this.#model(type, []),
       evaluators: evaluatorsWithCallers(eventEvaluatorsOf(this.#machine, type), this.#callers),
       isEvent: true,
@@ -155,13 +156,14 @@ export class PayloadSlots {
         drawn: drawValues(given, this.#options.seed ?? 0, validate && ((value) => validate(shape(value)))).map(shape),
       }),
       ...(validate && { validate }),
+      ...(schema && !arbitrary && { schema }),
     };
   }
 
   #model(type: string, at: readonly string[]): PayloadModel {
     const model = modelWithCallers(inferEventModel(this.#machine, type, at, this.#context), this.#callers);
     if (!this.#isBounded) return model;
-    return withFiniteValues(at[0] === 'error' ? withTextMessage(model) : model, this.#machine);
+    return withFiniteValues(at[0] === 'error' ? withTextMessage(model) : model, this.#machine, this.#contexts);
   }
 }
 

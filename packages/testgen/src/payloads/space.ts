@@ -1,3 +1,5 @@
+import { structuralKey } from '../values/identity.ts';
+import { type FieldValues, withFieldValues } from './compose.ts';
 import { withoutType } from './events.ts';
 import type { PayloadSlot } from './slot.ts';
 import { allValuesOf } from './types/enumerate.ts';
@@ -14,17 +16,32 @@ export interface SampleSpace {
   allows(value: unknown): boolean;
 }
 
-type Described = Pick<PayloadSlot, 'typed' | 'drawn' | 'validate' | 'isEvent' | 'shape'>;
+export type DescribedPayload = Pick<PayloadSlot, 'typed' | 'drawn' | 'validate' | 'isEvent' | 'shape'>;
 
-export const sampleSpaceOf = (
-  { typed, drawn, validate, isEvent, shape }: Described,
-  proposals: SampleSpace['proposals'],
-): SampleSpace => ({
-  all: typed && allValuesOf(typed.shape)?.map(shape),
-  isOpaque: drawn !== undefined,
+export function allowsValue({ typed, drawn, validate, isEvent }: DescribedPayload, value: unknown): boolean {
+  if (typed) return matchesType(isEvent ? withoutType(value) : value, typed.shape);
+  return validate ? validate(value) === undefined : !drawn;
+}
+
+export const sampleSpaceOf = (payload: DescribedPayload, proposals: SampleSpace['proposals']): SampleSpace => ({
+  all: payload.typed && allValuesOf(payload.typed.shape)?.map(payload.shape),
+  isOpaque: payload.drawn !== undefined,
   proposals,
-  allows: (value) => {
-    if (typed) return matchesType(isEvent ? withoutType(value) : value, typed.shape);
-    return validate ? validate(value) === undefined : !drawn;
-  },
+  allows: (value) => allowsValue(payload, value),
 });
+
+/** Keeps only the values that have one of these sets of fields. */
+export function narrowSpace(
+  space: SampleSpace | undefined,
+  sets: readonly FieldValues[] | undefined,
+): SampleSpace | undefined {
+  if (!space || !sets) return space;
+  const fits = (value: unknown) =>
+    sets.some((each) => structuralKey(withFieldValues(value, each)) === structuralKey(value));
+  return {
+    ...space,
+    all: space.all?.filter(fits),
+    proposals: (context) => space.proposals(context).filter(fits),
+    allows: (value) => fits(value) && space.allows(value),
+  };
+}

@@ -5,7 +5,7 @@ import type { ContextLookup } from '../code/lens.ts';
 import { distinctByValue, simplestFirst, structuralKey } from '../values/identity.ts';
 import { ValueInterner } from '../values/interner.ts';
 import { ValueKeys } from '../values/value-keys.ts';
-import { composePayload } from './compose.ts';
+import { withFieldValues } from './compose.ts';
 import type { PayloadModel } from './infer/model.ts';
 import type { SuppliedValues } from './options.ts';
 import { type ProposedPayload, proposePayloads } from './propose.ts';
@@ -46,11 +46,12 @@ export function drawValues(
   { schema, arbitrary }: SuppliedValues,
   seed: number,
   validate: PayloadValidator | undefined,
+  most = KEPT,
 ): readonly unknown[] {
   const source = arbitrary ?? (schema && schemaArbitrary(schema));
   if (!source) return [];
   const values = simplestFirst(distinctByValue(fc.sample(source, { seed, numRuns: DRAWS })));
-  return (validate ? values.filter((value) => validate(value) === undefined) : values).slice(0, KEPT);
+  return (validate ? values.filter((value) => validate(value) === undefined) : values).slice(0, most);
 }
 
 /**
@@ -84,7 +85,7 @@ export function payloadsFromSchema(
 /** Applies a proposal's overrides to `base`. */
 function changed(base: unknown, { chosen, value }: ProposedPayload): unknown {
   if (typeof base !== 'object' || base === null) return value;
-  return composePayload(new Map([['', undefined]]), new Map([['', base], ...chosen]));
+  return withFieldValues(base, chosen);
 }
 
 export const payloadValidatorOf = (schema: PayloadSchema | undefined, what: string): PayloadValidator | undefined =>

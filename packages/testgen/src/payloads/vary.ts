@@ -14,6 +14,8 @@ const SCANNED = 256;
 
 /** One part of a value, and a way to copy the value with another such part. */
 interface Part {
+  /** As in `.items.0.id`. */
+  readonly path: string;
   readonly value: unknown;
   replace(part: unknown): unknown;
 }
@@ -27,7 +29,7 @@ export function* variationsOf(
   hints: readonly unknown[],
   names: ReadonlySet<string>,
 ): Generator<unknown> {
-  const parts = bases.flatMap((value) => partsOf({ value, replace: (part) => part }, names, MAX_DEPTH));
+  const parts = bases.flatMap((value) => namedPartsOf(value, names));
   for (const [other, isLength] of replacementsOf(hints))
     for (const { value, replace } of parts) {
       if (typeof value === typeof other || value === undefined) yield replace(other);
@@ -48,9 +50,7 @@ export function* substitutionsOf(
   names: ReadonlySet<string>,
 ): Generator<unknown> {
   const objectsIn = (values: readonly unknown[], depth: number) =>
-    values
-      .flatMap((value) => partsOf({ value, replace: (part) => part }, names, depth))
-      .filter(({ value }) => isPlain(value));
+    values.flatMap((value) => namedPartsOf(value, names, depth)).filter(({ value }) => isPlain(value));
   const parts = objectsIn(bases, MAX_DEPTH);
   for (const constant of new Set(objectsIn(constants, 1).map(({ value }) => value)))
     for (const { value, replace } of parts) if (hasFormOf(constant, value)) yield replace(deepCopy(constant));
@@ -87,7 +87,11 @@ const pairsOf = <T>(values: readonly T[]): readonly (readonly [T, T])[] =>
 
 /** Returns the primitive parts of a value that `variationsOf` would change. */
 export const leavesOf = (value: unknown, names: ReadonlySet<string>): readonly Part[] =>
-  partsOf({ value, replace: (part) => part }, names, MAX_DEPTH).filter((each) => Object(each.value) !== each.value);
+  namedPartsOf(value, names).filter((each) => Object(each.value) !== each.value);
+
+/** Returns a value and its parts. Of an object, it enters the fields in `names`, or all if it has none of them. */
+export const namedPartsOf = (value: unknown, names: ReadonlySet<string>, depth = MAX_DEPTH): readonly Part[] =>
+  partsOf({ path: '', value, replace: (part) => part }, names, depth);
 
 function partsOf(whole: Part, names: ReadonlySet<string>, depth: number): readonly Part[] {
   const { value, replace } = whole;
@@ -96,8 +100,16 @@ function partsOf(whole: Part, names: ReadonlySet<string>, depth: number): readon
   const named = Array.isArray(value) ? all.slice(0, 2) : all.filter((key) => names.has(key));
   const empty = () => (isPlainObject(value) ? {} : value instanceof Error ? new Error(value.message) : []);
   const inner = (named.length > 0 ? named : all).flatMap((key) => {
-    const withPart = (part: unknown) => replace(Object.assign(empty(), value, { [key]: part }));
-    return partsOf({ value: Reflect.get(value, key), replace: withPart }, names, depth - 1);
+    const withPart = (part: unknown) => {
+      const copy = Object.assign(empty(), value, { [key]: part });
+      if (part === undefined && !Array.isArray(copy)) Reflect.deleteProperty(copy, key);
+      return replace(copy);
+    };
+    return partsOf(
+      { path: `${whole.path}.${key}`, value: Reflect.get(value, key), replace: withPart },
+      names,
+      depth - 1,
+    );
   });
   return [whole, ...inner];
 }

@@ -41,16 +41,16 @@ describe('a guard that reads the snapshot of a child', () => {
       'a missing field that throws': spawning(field, ({ context }: any) => storedIn(context.child).length > 7),
     }),
   )('leaves a gap with %s', async (_, machine) => {
-    const { verdict, failures, gaps } = await searchMachine(machine, { properties: [NEVER, REACHES] });
+    const { verdict, failures, bounds } = await searchMachine(machine, { properties: [NEVER, REACHES] });
     expect({ verdict, failures }).toEqual({ verdict: 'unknown', failures: [] });
-    expect(gaps.join()).toMatch(/No sample makes .*SET/);
+    expect(bounds.join()).toMatch(/No sample makes.*SET/);
   });
 
   it('depends on the result of a promise in the child', async () => {
     const onDone = { actions: assign({ value: ({ event }: any) => event.output }) };
     const invoke = { src: fromPromise(async () => 21), onDone, onError: {} };
-    const { gaps } = await searchMachine(spawning(createMachine({ invoke } as never)), { properties: [NEVER] });
-    expect(gaps.join()).toMatch(/No sample makes .*done/);
+    const { bounds } = await searchMachine(spawning(createMachine({ invoke } as never)), { properties: [NEVER] });
+    expect(bounds.join()).toMatch(/No sample makes.*done/);
   });
 
   it('leaves no gap if the child reads no payload', async () => {

@@ -51,7 +51,7 @@ describe('fields that are compared with each other', () => {
       B: { actions: assign({ b: ({ event }: Args) => event.n }) },
       GO: hit(({ context }) => context.a > 0 && context.a < context.b && context.b < 0.001),
     };
-    expect((await search({ on }, { context: { a: 0, b: 0 } })).verdict).not.toBe('holds');
+    expect((await search({ on }, { context: { a: 0, b: 0 } })).bounds.join()).toContain('No sample makes');
   });
 
   it('leave no gap in the last of three orders', async () => {

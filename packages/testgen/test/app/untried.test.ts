@@ -52,8 +52,10 @@ const hidden: Test = (n) => n * n === 152_399_025;
 
 const WAYS: Record<string, (test: Test) => AnyStateMachine> = {
   'an event': (test) => machineOf({ on: { GO: when(({ event }) => test(event.n)) } }),
-  'an output': (test) => machineOf({ invoke: { src, onError: {}, onDone: when(({ event }) => test(event.output.n)) } }),
-  'an error': (test) => machineOf({ invoke: { src, onError: [when(({ event }) => test(event.error.n)), {}] } }),
+  'an output': (test) =>
+    machineOf({ invoke: { id: 'job', src, onError: {}, onDone: when(({ event }) => test(event.output.n)) } }),
+  'an error': (test) =>
+    machineOf({ invoke: { id: 'job', src, onError: [when(({ event }) => test(event.error.n)), {}] } }),
   'an input': (test) =>
     machineOf({ on: { GO: when(({ context }) => test(context.n)) } }, ({ input }: Args) => ({ n: input.n })),
   "a callback's event": (test) =>
@@ -135,14 +137,16 @@ describe.each(Object.entries(WAYS))('a guard that depends on %s', (_, create) =>
     expect(await search(create(findable))).toMatchObject({ failures: [{ property: 'Never hit' }], gaps: [] });
   });
 
-  it('is a gap if no value is found, until the printed cases are given', async () => {
-    const { verdict, gaps } = await search(create(hidden));
-    expect({ verdict, gaps }).toEqual({
-      verdict: 'unknown',
-      gaps: [expect.stringMatching(/^No sample makes ".+" (true|false) in /)],
-    });
-    const cases = new Function(`return ${gaps[0]?.split('export const cases =')[1]}`)();
-    expect(await search(create(hidden), { cases })).toMatchObject({ verdict: 'holds', gaps: [] });
+  it('is an assumption if no value is found, until the named cases are given', async () => {
+    const { verdict, bounds } = await search(create(hidden));
+    expect(verdict).toBe('holds');
+    const hint = /No sample makes.* ".+" (?:true|false) \(give (.+?)\)/.exec(bounds.join('\n'))?.[1] ?? '';
+    const values = [37, 12_345].map((n) => ({ n, k: 37 }));
+    const keys = hint.split('.').slice(1);
+    const cases = keys.reduceRight<object>((inner, key) => ({ [key]: inner }), values);
+    const given = await search(create(hidden), { cases });
+    expect(given).toMatchObject({ failures: [{ property: 'Never hit' }], gaps: [] });
+    expect(given.bounds.join()).not.toContain('No sample');
   });
 });
 
@@ -253,8 +257,11 @@ describe('an untried outcome', () => {
       'its state is unreachable',
       machineOf({ on: { GO: {} } }, {}, { unused: { on: { GO: when(({ event }) => hidden(event.n)) } } }),
     ],
-  ])('is no gap if %s', async (_, machine, options) => {
-    expect(await search(machine, options)).toMatchObject({ verdict: 'holds', gaps: [] });
+  ])('is no gap if %s', async (cause, machine, options) => {
+    const result = await search(machine, options);
+    expect(result).toMatchObject({ verdict: 'holds', gaps: [] });
+    const isAssumed = ['an earlier guard refuses the value', 'the type excludes it'].includes(cause);
+    expect(result.bounds.join().includes('No sample makes')).toBe(isAssumed);
   });
 });
 
@@ -274,6 +281,22 @@ describe.each([{}, { seeds: { from: 1, to: 3 }, maxDepth: 5 }])('a run that seem
   ] as const)('does not violate %s for lack of a value', async (kind, way) => {
     expect(await verdictOf(WAYS[way]?.(findable) as AnyStateMachine, kind)).toBe('holds');
     expect(await verdictOf(WAYS[way]?.(hidden) as AnyStateMachine, kind)).toBe('unknown');
+  });
+
+  it.each(['a stored result of the test', 'a value that a helper stores in place', 'a raised event'])(
+    'is undecided if its guard depends on %s',
+    async (way) => expect(await verdictOf(WAYS[way]?.(hidden) as AnyStateMachine, 'eventually')).toBe('unknown'),
+  );
+
+  it.each<[string, object, (args: Args) => unknown]>([
+    ['no sample reaches its guard', store, ({ context }) => hidden(context.k)],
+    [
+      'a guard refuses the value',
+      { ...store, guard: ({ event }: Args) => event.n > 0 },
+      ({ context }) => context.n < 0,
+    ],
+  ])('is a violation if %s', async (_, SET, guard) => {
+    expect(await verdictOf(machineOf({ on: { SET, GO: when(guard) } }, { n: 0, k: 0 }), 'eventually')).toBe('violated');
   });
 
   it('is a violation if no further value can help', async () => {

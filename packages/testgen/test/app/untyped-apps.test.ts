@@ -34,12 +34,12 @@ it('does not take an event for a list if code loops over its fields', async () =
   expect((await search({ on: { SAVE: { actions: assign(copy) } } })).verdict).toBe('holds');
 });
 
-it('does not pass a guard that reads unnamed fields of an event', async () => {
+it('names a guard that reads unnamed fields of an event', async () => {
   const GO = when(({ event }) => {
     for (const key in event) if (event[key] === 5) return true;
     return false;
   });
-  expect((await search({ on: { GO } }, {}, NEVER_HIT)).verdict).not.toBe('holds');
+  expect((await search({ on: { GO } }, {}, NEVER_HIT)).bounds.join()).toContain('No sample makes');
 });
 
 it('tries a list of the code as a value', async () => {

@@ -153,8 +153,10 @@ async function check(subject: Subject, oracle: Oracle): Promise<Comparison> {
   const { plan } = subject;
   const { property, unseenIn } = stepRecorder(subject);
   const properties = [...propertiesOf(subject), ...(plan.rules.some(({ kind }) => kind === 'step') ? [property] : [])];
-  const { verdicts, failures } = await search(subject, { properties });
+  const { verdicts, failures, bounds } = await search(subject, { properties });
   const faults = falseAlarms(plan, oracle, failures);
+  // No search can invert the checksum, so the check must name it as an assumption.
+  if (bounds.some((each) => /^No sample makes.*checksum/.test(each))) return { verdicts, faults };
   const unseen = verdicts.get(property.name) === 'holds' && unseenIn(oracle);
   if (unseen) faults.push(`missed: the step ${unseen}`);
   for (const rule of plan.rules.filter(({ name }) => verdicts.get(name) === 'holds')) {

@@ -1,8 +1,14 @@
 import type { AnyNode } from 'acorn';
 import { closureOf } from '../../code/closure.ts';
-import { astChildren, type FunctionNode, nodesIn, parseFunction } from '../../code/source.ts';
+import {
+  astChildren,
+  type FunctionNode,
+  isFunctionNode,
+  nodesIn,
+  parseFunction,
+  propertyKeyName,
+} from '../../code/source.ts';
 import { memoizeWeak } from '../../values/memoize.ts';
-import { calleeNameOf, FunctionScope, ownNodesOf, variablesOf } from './scope.ts';
 
 export type DecisionCode = (args: never, params?: unknown) => unknown;
 
@@ -10,9 +16,11 @@ export type DecisionCode = (args: never, params?: unknown) => unknown;
 export interface Condition {
   readonly text: string;
   readonly fn: DecisionCode;
-  /** See `FunctionScope`. */
+  /** Whether it only compares fields and constants. The values that decide it are then in the code or the context. */
   readonly isSimple: boolean;
+  /** Whether it has an operator with fields on both sides. */
   readonly isRelation: boolean;
+  /** Whether it has a variable that may hold an earlier read of the context or the event. */
   readonly usesEarlierReads: boolean;
 }
 
@@ -62,7 +70,10 @@ function rewrite(source: string, syntax: FunctionNode, isGuard: boolean) {
   const isMethod = syntax.start > 1;
   const text = isMethod ? `({${source}})` : `(${source})`;
   const textOf = ({ start, end }: AnyNode): string => text.slice(start, end);
-  const scope = new FunctionScope(syntax);
+  const computed = nodesIn(syntax).flatMap(computedVariablesOf);
+  const locals = nodesIn(syntax).flatMap(declaredVariablesOf);
+  const localsIn = (node: AnyNode) => variablesOf(node).filter((name) => locals.includes(name));
+  const areFields = (nodes: readonly AnyNode[]) => nodes.every((each) => localsIn(each).length > 0);
   const conditions: Omit<Condition, 'fn'>[] = [];
   const replaced = new Map<AnyNode, string>();
   const tap = (node: AnyNode, switched?: AnyNode): void => {
@@ -70,9 +81,11 @@ function rewrite(source: string, syntax: FunctionNode, isGuard: boolean) {
     replaced.set(node, ` $tap(${conditions.length}, () => ${switched ? '$switched === ' : ''}(${textOf(node)}))`);
     conditions.push({
       text: parts.map(textOf).join(' === ').replaceAll(/\s+/g, ' '),
-      isSimple: parts.every((each) => scope.isSimple(each)),
-      isRelation: scope.isRelation(node) || (switched !== undefined && scope.readsOf(node).length > 0),
-      usesEarlierReads: switched !== undefined || scope.usesEarlierReads(node),
+      isSimple: parts.every((each) => onlyCompares(each) && !localsIn(each).some((name) => computed.includes(name))),
+      isRelation: switched
+        ? areFields(parts)
+        : nodesIn(node).some((each) => each.type === 'BinaryExpression' && areFields(astChildren(each))),
+      usesEarlierReads: switched !== undefined || localsIn(node).some((name) => name !== 'context' && name !== 'event'),
     });
   };
   const nodes = isGuard ? ownNodesOf(syntax.body) : nodesIn(syntax.body);
@@ -108,6 +121,39 @@ function conditionsIn(node: AnyNode): readonly AnyNode[] {
   const isComposed =
     node.type === 'ConditionalExpression' || ('operator' in node && ['&&', '||', '!'].includes(node.operator));
   if (isComposed) return astChildren(node).flatMap(conditionsIn);
-  if (node.type === 'CallExpression' && calleeNameOf(node) === 'Boolean') return node.arguments.flatMap(conditionsIn);
+  if (node.type === 'CallExpression' && propertyKeyName(node.callee) === 'Boolean')
+    return node.arguments.flatMap(conditionsIn);
   return node.type === 'Literal' ? [] : [node];
 }
+
+function onlyCompares(node: AnyNode): boolean {
+  if (node.type === 'CallExpression')
+    return astChildren(node.callee).map(propertyKeyName).includes('isArray') && node.arguments.every(onlyCompares);
+  if (node.type === 'BinaryExpression' && !/^([!=]==?|[<>]=?|in|instanceof)$/.test(node.operator)) return false;
+  if (node.type === 'MemberExpression' && node.computed && node.property.type !== 'Literal') return false;
+  const isKnown = /^(Identifier|Literal|(Member|Binary|Logical|Chain|Unary)Expression)$/.test(node.type);
+  return isKnown && astChildren(node).every(onlyCompares);
+}
+
+function variablesOf(node: AnyNode): readonly string[] {
+  if (node.type === 'MemberExpression' && !node.computed) return variablesOf(node.object);
+  if (node.type === 'Property' && !node.computed) return variablesOf(node.value);
+  return node.type === 'Identifier' ? [node.name] : astChildren(node).flatMap(variablesOf);
+}
+
+const declaredVariablesOf = (node: AnyNode): readonly string[] =>
+  (isFunctionNode(node) ? node.params : node.type === 'VariableDeclarator' ? [node.id] : []).flatMap(variablesOf);
+
+/** Returns the variables of a declaration, except those that only name a part of the context or the event. */
+function computedVariablesOf(node: AnyNode): readonly string[] {
+  if (isFunctionNode(node)) return node.params.slice(1).flatMap(variablesOf);
+  if (node.type !== 'VariableDeclaration') return [];
+  const isPart = (init: AnyNode) => onlyCompares(init) && /^(context|event)$/.test(variablesOf(init).join());
+  return node.declarations.flatMap(({ id, init }) =>
+    node.kind === 'const' && init && isPart(init) ? [] : variablesOf(id),
+  );
+}
+
+/** Returns the nodes of a function's body, without those of nested functions. */
+const ownNodesOf = (node: AnyNode): readonly AnyNode[] =>
+  isFunctionNode(node) ? [] : [node, ...astChildren(node).flatMap(ownNodesOf)];

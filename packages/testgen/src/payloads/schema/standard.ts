@@ -1,6 +1,6 @@
 import type { StandardJSONSchemaV1, StandardSchemaV1 } from '@standard-schema/spec';
 import { SynodError } from '@synod/protocol';
-import { describeError, describeIssues } from '@synod/protocol/internal';
+import { describeError, describeIssues, isPlain } from '@synod/protocol/internal';
 import { toJsonSchema } from '@valibot/to-json-schema';
 import type fc from 'fast-check';
 import { CUSTOM_TYPE_KEYWORD, type JsonSchema, jsonSchemaArbitrary } from './json-schema.ts';
@@ -44,6 +44,15 @@ export function validationIssues(schema: PayloadSchema, value: unknown, what: st
 export function schemaArbitrary(schema: PayloadSchema): fc.Arbitrary<unknown> | undefined {
   const json = jsonSchemaOf(schema);
   return json === undefined ? undefined : jsonSchemaArbitrary(json);
+}
+
+/** Returns the values that a schema lists as constants or in enumerations. */
+export function literalsOfSchema(schema: PayloadSchema): readonly unknown[] {
+  const within = (part: unknown): readonly unknown[] =>
+    Object.entries(isPlain(part) ? part : {}).flatMap(([key, each]) =>
+      /^(enum|const)$/.test(key) ? each : within(each),
+    );
+  return within(jsonSchemaOf(schema));
 }
 
 /** Returns the JSON Schema of a schema's input, or undefined if the library cannot provide it. */

@@ -23,3 +23,15 @@ export function allValuesOf(shape: TypeShape): readonly unknown[] | undefined {
   }
   return objects;
 }
+
+/** Returns the literals in a type, except those within Sets and Maps. */
+export function literalsOfType(shape: TypeShape): readonly unknown[] {
+  if (shape.kind === 'union') return shape.members.flatMap(literalsOfType);
+  if (shape.kind === 'tuple') return shape.items.flatMap(literalsOfType);
+  if (shape.kind === 'list') return literalsOfType(shape.item);
+  if (shape.kind !== 'object') return shape.kind === 'literal' ? [shape.value] : [];
+  return [...shape.fields.values()]
+    .map((field) => field.shape)
+    .concat(shape.others ?? [])
+    .flatMap(literalsOfType);
+}

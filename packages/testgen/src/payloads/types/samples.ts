@@ -18,8 +18,9 @@ export interface TypeSamples {
   readonly others: readonly unknown[];
 }
 
-/** Maximum length of `named` and of `others`. */
-const MAX_SAMPLES = 40;
+/** Maximum length of `others`, and of the part of `named` that tests use. */
+export const MAX_SAMPLES = 40;
+const MAX_NAMED = 256;
 
 /** Returns the constants that the machine's code has for a field, or undefined if it never reads the field. */
 export type FieldUsageLookup = (path: readonly string[]) => { readonly shown?: Set<unknown> } | undefined;
@@ -112,7 +113,7 @@ function together(
   const changed = (kind: 'named' | 'others') =>
     interleaveLists(parts.map((part, index) => part[kind].map((value) => whole(plain.with(index, value))))).slice(
       0,
-      MAX_SAMPLES,
+      kind === 'named' ? MAX_NAMED : MAX_SAMPLES,
     );
   return { plain: whole(plain), named: changed('named'), others: changed('others') };
 }
@@ -127,7 +128,7 @@ function unionSamples(members: readonly TypeSamples[], isRead: boolean): TypeSam
     plain: first.plain,
     named: [...present.map(({ plain }) => plain), ...interleaveLists(members.map(({ named }) => named))].slice(
       0,
-      MAX_SAMPLES,
+      MAX_NAMED,
     ),
     others: [...(isRead ? absent : []), ...interleaveLists(members.map(({ others }) => others))].slice(0, MAX_SAMPLES),
   };

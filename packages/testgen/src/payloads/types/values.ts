@@ -3,13 +3,13 @@ import type { AnyStateMachine } from 'xstate';
 import type { ContextLookup } from '../../code/lens.ts';
 import { membersUsedBy } from '../../code/used.ts';
 import { distinctByValue, structuralKey } from '../../values/identity.ts';
-import { composePayload } from '../compose.ts';
+import { withFieldValues } from '../compose.ts';
 import type { PayloadModel } from '../infer/model.ts';
 import { proposePayloads } from '../propose.ts';
 import { coerceToType } from './coerce.ts';
 import { matchesType } from './fits.ts';
 import { fillPlaceholderElements } from './placeholders.ts';
-import { type FieldUsageLookup, fillUnknownParts, samplesOfType } from './samples.ts';
+import { type FieldUsageLookup, fillUnknownParts, MAX_SAMPLES, samplesOfType } from './samples.ts';
 import { type TypeShape, withoutOptionalFields } from './shape.ts';
 
 /** The number of samples that serve as base values for the solver's field overrides. */
@@ -27,6 +27,8 @@ export interface PayloadSamples {
   /** Values that the type lists, such as the members of `'up' | 'down'`. All of them are tried. */
   readonly named: readonly unknown[];
   readonly others: readonly unknown[];
+  /** Returns values that together have each member of each union. */
+  members(): readonly unknown[];
   /** Caches the well-typed values for each set of field overrides. */
   readonly overridden: Map<string, readonly unknown[]>;
 }
@@ -46,16 +48,19 @@ export function payloadSamplesOfType(
   if (!samples || !whole) return undefined;
   // A machine can read a field without naming it, as a schema or `Object.keys` does.
   const full =
-    structuralKey(whole.plain) === structuralKey(samples.plain) ? [] : [whole.plain, ...whole.named, ...whole.others];
+    structuralKey(whole.plain) === structuralKey(samples.plain)
+      ? []
+      : [whole.plain, ...whole.named.slice(0, MAX_SAMPLES), ...whole.others];
   const [read] = proposePayloads(model, () => [], 0, 1);
   const filled = (value: unknown): unknown => fillUnknownParts(value, read?.value);
   const plain = filled(samples.plain);
   const named = [...samples.named.slice(0, NAMED), ...full.slice(0, 1)].map(filled);
-  const others = [...samples.named.slice(NAMED), ...samples.others, ...full.slice(1)].map(filled);
+  const others = [...samples.named.slice(NAMED, MAX_SAMPLES), ...samples.others, ...full.slice(1)].map(filled);
   return {
     shape,
     plain,
     named,
+    members: () => [samples, whole].flatMap((each) => [each.plain, ...each.named]).map(filled),
     overridden: new Map(),
     others: [...pairsOf(plain, named).filter((value) => matchesType(value, shape)), ...others],
   };
@@ -75,9 +80,7 @@ export function payloadsFromType(
     const known = overridden.get(key);
     if (known) return known;
     const changed = bases.map((base) =>
-      typeof base === 'object' && base !== null
-        ? composePayload(NOTHING, new Map([['', base], ...fillPlaceholderElements(chosen, base)]))
-        : value,
+      typeof base === 'object' && base !== null ? withFieldValues(base, fillPlaceholderElements(chosen, base)) : value,
     );
     const values = changed.map((each) => coerceToType(each, shape)).filter((each) => matchesType(each, shape));
     if (overridden.size < MAX_CACHED) overridden.set(key, values);
@@ -100,5 +103,3 @@ function pairsOf(plain: unknown, values: readonly unknown[]): readonly unknown[]
 /** Whether one path is a prefix of the other. `*` matches any index or key. */
 const meets = (a: readonly string[], b: readonly string[]): boolean =>
   a.every((key, index) => index >= b.length || key === b[index] || key === '*' || b[index] === '*');
-
-const NOTHING = new Map([['', undefined]]);

@@ -1,7 +1,7 @@
 import { ActorStandIn } from '@synod/statechart/internal';
 import { isStub, returns, type StubCalls } from '../../values/returns.ts';
 import { matchesType } from './fits.ts';
-import { fillUnknownParts, interleaveLists, samplesOfType } from './samples.ts';
+import { fillUnknownParts, interleaveLists, MAX_SAMPLES, samplesOfType } from './samples.ts';
 import type { BuiltInClassName, TypeShape } from './shape.ts';
 
 const ELSEWHERE = 'https://example.org/other';
@@ -66,7 +66,7 @@ export function valueVariants(value: unknown, shape: TypeShape, hints: VariantHi
       return value === undefined ? [{}] : [];
     default: {
       const samples = samplesOfType(shape, undefined, [name]);
-      const all = samples ? [samples.plain, ...samples.named, ...samples.others] : [];
+      const all = samples ? [samples.plain, ...samples.named.slice(0, MAX_SAMPLES), ...samples.others] : [];
       if (shape.kind === 'string') all.push(ELSEWHERE, ...hints.texts);
       return [...new Set(all)].map((each) => fillUnknownParts(each)).filter((each) => each !== value);
     }

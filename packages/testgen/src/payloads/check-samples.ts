@@ -1,0 +1,123 @@
+import type { ContextLookup } from '../code/lens.ts';
+import { entryOf } from '../influence/value.ts';
+import { distinctByValue, structuralKey } from '../values/identity.ts';
+import { ValueInterner } from '../values/interner.ts';
+import { memoizeWeak } from '../values/memoize.ts';
+import { addWorkOfValues } from '../world/work.ts';
+import { type Ranking, rankPayloads } from './choose.ts';
+import type { FieldValues } from './compose.ts';
+import { atStart } from './contexts.ts';
+import { withoutType } from './events.ts';
+import { limitPayloads } from './first.ts';
+import type { FieldConstraint } from './infer/constraints.ts';
+import { contextLookup } from './lookup.ts';
+import { boundariesOf, Partition } from './partition.ts';
+import { proposalsOf, rankingOf } from './samples.ts';
+import type { PayloadSlot } from './slot.ts';
+import { hasGuessedPart } from './types/fits.ts';
+
+/** The most outcomes of an event's guards that are each combined with all members of the partition. */
+const MAX_BASES = 4;
+
+/** Chooses the values of one payload for a check. */
+export class CheckSamples {
+  readonly #slot: PayloadSlot;
+  readonly #partition: Partition | undefined;
+  readonly #written: readonly FieldValues[];
+  readonly #constraints: readonly FieldConstraint[];
+  readonly #ids = new ValueInterner();
+  /** These two are keyed by the solver's values, which many contexts share. */
+  readonly #proposals = new Map<number, readonly unknown[]>();
+  readonly #boundaries = new Map<number, readonly unknown[]>();
+  /** Set if all contexts get the same values. */
+  #fixed: readonly unknown[] | undefined;
+  readonly #chosen = memoizeWeak((_: Ranking) => new Map<number, readonly unknown[]>());
+
+  /** `names` are the fields that code reads. `written` has the literal fields of the events that code sends. */
+  constructor(slot: PayloadSlot, names: ReadonlySet<string>, written: readonly FieldValues[]) {
+    const read = new Set([...names, ...slot.model.fields.flatMap(({ path }) => path)]);
+    this.#slot = slot;
+    this.#fixed = slot.drawn ? undefined : slot.cases;
+    this.#constraints = [...new Set(slot.model.ways.flat(2))];
+    this.#written = written.filter((fields) => slot.type !== undefined && fields.get('type') === slot.type);
+    this.#partition = slot.cases ? undefined : new Partition(slot, read);
+  }
+
+  /** The limit does not cut off the partition, a value that a guard needs, or a declared one that throws. */
+  in(context: unknown, limit: number): readonly unknown[] {
+    const { found } = this.#slot;
+    const samples = this.#fixed ?? this.#samplesIn(context, limit);
+    return found.length === 0 ? samples : distinctByValue([...samples, ...found]);
+  }
+
+  #samplesIn(context: unknown, limit: number): readonly unknown[] {
+    const slot = this.#slot;
+    const ranking = rankingOf(slot, context, slot.model.contextFields, () => {
+      const proposals = slot.cached.ofParts(contextLookup(context), (look) => this.#propose(look));
+      addWorkOfValues(proposals.length, context);
+      return proposals;
+    });
+    const samples = entryOf(this.#chosen(ranking), limit, () => atStart(() => this.#choose(ranking, context, limit)));
+    if (slot.model.fields.length === 0 && ranking.values.length === 1 && !ranking.throwing) this.#fixed = samples;
+    return samples;
+  }
+
+  #propose(look: ContextLookup): readonly unknown[] {
+    const drawn = this.#constraints.map(({ draw }) => draw(look));
+    // With a single field, it does not matter which condition asks for a value.
+    const key = this.#slot.model.fields.length === 1 ? new Set(drawn.flat()) : drawn;
+    return entryOf(this.#proposals, this.#ids.of(key), () => proposalsOf(this.#slot, look));
+  }
+
+  #choose({ values, needed, outcomes = 1, throwing = [] }: Ranking, context: unknown, limit: number) {
+    const [slot, partition] = [this.#slot, this.#partition];
+    if (slot.errorClasses && !slot.drawn) notePlainError(slot, values[0], context);
+    const first = new Set(values.slice(0, needed));
+    if (partition && first.size < limit)
+      for (const value of distinctByValue(values, partition.keyOf)) if (first.size < limit) first.add(value);
+    return distinctByValue([
+      ...limitPayloads([...new Set([...first, ...values])], Math.max(limit, needed), slot.named),
+      ...throwing.flatMap((group) => declaredSampleOf(slot, group)),
+      ...values.slice(0, Math.min(outcomes, MAX_BASES)).flatMap((base) => partition?.membersAround(base) ?? []),
+      ...this.#boundariesIn(context, values),
+    ]);
+  }
+
+  /** Returns the values at boundaries, and those that code sends. It leaves out guesses that throw. */
+  #boundariesIn(context: unknown, ranked: readonly unknown[]): readonly unknown[] {
+    const slot = this.#slot;
+    const look = contextLookup(context);
+    const key = this.#ids.ofList(this.#constraints.map(({ draw }) => this.#ids.of(draw(look)[0])));
+    const values = entryOf(this.#boundaries, key, () => {
+      const fields = [...boundariesOf(slot.model, look), ...this.#written];
+      return this.#partition?.withFields(fields, ranked).map(slot.shape) ?? [];
+    });
+    const guesses = values.filter((value) => !isDeclared(slot, value));
+    const { throwing = [] } = rankPayloads(
+      [ranked[0], ...guesses],
+      slot.eventOf,
+      { ...slot.evaluators, later: [] },
+      context,
+    );
+    for (const value of throwing.flat()) slot.leftOut.add(structuralKey(value));
+    return values.filter((value) => !throwing.some((group) => group.includes(value)));
+  }
+}
+
+/** Guessed errors have every field that the code reads. Records a plain error as left out if the code throws without these fields. */
+function notePlainError({ model, leftOut, eventOf, evaluators }: PayloadSlot, sample: unknown, context: unknown): void {
+  if (leftOut.size > 0 || model.fields.every(({ path: [field = 'message'] }) => field === 'message')) return;
+  const plain = new Error('a');
+  const { values } = atStart(() => rankPayloads([sample, plain], eventOf, { ...evaluators, later: [] }, context));
+  if (!values.includes(plain)) leftOut.add(structuralKey(plain));
+}
+
+/** Picks a declared value from a group of throwing ones. Records a group that has only guesses. */
+function declaredSampleOf(slot: PayloadSlot, group: readonly unknown[]): readonly unknown[] {
+  const declared = group.filter((value) => isDeclared(slot, value));
+  if (declared.length === 0) for (const value of group) slot.leftOut.add(structuralKey(value));
+  return limitPayloads(declared, 1, slot.named);
+}
+
+const isDeclared = ({ typed, drawn, isEvent }: PayloadSlot, value: unknown): boolean =>
+  typed ? !hasGuessedPart(isEvent ? withoutType(value) : value, typed.shape) : drawn !== undefined;

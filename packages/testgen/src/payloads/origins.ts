@@ -1,0 +1,113 @@
+import { fitsDescriptor, functionsOf, functionsOn, machineAndDescendants } from '@synod/protocol/internal';
+import type { AnyStateMachine } from 'xstate';
+import { ANY_FIELD, type Callable } from '../code/source.ts';
+import { MachineFlow, partOfUpdate, type UsedFunction } from '../influence/machine-flow.ts';
+import { EVERYTHING, Place, WHOLE } from '../influence/place.ts';
+import { Shape } from '../influence/shape.ts';
+import { deep, either, FORMS, isOnly, NOTHING, untilStable, type Value } from '../influence/value.ts';
+import { memoizeWeak } from '../values/memoize.ts';
+import { stateNodesOf } from './sent-events.ts';
+
+/** The type of the event that carries a machine's input. */
+export const INIT = 'xstate.init';
+
+/** These count as fields: all delays, and all values that the app passes on in events, inputs and outputs. */
+export const DELAYS = '#delays';
+const PASSED_ON = '#passed';
+
+const PAYLOAD = new Place();
+
+/** The code from which no samples are inferred: reducers, and spawned machines that no `actors` lists. */
+export interface UnlistedLogic {
+  readonly machines: readonly AnyStateMachine[];
+  readonly reducers: readonly Callable[];
+  /** Returns the functions that may get events of a type. */
+  readersOf(type: string): readonly Callable[];
+}
+
+/** Interprets a machine's functions for contexts and payloads of any shape. */
+const flowOf = memoizeWeak((machine: AnyStateMachine): MachineFlow => {
+  const event = new Shape();
+  event.addFields([], () => either(FORMS.data, FORMS.absent));
+  const flow = new MachineFlow(machine, true);
+  flow.anyEvent = event.at(PAYLOAD);
+  untilStable(() => flow.evaluate());
+  return flow;
+});
+
+const fieldOf = ({ path: [key] }: Place): string => (typeof key === 'string' ? key : ANY_FIELD);
+
+/** Returns what a function can put into a field. */
+function valueInto(field: string, used: UsedFunction, { root, shape, unchanged }: MachineFlow): Value {
+  const { use, result, given, flow } = used;
+  const { deciding, changed, risks, updates } = flow.effects;
+  if (field === DELAYS) return 'role' in given && given.role === 'delay' ? deep(result) : NOTHING;
+  if (field === PASSED_ON) return deep(deciding.value, ['effect', 'input', 'output'].includes(use) ? result : NOTHING);
+  if (use !== 'update' && use !== 'context' && use !== 'action') return NOTHING;
+  const places = (field === ANY_FIELD ? [...shape.fields.keys()] : [field]).map((name) => root.at(name).at(WHOLE));
+  const isChangedInPlace = [...changed.value.sources].some(
+    (each) => each.root === root && (field === ANY_FIELD || [field, ANY_FIELD].includes(fieldOf(each))),
+  );
+  return either(
+    ...places.map((place) => (use === 'action' ? NOTHING : partOfUpdate(result, place, unchanged))),
+    ...places.map((place) => partOfUpdate(updates.value, place, [])),
+    isChangedInPlace ? either(risks.value, FORMS.code) : NOTHING,
+  );
+}
+
+/** Finds the payloads that can influence context fields. Fields of different machines are not told apart. */
+export class PayloadOrigins {
+  readonly #roots: readonly AnyStateMachine[];
+  readonly #chosen: ReadonlySet<string>;
+  readonly #unlisted: UnlistedLogic;
+
+  /** `chosen` has the types of the events whose payloads the search chooses. The app itself makes all others. */
+  constructor(roots: readonly AnyStateMachine[], chosen: ReadonlySet<string>, unlisted: UnlistedLogic) {
+    this.#roots = roots;
+    this.#chosen = chosen;
+    this.#unlisted = unlisted;
+  }
+
+  /** Returns the chosen types behind some fields and events. True means that no operator or other field is between. */
+  of(fields: ReadonlySet<string>, types: Iterable<string> = []): ReadonlyMap<string, boolean> {
+    const found = new Map<string, boolean>();
+    const pending = new Set(fields);
+    const addType = (type: string, isDirect: boolean) => {
+      if (this.#chosen.has(type)) found.set(type, isDirect && found.get(type) !== false);
+      else if (type !== INIT) pending.add(type.startsWith('xstate.snapshot.') ? ANY_FIELD : PASSED_ON);
+    };
+    for (const type of types) addType(type, true);
+    // A child's first event has the input that its parent has passed on.
+    if ([...types].includes(INIT)) pending.add(PASSED_ON);
+    const machines = [...this.#roots.flatMap(machineAndDescendants), ...this.#unlisted.machines];
+    for (const field of pending) {
+      if (field === ANY_FIELD && this.#unlisted.reducers.length > 0) pending.add(PASSED_ON);
+      for (const flow of machines.map(flowOf))
+        for (const used of flow.functions) {
+          const value = valueInto(field, used, flow);
+          const isUnknown =
+            value.forms.size + value.sources.size > 0 && used.flow.effects.deciding.value.sources.has(EVERYTHING);
+          const places = [...value.sources];
+          for (const place of places) if (place.root === flow.root) pending.add(fieldOf(place));
+          if (isUnknown) pending.add(ANY_FIELD);
+          if (!isUnknown && !places.some((place) => place.root === PAYLOAD && fieldOf(place) !== 'type')) continue;
+          const isDirect = fields.has(field) && isOnly(value, 'data', 'absent', 'undefined', 'null');
+          for (const type of this.#typesOf(used, flow.machine)) addType(type, isDirect);
+        }
+    }
+    return found;
+  }
+
+  /** Returns the types of the events that a function can get. */
+  #typesOf({ use, given, events }: UsedFunction, machine: AnyStateMachine): readonly string[] {
+    if (use === 'context') return [this.#roots.includes(machine) ? INIT : PASSED_ON];
+    const isIn = (functions: ReturnType<typeof functionsOf>) => functions.some(({ fn }) => fn === given.fn);
+    const isListed = isIn(functionsOf(machine));
+    const handled = stateNodesOf(machine.root).flatMap(({ transitions }) => [...transitions.keys()]);
+    return [...new Set([...this.#chosen, ...handled.filter((type) => !type.startsWith('xstate.after.'))])].filter(
+      (type) =>
+        events.has(type) ||
+        ([...events].some((each) => fitsDescriptor(type, each)) && (!isListed || isIn(functionsOn(machine, type)))),
+    );
+  }
+}

@@ -1,0 +1,143 @@
+import { isPlain } from '@synod/protocol/internal';
+import type { ContextLookup } from '../code/lens.ts';
+import { encodeFieldPath } from '../code/term.ts';
+import { distinctByValue, structuralKey } from '../values/identity.ts';
+import { memoizeWeak } from '../values/memoize.ts';
+import { type FieldValues, withFieldValues } from './compose.ts';
+import { matchesInferredType } from './defaults.ts';
+import { USE_DEFAULT_VALUE } from './infer/candidate.ts';
+import type { PayloadModel } from './infer/model.ts';
+import { literalsOfSchema } from './schema/standard.ts';
+import type { PayloadSlot } from './slot.ts';
+import { allowsValue, type DescribedPayload } from './space.ts';
+import { literalsOfType } from './types/enumerate.ts';
+import { fillPlaceholderElements } from './types/placeholders.ts';
+import { drawValues } from './values.ts';
+import { namedPartsOf } from './vary.ts';
+
+/** A part that accepts this value has no declared type. */
+const ANYTHING = Symbol('anything');
+
+/** One class of a field's values, such as `null`, and a payload that has it. */
+interface Member {
+  readonly path: string;
+  readonly value: unknown;
+  readonly example: unknown;
+}
+
+/** Divides the values of a payload into classes, and gives a value of each. Only fields that code names are divided. */
+export class Partition {
+  readonly #payload: DescribedPayload;
+  readonly #names: ReadonlySet<string>;
+  readonly #literals: ReadonlySet<unknown>;
+  readonly #members = new Map<string, Member>();
+  readonly #byBase = new Map<string, readonly unknown[]>();
+
+  constructor(payload: DescribedPayload & Pick<PayloadSlot, 'schema'>, names: ReadonlySet<string>) {
+    const { typed, schema, shape, isEvent } = payload;
+    this.#payload = payload;
+    this.#names = isEvent ? new Set([...names, 'type']) : names;
+    this.#literals = new Set(schema ? literalsOfSchema(schema) : typed && literalsOfType(typed.shape));
+    const examples = schema ? drawValues({ schema }, 0, undefined, Infinity) : (typed?.members() ?? []);
+    for (const example of examples.map(shape).filter(this.#allows))
+      for (const { path, value, replace } of namedPartsOf(example, this.#names)) {
+        if ((isEvent && (path === '' || path === '.type')) || this.#members.has(this.#classOf(path, value))) continue;
+        if (this.#allows(replace(ANYTHING))) continue;
+        for (const part of [value, null, undefined, ...emptyOf(value)]) {
+          const [key, member] = [this.#classOf(path, part), { path, value: part, example: replace(part) }];
+          if (!this.#members.has(key) && this.#allows(member.example)) this.#members.set(key, member);
+        }
+      }
+  }
+
+  /** Returns copies of `base` with each member of a union, each optional field absent, and each list empty. */
+  membersAround(base: unknown): readonly unknown[] {
+    const known = this.#byBase.get(structuralKey(base));
+    if (known) return known;
+    const parts = namedPartsOf(base, this.#names);
+    const covered = new Set(this.#classesIn(base));
+    const values = [...this.#members].flatMap(([key, { path, value, example }]) => {
+      if (covered.has(key)) return [];
+      const copies = parts.filter((each) => each.path === path).map(({ replace }) => replace(value));
+      const [chosen] = [...copies.filter(this.#allows), example];
+      for (const each of this.#classesIn(chosen)) covered.add(each);
+      return [chosen];
+    });
+    this.#byBase.set(structuralKey(base), values);
+    return values;
+  }
+
+  /** Puts each set of fields into the first of `bases` that allows them. */
+  withFields(sets: readonly FieldValues[], bases: readonly unknown[]): readonly unknown[] {
+    const forms = sets.length > 0 ? distinctByValue(bases, (base) => this.#classesIn(base).join()) : [];
+    return sets.flatMap((fields) => {
+      for (const base of forms) {
+        const value = withFieldValues(base, fillPlaceholderElements(fields, base));
+        if (this.#allows(value)) return [value];
+      }
+      return [];
+    });
+  }
+
+  /** Returns a key that is equal for values that differ only in fields that no code names. */
+  readonly keyOf = (value: unknown): string => (isPlain(value) ? this.#keyOfObject(value) : structuralKey(value));
+
+  readonly #keyOfObject = memoizeWeak((object: object) =>
+    structuralKey(namedPartsOf(object, this.#names).map(({ path, value }) => (isPlain(value) ? path : [path, value]))),
+  );
+
+  readonly #allows = (value: unknown): boolean => {
+    try {
+      return allowsValue(this.#payload, value);
+    } catch {
+      // A schema may throw on a value of another type.
+      return false;
+    }
+  };
+
+  #classesIn(whole: unknown): readonly string[] {
+    return namedPartsOf(whole, this.#names).map(({ path, value }) => this.#classOf(path, value));
+  }
+
+  #classOf(path: string, value: unknown): string {
+    const isListed = value === null || typeof value === 'boolean' || this.#literals.has(value);
+    const isEmpty = emptyOf(value).some((each) => structuralKey(each) === structuralKey(value));
+    return `${path} ${isListed || isEmpty ? structuralKey(value) : Object.prototype.toString.call(value)}`;
+  }
+}
+
+const emptyOf = (value: unknown): readonly unknown[] =>
+  Array.isArray(value) ? [[]] : value instanceof Set ? [new Set()] : value instanceof Map ? [new Map()] : [];
+
+/** Whether the solver has made a value for its size: a number, a time, or a text or list of some length. */
+const isMeasure = (value: unknown): boolean =>
+  typeof value === 'string'
+    ? /^(a*|-?[\d.]+)$/.test(value)
+    : typeof value === 'number' || typeof value === 'bigint' || value instanceof Date || Array.isArray(value);
+
+/** Picks the value at the boundary, which the solver puts first. For a length, it gives a text and then a list. */
+function nearestOf(path: readonly string[], drawn: readonly unknown[], fields: PayloadModel['fields']) {
+  const key = encodeFieldPath(path);
+  const field = fields.find((each) => encodeFieldPath(each.path) === key);
+  const values = drawn.filter((value) => value === USE_DEFAULT_VALUE || !field || matchesInferredType(value, field));
+  const count = values[0] === USE_DEFAULT_VALUE ? 0 : typeof values[0] === 'string' && Array.isArray(values[1]) ? 2 : 1;
+  return values
+    .slice(0, count)
+    .map((value) => [key, value] as const)
+    .reverse();
+}
+
+/** Returns both sides of each boundary, each with the other fields that its condition needs. */
+export function boundariesOf({ ways, fields }: PayloadModel, look: ContextLookup): readonly FieldValues[] {
+  const lists = fields.filter(({ kinds }) => kinds.has('list')).map(({ path }) => encodeFieldPath(path));
+  const found = new Map<string, FieldValues>(lists.map((path) => [path, new Map([[path, []]])]));
+  for (const solution of ways.flat()) {
+    const nearest = solution.flatMap(({ path, draw }) => nearestOf(path, draw(look), fields));
+    const others = nearest.filter(([, value]) => !isMeasure(value));
+    for (const entry of nearest.filter(([, value]) => isMeasure(value))) {
+      const key = structuralKey([entry, others]);
+      if (!found.has(key)) found.set(key, new Map([...nearest, entry]));
+    }
+  }
+  return distinctByValue([...found.values()]);
+}
