@@ -12,7 +12,7 @@ import type { AppResult } from './result.ts';
 import { AppSearch, type SearchOutcome, type Suspect } from './search.ts';
 import { summarise } from './summary.ts';
 import { startApp } from './transition.ts';
-import { gapsOfStoredGlobals } from './uncontrolled.ts';
+import { noteUncontrolled } from './uncontrolled.ts';
 import { tryOtherValues } from './untried.ts';
 import { settleGuesses } from './without-guesses.ts';
 
@@ -41,7 +41,7 @@ async function searchUntilStable(app: App): Promise<SearchOutcome> {
   for (;;) {
     const outcome = await (options.seeds ? takeRandomRuns(app, options.seeds) : takeAllRuns(app));
     app.updateKeys();
-    for (const gap of gapsOfStoredGlobals(app)) app.gaps.add(gap);
+    if (!app.isStale) noteUncontrolled(app);
     if (!app.isStale) return outcome;
     app.forgetRuns();
   }

@@ -1,7 +1,7 @@
 import { canonical, fitsDescriptor } from '@synod/protocol/internal';
 import { activeStates, type PureActorState, parentOf, pathOf } from '@synod/statechart/internal';
 import type { EventObject } from 'xstate';
-import { canReachActor } from '../code/reach.ts';
+import { canReachActor } from '../influence/actions.ts';
 import { parseFunction } from '../code/source.ts';
 import { stimulusOf } from '../explore/stimuli.ts';
 import { eventTypesOf } from '../payloads/sent-events.ts';

@@ -1,7 +1,7 @@
 import { functionsOn, isMachine, machineAndDescendants } from '@synod/protocol/internal';
 import { activeStates, type PureActorState, transitionRefs } from '@synod/statechart/internal';
 import type { AnyStateMachine, AnyStateNode } from 'xstate';
-import { actionTitle } from '../code/actions.ts';
+import { actionTitle } from '../influence/actions.ts';
 import type { Callable } from '../code/source.ts';
 import { DecisionCoverage } from '../payloads/decisions/coverage.ts';
 import type { UnlistedLogic } from '../payloads/origins.ts';

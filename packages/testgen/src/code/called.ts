@@ -2,7 +2,7 @@ import type { AnyNode, CallExpression, Super } from 'acorn';
 import { memoizeWeak } from '../values/memoize.ts';
 import { withBindings } from './bind.ts';
 import { isCallerOf } from './caller.ts';
-import { variablesOf } from './captured.ts';
+import { firstVariablesOf } from './captured.ts';
 import { type Callable, type FunctionNode, isFunctionNode, parseFunction, propertyKeyName } from './source.ts';
 import { constantTerm, type SymbolicTerm, tryReadProperty, type VariableBindings } from './term.ts';
 
@@ -22,7 +22,8 @@ const MAX_CALLS = 200;
 
 /** Returns the bindings that a function captures in its closure. */
 export const closureBindings = memoizeWeak(
-  (fn: Callable): VariableBindings => new Map([...variablesOf(fn)].map(([name, value]) => [name, constantTerm(value)])),
+  (fn: Callable): VariableBindings =>
+    new Map([...firstVariablesOf(fn)].map(([name, value]) => [name, constantTerm(value)])),
 );
 
 const active: FunctionNode[] = [];

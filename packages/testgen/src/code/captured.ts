@@ -9,22 +9,8 @@ import { tryReadProperty, type VariableBindings } from './term.ts';
 /** An expression such as `limits.retries`, whose variable is declared outside its function. */
 interface OuterName {
   readonly path: readonly string[];
-  /** `update` reads and writes, as in `id = next++`. */
-  readonly use: 'read' | 'call' | 'write' | 'update';
-  readonly node: AnyNode;
+  readonly isCalled: boolean;
 }
-
-/** An `OuterName` with its value. */
-export interface Capture extends OuterName {
-  readonly value: unknown;
-  /** The object that has the value as a field. Undefined for a variable. */
-  readonly owner: unknown;
-  readonly isGlobal: boolean;
-}
-
-/** Limits on the helpers of one function. Those beyond them are mostly library code. */
-const MAX_DEPTH = 3;
-const MAX_HELPERS = 20;
 
 /** Returns the parts of a name such as `limits.retries`. */
 export function pathOf(node: AnyNode): readonly string[] | undefined {
@@ -47,30 +33,21 @@ function patternsDeclaredIn(node: AnyNode): readonly AnyNode[] {
   });
 }
 
-function useOf(child: AnyNode, node: AnyNode, use: OuterName['use'], isStatement: boolean): OuterName['use'] {
-  if (node.type === 'CallExpression') return child === node.callee ? 'call' : 'read';
-  if (node.type === 'MemberExpression') return child === node.object && use !== 'call' ? use : 'read';
-  const isTarget =
-    node.type === 'UpdateExpression' ||
-    (node.type === 'UnaryExpression' && node.operator === 'delete') ||
-    (node.type === 'AssignmentExpression' && child === node.left);
-  return isTarget ? (isStatement ? 'write' : 'update') : 'read';
-}
-
-function outerNamesIn(node: AnyNode, outer: VariableBindings, use: OuterName['use'], parent?: AnyNode): OuterName[] {
+function outerNamesIn(node: AnyNode, outer: VariableBindings, isCalled = false): OuterName[] {
   const path = pathOf(node);
-  if (path) return outer.has(path[0] as string) ? [] : [{ path, use, node }];
+  if (path) return outer.has(path[0] as string) ? [] : [{ path, isCalled }];
   const locals = new Map(outer);
   for (const pattern of patternsDeclaredIn(node)) bindPattern(pattern, undefined, locals);
   const { computed, object, value } = Object(node);
   const children: readonly AnyNode[] = computed === false ? [object ?? value].filter(Boolean) : astChildren(node);
-  const isStatement = parent?.type === 'ExpressionStatement';
-  return children.flatMap((child) => outerNamesIn(child, locals, useOf(child, node, use, isStatement), node));
+  return children.flatMap((child) =>
+    outerNamesIn(child, locals, node.type === 'CallExpression' && child === node.callee),
+  );
 }
 
 const outerNamesOf = memoizeWeak((fn: Callable): readonly OuterName[] => {
   const syntax = parseFunction(fn);
-  return syntax ? outerNamesIn(syntax, new Map(), 'read') : [];
+  return syntax ? outerNamesIn(syntax, new Map()) : [];
 });
 
 /** Returns the outer variables that a function uses, without those that its own variables shadow. */
@@ -78,35 +55,9 @@ export const variablesOf = (fn: Callable): ReadonlyMap<string, unknown> =>
   closureOf(fn, [...new Set(outerNamesOf(internFunction(fn)).map(({ path }) => path[0] as string))]);
 export const firstVariablesOf = memoizeWeak(variablesOf);
 
-function capturesOf(fn: Callable, variables: ReadonlyMap<string, unknown>, self?: unknown): readonly Capture[] {
-  return outerNamesOf(internFunction(fn)).map((each) => {
-    const [name = '', ...keys] = each.path;
-    const isGlobal = name !== 'this' && !variables.has(name);
-    // Some getters of globals load a module or print a warning.
-    const first = isGlobal ? Object.getOwnPropertyDescriptor(globalThis, name)?.value : variables.get(name);
-    const values = [name === 'this' ? self : first];
-    for (const key of keys) values.push(tryReadProperty(values.at(-1), key));
-    return { ...each, value: values.at(-1), owner: values.at(-2), isGlobal };
-  });
-}
-
 /** Whether a function is a mock of Vitest or Jest. */
-export const isMock = (fn: Callable): boolean => Object.hasOwn(fn, 'getMockImplementation');
-
-/** Maps a function and its helpers to what they take from outside. A variable has the value of the first call. */
-export const capturesWithHelpers = memoizeWeak((root: Callable): ReadonlyMap<Callable, readonly Capture[]> => {
-  const found = new Map<Callable, readonly Capture[]>();
-  const queue: [fn: Callable, self: unknown, depth: number][] = [[root, undefined, 0]];
-  for (const [fn, self, depth] of queue) {
-    if (found.has(fn) || found.size > MAX_HELPERS || depth > MAX_DEPTH) continue;
-    if (isMock(fn) || !parseFunction(internFunction(fn))) continue;
-    const captures = capturesOf(fn, firstVariablesOf(fn), self);
-    found.set(fn, captures);
-    for (const { value, owner, isGlobal } of captures)
-      if (typeof value === 'function' && !isGlobal) queue.push([value as Callable, owner, depth + 1]);
-  }
-  return found;
-});
+export const isMock = (fn: Callable): fn is Callable & { getMockImplementation(): Callable | undefined } =>
+  Object.hasOwn(fn, 'getMockImplementation');
 
 const isBound = (fn: Callable): boolean => String(fn.name).startsWith('bound ');
 
@@ -131,9 +82,12 @@ export function hiddenPartsOf(value: object): readonly unknown[] | undefined {
   const fn = value as Callable;
   if (isMock(fn)) return undefined;
   if (isBound(fn)) return internalsOf(fn);
-  return capturesOf(fn, variablesOf(fn)).flatMap(({ use, value, owner, isGlobal }) => {
-    if (isGlobal) return [];
-    const usesOwner = use === 'call' && typeof value === 'function' && /\bthis\b|\[native code\]/.test(String(value));
+  const variables = variablesOf(fn);
+  return outerNamesOf(internFunction(fn)).flatMap(({ path: [name = '', ...keys], isCalled }) => {
+    if (!variables.has(name)) return [];
+    const value = keys.reduce(tryReadProperty, variables.get(name));
+    const owner = keys.length > 0 ? keys.slice(0, -1).reduce(tryReadProperty, variables.get(name)) : undefined;
+    const usesOwner = isCalled && typeof value === 'function' && /\bthis\b|\[native code\]/.test(String(value));
     return [value, usesOwner ? owner : undefined];
   });
 }

@@ -1,13 +1,16 @@
-import { contextFactoryOf, functionsOf, isPlain, machineAndDescendants } from '@synod/protocol/internal';
+import { isObject } from '@synod/protocol/internal';
 import type { AnyNode } from 'acorn';
 import type { AnyStateMachine } from 'xstate';
 import { memoizeWeak } from '../values/memoize.ts';
 import { closureBindings } from './called.ts';
 import { isCallerOf } from './caller.ts';
 import { unbound } from './captured.ts';
-import { type Callable, isFunctionNode, nodesIn, parseFunction, propertyKeyName } from './source.ts';
+import { type Callable, isCallable, nodesIn, parseFunction, propertyKeyName } from './source.ts';
 import { tryReadProperty } from './term.ts';
-import { hasWrites, onlyMutatesContext } from './writes.ts';
+import { functionsByUse } from '../influence/outer-state.ts';
+import { summaryOf } from '../influence/summary.ts';
+import { referencesIn } from '../influence/trace.ts';
+import { isOnly, PRIMITIVE } from '../influence/value.ts';
 
 /** Maximum helper functions to analyse, breadth-first. */
 const MAX_HELPERS = 150;
@@ -30,7 +33,7 @@ function nodesOf(roots: readonly unknown[]): ReadonlyMap<AnyNode, Callable> {
 }
 
 /** Returns the AST nodes of a machine and its children, except those of actions that tests do not execute. */
-const nodesRunBy = memoizeWeak((machine: AnyStateMachine) => nodesOf(machineAndDescendants(machine).flatMap(runBy)));
+const nodesRunBy = memoizeWeak((machine: AnyStateMachine) => nodesOf(runBy(machine)));
 
 const membersIn = (nodes: ReadonlyMap<AnyNode, Callable>): ReadonlySet<string> =>
   new Set([...nodes.keys()].flatMap((node) => keysOf(node).map((key) => propertyKeyName(key) ?? '')));
@@ -56,12 +59,6 @@ export const callerReadsBy = memoizeWeak((machine: AnyStateMachine) => callerRea
 /** The same for other functions, such as those of properties. */
 export const callerReadsIn = (functions: readonly unknown[]): readonly AnyNode[] => callerReadsOf(nodesOf(functions));
 
-/** Whether a function or one of its helpers writes to some object. */
-export const writesWithHelpers = (fn: Callable): boolean =>
-  [...nodesOf([fn])].some(
-    ([node, owner]) => node === parseFunction(owner) && (hasWrites(node) || /Object\.assign/.test(String(owner))),
-  );
-
 /** Returns the literals in some functions and their helpers, and the values that they take from closures. */
 export const constantsUsedBy = (functions: readonly unknown[]): readonly unknown[] => [
   ...new Set(
@@ -79,46 +76,15 @@ export const errorClassesUsedBy = memoizeWeak((machine: AnyStateMachine): Readon
 });
 
 /** Returns the objects in closures that a machine's functions may compare by identity, as in `draft !== DEFAULTS`. */
-export const constantsComparedBy = memoizeWeak((machine: AnyStateMachine): readonly object[] =>
-  constantsIn(nodesRunBy(machine)),
-);
+export const constantsComparedBy = memoizeWeak((machine: AnyStateMachine) => constantsComparedIn(runBy(machine)));
 
 /** The same for other functions, such as those of properties. */
 export const constantsComparedIn = (functions: readonly unknown[]): readonly object[] =>
-  constantsIn(nodesOf(functions.filter(isCallable).map(unbound)));
-
-function constantsIn(nodes: ReadonlyMap<AnyNode, Callable>): readonly object[] {
-  const valuesOf = (partsOf: typeof comparedIn) =>
-    [...nodes].flatMap(([node, fn]) => partsOf(node).map((part) => valueAround(part, fn)));
-  const comparesVariables = [...nodes.keys()]
-    .map(comparedIn)
-    .some((all) => all.some(({ type }) => type === 'Identifier') && !all.some(isPrimitiveNode));
-  return [...valuesOf(comparedIn), ...(comparesVariables ? valuesOf(boundIn).filter(isPlain) : [])].filter(
-    (value): value is object => typeof value === 'object' && value !== null,
-  );
-}
-
-const isPrimitiveNode = (node: AnyNode): boolean =>
-  /Literal$|^Unary/.test(node.type) || propertyKeyName(node) === 'undefined';
-
-/** Lists the expressions whose values, or their items, become parameters or local variables. */
-function boundIn(node: AnyNode): readonly AnyNode[] {
-  if (node.type === 'VariableDeclarator') return node.init ? [node.init] : [];
-  if (node.type === 'ForOfStatement' || node.type === 'AssignmentPattern') return [node.right];
-  if (node.type !== 'CallExpression') return [];
-  const { callee, arguments: args } = node;
-  return callee.type === 'MemberExpression' && args.some(isFunctionNode) ? [callee.object, ...args] : args;
-}
-
-const COMPARING_METHODS = new Set(['is', 'has', 'get', 'includes', 'indexOf', 'lastIndexOf']);
-
-function comparedIn(node: AnyNode): readonly AnyNode[] {
-  if (node.type === 'BinaryExpression') return /^[!=]==?$/.test(node.operator) ? [node.left, node.right] : [];
-  if (node.type === 'SwitchCase') return node.test ? [node.test] : [];
-  if (node.type !== 'CallExpression' || node.callee.type !== 'MemberExpression') return [];
-  const { object, property } = node.callee;
-  return COMPARING_METHODS.has(propertyKeyName(property) ?? '') ? [object, ...node.arguments] : [];
-}
+  functions
+    .filter(isCallable)
+    .flatMap((fn) => summaryOf(unbound(fn)).comparisons)
+    .flatMap(([own, other, isOrdered]) => (isOrdered || isOnly(other, ...PRIMITIVE) ? [] : referencesIn(own)))
+    .flatMap((each) => (each.origin === 'outer' ? each.resolve().filter(isObject) : []));
 
 export const isErrorClass = (value: unknown): value is ErrorConstructor =>
   typeof value === 'function' && (value === Error || value.prototype instanceof Error);
@@ -144,14 +110,7 @@ const byteOf = (node: AnyNode): number | undefined =>
     ? node.value
     : undefined;
 
-const isCallable = (value: unknown): value is Callable => typeof value === 'function';
-
-const runBy = (machine: AnyStateMachine): readonly unknown[] => [
-  contextFactoryOf(machine),
-  ...functionsOf(machine).flatMap(({ role, action, fn, params }) =>
-    role === 'action' && action === undefined && !onlyMutatesContext(fn) ? [params] : [fn, params],
-  ),
-];
+const runBy = (machine: AnyStateMachine) => [...functionsByUse(machine).starts, ...functionsByUse(machine).run];
 
 /** Returns the key `b` in `a.b`, `const { b } = a` and `'b' in a`. */
 function keysOf(node: AnyNode): readonly AnyNode[] {

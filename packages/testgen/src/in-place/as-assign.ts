@@ -1,19 +1,27 @@
 import { assignmentOf, enqueueCallbackOf, functionsOf, rebuildMachine } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import * as xstate from 'xstate';
-import { mayMutate, onlyMutatesContext } from '../code/writes.ts';
+import { mayMutate, onlyMutatesContext } from '../influence/summary.ts';
 import { memoizeWeak } from '../values/memoize.ts';
 import { ContextCheckpoint } from './checkpoint.ts';
+import { isAssignmentInTests } from './direct.ts';
 
 /**
  * Rewrites actions that mutate the context so that they assign a copy. XState tolerates such mutations, but the search shares one context
  * between many states. A custom action that only mutates the context becomes an `assign()`, so it runs, unlike other custom actions.
  */
-export const mutationsAsAssigns = memoizeWeak((machine: AnyStateMachine): AnyStateMachine => {
+export const mutationsAsAssigns = (machine: AnyStateMachine, isApp = false): AnyStateMachine =>
+  (isApp ? rewrittenForApps : rewrittenForTests)(machine);
+
+const rewrittenForApps = memoizeWeak((machine: AnyStateMachine) => rewritten(machine, onlyMutatesContext));
+const rewrittenForTests = memoizeWeak((machine: AnyStateMachine) => rewritten(machine, isAssignmentInTests));
+
+function rewritten(machine: AnyStateMachine, isAssignment: typeof onlyMutatesContext): AnyStateMachine {
+  const replaced = (action: unknown) => replacementOf(action, isAssignment);
   const hasOne = functionsOf(machine).some(({ role, action, fn }) =>
     action === 'xstate.assign' || action === 'xstate.enqueueActions'
       ? mayMutate(fn)
-      : role === 'action' && onlyMutatesContext(fn),
+      : role === 'action' && isAssignment(fn),
   );
   if (!hasOne) return machine;
   const inline = rebuildMachine(machine, {
@@ -25,7 +33,7 @@ export const mutationsAsAssigns = memoizeWeak((machine: AnyStateMachine): AnySta
   return inline.provide({
     actions: Object.fromEntries(named.map(([name, action]) => [name, replaced(action)])),
   } as never);
-});
+}
 
 /** True while one shared checkpoint replaces the checkpoints of individual assignments. */
 let isWatched = false;
@@ -52,10 +60,10 @@ type Custom = (args: { readonly context: object; readonly enqueue?: unknown }, p
 
 const isFunction = (value: unknown): value is Custom => typeof value === 'function';
 
-function replaced(action: unknown): unknown {
+function replacementOf(action: unknown, isAssignment: typeof onlyMutatesContext): unknown {
   if (!isFunction(action)) return action;
   if (!('resolve' in action))
-    return onlyMutatesContext(action) ? assigning((...args: Parameters<Custom>) => void action(...args)) : action;
+    return isAssignment(action) ? assigning((...args: Parameters<Custom>) => void action(...args)) : action;
   const collect = enqueueCallbackOf(action);
   if (isFunction(collect)) return mayMutate(collect) ? enqueuing(collect) : action;
   const assignment = assignmentOf(action) ?? {};

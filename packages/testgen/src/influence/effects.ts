@@ -130,6 +130,16 @@ export class Effects {
     return itemsOf(value);
   }
 
+  /** Returns what a comparison with `===` depends on. */
+  compare(a: Value, b: Value): Value {
+    return derived(FORMS.boolean, isOnly(a, ...PRIMITIVE) || isOnly(b, ...PRIMITIVE) ? either(a, b) : deep(a, b));
+  }
+
+  /** Returns what a comparison with `==`, `<` or the like depends on. */
+  compareConverted(a: Value, b: Value, _operator: string): Value {
+    return derived(FORMS.boolean, this.convert(a, b));
+  }
+
   /** Converts values to primitives, and returns what the result depends on. */
   convert(...values: readonly Value[]): Value {
     const all = deep(...values);
@@ -185,10 +195,6 @@ function fieldOf(form: Form, key: Key): Value {
   const field = derived(form.own(key), key === EACH || kind === 'array' ? form.keys() : NOTHING);
   return mayBe(field, 'absent') ? either(without(field, 'absent'), missing) : field;
 }
-
-/** Returns what a comparison with `===` depends on. */
-export const comparisonOf = (a: Value, b: Value): Value =>
-  derived(FORMS.boolean, isOnly(a, ...PRIMITIVE) || isOnly(b, ...PRIMITIVE) ? either(a, b) : deep(a, b));
 
 /** Creates a list whose length and order depend on `layout`. */
 export function listOf(site: Site, items: Value, ...layout: readonly Value[]): Value {

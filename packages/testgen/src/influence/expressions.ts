@@ -3,7 +3,7 @@ import { isFunctionNode, propertyKeyName } from '../code/source.ts';
 import { callBuiltIn } from './built-ins.ts';
 import { valueOfConstant } from './constant.ts';
 import { SPREAD } from './created.ts';
-import { type Call, callUnseen, comparisonOf, type Effects, isInherited, listOf, NEW_INSTANCE } from './effects.ts';
+import { type Call, callUnseen, type Effects, isInherited, listOf, NEW_INSTANCE } from './effects.ts';
 import { type Fact, factsOf, stableNameOf } from './facts.ts';
 import { callMethod } from './methods.ts';
 import { EACH, type Key } from './place.ts';
@@ -213,12 +213,12 @@ export abstract class ExpressionInterpreter {
   #operate(operator: string, left: Value, right: Value): Value {
     const { effects } = this;
     if (/^[!=]==$/.test(operator) || (/^[!=]=$/.test(operator) && isOnly(right, ...NULLISH)))
-      return comparisonOf(left, right);
+      return effects.compare(left, right);
     if (operator === 'in' || operator === 'instanceof') {
       if (operator === 'in' ? !isOnly(right, 'object', 'array') : !isOnly(right, 'function')) effects.risk(left, right);
       return derived(FORMS.boolean, operator === 'in' ? effects.convert(left) : left, keysOf(right));
     }
-    if (/^([<>]=?|[!=]=)$/.test(operator)) return derived(FORMS.boolean, effects.convert(left, right));
+    if (/^([<>]=?|[!=]=)$/.test(operator)) return effects.compareConverted(left, right, operator);
     const number = this.#arithmetic(left, right);
     if (operator !== '+' || isOnly(either(left, right), 'number', 'boolean', ...NULLISH)) return number;
     return (isOnly(left, 'string') || isOnly(right, 'string') ? derived : either)(FORMS.string, number);

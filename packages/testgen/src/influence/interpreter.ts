@@ -3,7 +3,7 @@ import { type Callable, type FunctionNode, nodesIn, parseFunction } from '../cod
 import { builtInNameOf, callBuiltIn } from './built-ins.ts';
 import { ConstantCode } from './constant.ts';
 import { SPREAD } from './created.ts';
-import { type Call, callUnseen, comparisonOf, listOf } from './effects.ts';
+import { type Call, callUnseen, listOf } from './effects.ts';
 import { ExpressionInterpreter, type NodeOf } from './expressions.ts';
 import { factsOf } from './facts.ts';
 import { CLOCK, EACH, RANDOM } from './place.ts';
@@ -253,7 +253,7 @@ export class Interpreter extends ExpressionInterpreter {
       if (test)
         choice = derived(
           choice,
-          comparisonOf(
+          this.effects.compare(
             value,
             this.effects.under(choice, () => this.evaluate(test, scope)),
           ),

@@ -8,10 +8,9 @@ import {
   type MachineFunction,
 } from '@synod/statechart/internal';
 import type { AnyStateMachine, AnyStateNode, EventObject } from 'xstate';
-import { mayRun } from '../code/actions.ts';
-import { fieldsChangedBy } from '../code/changed-fields.ts';
+import { mayRun } from './actions.ts';
 import { ANY_FIELD } from '../code/source.ts';
-import { onlyMutatesContext } from '../code/writes.ts';
+import { fieldsChangedBy, onlyMutatesContext } from './summary.ts';
 import { outlineOf, valueOfConstant } from './constant.ts';
 import { ANY_PARAMS, FunctionFlow } from './function-flow.ts';
 import { EACH, EventPlace, KEYS, Place, WHOLE } from './place.ts';

@@ -1,5 +1,5 @@
 import { Created } from './created.ts';
-import { type Call, callNative, callUnseen, comparisonOf, listOf } from './effects.ts';
+import { type Call, callNative, callUnseen, listOf } from './effects.ts';
 import { EACH } from './place.ts';
 import {
   Cell,
@@ -75,7 +75,7 @@ const someItem = ({ receiver }: Call, which: Value): Value =>
 const finding =
   (result: Value): Model =>
   ({ effects, receiver, args: [wanted = NOTHING, ...rest] }) =>
-    derived(result, comparisonOf(itemsOf(receiver), wanted), effects.convert(...rest));
+    derived(result, effects.compare(itemsOf(receiver), wanted), effects.convert(...rest));
 
 const ARRAY = modelsOf({
   map: (call) => listOf(call.site, visit(call), keysOf(call.receiver)),

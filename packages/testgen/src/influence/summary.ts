@@ -2,7 +2,7 @@ import { ANY_FIELD, type Callable, isCallable } from '../code/source.ts';
 import { tryReadProperty } from '../code/term.ts';
 import { memoizeWeak } from '../values/memoize.ts';
 import { Reference } from './reference.ts';
-import { type Position, Trace, type TracedCall, type Trait } from './trace.ts';
+import { type Comparison, type Position, Trace, type TracedCall, type Trait } from './trace.ts';
 import { mayReject, PURE_GLOBALS } from './traced-calls.ts';
 import { Tracer } from './tracer.ts';
 import { Cell, NOTHING, untilStable } from './value.ts';
@@ -13,6 +13,10 @@ export interface FunctionSummary {
   readonly reads: ReadonlyMap<Reference, Position>;
   /** The fields and outer variables that it changes in place, each with the functions that do so. */
   readonly changes: ReadonlyMap<Reference, ReadonlySet<Callable>>;
+  /** The changes whose result it uses, as in `id = next++`. */
+  readonly counters: ReadonlySet<Reference>;
+  /** The pairs of values that it compares. */
+  readonly comparisons: readonly Comparison[];
   readonly calls: readonly TracedCall[];
   /** What it stores in outer variables. */
   readonly escapes: ReadonlySet<Reference>;
@@ -33,16 +37,7 @@ export const summaryOf = memoizeWeak((fn: Callable): FunctionSummary => {
   });
   // No other analysis shares these cells, so none needs to be repeated.
   Cell.changes = before;
-  const { reads, changes, calls, escapes, traits, mayThrow } = trace;
-  return {
-    reads,
-    changes,
-    calls,
-    escapes,
-    traits,
-    functions: tracer.functions,
-    mayFail: mayThrow || mayReject(result),
-  };
+  return { ...trace, functions: tracer.functions, mayFail: trace.mayThrow || mayReject(result) };
 });
 
 /** Returns the context fields that a function changes in place, as far as its code alone shows. */
@@ -50,6 +45,20 @@ export const fieldsChangedBy = memoizeWeak((fn: Callable): readonly string[] => 
   const changed = [...summaryOf(fn).changes.keys()].filter(({ name }) => name.startsWith('0.context.'));
   return [...new Set(changed.map(({ path: [, , field] }) => (typeof field === 'string' ? field : ANY_FIELD)))];
 });
+
+/** Lists the longest paths that a function reads from outer variables and globals, except helpers and pure globals. */
+export const outerReadsOf = memoizeWeak((fn: Callable): readonly Reference[] => {
+  const { reads, changes, calls } = summaryOf(fn);
+  const methods = calls.flatMap(({ kind, callee }) => (kind === 'method' ? callee : []));
+  const owners = new Set([...reads.keys(), ...changes.keys()].map(({ parent }) => parent));
+  return [...reads.keys()].filter((read) => {
+    if (read.origin === 'argument' || owners.has(read) || methods.includes(read)) return false;
+    return read.origin === 'global' ? !PURE_GLOBALS.test(read.name) : !read.resolve().some(isCode);
+  });
+});
+
+const isCode = (value: unknown): boolean =>
+  isCallable(value) || isCallable(tryReadProperty(value, 'getInitialSnapshot'));
 
 /** Whether a call may change a date, a form or an `AbortController`. Other classes use these names too. */
 export const mayChangeReceiver = ({ callee }: TracedCall): boolean =>

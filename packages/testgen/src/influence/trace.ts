@@ -39,6 +39,8 @@ export interface TracedCall extends Position {
   readonly passed: readonly Reference[];
 }
 
+export type Comparison = readonly [own: Value, other: Value, isOrdered: boolean];
+
 /** `computes` stands for a call of a built-in function that has no model. */
 export type Trait = 'logs' | 'throws' | 'computes' | 'isAsync' | 'awaits' | 'entersMethod';
 
@@ -67,9 +69,11 @@ export const referencesIn = (value: Value): readonly Reference[] =>
 export class Trace extends Effects {
   readonly reads = new Map<Reference, Position>();
   readonly changes = new Map<Reference, Set<Callable>>();
+  readonly counters = new Set<Reference>();
   readonly escapes = new Set<Reference>();
   readonly traits = new Set<Trait>();
   calls: TracedCall[] = [];
+  comparisons: Comparison[] = [];
   position: Position;
   mayThrow = false;
   /** Counts the ways in which the executors of promises may reject. */
@@ -118,6 +122,15 @@ export class Trace extends Effects {
 
   override touch({ forms }: Value): void {
     for (const form of forms) this.mayThrow ||= mayBeMissing(form);
+  }
+
+  override compare(a: Value, b: Value, isOrdered = false): Value {
+    this.comparisons.push([a, b, isOrdered], [b, a, isOrdered]);
+    return FORMS.boolean;
+  }
+
+  override compareConverted(a: Value, b: Value, operator: string): Value {
+    return this.compare(a, b, /[<>]/.test(operator));
   }
 
   override convert(): Value {

@@ -1,4 +1,3 @@
-import { CHANGING_METHODS } from '../code/writes.ts';
 import { callBuiltIn } from './built-ins.ts';
 import type { Call } from './effects.ts';
 import { METHODS } from './methods.ts';
@@ -16,6 +15,11 @@ const NEVER_THROWING =
   /^(Math\.|Date|Number|String$|Boolean|parse|is|Array\.isArray|performance\.now|crypto\.randomUUID|\w*Error$)/;
 const CHANGING_FIRST_ARGUMENT = /^(Object|Reflect)\.(set|define|delete)|^crypto\.getRandomValues/;
 const SCHEDULING = /^((window|globalThis)\.)?((set|clear)(Timeout|Interval|Immediate)|requestAnimationFrame|fetch)$/;
+
+/** The methods that change a list, a Map or a Set. */
+export const CHANGING_METHODS: ReadonlySet<string> = new Set(
+  'push pop shift unshift splice sort reverse fill copyWithin set add delete clear'.split(' '),
+);
 
 const METHOD_NAMES: ReadonlySet<string> = new Set([
   ...[Array, String, Number, Date, Map, Set, RegExp, Object].flatMap(({ prototype }) =>
@@ -73,9 +77,10 @@ export function callGlobal(trace: Trace, call: Call, callee: Reference): Value {
     return FORMS.undefined;
   }
   if (name === 'Promise') return createPromise(trace, call);
-  if (name === 'Promise.resolve') return first;
+  if (name === 'Promise.resolve' || name === 'Object') return first;
   const isIndirect = /^Promise|^Reflect\.(apply|construct)|\*|\.prototype\.(?!hasOwnProperty|toString)/.test(name);
   if (isIndirect || !PURE_GLOBALS.test(name)) return callForeign(trace, call, callee);
+  if (name === 'Object.is') return trace.compare(first, either(...rest));
   if (NEVER_THROWING.test(name)) return FORMS.string;
   const items = itemsOf(first);
   trace.noteRead(items);
@@ -95,11 +100,12 @@ export function callByName(trace: Trace, call: Call, name: string): Value {
   const items = itemsOf(receiver);
   if (mayBe(receiver, 'data')) trace.risk();
   if (name === 'getSnapshot') return trace.read(receiver, name);
-  if (!CHANGING_METHODS.has(name)) trace.noteRead(items);
+  if (!CHANGING_METHODS.has(name) && name !== 'test' && name !== 'exec') trace.noteRead(items);
   const model = METHODS.array?.get(name);
   if (model) return model(call);
   if (CHANGING_METHODS.has(name)) trace.write(receiver, EACH, either(...args));
   if (CHANGING_METHODS.has(name) || name === 'valueOf') return receiver;
+  if (name === 'get' || name === 'has') trace.compare(items, either(...args));
   if (name === 'get') return either(items, FORMS.undefined);
   const isModelled =
     Object.values(METHODS).some((models) => models.has(name)) || /^(has|hasTag|matches|can)$/.test(name);

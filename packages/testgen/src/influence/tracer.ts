@@ -12,7 +12,7 @@ import { EACH, type Key } from './place.ts';
 import { isActorOrSystem, Reference } from './reference.ts';
 import { BuiltIn, Closure, type Scope, Site } from './scope.ts';
 import { discardedIn } from './syntax.ts';
-import { Collection, formsWithin, type Trace } from './trace.ts';
+import { Collection, formsWithin, referencesIn, type Trace } from './trace.ts';
 import {
   callByName,
   callEach,
@@ -69,6 +69,7 @@ export class Tracer extends Interpreter {
   run(fn: Callable, args: readonly Value[]): Value {
     const trace = this.effects;
     trace.calls = [];
+    trace.comparisons = [];
     const call = this.callAt(this.#site, args);
     const result = this.#follow(fn, call) ?? callForeign(trace, call);
     for (const [closure, isCalled] of this.#closures) {
@@ -177,6 +178,8 @@ export class Tracer extends Interpreter {
 
   #valueOf(node: AnyNode, scope: Scope): Value {
     if (node.type === 'CallExpression' || node.type === 'NewExpression') return this.#call(node, scope);
+    if (node.type === 'UpdateExpression' && !discardedIn(scope.owner).has(node))
+      for (const each of referencesIn(this.evaluate(node.argument, scope))) this.effects.counters.add(each);
     if (node.type === 'ThisExpression') return scope.variable('this')?.value ?? FORMS.code;
     if (node.type === 'AwaitExpression') {
       const promise = this.evaluate(node.argument, scope);
@@ -271,7 +274,10 @@ export class Tracer extends Interpreter {
     const trace = this.effects;
     const [first = NOTHING, ...rest] = call.args;
     if (key === 'then' || key === 'catch' || key === 'finally') return callOnPromise(trace, call, key);
-    const method = trace.read(call.receiver, key);
+    const field = trace.read(call.receiver, key);
+    // The items that the function has added to a list are not its methods.
+    const method =
+      form instanceof Reference && isMethodName(key) && !form.stored.names().includes(key) ? form.at(key).value : field;
     trace.noteRead(method);
     if (key === EACH || mayBe(call.receiver, ...NULLISH)) return this.apply(method, call);
     if (form instanceof Created && form.names().includes(key)) return this.apply(method, call);

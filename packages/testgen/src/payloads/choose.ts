@@ -89,7 +89,7 @@ export interface EventEvaluators {
 
 /** Returns the guards and assignments for an event type, wrapped so that assignments do not mutate the context. */
 export const eventEvaluatorsOf = (machine: AnyStateMachine, type: string): EventEvaluators => {
-  const family = machineAndDescendants(machine).map(mutationsAsAssigns);
+  const family = machineAndDescendants(machine).map((each) => mutationsAsAssigns(each));
   return {
     guards: family.flatMap((member) => evaluatorsOn(member, type, 'guard')),
     assigns: family.flatMap((member) => evaluatorsOn(member, type, 'assign')).map(skipCostlyEvents),

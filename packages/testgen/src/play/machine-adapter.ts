@@ -91,7 +91,9 @@ export class MachineRun implements Implementation {
   constructor(machine: AnyStateMachine, snapshot?: unknown, options: MachineRunOptions = {}) {
     this.#clock = options.clock ?? new VirtualTimers();
     this.#environment = new VirtualEnvironment(this.#clock, 0);
-    this.#machine = withPlaceholderActors(options.hosted ? machine : withGuardStubs(mutationsAsAssigns(machine)));
+    this.#machine = withPlaceholderActors(
+      options.hosted ? machine : withGuardStubs(mutationsAsAssigns(machine, !!options.wholeApp)),
+    );
     this.#withClasses = (value) => withErrorClasses(machine, value);
     this.#snapshot = snapshot;
     this.#options = options;
@@ -225,7 +227,9 @@ export class MachineRun implements Implementation {
     const { wholeApp, runActions = false } = this.#options;
     if (wholeApp && logicKindOf(logic) === 'transition') return;
     const prepared =
-      isChild && isMachine(logic) ? withPlaceholderActors(withGuardStubs(mutationsAsAssigns(logic))) : logic;
+      isChild && isMachine(logic)
+        ? withPlaceholderActors(withGuardStubs(mutationsAsAssigns(logic, !!wholeApp)))
+        : logic;
     actor.logic = isMachine(prepared)
       ? withRecordedActions(startingAt(this.#from, prepared), {
           runs: wholeApp?.runsAction ?? (() => runActions),

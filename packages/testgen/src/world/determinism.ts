@@ -1,7 +1,7 @@
 import { SynodError } from '@synod/protocol';
 import { type ActorTreeState, canonical, functionsOf, machineAndDescendants } from '@synod/protocol/internal';
 import type { AnyStateMachine } from 'xstate';
-import { onlyMutatesContext } from '../code/writes.ts';
+import { mayMutate } from '../influence/summary.ts';
 import type { ActorView, SubjectStep } from '../steps/subject.ts';
 import type { StateKeys } from './key.ts';
 import { PrivateFieldWatch } from './private-fields.ts';
@@ -49,7 +49,7 @@ export class DeterminismCheck {
     this.#keys = keys;
     this.#hasWritingGuard = machineAndDescendants(machine)
       .flatMap(functionsOf)
-      .some(({ role, fn }) => role === 'guard' && onlyMutatesContext(fn));
+      .some(({ role, fn }) => role === 'guard' && mayMutate(fn));
   }
 
   get hasTwins(): boolean {

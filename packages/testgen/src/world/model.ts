@@ -12,11 +12,13 @@ import {
   withCaller,
 } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
-import { actionTitle, sendingOf } from '../code/actions.ts';
-import { fieldsChangedBy } from '../code/changed-fields.ts';
-import { fieldsReachedBy, objectsChangedBy } from '../code/changed-objects.ts';
+import { actionTitle, fieldsChangedIn, fieldsEscapingFrom, sendingOf } from '../influence/actions.ts';
+import { fieldsChangedBy } from '../influence/summary.ts';
+import { type Callable, isCallable } from '../code/source.ts';
+import { tryReadProperty } from '../code/term.ts';
+import { internFunction } from '../values/refs.ts';
 import { withErrorClasses } from '../code/error-classes.ts';
-import { outerStateOf } from '../code/outer-state.ts';
+import { outerStateOf } from '../influence/outer-state.ts';
 import { constantsComparedBy, membersUsedBy } from '../code/used.ts';
 import { mutationsAsAssigns } from '../in-place/as-assign.ts';
 import type { GuardResults } from '../steps/test-case.ts';
@@ -53,6 +55,7 @@ interface ModelOptions {
 interface SkippedChange {
   readonly machine: AnyStateMachine;
   readonly name: string;
+  readonly code: Callable;
   readonly field: string;
   count: number;
 }
@@ -72,7 +75,10 @@ export class MachineModel<TInput extends ModelInput = ModelInput> {
   onDecision: WholeAppOptions['onDecision'];
   /** Receives the events that the machines of an app process. */
   onEvent: WholeAppOptions['onEvent'];
+  /** The custom actions that have run. */
+  readonly actionsRun = new Set<Callable>();
   #skippedSends = 0;
+  readonly #escapes: SkippedChange[] = [];
   readonly #skippedChanges: SkippedChange[] = [];
   readonly #skippedSenders = new Set<string>();
   readonly #original: AnyStateMachine;
@@ -90,7 +96,7 @@ export class MachineModel<TInput extends ModelInput = ModelInput> {
     this.hasGuardStubs = !hosted && machineAndDescendants(machine).some((each) => withGuardStubs(each) !== each);
     const prepare = (each: AnyStateMachine) => {
       this.hasGuardStubs ||= withGuardStubs(each) !== each;
-      return withGuardStubs(mutationsAsAssigns(each));
+      return withGuardStubs(mutationsAsAssigns(each, appId !== undefined));
     };
     this.#pure = createPureMachine(
       machine,
@@ -111,53 +117,50 @@ export class MachineModel<TInput extends ModelInput = ModelInput> {
         const sending = sendingOf(action, args);
         if (sending === 'sends') this.#skippedSends++;
         if (sending === 'sends' || sending === 'passes') this.#skippedSenders.add(actionTitle(action.name));
-        if (sending !== 'runs') this.#noteAction(action, Object(args[0]));
+        if (sending === 'runs') this.actionsRun.add(internFunction(action));
+        else this.#noteAction(action, args);
         return sending === 'runs';
       },
     };
   }
 
-  #noteAction(action: (...args: never[]) => unknown, { context, self }: Record<string, unknown>): void {
-    const fields = [...fieldsChangedBy(action), ...this.#fieldsChanged(action, { context }, context)];
-    this.#noteChanges(`action "${actionTitle(action.name)}"`, Object(self).logic, fields);
+  #noteAction(action: Callable, args: readonly unknown[]): void {
+    const [context, self] = ['context', 'self'].map((key) => tryReadProperty(args[0], key));
+    this.#noteSkipped(`action "${actionTitle(action.name)}"`, action, args, tryReadProperty(self, 'logic'), context);
   }
 
   /** Records what new promises, callbacks and observables would change through their input. */
   #noteActors({ born, world }: PureStepResult): void {
     for (const { logic, options, id } of born) {
-      const code = Object(logic).config;
-      if (typeof code !== 'function') continue;
+      const code = tryReadProperty(logic, 'config');
+      if (!isCallable(code)) continue;
       for (const { ref, snapshot } of world.actors.values())
-        this.#noteChanges(
-          `actor "${id}"`,
-          ref.logic,
-          this.#fieldsChanged(code, { input: options.input }, snapshot.context),
-        );
+        this.#noteSkipped(`actor "${id}"`, code, [{ input: options.input }], ref.logic, snapshot.context);
     }
   }
 
-  #fieldsChanged(code: (...args: never[]) => unknown, argument: object, context: unknown): readonly string[] {
-    // Most machines only pass a signal on.
-    const changes = objectsChangedBy(code, argument).filter(
-      ({ key }) => key !== 'abort' || membersUsedBy(this.machine).has('aborted'),
-    );
-    return fieldsReachedBy(changes, context);
-  }
-
-  #noteChanges(name: string, machine: unknown, fields: readonly string[]): void {
+  #noteSkipped(name: string, code: Callable, args: readonly unknown[], machine: unknown, context: unknown): void {
     // A run under XState has a wrapped machine, and only repeats the model's steps.
     if (!isMachine(machine)) return;
-    for (const field of fields) {
-      const known = this.#skippedChanges.find(
-        (each) => each.machine === machine && each.name === name && each.field === field,
-      );
+    const note = (all: SkippedChange[], field: string) => {
+      const known = all.find((each) => each.machine === machine && each.name === name && each.field === field);
       if (known) known.count++;
-      else this.#skippedChanges.push({ machine, name, field, count: 1 });
-    }
+      else all.push({ machine, name, code, field, count: 1 });
+    };
+    // Most machines only pass a signal on.
+    const countsAbort = ['aborted', 'throwIfAborted'].some((member) => membersUsedBy(this.machine).has(member));
+    for (const field of [...fieldsChangedBy(code), ...fieldsChangedIn(context, code, args, countsAbort)])
+      note(this.#skippedChanges, field);
+    for (const field of fieldsEscapingFrom(context, code, args)) note(this.#escapes, field);
   }
 
   get #decidingChanges(): readonly SkippedChange[] {
     return this.#skippedChanges.filter(({ machine, field }) => this.decides(machine, field));
+  }
+
+  /** The deciding fields that skipped code would pass to code that was not followed. */
+  get decidingEscapes(): readonly SkippedChange[] {
+    return this.#escapes.filter(({ machine, field }) => this.decides(machine, field));
   }
 
   /** How often code was not run that sends to an actor, or changes a field that decides. */

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { assign, createMachine, setup } from 'xstate';
-import { onlyMutatesContext } from '../../src/code/writes.ts';
+import { onlyMutatesContext } from '../../src/influence/summary.ts';
 import { generateTests, machineAdapter, play } from '../../src/index.ts';
 
 interface Context {

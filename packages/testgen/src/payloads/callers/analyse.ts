@@ -7,7 +7,7 @@ import { unbound } from '../../code/captured.ts';
 import { type Callable, parseFunction } from '../../code/source.ts';
 import { type CompositeTerm, fieldTerm, type SymbolicTerm } from '../../code/term.ts';
 import { callerReadsBy, callerReadsIn, membersUsedByFunction } from '../../code/used.ts';
-import { onlyMutatesContext } from '../../code/writes.ts';
+import { onlyMutatesContext } from '../../influence/summary.ts';
 import { USE_DEFAULT_VALUE } from '../infer/candidate.ts';
 import { resolveTerm } from '../infer/resolve.ts';
 import { analyseFunction } from '../infer/walk.ts';

@@ -8,7 +8,7 @@ import {
 } from '@synod/statechart/internal';
 import { ANY_FIELD } from '../../code/source.ts';
 import { membersUsedByFunction } from '../../code/used.ts';
-import { mayMutate } from '../../code/writes.ts';
+import { mayMutate } from '../../influence/summary.ts';
 import { writtenCallbacks } from '../../in-place/as-assign.ts';
 import { ContextCheckpoint } from '../../in-place/checkpoint.ts';
 import { memoizeWeak } from '../../values/memoize.ts';
