@@ -43,7 +43,12 @@ function noteOuterReads({ assumptions }: App, fn: Callable): void {
     ({ kind, isDeferred, isDiscarded }) => kind === 'foreign' && !isDeferred && !isDiscarded,
   );
   for (const { title } of unfollowed)
-    assumptions.add('code', 'Calls that are assumed to depend only on their arguments', title || '(computed)', fn);
+    assumptions.add(
+      'code',
+      'Calls that are assumed to depend only on the data that they get',
+      title || '(computed)',
+      fn,
+    );
   for (const read of outerReadsOf(fn)) {
     const position = reads.get(read);
     if (isFrozen(read) || calls.some(({ kind, callee }) => kind === 'foreign' && callee === read)) continue;

@@ -46,18 +46,14 @@ export const membersUsedByFunction = (fn: Callable): ReadonlySet<string> => memb
 
 export const withHelpers = (fn: Callable): ReadonlySet<Callable> => new Set(nodesOf([fn]).values());
 
-const callerReadsOf = (nodes: ReadonlyMap<AnyNode, Callable>): readonly AnyNode[] =>
-  [...nodes.keys()].filter(
-    (node) =>
-      node.type === 'CallExpression' &&
-      [node.callee, ...node.arguments].some((part) => isCallerOf(valueAround(part, nodes.get(node) as Callable))),
-  );
+const callerReadersOf = (nodes: ReadonlyMap<AnyNode, Callable>): readonly Callable[] =>
+  [...nodes].flatMap(([node, fn]) => (isCallerOf(valueAround(node, fn)) ? fn : []));
 
-/** Returns the calls of `callerOf` in a machine's functions and their helpers. */
-export const callerReadsBy = memoizeWeak((machine: AnyStateMachine) => callerReadsOf(nodesRunBy(machine)));
+/** Returns the functions and helpers of a machine that name `callerOf`. */
+export const callerReadersBy = memoizeWeak((machine: AnyStateMachine) => callerReadersOf(nodesRunBy(machine)));
 
 /** The same for other functions, such as those of properties. */
-export const callerReadsIn = (functions: readonly unknown[]): readonly AnyNode[] => callerReadsOf(nodesOf(functions));
+export const callerReadersIn = (functions: readonly unknown[]) => callerReadersOf(nodesOf(functions));
 
 /** Returns the literals in some functions and their helpers, and the values that they take from closures. */
 export const constantsUsedBy = (functions: readonly unknown[]): readonly unknown[] => [

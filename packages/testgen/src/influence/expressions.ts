@@ -253,7 +253,8 @@ export abstract class ExpressionInterpreter {
 
 function valueOfLiteral({ regex, value }: NodeOf<'Literal'>): Value {
   if (regex) return valueOfForm(NEW_INSTANCE);
-  return typeof value === 'number' ? valueOfForm({ kind: 'number', text: String(value) }) : valueOfConstant(value);
+  const kind = typeof value;
+  return kind === 'number' || kind === 'boolean' ? valueOfForm({ kind, text: String(value) }) : valueOfConstant(value);
 }
 
 /** Whether a method treats all of its arguments alike, so that one value can stand for a spread list. */

@@ -5,7 +5,7 @@ import { Reference } from './reference.ts';
 import { type Comparison, type Position, Trace, type TracedCall, type Trait } from './trace.ts';
 import { mayReject, PURE_GLOBALS } from './traced-calls.ts';
 import { Tracer } from './tracer.ts';
-import { Cell, NOTHING, untilStable } from './value.ts';
+import { Cell, NOTHING, untilStable, type Value } from './value.ts';
 
 /** What a function and its helpers may do, with any arguments. Whatever was not followed is a `foreign` call. */
 export interface FunctionSummary {
@@ -17,6 +17,13 @@ export interface FunctionSummary {
   readonly counters: ReadonlySet<Reference>;
   /** The pairs of values that it compares. */
   readonly comparisons: readonly Comparison[];
+  /** The values that it tests for truth. */
+  readonly tested: ReadonlySet<Reference>;
+  /** The values that it computes with, or passes to XState. */
+  readonly converted: ReadonlySet<Reference>;
+  /** The event types for each way to send, such as `raise` or `self.send`. Undefined stands for a computed type. */
+  readonly sends: ReadonlyMap<string, ReadonlySet<string | undefined>>;
+  readonly result: Value;
   readonly calls: readonly TracedCall[];
   /** What it stores in outer variables. */
   readonly escapes: ReadonlySet<Reference>;
@@ -37,7 +44,7 @@ export const summaryOf = memoizeWeak((fn: Callable): FunctionSummary => {
   });
   // No other analysis shares these cells, so none needs to be repeated.
   Cell.changes = before;
-  return { ...trace, functions: tracer.functions, mayFail: trace.mayThrow || mayReject(result) };
+  return { ...trace, result, functions: tracer.functions, mayFail: trace.mayThrow || mayReject(result) };
 });
 
 /** Returns the context fields that a function changes in place, as far as its code alone shows. */

@@ -71,6 +71,9 @@ export class Trace extends Effects {
   readonly changes = new Map<Reference, Set<Callable>>();
   readonly counters = new Set<Reference>();
   readonly escapes = new Set<Reference>();
+  readonly tested = new Set<Reference>();
+  readonly converted = new Set<Reference>();
+  readonly sends = new Map<string, Set<string | undefined>>();
   readonly traits = new Set<Trait>();
   calls: TracedCall[] = [];
   comparisons: Comparison[] = [];
@@ -133,7 +136,13 @@ export class Trace extends Effects {
     return this.compare(a, b, /[<>]/.test(operator));
   }
 
-  override convert(): Value {
+  test({ forms }: Value): Value {
+    for (const form of forms) if (form instanceof Reference) this.tested.add(form);
+    return FORMS.boolean;
+  }
+
+  override convert(...values: readonly Value[]): Value {
+    for (const each of referencesIn(either(...values))) this.converted.add(each);
     return NOTHING;
   }
 

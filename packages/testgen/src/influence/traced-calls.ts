@@ -4,8 +4,8 @@ import { METHODS } from './methods.ts';
 import { EACH } from './place.ts';
 import { Reference } from './reference.ts';
 import { BuiltIn, Closure } from './scope.ts';
-import { Collection, formsWithin, type Trace } from './trace.ts';
-import { either, FORMS, type Form, itemsOf, mayBe, NOTHING, type Value, valueOfForm } from './value.ts';
+import { Collection, formsWithin, referencesIn, type Trace } from './trace.ts';
+import { either, entryOf, ownOf, FORMS, type Form, itemsOf, mayBe, NOTHING, type Value, valueOfForm } from './value.ts';
 
 /** The globals that cannot affect the rest of an app. */
 export const PURE_GLOBALS =
@@ -81,6 +81,8 @@ export function callGlobal(trace: Trace, call: Call, callee: Reference): Value {
   const isIndirect = /^Promise|^Reflect\.(apply|construct)|\*|\.prototype\.(?!hasOwnProperty|toString)/.test(name);
   if (isIndirect || !PURE_GLOBALS.test(name)) return callForeign(trace, call, callee);
   if (name === 'Object.is') return trace.compare(first, either(...rest));
+  if (name === 'Boolean') return trace.test(first);
+  trace.convert(...call.args);
   if (NEVER_THROWING.test(name)) return FORMS.string;
   const items = itemsOf(first);
   trace.noteRead(items);
@@ -102,7 +104,12 @@ export function callByName(trace: Trace, call: Call, name: string): Value {
   if (name === 'getSnapshot') return trace.read(receiver, name);
   if (!CHANGING_METHODS.has(name) && name !== 'test' && name !== 'exec') trace.noteRead(items);
   const model = METHODS.array?.get(name);
-  if (model) return model(call);
+  if (!/^(includes|has|matches|hasTag)$/.test(name)) trace.convert(receiver, ...args);
+  const invoke: Call['invoke'] = (callee, passed) => {
+    const result = call.invoke(callee, passed);
+    return either(result, trace.convert(result));
+  };
+  if (model) return model({ ...call, invoke });
   if (CHANGING_METHODS.has(name)) trace.write(receiver, EACH, either(...args));
   if (CHANGING_METHODS.has(name) || name === 'valueOf') return receiver;
   if (name === 'get' || name === 'has') trace.compare(items, either(...args));
@@ -111,6 +118,20 @@ export function callByName(trace: Trace, call: Call, name: string): Value {
     Object.values(METHODS).some((models) => models.has(name)) || /^(has|hasTag|matches|can)$/.test(name);
   if (isModelled && name !== 'split' && name !== 'replace') return FORMS.string;
   return collect(trace, call, either(items, ...args, name === 'flat' ? itemsOf(items) : NOTHING));
+}
+
+/** Records the event types of a call whose name says that it sends. */
+export function noteSend(trace: Trace, title: string, call: Call): void {
+  const way = /\b(raise|send(Parent|To|ToActor|ToEntity)?)$/.exec(title)?.[0];
+  if (!way) return;
+  const given = either(...call.args);
+  const events = either(given, way === 'send' ? NOTHING : callEach(call, given.forms, [trace.args, FORMS.data]));
+  const types = [...ownOf(events, 'type').forms]
+    .flatMap((form) => (form instanceof Reference ? form.resolve() : [form.text]))
+    .filter((type) => typeof type === 'string');
+  const isToSelf = referencesIn(call.receiver).some(({ name }) => /^0\.self(\.send)?$/.test(name));
+  const known = entryOf(trace.sends, isToSelf ? 'self.send' : way, () => new Set<string | undefined>());
+  for (const type of types.length > 0 ? types : [undefined]) known.add(type);
 }
 
 function createPromise(trace: Trace, { args: [executor = NOTHING], invoke }: Call): Value {

@@ -11,7 +11,7 @@ export type Kind = keyof typeof FORMS | 'object' | 'array' | 'function';
 /** One form that a value can have. */
 export interface Form {
   readonly kind: Kind;
-  /** A constant string, or the digits of a literal number. */
+  /** A constant string, or the text of a literal number or boolean. */
   readonly text?: string;
 }
 

@@ -1,7 +1,7 @@
 import { fitsDescriptor, invocationsOf, machineAndDescendants } from '@synod/protocol/internal';
-import type { AnyNode } from 'acorn';
 import type { AnyStateMachine } from 'xstate';
-import { astChildren, type Callable, parseFunction, propertyKeyName } from '../code/source.ts';
+import { typesWrittenIn } from '../code/event-types.ts';
+import { tryReadProperty } from '../code/term.ts';
 import type { ActorView } from '../steps/subject.ts';
 import { eventDescriptorsOf } from '../world/unhandled.ts';
 
@@ -15,11 +15,7 @@ export function eventTypesSentToParent(
 ): readonly string[] {
   const family = machineAndDescendants(machine);
   const taken = family.flatMap(eventDescriptorsOf).filter((type) => !type.startsWith('xstate.'));
-  const written = logicsOf(family, actor).flatMap((logic) => {
-    const { config } = (logic ?? {}) as { readonly config?: unknown };
-    const syntax = typeof config === 'function' ? parseFunction(config as Callable) : undefined;
-    return syntax ? eventTypesIn(syntax.body) : [];
-  });
+  const written = logicsOf(family, actor).flatMap((logic) => typesWrittenIn(tryReadProperty(logic, 'config')));
   const both = [...new Set(written)].filter((type) => taken.some((descriptor) => fitsDescriptor(type, descriptor)));
   return both.length > 0 ? both : [...new Set(taken)].filter((type) => !type.includes('*'));
 }
@@ -33,16 +29,4 @@ function logicsOf(
     ...invocationsOf(member).flatMap((each) => (each.id === id || each.src === src ? [each.logic] : [])),
     ...(member.implementations.actors[src] === undefined ? [] : [member.implementations.actors[src]]),
   ]);
-}
-
-/** Returns the literal values of all `type` properties in an AST. */
-export function eventTypesIn(node: AnyNode): readonly string[] {
-  const own =
-    node.type === 'Property' && !node.computed && propertyKeyName(node.key) === 'type' ? literalsOf(node.value) : [];
-  return [...own, ...astChildren(node).flatMap(eventTypesIn)];
-}
-
-function literalsOf(node: AnyNode): readonly string[] {
-  if (node.type === 'ConditionalExpression') return [node.consequent, node.alternate].flatMap(literalsOf);
-  return node.type === 'Literal' ? [String(node.value)] : [];
 }

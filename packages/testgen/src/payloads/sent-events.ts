@@ -1,10 +1,9 @@
 import { invocationsOf, logicKindOf, machineAndDescendants, PARENT } from '@synod/statechart/internal';
-import type { AnyNode } from 'acorn';
 import type { AnyStateMachine, AnyStateNode } from 'xstate';
 import { sendOrdersOf } from '../code/send-order.ts';
-import { astChildren, parseFunction } from '../code/source.ts';
 import { memoizeWeak } from '../values/memoize.ts';
-import { eventTypesIn } from './relay.ts';
+import { typesWrittenIn } from '../code/event-types.ts';
+import { summaryOf } from '../influence/summary.ts';
 
 /** The event types that the source code of one machine sends, by receiver. An unknown receiver counts as both `up` and `down`. */
 export type SentEventTypes = Readonly<Record<'self' | 'up' | 'down' | 'remote', readonly string[]>>;
@@ -18,8 +17,7 @@ export const stateNodesOf = (node: AnyStateNode): readonly AnyStateNode[] => [
 /** Returns the type of an event, or the literal event types in a function. */
 export function eventTypesOf(event: unknown): readonly string[] {
   if (typeof event !== 'function') return typeof Object(event).type === 'string' ? [Object(event).type] : [];
-  const syntax = parseFunction(event as () => unknown);
-  return syntax ? eventTypesIn(syntax.body) : [];
+  return typesWrittenIn(event);
 }
 
 const logicsOf = (machine: AnyStateMachine) => [
@@ -68,8 +66,11 @@ function* sendsOf(action: object): Generator<readonly [keyof SentEventTypes, unk
     if (to === PARENT || typeof to !== 'string') yield ['up', event];
     if (to !== PARENT) yield ['down', event];
   } else if (collect || type === undefined) {
-    const syntax = parseFunction(collect ?? action);
-    if (syntax) yield* sendsIn(syntax.body, eventTypesIn(syntax.body));
+    const code = collect ?? action;
+    // A computed event may have any type that its function names.
+    for (const [way, types] of summaryOf(code).sends)
+      for (const type of [...types].flatMap((each) => each ?? typesWrittenIn(code)))
+        for (const receiver of RECEIVERS_BY_CALLEE.get(way) ?? []) yield [receiver, { type }];
   }
 }
 
@@ -82,21 +83,3 @@ const RECEIVERS_BY_CALLEE = new Map<string, readonly (keyof SentEventTypes)[]>([
   ['sendToActor', ['remote']],
   ['sendToEntity', ['remote']],
 ]);
-
-/** Finds the calls that send. A call without a literal event may send any of `written`, the event types in its function. */
-function* sendsIn(node: AnyNode, written: readonly string[]): Generator<readonly [keyof SentEventTypes, unknown]> {
-  if (node.type === 'CallExpression') {
-    const own = node.arguments.flatMap(eventTypesIn);
-    for (const receiver of RECEIVERS_BY_CALLEE.get(calleeName(node.callee)) ?? [])
-      for (const type of own.length > 0 ? own : written) yield [receiver, { type }];
-  }
-  for (const child of astChildren(node)) yield* sendsIn(child, written);
-}
-
-function calleeName(node: AnyNode): string {
-  // Loaders compile the call of an import to `(0, module.name)()`.
-  if (node.type === 'SequenceExpression') return calleeName(node.expressions.at(-1) as AnyNode);
-  if (node.type === 'MemberExpression')
-    return `${calleeName(node.object) === 'self' ? 'self.' : ''}${calleeName(node.property)}`;
-  return node.type === 'Identifier' ? node.name : '';
-}

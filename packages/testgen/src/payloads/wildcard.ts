@@ -1,7 +1,7 @@
 import { fitsDescriptor, invocationsOf, machineAndDescendants } from '@synod/protocol/internal';
-import type { AnyNode } from 'acorn';
 import type { AnyStateMachine, EventObject } from 'xstate';
-import { astChildren, parseFunction, propertyKeyName } from '../code/source.ts';
+import { typesComparedIn } from '../code/event-types.ts';
+import { tryReadProperty } from '../code/term.ts';
 import { eventDescriptorsOf } from '../world/unhandled.ts';
 import { analyseWildcardHandlers } from './infer/model.ts';
 import type { PayloadOptions } from './options.ts';
@@ -57,34 +57,9 @@ function inferredTypes(machine: AnyStateMachine, descriptor: string, typed: read
   return [...new Set([...fitting, `${descriptor.slice(0, -1)}anything`])];
 }
 
-function takenByChildren(machine: AnyStateMachine): readonly string[] {
-  const logics = [
-    ...invocationsOf(machine).map(({ logic }) => logic),
-    ...Object.values(machine.implementations.actors),
-  ];
-  return [
-    ...machineAndDescendants(machine).slice(1).flatMap(eventDescriptorsOf),
-    ...logics.flatMap((logic) => {
-      const { config } = (logic ?? {}) as { readonly config?: unknown };
-      const syntax = typeof config === 'function' ? parseFunction(config as () => unknown) : undefined;
-      return syntax ? typesCompared(syntax.body) : [];
-    }),
-  ];
-}
-
-/** Returns the strings that a `type` is compared with, as in `receive((event) => { if (event.type === 'STOP') … })`. */
-function typesCompared(node: AnyNode): readonly string[] {
-  const own =
-    node.type === 'BinaryExpression' && node.left.type !== 'PrivateIdentifier'
-      ? [node.left, node.right]
-      : node.type === 'SwitchStatement'
-        ? [node.discriminant, ...node.cases.flatMap(({ test }) => (test ? [test] : []))]
-        : [];
-  const texts = own.some(isType) ? own.flatMap((each) => (each.type === 'Literal' ? [String(each.value)] : [])) : [];
-  return [...texts, ...astChildren(node).flatMap(typesCompared)];
-}
-
-const isType = (node: AnyNode): boolean =>
-  node.type === 'Identifier'
-    ? node.name === 'type'
-    : node.type === 'MemberExpression' && propertyKeyName(node.property) === 'type';
+const takenByChildren = (machine: AnyStateMachine): readonly string[] => [
+  ...machineAndDescendants(machine).slice(1).flatMap(eventDescriptorsOf),
+  ...[...invocationsOf(machine).map(({ logic }) => logic), ...Object.values(machine.implementations.actors)].flatMap(
+    (logic) => typesComparedIn(tryReadProperty(logic, 'config')),
+  ),
+];

@@ -13,6 +13,7 @@ import { type Edge, Oracle } from './oracle.ts';
 import { PAYLOADS } from './payloads.ts';
 import { FEATURES, OPTIONS, type Plan, randomPlan, sourceOf } from './plan.ts';
 import { RULES } from './rules.ts';
+import { compareSpellings, ROLES, randomSpellings } from './spellings.ts';
 
 /** Lists the ingredients of a plan that have an effect in a real step. */
 function ingredientsOf(plan: Plan, { from, move, to }: Edge): unknown[] {
@@ -60,7 +61,7 @@ it('check, sim and property agree with real runs of random machines', { tags: 'e
   runCampaign({
     seeds: [10, 24, 250, 252, 271, 280, 303, 304, 316, 327, 331, 334, 343, 363, 1221327725],
     runs: 24,
-    share: 0.5,
+    share: 0.4,
     required: [
       ...FEATURES,
       ...OPTIONS,
@@ -112,6 +113,17 @@ it('check leaves out no context and no value that decides a verdict', () =>
     rare: [...TEMPLATES.keys()].map(templateName),
     planOf: narrowPlan,
     compare: compareReductions,
+  }));
+
+it('check gives equivalent spellings of a function the same verdict', () =>
+  runCampaign({
+    seeds: [],
+    runs: 20,
+    share: 0.1,
+    required: [...Object.keys(ROLES), 'holds', 'violated', 'unknown'],
+    rare: [],
+    planOf: randomSpellings,
+    compare: compareSpellings,
   }));
 
 it('check and sim agree with the runtime on random deployments', () =>

@@ -1,17 +1,16 @@
 import { functionsOf, type MachineFunction, machineAndDescendants } from '@synod/protocol/internal';
 import type { AnyStateMachine } from 'xstate';
-import { ARGUMENTS_TERM, termFromValue, withBindings } from '../../code/bind.ts';
+import { ARGUMENTS_TERM, termFromValue } from '../../code/bind.ts';
 import { closureBindings } from '../../code/called.ts';
 import { CALLER_TERM, CALLERS_FIELD } from '../../code/caller.ts';
 import { unbound } from '../../code/captured.ts';
-import { type Callable, parseFunction } from '../../code/source.ts';
+import { type Callable, isCallable, parseFunction } from '../../code/source.ts';
 import { type CompositeTerm, fieldTerm, type SymbolicTerm } from '../../code/term.ts';
-import { callerReadsBy, callerReadsIn, membersUsedByFunction } from '../../code/used.ts';
-import { onlyMutatesContext } from '../../influence/summary.ts';
+import { callerReadersBy, callerReadersIn, membersUsedByFunction } from '../../code/used.ts';
+import { onlyMutatesContext, summaryOf } from '../../influence/summary.ts';
 import { USE_DEFAULT_VALUE } from '../infer/candidate.ts';
-import { resolveTerm } from '../infer/resolve.ts';
 import { analyseFunction } from '../infer/walk.ts';
-import { CallerUses, type ValueUse } from './uses.ts';
+import { CallerUses, type CallerCode } from './uses.ts';
 
 /** The functions of a property. */
 export interface Predicates {
@@ -19,10 +18,8 @@ export interface Predicates {
   readonly when?: Callable;
 }
 
-interface Code {
-  readonly fn: Callable;
+interface Code extends CallerCode {
   readonly args: readonly SymbolicTerm[];
-  readonly use: ValueUse;
 }
 
 const objectTerm = (fields: Readonly<Record<string, SymbolicTerm>>): CompositeTerm => ({
@@ -38,7 +35,7 @@ const PROPERTY_ARGUMENTS = [STATE_TERM, STATE_TERM, objectTerm({ send: fieldTerm
 export function analyseCallers(machine: AnyStateMachine, properties: readonly Predicates[]): CallerUses {
   const uses = new CallerUses();
   const predicates = properties.flatMap(({ holds, when }) => (when ? [holds, when] : [holds])).map(unbound);
-  const reads = [...callerReadsBy(machine), ...callerReadsIn(predicates)];
+  const reads = [...callerReadersBy(machine), ...callerReadersIn(predicates)];
   if (reads.length === 0 && !predicates.some((fn) => membersUsedByFunction(fn).has('by'))) return uses;
   const all: readonly Code[] = [
     ...machineAndDescendants(machine).flatMap(functionsOf).flatMap(codeOf),
@@ -46,14 +43,12 @@ export function analyseCallers(machine: AnyStateMachine, properties: readonly Pr
   ];
   for (let known = -1; known < uses.stored.size; ) {
     known = uses.stored.size;
-    for (const code of all) {
-      const opened = open(code);
-      if (opened) uses.visit(opened.body, opened.names, code.use);
-    }
+    for (const code of all) uses.add(code);
   }
+  const followed = new Set(all.flatMap(({ fn }) => [...summaryOf(fn).functions]));
   const readsOthers = (fn: Callable) =>
     ['machines', 'actors', 'output'].some((name) => membersUsedByFunction(fn).has(name));
-  if (reads.some((node) => !uses.calls.has(node)) || (uses.fields.size > 0 && predicates.some(readsOthers))) {
+  if (reads.some((fn) => !followed.has(fn)) || (uses.fields.size > 0 && predicates.some(readsOthers))) {
     uses.field([]);
     uses.isUnderstood = false;
   }
@@ -61,22 +56,16 @@ export function analyseCallers(machine: AnyStateMachine, properties: readonly Pr
   return uses;
 }
 
-function open({ fn, args }: Code) {
-  const syntax = parseFunction(fn);
-  const names = syntax?.params.reduce((known, each, at) => withBindings(known, each, args[at]), closureBindings(fn));
-  return syntax && { body: syntax.body, names: new Map(names) };
-}
-
 function codeOf({ fn, params, role, action, field }: MachineFunction): readonly Code[] {
   if (role === 'action' && action === undefined && !onlyMutatesContext(fn)) return [];
   if (action === 'xstate.log' || action === 'xstate.emit') return [];
   const place = field === undefined ? [] : [field];
   const use = role === 'guard' ? 'test' : action === 'xstate.assign' ? place : 'unknown';
-  if (typeof params !== 'function') return [{ fn, args: [ARGUMENTS_TERM, termFromValue(params)], use }];
-  const ofParams: Code = { fn: params as Callable, args: [ARGUMENTS_TERM], use: 'unknown' };
-  const opened = open(ofParams);
-  const term = opened && resolveTerm(opened.body, opened.names);
-  return [ofParams, { fn, args: [ARGUMENTS_TERM, term], use }];
+  if (!isCallable(params)) return [{ fn, params, args: [ARGUMENTS_TERM, termFromValue(params)], use }];
+  return [
+    { fn: params, args: [ARGUMENTS_TERM], use: 'unknown' },
+    { fn, params, args: [ARGUMENTS_TERM], use },
+  ];
 }
 
 /** Adds the values that inference proposes for other conditions, such as `email.endsWith('@example.com')`. */

@@ -1,15 +1,16 @@
-import type { AnyNode, CallExpression, MemberExpression } from 'acorn';
-import { bindPattern } from '../../code/bind.ts';
-import { followCall, isCallerCall } from '../../code/called.ts';
 import { CALLER_TERM } from '../../code/caller.ts';
-import { astChildren, isFunctionNode, propertyKeyName } from '../../code/source.ts';
-import { constantTerm, elementTerm, encodeFieldPath, type FieldTerm, type SymbolicTerm } from '../../code/term.ts';
+import { type Callable, isCallable } from '../../code/source.ts';
+import { constantTerm, encodeFieldPath, type FieldTerm, fieldTerm, type SymbolicTerm } from '../../code/term.ts';
+import { Created } from '../../influence/created.ts';
+import { EACH, WHOLE } from '../../influence/place.ts';
+import { Reference } from '../../influence/reference.ts';
+import { OTHER_NAME } from '../../influence/shape.ts';
+import { summaryOf } from '../../influence/summary.ts';
+import { referencesIn } from '../../influence/trace.ts';
+import { isOnly, NOTHING, NULLISH, ownOf, type Value, valueOfForm, without } from '../../influence/value.ts';
 import { pathStartsWith } from '../infer/facts.ts';
-import { constantElements, initialiserTerm, resolveTerm } from '../infer/resolve.ts';
-import { collectionValues } from '../lookup.ts';
 
 type Path = readonly string[];
-type Names = Map<string, SymbolicTerm>;
 
 /** A field of the caller, with the operands that code compares it with. */
 export interface CallerField {
@@ -22,12 +23,47 @@ export interface CallerField {
   isStored: boolean;
 }
 
-/** The use of an expression's value: a test for truth, one that is recorded elsewhere, an unknown one, or a place in the context. */
-export type ValueUse = 'test' | 'recorded' | 'unknown' | Path;
+/** The use of a value: a mere read, a test for truth, an unknown one, or a place in the context. */
+type ValueUse = 'read' | 'test' | 'unknown' | Path;
 
-const isPlainField = (term: SymbolicTerm): term is FieldTerm => term?.kind === 'field' && term.through.length === 0;
-const isStep = (term: SymbolicTerm): boolean => term?.kind === 'shape' && term.fields.has('send');
-const inside = (use: ValueUse, key: string): ValueUse => (typeof use === 'string' ? use : [...use, key]);
+/** A function of a machine or a property, with the use of its result. */
+export interface CallerCode {
+  readonly fn: Callable;
+  readonly use: ValueUse;
+  readonly params?: unknown;
+}
+
+const isPlainField = (term: SymbolicTerm): term is FieldTerm => term?.kind === 'field';
+
+/** Returns the fields and constants that a value can be. Undefined stands for anything else. */
+function termsOf(value: Value, code: CallerCode): readonly SymbolicTerm[] {
+  const { forms } = isOnly(value, ...NULLISH) ? value : without(value, 'absent', ...NULLISH);
+  return [...forms].flatMap((form) => {
+    if (form instanceof Reference) return termsAt(form, code);
+    const { kind, text } = form;
+    if (kind === 'null' || kind === 'undefined') return constantTerm(kind === 'null' ? null : undefined);
+    if (text === undefined) return undefined;
+    return constantTerm(kind === 'string' ? text : kind === 'number' ? Number(text) : text === 'true');
+  });
+}
+
+/** A property gets two states and a step, and a machine's function gets `{ context, event }` and its params. */
+function termsAt(reference: Reference, { params, ...code }: CallerCode): readonly SymbolicTerm[] {
+  const { origin, name, path } = reference;
+  const keys = path.map((key) => (typeof key === 'string' ? key : '*'));
+  if (path[0] === '1' && isCallable(params)) {
+    const part = path.slice(1).reduce((all, key) => ownOf(all, key === WHOLE ? EACH : key), summaryOf(params).result);
+    return termsOf(part, code);
+  }
+  if (origin === 'outer' || (path[0] === '1' && params !== undefined)) {
+    const values = reference.resolve([undefined, params]);
+    return values.length > 0 ? values.map(constantTerm) : [undefined];
+  }
+  if (/^(caller|2\.by)\b/.test(name))
+    return [fieldTerm('context', [...CALLER_TERM.path, ...keys.slice(path[0] === '2' ? 2 : 1)])];
+  if (/^[01](\.context\b|\.\*|$)/.test(name)) return [fieldTerm('context', keys.slice(2))];
+  return [/^(0\.event|2\.send)\b/.test(name) ? fieldTerm('event', keys.slice(2)) : undefined];
+}
 
 /** Longer paths come from code that nests a stored caller again and again. */
 const MAX_PATH = 6;
@@ -37,8 +73,6 @@ export class CallerUses {
   readonly fields = new Map<string, CallerField>();
   /** The places in the context that hold a part of a caller. */
   readonly stored = new Map<string, { readonly place: Path; readonly part: Path }>();
-  /** The calls of `callerOf` that were analysed. */
-  readonly calls = new Set<AnyNode>();
   /** Whether the code only copies and compares callers. A few callers then stand for all others. */
   isUnderstood = true;
 
@@ -50,54 +84,38 @@ export class CallerUses {
     return field;
   }
 
-  /** For a statement, `use` is that of the function's result. */
-  visit(node: AnyNode, names: Names, use: ValueUse): void {
-    const visit = (each: AnyNode | null | undefined, as = use) => void (each && this.visit(each, names, as));
-    switch (node.type) {
-      case 'Identifier':
-        return this.#use(resolveTerm(node, names), use);
-      case 'MemberExpression':
-        return this.#member(node, names, use);
-      case 'CallExpression':
-        return this.#call(node, names, use);
-      case 'VariableDeclarator':
-        if (!node.init) return;
-        visit(node.init, this.#isResolved(node.init, names) ? 'recorded' : 'unknown');
-        return bindPattern(node.id, initialiserTerm(node.init, new Map(names)), names);
-      case 'BinaryExpression':
-        if (!/^([!=]==?|[<>]=?)$/.test(node.operator)) break;
-        return this.#comparison(node.left, node.right, names, /[<>]/.test(node.operator));
-      case 'SwitchStatement':
-        for (const { test, consequent } of node.cases) {
-          if (test) this.#comparison(node.discriminant, test, names, false);
-          for (const each of consequent) visit(each);
-        }
-        return;
-      case 'UnaryExpression':
-        return visit(node.argument, node.operator === '!' ? 'test' : 'unknown');
-      case 'LogicalExpression':
-        visit(node.left, node.operator === '&&' ? 'test' : use);
-        return visit(node.right, use === 'recorded' ? 'unknown' : use);
-      case 'IfStatement':
-      case 'ConditionalExpression':
-        visit(node.test, 'test');
-        visit(node.consequent);
-        return visit(node.alternate);
-      case 'Property':
-        if (node.computed) visit(node.key, 'unknown');
-        return visit(node.value, inside(use, (!node.computed && propertyKeyName(node.key)) || '*'));
-      case 'ArrayExpression':
-        for (const each of node.elements) visit(each, each?.type === 'SpreadElement' ? use : inside(use, '*'));
-        return;
-    }
-    const passesOn = /^((Block|Return)Statement|(Chain|Object)Expression|SpreadElement)$/.test(node.type);
-    const inner = node.type === 'BlockStatement' || isFunctionNode(node) ? new Map(names) : names;
-    for (const child of isFunctionNode(node) ? [node.body] : astChildren(node))
-      this.visit(child, inner, passesOn ? use : 'unknown');
+  /** Adds what the summary of a function shows. */
+  add(code: CallerCode): void {
+    const { reads, calls, changes, escapes, comparisons, tested, converted, result } = summaryOf(code.fn);
+    const use = (all: Iterable<Reference>, as: ValueUse) => {
+      for (const each of all) for (const term of termsOf(each.value, code)) this.#use(term, as);
+    };
+    const methods = calls.map(({ callee }) => callee);
+    for (const read of reads.keys())
+      if (read.origin === 'argument' && read.key !== EACH && !methods.includes(read)) use([read], 'read');
+    for (const [own, other, isOrdered] of comparisons)
+      for (const term of termsOf(own, code).filter((each) => this.#fieldsOf(each).length > 0))
+        for (const operand of termsOf(other, code)) this.#compare(term, operand, isOrdered);
+    use(tested, 'test');
+    use([...converted, ...escapes], 'unknown');
+    for (const { kind, callee, passed } of calls)
+      if (kind !== 'method') use([callee?.parent ?? [], passed].flat(), 'unknown');
+    for (const { parent } of changes.keys()) use(referencesIn(parent?.stored.own(EACH) ?? NOTHING), 'unknown');
+    this.#return(result, code.use, use);
   }
 
-  #isResolved(node: AnyNode, names: Names): boolean {
-    return isPlainField(resolveTerm(node, names));
+  #return(value: Value, place: ValueUse, use: (all: readonly Reference[], as: ValueUse) => void): void {
+    if (typeof place === 'string') return use(referencesIn(value), place);
+    for (const form of value.forms) {
+      if (form instanceof Reference) {
+        // The unnamed fields of an object come from a spread.
+        if (form.parent && form.key === OTHER_NAME) use([form.parent], place.slice(0, -1));
+        else use([form], place);
+      } else if (!(form instanceof Created) || place.length > MAX_PATH) use(referencesIn(valueOfForm(form)), 'unknown');
+      else
+        for (const key of new Set([...form.names(), OTHER_NAME]))
+          this.#return(form.own(key), [...place, key === OTHER_NAME ? '*' : key], use);
+    }
   }
 
   /** Returns the parts of a caller that a term can be. */
@@ -111,14 +129,12 @@ export class CallerUses {
   }
 
   #use(term: SymbolicTerm, use: ValueUse): void {
-    if (term?.kind === 'shape' && use !== 'recorded' && use !== 'test' && !isStep(term))
-      for (const [key, part] of term.fields) this.#use(part, inside(use, term.list ? '*' : key));
     for (const field of this.#fieldsOf(term)) {
       if (use === 'unknown') this.isUnderstood = false;
       else if (use === 'test') field.isTested = true;
-      else if (use !== 'recorded') this.#store(use, field.path);
+      else if (use !== 'read') this.#store(use, field.path);
     }
-    if (!isPlainField(term) || term.root !== 'context' || use === 'recorded' || use === 'test') return;
+    if (!isPlainField(term) || term.root !== 'context' || use === 'read' || use === 'test') return;
     // The value may be a list or an object that has callers in it.
     for (const { place, part } of [...this.stored.values()]) {
       if (!pathStartsWith(place, term.path)) continue;
@@ -133,30 +149,6 @@ export class CallerUses {
     else this.stored.set(JSON.stringify([place, part]), { place, part });
   }
 
-  #member(node: MemberExpression, names: Names, use: ValueUse): void {
-    const [term, owner] = [resolveTerm(node, names), resolveTerm(node.object, names)];
-    const isCount = propertyKeyName(node.property) === 'length' && this.#fieldsOf(owner).length === 0;
-    const isPart = isPlainField(term) || owner?.kind === 'shape' || isCount;
-    this.visit(node.object, names, isPart ? 'recorded' : 'unknown');
-    this.#use(term, use);
-    const passesStep =
-      node.object.type === 'CallExpression' && node.object.arguments.some((each) => isStep(resolveTerm(each, names)));
-    if (passesStep && !term && propertyKeyName(node.property) === 'by') this.#use(CALLER_TERM, 'unknown');
-    if (!node.computed) return;
-    const keys = owner?.kind === 'known' && this.#isResolved(node.property, names) && Object.keys(Object(owner.value));
-    for (const key of keys || []) this.#compare(resolveTerm(node.property, names), constantTerm(key), false);
-    this.visit(node.property, names, keys ? 'recorded' : 'unknown');
-    if (this.#fieldsOf(owner).length > 0 && resolveTerm(node.property, names)?.kind !== 'known')
-      this.isUnderstood = false;
-  }
-
-  #comparison(left: AnyNode, right: AnyNode, names: Names, isOrdered: boolean): void {
-    const [a, b] = [resolveTerm(left, names), resolveTerm(right, names)];
-    this.#compare(a, b, isOrdered);
-    this.#compare(b, a, isOrdered);
-    for (const each of [left, right]) this.visit(each, names, this.#isResolved(each, names) ? 'recorded' : 'unknown');
-  }
-
   #compare(term: SymbolicTerm, other: SymbolicTerm, isOrdered: boolean): void {
     for (const field of this.#fieldsOf(term)) {
       field.isOrdered ||= isOrdered;
@@ -164,37 +156,6 @@ export class CallerUses {
       if (other?.kind === 'known' && (!isOrdered || typeof other.value === 'number')) field.constants.add(other.value);
       else if (!isPlainField(other) || (isCaller(term) && isCaller(other))) this.isUnderstood = false;
       else if (!isCaller(other)) field.related.set([other.root, ...other.path].join('.'), other);
-    }
-  }
-
-  #call(node: CallExpression, names: Names, use: ValueUse): void {
-    if (isCallerCall(node, names)) {
-      this.calls.add(node);
-      return this.#use(CALLER_TERM, use);
-    }
-    const { callee, arguments: args } = node;
-    const isFollowed = followCall(node, names, resolveTerm, (called) => {
-      this.visit(called.syntax.body, new Map(called.names), use);
-      return true;
-    });
-    const isMethod = callee.type === 'MemberExpression';
-    const method = isMethod ? propertyKeyName(callee.property) : undefined;
-    const isMembership = !isFollowed && isMethod && (method === 'includes' || method === 'has');
-    if (isMembership && args[0]) this.#membership(resolveTerm(callee.object, names), resolveTerm(args[0], names));
-    const isRead = (each: AnyNode) => this.#isResolved(each, names) || resolveTerm(each, names)?.kind === 'shape';
-    const readsReceiver = isMethod && method !== 'matches' && method !== 'hasTag';
-    for (const each of [...(readsReceiver ? [callee.object] : []), ...args])
-      this.visit(each, names, (isFollowed || isMembership) && isRead(each) ? 'recorded' : 'unknown');
-  }
-
-  #membership(list: SymbolicTerm, item: SymbolicTerm): void {
-    const isSet = list?.kind === 'known' && list.value instanceof Set;
-    const constants = isSet ? collectionValues(list.value as object) : constantElements(list);
-    const members =
-      list?.kind === 'shape' ? list.fields.values() : (constants?.map(constantTerm) ?? [elementTerm(list)]);
-    for (const member of members) {
-      this.#compare(item, member, false);
-      this.#compare(member, item, false);
     }
   }
 }
