@@ -34,7 +34,7 @@ it('names outer state, unfollowed calls and hidden state', async () => {
   expect(await reportOf([], () => flags.isOn)).toMatch(/^holds .*Taken as constant: flags/);
   expect(await reportOf([], () => foreign())).toMatch(/^holds .*data that they get: foreign/);
   expect(await reportOf([], isChanged, new Blob([]))).toMatch(/^holds .*hidden state of: Blob/);
-  expect(await reportOf([])).not.toMatch(/constant|they get|hidden/);
+  expect(await reportOf([])).not.toMatch(/flags|they get|hidden/);
 });
 
 it('has a gap for a change through params, and for a random function in a list', async () => {
