@@ -29,7 +29,7 @@ import {
 const MAX_HELPERS = 16;
 const MAX_SOURCE_LENGTH = 6_000;
 /** After this many expressions, no further helper is followed. */
-const MAX_EXPRESSIONS = 20_000;
+const MAX_EXPRESSIONS = 10_000;
 
 /** The functions of XState and Synod that only describe an actor or an action. */
 const DESCRIBING =

@@ -11,6 +11,8 @@ import { Container, either, entryOf, type Value, valueOfForm } from './value.ts'
 
 /** In a longer path, or one that repeats a name as in a linked list, `WHOLE` stands for any number of keys. */
 const MAX_PATH = 9;
+/** The most paths that are told apart within one field. A recursion over a tree would create millions. */
+const MAX_PARTS = 100;
 
 type Step = Key | typeof WHOLE;
 
@@ -25,6 +27,9 @@ export class Reference extends Container {
   readonly stored = new Created('object');
   readonly value: Value = valueOfForm(this);
   readonly #children = new Map<Step, Reference>();
+  /** The field of the context, or of a variable, that this value is part of. */
+  readonly #field: Reference;
+  #parts = 0;
   readonly #readRoot: (args: readonly unknown[]) => unknown;
 
   constructor(
@@ -38,6 +43,8 @@ export class Reference extends Container {
     this.path = [...(parent?.path ?? []), key];
     this.parent = parent;
     this.#readRoot = readRoot;
+    this.#field = parent && this.path.length > (origin === 'argument' ? 3 : 2) ? parent.#field : this;
+    this.#field.#parts++;
   }
 
   get key(): Step {
@@ -49,6 +56,7 @@ export class Reference extends Container {
   }
 
   at(key: Key): Reference {
+    if (this.#field.#parts > MAX_PARTS && this.#field !== this && !this.#children.has(key)) return this.#field.#child(WHOLE).#child(key);
     if (this.parent?.key === WHOLE) return this.parent.#child(key);
     const isEndless = this.path.length >= MAX_PATH || (key !== EACH && this.path.includes(key, 2));
     return (isEndless ? this.#child(WHOLE) : this).#child(key);

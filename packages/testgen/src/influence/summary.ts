@@ -25,7 +25,7 @@ export interface FunctionSummary {
   readonly sends: ReadonlyMap<string, ReadonlySet<string | undefined>>;
   readonly result: Value;
   readonly calls: readonly TracedCall[];
-  /** What it stores in outer variables. */
+  /** What it stores in outer variables, or leaves to a library. */
   readonly escapes: ReadonlySet<Reference>;
   readonly traits: ReadonlySet<Trait>;
   readonly functions: ReadonlySet<Callable>;
@@ -42,6 +42,7 @@ export const summaryOf = memoizeWeak((fn: Callable): FunctionSummary => {
   untilStable(() => {
     result = tracer.run(fn, args);
   });
+  trace.settleDoubts();
   // No other analysis shares these cells, so none needs to be repeated.
   Cell.changes = before;
   return { ...trace, result, functions: tracer.functions, mayFail: trace.mayThrow || mayReject(result) };

@@ -81,10 +81,14 @@ export class Trace extends Effects {
   mayThrow = false;
   /** Counts the ways in which the executors of promises may reject. */
   rejections = 0;
+  readonly #fn: Callable;
+  /** The changes that a helper may make to its own object instead, with the call that leads there. */
+  readonly #doubtful = new Map<Reference, string>();
   readonly #thrown = new Cell();
 
   constructor(fn: Callable, args: Value) {
     super(args);
+    this.#fn = fn;
     this.position = { fn, title: fn.name, isDiscarded: false, isDeferred: false };
   }
 
@@ -163,15 +167,27 @@ export class Trace extends Effects {
       else if (form instanceof Collection) form.contents.add(value);
       else if (form instanceof Reference) {
         form.stored.assign(key, value);
-        this.noteChange(form.at(key), value);
+        this.noteChange(form.at(key), value, mayBe(target, 'object', 'array'));
       } else if (mayBe(valueOfForm(form), ...OPAQUE, 'function')) this.noteCall('foreign', undefined, [value]);
     }
   }
 
-  noteChange(target: Reference, value: Value): void {
+  noteChange(target: Reference, value: Value, mayBeLocal = false): void {
+    const isFirst = !this.changes.has(target);
+    if (!mayBeLocal || this.position.fn === this.#fn) this.#doubtful.delete(target);
+    else if (isFirst) this.#doubtful.set(target, this.position.title);
     entryOf(this.changes, target, () => new Set<Callable>()).add(this.position.fn);
     if (target.origin !== 'argument')
       for (const each of referencesIn(value)) if (each !== target) this.escapes.add(each);
+  }
+
+  /** Libraries often replace an argument with its copy. If one was only partly followed, the argument merely escapes. */
+  settleDoubts(): void {
+    for (const [change, title] of this.#doubtful) {
+      if (!change.parent || !this.calls.some((call) => call.kind === 'foreign' && call.title === title)) continue;
+      this.changes.delete(change);
+      this.escapes.add(change.parent);
+    }
   }
 
   noteRead({ forms }: Value): void {

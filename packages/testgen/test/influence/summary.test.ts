@@ -1,9 +1,12 @@
 import { appendFileSync } from 'node:fs';
+import { object, safeParse, string } from 'valibot';
 import { expect, it } from 'vitest';
 import { assertEvent, fromPromise } from 'xstate';
 import { canReject, fieldsChangedBy, onlyMutatesContext, outsideCallsOf } from '../../src/influence/summary.ts';
 
+const FORM = object({ name: string() });
 const OUTER = {
+  validate: (form: unknown) => safeParse(FORM, form),
   assertEvent,
   fromPromise,
   service: { remove: (id: string) => appendFileSync('never-written.txt', id) },
@@ -50,4 +53,13 @@ it.each([
 ])('finds the fields that %s changes', (code, fields) => {
   const action = compile(`({ context }) => { ${code} }`);
   expect([fieldsChangedBy(action), onlyMutatesContext(action)]).toEqual([fields, fields.length > 0]);
+});
+
+it('does not take the copy that a library fills for the context', () =>
+  expect(fieldsChangedBy(compile('({ context }) => validate(context.form)'))).toEqual([]));
+
+it('ends for a recursion over many fields', () => {
+  const visits = [...'abcdefg'].map((name) => `visit(node.${name});`).join('');
+  const code = `({ context }) => { const visit = (node) => { node.seen = true; ${visits} }; visit(context.tree); }`;
+  expect(fieldsChangedBy(compile(code))).toEqual(['tree']);
 });
