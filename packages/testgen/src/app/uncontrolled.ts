@@ -1,6 +1,7 @@
 import { isMachine, isObject, isPlain, machineAndDescendants } from '@synod/protocol/internal';
 import { unbound } from '../code/captured.ts';
 import { type Callable, isCallable, isNative } from '../code/source.ts';
+import { actionTitle } from '../influence/actions.ts';
 import { functionsByUse } from '../influence/outer-state.ts';
 import { isActorOrSystem, objectsWithin, partsOf, type Reference } from '../influence/reference.ts';
 import { outerReadsOf, summaryOf } from '../influence/summary.ts';
@@ -19,6 +20,7 @@ export function noteUncontrolled(app: App): void {
     for (const fn of run) noteStoredGlobals(app, fn, contexts);
   }
   for (const member of members.values()) {
+    for (const { name } of member.assignmentsSkipped) coverage.skippedActions.add(actionTitle(name));
     for (const fn of member.actionsRun) noteOuterReads(app, fn);
     for (const { name, code } of member.decidingEscapes)
       assumptions.add('code', 'Context is assumed not to be changed by the code that gets it from', name, code);

@@ -1,6 +1,8 @@
 import { assignmentOf, enqueueCallbackOf, functionsOf, rebuildMachine } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import * as xstate from 'xstate';
+import type { Callable } from '../code/source.ts';
+import { callsForeignCode } from '../influence/actions.ts';
 import { mayMutate, onlyMutatesContext } from '../influence/summary.ts';
 import { memoizeWeak } from '../values/memoize.ts';
 import { ContextCheckpoint } from './checkpoint.ts';
@@ -63,11 +65,33 @@ const isFunction = (value: unknown): value is Custom => typeof value === 'functi
 function replacementOf(action: unknown, isAssignment: typeof onlyMutatesContext): unknown {
   if (!isFunction(action)) return action;
   if (!('resolve' in action))
-    return isAssignment(action) ? assigning((...args: Parameters<Custom>) => void action(...args)) : action;
+    return isAssignment(action) ? assigningCustom(action) : action;
   const collect = enqueueCallbackOf(action);
   if (isFunction(collect)) return mayMutate(collect) ? enqueuing(collect) : action;
   const assignment = assignmentOf(action) ?? {};
   return [assignment, ...Object.values(assignment)].filter(isFunction).some(mayMutate) ? assigning(assignment) : action;
+}
+
+let onSkip: ((action: Callable, args: readonly unknown[]) => void) | undefined;
+
+/** Takes a step, and tells `listener` of each rewritten custom action that does not run. */
+export function withSkipListener<T>(listener: typeof onSkip, step: () => T): T {
+  const outer = onSkip;
+  onSkip = listener;
+  try {
+    return step();
+  } finally {
+    onSkip = outer;
+  }
+}
+
+/** Only the real receiver shows whether `store.delete(id)` changes a Map or calls a service. */
+function assigningCustom(action: Custom) {
+  const alwaysRuns = isAssignmentInTests(action);
+  return assigning((...args: Parameters<Custom>) => {
+    if (alwaysRuns || !callsForeignCode(action, args)) action(...args);
+    else onSkip?.(action, args);
+  });
 }
 
 const assigning = (assignment: object) =>

@@ -58,6 +58,9 @@ function isForeign(call: TracedCall, args: Arguments): boolean {
   });
 }
 
+export const callsForeignCode = (fn: Callable, args: Arguments): boolean =>
+  summaryOf(fn).calls.some((call) => isForeign(call, args));
+
 const isInSystemOf = (member: unknown, actor: object): boolean =>
   [actor, tryReadProperty(actor, 'system')].includes(tryReadProperty(member, 'system'));
 
@@ -67,7 +70,7 @@ const isInSystemOf = (member: unknown, actor: object): boolean =>
  */
 export function sendingOf(action: Callable, args: Arguments): 'runs' | 'sends' | 'passes' | 'none' {
   const { calls } = summaryOf(action);
-  if (mayRun(action) && !calls.some((call) => isForeign(call, args))) return 'runs';
+  if (mayRun(action) && !callsForeignCode(action, args)) return 'runs';
   if (!canReachActor(action, args)) return 'none';
   return calls.some(({ callee }) => callee?.key === 'send') ? 'sends' : 'passes';
 }

@@ -20,7 +20,7 @@ import { internFunction } from '../values/refs.ts';
 import { withErrorClasses } from '../code/error-classes.ts';
 import { outerStateOf } from '../influence/outer-state.ts';
 import { constantsComparedBy, membersUsedBy } from '../code/used.ts';
-import { mutationsAsAssigns } from '../in-place/as-assign.ts';
+import { mutationsAsAssigns, withSkipListener } from '../in-place/as-assign.ts';
 import type { GuardResults } from '../steps/test-case.ts';
 import { deepCopy } from '../values/deep-copy.ts';
 import { splitInput } from '../values/guarded-input.ts';
@@ -77,6 +77,12 @@ export class MachineModel<TInput extends ModelInput = ModelInput> {
   onEvent: WholeAppOptions['onEvent'];
   /** The custom actions that have run. */
   readonly actionsRun = new Set<Callable>();
+  /** The custom actions that seemed to change only the context, but have a receiver with methods of its own. */
+  readonly assignmentsSkipped = new Set<Callable>();
+  readonly #onSkip = (action: Callable, args: readonly unknown[]) => {
+    this.assignmentsSkipped.add(action);
+    this.wholeApp?.runsAction(action, args);
+  };
   #skippedSends = 0;
   readonly #escapes: SkippedChange[] = [];
   readonly #skippedChanges: SkippedChange[] = [];
@@ -222,7 +228,7 @@ export class MachineModel<TInput extends ModelInput = ModelInput> {
 
   #compute(before: LazySubjectState | undefined, input: TInput): PureStepResult {
     try {
-      const result = this.#run(before, input);
+      const result = withSkipListener(this.#onSkip, () => this.#run(before, input));
       if (this.wholeApp) this.#noteActors(result);
       addWorkOfStep(before?.open, result);
       return result;

@@ -70,3 +70,10 @@ it('runs a change through an alias in a check, while generated tests still expec
   expect(await reportOf(change)).toMatch(/^violated/);
   expect(JSON.stringify(generateTests(machineWith(change)).tests)).toContain('"actions":["change"]');
 });
+
+it('does not call a service whose method has the name of one of a Set', async () => {
+  const service = { delete: vi.fn() };
+  const remove = ({ context: { other } }: Args) => (other as Set<number>).delete(1);
+  expect(await reportOf(remove, isChanged, service)).toMatch(/changes "context.other".*not run: remove/);
+  expect(service.delete).not.toHaveBeenCalled();
+});
