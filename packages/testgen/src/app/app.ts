@@ -1,7 +1,7 @@
 import { checkSupported, fitsDescriptor, machineAndDescendants } from '@synod/protocol/internal';
 import type { AnyStateMachine } from 'xstate';
 import { hiddenPartsOf } from '../code/captured.ts';
-import { constantsComparedIn } from '../code/used.ts';
+import { constantsComparedIn } from '../influence/used.ts';
 import { createCheckPayloads } from '../payloads/create.ts';
 import { validateProperties } from '../properties/monitor.ts';
 import type { AppStep } from '../steps/app-step.ts';

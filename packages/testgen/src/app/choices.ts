@@ -1,9 +1,9 @@
 import { canonical, fitsDescriptor } from '@synod/protocol/internal';
 import { activeStates, type PureActorState, parentOf, pathOf } from '@synod/statechart/internal';
 import type { EventObject } from 'xstate';
-import { canReachActor } from '../influence/actions.ts';
 import { parseFunction } from '../code/source.ts';
 import { stimulusOf } from '../explore/stimuli.ts';
+import { canReachActor } from '../influence/actions.ts';
 import { eventTypesOf } from '../payloads/sent-events.ts';
 import type { AppStep } from '../steps/app-step.ts';
 import { sendStepsOf } from '../steps/step.ts';

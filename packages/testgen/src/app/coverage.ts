@@ -1,8 +1,8 @@
 import { functionsOn, isMachine, machineAndDescendants } from '@synod/protocol/internal';
 import { activeStates, type PureActorState, transitionRefs } from '@synod/statechart/internal';
 import type { AnyStateMachine, AnyStateNode } from 'xstate';
-import { actionTitle } from '../influence/actions.ts';
 import type { Callable } from '../code/source.ts';
+import { actionTitle } from '../influence/actions.ts';
 import { DecisionCoverage } from '../payloads/decisions/coverage.ts';
 import type { UnlistedLogic } from '../payloads/origins.ts';
 import type { AppState, MemberStep } from './state.ts';

@@ -1,7 +1,7 @@
 import { functionsOf, machineAndDescendants } from '@synod/protocol/internal';
 import { VirtualEnvironment, withVirtualEnvironment } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
-import { membersUsedBy } from '../code/used.ts';
+import { membersUsedBy } from '../influence/used.ts';
 import { DELAYS, PayloadOrigins } from '../payloads/origins.ts';
 import { leavesOf } from '../payloads/vary.ts';
 import { memoizeWeak } from '../values/memoize.ts';

@@ -1,5 +1,5 @@
 import { canonical, machineAndDescendants } from '@synod/protocol/internal';
-import { membersUsedByFunction } from '../code/used.ts';
+import { membersUsedByFunction } from '../influence/used.ts';
 import { schemasOf } from '../payloads/options.ts';
 import { callbackEventTypesOf } from '../payloads/sent-events.ts';
 import { isUnknownAt } from '../payloads/types/shape.ts';

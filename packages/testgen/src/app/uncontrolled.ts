@@ -6,6 +6,7 @@ import { functionsByUse } from '../influence/outer-state.ts';
 import { isActorOrSystem, objectsWithin, partsOf, type Reference } from '../influence/reference.ts';
 import { outerReadsOf, summaryOf } from '../influence/summary.ts';
 import { titleOf } from '../influence/tracer.ts';
+import { isErrorClass } from '../influence/used.ts';
 import type { App } from './app.ts';
 
 /** Records the gaps and assumptions that come from code and state outside the search. */
@@ -23,7 +24,7 @@ export function noteUncontrolled(app: App): void {
     for (const { name } of member.assignmentsSkipped) coverage.skippedActions.add(actionTitle(name));
     for (const fn of member.actionsRun) noteOuterReads(app, fn);
     for (const { name, code } of member.decidingEscapes)
-      assumptions.add('code', 'Context is assumed not to be changed by the code that gets it from', name, code);
+      assumptions.add('code', 'Skipped code that passes context on, and is taken not to change it', name, code);
   }
   const listed = roots.flatMap(machineAndDescendants).map(({ id }) => id);
   for (const { logic } of actors.map(({ ref }) => ref))
@@ -42,15 +43,10 @@ function noteOuterReads({ assumptions }: App, fn: Callable): void {
   const { reads, calls } = summaryOf(fn);
   const add = (name: string) => assumptions.add('outer', 'Taken as constant', name, fn);
   const unfollowed = calls.filter(
-    ({ kind, isDeferred, isDiscarded }) => kind === 'foreign' && !isDeferred && !isDiscarded,
+    ({ kind, callee, isDeferred }) => kind === 'foreign' && !isDeferred && !callee?.resolve().some(isErrorClass),
   );
   for (const { title } of unfollowed)
-    assumptions.add(
-      'code',
-      'Calls that are assumed to depend only on the data that they get',
-      title || '(computed)',
-      fn,
-    );
+    assumptions.add('code', 'Calls that were not followed, and are taken as pure', title || '(computed)', fn);
   for (const read of outerReadsOf(fn)) {
     const position = reads.get(read);
     if (isFrozen(read) || calls.some(({ kind, callee }) => kind === 'foreign' && callee === read)) continue;
@@ -60,8 +56,7 @@ function noteOuterReads({ assumptions }: App, fn: Callable): void {
 }
 
 const isFrozen = (read: Reference): boolean =>
-  read.parent !== undefined &&
-  read.parent.resolve().some((owner) => isObject(owner) && Object.isFrozen(owner)) &&
+  (read.parent?.resolve() ?? []).some((owner) => isObject(owner) && Object.isFrozen(owner)) &&
   !read.resolve().some(isObject);
 
 /** Finds the sources of time and chance that the app has stored before the search could replace them. */

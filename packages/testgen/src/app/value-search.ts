@@ -1,7 +1,7 @@
 import { contextFactoryOf, functionsOn, isPlainObject, machineAndDescendants } from '@synod/protocol/internal';
 import type { DecisionCall } from '@synod/statechart/internal';
 import { ANY_FIELD } from '../code/source.ts';
-import { constantsUsedBy, membersUsedBy } from '../code/used.ts';
+import { constantsUsedBy, membersUsedBy } from '../influence/used.ts';
 import { type ConditionRecord, type DecisionRecord, recordCondition } from '../payloads/decisions/coverage.ts';
 import { isPreempted, RelatedConditions } from '../payloads/decisions/related.ts';
 import { type DecisionTrace, traceDecision } from '../payloads/decisions/trace.ts';

@@ -1,7 +1,8 @@
 import { assignmentOf, enqueueCallbackOf, functionsOf, rebuildMachine } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import * as xstate from 'xstate';
-import type { Callable } from '../code/source.ts';
+import { firstVariablesOf } from '../code/captured.ts';
+import { type Callable, isCallable } from '../code/source.ts';
 import { callsForeignCode } from '../influence/actions.ts';
 import { mayMutate, onlyMutatesContext } from '../influence/summary.ts';
 import { memoizeWeak } from '../values/memoize.ts';
@@ -15,6 +16,9 @@ import { isAssignmentInTests } from './direct.ts';
 export const mutationsAsAssigns = (machine: AnyStateMachine, isApp = false): AnyStateMachine =>
   (isApp ? rewrittenForApps : rewrittenForTests)(machine);
 
+/** A checkpoint is always safe, and costs a test less than interpreting the helpers of a function. */
+const needsCheckpoint = (fn: Callable): boolean => [...firstVariablesOf(fn).values()].some(isCallable) || mayMutate(fn);
+
 const rewrittenForApps = memoizeWeak((machine: AnyStateMachine) => rewritten(machine, onlyMutatesContext));
 const rewrittenForTests = memoizeWeak((machine: AnyStateMachine) => rewritten(machine, isAssignmentInTests));
 
@@ -22,7 +26,7 @@ function rewritten(machine: AnyStateMachine, isAssignment: typeof onlyMutatesCon
   const replaced = (action: unknown) => replacementOf(action, isAssignment);
   const hasOne = functionsOf(machine).some(({ role, action, fn }) =>
     action === 'xstate.assign' || action === 'xstate.enqueueActions'
-      ? mayMutate(fn)
+      ? needsCheckpoint(fn)
       : role === 'action' && isAssignment(fn),
   );
   if (!hasOne) return machine;
@@ -64,12 +68,13 @@ const isFunction = (value: unknown): value is Custom => typeof value === 'functi
 
 function replacementOf(action: unknown, isAssignment: typeof onlyMutatesContext): unknown {
   if (!isFunction(action)) return action;
-  if (!('resolve' in action))
-    return isAssignment(action) ? assigningCustom(action) : action;
+  if (!('resolve' in action)) return isAssignment(action) ? assigningCustom(action) : action;
   const collect = enqueueCallbackOf(action);
-  if (isFunction(collect)) return mayMutate(collect) ? enqueuing(collect) : action;
+  if (isFunction(collect)) return needsCheckpoint(collect) ? enqueuing(collect) : action;
   const assignment = assignmentOf(action) ?? {};
-  return [assignment, ...Object.values(assignment)].filter(isFunction).some(mayMutate) ? assigning(assignment) : action;
+  return [assignment, ...Object.values(assignment)].filter(isFunction).some(needsCheckpoint)
+    ? assigning(assignment)
+    : action;
 }
 
 let onSkip: ((action: Callable, args: readonly unknown[]) => void) | undefined;

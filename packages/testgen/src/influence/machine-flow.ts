@@ -8,13 +8,13 @@ import {
   type MachineFunction,
 } from '@synod/statechart/internal';
 import type { AnyStateMachine, AnyStateNode, EventObject } from 'xstate';
-import { mayRun } from './actions.ts';
 import { ANY_FIELD } from '../code/source.ts';
-import { fieldsChangedBy, onlyMutatesContext } from './summary.ts';
+import { mayRun } from './actions.ts';
 import { outlineOf, valueOfConstant } from './constant.ts';
 import { ANY_PARAMS, FunctionFlow } from './function-flow.ts';
 import { EACH, EventPlace, KEYS, Place, WHOLE } from './place.ts';
 import { Shape } from './shape.ts';
+import { fieldsChangedBy, onlyMutatesContext } from './summary.ts';
 import {
   Cell,
   Container,

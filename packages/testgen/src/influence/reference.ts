@@ -30,6 +30,7 @@ export class Reference extends Container {
   /** The field of the context, or of a variable, that this value is part of. */
   readonly #field: Reference;
   #parts = 0;
+  #first: readonly unknown[] | undefined;
   readonly #readRoot: (args: readonly unknown[]) => unknown;
 
   constructor(
@@ -56,7 +57,8 @@ export class Reference extends Container {
   }
 
   at(key: Key): Reference {
-    if (this.#field.#parts > MAX_PARTS && this.#field !== this && !this.#children.has(key)) return this.#field.#child(WHOLE).#child(key);
+    if (this.#field.#parts > MAX_PARTS && this.#field !== this && !this.#children.has(key))
+      return this.#field.#child(WHOLE).#child(key);
     if (this.parent?.key === WHOLE) return this.parent.#child(key);
     const isEndless = this.path.length >= MAX_PATH || (key !== EACH && this.path.includes(key, 2));
     return (isEndless ? this.#child(WHOLE) : this).#child(key);
@@ -70,10 +72,16 @@ export class Reference extends Container {
     return either(this.at(key).value, this.stored.own(key));
   }
 
-  /** Returns the real values at the path, in a call with these arguments. */
-  resolve(args: readonly unknown[] = []): readonly unknown[] {
-    if (!this.parent) return [this.#readRoot(args)];
-    const self = tryReadProperty(args[0], 'self');
+  /** Returns the real values at the path, in a call with these arguments. Without any, it reads them only once. */
+  resolve(args?: readonly unknown[]): readonly unknown[] {
+    if (args) return this.#read(args);
+    this.#first ??= [...new Set(this.#read())];
+    return this.#first;
+  }
+
+  #read(args?: readonly unknown[]): readonly unknown[] {
+    if (!this.parent) return [this.#readRoot(args ?? [])];
+    const self = tryReadProperty(args?.[0], 'self');
     return this.parent.resolve(args).flatMap((owner) => partsAt(owner, this.key, self));
   }
 }

@@ -5,7 +5,7 @@ import { EACH } from './place.ts';
 import { Reference } from './reference.ts';
 import { BuiltIn, Closure } from './scope.ts';
 import { Collection, formsWithin, referencesIn, type Trace } from './trace.ts';
-import { either, entryOf, ownOf, FORMS, type Form, itemsOf, mayBe, NOTHING, type Value, valueOfForm } from './value.ts';
+import { either, entryOf, FORMS, type Form, itemsOf, mayBe, NOTHING, ownOf, type Value, valueOfForm } from './value.ts';
 
 /** The globals that cannot affect the rest of an app. */
 export const PURE_GLOBALS =

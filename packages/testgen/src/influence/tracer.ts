@@ -1,12 +1,13 @@
+import { isPlainObject } from '@synod/protocol/internal';
 import type { AnyNode } from 'acorn';
 import { firstVariablesOf, pathOf, variablesOf } from '../code/captured.ts';
 import { isCallable, isNative, nodesIn } from '../code/source.ts';
-import { isPlainObject } from '@synod/protocol/internal';
 import { valueOfConstant } from './constant.ts';
-import type { Fact } from './facts.ts';
 import { Created } from './created.ts';
 import type { Call } from './effects.ts';
 import type { NodeOf } from './expressions.ts';
+import type { Fact } from './facts.ts';
+import { FunctionTracer } from './function-tracer.ts';
 import { EACH, type Key } from './place.ts';
 import { Reference } from './reference.ts';
 import { Closure, type Scope } from './scope.ts';
@@ -25,7 +26,6 @@ import {
   valueOfForm,
   without,
 } from './value.ts';
-import { FunctionTracer } from './function-tracer.ts';
 
 /** Joins the parts of a name, without the variable that a compiler has made for an imported module. */
 export const titleOf = (path: readonly string[]): string =>

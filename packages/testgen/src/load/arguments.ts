@@ -1,6 +1,6 @@
 import type { AnyNode } from 'acorn';
 import { nodesIn, parseFunction, propertyKeyName } from '../code/source.ts';
-import { membersUsedByFunction } from '../code/used.ts';
+import { membersUsedByFunction } from '../influence/used.ts';
 import { defaultFieldValues } from '../payloads/defaults.ts';
 import { loadParameterTypes } from '../payloads/types/machine.ts';
 import { fillUnknownParts, samplesOfType } from '../payloads/types/samples.ts';

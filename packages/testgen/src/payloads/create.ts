@@ -1,7 +1,7 @@
 import { checkSupported } from '@synod/protocol/internal';
 import type { AnyStateMachine, EventObject } from 'xstate';
 import { unbound } from '../code/captured.ts';
-import { membersUsedBy, membersUsedByFunction } from '../code/used.ts';
+import { membersUsedBy, membersUsedByFunction } from '../influence/used.ts';
 import type { ActorView, Payloads, PayloadVariants, SubjectState } from '../steps/subject.ts';
 import { memoizeWeak } from '../values/memoize.ts';
 import type { StubCalls } from '../values/returns.ts';

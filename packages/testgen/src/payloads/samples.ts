@@ -1,6 +1,6 @@
 import { isObject } from '@synod/protocol/internal';
-import { errorOfClass } from '../code/error-classes.ts';
 import type { ContextLookup } from '../code/lens.ts';
+import { errorOfClass } from '../influence/error-classes.ts';
 import { distinctByValue } from '../values/identity.ts';
 import { memoizeWeak } from '../values/memoize.ts';
 import { type Ranking, rankPayloads } from './choose.ts';

@@ -1,9 +1,9 @@
 import { invocationsOf, logicKindOf, machineAndDescendants, PARENT } from '@synod/statechart/internal';
 import type { AnyStateMachine, AnyStateNode } from 'xstate';
-import { sendOrdersOf } from '../code/send-order.ts';
-import { memoizeWeak } from '../values/memoize.ts';
 import { typesWrittenIn } from '../code/event-types.ts';
+import { sendOrdersOf } from '../code/send-order.ts';
 import { summaryOf } from '../influence/summary.ts';
+import { memoizeWeak } from '../values/memoize.ts';
 
 /** The event types that the source code of one machine sends, by receiver. An unknown receiver counts as both `up` and `down`. */
 export type SentEventTypes = Readonly<Record<'self' | 'up' | 'down' | 'remote', readonly string[]>>;

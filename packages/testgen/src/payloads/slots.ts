@@ -1,6 +1,6 @@
 import type { AnyStateMachine } from 'xstate';
-import { withErrorClasses } from '../code/error-classes.ts';
-import { errorClassesUsedBy } from '../code/used.ts';
+import { withErrorClasses } from '../influence/error-classes.ts';
+import { errorClassesUsedBy } from '../influence/used.ts';
 import type { ActorView } from '../steps/subject.ts';
 import { deepCopy } from '../values/deep-copy.ts';
 import { structuralKey } from '../values/identity.ts';

@@ -1,5 +1,5 @@
 import type { AnyStateMachine } from 'xstate';
-import { bytesComparedBy, membersUsedBy } from '../code/used.ts';
+import { bytesComparedBy, membersUsedBy } from '../influence/used.ts';
 import type { PayloadVariants } from '../steps/subject.ts';
 import { withoutType } from './events.ts';
 import type { TypeShape } from './types/shape.ts';

@@ -31,8 +31,8 @@ import {
   type InspectionEvent,
   type Snapshot,
 } from 'xstate';
-import { withErrorClasses } from '../code/error-classes.ts';
 import { mutationsAsAssigns } from '../in-place/as-assign.ts';
+import { withErrorClasses } from '../influence/error-classes.ts';
 import type { Adapter, Implementation } from '../steps/implementation.ts';
 import type { ActorPath, AnyEvent, Expectation, GuardResults } from '../steps/test-case.ts';
 import { withActorPaths } from '../values/refs.ts';

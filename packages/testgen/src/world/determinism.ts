@@ -1,7 +1,8 @@
 import { SynodError } from '@synod/protocol';
-import { type ActorTreeState, canonical, functionsOf, machineAndDescendants } from '@synod/protocol/internal';
+import { type ActorTreeState, canonical } from '@synod/protocol/internal';
 import type { AnyStateMachine } from 'xstate';
-import { mayMutate } from '../influence/summary.ts';
+import { functionsByUse } from '../influence/outer-state.ts';
+import { summaryOf } from '../influence/summary.ts';
 import type { ActorView, SubjectStep } from '../steps/subject.ts';
 import type { StateKeys } from './key.ts';
 import { PrivateFieldWatch } from './private-fields.ts';
@@ -44,12 +45,10 @@ export class DeterminismCheck {
   /** The transitions whose two runs gave different values, and so produced twin states. */
   readonly #twinning = new Set<unknown>();
 
-  constructor(machine: AnyStateMachine, keys: StateKeys) {
+  constructor(machine: AnyStateMachine, keys: StateKeys, isPure: boolean) {
     this.#machine = machine;
     this.#keys = keys;
-    this.#hasWritingGuard = machineAndDescendants(machine)
-      .flatMap(functionsOf)
-      .some(({ role, fn }) => role === 'guard' && mayMutate(fn));
+    this.#hasWritingGuard = !isPure && functionsByUse(machine).guards.some((fn) => summaryOf(fn).changes.size > 0);
   }
 
   get hasTwins(): boolean {

@@ -12,18 +12,18 @@ import {
   withCaller,
 } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
-import { actionTitle, fieldsChangedIn, fieldsEscapingFrom, sendingOf } from '../influence/actions.ts';
-import { fieldsChangedBy } from '../influence/summary.ts';
 import { type Callable, isCallable } from '../code/source.ts';
 import { tryReadProperty } from '../code/term.ts';
-import { internFunction } from '../values/refs.ts';
-import { withErrorClasses } from '../code/error-classes.ts';
-import { outerStateOf } from '../influence/outer-state.ts';
-import { constantsComparedBy, membersUsedBy } from '../code/used.ts';
 import { mutationsAsAssigns, withSkipListener } from '../in-place/as-assign.ts';
+import { actionTitle, fieldsChangedIn, fieldsEscapingFrom, sendingOf } from '../influence/actions.ts';
+import { withErrorClasses } from '../influence/error-classes.ts';
+import { outerStateOf } from '../influence/outer-state.ts';
+import { fieldsChangedBy } from '../influence/summary.ts';
+import { constantsComparedBy, membersUsedBy } from '../influence/used.ts';
 import type { GuardResults } from '../steps/test-case.ts';
 import { deepCopy } from '../values/deep-copy.ts';
 import { splitInput } from '../values/guarded-input.ts';
+import { internFunction } from '../values/refs.ts';
 import { DeterminismCheck } from './determinism.ts';
 import { guardResultsOf, withGuardResults, withGuardStubs } from './guard-stubs.ts';
 import { StateKeys } from './key.ts';
@@ -108,9 +108,10 @@ export class MachineModel<TInput extends ModelInput = ModelInput> {
       machine,
       hosted ? { hosted } : { prepare, ...(this.wholeApp && { wholeApp: this.wholeApp }) },
     );
-    const constants = [...constantsComparedBy(original), ...(options.constants ?? [])];
+    // A protocol's rules are pure and compare by value. Interpreting them would take seconds.
+    const constants = [...(hosted ? [] : constantsComparedBy(original)), ...(options.constants ?? [])];
     this.#keys = new StateKeys({ constants, reachesReplaced });
-    this.#repeats = new DeterminismCheck(machine, this.#keys);
+    this.#repeats = new DeterminismCheck(machine, this.#keys, hosted);
   }
 
   #appOptions(id: string): WholeAppOptions {

@@ -25,16 +25,16 @@ async function reportOf(...parts: Parameters<typeof machineWith>) {
 
 it('names a skipped action that passes a deciding object to foreign code', async () => {
   const save = ({ context }: Args) => foreign(context.row);
-  expect(await reportOf(save)).toMatch(/^holds .*gets it from: action "save"/);
-  expect(await reportOf(({ context }: Args) => foreign(context.log, context.row.n))).not.toContain('gets it from');
+  expect(await reportOf(save)).toMatch(/^holds .*not to change it: action "save"/);
+  expect(await reportOf(({ context }: Args) => foreign(context.log, context.row.n))).not.toContain('not to change it');
 });
 
 it('names outer state, unfollowed calls and hidden state', async () => {
   const flags = { isOn: false };
   expect(await reportOf([], () => flags.isOn)).toMatch(/^holds .*Taken as constant: flags/);
-  expect(await reportOf([], () => foreign())).toMatch(/^holds .*data that they get: foreign/);
+  expect(await reportOf([], () => foreign())).toMatch(/^holds .*taken as pure: foreign/);
   expect(await reportOf([], isChanged, new Blob([]))).toMatch(/^holds .*hidden state of: Blob/);
-  expect(await reportOf([])).not.toMatch(/flags|they get|hidden/);
+  expect(await reportOf([])).not.toMatch(/flags|pure|hidden/);
 });
 
 it('has a gap for a change through params, and for a random function in a list', async () => {

@@ -6,11 +6,11 @@ import { CALLER_TERM, CALLERS_FIELD } from '../../code/caller.ts';
 import { unbound } from '../../code/captured.ts';
 import { type Callable, isCallable, parseFunction } from '../../code/source.ts';
 import { type CompositeTerm, fieldTerm, type SymbolicTerm } from '../../code/term.ts';
-import { callerReadersBy, callerReadersIn, membersUsedByFunction } from '../../code/used.ts';
 import { onlyMutatesContext, summaryOf } from '../../influence/summary.ts';
+import { callerReadersBy, callerReadersIn, membersUsedByFunction } from '../../influence/used.ts';
 import { USE_DEFAULT_VALUE } from '../infer/candidate.ts';
 import { analyseFunction } from '../infer/walk.ts';
-import { CallerUses, type CallerCode } from './uses.ts';
+import { type CallerCode, CallerUses } from './uses.ts';
 
 /** The functions of a property. */
 export interface Predicates {

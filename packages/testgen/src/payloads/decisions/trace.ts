@@ -7,10 +7,10 @@ import {
   withVirtualEnvironment,
 } from '@synod/statechart/internal';
 import { ANY_FIELD } from '../../code/source.ts';
-import { membersUsedByFunction } from '../../code/used.ts';
-import { mayMutate } from '../../influence/summary.ts';
 import { writtenCallbacks } from '../../in-place/as-assign.ts';
 import { ContextCheckpoint } from '../../in-place/checkpoint.ts';
+import { mayMutate } from '../../influence/summary.ts';
+import { membersUsedByFunction } from '../../influence/used.ts';
 import { memoizeWeak } from '../../values/memoize.ts';
 import { type Condition, type ConditionTap, type DecisionCode, tapConditions } from './conditions.ts';
 

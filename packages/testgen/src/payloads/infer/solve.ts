@@ -1,11 +1,11 @@
 import type { AnyNode, BinaryExpression, CallExpression, Statement, SwitchStatement } from 'acorn';
 import { withBindings } from '../../code/bind.ts';
 import { followCall } from '../../code/called.ts';
-import { errorOfClass } from '../../code/error-classes.ts';
 import type { ContextLookup } from '../../code/lens.ts';
 import type { FunctionNode } from '../../code/source.ts';
 import { constantTerm, type FieldTerm, type SymbolicTerm, type VariableBindings } from '../../code/term.ts';
-import { isErrorClass } from '../../code/used.ts';
+import { errorOfClass } from '../../influence/error-classes.ts';
+import { isErrorClass } from '../../influence/used.ts';
 import { returns } from '../../values/returns.ts';
 import { solveCall, solveHasKey } from './calls.ts';
 import {

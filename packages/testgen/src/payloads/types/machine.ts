@@ -3,7 +3,7 @@ import { referenceOf, referenceText } from '@synod/files/internal/modules';
 import { describeError } from '@synod/protocol/internal';
 import { checkSupported, xstate6Error } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
-import { membersUsedBy } from '../../code/used.ts';
+import { membersUsedBy } from '../../influence/used.ts';
 import { readExportTypes, type TypeAnswer, type TypeRequest } from './exports.ts';
 import { remoteTypes } from './process.ts';
 import { TypeScriptPrograms } from './project.ts';

@@ -1,7 +1,7 @@
 import { isPlainObject } from '@synod/protocol/internal';
 import type { AnyStateMachine } from 'xstate';
 import type { ContextLookup } from '../../code/lens.ts';
-import { membersUsedBy } from '../../code/used.ts';
+import { membersUsedBy } from '../../influence/used.ts';
 import { distinctByValue, structuralKey } from '../../values/identity.ts';
 import { withFieldValues } from '../compose.ts';
 import type { PayloadModel } from '../infer/model.ts';

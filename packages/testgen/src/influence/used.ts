@@ -1,16 +1,16 @@
 import { isObject } from '@synod/protocol/internal';
 import type { AnyNode } from 'acorn';
 import type { AnyStateMachine } from 'xstate';
+import { closureBindings } from '../code/called.ts';
+import { isCallerOf } from '../code/caller.ts';
+import { unbound } from '../code/captured.ts';
+import { type Callable, isCallable, nodesIn, parseFunction, propertyKeyName } from '../code/source.ts';
+import { tryReadProperty } from '../code/term.ts';
 import { memoizeWeak } from '../values/memoize.ts';
-import { closureBindings } from './called.ts';
-import { isCallerOf } from './caller.ts';
-import { unbound } from './captured.ts';
-import { type Callable, isCallable, nodesIn, parseFunction, propertyKeyName } from './source.ts';
-import { tryReadProperty } from './term.ts';
-import { functionsByUse } from '../influence/outer-state.ts';
-import { summaryOf } from '../influence/summary.ts';
-import { referencesIn } from '../influence/trace.ts';
-import { isOnly, PRIMITIVE } from '../influence/value.ts';
+import { functionsByUse } from './outer-state.ts';
+import { summaryOf } from './summary.ts';
+import { referencesIn } from './trace.ts';
+import { isOnly, PRIMITIVE } from './value.ts';
 
 /** Maximum helper functions to analyse, breadth-first. */
 const MAX_HELPERS = 150;
