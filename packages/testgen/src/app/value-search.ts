@@ -1,4 +1,4 @@
-import { contextFactoryOf, functionsOn, isPlainObject, machineAndDescendants } from '@synod/protocol/internal';
+import { contextFactoryOf, functionsOn, isPlain, isPlainObject, machineAndDescendants } from '@synod/protocol/internal';
 import type { DecisionCall } from '@synod/statechart/internal';
 import { ANY_FIELD } from '../code/source.ts';
 import { constantsUsedBy, membersUsedBy } from '../influence/used.ts';
@@ -6,7 +6,7 @@ import { type ConditionRecord, type DecisionRecord, recordCondition } from '../p
 import { isPreempted, RelatedConditions } from '../payloads/decisions/related.ts';
 import { type DecisionTrace, traceDecision } from '../payloads/decisions/trace.ts';
 import { ordersOf } from '../payloads/orders.ts';
-import { hintsIn, substitutionsOf, variationsOf } from '../payloads/vary.ts';
+import { hintsIn, leavesOf, substitutionsOf, variationsOf } from '../payloads/vary.ts';
 import { distinctByValue, structuralKey } from '../values/identity.ts';
 import type { ChosenPayload } from './sampled.ts';
 import type { AppState } from './state.ts';
@@ -186,7 +186,9 @@ export class ValueSearch {
       Object.keys(each).some((field) => fields.has(field) || fields.has(ANY_FIELD)),
     );
     for (const [field, part] of stored.flatMap((each) => Object.entries(each)))
-      if (fields.has(field) && part != null) this.#storesCopies = this.#storesCopies !== false && hasPart(value, part);
+      if (fields.has(field) && part != null)
+        this.#storesCopies =
+          this.#storesCopies !== false && isMadeOf(part, isPlain(part) ? [value, payload.context] : [value]);
     const supposed = stored.flatMap((each) =>
       examples.map(({ call }) =>
         evaluate({ ...call, args: { ...call.args, context: { ...Object(call.args.context), ...each } } }),
@@ -218,7 +220,11 @@ export class ValueSearch {
 
 const evaluate = (call: DecisionCall): Evaluation => ({ call, ...traceDecision(call) });
 
-const hasPart = (value: unknown, part: unknown): boolean => structuralKey(value).includes(structuralKey(part));
+function isMadeOf(part: unknown, sources: readonly unknown[]): boolean {
+  const primitivesIn = (whole: unknown) => leavesOf(whole, new Set()).map(({ value }) => value);
+  const known = new Set(sources.flatMap(primitivesIn));
+  return primitivesIn(part).every((each) => known.has(each));
+}
 
 /** Returns a key that is equal for values whose parts have the same types. */
 const typesOf = (value: unknown): string =>

@@ -1,6 +1,6 @@
 import { fitsDescriptor, functionsOf, functionsOn, machineAndDescendants } from '@synod/protocol/internal';
 import type { AnyStateMachine } from 'xstate';
-import { ANY_FIELD, type Callable } from '../code/source.ts';
+import { ANY_FIELD, type Callable, nodesIn, parseFunction } from '../code/source.ts';
 import { MachineFlow, partOfUpdate, type UsedFunction } from '../influence/machine-flow.ts';
 import { EVERYTHING, Place, WHOLE } from '../influence/place.ts';
 import { Shape } from '../influence/shape.ts';
@@ -55,6 +55,13 @@ function valueInto(field: string, used: UsedFunction, { root, shape, unchanged }
   );
 }
 
+/** Whether no operator has made a value. Within a new object, the result of a call would pass for a copy. */
+function mayBeCopy(value: Value, fn: Callable): boolean {
+  const syntax = parseFunction(fn);
+  const hasCall = !syntax || nodesIn(syntax).some(({ type }) => type === 'CallExpression');
+  return isOnly(value, 'data', 'absent', 'undefined', 'null', ...(hasCall ? [] : (['object', 'array'] as const)));
+}
+
 /** Finds the payloads that can influence context fields. Fields of different machines are not told apart. */
 export class PayloadOrigins {
   readonly #roots: readonly AnyStateMachine[];
@@ -91,7 +98,7 @@ export class PayloadOrigins {
           for (const place of places) if (place.root === flow.root) pending.add(fieldOf(place));
           if (isUnknown) pending.add(ANY_FIELD);
           if (!isUnknown && !places.some((place) => place.root === PAYLOAD && fieldOf(place) !== 'type')) continue;
-          const isDirect = fields.has(field) && isOnly(value, 'data', 'absent', 'undefined', 'null');
+          const isDirect = fields.has(field) && mayBeCopy(value, used.given.fn);
           for (const type of this.#typesOf(used, flow.machine)) addType(type, isDirect);
         }
     }

@@ -299,6 +299,14 @@ describe.each([{}, { seeds: { from: 1, to: 3 }, maxDepth: 5 }])('a run that seem
     expect(await verdictOf(machineOf({ on: { SET, GO: when(guard) } }, { n: 0, k: 0 }), 'eventually')).toBe('violated');
   });
 
+  it.each<[string, (args: Args) => unknown]>([
+    ['violated', ({ context, event }) => ({ ...context.form, name: event.name })],
+    ['unknown', ({ event }) => ({ name: event.name, ok: btoa(event.name).endsWith('cXp3') })],
+  ])('is %s if a sample goes into the object that its guard reads', async (verdict, form) => {
+    const on = { SET: { actions: assign({ form }) }, GO: when(({ context }) => context.form.ok) };
+    expect(await verdictOf(machineOf({ on }, { form: { name: '', ok: false } }), 'eventually')).toBe(verdict);
+  });
+
   it('is a violation if no further value can help', async () => {
     expect(await verdictOf(WAYS['an input']?.(hidden) as AnyStateMachine, 'eventually')).toBe('violated');
     expect(await verdictOf(WAYS['an event']?.(hidden) as AnyStateMachine, 'leadsTo')).toBe('violated');
