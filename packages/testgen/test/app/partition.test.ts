@@ -61,11 +61,7 @@ describe('the samples have each class of values', () => {
       { on: { SET: { guard: ({ event }: any) => event.code.startsWith('EU-'), actions } } },
       { types },
     ],
-    [
-      'a result',
-      { invoke: { id: 'load', src: fromPromise(async () => 0), onDone, onError: {} } },
-      { types },
-    ],
+    ['a result', { invoke: { id: 'load', src: fromPromise(async () => 0), onDone, onError: {} } }, { types }],
     ['an input', started, { types }],
     ['an event with a schema', { on: { SET: { actions } } }, { events: { SET: schema } }],
     ['an input with a schema', started, { inputs: schema }],
@@ -90,7 +86,7 @@ it.each<[string, (args: any) => boolean]>([
 });
 
 it('tries the literals that the machine itself sends', async () => {
-  const states = { idle: {}, unused: { entry: raise({ type: 'SET', data: 'reset' }) } };
+  const states = { idle: {}, unused: { entry: raise({ type: 'SET', data: 'reset' } as never) } };
   const config = { initial: 'idle', states, on: { SET: { actions } } };
   expect(await reached(config, { reset: (data) => data === 'reset' }, { outside: ['SET'] })).toEqual(['reset']);
 });
@@ -121,7 +117,10 @@ describe('a difference between samples', () => {
 
   it('counts once a late event shows that code reads it', async () => {
     const SET = { guard: ({ context }: any) => context.n === 40, actions };
-    const END = { guard: ({ context }: any) => context.n === 80, actions: raise({ type: 'USE', table: { h: null } }) };
+    const END = {
+      guard: ({ context }: any) => context.n === 80,
+      actions: raise({ type: 'USE', table: { h: null } } as never),
+    };
     const USE = {
       actions: assign({
         size: ({ context, event }: any) => ({ [context.data]: '', ...event.table })[context.data].length,
