@@ -36,7 +36,7 @@ const withShorterWait = (stimulus: Stimulus): readonly Stimulus[] =>
   'wait' in stimulus && stimulus.wait > 1 ? [stimulus, { wait: stimulus.wait - 1 }] : [stimulus];
 
 /** An event that children send comes from outside only if it has cases. */
-const isOutside = (subject: TestSubject, payloads: Payloads, type: string) =>
+export const isOutside = (subject: TestSubject, payloads: Payloads, type: string) =>
   !childEventTypesOf(subject.machine).has(type) || (payloads as PayloadSource).options?.events?.[type];
 
 const statesOf = (world: SubjectState) => activeStates(snapshotOf((world as LazySubjectState).open));

@@ -11,10 +11,12 @@ import { createPayloads } from '../payloads/create.ts';
 import { forModel, metaTestNotes, runsMetaTests } from '../play/assertions.ts';
 import { validateProperties } from '../properties/monitor.ts';
 import type { MachineViolation } from '../properties/property.ts';
+import type { StimulusScript } from '../search/near-misses.ts';
 import type { TestSubject } from '../steps/subject.ts';
 import { toAppSubject, toTestSubject } from '../world/subject.ts';
 import { type WalkCommands, walkArbitrary } from './draw.ts';
 import type { ExploreControl, ExploreOptions, ExploreResult, PropertyFailure } from './explored.ts';
+import { findOpenings, isGuided, openingOf } from './openings.ts';
 import { PropertyWalkRunner } from './runs.ts';
 import { shrinkViolation } from './shrink.ts';
 import { exploreSystem } from './system-runs.ts';
@@ -86,10 +88,21 @@ function* takeRuns(
   const from = Number(path.split(':')[0]);
   const taken = new PropertyWalkRunner(settings, options, from);
   let batch: [unknown, WalkCommands][] = [];
+  const search = findOpenings(settings, length, signal);
+  let openings: readonly StimulusScript[] | undefined;
   for (let run = 0; run < runs && !taken.isHalted && !signal?.aborted; run++) {
     const numRuns = Math.min(BATCH_SIZE, runs - run);
     if (batch.length === 0) batch = fc.sample(fc.tuple(...arbitrary), { numRuns, seed, path: String(from + run) });
-    taken.take(...(batch.shift() as [unknown, WalkCommands]));
+    while (!openings && isGuided(from + run)) {
+      const { done, value } = search.next();
+      if (done) openings = value;
+      else yield taken.progress(runs);
+    }
+    const drawn = batch.shift() as [unknown, WalkCommands];
+    const opening = openings && openingOf(openings, seed, from + run);
+    // A path that Synod 0.4 or earlier has reported names a run without an opening.
+    if (opening && run === 0) taken.take(from, ...drawn);
+    taken.take(from + run, ...drawn, opening);
     yield taken.progress(runs);
   }
   const failures: PropertyFailure[] = [];

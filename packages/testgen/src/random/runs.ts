@@ -1,7 +1,9 @@
 import { describeError } from '@synod/protocol/internal';
 import type { PayloadSource } from '../payloads/create.ts';
 import type { MachineViolation } from '../properties/property.ts';
+import type { StimulusScript } from '../search/near-misses.ts';
 import type { TestStep } from '../steps/test-case.ts';
+import { CoverageTracker } from '../targets/tracker.ts';
 import { modelOf } from '../world/subject.ts';
 import { runWalkCommands, type WalkCommands } from './draw.ts';
 import type { ExploreOptions, ExploreProgress, ExploreResult } from './explored.ts';
@@ -15,6 +17,7 @@ export interface FirstViolation {
   readonly steps: readonly TestStep[];
   /** The number of the run. */
   readonly run: number;
+  readonly opening: StimulusScript | undefined;
 }
 
 /** Executes random runs and accumulates their results. */
@@ -30,26 +33,30 @@ export class PropertyWalkRunner {
   readonly #lost = new Set<string>();
   readonly #tried = new Set<string>();
   readonly #refused = new Set<string>();
+  readonly #coverage: CoverageTracker;
   #runs = 0;
   #steps = 0;
   #halt: string | undefined;
 
   constructor(settings: PropertyWalkOptions, options: ExploreOptions, from: number) {
-    this.#settings = { ...settings, refused: (reason) => void this.#refused.add(reason) };
+    this.#coverage = new CoverageTracker(settings.subject, ['states']);
+    this.#settings = { ...settings, coverage: this.#coverage, refused: (reason) => void this.#refused.add(reason) };
     this.#options = options;
     this.#from = from;
   }
 
   /** @throws SynodError if the machine cannot be explored, unless a violation was already found. */
-  take(input: unknown, commands: WalkCommands): void {
+  take(run: number, input: unknown, commands: WalkCommands, opening?: StimulusScript): void {
+    this.#runs = run - this.#from + 1;
+    const start = opening ?? { input, stimuli: [] };
     const walk = new PropertyWalk(this.#nextSettings());
     try {
-      runWalkCommands(walk, input, commands);
+      runWalkCommands(walk, start, commands);
     } catch (error) {
       if (this.#broken.size + walk.broken.length === 0) throw error;
-      this.#halt = `Run ${this.#runs + 1} was the last one: ${describeError(error)}`;
+      this.#halt = `Run ${this.#runs} was the last one: ${describeError(error)}`;
     }
-    this.#count(walk, input);
+    this.#count(walk, { input: start.input, run, opening });
   }
 
   /** Whether an error prevents further runs. */
@@ -65,6 +72,9 @@ export class PropertyWalkRunner {
     const properties = this.#settings.properties.filter(({ kind }) => kind === 'sometimes');
     const { notes: inferred = [] } = this.#settings.payloads as Partial<PayloadSource>;
     const notes = [...this.#refused, ...inferred];
+    const missed = this.#coverage.targets.filter(({ id }) => !this.#coverage.isCovered(id)).map(({ title }) => title);
+    if (this.#runs > 0 && missed.length > 0)
+      notes.push(`No run entered these states, so no property was checked in them: ${missed.join(', ')}.`);
     const sources = [modelOf(this.#settings.subject), this.#settings.payloads.callers];
     const gaps = this.#settings.properties.length > 0 ? sources.flatMap((each) => each?.gaps ?? []) : [];
     const isJudged = (name: string) => gaps.length === 0 || this.broken.some(({ broken }) => broken.property === name);
@@ -99,13 +109,12 @@ export class PropertyWalkRunner {
     return { ...this.#settings, shadow: () => new XStateShadowRun(this.#settings.subject, options) };
   }
 
-  #count(walk: PropertyWalk, input: unknown): void {
+  #count(walk: PropertyWalk, origin: Omit<FirstViolation, 'broken' | 'steps'>): void {
     for (const { broken, steps } of walk.broken) {
       const key = JSON.stringify([broken.kind, broken.property, broken.place]);
       if (this.#broken.has(key)) continue;
-      this.#broken.set(key, { broken, input, steps, run: this.#from + this.#runs });
+      this.#broken.set(key, { ...origin, broken, steps });
     }
-    this.#runs += 1;
     this.#steps += walk.steps.length;
     for (const key of walk.keys) this.#worlds.add(key);
     for (const name of walk.decided) this.#decided.add(name);

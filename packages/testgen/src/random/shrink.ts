@@ -34,7 +34,10 @@ export function shrinkViolation(
     return tried === walk;
   };
   if (drawn) {
-    const passes = fc.property(...drawn.arbitrary, (...run) => spent > MAX_STEPS || !fails(runWalkCommands, ...run));
+    const passes = fc.property(...drawn.arbitrary, (given, commands) => {
+      const opening = first.opening ?? { input: given, stimuli: [] };
+      return spent > MAX_STEPS || !fails((tried) => runWalkCommands(tried, opening, commands), opening.input, commands);
+    });
     fc.check(passes, { numRuns: 1, seed: drawn.seed, path: String(first.run) });
     minimiseSteps(steps.map(stimulusOfStep), (fewer) => fails(replayStimuli, input, fewer));
   }

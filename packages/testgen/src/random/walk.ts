@@ -15,6 +15,7 @@ import { stimulusForProperties, toTestStep } from '../steps/step.ts';
 import type { Payloads, SubjectState, SubjectStep, TestSubject } from '../steps/subject.ts';
 import type { Stimulus, TestStep } from '../steps/test-case.ts';
 import { actorTitle } from '../targets/titles.ts';
+import type { CoverageTracker } from '../targets/tracker.ts';
 import { modelOf } from '../world/subject.ts';
 import type { LazySubjectState } from '../world/world.ts';
 import { isIgnored, isStimulusPossible, stimulusChoices, unhandledEvents } from './choices.ts';
@@ -32,6 +33,8 @@ export interface PropertyWalkOptions {
   readonly errors: boolean;
   /** Called when a step is skipped because it is nondeterministic. */
   readonly refused?: (reason: string) => void;
+  /** Records the states that the run enters. */
+  readonly coverage?: CoverageTracker;
   /** The violation at which to stop. If omitted, the run continues after violations. */
   readonly about?: MachineViolation;
   /** Creates the XState run to compare with, once for each random run. */
@@ -49,6 +52,8 @@ export class PropertyWalk {
   readonly steps: TestStep[] = [];
   /** Keys of the visited states. */
   readonly keys = new Set<string>();
+  /** How many stimuli the run has tried. */
+  moves = 0;
   readonly #settings: PropertyWalkOptions;
   readonly #monitor: MachinePropertyMonitor;
   readonly #broken: ViolationWithSteps[] = [];
@@ -65,8 +70,9 @@ export class PropertyWalk {
 
   /** @throws SynodError if the machine throws when it starts. */
   start(input: unknown): void {
-    const { world } = this.#settings.subject.start(input);
-    this.#enter(world);
+    const taken = this.#settings.subject.start(input);
+    const { world } = taken;
+    this.#enter(taken);
     this.#end = { after: this.#state(world) };
     this.#note(this.#monitor.judge(this.#end, 0));
     this.#compareWithShadow((shadow) => shadow.start(input, world));
@@ -115,8 +121,20 @@ export class PropertyWalk {
 
   canTake = (stimulus: Stimulus): boolean => this.#world !== undefined && isStimulusPossible(this.#world, stimulus);
 
+  /** Whether a random run could take such a step. It sends no unhandled event, and does not set a reducer's state. */
+  isOffered(stimulus: Stimulus): boolean {
+    const [{ subject }, world] = [this.#settings, this.#world];
+    if (!world || !this.canTake(stimulus)) return false;
+    if ('next' in stimulus)
+      return world.actors.some(({ path, kind }) => path === stimulus.next && kind !== 'transition');
+    return (
+      !('send' in stimulus) || subject.accepts(world).some((type) => type === stimulus.send.type || type.endsWith('*'))
+    );
+  }
+
   /** Takes a step. A wait beyond a deadline pauses at each timer before it, since that timer may satisfy the property in time. */
   take(stimulus: Stimulus): void {
+    this.moves++;
     let rest = stimulus;
     while ('wait' in rest && this.#atMs + rest.wait > this.#monitor.deadlineMs) {
       const [atMs, wait] = [this.#atMs, this.#world?.timers[0]?.dueMs];
@@ -138,7 +156,7 @@ export class PropertyWalk {
     const was = this.#state(before);
     if ('wait' in stimulus) this.#atMs += stimulus.wait;
     this.steps.push(toTestStep(stimulus, taken.seen));
-    this.#enter(taken.world);
+    this.#enter(taken, stimulus);
     this.#end = { after: this.#state(taken.world), step: { before: was, stimulus: stimulusForProperties(stimulus) } };
     this.#note(this.#monitor.judge(this.#end, this.#atMs));
     this.#compareWithShadow((shadow) => shadow.step(stimulus, before, taken.world));
@@ -215,7 +233,9 @@ export class PropertyWalk {
     this.#shadow = undefined;
   }
 
-  #enter(world: SubjectState): void {
+  #enter(taken: SubjectStep, stimulus?: Stimulus): void {
+    const [{ world }, { coverage }] = [taken, this.#settings];
+    coverage?.cover(coverage.take(new Map(), stimulus, taken).covers);
     this.#world = world;
     if (this.keys.has(world.key)) return;
     this.keys.add(world.key);
