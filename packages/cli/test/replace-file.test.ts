@@ -67,3 +67,12 @@ it('keeps a copy of a different file that --as-test replaces, and names that fla
   expect(await write(file)).toBe('');
   expect(await read(`${file}.orig`)).toBe('// mine\n');
 });
+
+it('a file with the earlier default coverage passes --check, and gains effects without that flag', async () => {
+  const file = join(await emptyDirectory(), 'door.test.ts');
+  const generate = (...flags: string[]) => synod('generate', ...DOOR, '--out', file, ...flags);
+  await generate('--coverage', 'states,transitions,guards,regions,delays,sometimes');
+  expect((await generate('--check')).code).toBe(0);
+  await generate();
+  expect(await read(file)).toContain('transitions,effects,guards');
+});

@@ -22,7 +22,8 @@ Kinds of coverage:
   states       every state is entered
   transitions  every transition is taken
   pairs        every possible pair of successive transitions; includes transitions and effects
-  effects      every effect that a step can have: a changed field, an action, a message
+  effects      every effect that a step can have: a changed field, an action, a message;
+               with guards, also the sides of comparisons that a short search finds
   guards       every guard is true once and false once, as is each condition of a combined guard
   regions      every combination of the states of parallel regions
   delays       every delayed transition is taken after its delay, and not a millisecond earlier

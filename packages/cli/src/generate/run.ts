@@ -22,6 +22,7 @@ import {
   statePathsOf,
   type WrittenFile,
 } from '@synod/testgen/internal';
+import { CHART_COVERAGE, DEFAULT_COVERAGE } from '@synod/testgen/internal/coverage';
 import { encodedLike, hasOnlyGeneratedTests, keepCopy, plainText, readExisting } from './existing-file.ts';
 import type { GenerateCommandOptions } from './options.ts';
 import { formatGenerateReport, generateReportToJson } from './report.ts';
@@ -32,10 +33,15 @@ import { loadStartingPoint } from './starting-point.ts';
 export const PROTOCOL_VALUES_PER_EVENT = 12;
 
 /** Generates and writes tests. Returns the exit code. */
-export async function runGenerate(machine: string, options: GenerateCommandOptions, output: Output): Promise<number> {
+export async function runGenerate(machine: string, given: GenerateCommandOptions, output: Output): Promise<number> {
+  // Without --coverage, a file with the earlier default keeps its tests, and under --check also its coverage.
+  const asEarlier = { ...given, coverage: CHART_COVERAGE };
+  const earlier =
+    given.coverage === DEFAULT_COVERAGE ? previousFile(given.out, commandOf(machine, asEarlier)) : undefined;
+  const options = earlier && given.check ? asEarlier : given;
   const format = fileFormatOf(options);
   const command = commandOf(machine, options);
-  const previous = previousFile(options.out, command);
+  const previous = earlier ?? previousFile(options.out, command);
   const { source, generated } = await loadAndGenerate(machine, { ...options, previous }, output);
   const isStopped = ['aborted', 'time', 'slow'].includes(generated.ended);
   if (isStopped && options.check === true) {

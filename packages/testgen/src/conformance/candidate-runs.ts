@@ -4,12 +4,15 @@ import { stimulusKey } from '../explore/stimuli.ts';
 import { describeStimulus } from '../play/play.ts';
 import { headingOf, type PreviousTest } from '../previous/file.ts';
 import type { UncoveredTarget } from '../search/reasons.ts';
+import { stimulusOfStep } from '../steps/step.ts';
+import type { TestCase } from '../steps/test-case.ts';
 import { stateValueTitle } from '../suite/name.ts';
 import { ChartIndex, relativeStateName } from '../targets/chart-index.ts';
 import { greedyCover } from '../targets/greedy-cover.ts';
 import type { ConformanceKind, CoverageTarget } from '../targets/target.ts';
 import { structuralKey } from '../values/identity.ts';
 import { describeCaller, displayValueOnOneLine } from '../values/literal.ts';
+import { BoundarySearch, type BoundarySide } from './boundaries.ts';
 import { effectOfEdge, outlastedTimers } from './features.ts';
 import { extendPath, isUnhandled, type ModelEdge, type ModelPath, stimuliOfPath, stimulusKind } from './graph.ts';
 import { keepShortest, type ModelSurvey } from './survey.ts';
@@ -122,15 +125,34 @@ function withNextTransition(survey: ModelSurvey, path: ModelPath): ModelPath {
   return edge ? extendPath(path, edge) : path;
 }
 
+function targetOfSide({ comparison: { id, text, title }, outcome, witness }: BoundarySide): CoverageTarget {
+  const gap = witness?.offset ? `, ${Math.abs(witness.offset)} from the boundary` : '';
+  return targetOf('boundaries', `${id}=${outcome}`, `${text} is ${outcome}${gap}: ${title}`);
+}
+
+/** Yields a run to each side of a comparison that can decide a step, but does so in none of `tests`. */
+export function* untestedSides({ graph, given, boundaries }: ModelSurvey, tests: readonly TestCase[]) {
+  const tested = new BoundarySearch(graph, given, Infinity);
+  const add = (path: ModelPath) => {
+    for (const edge of path.edges) tested.record({ ...path, edges: [edge] });
+  };
+  for (const { input, steps } of tests) {
+    const start = graph.start(input);
+    if (start) add(graph.follow(start, steps.map(stimulusOfStep)));
+  }
+  for (const [at, side] of boundaries.sides.entries()) {
+    const [best, known] = [side.witness, tested.sides[at]?.witness];
+    if (!best?.decides || (known?.decides && (known.offset === 0 || best.offset !== 0))) continue;
+    add(best.path);
+    yield { path: best.path, targets: [targetOfSide(side)] };
+  }
+}
+
 /** Tests both sides of each comparison, values near valid ones, and each of the user's cases. */
 function* boundaries(survey: ModelSurvey): CandidateSearch {
-  for (const { comparison, outcome, witness, nearest, masked } of survey.boundaries.sides) {
-    const gap = witness?.offset ? `, ${Math.abs(witness.offset)} from the boundary` : '';
-    const target = targetOf(
-      'boundaries',
-      `${comparison.id}=${outcome}`,
-      `${comparison.text} is ${outcome}${gap}: ${comparison.title}`,
-    );
+  for (const side of survey.boundaries.sides) {
+    const { comparison, outcome, witness, nearest, masked } = side;
+    const target = targetOfSide(side);
     if (witness?.offset && masked?.offset === 0) {
       const title = `${comparison.text} is ${outcome}, hidden by another condition: ${comparison.title}`;
       yield { path: masked.path, targets: [targetOf('boundaries', `${comparison.id}=${outcome} masked`, title)] };

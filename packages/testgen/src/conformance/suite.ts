@@ -49,7 +49,7 @@ export class ConformanceSuite {
     const known = { previous: previous.filter((test) => !isTimed(test)), chosen: this.#candidates };
     for (const kind of kinds)
       for (const found of CANDIDATE_RUNS_BY_COVERAGE[kind](survey, seed, known)) {
-        if (found && 'path' in found) this.#add(found);
+        if (found && 'path' in found) this.add(found);
         else if (found) this.unreached.push(found);
         yield;
       }
@@ -74,11 +74,11 @@ export class ConformanceSuite {
         const targets = found.targets.filter(({ id, title }) => !known.has(id + title));
         if (targets.length === 0) continue;
         if (found.isRandom) random.push({ ...found, targets });
-        else this.#add({ ...found, targets, isOptional: true });
+        else this.add({ ...found, targets, isOptional: true });
         this.unreached = this.unreached.filter(({ target }) => !targets.some(({ id }) => id === target.id));
       }
     const open = new Map(random.flatMap(({ targets }) => targets).map((target) => [target.id, target]));
-    const add = (run: CandidateRun) => this.#add({ ...claimTargets(run, open), isOptional: true });
+    const add = (run: CandidateRun) => this.add({ ...claimTargets(run, open), isOptional: true });
     for (const run of validRuns(survey, previous.filter(isTimed), random)) add(run);
     for (const run of random) if (run.targets.some(({ id }) => open.has(id))) add(run);
   }
@@ -110,7 +110,7 @@ export class ConformanceSuite {
     return [...others, ...own.map(({ test }, at) => ({ name: names[at] ?? '', ...test }))];
   }
 
-  #add(candidate: CandidateRun): void {
+  add(candidate: CandidateRun): void {
     const key = canonical([candidate.path.input, stimuliOfPath(candidate.path)]);
     const same = this.#candidates.get(key);
     this.#candidates.set(key, same ? { ...same, targets: [...same.targets, ...candidate.targets] } : candidate);

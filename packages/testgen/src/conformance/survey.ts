@@ -118,6 +118,12 @@ export class ModelSurvey {
     this.dependencies = yield* findDependencies(this.graph, changes, [...new Set([...changes, ...witnesses])]);
   }
 
+  /** Looks only for the sides of comparisons, and only near the runs of a coverage search. */
+  *findBoundaries(known: Iterable<SearchNode>): Generator<void> {
+    for (const run of known) yield this.#recordAll(run.origin.input, stepsTo(run));
+    for (const side of this.boundaries.sides) yield this.boundaries.climb(side, ({ world }) => this.handledIn(world));
+  }
+
   /** Adds waits to what `explore` has found, and explores the states behind the time limits. */
   *exploreWithWaits({ endsEarly = false } = {}): Generator<void> {
     this.clock.mayWait = true;

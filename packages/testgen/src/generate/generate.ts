@@ -1,6 +1,7 @@
 import { SynodError } from '@synod/protocol';
 import { checkOptions, withPatchedGlobals } from '@synod/protocol/internal';
 import type { AnyStateMachine } from 'xstate';
+import { untestedSides } from '../conformance/candidate-runs.ts';
 import { ConformanceSuite } from '../conformance/suite.ts';
 import { ModelSurvey } from '../conformance/survey.ts';
 import { withLateTimers } from '../explore/late-timers.ts';
@@ -26,7 +27,10 @@ export const WITHIN_GENERATE = { bounds: 'depth patience seconds values work wor
 
 /** The options of `generateTests`. */
 export interface GenerateOptions {
-  /** Default: `states`, `transitions`, `guards`, `regions`, `delays`, `sometimes`. For a separate system, use `ADAPTER_COVERAGE`. */
+  /**
+   * Default: `states`, `transitions`, `effects`, `guards`, `regions`, `delays`, `sometimes`. For a separate system, use
+   * `ADAPTER_COVERAGE`.
+   */
   readonly coverage?: readonly CoverageKind[];
   /** Where the tests begin: a snapshot, or a state and fields of the context. Default: the initial state. */
   readonly from?: RunStart;
@@ -89,6 +93,10 @@ export async function generateTestsAsync(
   return runPaced(generating(machine, options), options.onProgress);
 }
 
+/** The limit of the search for the sides of comparisons, if `boundaries` is not asked for. */
+const SIDES_WORK = 30_000;
+const INTERRUPTED: readonly SearchEndReason[] = ['aborted', 'slow', 'time'];
+
 function* generating(
   machine: AnyStateMachine | TestSubject,
   options: GenerateOptions & { readonly signal?: AbortSignal },
@@ -107,9 +115,9 @@ function* generating(
   let { ended } = searched;
   const conformance = new ConformanceSuite();
   const wanted = CONFORMANCE_KINDS.filter((kind) => kinds.includes(kind));
+  const progress = { worlds: searched.worlds, covered: coverage.coveredCount, targets: coverage.targets.length };
   if (wanted.length > 0 && ended !== 'aborted') {
     const survey = new ModelSurvey(subject, payloads, bounds);
-    const progress = { worlds: searched.worlds, covered: coverage.coveredCount, targets: coverage.targets.length };
     const phases = [
       survey.explore(searched.witnesses.values()),
       conformance.collect(survey, wanted, options.seed ?? 1, previous),
@@ -121,6 +129,15 @@ function* generating(
   }
   const fresh = buildTestSuite(subject, coverage, searched);
   const kept = keepPreviousTests(previous, fresh, { subject, payloads, coverage, values: bounds.values });
+  const wantsSides = kinds.includes('guards') && kinds.includes('effects') && !kinds.includes('boundaries');
+  const brief =
+    wantsSides && !subject.hosted && !INTERRUPTED.includes(ended) && new ModelSurvey(subject, payloads, bounds);
+  if (brief && brief.graph.comparisons.length > 0) {
+    const work = brief.findBoundaries(new Set(searched.witnesses.values()));
+    const stop = yield* runPhase(work, { ...bounds, work: SIDES_WORK }, () => progress, options.signal);
+    if (stop && INTERRUPTED.includes(stop)) ended = stop;
+    else for (const run of untestedSides(brief, kept)) conformance.add(run);
+  }
   const tests = conformance.appendTo(kept, subject, coverage);
   return {
     tests,

@@ -38,7 +38,19 @@ export function keepPreviousTests(
     return checked.size > before ? [{ ...test, also }] : [];
   };
   const kept = validTests(previous, fresh, generation).map((test) => credit(test)[0] ?? { ...test, also: [] });
-  const tests = [...kept, ...fresh.toSorted((a, b) => a.steps.length - b.steps.length).flatMap(credit)];
+  const added = fresh
+    .toSorted((a, b) => a.steps.length - b.steps.length)
+    .flatMap((test) => {
+      const isChecked = checked.has(test.target.id);
+      // A test that adds only effects is listed under one of them.
+      return credit(test).map((each) => {
+        const [target, ...also] = each.also;
+        return isChecked && target && each.also.every(({ kind }) => kind === 'effects')
+          ? { ...each, target, also }
+          : each;
+      });
+    });
+  const tests = [...kept, ...added];
   const names = uniqueTestNames(tests.map(({ name }) => ({ name, detail: '' })));
   const order = coverage.targets.map(({ id }) => id);
   return tests

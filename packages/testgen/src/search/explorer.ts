@@ -2,6 +2,7 @@ import { isSynodError, type SynodError } from '@synod/protocol';
 import { EndlessDraws, VirtualEnvironment } from '@synod/statechart/internal';
 import { missingChildEvents, NO_CHILD_EVENTS } from '../explore/direct.ts';
 import { directStimuliOf, possibleInputs, possibleStimuli, stimulusKey } from '../explore/stimuli.ts';
+import { follow } from '../explore/walk.ts';
 import type { Payloads, SubjectState, TestSubject } from '../steps/subject.ts';
 import type { Stimulus } from '../steps/test-case.ts';
 import type { CoverageTracker } from '../targets/tracker.ts';
@@ -14,9 +15,12 @@ import { RandomPlayouts } from './playouts.ts';
 import { SearchQueue } from './queue.ts';
 import type { CoverageSearchResult, SearchEndReason, SearchProgress } from './result.ts';
 import { type SearchNode, scriptOf } from './run.ts';
+import { VariedContexts, waysThroughGuards } from './varied-contexts.ts';
 
 /** Once all known targets are covered, the search for new effects ends after this many states without one. */
 const OPEN_PATIENCE = 300;
+/** The same for an app's machine, once it has taken all its transitions. */
+const SHORT_PATIENCE = 50;
 
 /** Near misses are retried after this many states without new coverage. */
 const STALLED = 200;
@@ -30,6 +34,7 @@ export class CoverageExplorer {
   readonly #queue: SearchQueue;
   readonly #witnesses = new Map<string, SearchNode>();
   readonly #notes = new SearchObservations();
+  readonly #varied = new VariedContexts();
   readonly #misses: NearMisses;
   readonly #playouts: RandomPlayouts;
   /** Steps to skip in a given state value, because they flood the context or draw random numbers endlessly. */
@@ -66,7 +71,24 @@ export class CoverageExplorer {
   /** Yields after each unit of work. When one strategy stalls, the next may find a state from which to continue. */
   *turns(sendToChildren: boolean): Generator<void> {
     do while (!this.ended) yield* this.#explore();
-    while ((sendToChildren && this.#turnToChildren()) || (yield* this.#playOut()));
+    while ((sendToChildren && this.#turnToChildren()) || (yield* this.#playOut()) || (yield* this.#seekEffects()));
+  }
+
+  /** Takes the steps of each state with other contexts. Returns whether the search continues. */
+  *#seekEffects(): Generator<void, boolean> {
+    const known = new Set(this.#witnesses.values());
+    for (const node of this.#varied.waiting) {
+      if (this.#worlds >= this.#bounds.worlds) break;
+      const singles = this.#stimuliIn(node.world).map((stimulus) => [stimulus]);
+      const ways = waysThroughGuards(node, known).filter((way) =>
+        [...follow(this.#subject, node.world, way)].every((taken) => typeof taken !== 'string'),
+      );
+      for (const way of [...singles, ...ways])
+        if (node.depth + way.length <= this.#bounds.depth) this.#extend(node, way);
+      yield;
+    }
+    this.#varied.waiting.length = 0;
+    return this.ended === undefined;
   }
 
   /** Performs random runs for another `patience` states. Returns whether one added coverage. */
@@ -113,7 +135,11 @@ export class CoverageExplorer {
 
   #follow({ input, stimuli }: StimulusScript): void {
     this.#isLate = true;
-    stimuli.reduce((node, stimulus) => node && this.#step(node, stimulus), this.#begin(input));
+    this.#extend(this.#begin(input), stimuli);
+  }
+
+  #extend(from: SearchNode | undefined, stimuli: readonly Stimulus[]): void {
+    stimuli.reduce((node, stimulus) => node && this.#step(node, stimulus), from);
   }
 
   get ended(): SearchEndReason | undefined {
@@ -131,7 +157,9 @@ export class CoverageExplorer {
   }
 
   get #mayFindMore(): boolean {
-    return this.#coverage.isOpen && this.#worlds - this.#newest < Math.min(this.#bounds.patience, OPEN_PATIENCE);
+    if (!this.#coverage.isOpen || !this.#queue.hasUnlike) return false;
+    const patience = this.#subject.hosted || this.#coverage.missed.length > 0 ? OPEN_PATIENCE : SHORT_PATIENCE;
+    return this.#worlds - this.#newest < Math.min(this.#bounds.patience, patience);
   }
 
   get progress(): SearchProgress {
@@ -158,8 +186,7 @@ export class CoverageExplorer {
     const stalled = Math.min(this.#bounds.patience / 2, this.#isLate ? STALLED : Infinity);
     if (this.#misses.areLeft && (!this.#queue.hasUnlike || this.#worlds - this.#newest >= stalled))
       return yield* this.#vary();
-    // Effect coverage needs near-duplicate states too, because any context change is an effect.
-    const node = this.#queue.next(this.#coverage.isOpen, this.#worlds - this.#newest >= this.#bounds.patience / 2);
+    const node = this.#queue.next(this.#worlds - this.#newest >= this.#bounds.patience / 2);
     if (!node) return;
     if (node.depth >= this.#bounds.depth) {
       this.#isCut = true;
@@ -190,7 +217,7 @@ export class CoverageExplorer {
     if (isCostly) return undefined;
     if (VirtualEnvironment.clockReads > clockReads && this.#misses.noteTimed(taken.guards))
       this.#misses.asked(scriptOf(node, stimulus), taken.guards, node.world);
-    const { trail, covers } = this.#coverage.take(node.trail, stimulus, taken);
+    const { trail, covers } = this.#coverage.take(node.trail, stimulus, taken, node.world);
     const step = { stimulus, taken, covers };
     return this.#reach({ world: taken.world, trail, parent: node, step, depth: node.depth + 1, origin: node.origin });
   }
@@ -206,7 +233,10 @@ export class CoverageExplorer {
     if ((this.#isLate && this.#misses.isNewPlace(taken.guards, from)) || isNewOutcome)
       this.#misses.asked(scriptOf(node), taken.guards, from);
     const news = !isNew ? 'none' : this.#isLate ? 'late' : 'new';
-    if (this.#queue.add(node, this.#coverage.distinction(world, trail), news)) this.#notes.saw(world);
+    if (!this.#queue.add(node, this.#coverage.distinction(world, trail), news)) return node;
+    this.#notes.saw(world);
+    const index = this.#coverage.indexOf('');
+    if (index && this.#coverage.isOpen) this.#varied.add(node, index);
     return node;
   }
 

@@ -35,7 +35,6 @@ export class SearchQueue {
   /** The unexplored states that were the first with their state values, or the first of their input that a wait led to. */
   readonly #firsts = new Set<SearchNode>();
   readonly #valuesOf = memoizeWeak((_origin: object) => new Set<string>());
-  #turns = 0;
   #worlds = 0;
 
   constructor(subject: TestSubject) {
@@ -76,18 +75,18 @@ export class SearchQueue {
   }
 
   /**
-   * Dequeues the next state. With `inTurns`, every second call takes from the queue of near-duplicates. A stalled search first takes the
-   * states with new state values, which may wait behind many shorter runs.
+   * Dequeues the next state. A stalled search first takes the states with new state values, which may wait behind many
+   * shorter runs.
    */
-  next(inTurns: boolean, isStalled: boolean): SearchNode | undefined {
+  next(isStalled: boolean): SearchNode | undefined {
     const [first] = isStalled ? this.#firsts : [];
-    const node = first ?? this.#pop(inTurns);
+    const node = first ?? this.#pop();
     if (node) this.#firsts.delete(node);
     return node;
   }
 
-  #pop(inTurns: boolean): SearchNode | undefined {
-    const alike = !this.hasUnlike || (inTurns && ++this.#turns % 2 === 0) ? this.#alike.pop() : undefined;
+  #pop(): SearchNode | undefined {
+    const alike = this.hasUnlike ? undefined : this.#alike.pop();
     if (alike) this.#worlds++;
     const node = alike ?? this.#search.queue.pop();
     if (node && this.#costs.has(node)) this.#explored.push(node);

@@ -18,8 +18,8 @@ export function candidateTestOf(
   const start = coverage.take(new Map(), undefined, origin.taken);
   const covers = new Set(start.covers);
   let trail: TransitionPredecessors = start.trail;
-  const judged = steps.map((step) => {
-    const next = coverage.take(trail, step.stimulus, step.taken);
+  const judged = steps.map((step, at) => {
+    const next = coverage.take(trail, step.stimulus, step.taken, (steps[at - 1] ?? origin).taken.world);
     trail = next.trail;
     for (const id of next.covers) covers.add(id);
     return { ...step, covers: next.covers };

@@ -33,17 +33,15 @@ export const COVERAGE_KINDS = [
  */
 export type CoverageKind = (typeof COVERAGE_KINDS)[number];
 
-export const DEFAULT_COVERAGE: readonly CoverageKind[] = [
-  'states',
-  'transitions',
-  'guards',
-  'regions',
-  'delays',
-  'sometimes',
-];
+/** The default of Synod 0.4 and earlier. */
+export const CHART_COVERAGE = ['states', 'transitions', 'guards', 'regions', 'delays', 'sometimes'] as const;
+
+export const DEFAULT_COVERAGE: readonly CoverageKind[] = COVERAGE_KINDS.filter((kind) =>
+  [...CHART_COVERAGE, 'effects'].includes(kind),
+);
 
 /** The default for tests that drive a separate system through an adapter. */
-export const ADAPTER_COVERAGE: readonly CoverageKind[] = [...DEFAULT_COVERAGE, ...CONFORMANCE_KINDS];
+export const ADAPTER_COVERAGE: readonly CoverageKind[] = [...CHART_COVERAGE, ...CONFORMANCE_KINDS];
 
 interface Common {
   /** A unique id, stable as long as the names in the chart do not change. */

@@ -19,6 +19,9 @@ import { chartTargets, guardTargets } from './of-chart.ts';
 import { COVERAGE_KINDS, type CoverageKind, type CoverageTarget } from './target.ts';
 import { transitionTitle } from './titles.ts';
 
+/** The limit for one transition, which may compute the names of its fields and events. */
+const MAX_EFFECTS = 100;
+
 /** A condition that must be reachable, such as a protocol's `sometimes` property. */
 export interface ReachabilityGoal {
   readonly name: string;
@@ -37,6 +40,7 @@ export class CoverageTracker {
   readonly #sometimes: readonly ReachabilityGoal[];
   readonly #charts: ReadonlyMap<ActorPath, ChartAnalysis>;
   readonly #targets = new Map<string, CoverageTarget>();
+  readonly #effectCounts = new Map<IndexedTransition, number>();
   readonly #covered = new Set<string>();
   /** The targets that static analysis proves unreachable. */
   readonly #dead = new Set<string>();
@@ -145,6 +149,7 @@ export class CoverageTracker {
     trail: TransitionPredecessors,
     stimulus: Stimulus | undefined,
     taken: SubjectStep,
+    before?: SubjectState,
   ): { readonly trail: TransitionPredecessors; readonly covers: readonly string[] } {
     const { transitions, guards, world } = taken;
     if (!stimulus) this.#reviveFrom(world);
@@ -161,7 +166,7 @@ export class CoverageTracker {
     const isTraced = this.#kinds.has('pairs') && transitions.length > 0;
     const after = isTraced ? this.#coverPairs(trail, taken, covers) : trail;
     if (this.#kinds.has('guards')) for (const outcome of guards) this.#coverGuard(outcome, covers);
-    if (this.#kinds.has('effects')) this.#coverEffects(taken, covers);
+    if (this.#kinds.has('effects')) this.#coverEffects(taken, before, covers);
     for (const { name, holds } of this.#sometimes) if (holds(world)) covers.add(`sometimes||${name}`);
     if (covers.size > 0) parts.push([...covers].filter((id) => this.#targets.has(id)));
     return { trail: after, covers: unionOfLists(parts) };
@@ -266,14 +271,21 @@ export class CoverageTracker {
   }
 
   /** An effect becomes a target when it is first observed. */
-  #coverEffects(taken: SubjectStep, covers: Set<string>): void {
-    for (const { id, actor, transition, effect } of observedEffects(taken)) {
+  #coverEffects(taken: SubjectStep, before: SubjectState | undefined, covers: Set<string>): void {
+    const effects = taken.transitions.length > 0 ? observedEffects(taken.seen, before?.context) : [];
+    for (const { actor, transition } of taken.transitions) {
       const index = this.#charts.get(actor)?.index;
       const indexed = index?.transitions.get(transition);
       if (!index || !indexed) continue;
-      const title = `${transitionTitle(index, indexed)}: ${effect}`;
-      if (!this.#targets.has(id)) this.#targets.set(id, { kind: 'effects', id, title, actor, transition, effect });
-      covers.add(id);
+      for (const effect of effects) {
+        const id = `effects|${actor}|${transition}|${effect}`;
+        covers.add(id);
+        const count = this.#effectCounts.get(indexed) ?? 0;
+        if (this.#targets.has(id) || count === MAX_EFFECTS) continue;
+        this.#effectCounts.set(indexed, count + 1);
+        const title = `${transitionTitle(index, indexed)}: ${effect}`;
+        this.#targets.set(id, { kind: 'effects', id, title, actor, transition, effect });
+      }
     }
   }
 

@@ -114,8 +114,10 @@ describe('the search', () => {
     const { searched, reasons } = explore(machine, events);
     expect(reasons).toEqual([]);
     expect(searched.worlds).toBeLessThan(20);
-    // With effect coverage, these contexts are all explored.
-    expect(explore(machine, events, { worlds: 60 }, ['transitions', 'effects']).searched.worlds).toBeGreaterThan(50);
+    // Effect coverage also continues from such contexts.
+    const { witnesses } = explore(machine, events, { worlds: 60 }, ['transitions', 'effects']).searched;
+    for (const effect of ['LOOK[0]|changes seen again', 'NOTE[0]|changes log again'])
+      expect([...witnesses.keys()]).toContain(`effects||m.on#${effect}`);
   });
 
   it('reaches a deep target (ten rounds of four moves) by preferring new extremes of numbers and lengths', () => {
