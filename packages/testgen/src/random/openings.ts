@@ -12,6 +12,8 @@ import type { PropertyWalkOptions } from './walk.ts';
 
 /** The limit of the search, which is about ten times the work of the default runs. */
 const SEARCH_WORK = 50_000;
+/** A protocol's role would always reach that limit. */
+const PROTOCOL_WORK = 5_000;
 
 /** Searches for few runs that together take all transitions, and give each guard both results. */
 export function* findOpenings({ subject, payloads }: PropertyWalkOptions, depth: number, signal?: AbortSignal) {
@@ -19,7 +21,7 @@ export function* findOpenings({ subject, payloads }: PropertyWalkOptions, depth:
   const own = toAppSubject(subject);
   const accepts: typeof own.accepts = (world) => own.accepts(world).filter((type) => isOutside(own, payloads, type));
   const coverage = new CoverageTracker(own, ['states', 'transitions', 'guards']);
-  const bounds = { ...DEFAULT_BOUNDS, depth, work: SEARCH_WORK };
+  const bounds = { ...DEFAULT_BOUNDS, depth, work: own.hosted ? PROTOCOL_WORK : SEARCH_WORK };
   const { witnesses } = yield* searchForCoverage({ ...own, accepts }, payloads, coverage, bounds, { signal });
   const runs = [...new Set(witnesses.values())];
   const chosen = greedyCover(runs.map((run) => new Set([run.origin, ...stepsTo(run)].flatMap(({ covers }) => covers))));
