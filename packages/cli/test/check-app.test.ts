@@ -24,7 +24,7 @@ it.each(['check', 'sim'])('synod %s saves a run of a machine that repeats', asyn
 it('ends with status 3 if the search was cut off', async () => {
   const { code, out } = await synod('check', SOUND, '--max-depth', '2');
   expect(out).toContain('It covered all runs of up to 2 steps');
-  expect(out).toMatch(/\nVerdict: unknown \(\d+ states; .*listed above\)\.\n?$/);
+  expect(out).toMatch(/\nVerdict: unknown \(no violation in runs of up to 2 steps; \d+ states; .*listed above\)\.\n?$/);
   expect(code).toBe(3);
 });
 

@@ -1,8 +1,8 @@
-import { functionsOf, machineAndDescendants } from '@synod/protocol/internal';
 import { actorTitle } from '../targets/titles.ts';
 import type { App } from './app.ts';
 import { appChoices } from './choices.ts';
 import { counted } from './describe.ts';
+import { runningFunctionsOf } from './effects.ts';
 import { inventedValueOf, namesOfActor } from './invented.ts';
 import { activeActorsOf } from './member.ts';
 import { DEFAULT_RUN_LENGTH } from './random-runs.ts';
@@ -46,16 +46,15 @@ function noteValues(app: App): void {
   }
 }
 
-function noteCode({ coverage, assumptions, roots }: App): void {
+function noteCode(app: App): void {
+  const { coverage, assumptions } = app;
   for (const name of [...coverage.skippedActions].sort())
     assumptions.add('code', 'Custom actions that were not run', name);
   for (const { worlds } of coverage.landmarks)
     for (const actor of [...worlds.values()].flatMap(activeActorsOf))
       if (actor.kind !== 'machine' && actor.kind !== 'transition')
         assumptions.add('code', 'Actors that were not run', actorTitle(namesOfActor(actor)[0] ?? ''), actor.ref);
-  const functions = roots.flatMap(machineAndDescendants).flatMap(functionsOf);
-  if (functions.some(({ role, action }) => role !== 'action' || action))
-    assumptions.add('code', 'Guards and assign really ran, many times.');
+  if (runningFunctionsOf(app).length > 0) assumptions.add('code', 'Guards and assign really ran, many times.');
 }
 
 function noteBounds({ options, limits, coverage, assumptions }: App): void {

@@ -1,9 +1,10 @@
 import { canonical, fitsDescriptor } from '@synod/protocol/internal';
 import { activeStates, type PureActorState, parentOf, pathOf } from '@synod/statechart/internal';
 import type { EventObject } from 'xstate';
-import { parseFunction } from '../code/source.ts';
-import { stimulusOf } from '../explore/stimuli.ts';
 import { canReachActor } from '../influence/actions.ts';
+import { isCallable, parseFunction } from '../code/source.ts';
+import { stimulusOf } from '../explore/stimuli.ts';
+import { canReject } from '../influence/summary.ts';
 import { eventTypesOf } from '../payloads/sent-events.ts';
 import type { AppStep } from '../steps/app-step.ts';
 import { sendStepsOf } from '../steps/step.ts';
@@ -15,6 +16,7 @@ import { descriptorsOf, hasEventless, typesUnhandled } from '../world/unhandled.
 import type { LazySubjectState } from '../world/world.ts';
 import { type App, DEFAULT_VALUES } from './app.ts';
 import { advancesCallback, assumptionOf, canSendNow, hasCases, ordersOf, withLiteralFields } from './callbacks.ts';
+import { namesOfActor } from './invented.ts';
 import { type AppMember, activeActorsOf } from './member.ts';
 import type { AppState } from './state.ts';
 import { planStep } from './transition.ts';
@@ -196,21 +198,30 @@ class ActorChoices {
       ...relays,
       ...(kind === 'observable' || (kind === 'other' && ref.options.syncSnapshot) ? this.#values(actor, 'next') : []),
       ...(isFaked ? [{ done: path }] : this.#values(actor, 'done')),
-      ...(this.#mayFail(actor) ? this.#values(actor, 'fail') : []),
+      ...(isFaked || this.#mayFail(actor) ? this.#values(actor, 'fail') : []),
     ];
   }
 
-  /** Most observables, such as timers and DOM events, never fail. A handler for the error shows that one can. */
+  /**
+   * Most observables, such as timers and DOM events, never fail. A handler for the error shows that an actor can,
+   * even if its code cannot: that code may be a placeholder for `provide`.
+   */
   #mayFail(actor: PureActorState): boolean {
-    const { kind, ref } = actor;
-    if ((kind !== 'observable' && kind !== 'events') || hasCases(this.#member, actor, 'fail')) return true;
-    const parent = this.#world.open.actors.get(parentOf(ref) as typeof ref);
-    const descriptors = parent
-      ? activeStates(parent.snapshot).flatMap(({ transitions }) => [...transitions.keys()])
-      : [];
-    if (descriptors.some((each) => fitsDescriptor(`xstate.error.actor.${ref.id}`, each))) return true;
-    this.#app.assumptions.add('code', 'An observable fails only if it has onError or "fail" cases.');
+    const { kind, ref, path } = actor;
+    const code: unknown = Object(ref.logic).config;
+    if (kind === 'other' || (kind === 'promise' && (!isCallable(code) || canReject(code)))) return true;
+    if (hasCases(this.#member, actor, 'fail') || this.#handlesErrorOf(actor)) return true;
+    const name = actorTitle(namesOfActor(actor)[0] ?? path);
+    this.#app.assumptions.add('code', 'Actors that do not fail without onError or "fail" cases', name, ref);
     return false;
+  }
+
+  #handlesErrorOf({ ref, kind }: PureActorState): boolean {
+    const parent = this.#world.open.actors.get(parentOf(ref) as typeof ref);
+    if (!parent) return false;
+    const descriptors = activeStates(parent.snapshot).flatMap(({ transitions }) => [...transitions.keys()]);
+    if (descriptors.some((each) => fitsDescriptor(`xstate.error.actor.${ref.id}`, each))) return true;
+    return (kind === 'promise' || kind === 'machine') && this.#handlesErrorOf(parent);
   }
 
   unhandled(actor: PureActorState): readonly AppStep[] {

@@ -104,7 +104,7 @@ function tellChanges(
   before: AppState | undefined,
   showPath: PathTitle,
 ): readonly string[] {
-  const titleOf = (path: string) => showPath(path) || member.name || member.machine.id;
+  const titleOf = (path: string) => showPath(path) || member.name || withoutInternalIds(member.machine.id);
   const events = (result?.sent ?? []).map(
     ({ path, event, isStopped }) =>
       `${titleOf(path)} ${isStopped ? 'has stopped, and misses' : 'gets'} ${showEvent(event)}`,

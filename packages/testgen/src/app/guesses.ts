@@ -1,12 +1,15 @@
-import { canonical, machineAndDescendants } from '@synod/protocol/internal';
 import { membersUsedByFunction } from '../influence/used.ts';
+import { canonical, describeError, isPlainObject, machineAndDescendants } from '@synod/protocol/internal';
+import { outerReadsOf } from '../influence/summary.ts';
 import { schemasOf } from '../payloads/options.ts';
 import { callbackEventTypesOf } from '../payloads/sent-events.ts';
 import { isUnknownAt } from '../payloads/types/shape.ts';
 import { type AppStep, causeOf, type StepCause, withoutTime } from '../steps/app-step.ts';
+import { deepCopy } from '../values/deep-copy.ts';
 import type { App } from './app.ts';
 import { appChoices } from './choices.ts';
 import { followSteps, lastOf, type TakenRun } from './confirm.ts';
+import { runningFunctionsOf } from './effects.ts';
 import { actorAt, type InventedValue, inventedValueOf, namesOfActor, withoutEmptyIds } from './invented.ts';
 import type { AppFailure } from './result.ts';
 import type { Guess, Suspect } from './search.ts';
@@ -48,6 +51,9 @@ function emptyIdIn(app: App, run: TakenRun): Guess | undefined {
 
 function guessOfError(app: App, { violation: { message }, input, steps }: Suspect, run: TakenRun): Guess | undefined {
   if (lastOf(run).members.some(({ isUnhandled }) => isUnhandled)) return undefined;
+  const unset = unsetVariableIn(app, run, message);
+  if (unset)
+    return { text: `"${unset}" still empty, which the app may fill; fill it before the check, as with --setup` };
   const isWrongKind = WRONG_KIND.test(message);
   if (input !== undefined && !app.main.payloads.options?.inputs && (steps.length === 0 || isWrongKind))
     return { text: 'an inferred input; give real ones as the cases "inputs"', choice: { input } };
@@ -65,6 +71,27 @@ function guessOfError(app: App, { violation: { message }, input, steps }: Suspec
   const last = steps.at(-1);
   const guards = Object.keys(last?.guards ?? {}).join(', ');
   return last && guards ? { text: `a chosen result of ${guards}; provide the guard`, choice: last } : undefined;
+}
+
+const isEmpty = (value: unknown): boolean =>
+  value instanceof Map ? value.size === 0 : value == null || (isPlainObject(value) && Object.keys(value).length === 0);
+
+/** Names an empty outer variable that the function reads which throws at the end of a run. */
+function unsetVariableIn(app: App, run: TakenRun, message: string): string | undefined {
+  const failed = lastOf(run).members.find(({ failure }) => failure);
+  if (!failed) return undefined;
+  const { action } = failed.input;
+  const { context } = run.at(-2)?.state.worlds.get(failed.member) ?? {};
+  for (const fn of runningFunctionsOf(app)) {
+    const empty = outerReadsOf(fn).find((read) => read.origin !== 'global' && read.resolve().every(isEmpty));
+    if (!empty) continue;
+    try {
+      fn(deepCopy({ context, event: action, ...action }) as never);
+    } catch (error) {
+      if (message.includes(describeError(error))) return empty.name;
+    }
+  }
+  return undefined;
 }
 
 /** Puts objects in place of the missing parts of an untyped value. */

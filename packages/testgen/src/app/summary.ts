@@ -8,6 +8,7 @@ import { noteAssumptions } from './assumed.ts';
 import { confirmSuspect, followSteps, lastOf, stepsOf, timedStepsOf } from './confirm.ts';
 import { describeAssumption, tellRun } from './describe.ts';
 import { NO_STOPPED_RECEIVERS } from './draft.ts';
+import { warningsOfEffects } from './effects.ts';
 import { NO_DEADLOCK, NO_LOOPS } from './goals.ts';
 import { withInventedEventNote } from './guesses.ts';
 import { noteMissingImplementations } from './implementations.ts';
@@ -49,7 +50,10 @@ export function summarise(app: App, { suspects, states, runs, depth }: SearchOut
   return {
     verdict: failures.length > 0 ? 'violated' : gaps.length > 0 ? 'unknown' : 'holds',
     failures,
-    warnings: distinctByValue(warnings, ({ guess }) => guess).map(({ warning }) => warning),
+    warnings: [
+      ...warningsOfEffects(app),
+      ...distinctByValue(warnings, ({ guess }) => guess).map(({ warning }) => warning),
+    ],
     properties: names.map((name) => ({
       name,
       verdict: isViolated(name) ? 'violated' : general.length > 0 || undecided.has(name) ? 'unknown' : 'holds',

@@ -5,6 +5,7 @@ import { App } from '../app/app.ts';
 import { searchApp } from '../app/check.ts';
 import { followSteps, lastOf, stepsOf } from '../app/confirm.ts';
 import { tellRun } from '../app/describe.ts';
+import { functionsWithEffectsOf } from '../app/effects.ts';
 import type { AppOptions } from '../app/options.ts';
 import { withDecidingStep } from '../app/passing.ts';
 import type { AppFailure, AppResult, AppWarning } from '../app/result.ts';
@@ -43,16 +44,15 @@ export async function searchLoadedMachine(
     ...withDecidingStep(machine, options, failure, onTry),
     ...locate(placeOfRun(followSteps(app, failure.input, failure.steps), failure)),
   }));
-  const guesses = [...result.warnings, ...(await findRaisedEvents(app, result))].map(
-    ({ message, input, steps, story }) => ({
-      kind: 'guess' as const,
-      message,
-      ...locate(placeOfRun(followSteps(app, input, steps))),
-      input,
-      steps,
-      story,
-    }),
-  );
+  const [effect] = functionsWithEffectsOf(app);
+  const guesses = [...result.warnings, ...(await findRaisedEvents(app, result))].map((warning) => ({
+    ...warning,
+    ...locate(
+      warning.kind === 'effect'
+        ? effect && partOfPlace(effect, app.roots)
+        : placeOfRun(followSteps(app, warning.input, warning.steps)),
+    ),
+  }));
   const races = withPatchedGlobals(() => samples.warnings(app, onTry)).map(({ kind, message, run, part }) => ({
     kind,
     message,

@@ -1,14 +1,14 @@
 import { isSynodError } from '@synod/protocol';
 import { App } from '../app/app.ts';
 import { searchApp } from '../app/check.ts';
-import type { AppFailure, AppResult } from '../app/result.ts';
+import type { AppResult, AppWarning } from '../app/result.ts';
 import { sentEventTypesOf } from '../payloads/sent-events.ts';
 import { Budget } from '../world/work.ts';
 
 const LIMITS = { states: 2_000, work: 20_000 };
 
 /** Finds the violations that occur only if an event that a machine raises also comes from outside, as from a button. */
-export async function findRaisedEvents(app: App, { failures }: AppResult): Promise<readonly AppFailure[]> {
+export async function findRaisedEvents(app: App, { failures }: AppResult): Promise<readonly AppWarning[]> {
   const { machine, options } = app;
   const members = [...app.members.values()];
   const raised = members.flatMap((each) =>
@@ -28,7 +28,8 @@ export async function findRaisedEvents(app: App, { failures }: AppResult): Promi
       if (!failure) return [];
       added.splice(added.indexOf(failure), 1);
       const guess = `if ${type}, which the machine raises, also comes from outside; list the outside events in "outside"`;
-      return { ...failure, message: `"${failure.property}" is violated ${guess}. ${failure.message}` };
+      const { property, message, input, steps, story } = failure;
+      return { kind: 'guess', message: `"${property}" is violated ${guess}. ${message}`, input, steps, story };
     });
   } catch (error) {
     // A property may throw in a state that the app cannot reach. That must not change the verdict.

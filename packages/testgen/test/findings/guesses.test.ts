@@ -1,0 +1,116 @@
+/** @module-tag slow */
+
+import { appendFileSync } from 'node:fs';
+import { devNull } from 'node:os';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { type AnyStateMachine, assign, createMachine, fromPromise, raise, sendParent } from 'xstate';
+import { checkMachine } from '../../src/app/check.ts';
+import { describeAppFailure } from '../../src/app/describe.ts';
+import type { AppOptions } from '../../src/app/options.ts';
+import { searchLoadedMachine } from '../../src/findings/findings.ts';
+
+// biome-ignore lint/suspicious/noExplicitAny: these machines are untyped on purpose
+type Args = any;
+
+const chart = (states: object, context = {}): AnyStateMachine =>
+  createMachine({ context, initial: 'a', states: { b: {}, ...states } } as never);
+const check = (machine: AnyStateMachine, options: AppOptions = {}) =>
+  searchLoadedMachine(machine, { module: 'none.js', name: 'chart' }, options);
+const warning = (kind: string, text: string) => [{ kind, message: expect.stringContaining(text) }];
+const readTitle = assign(({ context }: Args) => ({ title: context.note.title }));
+
+describe('an error on an empty id', () => {
+  const use = assign(({ context }: Args) => {
+    if (!context.id) throw new Error('No order');
+    return {};
+  });
+  const OPEN = { target: 'b', actions: assign({ id: ({ event }: Args) => event.orderId }) };
+  const order = (on = {}) => chart({ a: { on: { OPEN } }, b: { on: { PAY: { actions: use }, ...on } } }, { id: null });
+  const shape = { kind: 'union', members: ['', 'a'].map((value) => ({ kind: 'literal', value })) };
+  const events = new Map([['OPEN', { kind: 'object', fields: new Map([['orderId', { shape, optional: false }]]) }]]);
+  const cases = { types: { events, actors: new Map(), notes: [] } } as never;
+
+  it('is a warning that names the guess', async () => {
+    expect(await check(order(), { cases })).toMatchObject({ verdict: 'holds', warnings: warning('guess', 'empty id') });
+    const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
+    onTestFinished(() => warn.mockRestore());
+    await checkMachine(order(), { cases });
+    expect(warn.mock.calls).toEqual([[expect.stringContaining('events["OPEN"]')]]);
+  });
+
+  it('does not hide a longer run that needs no guess', async () => {
+    const { failures, warnings } = await check(order({ CLEAR: { actions: assign({ id: '' }) } }), { cases });
+    expect(failures).toMatchObject([{ steps: ['OPEN', 'CLEAR', 'PAY'].map((type) => ({ send: { type } })) }]);
+    expect(warnings).toEqual([]);
+  });
+
+  it('is a violation if the cases have that id', async () => {
+    expect((await check(order(), { cases: { events: { OPEN: [{ orderId: '' }] } } })).verdict).toBe('violated');
+  });
+});
+
+it('does not blame an assignment for a registry that the app has not filled', async () => {
+  const plugins = new Map();
+  const GO = { actions: assign({ name: () => plugins.get('main').name }) };
+  expect(await check(chart({ a: { on: { GO } } }))).toMatchObject({
+    verdict: 'unknown',
+    warnings: warning('guess', 'plugins'),
+  });
+});
+
+it.each<[string, () => Promise<unknown>, string]>([
+  ['waits for a timer', () => new Promise((resolve) => setTimeout(resolve, 5)), 'holds'],
+  ['catches its errors', () => fetch('/').catch(() => null), 'holds'],
+  ['calls a server', () => fetch('/'), 'violated'],
+])('judges a promise without onError that %s', async (_, code, verdict) => {
+  const machine = chart({ a: { invoke: { id: 'job', src: fromPromise(code), onDone: 'b' } } });
+  expect((await check(machine)).verdict).toBe(verdict);
+  expect((await check(machine, { cases: { actors: { job: { fail: ['no'] } } } })).verdict).toBe('violated');
+});
+
+it('warns if a raised event would break the machine from outside', async () => {
+  const on = { SHOW: { actions: readTitle } };
+  const LOAD = { actions: [assign({ note: { title: 'a' } }), raise({ type: 'SHOW' })] };
+  const machine = chart({ a: { on: { ...on, LOAD } } }, { note: null });
+  expect(await check(machine)).toMatchObject({ verdict: 'holds', warnings: warning('guess', 'if SHOW') });
+  expect((await check(machine, { outside: ['LOAD'] })).warnings).toEqual([]);
+});
+
+it('warns of an assignment that calls out', async () => {
+  const service = { remove: () => appendFileSync(devNull, '') };
+  const actions = assign(() => {
+    service.remove();
+    return {};
+  });
+  const machine = chart({ a: { on: { GO: { actions } } } });
+  expect((await check(machine)).warnings).toMatchObject(warning('effect', 'really ran'));
+});
+
+it('reports code that throws in two transitions once, and without generated ids', async () => {
+  const invoke = { src: fromPromise(async () => 1), onDone: { actions: readTitle }, onError: { actions: readTitle } };
+  const { failures } = await check(chart({ a: { invoke } }, { note: null }));
+  expect(failures).toHaveLength(1);
+  expect(failures.flatMap(describeAppFailure).join()).not.toMatch(/xstate\.|\[0\]|\(machine\)/);
+});
+
+it('prefers a passing run with another result to one that loses an event', async () => {
+  const onDone = { target: 'b', actions: assign({ note: ({ event }: Args) => event.output }) };
+  const a = { invoke: { id: 'load', src: fromPromise(async () => null), onDone } };
+  const cases = { actors: { load: { done: [{ title: 'Plan' }, null] } } };
+  const { failures } = await check(chart({ a, b: { on: { EDIT: { actions: readTitle } } } }), { cases });
+  expect(failures[0]?.deciding?.instead[0]).toContain('Plan');
+});
+
+it('tells the children of one factory apart, and merges equal ones', async () => {
+  const job = (type: string) => createMachine({ id: 'job', after: { 5: { actions: sendParent(() => ({ type })) } } });
+  const begin = (type: string) => ({
+    target: 'b',
+    actions: assign({ job: ({ spawn }) => spawn(job(type), { id: 'j' }) }),
+  });
+  const statesWith = async (type: string) => {
+    const a = { on: { COPY: begin('COPIED'), MOVE: begin(type) } };
+    const machine = chart({ a, b: { on: { COPIED: 'safe', REMOVED: 'lost' } }, safe: {}, lost: {} });
+    return (await check(machine, { outside: ['COPY', 'MOVE'] })).states;
+  };
+  expect([await statesWith('COPIED'), await statesWith('REMOVED')]).toEqual([3, 5]);
+});
