@@ -51,7 +51,9 @@ it('passes with a warning, whatever a module prints or leaves running', async ()
   });
   const { code, out } = await startCommand(['check', 'src', '--setup', 'setup.mjs'], undefined, folder).ended;
   expect(out).toMatch(/^src\/a.mjs#app\nWarning: SET is dropped .*\n {2}at src\/a.mjs:3\n {2}0\. start/);
-  expect(out).toMatch(/\napp +src\/a.mjs:2 +holds +\d+ +1\nOnly the built-in rules.*\n.*\nVerdict: holds \(1 machine: 1 holds; 1 warning.*\n?$/);
+  expect(out).toMatch(
+    /\napp +src\/a.mjs:2 +holds +\d+ +1\nOnly the built-in rules.*\n.*\nVerdict: holds \(1 machine: 1 holds; 1 warning.*\n?$/,
+  );
   expect(code).toBe(0);
   expect(readdirSync(folder)).toEqual(['node_modules', 'setup.mjs', 'src']);
 });

@@ -1,9 +1,10 @@
+import { actionTitle } from '../influence/actions.ts';
 import { actorTitle } from '../targets/titles.ts';
 import type { App } from './app.ts';
 import { appChoices } from './choices.ts';
 import { counted } from './describe.ts';
 import { runningFunctionsOf } from './effects.ts';
-import { inventedValueOf, namesOfActor } from './invented.ts';
+import { inventedValueOf, titleOfActor } from './invented.ts';
 import { activeActorsOf } from './member.ts';
 import { DEFAULT_RUN_LENGTH } from './random-runs.ts';
 
@@ -48,12 +49,16 @@ function noteValues(app: App): void {
 
 function noteCode(app: App): void {
   const { coverage, assumptions } = app;
-  for (const name of [...coverage.skippedActions].sort())
-    assumptions.add('code', 'Custom actions that were not run', name);
+  const skipped = [...app.members.values()].flatMap(({ actionsSkipped }) => [...actionsSkipped.values()]);
+  for (const name of [...coverage.skippedActions].sort()) {
+    const actions = skipped.filter((action) => actionTitle(action.name) === name);
+    for (const action of actions.length > 0 ? actions : [undefined])
+      assumptions.add('code', 'Custom actions that were not run', name, action);
+  }
   for (const { worlds } of coverage.landmarks)
     for (const actor of [...worlds.values()].flatMap(activeActorsOf))
       if (actor.kind !== 'machine' && actor.kind !== 'transition')
-        assumptions.add('code', 'Actors that were not run', actorTitle(namesOfActor(actor)[0] ?? ''), actor.ref);
+        assumptions.add('code', 'Actors that were not run', titleOfActor(actor), actor.ref);
   if (runningFunctionsOf(app).length > 0) assumptions.add('code', 'Guards and assign really ran, many times.');
 }
 

@@ -12,13 +12,14 @@ export type AssumedPlace = ChartPart | Decision | Callable | { readonly logic: u
 
 /** Collects what a verdict rests on. */
 export class Assumptions {
-  readonly #all = new Map<string, { kind: Kind; names: Map<string, AssumedPlace | undefined> }>();
+  readonly #all = new Map<string, { kind: Kind; names: Map<unknown, readonly [string, AssumedPlace | undefined]> }>();
 
   /** Records a sentence. With `name`, `text` is the title of a list, and has no full stop. */
   add(kind: Kind, text: string, name?: string, place?: AssumedPlace): void {
     const entry = this.#all.get(text) ?? { kind, names: new Map() };
     this.#all.set(text, entry);
-    if (name !== undefined && !entry.names.has(name)) entry.names.set(name, place);
+    const key = name === '(inline)' ? place : name;
+    if (name !== undefined && !entry.names.has(key)) entry.names.set(key, [name, place]);
   }
 
   list(locate?: (place: AssumedPlace) => SourceLine | undefined): readonly AppAssumption[] {
@@ -26,7 +27,7 @@ export class Assumptions {
       .map(([text, { kind, names }]) => ({
         kind,
         text,
-        places: [...names].map(([name, place]) => ({ name, ...(place && locate?.(place)) })),
+        places: [...names.values()].map(([name, place]) => ({ name, ...(place && locate?.(place)) })),
       }))
       .sort((a, b) => KINDS.indexOf(a.kind) - KINDS.indexOf(b.kind));
   }

@@ -61,6 +61,7 @@ export async function checkMachine<TMachine extends AnyStateMachine, TShared>(
   if (result.verdict === 'violated') throw new Error(result.failures.flatMap(describeAppFailure).join('\n'));
   if (result.verdict === 'unknown')
     throw new SynodError('CHECK_INCOMPLETE', [...result.gaps, ...warnings, ...describeAppCoverage(result)].join('\n'));
+  // biome-ignore lint/suspicious/noConsole: a passing test has no other output
   for (const warning of warnings) console.warn(`synod: ${warning}`);
   return result;
 }

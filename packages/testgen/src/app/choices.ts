@@ -1,14 +1,12 @@
 import { canonical, fitsDescriptor } from '@synod/protocol/internal';
 import { activeStates, type PureActorState, parentOf, pathOf } from '@synod/statechart/internal';
 import type { EventObject } from 'xstate';
-import { canReachActor } from '../influence/actions.ts';
-import { isCallable, parseFunction } from '../code/source.ts';
+import { parseFunction } from '../code/source.ts';
 import { stimulusOf } from '../explore/stimuli.ts';
-import { canReject } from '../influence/summary.ts';
+import { canReachActor } from '../influence/actions.ts';
 import { eventTypesOf } from '../payloads/sent-events.ts';
 import type { AppStep } from '../steps/app-step.ts';
 import { sendStepsOf } from '../steps/step.ts';
-import { actorTitle } from '../targets/titles.ts';
 import { memoizeWeak } from '../values/memoize.ts';
 import { withActorPaths } from '../values/refs.ts';
 import { typesTaken } from '../world/subject.ts';
@@ -16,7 +14,8 @@ import { descriptorsOf, hasEventless, typesUnhandled } from '../world/unhandled.
 import type { LazySubjectState } from '../world/world.ts';
 import { type App, DEFAULT_VALUES } from './app.ts';
 import { advancesCallback, assumptionOf, canSendNow, hasCases, ordersOf, withLiteralFields } from './callbacks.ts';
-import { namesOfActor } from './invented.ts';
+import { canFail } from './failing-actors.ts';
+import { titleOfActor } from './invented.ts';
 import { type AppMember, activeActorsOf } from './member.ts';
 import type { AppState } from './state.ts';
 import { planStep } from './transition.ts';
@@ -177,18 +176,13 @@ class ActorChoices {
     const args = [{ input: ref.options.input, self: ref, system: ref.system }];
     if (typeof code === 'function' && !hasCases(this.#member, actor, 'relay') && canReachActor(code, args))
       this.#app.gaps.add(
-        `The code of ${actorTitle(path)} can send to an actor, and is not run; give the events for its parent as "relay" cases, or [] if it sends none.`,
+        `The code of ${titleOfActor(actor)} can send to an actor, and is not run; give the events for its parent as "relay" cases, or [] if it sends none.`,
       );
     const relays = kind === 'promise' || kind === 'observable' ? this.#given(actor, 'relay') : this.#relays(actor);
     // A callback fails only if its own code throws.
     if (kind === 'callback') {
-      this.#app.assumptions.add('code', 'A callback fails only if it has "fail" cases.');
+      this.#app.assumptions.add('code', 'A callback sends what its code can send, and fails only with "fail" cases.');
       const sends = [...relays, ...this.#lostSends(actor, relays)];
-      if (sends.length > 0)
-        this.#app.assumptions.add(
-          'code',
-          'A callback is assumed not to fall silent while its code can still send an event.',
-        );
       for (const step of sends)
         if ('relay' in step) this.#app.assumptions.add('code', assumptionOf(this.#member, actor, step.event.type));
       return [...sends, ...this.#given(actor, 'fail')];
@@ -202,26 +196,14 @@ class ActorChoices {
     ];
   }
 
-  /**
-   * Most observables, such as timers and DOM events, never fail. A handler for the error shows that an actor can,
-   * even if its code cannot: that code may be a placeholder for `provide`.
-   */
   #mayFail(actor: PureActorState): boolean {
-    const { kind, ref, path } = actor;
-    const code: unknown = Object(ref.logic).config;
-    if (kind === 'other' || (kind === 'promise' && (!isCallable(code) || canReject(code)))) return true;
-    if (hasCases(this.#member, actor, 'fail') || this.#handlesErrorOf(actor)) return true;
-    const name = actorTitle(namesOfActor(actor)[0] ?? path);
-    this.#app.assumptions.add('code', 'Actors that do not fail without onError or "fail" cases', name, ref);
+    if (hasCases(this.#member, actor, 'fail') || canFail(actor, this.#world)) return true;
+    this.#assume('Actors that do not fail without onError or "fail" cases', actor);
     return false;
   }
 
-  #handlesErrorOf({ ref, kind }: PureActorState): boolean {
-    const parent = this.#world.open.actors.get(parentOf(ref) as typeof ref);
-    if (!parent) return false;
-    const descriptors = activeStates(parent.snapshot).flatMap(({ transitions }) => [...transitions.keys()]);
-    if (descriptors.some((each) => fitsDescriptor(`xstate.error.actor.${ref.id}`, each))) return true;
-    return (kind === 'promise' || kind === 'machine') && this.#handlesErrorOf(parent);
+  #assume(title: string, actor: PureActorState): void {
+    this.#app.assumptions.add('code', title, titleOfActor(actor), actor.ref);
   }
 
   unhandled(actor: PureActorState): readonly AppStep[] {
@@ -260,11 +242,7 @@ class ActorChoices {
     const named = new Set([...writtenTypesOf(ref.logic), ...ordersOf(this.#member, actor).keys()]);
     const written = [...named].filter(fits(descriptorsOf(parent.ref.logic as never)));
     const isShown = written.length > 0 || ordersOf(this.#member, actor).size > 0;
-    if (!isShown)
-      this.#app.assumptions.add(
-        'code',
-        `The code of ${actorTitle(path)} does not show its events, so it may send any; give them as "relay" cases.`,
-      );
+    if (!isShown) this.#assume('Code that does not show its events may send any; give "relay" cases for', actor);
     const types = isShown
       ? written.filter(fits(accepted)).filter((type) => canSendNow(this.#state, this.#member, actor, type))
       : accepted.filter((type) => !this.#member.outside.isInternal(type, parent.path));

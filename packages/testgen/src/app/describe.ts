@@ -143,10 +143,10 @@ export const withoutInternalIds = (text: string): string =>
 /** Formats an assumption as a sentence with its first `most` places. */
 export function describeAssumption({ text, places }: AppAssumption, most = Infinity): string {
   if (places.length === 0) return text;
-  const shown = places
-    .slice(0, most)
-    .map(({ name, file, line }) => (file ? `${name} (${basename(file)}:${line})` : name));
-  return `${text}: ${shown.join(', ')}${places.length > most ? ` and ${places.length - most} more` : ''}.`;
+  const all = [
+    ...new Set(places.map(({ name, file, line }) => (file ? `${name} at ${basename(file)}:${line}` : name))),
+  ];
+  return `${text}: ${all.slice(0, most).join(', ')}${all.length > most ? ` and ${all.length - most} more` : ''}.`;
 }
 
 /** Formats a failure: the violated property, the reason, the run, and its explanation. */

@@ -1,6 +1,4 @@
-import { missingGlobalAdvice } from '@synod/files/internal/modules';
-import { isSynodError, SynodError } from '@synod/protocol';
-import { canonical, describeError, ENTITY_OUTBOX, isPlainObject } from '@synod/protocol/internal';
+import { canonical, describeError, ENTITY_OUTBOX } from '@synod/protocol/internal';
 import {
   logicKindOf,
   type PureActorRef,
@@ -11,15 +9,14 @@ import {
   withVirtualEnvironment,
 } from '@synod/statechart/internal';
 import type { EventObject } from 'xstate';
-import { NO_ERRORS, violationOfError } from '../properties/errors.ts';
 import type { MachineViolation } from '../properties/property.ts';
 import { withoutCaller } from '../steps/step.ts';
 import { actorTitle } from '../targets/titles.ts';
 import { deepCopy } from '../values/deep-copy.ts';
 import { splitGuardedInput } from '../values/guarded-input.ts';
-import { displayValueOnOneLine } from '../values/literal.ts';
 import type { App } from './app.ts';
 import { type AppMember, activeActorsOf, type MemberInput } from './member.ts';
+import { takeMemberStep } from './member-step.ts';
 import { appOptionsError } from './options.ts';
 import { REJECTION_EVENTS } from './outside.ts';
 import {
@@ -35,9 +32,6 @@ export const NO_STOPPED_RECEIVERS = 'No event is sent to a stopped actor';
 
 /** The maximum of equal messages, and of equal abandoned calls. Retries would otherwise pile them up without end. */
 const MAX_COPIES = 2;
-
-/** The errors of a step that XState would have too. */
-const MACHINE_ERRORS = /_THREW$|^(MACHINE_LOOPS|ACTOR_MISSING|SYSTEM_ID_TAKEN)$/;
 
 type Input = Omit<MemberInput, 'atMs'>;
 
@@ -269,35 +263,5 @@ export class AppDraft {
     if (!(output instanceof Promise)) return { output };
     output.catch(() => {});
     throw appOptionsError(`the fake of "${path}" returned a promise; make it synchronous`);
-  }
-}
-
-function takeMemberStep(member: AppMember, before: MemberStep['world'], input: MemberInput): MemberStep {
-  try {
-    const { world, result } = member.take(before, input);
-    if (world.status !== 'error') return { member, input, world, result };
-    const place = input.action.kind === 'fail' ? input.action.path : '';
-    const src = before && activeActorsOf(before).find(({ path }) => path === place)?.src;
-    const isUnnamed = actorTitle(place) !== place && src?.startsWith('xstate.') === false;
-    const advice = place && ` of ${isUnnamed ? src : actorTitle(place)}; add onError`;
-    const error = isPlainObject(world.error) ? displayValueOnOneLine(world.error) : `"${describeError(world.error)}"`;
-    const message = `Nobody handles the error ${error}${advice}.`;
-    return {
-      member,
-      input,
-      failure: { property: NO_ERRORS, kind: 'error', message, place: place.replaceAll(/#\d+/g, '') },
-      isUnhandled: place !== '',
-      thrown: place ? undefined : world.error,
-    };
-  } catch (thrown) {
-    const error = isSynodError(thrown) ? thrown : new SynodError('ACTION_THREW', describeError(thrown));
-    if (!MACHINE_ERRORS.test(error.code) || missingGlobalAdvice(error) !== undefined) throw error;
-    return {
-      member,
-      input,
-      failure: { place: error.code, ...violationOfError(error, error.code === 'MACHINE_LOOPS') },
-      // The other errors come from XState.
-      thrown: error.code.endsWith('_THREW') ? thrown : undefined,
-    };
   }
 }

@@ -1,17 +1,12 @@
-import { contextFactoryOf, functionsOf, machineAndDescendants } from '@synod/protocol/internal';
 import type { Callable } from '../code/source.ts';
+import { functionsByUse } from '../influence/outer-state.ts';
 import { outsideCallsOf } from '../influence/summary.ts';
 import type { App } from './app.ts';
 import type { AppWarning } from './result.ts';
 
 /** Lists the functions that a check always runs: all but custom actions and the code of actors. */
 export const runningFunctionsOf = ({ roots }: App): readonly Callable[] =>
-  roots
-    .flatMap(machineAndDescendants)
-    .flatMap((machine) => [
-      ...functionsOf(machine).flatMap(({ role, action, fn }) => (role !== 'action' || action ? fn : [])),
-      ...[contextFactoryOf(machine) ?? []].flat(),
-    ]);
+  roots.map(functionsByUse).flatMap(({ run, starts }) => [...run, ...starts]);
 
 export const functionsWithEffectsOf = (app: App): readonly Callable[] =>
   runningFunctionsOf(app).filter((fn) => outsideCallsOf(fn).length > 0);

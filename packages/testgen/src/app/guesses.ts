@@ -1,6 +1,6 @@
-import { membersUsedByFunction } from '../influence/used.ts';
 import { canonical, describeError, isPlainObject, machineAndDescendants } from '@synod/protocol/internal';
 import { outerReadsOf } from '../influence/summary.ts';
+import { membersUsedByFunction } from '../influence/used.ts';
 import { schemasOf } from '../payloads/options.ts';
 import { callbackEventTypesOf } from '../payloads/sent-events.ts';
 import { isUnknownAt } from '../payloads/types/shape.ts';

@@ -4,6 +4,7 @@ import { schemasOf } from '../payloads/options.ts';
 import { constrainsValues, type TypeShape } from '../payloads/types/shape.ts';
 import type { AppStep } from '../steps/app-step.ts';
 import { isLiteralSend } from './callbacks.ts';
+import { actorTitle } from '../targets/titles.ts';
 import { type AppMember, activeActorsOf } from './member.ts';
 import type { AppState } from './state.ts';
 
@@ -23,6 +24,8 @@ export interface InventedValue {
 /** Returns the names by which cases can refer to an actor, the most readable first. */
 export const namesOfActor = ({ src, ref, path }: PureActorState): readonly string[] =>
   [src, ref.id, path].filter((name) => !name.startsWith('xstate.'));
+
+export const titleOfActor = (actor: PureActorState): string => actorTitle(namesOfActor(actor)[0] ?? actor.path);
 
 export function actorAt(state: AppState, member: AppMember, path: string): PureActorState | undefined {
   const world = state.worlds.get(member);

@@ -77,6 +77,8 @@ export class MachineModel<TInput extends ModelInput = ModelInput> {
   onEvent: WholeAppOptions['onEvent'];
   /** The custom actions that have run. */
   readonly actionsRun = new Set<Callable>();
+  /** The custom actions that were not run, one for each source text. */
+  readonly actionsSkipped = new Map<Callable, Callable>();
   /** The custom actions that seemed to change only the context, but have a receiver with methods of its own. */
   readonly assignmentsSkipped = new Set<Callable>();
   readonly #onSkip = (action: Callable, args: readonly unknown[]) => {
@@ -132,6 +134,7 @@ export class MachineModel<TInput extends ModelInput = ModelInput> {
   }
 
   #noteAction(action: Callable, args: readonly unknown[]): void {
+    this.actionsSkipped.set(internFunction(action), action);
     const [context, self] = ['context', 'self'].map((key) => tryReadProperty(args[0], key));
     this.#noteSkipped(`action "${actionTitle(action.name)}"`, action, args, tryReadProperty(self, 'logic'), context);
   }

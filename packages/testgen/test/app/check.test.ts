@@ -209,7 +209,7 @@ describe('built-in checks', () => {
   });
 
   it.each([
-    ['a rejection without onError', chart({ a: { invoke: { src: work } } }), ['error']],
+    ['a rejection without onError', chart({ a: { invoke: { src: fromPromise(() => fetch('/')) } } }), ['error']],
     ['a missing child', chart({ a: { on: { GO: { actions: sendTo('gone', { type: 'HI' }) } } } }), ['error']],
     ['a stopped child', stopping, ['stopped']],
     ['eventless transitions', chart({ a: { on: { GO: 'b' } }, b: { always: 'c' }, c: { always: 'b' } }), ['loop']],

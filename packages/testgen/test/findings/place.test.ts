@@ -17,7 +17,7 @@ it.each([
   ['a transition', "a: { on: {\nGO: [{ guard: ({ context }) => context.no },\n{ target: 'bad' }, // here\n] } }", ''],
   ['a timer', "a: { after: {\n200: 'a',\n100: 'bad', // here\n} }", ''],
   ['a result', "a: { invoke: { src: part, onError: 'a',\nonDone: 'bad', // here\n} }", 'fromPromise(async () => {})'],
-  ['an invocation without onError', 'a: {\ninvoke: { // here\nsrc: part } }', 'fromPromise(async () => {})'],
+  ['an invocation without onError', 'a: {\ninvoke: { // here\nsrc: part } }', 'fromPromise(() => fetch(url))'],
   ['a stuck state', "a: { on: { GO: 'stuck' } },\nstuck: {} // here", ''],
   ['a missing actor', "a: { on: {\nGO: { actions: sendTo('gone', { type: 'X' }) } // here\n} }", ''],
   [
@@ -35,7 +35,7 @@ it.each([
   [
     'a child',
     'a: { invoke: { src: part } }',
-    "createMachine({ id: 'child',\ninvoke: { src: fromPromise(async () => {}) } // here\n})",
+    "createMachine({ id: 'child',\ninvoke: { src: fromPromise(() => fetch(url)) } // here\n})",
   ],
 ])('names the line of %s', async (_, states, part) => {
   const folder = appFolder({

@@ -1,0 +1,42 @@
+import { missingGlobalAdvice } from '@synod/files/internal/modules';
+import { isSynodError, SynodError } from '@synod/protocol';
+import { describeError, isPlainObject } from '@synod/protocol/internal';
+import { NO_ERRORS, violationOfError } from '../properties/errors.ts';
+import { actorTitle } from '../targets/titles.ts';
+import { displayValueOnOneLine } from '../values/literal.ts';
+import { type AppMember, activeActorsOf, type MemberInput } from './member.ts';
+import type { MemberStep } from './state.ts';
+
+/** The errors of a step that XState would have too. */
+const MACHINE_ERRORS = /_THREW$|^(MACHINE_LOOPS|ACTOR_MISSING|SYSTEM_ID_TAKEN)$/;
+
+/** Steps one machine, and turns its error into a violation. */
+export function takeMemberStep(member: AppMember, before: MemberStep['world'], input: MemberInput): MemberStep {
+  try {
+    const { world, result } = member.take(before, input);
+    if (world.status !== 'error') return { member, input, world, result };
+    const place = input.action.kind === 'fail' ? input.action.path : '';
+    const src = before && activeActorsOf(before).find(({ path }) => path === place)?.src;
+    const isUnnamed = actorTitle(place) !== place && src?.startsWith('xstate.') === false;
+    const advice = place && ` of ${isUnnamed ? src : actorTitle(place)}; add onError`;
+    const error = isPlainObject(world.error) ? displayValueOnOneLine(world.error) : `"${describeError(world.error)}"`;
+    const message = `Nobody handles the error ${error}${advice}.`;
+    return {
+      member,
+      input,
+      failure: { property: NO_ERRORS, kind: 'error', message, place: place.replaceAll(/#\d+/g, '') },
+      isUnhandled: place !== '',
+      thrown: place ? undefined : world.error,
+    };
+  } catch (thrown) {
+    const error = isSynodError(thrown) ? thrown : new SynodError('ACTION_THREW', describeError(thrown));
+    if (!MACHINE_ERRORS.test(error.code) || missingGlobalAdvice(error) !== undefined) throw error;
+    return {
+      member,
+      input,
+      failure: { place: error.code, ...violationOfError(error, error.code === 'MACHINE_LOOPS') },
+      // The other errors come from XState.
+      thrown: error.code.endsWith('_THREW') ? thrown : undefined,
+    };
+  }
+}
