@@ -30,7 +30,7 @@ export const mayRun = memoizeWeak((action: Callable): boolean => {
   return isFixed && (traits.has('logs') || traits.has('throws')) && !traits.has('isAsync') && !isPlaceholder(action);
 });
 
-/** Code that is not run may set up other outer values. An enqueued action has the arguments of the function around it. */
+/** Skipped code may set up other outer values. An enqueued action has the arguments of the function around it. */
 const isSetUp = (read: Reference): boolean =>
   /^(context|event|self|system)\b/.test(read.name) ||
   (read.origin === 'outer' && read.resolve().some((value) => /^(string|number)$/.test(typeof value)));

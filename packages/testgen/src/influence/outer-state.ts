@@ -85,7 +85,7 @@ function globalConflicts(readers: readonly Callable[], writers: readonly Callabl
     .filter((name) => read.has(name));
 }
 
-/** Lists the regular expressions that keep their position. An assignment, a `replace` or a loop is taken to reset it. */
+/** Lists the regular expressions that keep their position. An assignment, a `replace` or a loop counts as a reset. */
 function regExpPositionsIn(fn: Callable): readonly string[] {
   const { calls, changes } = summaryOf(fn);
   return calls.flatMap(({ callee, fn: caller }) => {

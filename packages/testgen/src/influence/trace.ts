@@ -181,7 +181,7 @@ export class Trace extends Effects {
       for (const each of referencesIn(value)) if (each !== target) this.escapes.add(each);
   }
 
-  /** Libraries often replace an argument with its copy. If one was only partly followed, the argument merely escapes. */
+  /** Libraries often replace an argument with its copy. If one was only partly followed, the argument escapes. */
   settleDoubts(): void {
     for (const [change, title] of this.#doubtful) {
       if (!change.parent || !this.calls.some((call) => call.kind === 'foreign' && call.title === title)) continue;
