@@ -20,6 +20,8 @@ export function noteUncontrolled(app: App): void {
     for (const fn of [...run, ...starts]) noteOuterReads(app, fn);
     for (const fn of run) noteStoredGlobals(app, fn, contexts);
   }
+  for (const { holds, ...rest } of app.properties)
+    for (const fn of 'when' in rest ? [holds, rest.when] : [holds]) noteOuterReads(app, fn);
   for (const member of members.values()) {
     for (const { name } of member.assignmentsSkipped) coverage.skippedActions.add(actionTitle(name));
     for (const fn of member.actionsRun) noteOuterReads(app, fn);

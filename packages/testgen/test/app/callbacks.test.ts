@@ -179,7 +179,7 @@ it('is stuck after an event that comes too early', async () => {
   const states = { a: { after: { 10: 'b' } }, b: { on: { DONE: 'end' } }, end: {} };
   const { verdict, bounds } = await check({ invoke: invokeOf(viaHelper), states });
   expect(verdict).toBe('violated');
-  expect(bounds).toContain('A callback is assumed not to fall silent while its code can still send an event.');
+  expect(bounds).toContain('A callback sends what its code can send, and fails only with "fail" cases.');
 });
 
 const begin = (send: Send) => send({ type: 'BEGUN' });
