@@ -24,8 +24,11 @@ export function* findOpenings({ subject, payloads }: PropertyWalkOptions, depth:
   const bounds = { ...DEFAULT_BOUNDS, depth, work: own.hosted ? PROTOCOL_WORK : SEARCH_WORK };
   const { witnesses } = yield* searchForCoverage({ ...own, accepts }, payloads, coverage, bounds, { signal });
   const runs = [...new Set(witnesses.values())];
-  const chosen = greedyCover(runs.map((run) => new Set([run.origin, ...stepsTo(run)].flatMap(({ covers }) => covers))));
-  return chosen.flatMap((at) => runs[at] ?? []).map((run) => scriptOf(run));
+  const targets = runs.map((run) => [run.origin, ...stepsTo(run)].flatMap(({ covers }) => covers));
+  // The states come first, because there may be more openings than runs.
+  const states = targets.map((ids) => ids.filter((id) => id.startsWith('states|')));
+  const chosen = new Set([states, targets].flatMap((lists) => greedyCover(lists.map((ids) => new Set(ids)))));
+  return [...chosen].flatMap((at) => runs[at] ?? []).map((run) => scriptOf(run));
 }
 
 /** Every second run begins with an opening. */

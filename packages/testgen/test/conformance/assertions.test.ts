@@ -66,7 +66,8 @@ describe('meta.test', () => {
     'is named if it has no test context: %o',
     async (options) => {
       const { notes } = await explore(form, { ...few, ...options });
-      expect(notes).toEqual([expect.stringContaining('meta.test of "sent.thanking" did not run')]);
+      const missed = options.adapter ? [] : [expect.stringMatching(/^No run entered .*: closed\.$/)];
+      expect(notes).toEqual([...missed, expect.stringContaining('meta.test of "sent.thanking" did not run')]);
     },
   );
 });
