@@ -31,8 +31,7 @@ export async function searchMachine<TMachine extends AnyStateMachine, TShared>(
 
 /** Returns the verdicts of `searchMachine`, without the costly search for each failure's deciding step. */
 export async function searchApp(app: App): Promise<AppResult> {
-  const { suspects, states, runs, depth } = await searchUntilStable(app);
-  return summarise(app, { suspects: await settleGuesses(app, suspects, searchUntilStable), states, runs, depth });
+  return summarise(app, await settleGuesses(app, await searchUntilStable(app), searchUntilStable));
 }
 
 async function searchUntilStable(app: App): Promise<SearchOutcome> {

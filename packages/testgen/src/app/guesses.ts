@@ -1,5 +1,6 @@
-import { canonical, describeError, isPlainObject, machineAndDescendants } from '@synod/protocol/internal';
-import { outerReadsOf } from '../influence/summary.ts';
+import { canonical, describeError, isPlain, machineAndDescendants } from '@synod/protocol/internal';
+import { partsOf, type Reference } from '../influence/reference.ts';
+import { outerReadsOf, outsideCallsOf } from '../influence/summary.ts';
 import { membersUsedByFunction } from '../influence/used.ts';
 import { schemasOf } from '../payloads/options.ts';
 import { callbackEventTypesOf } from '../payloads/sent-events.ts';
@@ -8,12 +9,13 @@ import { type AppStep, causeOf, type StepCause, withoutTime } from '../steps/app
 import { deepCopy } from '../values/deep-copy.ts';
 import type { App } from './app.ts';
 import { appChoices } from './choices.ts';
-import { followSteps, lastOf, type TakenRun } from './confirm.ts';
+import { followSteps, lastOf, stepsOf, type TakenRun } from './confirm.ts';
 import { runningFunctionsOf } from './effects.ts';
 import { actorAt, type InventedValue, inventedValueOf, namesOfActor, withoutEmptyIds } from './invented.ts';
 import type { AppFailure } from './result.ts';
 import type { Guess, Suspect } from './search.ts';
 import type { AppState } from './state.ts';
+import { isDeclared, partsIn, UNFIT_KINDS, UNKNOWN_ID } from './unfit-parts.ts';
 
 /** JavaScript's errors for a value of the wrong type or format. They have no codes. */
 const WRONG_KIND = /is not (a function|iterable|valid JSON)|Invalid (time value|URL)/;
@@ -68,13 +70,71 @@ function guessOfError(app: App, { violation: { message }, input, steps }: Suspec
     if (changed.some(avoidsError(index)))
       return { text: `an inferred value; give real ones as the cases ${invented.cases}`, choice: step };
   }
+  const unfit = unfitPartIn(app, run, message);
+  if (unfit) return unfit;
   const last = steps.at(-1);
   const guards = Object.keys(last?.guards ?? {}).join(', ');
   return last && guards ? { text: `a chosen result of ${guards}; provide the guard`, choice: last } : undefined;
 }
 
-const isEmpty = (value: unknown): boolean =>
-  value instanceof Map ? value.size === 0 : value == null || (isPlainObject(value) && Object.keys(value).length === 0);
+/** Finds a part of an invented value without which a run takes the same transitions, and does not throw. */
+function unfitPartIn(app: App, run: TakenRun, message: string): Guess | undefined {
+  const [steps, { input }] = [stepsOf(run), lastOf(run).state];
+  const routeOf = (each: TakenRun) =>
+    canonical(each.slice(0, -1).map(({ members }) => members.map(({ result }) => result?.transitions)));
+  const passes = (other: TakenRun) =>
+    routeOf(other) === routeOf(run) &&
+    lastOf(other).members.every(
+      ({ failure, result }) => failure?.message !== message && result?.transitions.length !== 0,
+    );
+  const sources = undescribedStepsOf(app, run).map(({ index, state, step, invented }) => ({
+    ...invented,
+    state,
+    samples: samplesOf(app, state, invented.cases),
+    runWith: (value: unknown) => followSteps(app, input, steps.with(index, { ...step, [invented.field]: value })),
+  }));
+  const start = {
+    cases: 'inputs',
+    field: 'input',
+    shape: app.main.payloads.options?.types?.input,
+    value: hasUndescribedInput(app) ? input : undefined,
+    state: lastOf(run.slice(0, 1)).state,
+    samples: app.inputs.get(app.main) ?? [],
+    runWith: (value: unknown) => followSteps(app, value, steps),
+  };
+  for (const kind of UNFIT_KINDS.filter(({ error }) => error.test(message)))
+    for (const { cases, field, shape, value, state, samples, runWith } of [start, ...sources].reverse())
+      for (const part of kind.appliesToResults || field === 'send' || field === 'input' ? partsIn(value) : []) {
+        const others = isDeclared(shape, part) ? undefined : kind.replacementsOf(part, samples, state);
+        const fit = others?.find((other) => passes(runWith(part.replace(other))));
+        const namesNothing = kind === UNKNOWN_ID && others?.length === 0 && state === run.at(-2)?.state;
+        if (fit === undefined && !namesNothing) continue;
+        const apply = (given: unknown, at: AppState) => {
+          const same = partsIn(given).find(({ path }) => path === part.path);
+          if (!same || !kind.replacementsOf(same, samples, at)) return [given];
+          return kind === UNKNOWN_ID ? [] : [same.replace(fit)];
+        };
+        const text = `${kind.name}${part.path && ` (${part.path.slice(1)})`}; give real values as the cases ${cases}`;
+        return { text, repair: { cases, apply } };
+      }
+  return undefined;
+}
+
+const samplesOf = (app: App, state: AppState, cases: string): readonly unknown[] =>
+  [...appChoices(app, state).values()]
+    .flat()
+    .map((step) => undescribedValueOf(app, state, step))
+    .flatMap((each) => (each?.cases === cases ? [each.value] : []));
+
+/** Returns the empty collection on the path of a read, or the unset variable that the error concerns. */
+function unsetPartOf(read: Reference | undefined, error: unknown, key?: unknown): Reference | undefined {
+  if (!read) return undefined;
+  const isEmpty = (value: unknown) => (value instanceof Map || isPlain(value)) && partsOf(value).length === 0;
+  const isUnset = (value: unknown) => value === null || (value === undefined && !read.parent);
+  const isBlamed = !(error instanceof TypeError) || error.message.includes(`'${String(key)}'`);
+  const isCause = (value: unknown) => (key !== undefined && isEmpty(value)) || (isBlamed && isUnset(value));
+  return read.resolve().some(isCause) ? read : unsetPartOf(read.parent, error, read.key);
+}
 
 /** Names an empty outer variable that the function reads which throws at the end of a run. */
 function unsetVariableIn(app: App, run: TakenRun, message: string): string | undefined {
@@ -82,13 +142,14 @@ function unsetVariableIn(app: App, run: TakenRun, message: string): string | und
   if (!failed) return undefined;
   const { action } = failed.input;
   const { context } = run.at(-2)?.state.worlds.get(failed.member) ?? {};
-  for (const fn of runningFunctionsOf(app)) {
-    const empty = outerReadsOf(fn).find((read) => read.origin !== 'global' && read.resolve().every(isEmpty));
-    if (!empty) continue;
+  for (const fn of runningFunctionsOf(app).filter((each) => outsideCallsOf(each).length === 0)) {
+    const reads = outerReadsOf(fn).filter(({ origin }) => origin === 'outer');
+    if (!reads.some((read) => unsetPartOf(read, undefined))) continue;
     try {
       fn(deepCopy({ context, event: action, ...action }) as never);
     } catch (error) {
-      if (message.includes(describeError(error))) return empty.name;
+      const [unset] = reads.flatMap((read) => unsetPartOf(read, error) ?? []);
+      if (unset && message.includes(describeError(error))) return unset.name;
     }
   }
   return undefined;
@@ -109,9 +170,7 @@ function otherValues(app: App, state: AppState, { type, shape, value, cases }: I
     return Object.keys(value as object)
       .filter((field) => field !== 'type' && (!shape || isUnknownAt(shape, [field])))
       .flatMap((field) => [{}, undefined].map((other) => ({ ...(value as object), [field]: other })));
-  if (shape) return [];
-  const samples = [...appChoices(app, state).values()].flat().map((step) => undescribedValueOf(app, state, step));
-  return [...samples.filter((each) => each?.cases === cases).map((each) => each?.value), undefined];
+  return shape ? [] : [...samplesOf(app, state, cases), undefined];
 }
 
 /** Returns a gap if a step that could continue a stuck run only fails because of a guessed value. */

@@ -28,7 +28,9 @@ export interface Suspect {
 export interface Guess {
   /** Names the guess, and says how to replace it. */
   readonly text: string;
-  /** The choice to leave out. Without one, all empty ids are left out. */
+  /** Replaces the unfit part in the values of one key of `cases`. It returns nothing for a value to leave out. */
+  readonly repair?: { readonly cases: string; apply(value: unknown, state: AppState): readonly unknown[] };
+  /** The choice to leave out. */
   readonly choice?: AppStep | { readonly input: unknown };
 }
 

@@ -91,9 +91,8 @@ function warningOfGuess(app: App, suspect: Suspect): { guess: string; warning: A
   const { violation, input, steps } = suspect;
   const run = followSteps(app, input, timedStepsOf(followSteps(app, input, steps)));
   const message = `"${violation.property}" is violated with ${guess}. ${violation.message}`;
-  app.assumptions.add('values', 'The guesses that the warnings name do not occur.');
   const warning = { kind: 'guess', message, input, steps: stepsOf(run), story: tellRun(run) } as const;
-  return { guess: violation.property + guess, warning };
+  return { guess: violation.property + (suspect.guess?.repair ? guess.split(';')[0] : guess), warning };
 }
 
 function* gapsOf({ coverage, options, members, used, relevance }: App): Generator<string> {

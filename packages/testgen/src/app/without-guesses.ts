@@ -1,11 +1,16 @@
 import { canonical } from '@synod/protocol/internal';
 import { withActorPaths } from '../values/refs.ts';
+import { Budget } from '../world/work.ts';
 import { App } from './app.ts';
 import { guessOf, hasUndescribedInput, undescribedValueOf } from './guesses.ts';
 import { inventedValueOf, withoutEmptyIds } from './invented.ts';
 import type { Guess, SearchOutcome, Suspect } from './search.ts';
+import type { AppState } from './state.ts';
+import { startApp } from './transition.ts';
 
 const MAX_SEARCHES = 4;
+/** A repeated search may do this much more work than the first. */
+const SPARE_WORK = 10_000;
 
 const keyOf = (choice: unknown): string => canonical(withActorPaths(choice));
 
@@ -15,11 +20,13 @@ const keyOf = (choice: unknown): string => canonical(withActorPaths(choice));
  */
 export async function settleGuesses(
   app: App,
-  found: SearchOutcome['suspects'],
+  { suspects: found, states, runs, depth }: SearchOutcome,
   search: (app: App) => Promise<SearchOutcome>,
-): Promise<SearchOutcome['suspects']> {
+): Promise<SearchOutcome> {
   const suspects = new Map<string, Suspect>();
-  const avoided = new Set<string>();
+  const avoided = new Map<string, Guess>();
+  const passed = new Set<string>();
+  const isNew = (guess: Guess) => !avoided.has(keyOf(guess.choice ?? guess.text));
   const add = (from: App, more: typeof found): readonly Guess[] =>
     [...more].flatMap(([key, suspect]) => {
       const known = suspects.get(key);
@@ -30,31 +37,50 @@ export async function settleGuesses(
       return guess ?? [];
     });
   let open = add(app, found);
+  let covered = depth;
   let gaps: readonly string[] = [];
-  for (let count = 0; count < MAX_SEARCHES && open.some(({ choice }) => !avoided.has(keyOf(choice))); count++) {
-    for (const { choice } of open) avoided.add(keyOf(choice));
-    const other = appWithout(app, avoided);
-    open = add(other, (await search(other)).suspects);
+  for (let count = 0; count < MAX_SEARCHES && open.some(isNew); count++) {
+    for (const guess of open) avoided.set(keyOf(guess.choice ?? guess.text), guess);
+    passed.clear();
+    const other = appWithout(app, avoided, passed);
+    const outcome = await search(other);
+    open = add(other, outcome.suspects);
+    covered = outcome.depth === undefined ? depth : Math.min(outcome.depth, depth ?? Infinity);
     gaps = [...other.gaps];
   }
   if (app.gaps.size === 0) for (const gap of gaps) app.gaps.add(gap);
-  for (const { text } of open) app.gaps.add(`The machine fails with ${text}.`);
-  return suspects;
+  const blocked = [...avoided.values()].filter(({ repair }) => repair && !passed.has(repair.cases));
+  for (const { text } of [...open, ...blocked]) app.gaps.add(`The machine fails with ${text}.`);
+  for (const { text } of avoided.values())
+    app.assumptions.add('values', 'Guesses that were left out', text.split(';')[0]);
+  return { suspects, states, runs, depth: covered };
 }
 
-/** Returns an app without empty ids and the `avoided` choices. An input, event or result keeps its last values. */
-function appWithout(original: App, avoided: ReadonlySet<string>): App {
+/**
+ * Returns an app without empty ids and the `avoided` guesses. A choice stays if it is the last of its event or result.
+ * Adds to `passed` the keys of `cases` that still have a value after the repairs.
+ */
+function appWithout(original: App, avoided: ReadonlyMap<string, Guess>, passed: Set<string>): App {
   const { machine, options, budget } = original;
-  const app = new App(machine, options, options.maxSeconds === undefined ? undefined : budget);
-  const inputs = (original.inputs.get(original.main) ?? []).map((input) =>
-    hasUndescribedInput(app) ? withoutEmptyIds(input) : input,
+  const limitsWork = options.maxSeconds === undefined && !options.seeds;
+  const app = new App(machine, options, limitsWork ? new Budget({ work: budget.spent + SPARE_WORK }) : budget);
+  const repaired = (cases: string, value: unknown, state: AppState) => {
+    let values: readonly unknown[] = [withoutEmptyIds(value)];
+    for (const { repair } of avoided.values())
+      if (repair?.cases === cases) values = values.flatMap((each) => repair.apply(each, state));
+    if (values.length > 0) passed.add(cases);
+    return values;
+  };
+  const inputs = (original.inputs.get(original.main) ?? []).flatMap((input) =>
+    hasUndescribedInput(app) ? repaired('inputs', input, startApp(app, input).state) : [input],
   );
   const kept = inputs.filter((input) => !avoided.has(keyOf({ input })));
   app.inputs.set(app.main, kept.length > 0 ? kept : inputs);
   app.restrict = (member, state, all) => {
-    const steps = all.map((step) => {
+    const steps = all.flatMap((step) => {
       const invented = undescribedValueOf(app, state, step);
-      return invented?.value ? { ...step, [invented.field]: withoutEmptyIds(invented.value) } : step;
+      if (invented?.value === undefined) return step;
+      return repaired(invented.cases, invented.value, state).map((value) => ({ ...step, [invented.field]: value }));
     });
     const names = steps.map((step) => inventedValueOf(member, state, step)?.cases);
     const isKept = steps.map((step) => !avoided.has(keyOf(step)));

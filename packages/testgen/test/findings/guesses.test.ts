@@ -49,6 +49,40 @@ describe('an error on an empty id', () => {
   });
 });
 
+describe('an error on a value that only its type allows', () => {
+  const search = (field: string, shape: object, use: (args: Args) => unknown) => {
+    const events = new Map([['GO', { kind: 'object', fields: new Map([[field, { shape, optional: false }]]) }]]);
+    const machine = chart({ a: { on: { GO: { actions: assign({ use }) } } } }, { items: [{ id: 'x', n: 1 }] });
+    return check(machine, { cases: { types: { events, actors: new Map(), notes: [] } } as never });
+  };
+  const text = { kind: 'string' };
+  const atIndex = ({ context, event }: Args) => context.items[event.index].n;
+
+  it.each<[string, string, object, (args: Args) => unknown]>([
+    ['an index', 'index', { kind: 'number' }, atIndex],
+    ['an id', 'id', text, ({ context, event }) => context.items.find(({ id }: Args) => id === event.id).n],
+    ['an empty list', 'names', { kind: 'list', item: text }, ({ event }) => event.names[0].length],
+    ['a text', 'raw', text, ({ event }) => JSON.parse(event.raw)],
+  ])('is a warning for %s', async (guess, field, shape, use) => {
+    expect(await search(field, shape, use)).toMatchObject({ verdict: 'holds', warnings: warning('guess', guess) });
+  });
+
+  it('is a violation if a union names the value', async () => {
+    const members = [0, 1].map((value) => ({ kind: 'literal', value }));
+    expect((await search('index', { kind: 'union', members }, atIndex)).verdict).toBe('violated');
+  });
+
+  it('is a violation if every value throws', async () => {
+    expect((await search('id', text, ({ context, event }) => context.user.id + event.id)).verdict).toBe('violated');
+  });
+});
+
+it('blames an assignment for an error that an unset variable does not cause', async () => {
+  const settings: Args = { token: null, retry: { max: 3 } };
+  for (const use of [() => settings.retries.max, ({ context }: Args) => [settings.token, context.user.name]])
+    expect((await check(chart({ a: { on: { GO: { actions: assign({ use }) } } } }))).verdict).toBe('violated');
+});
+
 it('does not blame an assignment for a registry that the app has not filled', async () => {
   const plugins = new Map();
   const GO = { actions: assign({ name: () => plugins.get('main').name }) };

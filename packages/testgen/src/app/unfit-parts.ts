@@ -1,0 +1,86 @@
+import type { TypeShape } from '../payloads/types/shape.ts';
+import { namedPartsOf } from '../payloads/vary.ts';
+import type { AppState } from './state.ts';
+
+type Part = ReturnType<typeof namedPartsOf>[number];
+
+/** A part of a value that its type allows, but that the code which sends the value usually rules out. */
+export interface UnfitKind {
+  readonly name: string;
+  /** The errors that such a part causes. JavaScript's errors have no codes. */
+  readonly error: RegExp;
+  /** Whether a server or a library would not send it either. */
+  readonly appliesToResults?: boolean;
+  /** Returns other values for an unfit part, and undefined for a part that fits. */
+  replacementsOf(part: Part, samples: readonly unknown[], state: AppState): readonly unknown[] | undefined;
+}
+
+export const partsIn = (value: unknown): readonly Part[] => namedPartsOf(value, new Set());
+
+const ID_PATH = /[._]id$|Id$/;
+
+/** Lists the ids in the contexts of a state, the keys of their records, and the ids of actors. */
+function idsIn({ worlds }: AppState): readonly unknown[] {
+  const actors = [...worlds.values()].flatMap(({ open }) => [...open.actors.values()]);
+  const ids = actors
+    .flatMap(({ snapshot }) => partsIn(snapshot.context))
+    .flatMap(({ path, value }) => {
+      if (value instanceof Map) return [...value.keys()];
+      return ID_PATH.test(path)
+        ? (value ?? [])
+        : path
+            .split('.')
+            .slice(2, 3)
+            .filter((key) => !/^\d$/.test(key));
+    });
+  return [...new Set([...ids, ...actors.slice(1).map(({ ref }) => ref.id)])];
+}
+
+const textKind = (name: string, error: RegExp, example: string): UnfitKind => ({
+  name: `a text that is not ${name}`,
+  error,
+  appliesToResults: true,
+  replacementsOf: ({ value, path }) => (typeof value === 'string' && path !== '.type' ? [example] : undefined),
+});
+
+export const UNKNOWN_ID: UnfitKind = {
+  name: 'an id that the context does not have',
+  error: /undefined|not found|no actor/i,
+  replacementsOf({ path, value }, _, state) {
+    const ids = ID_PATH.test(path) && value != null ? idsIn(state) : [value];
+    return ids.includes(value) ? undefined : ids;
+  },
+};
+
+export const UNFIT_KINDS: readonly UnfitKind[] = [
+  {
+    name: 'an empty list',
+    error: /undefined|empty/,
+    replacementsOf({ path, value }, samples) {
+      if (!Array.isArray(value) || value.length > 0) return undefined;
+      const others = samples.flatMap(partsIn).filter((each) => each.path === path);
+      return others.map((each) => each.value).filter((list) => Array.isArray(list) && list.length > 0);
+    },
+  },
+  {
+    name: 'an index that is out of range',
+    error: /undefined|Invalid array length/,
+    replacementsOf: ({ value, path }) => (typeof value === 'number' && !ID_PATH.test(path) ? [0, 1] : undefined),
+  },
+  textKind('JSON', /JSON/, '{}'),
+  textKind('a date', /Invalid time value/, '2024-01-01'),
+  textKind('a URL', /Invalid URL/, 'https://example.com'),
+  UNKNOWN_ID,
+];
+
+/** Whether a type names the value of a part, as `1 | 2 | 3` does. Such a value is no guess. */
+export function isDeclared(shape: TypeShape | undefined, { path }: Part): boolean {
+  const membersOf = (each: TypeShape | undefined) => (each?.kind === 'union' ? each.members : [each]);
+  let shapes = membersOf(shape);
+  for (const key of path.split('.').slice(1))
+    shapes = shapes.flatMap((each) => {
+      if (each?.kind === 'object') return membersOf(each.fields.get(key)?.shape);
+      return each?.kind === 'list' ? membersOf(each.item) : [];
+    });
+  return shapes.some((each) => each?.kind === 'literal' && each.value != null);
+}
