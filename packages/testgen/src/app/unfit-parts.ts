@@ -1,4 +1,4 @@
-import type { TypeShape } from '../payloads/types/shape.ts';
+import { type TypeShape, UNKNOWN_SHAPE } from '../payloads/types/shape.ts';
 import { namedPartsOf } from '../payloads/vary.ts';
 import type { AppState } from './state.ts';
 
@@ -75,12 +75,12 @@ export const UNFIT_KINDS: readonly UnfitKind[] = [
 
 /** Whether a type names the value of a part, as `1 | 2 | 3` does. Such a value is no guess. */
 export function isDeclared(shape: TypeShape | undefined, { path }: Part): boolean {
-  const membersOf = (each: TypeShape | undefined) => (each?.kind === 'union' ? each.members : [each]);
+  const membersOf = (each = UNKNOWN_SHAPE): readonly TypeShape[] => (each.kind === 'union' ? each.members : [each]);
   let shapes = membersOf(shape);
   for (const key of path.split('.').slice(1))
     shapes = shapes.flatMap((each) => {
-      if (each?.kind === 'object') return membersOf(each.fields.get(key)?.shape);
-      return each?.kind === 'list' ? membersOf(each.item) : [];
+      if (each.kind === 'object') return membersOf(each.fields.get(key)?.shape);
+      return each.kind === 'list' ? membersOf(each.item) : [];
     });
-  return shapes.some((each) => each?.kind === 'literal' && each.value != null);
+  return shapes.some((each) => each.kind === 'literal' && each.value != null);
 }
