@@ -1,13 +1,11 @@
 // For Synod's other packages. This entry is not published.
 
 export { bundlerFeatures, loadExport, loadModule, type ModuleExports, referenceOf } from '@synod/simulator/internal';
-export { DEFAULT_VALUES } from './app/app.ts';
 export { describeAppFailure, describeAssumption, describeStory, withoutInternalIds } from './app/describe.ts';
 export type { AppSnapshot } from './app/options.ts';
 export { DEFAULT_RUN_LENGTH } from './app/random-runs.ts';
 export { inspectRun, replayRun } from './app/replay.ts';
 export type { AppFailure, AppRun } from './app/result.ts';
-export type { ClusterStart, ClusterStep } from './cluster/case.ts';
 export { clusterOf } from './cluster/cluster.ts';
 export { generateClusterTestsAsync } from './cluster/generate.ts';
 export type { ClusterTestOptions, ExploredModel, GeneratedCluster, ModelSelection } from './cluster/generated.ts';
@@ -27,11 +25,10 @@ export type { PayloadSource } from './payloads/create.ts';
 export { metaTestNotes, statePathsOf } from './play/assertions.ts';
 export type { FailingTest } from './play/failing.ts';
 export { StepFailed } from './play/failure.ts';
-export { applyStimulus, describeStimulus } from './play/play.ts';
+export { describeStimulus } from './play/play.ts';
 export { differsOnlyInLayout } from './previous/file.ts';
 export { describePropertyExplanation } from './properties/explain.ts';
 export { validateProperties } from './properties/monitor.ts';
-export type { PropertyExplanation } from './properties/property.ts';
 export { casesOf } from './protocols/cases.ts';
 export { describeFailure, describeSteps, whyUnknown } from './random/describe.ts';
 export type { ExploreProgress, PropertyFailure } from './random/explored.ts';

@@ -5,7 +5,6 @@ import { constantsComparedIn } from '../influence/used.ts';
 import { createCheckPayloads } from '../payloads/create.ts';
 import { validateProperties } from '../properties/monitor.ts';
 import type { AppStep } from '../steps/app-step.ts';
-import { withGuards } from '../values/guarded-input.ts';
 import { ValueInterner } from '../values/interner.ts';
 import { memoizeWeak } from '../values/memoize.ts';
 import { ValueKeys } from '../values/value-keys.ts';
@@ -83,11 +82,7 @@ export class App {
     this.relevance = new Relevance(places[0]?.machine ?? machine, this.roots, options);
     for (const place of places) {
       const member = this.#add(place);
-      const variantsOf = (input: unknown) =>
-        member
-          .guardResults(undefined, { action: { kind: 'start', input }, atMs: 0 })
-          .map((guards) => (guards ? withGuards(guards, input) : input));
-      const inputs = member.payloads.inputs.flatMap(variantsOf);
+      const inputs = member.payloads.inputs.flatMap((input) => member.inputVariants(input, 0));
       if (inputs.length > 1 && this.inputs.size > 0)
         this.assumptions.add('values', `${member.name} starts with one inferred input.`);
       this.inputs.set(member, inputs);

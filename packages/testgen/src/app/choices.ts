@@ -9,8 +9,9 @@ import type { AppStep } from '../steps/app-step.ts';
 import { sendStepsOf } from '../steps/step.ts';
 import { memoizeWeak } from '../values/memoize.ts';
 import { withActorPaths } from '../values/refs.ts';
+import { unlessThrown } from '../values/unless-thrown.ts';
 import { typesTaken } from '../world/subject.ts';
-import { descriptorsOf, hasEventless, typesUnhandled } from '../world/unhandled.ts';
+import { eventDescriptorsOf, hasEventless, typesUnhandled } from '../world/unhandled.ts';
 import type { LazySubjectState } from '../world/world.ts';
 import { type App, DEFAULT_VALUES } from './app.ts';
 import { advancesCallback, assumptionOf, canSendNow, hasCases, ordersOf, withLiteralFields } from './callbacks.ts';
@@ -54,19 +55,11 @@ export function appChoices(app: App, state: AppState): ReadonlyMap<string, reado
     const step = { effect: path, ...(input !== undefined && { input }), ...(!ref && { abandoned: true as const }) };
     add(canonical(step), [step], member);
   }
-  for (const {
-    from: { name: from },
-    to,
-    event,
-  } of state.messages)
-    add(
-      `from ${from}`,
-      [
-        { deliver: event, from },
-        { lose: event, from },
-      ],
-      to,
-    );
+  for (const { from: sender, to, event } of state.messages) {
+    const from = sender.name;
+    const steps = [{ deliver: event }, { lose: event }].map((fate) => ({ ...fate, from }));
+    add(`from ${from}`, steps, to);
+  }
   if (state.left.crashes > 0)
     for (const crash of new Set([...state.worlds.keys()].map(({ node }) => node))) add(`crash ${crash}`, [{ crash }]);
   for (const restart of state.down) add(`restart ${restart}`, [{ restart }]);
@@ -111,15 +104,10 @@ const mayReact = ({ kind, snapshot, ref }: PureActorState): boolean =>
 
 function causesTransition(app: App, state: AppState, member: AppMember, step: AppStep): boolean {
   const input = planStep(app, state, step)?.input;
-  try {
-    return (
-      !!input &&
-      member.take(state.worlds.get(member), { ...input, atMs: state.zone.nowMs }).result.transitions.length > 0
-    );
-  } catch {
-    // The search reports the error when it takes the step.
-    return true;
-  }
+  if (!input) return false;
+  const taken = unlessThrown(() => member.take(state.worlds.get(member), { ...input, atMs: state.zone.nowMs }));
+  // The search reports an error when it takes the step.
+  return !taken || taken.result.transitions.length > 0;
 }
 
 function withGuards(app: App, state: AppState, member: AppMember, step: AppStep): readonly AppStep[] {
@@ -240,7 +228,7 @@ class ActorChoices {
     const fits = (descriptors: readonly string[]) => (type: string) =>
       descriptors.some((each) => fitsDescriptor(type, each));
     const named = new Set([...writtenTypesOf(ref.logic), ...ordersOf(this.#member, actor).keys()]);
-    const written = [...named].filter(fits(descriptorsOf(parent.ref.logic as never)));
+    const written = [...named].filter(fits(eventDescriptorsOf(parent.ref.logic as never)));
     const isShown = written.length > 0 || ordersOf(this.#member, actor).size > 0;
     if (!isShown) this.#assume('Code that does not show its events may send any; give "relay" cases for', actor);
     const types = isShown

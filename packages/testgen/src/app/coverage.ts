@@ -1,7 +1,7 @@
 import { functionsOn, isMachine, machineAndDescendants } from '@synod/protocol/internal';
 import { activeStates, type PureActorState, transitionRefs } from '@synod/statechart/internal';
 import type { AnyStateMachine, AnyStateNode } from 'xstate';
-import type { Callable } from '../code/source.ts';
+import { isCallable } from '../code/source.ts';
 import { actionTitle } from '../influence/actions.ts';
 import { DecisionCoverage } from '../payloads/decisions/coverage.ts';
 import type { UnlistedLogic } from '../payloads/origins.ts';
@@ -80,7 +80,6 @@ export class AppCoverage {
   unlistedIn(roots: readonly AnyStateMachine[]): UnlistedLogic {
     const listed = new Set<unknown>(roots.flatMap(machineAndDescendants));
     const actors = [...this.#actors.values()].filter(({ path, ref }) => path !== '' && !listed.has(ref.logic));
-    const isCallable = (value: unknown): value is Callable => typeof value === 'function';
     const machines = actors.map(({ ref }): unknown => ref.logic).filter(isMachine);
     const reducers = actors.map(({ kind, ref }) => kind === 'transition' && ref.logic.config).filter(isCallable);
     const readersOf = (type: string) => {

@@ -1,10 +1,11 @@
 import { functionsOf, machineAndDescendants } from '@synod/protocol/internal';
-import { VirtualEnvironment, withVirtualEnvironment } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import { membersUsedBy } from '../influence/used.ts';
+import { atStart } from '../payloads/contexts.ts';
 import { DELAYS, PayloadOrigins } from '../payloads/origins.ts';
 import { leavesOf } from '../payloads/vary.ts';
 import { memoizeWeak } from '../values/memoize.ts';
+import { unlessThrown } from '../values/unless-thrown.ts';
 import type { App } from './app.ts';
 import { type ChosenPayload, chosenInput, chosenPayloads } from './sampled.ts';
 import { effectiveDelay } from './zone.ts';
@@ -57,7 +58,7 @@ function sidesOf({ member, state, inputWith }: ChosenPayload, value: unknown, fi
   if (!open) return [];
   const side = (name: string, ms: unknown) =>
     typeof ms === 'number' && ms >= 0 ? `${name} ${fixed.map((each) => Math.sign(effectiveDelay(ms) - each))}` : [];
-  const later = withVirtualEnvironment(new VirtualEnvironment({ now: 0 }, 0), () =>
+  const later = atStart(() =>
     [...open.actors.values()].flatMap(({ snapshot: { machine, context } }) =>
       (machine ? delayFunctionsOf(machine) : []).flatMap((fn, at) =>
         side(
@@ -68,12 +69,4 @@ function sidesOf({ member, state, inputWith }: ChosenPayload, value: unknown, fi
     ),
   );
   return [...open.timers.flatMap(({ event, dueMs }) => side(event.type, dueMs)), ...later];
-}
-
-function unlessThrown<T>(work: () => T): T | undefined {
-  try {
-    return work();
-  } catch {
-    return undefined;
-  }
 }

@@ -1,4 +1,4 @@
-import { type Address, actorOf, chartOf, nodeOf } from '@synod/protocol';
+import { type Address, actorOf, nodeOf } from '@synod/protocol';
 import { isPlainObject } from '@synod/protocol/internal';
 import {
   inputFromTrace,
@@ -9,7 +9,7 @@ import {
 } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import type { CheckPayloads } from '../payloads/create.ts';
-import { ChartIndex } from '../targets/chart-index.ts';
+import { chartIndexOf } from '../targets/chart-index.ts';
 import { memoizeWeak } from '../values/memoize.ts';
 import { MachineModel, type ModelInput } from '../world/model.ts';
 import type { LazySubjectState } from '../world/world.ts';
@@ -30,8 +30,6 @@ export const activeActorsOf = memoizeWeak(({ open, status }: LazySubjectState): 
     ({ started, snapshot }) => status === 'active' && started && snapshot.status === 'active',
   ),
 );
-
-const indexOf = memoizeWeak((machine: AnyStateMachine) => new ChartIndex(chartOf(machine)));
 
 /** One root machine of an app, with its place in the deployment. */
 export class AppMember extends MachineModel<MemberInput> {
@@ -69,7 +67,7 @@ export class AppMember extends MachineModel<MemberInput> {
   /** Whether a step has taken a transition with a target or an action. */
   hasTaken({ transitions }: PureStepResult): boolean {
     return transitions
-      .flatMap(({ transition }) => indexOf(this.machine).transitions.get(transition)?.transition ?? [])
+      .flatMap(({ transition }) => chartIndexOf(this.machine).transitions.get(transition)?.transition ?? [])
       .some(({ targets, actions }) => targets.length + actions.length > 0);
   }
 

@@ -1,9 +1,10 @@
 import { parentOf } from '@synod/statechart/internal';
+import { spaceOfSlot } from '../payloads/create.ts';
 import { ACTOR_RESULT_EVENTS } from '../payloads/options.ts';
 import { INIT } from '../payloads/origins.ts';
 import { narrowSpace, type SampleSpace } from '../payloads/space.ts';
 import { type AppStep, causeOf, type StepCause } from '../steps/app-step.ts';
-import { splitGuardedInput, withGuards } from '../values/guarded-input.ts';
+import { splitGuardedInput } from '../values/guarded-input.ts';
 import { structuralKey } from '../values/identity.ts';
 import type { App } from './app.ts';
 import { literalSendsOf } from './callbacks.ts';
@@ -36,11 +37,6 @@ export interface ChosenPayload {
 export function chosenInput(app: App): ChosenPayload {
   const { main: member, inputs } = app;
   const starts = (inputs.get(member) ?? []).map(splitGuardedInput);
-  const inputWith = (input: unknown): MemberInput => ({
-    action: { kind: 'start', input },
-    atMs: 0,
-    guards: starts[0]?.guards,
-  });
   return {
     type: INIT,
     place: ['inputs'],
@@ -49,13 +45,8 @@ export function chosenInput(app: App): ChosenPayload {
     context: undefined,
     space: member.payloads.inputSpace,
     tried: starts.map(({ input }) => input),
-    inputWith,
-    add: (input) => {
-      const variants = member
-        .guardResults(undefined, inputWith(input))
-        .map((guards) => (guards ? withGuards(guards, input) : input));
-      inputs.set(member, [...(inputs.get(member) ?? []), ...variants]);
-    },
+    inputWith: (input) => ({ action: { kind: 'start', input }, atMs: 0, guards: starts[0]?.guards }),
+    add: (input) => inputs.set(member, [...(inputs.get(member) ?? []), ...member.inputVariants(input, 0)]),
   };
 }
 
@@ -72,7 +63,7 @@ export function chosenPayloads(app: App, state: AppState, causes?: readonly Step
       ...rest,
       member,
       state,
-      space: narrowSpace(member.payloads.spaceOf(slot), sends),
+      space: narrowSpace(spaceOfSlot(slot), sends),
       tried: [],
       inputWith: (other) =>
         ({ ...planStep(app, state, stepWith(other))?.input, atMs: state.zone.nowMs }) as MemberInput,

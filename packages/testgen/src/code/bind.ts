@@ -1,7 +1,9 @@
 import type { AnyNode, Pattern } from 'acorn';
+import type { FunctionNode } from './source.ts';
 import { propertyKeyName } from './source.ts';
 import {
   type CompositeTerm,
+  compositeTerm,
   constantTerm,
   fieldTerm,
   memberTerm,
@@ -43,34 +45,31 @@ function inside(term: SymbolicTerm, key: string, list: boolean): SymbolicTerm {
 }
 
 /** The term for the first argument that XState passes to a function. `type` is the event's type, if known. */
-export const argumentsTerm = (type?: string): CompositeTerm => ({
-  kind: 'shape',
-  list: false,
-  fields: new Map<string, SymbolicTerm>([
+export const argumentsTerm = (type?: string): CompositeTerm =>
+  compositeTerm([
     ['context', fieldTerm('context')],
     ['event', { ...fieldTerm('event'), ...(type !== undefined && { type }) }],
     ['input', fieldTerm('input')],
-  ]),
-});
+  ]);
 
 export const ARGUMENTS_TERM: CompositeTerm = argumentsTerm();
 
 /** Converts a concrete value to a term. */
 export const termFromValue = (value: unknown): SymbolicTerm => {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) return constantTerm(value);
-  return {
-    kind: 'shape',
-    list: false,
-    fields: new Map(Object.entries(value).map(([key, part]) => [key, termFromValue(part)])),
-  };
+  return compositeTerm(Object.entries(value).map(([key, part]) => [key, termFromValue(part)]));
 };
 
 export const withBindings = (
   names: VariableBindings,
-  pattern: Pattern | AnyNode | undefined,
+  pattern: AnyNode | undefined,
   term: SymbolicTerm,
 ): VariableBindings => {
   const inner = new Map(names);
   if (pattern) bindPattern(pattern, term, inner);
   return inner;
 };
+
+/** Binds the parameters of a function. One without an argument only shadows an outer variable. */
+export const withArguments = (names: VariableBindings, { params }: FunctionNode, args: readonly SymbolicTerm[] = []) =>
+  params.reduce((before, pattern, index) => withBindings(before, pattern, args[index]), names);

@@ -1,6 +1,6 @@
 import type { AnyNode, CallExpression, Super } from 'acorn';
 import { memoizeWeak } from '../values/memoize.ts';
-import { withBindings } from './bind.ts';
+import { withArguments } from './bind.ts';
 import { isCallerOf } from './caller.ts';
 import { firstVariablesOf } from './captured.ts';
 import { type Callable, type FunctionNode, isFunctionNode, parseFunction, propertyKeyName } from './source.ts';
@@ -63,19 +63,12 @@ export function followCall<T>(
 function calledBy(node: CallExpression, names: VariableBindings, resolve: Resolve): ResolvedCallee | undefined {
   const found = functionOf(node.callee, names, resolve);
   if (!found) return undefined;
-  const args = node.arguments.map((each) => (each.type === 'SpreadElement' ? undefined : resolve(each, names)));
-  return {
-    syntax: found.syntax,
-    names: found.syntax.params.reduce<VariableBindings>(
-      (before, pattern, index) => withBindings(before, pattern, args[index]),
-      found.names,
-    ),
-  };
+  const args = node.arguments.map((each) => resolve(each, names));
+  return { syntax: found.syntax, names: withArguments(found.names, found.syntax, args) };
 }
 
 function functionOf(callee: AnyNode | Super, names: VariableBindings, resolve: Resolve): ResolvedCallee | undefined {
-  if (callee.type === 'ParenthesizedExpression' || callee.type === 'ChainExpression')
-    return functionOf(callee.expression, names, resolve);
+  if (callee.type === 'ChainExpression') return functionOf(callee.expression, names, resolve);
   // Compilers emit calls of imported functions as `(0, module.check)(…)`.
   if (callee.type === 'SequenceExpression') {
     const last = callee.expressions.at(-1);

@@ -1,4 +1,5 @@
 import { callerOf, withCaller } from '@synod/statechart/internal';
+import { unlessThrown } from '../values/unless-thrown.ts';
 import { fieldTerm } from './term.ts';
 
 /** The analysis treats the possible callers as a list in this context field, because a payload cannot choose them. */
@@ -10,9 +11,5 @@ export const CALLER_TERM = fieldTerm('context', [CALLERS_FIELD, '*']);
 export function isCallerOf(value: unknown): boolean {
   if (value === callerOf) return true;
   if (typeof value !== 'function' || !value.name.startsWith('callerOf')) return false;
-  try {
-    return value(withCaller({ type: '' }, CALLER_TERM)) === CALLER_TERM;
-  } catch {
-    return false;
-  }
+  return unlessThrown(() => value(withCaller({ type: '' }, CALLER_TERM))) === CALLER_TERM;
 }

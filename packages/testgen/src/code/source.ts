@@ -1,5 +1,6 @@
 import { type AnyNode, parseExpressionAt } from 'acorn';
 import { memoizeWeak } from '../values/memoize.ts';
+import { unlessThrown } from '../values/unless-thrown.ts';
 
 export type Callable = (...args: never[]) => unknown;
 
@@ -31,13 +32,8 @@ export const parseFunction = memoizeWeak((fn: Callable): FunctionNode | undefine
   return asFunction(parse(`(${text})`)) ?? method(parse(`({${text}})`));
 });
 
-function parse(text: string): AnyNode | undefined {
-  try {
-    return parseExpressionAt(text, 0, { ecmaVersion: 'latest' });
-  } catch {
-    return undefined;
-  }
-}
+const parse = (text: string): AnyNode | undefined =>
+  unlessThrown(() => parseExpressionAt(text, 0, { ecmaVersion: 'latest' }));
 
 const asFunction = (node: AnyNode | undefined): FunctionNode | undefined => (isFunctionNode(node) ? node : undefined);
 
@@ -72,4 +68,11 @@ const isNode = (value: unknown): value is AnyNode =>
 export function propertyKeyName(key: AnyNode): string | undefined {
   if (key.type === 'Identifier') return key.name;
   return key.type === 'Literal' ? String(key.value) : undefined;
+}
+
+/** Returns the expression body of a function, or the value of its final `return`. */
+export function finalResultOf({ body }: FunctionNode): AnyNode | null | undefined {
+  if (body.type !== 'BlockStatement') return body;
+  const last = body.body.at(-1);
+  return last?.type === 'ReturnStatement' ? last.argument : undefined;
 }

@@ -41,6 +41,12 @@ export type SymbolicTerm = FieldTerm | ConstantTerm | CompositeTerm | DeferredTe
 export type VariableBindings = ReadonlyMap<string, SymbolicTerm>;
 
 export const constantTerm = (value: unknown): ConstantTerm => ({ kind: 'known', value });
+export const compositeTerm = (fields: Iterable<readonly [string, SymbolicTerm]>, list = false): CompositeTerm => ({
+  kind: 'shape',
+  fields: new Map(fields),
+  list,
+});
+
 export const fieldTerm = (root: FieldRoot, path: readonly string[] = []): FieldTerm => ({
   kind: 'field',
   root,

@@ -3,7 +3,15 @@ import { isPlainObject, type RandomStream } from '@synod/protocol/internal';
 import type { Stimulus } from '../steps/test-case.ts';
 import { type ComparisonResult, type GuardComparison, offsetFromBoundary } from './comparisons.ts';
 import type { GivenValues } from './given.ts';
-import { extendPath, type ModelEdge, type ModelGraph, type ModelPath, stimuliOfPath, stimulusKind } from './graph.ts';
+import {
+  extendPath,
+  type ModelEdge,
+  type ModelGraph,
+  type ModelPath,
+  pathBefore,
+  stimuliOfPath,
+  stimulusKind,
+} from './graph.ts';
 import { PAYLOAD_KEYS } from './parts.ts';
 
 /** A run whose last step evaluates a comparison, and how far the result is from one side of the boundary. */
@@ -86,7 +94,7 @@ export class BoundarySearch {
     const last = path?.edges.at(-1);
     if (!path || !last) return;
     // The context is now near the boundary. Look for a last step in which the comparison decides.
-    const before = { ...path, edges: path.edges.slice(0, -1), world: last.from };
+    const before = pathBefore(path);
     const random = streamOf(0, side.comparison.id);
     for (const first of alternatives(before, last.stimulus, random).filter(
       (each) => stimulusKind(each, last.from) === stimulusKind(last.stimulus, last.from),
@@ -135,10 +143,7 @@ export class BoundarySearch {
   *#neighbours(from: Approach, side: BoundarySide): Generator<ModelPath | undefined> {
     const { input, edges } = from.path;
     const stimuli = stimuliOfPath(from.path);
-    const run = (steps: readonly Stimulus[], first = input) => {
-      const start = this.#graph.start(first);
-      return start && this.#graph.follow(start, steps);
-    };
+    const run = (steps: readonly Stimulus[], first = input) => this.#graph.run(first, steps);
     // Only the last few steps and the first are resized: the others mostly repeat them.
     for (const [at, edge] of [...edges.entries()].reverse().filter(([at], back) => Math.min(at, back) < MAX_CYCLE))
       for (const resize of stimulusResizers(edge.stimulus))

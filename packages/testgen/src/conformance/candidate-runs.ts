@@ -1,4 +1,3 @@
-import { chartOf } from '@synod/protocol';
 import { canonical, truncateText } from '@synod/protocol/internal';
 import { stimulusKey } from '../explore/stimuli.ts';
 import { describeStimulus } from '../play/play.ts';
@@ -7,14 +6,22 @@ import type { UncoveredTarget } from '../search/reasons.ts';
 import { stimulusOfStep } from '../steps/step.ts';
 import type { TestCase } from '../steps/test-case.ts';
 import { stateValueTitle } from '../suite/name.ts';
-import { ChartIndex, relativeStateName } from '../targets/chart-index.ts';
+import { chartIndexOf, relativeStateName } from '../targets/chart-index.ts';
 import { greedyCover } from '../targets/greedy-cover.ts';
 import type { ConformanceKind, CoverageTarget } from '../targets/target.ts';
 import { structuralKey } from '../values/identity.ts';
 import { describeCaller, displayValueOnOneLine } from '../values/literal.ts';
 import { BoundarySearch, type BoundarySide } from './boundaries.ts';
 import { effectOfEdge, outlastedTimers } from './features.ts';
-import { extendPath, isUnhandled, type ModelEdge, type ModelPath, stimuliOfPath, stimulusKind } from './graph.ts';
+import {
+  extendPath,
+  isUnhandled,
+  lastEdgeOf,
+  type ModelEdge,
+  type ModelPath,
+  stimuliOfPath,
+  stimulusKind,
+} from './graph.ts';
 import { keepShortest, type ModelSurvey } from './survey.ts';
 import { BiasedWalker } from './walker.ts';
 
@@ -50,7 +57,7 @@ const targetOf = (kind: ConformanceKind, id: string, title: string): CoverageTar
 /** In each state, sends every event that the state does not handle or that a guard refuses. */
 function* refusals(survey: ModelSurvey): CandidateSearch {
   const { graph } = survey;
-  const index = new ChartIndex(chartOf(graph.subject.machine));
+  const index = chartIndexOf(graph.subject.machine);
   const places = new Map<string, ModelPath>();
   for (const path of survey.states.values()) keepShortest(places, JSON.stringify(path.world.value), path);
   const covered = new Set<string>();
@@ -133,13 +140,10 @@ function targetOfSide({ comparison: { id, text, title }, outcome, witness }: Bou
 /** Yields a run to each side of a comparison that can decide a step, but does so in none of `tests`. */
 export function* untestedSides({ graph, given, boundaries }: ModelSurvey, tests: readonly TestCase[]) {
   const tested = new BoundarySearch(graph, given, Infinity);
-  const add = (path: ModelPath) => {
-    for (const edge of path.edges) tested.record({ ...path, edges: [edge] });
+  const add = (path: ModelPath | undefined) => {
+    if (path) for (const edge of path.edges) tested.record({ ...path, edges: [edge] });
   };
-  for (const { input, steps } of tests) {
-    const start = graph.start(input);
-    if (start) add(graph.follow(start, steps.map(stimulusOfStep)));
-  }
+  for (const { input, steps } of tests) add(graph.run(input, steps.map(stimulusOfStep)));
   for (const [at, side] of boundaries.sides.entries()) {
     const [best, known] = [side.witness, tested.sides[at]?.witness];
     if (!best?.decides || (known?.decides && (known.offset === 0 || best.offset !== 0))) continue;
@@ -177,12 +181,7 @@ function* boundaries(survey: ModelSurvey): CandidateSearch {
   }
   yield* near.values();
   for (const [key, path] of survey.cases)
-    yield {
-      path,
-      targets: path.edges
-        .slice(-1)
-        .map(({ stimulus }) => targetOf('boundaries', key, `case: ${describeStimulus(stimulus)}`)),
-    };
+    yield { path, targets: [targetOf('boundaries', key, `case: ${describeStimulus(lastEdgeOf(path).stimulus)}`)] };
   for (const start of survey.given.hasInputCases ? survey.starts : []) {
     const target = targetOf(
       'boundaries',
@@ -258,8 +257,7 @@ export function* validRuns(
     return used.has(stimulusKey(stimulus)) || (!isUnknown && given.allows(stimulus, from));
   };
   for (const { heading, input, stimuli } of previous) {
-    const start = heading.startsWith('history: ') && inputs.has(structuralKey(input)) && graph.start(input);
-    const path = start && graph.follow(start, stimuli);
+    const path = heading.startsWith('history: ') && inputs.has(structuralKey(input)) && graph.run(input, stimuli);
     if (!path || path.edges.length < stimuli.length || !path.edges.every(isAllowed)) continue;
     const { bySteps } = historyRunOf(path);
     const target = bySteps.flat().find((each) => headingOf(each) === heading);

@@ -1,10 +1,9 @@
-import { chartOf } from '@synod/protocol';
 import { assignmentOf, isMachine, mapGuardConditions, rebuildMachine } from '@synod/protocol/internal';
 import { enqueueCallbackOf } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import * as xstate from 'xstate';
-import { ChartIndex } from '../targets/chart-index.ts';
-import { transitionTitle } from '../targets/titles.ts';
+import { chartIndexOf } from '../targets/chart-index.ts';
+import { titleOfRef } from '../targets/titles.ts';
 import { type ConditionListener, instrumentConditions, type SourceCondition } from './instrument.ts';
 
 /** A condition in the guard of one transition, or a comparison in an action. */
@@ -54,7 +53,7 @@ export function withComparisonListeners(
     const prefix = copies.size === 0 ? '' : `${copies.size}:`;
     // A machine that invokes itself keeps the original as its child.
     copies.set(logic, logic);
-    const index = new ChartIndex(chartOf(logic));
+    const index = chartIndexOf(logic);
     const actors = Object.entries(logic.implementations.actors).map(([name, each]) => [name, copyOf(each)]);
     const inAction = (action: unknown, title: string) =>
       withActionListeners(action, (condition) =>
@@ -65,8 +64,7 @@ export function withComparisonListeners(
       actions: (list, { state, of }) => list.map((each) => inAction(each, `${of} of ${state}`)),
       invoke: (config) => (isMachine(config.src) ? { ...config, src: copyOf(config.src) } : config),
       transition: (config, { ref }) => {
-        const indexed = index.transitions.get(ref);
-        const title = indexed ? transitionTitle(index, indexed) : ref;
+        const title = titleOfRef(index, ref);
         const guard = withGuardListeners(logic, config.guard, (condition, at) =>
           listen({ ...condition, id: `${prefix}${ref}/${at}`, title }),
         );

@@ -2,7 +2,7 @@ import type { RandomStream } from '@synod/protocol/internal';
 import type { SubjectState } from '../steps/subject.ts';
 import type { Stimulus } from '../steps/test-case.ts';
 import { effectOfEdge } from './features.ts';
-import { extendPath, type ModelEdge, type ModelPath, stimulusKind } from './graph.ts';
+import { extendPath, type ModelEdge, type ModelPath, pathBefore, stimulusKind } from './graph.ts';
 import type { ModelSurvey } from './survey.ts';
 
 /** How many other payloads are tried to give a repeated step its earlier effect. */
@@ -113,7 +113,7 @@ export class ContinuationSource {
     const { graph, mixer } = this.#survey;
     const at = this.#random.integer(0, path.edges.length - 1);
     const { from, stimulus } = path.edges[at] as ModelEdge;
-    let next: ModelPath = { input: path.input, edges: path.edges.slice(0, at), world: from };
+    let next = pathBefore(path, at);
     const anyValid = (type: string) =>
       this.oneOf(this.#survey.validEvents(type, next.world)).map((each) =>
         this.#random.chance(0.5) ? each : mixer.vary(each, next, this.#random),

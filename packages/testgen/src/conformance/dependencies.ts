@@ -1,5 +1,13 @@
 import { effectOfEdge } from './features.ts';
-import { extendPath, isUnhandled, lastEdgeOf, type ModelEdge, type ModelGraph, type ModelPath } from './graph.ts';
+import {
+  extendPath,
+  isUnhandled,
+  lastEdgeOf,
+  type ModelEdge,
+  type ModelGraph,
+  type ModelPath,
+  pathBefore,
+} from './graph.ts';
 
 /** A run whose last step has another result than it would have without the earlier step `cause`. */
 export interface StepDependency {
@@ -53,7 +61,7 @@ function* joints(graph: ModelGraph, change: ModelPath, use: ModelPath): Generato
   const { from, label } = lastEdgeOf(change);
   const at = [change.world.value, from.value].map((value) => pointOf(use.edges, value)).find((index) => index >= 0);
   if (at === undefined) return;
-  const before = { ...use, edges: use.edges.slice(0, at), world: (use.edges[at] as ModelEdge).from };
+  const before = pathBefore(use, at);
   if (!before.edges.some((edge) => edge.label === label)) yield [change, at];
   const recent = change.edges.slice(-MAX_CYCLE);
   const inserted = withSameTransitions(graph, before, recent.slice(pointOf(recent, before.world.value)));
@@ -85,19 +93,12 @@ function differenceOf(earlier: ModelEdge, edge: ModelEdge, cause: ModelEdge | un
 }
 
 /** Takes the last step of a run in the middle of a delay that it keeps or restarts, and waits until the delay ends. */
-function duringDelay(graph: ModelGraph, { input, edges, world }: ModelPath): StepDependency | undefined {
-  const { from, stimulus } = edges.at(-1) as ModelEdge;
+function duringDelay(graph: ModelGraph, path: ModelPath): StepDependency | undefined {
+  const { from, stimulus } = lastEdgeOf(path);
   const [timer] = from.timers;
-  if (!timer || timer.dueMs < 4 || 'wait' in stimulus || world.timers[0]?.id !== timer.id) return undefined;
-  const late = graph.follow({ input, edges: edges.slice(0, -1), world: from }, [
-    { wait: Math.ceil(timer.dueMs / 2) },
-    stimulus,
-  ]);
+  if (!timer || timer.dueMs < 4 || 'wait' in stimulus || path.world.timers[0]?.id !== timer.id) return undefined;
+  const late = graph.follow(pathBefore(path), [{ wait: Math.ceil(timer.dueMs / 2) }, stimulus]);
   const dueMs = late.world.timers[0]?.dueMs ?? 0;
   if (dueMs < 2) return undefined;
-  return {
-    path: graph.follow(late, [{ wait: dueMs - 1 }, { wait: 1 }]),
-    cause: late.edges.at(-1) as ModelEdge,
-    isTimed: true,
-  };
+  return { path: graph.follow(late, [{ wait: dueMs - 1 }, { wait: 1 }]), cause: lastEdgeOf(late), isTimed: true };
 }

@@ -2,7 +2,7 @@ import { isPlainObject } from '@synod/protocol/internal';
 import { leafPathsOf } from '@synod/statechart/internal/host';
 import type { ArmedTimer, SubjectState } from '../steps/subject.ts';
 import { memoizeWeak } from '../values/memoize.ts';
-import { isUnhandled, type ModelEdge } from './graph.ts';
+import { isUnhandled, type ModelEdge, waitOf } from './graph.ts';
 import { partsOfPayload, partsOfValue, type ValuePart } from './parts.ts';
 
 /** The weights of features by their hashes. A feature is a kind of step in a situation that a system may get wrong. */
@@ -157,8 +157,6 @@ export function addStepFeatures(
     for (const { timer, by, isKept } of outlastedTimers(before, edge.stimulus.wait))
       add(by.isRefused ? 2 : 25, isKept ? 0 : label, OUTLASTS, combine(hash(timer), traitsOf(by).kind));
 }
-
-const waitOf = ({ stimulus }: ModelEdge): number => ('wait' in stimulus ? stimulus.wait : 0);
 
 const hasTimer = ({ timers }: SubjectState, { id, dueMs }: ArmedTimer): boolean =>
   timers.some((each) => each.id === id && each.dueMs === dueMs);

@@ -5,6 +5,7 @@ import { classifyStateGrowth } from '../search/growth.ts';
 import type { SubjectState, SubjectStep, TestSubject } from '../steps/subject.ts';
 import type { Stimulus } from '../steps/test-case.ts';
 import { orderedKey } from '../values/identity.ts';
+import { entryOf } from '../values/memoize.ts';
 import { createSubject, toPureStepInput } from '../world/subject.ts';
 import { stepOrError, stepOrErrorCode } from '../world/try-step.ts';
 import {
@@ -52,6 +53,15 @@ export const extendPath = ({ input, edges }: ModelPath, edge: ModelEdge): ModelP
 export const isUnhandled = ({ isRefused, taken, stimulus }: ModelEdge): boolean =>
   isRefused && taken.guards.length === 0 && 'send' in stimulus;
 
+/** The part of a run that precedes one of its steps, by default the last. */
+export const pathBefore = ({ input, edges }: ModelPath, at = -1): ModelPath => ({
+  input,
+  edges: edges.slice(0, at),
+  world: (edges.at(at) as ModelEdge).from,
+});
+
+export const waitOf = ({ stimulus }: ModelEdge): number => ('wait' in stimulus ? stimulus.wait : 0);
+
 /** The last step of a run that has steps. */
 export const lastEdgeOf = ({ edges }: ModelPath): ModelEdge => edges.at(-1) as ModelEdge;
 
@@ -91,21 +101,23 @@ export class ModelGraph {
 
   /** Returns undefined if the machine throws. */
   start(input: unknown): ModelPath | undefined {
-    if (!this.#starts.has(input)) {
+    return entryOf(this.#starts, input, () => {
       const taken = stepOrErrorCode(() => this.subject.start(input));
-      this.#starts.set(input, typeof taken === 'string' ? undefined : { input, edges: [], world: taken.world });
-    }
-    return this.#starts.get(input);
+      return typeof taken === 'string' ? undefined : { input, edges: [], world: taken.world };
+    });
   }
 
   /** Returns undefined if the stimulus is not possible, or the machine fails. */
   step(from: SubjectState, stimulus: Stimulus): ModelEdge | undefined {
     if (this.#edges.size >= MAX_CACHED_STATES) this.#edges.clear();
-    const known = this.#edges.get(from) ?? new Map<string, ModelEdge | undefined>();
-    this.#edges.set(from, known);
-    const key = stimulusKey(stimulus);
-    if (!known.has(key)) known.set(key, this.take(from, stimulus));
-    return known.get(key);
+    const known = entryOf(this.#edges, from, () => new Map<string, ModelEdge | undefined>());
+    return entryOf(known, stimulusKey(stimulus), () => this.take(from, stimulus));
+  }
+
+  /** Like `follow`, from the start. */
+  run(input: unknown, stimuli: readonly Stimulus[]): ModelPath | undefined {
+    const start = this.start(input);
+    return start && this.follow(start, stimuli);
   }
 
   /** Extends a path, and skips the stimuli that are not possible. */

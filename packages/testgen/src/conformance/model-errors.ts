@@ -1,10 +1,11 @@
 import { isSynodError } from '@synod/protocol';
 import { describeError } from '@synod/protocol/internal';
+import { keyWithoutPayload } from '../explore/stimuli.ts';
 import { describeStimulus } from '../play/play.ts';
 import type { SubjectState } from '../steps/subject.ts';
 import type { Stimulus } from '../steps/test-case.ts';
 import { displayValueOnOneLine } from '../values/literal.ts';
-import { toPureStepInput } from '../world/subject.ts';
+import { entryOf } from '../values/memoize.ts';
 
 /** The most errors that are kept for one event type or actor. A message may differ with each payload. */
 const MAX_ERRORS = 3;
@@ -16,12 +17,9 @@ export class ModelErrors {
   add(from: SubjectState, stimulus: Stimulus, error: unknown): void {
     // These steps are impossible, which is no fault of the model.
     if (isSynodError(error, 'ACTOR_NOT_RUNNING') || isSynodError(error, 'EVENT_INVALID')) return;
-    const step = toPureStepInput(stimulus);
-    const kind = `${step.kind} ${'path' in step ? step.path : ''} ${'event' in step ? step.event.type : ''}`;
-    const notes = this.#notes.get(kind) ?? new Map<string, string>();
-    this.#notes.set(kind, notes);
+    const notes = entryOf(this.#notes, keyWithoutPayload(stimulus), () => new Map<string, string>());
     if (notes.size >= MAX_ERRORS) return;
-    const isUnhandled = step.kind === 'fail' && !isSynodError(error);
+    const isUnhandled = 'fail' in stimulus && !isSynodError(error);
     const message = isUnhandled ? 'No "onError" handles the failure.' : describeError(error);
     if (notes.has(message)) return;
     const example = `${describeStimulus(stimulus)} in the state ${displayValueOnOneLine(from.value)}`;

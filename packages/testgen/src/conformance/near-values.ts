@@ -1,7 +1,7 @@
 import type { BoundarySide } from './boundaries.ts';
 import { BOUNDARY_DISTANCES, offsetFromBoundary } from './comparisons.ts';
 import type { GivenValues } from './given.ts';
-import { type ModelEdge, type ModelGraph, type ModelPath, stimuliOfPath } from './graph.ts';
+import { lastEdgeOf, type ModelEdge, type ModelGraph, type ModelPath, pathBefore, stimuliOfPath } from './graph.ts';
 import type { PayloadMixer } from './mixer.ts';
 import { partsOfPayload, type ValuePart, withPart } from './parts.ts';
 
@@ -38,7 +38,7 @@ export function runsWithFractions(
   { comparison, outcome, witness }: BoundarySide,
 ): readonly ModelPath[] {
   if (!outcome || !witness || !BOUNDARY_DISTANCES[comparison.operator]) return [];
-  const { input, edges } = witness.path;
+  const { edges } = witness.path;
   const distanceIn = (path: ModelPath) =>
     path.edges.at(-1)?.comparisons.findLast((each) => each.comparison === comparison)?.distance ?? Number.NaN;
   const distance = distanceIn(witness.path);
@@ -48,7 +48,7 @@ export function runsWithFractions(
       const run = (by: number) => {
         const changed = withPart(stimulus, keys, Number((value + by).toPrecision(12)));
         const rest = given.allows(changed, from) ? [changed, ...stimuliOfPath(witness.path).slice(at + 1)] : [];
-        return graph.follow({ input, edges: edges.slice(0, at), world: from }, rest);
+        return graph.follow(pathBefore(witness.path, at), rest);
       };
       // Sums of quarters are exact in floating point.
       const gap = Number.isInteger(value) && Number.isInteger(distance) ? 0.25 : 0.01;
@@ -70,7 +70,7 @@ export function runsWithOtherLimits(
   { comparison, outcome, witness }: BoundarySide,
 ): readonly ModelPath[] {
   if (witness?.offset !== 0 || !BOUNDARY_DISTANCES[comparison.operator]) return [];
-  const { input, edges } = witness.path;
+  const { edges } = witness.path;
   const offsetIn = (path: ModelPath | undefined) => {
     const result = path?.edges[edges.length - 1]?.comparisons.findLast((each) => each.comparison === comparison);
     return result ? offsetFromBoundary(result, outcome) : Number.NaN;
@@ -78,9 +78,7 @@ export function runsWithOtherLimits(
   const withValue = (path: ModelPath, at: number, keys: ValuePart['keys'], value: unknown) => {
     const { from, stimulus } = path.edges[at] as ModelEdge;
     const steps = [withPart(stimulus, keys, value), ...stimuliOfPath(path).slice(at + 1)] as const;
-    return given.allows(steps[0], from)
-      ? graph.follow({ input, edges: path.edges.slice(0, at), world: from }, steps)
-      : undefined;
+    return given.allows(steps[0], from) ? graph.follow(pathBefore(path, at), steps) : undefined;
   };
   const byOffset = new Map<number, ModelPath>();
   for (const [at, edge] of edges.slice(0, MAX_CHOICE_STEPS).entries())
@@ -88,9 +86,7 @@ export function runsWithOtherLimits(
       for (const path of mixer.triedValues(field).map((value) => withValue(witness.path, at, keys, value)))
         if (path && offsetIn(path)) byOffset.set(offsetIn(path), path);
   return [...byOffset].flatMap(([offset, path]) => {
-    const numbers = partsOfPayload((path.edges.at(-1) as ModelEdge).stimulus).filter(({ value }) =>
-      Number.isFinite(value),
-    );
+    const numbers = partsOfPayload(lastEdgeOf(path).stimulus).filter(({ value }) => Number.isFinite(value));
     const moved = numbers.flatMap(({ keys, value }) =>
       [-offset, offset].map((by) => withValue(path, edges.length - 1, keys, Number(value) + by)),
     );

@@ -4,7 +4,7 @@ import type { AnyStateMachine } from 'xstate';
 import { isSkipped, type Refusals, refusalNotes, sendsRefused } from '../play/refusals.ts';
 import type { AnyImplementation } from '../steps/implementation.ts';
 import { isRefusal } from '../steps/step.ts';
-import { descriptorsOf } from '../world/unhandled.ts';
+import { eventDescriptorsOf } from '../world/unhandled.ts';
 import type { ModelEdge } from './graph.ts';
 import type { SystemMismatch } from './system.ts';
 
@@ -43,7 +43,7 @@ export class Preconditions {
   };
 
   #assertKnown(types: readonly string[]): void {
-    const known = machineAndDescendants(this.#machine).flatMap((each) => descriptorsOf(each));
+    const known = machineAndDescendants(this.#machine).flatMap((each) => eventDescriptorsOf(each));
     const unknown = types.find((type) => !known.some((each) => fitsDescriptor(type, each)));
     if (unknown !== undefined)
       throw new SynodError(

@@ -2,7 +2,7 @@ import { stimulusKey } from '../explore/stimuli.ts';
 import { NO_WAIT_METHOD } from '../play/optional-wait.ts';
 import type { BoundarySide } from './boundaries.ts';
 import { BOUNDARY_DISTANCES, offsetFromBoundary } from './comparisons.ts';
-import { lastEdgeOf, type ModelEdge } from './graph.ts';
+import { lastEdgeOf, type ModelEdge, waitOf } from './graph.ts';
 import type { ModelSurvey } from './survey.ts';
 
 const NO_WAIT_TAKEN = 'Time was not tested: the model reads the clock, but no run has waited; take more runs.';
@@ -63,7 +63,5 @@ export class ReachedBoundaries {
 
 /** A compiler writes the call of an import as `(0, _module.name)()`. */
 const IMPORTED_CALLEE = /\(0, ?_[\w$]+\.([\w$]+)\)(?=\()/g;
-
-const waitOf = ({ stimulus }: ModelEdge): number => ('wait' in stimulus ? stimulus.wait : 0);
 
 const keyOf = ({ from, stimulus }: ModelEdge, now: number): string => `${now} ${from.key} ${stimulusKey(stimulus)}`;

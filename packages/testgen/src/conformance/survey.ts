@@ -10,7 +10,7 @@ import { BoundarySearch } from './boundaries.ts';
 import { findDependencies, type StepDependency } from './dependencies.ts';
 import { effectOfEdge } from './features.ts';
 import { GivenValues } from './given.ts';
-import { extendPath, type ModelEdge, ModelGraph, type ModelPath } from './graph.ts';
+import { extendPath, lastEdgeOf, type ModelEdge, ModelGraph, type ModelPath, pathBefore } from './graph.ts';
 import { PayloadMixer } from './mixer.ts';
 import { runsWithFractions, runsWithOtherLimits, stepsWithNearValues } from './near-values.ts';
 import { TimeLimits } from './time-limits.ts';
@@ -100,13 +100,12 @@ export class ModelSurvey {
     }
     yield* this.#exploreTime();
     const labels = new Set<string>();
-    for (const { input, edges } of this.behaviours.values()) {
-      const edge = edges.at(-1) as ModelEdge;
+    for (const path of this.behaviours.values()) {
+      const edge = lastEdgeOf(path);
       if (edge.isRefused || labels.has(edge.label)) continue;
       labels.add(edge.label);
-      const before = { input, edges: edges.slice(0, -1), world: edge.from };
       const steps = [...stepsWithNearValues(this.graph, this.given, edge), ...this.#validOnlyElsewhere(edge)];
-      this.nearValues.push(...[...new Set(steps)].map((near) => extendPath(before, near)));
+      this.nearValues.push(...[...new Set(steps)].map((near) => extendPath(pathBefore(path), near)));
       yield;
     }
     for (const side of this.boundaries.sides) {

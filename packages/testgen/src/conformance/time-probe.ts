@@ -1,7 +1,7 @@
 import { canonical } from '@synod/protocol/internal';
 import { WAITS } from '../search/clock.ts';
 import { memoizeWeak } from '../values/memoize.ts';
-import { lastEdgeOf, type ModelEdge, type ModelGraph, type ModelPath, stimuliOfPath } from './graph.ts';
+import { lastEdgeOf, type ModelEdge, type ModelGraph, type ModelPath, pathBefore, stimuliOfPath } from './graph.ts';
 import { partsOfValue } from './parts.ts';
 
 /** A moment at which the result of a step changes. */
@@ -43,12 +43,12 @@ export class TimeProbe {
   readonly rest: ReturnType<typeof stimuliOfPath>;
 
   constructor(graph: ModelGraph, path: ModelPath) {
-    const { input, edges } = path;
+    const { edges } = path;
     const reader = edges.findLastIndex(({ readsClock }) => readsClock);
     const at = reader < 0 ? edges.length - 1 : reader;
     this.#graph = graph;
     this.#path = path;
-    this.prefix = { input, edges: edges.slice(0, at), world: (edges[at] as ModelEdge).from };
+    this.prefix = pathBefore(path, at);
     this.rest = stimuliOfPath({ edges: edges.slice(at) });
   }
 

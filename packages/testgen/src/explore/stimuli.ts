@@ -3,6 +3,7 @@ import type { Payloads, PendingStimulus, SubjectState, TestSubject } from '../st
 import type { Stimulus } from '../steps/test-case.ts';
 import { distinctByValue, orderedKey } from '../values/identity.ts';
 import { memoizeWeak } from '../values/memoize.ts';
+import { toPureStepInput } from '../world/subject.ts';
 import { CHILD_FAILURE_EVENT_TYPE, type DirectChildEvents } from './direct.ts';
 
 /** Receives the number of values available for an event type, or for an actor result such as `done pay`. */
@@ -98,6 +99,11 @@ const keyOfFields = memoizeWeak((stimulus: object): string =>
     .map(([field, value]) => `${field}:${orderedKey(value)}`)
     .join(),
 );
+
+export function keyWithoutPayload(stimulus: Stimulus): string {
+  const step = toPureStepInput(stimulus);
+  return `${step.kind} ${'path' in step ? step.path : ''} ${'event' in step ? step.event.type : ''}`;
+}
 
 /** Builds the stimulus for an actor's output, error, event or next value. */
 export function stimulusOf(kind: Exclude<PendingStimulus['kind'], 'wait'>, path: string, value: unknown): Stimulus {

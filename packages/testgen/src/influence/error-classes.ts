@@ -1,5 +1,6 @@
 import { isPlain, isPlainObject } from '@synod/protocol/internal';
 import type { AnyStateMachine } from 'xstate';
+import { mapFields } from '../values/map-fields.ts';
 import { errorClassesUsedBy } from './used.ts';
 
 // A module need not export the classes that its guards name. So a test has a plain `Error` whose field `instanceOf` names the class.
@@ -23,10 +24,5 @@ export function withErrorClasses<T>(machine: AnyStateMachine, value: T, depth = 
     return known ? Object.setPrototypeOf(Object.assign(new Error(value.message), fields), known.prototype) : value;
   }
   if (depth === 0 || !isPlain(value)) return value;
-  let result: T = value;
-  for (const key in value) {
-    const part = withErrorClasses(machine, value[key], depth - 1);
-    if (!Object.is(part, value[key])) result = Object.assign(Array.isArray(value) ? [] : {}, result, { [key]: part });
-  }
-  return result;
+  return mapFields(value, (part) => withErrorClasses(machine, part, depth - 1)) as T;
 }

@@ -1,9 +1,8 @@
 import { isObject } from '@synod/protocol/internal';
 import type { AnyNode } from 'acorn';
 import type { AnyStateMachine } from 'xstate';
-import { closureBindings } from '../code/called.ts';
 import { isCallerOf } from '../code/caller.ts';
-import { unbound } from '../code/captured.ts';
+import { firstVariablesOf, unbound } from '../code/captured.ts';
 import { type Callable, isCallable, nodesIn, parseFunction, propertyKeyName } from '../code/source.ts';
 import { tryReadProperty } from '../code/term.ts';
 import { memoizeWeak } from '../values/memoize.ts';
@@ -122,6 +121,5 @@ function valueAround(node: AnyNode | undefined, fn: Callable): unknown {
   if (node?.type === 'SequenceExpression') return valueAround(node.expressions.at(-1), fn);
   if (node?.type === 'MemberExpression')
     return tryReadProperty(valueAround(node.object, fn), propertyKeyName(node.property) ?? '');
-  const term = node?.type === 'Identifier' ? closureBindings(fn).get(node.name) : undefined;
-  return term?.kind === 'known' ? term.value : undefined;
+  return node?.type === 'Identifier' ? firstVariablesOf(fn).get(node.name) : undefined;
 }

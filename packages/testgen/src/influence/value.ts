@@ -169,11 +169,4 @@ export function untilStable(work: () => void): void {
   }
 }
 
-/** Returns the entry of a map, after adding it if it is missing. */
-export function entryOf<K, V>(map: Map<K, V>, key: K, create: () => V): V {
-  const known = map.get(key);
-  if (known !== undefined || map.has(key)) return known as V;
-  const created = create();
-  map.set(key, created);
-  return created;
-}
+export { entryOf } from '../values/memoize.ts';

@@ -1,8 +1,7 @@
-import { chartOf } from '@synod/protocol';
-import { rebuildMachine, type TransitionRef } from '@synod/protocol/internal';
 import type { AnyStateMachine } from 'xstate';
 import * as xstate from 'xstate';
-import { ChartIndex, type IndexedState, selfAndAncestors } from '../targets/chart-index.ts';
+import { stateNodesOf } from '../code/machine-parts.ts';
+import { chartIndexOf, type IndexedState, selfAndAncestors } from '../targets/chart-index.ts';
 import { type Formula, formulaOf } from './formula.ts';
 import type { MachineMutant } from './mutants.ts';
 import { wrongTarget } from './operators.ts';
@@ -13,7 +12,7 @@ import { wrongTarget } from './operators.ts';
  */
 export function isDetour(machine: AnyStateMachine, { operator, place }: MachineMutant): boolean {
   if (operator !== 'retarget' || !('transition' in place)) return false;
-  const index = new ChartIndex(chartOf(machine));
+  const index = chartIndexOf(machine);
   const mutated = index.transitions.get(place.transition);
   const right = index.states.get(mutated?.transition.targets[0] ?? '');
   const wrong = wrongTarget(right);
@@ -38,18 +37,7 @@ function passageOf(machine: AnyStateMachine, { state }: IndexedState, to: Indexe
   const first = state.transitions.find(({ kind }) => kind === 'always');
   if (state.kind !== 'atomic' || state.invoke || first?.targets.join() !== to.state.id) return undefined;
   if ([...state.entry, ...state.exit, ...first.actions].length > 0) return undefined;
-  return formulaOfGuard(machine, guardAt(machine, first.ref));
-}
-
-function guardAt(machine: AnyStateMachine, wanted: TransitionRef): unknown {
-  let guard: unknown;
-  rebuildMachine(machine, {
-    transition: (config, { ref }) => {
-      if (ref === wanted) guard = config.guard;
-      return config;
-    },
-  });
-  return guard;
+  return formulaOfGuard(machine, stateNodesOf(machine.root).find(({ id }) => id === state.id)?.always?.[0]?.guard);
 }
 
 function formulaOfGuard(machine: AnyStateMachine, guard: unknown): Formula | undefined {

@@ -1,6 +1,5 @@
 import type { AnyNode } from 'acorn';
-import { closureBindings } from '../code/called.ts';
-import { pathOf } from '../code/captured.ts';
+import { firstVariablesOf, pathOf } from '../code/captured.ts';
 import { astChildren, type Callable, parseFunction, propertyKeyName } from '../code/source.ts';
 import { tryReadProperty } from '../code/term.ts';
 
@@ -97,6 +96,5 @@ class FormulaReader {
 
 function helperOf(callee: AnyNode, { fn, names }: Scope): unknown {
   const [name = '', ...keys] = pathOf(callee) ?? [];
-  const outer = names.has(name) ? undefined : closureBindings(fn).get(name);
-  return outer?.kind === 'known' ? keys.reduce(tryReadProperty, outer.value) : undefined;
+  return names.has(name) ? undefined : keys.reduce(tryReadProperty, firstVariablesOf(fn).get(name));
 }

@@ -1,6 +1,6 @@
-import { chartOf } from '@synod/protocol';
 import type { AnyStateMachine } from 'xstate';
-import { ChartIndex } from '../targets/chart-index.ts';
+import { chartIndexOf } from '../targets/chart-index.ts';
+import { unlessThrown } from '../values/unless-thrown.ts';
 import { MUTATION_OPERATORS, type MutationOperator } from './kinds.ts';
 import { type MutationLocation, mutationsOf } from './operators.ts';
 
@@ -27,17 +27,9 @@ export function mutantsOf(
   machine: AnyStateMachine,
   { operators = MUTATION_OPERATORS }: MutantOptions = {},
 ): readonly MachineMutant[] {
-  return mutationsOf(machine, new ChartIndex(chartOf(machine))).flatMap(({ make, ...mutation }) => {
+  return mutationsOf(machine, chartIndexOf(machine)).flatMap(({ make, ...mutation }) => {
     if (!operators.includes(mutation.operator)) return [];
-    const made = attempt(() => make(machine));
+    const made = unlessThrown(() => make(machine));
     return made ? [{ ...mutation, machine: made }] : [];
   });
-}
-
-function attempt(make: () => AnyStateMachine): AnyStateMachine | undefined {
-  try {
-    return make();
-  } catch {
-    return undefined;
-  }
 }

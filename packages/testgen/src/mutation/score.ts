@@ -166,10 +166,8 @@ const byPlace = (unreached: readonly UncoveredTarget[]): ReadonlyMap<string, Unc
 /** Runs the tests on each mutant and counts the results. */
 class Tally {
   readonly #subject: TestSubject;
-  readonly #suites: readonly Suite[];
+  readonly #tests: Suites;
   readonly #options: Omit<DistinguishOptions, 'differing'>;
-  readonly #unreached: Suites['unreached'];
-  readonly #leftOut: readonly string[];
   readonly #killed = new Map<CoverageKind, number>();
   readonly #equivalent: MachineMutant[] = [];
   readonly #idle: MachineMutant[] = [];
@@ -177,16 +175,10 @@ class Tally {
   #mutants = 0;
   #killedByAny = 0;
 
-  constructor(
-    subject: TestSubject,
-    { suites, unreached, leftOut }: Suites,
-    options: Omit<DistinguishOptions, 'differing'>,
-  ) {
+  constructor(subject: TestSubject, tests: Suites, options: Omit<DistinguishOptions, 'differing'>) {
     this.#subject = subject;
-    this.#suites = suites;
+    this.#tests = tests;
     this.#options = options;
-    this.#unreached = unreached;
-    this.#leftOut = leftOut;
   }
 
   judge(mutant: MachineMutant): void {
@@ -195,7 +187,7 @@ class Tally {
     const mutated = createSubject(mutant.machine, { hosted, machine });
     const missing: CoverageKind[] = [];
     let test: string | undefined;
-    for (const { kind, recordings } of this.#suites) {
+    for (const { kind, recordings } of this.#tests.suites) {
       const killer = killedBy(mutated, recordings)?.test.name;
       if (killer === undefined) missing.push(kind);
       else this.#killed.set(kind, (this.#killed.get(kind) ?? 0) + 1);
@@ -229,7 +221,7 @@ class Tally {
 
   #unreachedPlace({ place }: MachineMutant): UncoveredTarget | undefined {
     const places = 'transition' in place ? [place.transition] : place.states;
-    const unreached = this.#unreached();
+    const unreached = this.#tests.unreached();
     return places.every((each) => unreached.has(each)) ? unreached.get(places[0] ?? '') : undefined;
   }
 
@@ -239,10 +231,10 @@ class Tally {
       mutants: this.#mutants,
       equivalent: this.#equivalent,
       idle: this.#idle,
-      leftOut: this.#leftOut,
+      leftOut: this.#tests.leftOut,
       together: { killed: this.#killedByAny, total, score: total === 0 ? 0 : this.#killedByAny / total },
       survivors: this.#survivors,
-      scores: this.#suites.map(({ kind, recordings }) => {
+      scores: this.#tests.suites.map(({ kind, recordings }) => {
         const killed = this.#killed.get(kind) ?? 0;
         const steps = recordings.reduce((sum, { test }) => sum + test.steps.length, 0);
         return { kind, tests: recordings.length, steps, killed, total, score: total === 0 ? 0 : killed / total };

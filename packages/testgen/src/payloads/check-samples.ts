@@ -1,8 +1,7 @@
 import type { ContextLookup } from '../code/lens.ts';
-import { entryOf } from '../influence/value.ts';
 import { distinctByValue, structuralKey } from '../values/identity.ts';
 import { ValueInterner } from '../values/interner.ts';
-import { memoizeWeak } from '../values/memoize.ts';
+import { entryOf, memoizeWeak } from '../values/memoize.ts';
 import { addWorkOfValues } from '../world/work.ts';
 import { type Ranking, rankPayloads } from './choose.ts';
 import type { FieldValues } from './compose.ts';

@@ -1,6 +1,7 @@
 import { canonical, evaluatorsOn, type MachineEvaluator, machineAndDescendants } from '@synod/protocol/internal';
 import type { AnyStateMachine } from 'xstate';
 import { mutationsAsAssigns, withContextRollback } from '../in-place/as-assign.ts';
+import { distinctByValue } from '../values/identity.ts';
 import { memoizeWeak } from '../values/memoize.ts';
 import { changedContextPaths } from './changed-paths.ts';
 
@@ -29,33 +30,21 @@ export function rankPayloads<T>(
   const { stackTraceLimit } = Error;
   Error.stackTraceLimit = 0;
   try {
-    return withContextRollback(context, () => ordered(values, eventOf, evaluators, context));
+    return withContextRollback(context, () => ordered(values, values.map(eventOf), evaluators, context));
   } finally {
     Error.stackTraceLimit = stackTraceLimit;
   }
 }
 
-function ordered<T>(
-  values: readonly T[],
-  eventOf: (value: T) => unknown,
-  evaluators: EventEvaluators,
-  context: unknown,
-): Ranking {
-  const events = values.map(eventOf);
+function ordered<T>(values: readonly T[], events: unknown[], evaluators: EventEvaluators, context: unknown): Ranking {
   const guards = evaluators.guards.map((ask) => answers(ask, context, events));
   const updates = evaluators.assigns.map((assign) => events.map((event) => updateOf(assign, context, event)));
   const askable = [...guards, ...updates].filter((each) => each.some((answer) => answer !== THREW));
   const kept = values.map((_, index) => index).filter((index) => askable.every((each) => each[index] !== THREW));
   const shown = kept.length > 0 ? kept : values.map((_, index) => index);
   const outcomeOf = (index: number): string => guards.map((each) => each[index]).join();
-  const seen = new Set<string>();
-  const fresh = new Set<number>();
-  for (const index of shown) {
-    const outcome = outcomeOf(index);
-    if (seen.has(outcome)) continue;
-    seen.add(outcome);
-    fresh.add(index);
-  }
+  const fresh = new Set(distinctByValue(shown, outcomeOf));
+  const outcomes = fresh.size;
   // Skip assignments that always throw, for example because they need `self`. Throwing is slow.
   const usable = {
     ...evaluators,
@@ -71,12 +60,7 @@ function ordered<T>(
     const key = `${outcomeOf(index)} ${updates.map((each) => each[index] === THREW)}`;
     throwing.set(key, [...(throwing.get(key) ?? []), value]);
   }
-  return {
-    values: [...fresh].map((index) => values[index]),
-    needed,
-    outcomes: seen.size,
-    throwing: [...throwing.values()],
-  };
+  return { values: [...fresh].map((index) => values[index]), needed, outcomes, throwing: [...throwing.values()] };
 }
 
 /** The guards and assignments that can be evaluated for an event without taking a step. */

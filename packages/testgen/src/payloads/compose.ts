@@ -17,7 +17,8 @@ export function composePayload(plain: FieldValues, chosen: FieldValues): unknown
   const shortestFirst = (a: readonly [string, unknown], b: readonly [string, unknown]): number =>
     decodeFieldPath(a[0]).length - decodeFieldPath(b[0]).length;
   const decided = [...chosen.keys()];
-  for (const [key, value] of [...chosen].sort(shortestFirst)) put(root, decodeFieldPath(key), copy(value), true);
+  for (const [key, value] of [...chosen].sort(shortestFirst))
+    descend(root, ['value', ...decodeFieldPath(key)], copy(value), false);
   for (const [key, value] of [...plain].sort(shortestFirst)) {
     if (chosen.has(key)) continue;
     const path = decodeFieldPath(key);
@@ -26,7 +27,8 @@ export function composePayload(plain: FieldValues, chosen: FieldValues): unknown
       (each) => each !== key && encodeFieldPath(path.slice(0, decodeFieldPath(each).length)) === each,
     );
     const leaf = path.at(-1) === '*' && around !== undefined && decodeFieldPath(around).length === path.length - 1;
-    if (!leaf) put(root, path, copy(value), false, around !== undefined);
+    if (leaf || (value === undefined && path.length > 0)) continue;
+    descend(root, ['value', ...path], copy(value), around !== undefined);
   }
   return root.value;
 }
@@ -47,12 +49,6 @@ function flat(plain: FieldValues, chosen: FieldValues): unknown {
   for (const [key, part] of plain) if (part !== undefined && !chosen.has(key)) value[key] = copy(part);
   for (const [key, part] of chosen) if (part !== undefined) value[key] = copy(part);
   return value;
-}
-
-function put(root: { value?: unknown }, path: readonly string[], value: unknown, force: boolean, within = false): void {
-  if (value === undefined && path.length > 0 && !force) return;
-  const place = ['value', ...path];
-  descend(root as Container, place, value, within);
 }
 
 function descend(container: Container, [key = '', ...rest]: readonly string[], value: unknown, within: boolean): void {

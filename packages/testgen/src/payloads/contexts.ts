@@ -1,15 +1,12 @@
 import { contextFactoryOf, VirtualEnvironment, withVirtualEnvironment } from '@synod/protocol/internal';
 import type { AnyStateMachine } from 'xstate';
 import type { ActorView, SubjectState } from '../steps/subject.ts';
+import { unlessThrown } from '../values/unless-thrown.ts';
 
 /** Returns a machine's initial context, or undefined if its factory throws. */
 export function tryInitialContext(machine: AnyStateMachine, input: unknown): unknown {
-  try {
-    const factory = contextFactoryOf(machine);
-    return factory ? factory({ input }) : (machine.config as { readonly context?: unknown }).context;
-  } catch {
-    return undefined;
-  }
+  const factory = contextFactoryOf(machine);
+  return factory ? unlessThrown(() => factory({ input })) : machine.config.context;
 }
 
 /** Returns the context of an actor's parent machine. */

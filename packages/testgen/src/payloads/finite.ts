@@ -1,10 +1,9 @@
 import type { AnyStateMachine } from 'xstate';
 import type { ContextLookup } from '../code/lens.ts';
 import { encodeFieldPath } from '../code/term.ts';
-import { entryOf } from '../influence/value.ts';
 import { structuralKey } from '../values/identity.ts';
 import type { ValueInterner } from '../values/interner.ts';
-import { memoizeWeak } from '../values/memoize.ts';
+import { entryOf, memoizeWeak } from '../values/memoize.ts';
 import { PayloadCache } from './cache.ts';
 import { USE_DEFAULT_VALUE } from './infer/candidate.ts';
 import type { FieldConstraint } from './infer/constraints.ts';

@@ -1,6 +1,7 @@
 import { contextFactoryOf, evaluatorsOn, machineAndDescendants } from '@synod/protocol/internal';
 import type { AnyStateMachine } from 'xstate';
 import { distinctByValue, structuralKey } from '../values/identity.ts';
+import { unlessThrown } from '../values/unless-thrown.ts';
 import { limitPayloads } from './first.ts';
 import { inferInputModel } from './infer/model.ts';
 import { contextLookup } from './lookup.ts';
@@ -45,7 +46,7 @@ export function inputsOf(
       ) ?? [];
     const further = [
       ...(partition?.membersAround(chosen[0]) ?? []),
-      ...boundaries.filter((input) => attempt(() => factory?.({ input }))),
+      ...boundaries.filter((input) => unlessThrown(() => factory?.({ input }))),
     ];
     return { inputs: distinctByValue([...chosen, ...further]), space: sampleSpaceOf(payload, () => all) };
   };
@@ -78,9 +79,9 @@ function chooseInputs(
   const fresh: unknown[] = [];
   const others: unknown[] = [];
   for (const input of distinctByValue(proposed)) {
-    const context = attempt(() => (factory ? { value: factory({ input }) } : { value: {} }));
+    const context = unlessThrown(() => (factory ? { value: factory({ input }) } : { value: {} }));
     if (!context) continue;
-    const outcome = guards.map((guard) => attempt(() => Boolean(guard(context.value, NOTHING)))).join();
+    const outcome = guards.map((guard) => unlessThrown(() => Boolean(guard(context.value, NOTHING)))).join();
     (seen.has(outcome) ? others : fresh).push(input);
     seen.add(outcome);
   }
@@ -94,11 +95,3 @@ function chooseInputs(
 }
 
 const NOTHING = { type: '' };
-
-function attempt<T>(ask: () => T): T | undefined {
-  try {
-    return ask();
-  } catch {
-    return undefined;
-  }
-}

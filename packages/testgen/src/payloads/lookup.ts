@@ -1,6 +1,6 @@
 import type { ContextLookup } from '../code/lens.ts';
 import { encodeFieldPath } from '../code/term.ts';
-import { entryOf } from '../influence/value.ts';
+import { entryOf } from '../values/memoize.ts';
 import { isActorRef } from '../values/refs.ts';
 
 /** Maximum elements to read from one collection. */

@@ -4,11 +4,12 @@ import {
   fitsDescriptor,
   functionsOf,
   invocationsOf,
+  isObject,
   machineAndDescendants,
   misspeltName,
   type UnknownOption,
 } from '@synod/protocol/internal';
-import fc from 'fast-check';
+import type fc from 'fast-check';
 import type { AnyStateMachine } from 'xstate';
 import { flattenStates } from '../targets/chart-index.ts';
 import { eventDescriptorsOf } from '../world/unhandled.ts';
@@ -102,12 +103,7 @@ export function classifyValueSource(source: unknown, schema: unknown, what: stri
 }
 
 const isArbitrary = (value: unknown): value is fc.Arbitrary<unknown> =>
-  value instanceof fc.Arbitrary ||
-  (typeof value === 'object' &&
-    value !== null &&
-    'generate' in value &&
-    'shrink' in value &&
-    'canShrinkWithoutContext' in value);
+  isObject(value) && 'generate' in value && 'shrink' in value && 'canShrinkWithoutContext' in value;
 
 function schemaOf(value: unknown, what: string): PayloadSchema {
   if (isStandardSchema(value)) return value;

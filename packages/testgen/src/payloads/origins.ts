@@ -1,12 +1,12 @@
 import { fitsDescriptor, functionsOf, functionsOn, machineAndDescendants } from '@synod/protocol/internal';
 import type { AnyStateMachine } from 'xstate';
+import { stateNodesOf } from '../code/machine-parts.ts';
 import { ANY_FIELD, type Callable, nodesIn, parseFunction } from '../code/source.ts';
 import { MachineFlow, partOfUpdate, type UsedFunction } from '../influence/machine-flow.ts';
 import { EVERYTHING, Place, WHOLE } from '../influence/place.ts';
 import { Shape } from '../influence/shape.ts';
 import { deep, either, FORMS, isOnly, NOTHING, untilStable, type Value } from '../influence/value.ts';
 import { memoizeWeak } from '../values/memoize.ts';
-import { stateNodesOf } from './sent-events.ts';
 
 /** The type of the event that carries a machine's input. */
 export const INIT = 'xstate.init';

@@ -3,6 +3,7 @@ import type { ContextLookup } from '../code/lens.ts';
 import { encodeFieldPath } from '../code/term.ts';
 import { distinctByValue, structuralKey } from '../values/identity.ts';
 import { memoizeWeak } from '../values/memoize.ts';
+import { unlessThrown } from '../values/unless-thrown.ts';
 import { type FieldValues, withFieldValues } from './compose.ts';
 import { matchesInferredType } from './defaults.ts';
 import { USE_DEFAULT_VALUE } from './infer/candidate.ts';
@@ -86,14 +87,8 @@ export class Partition {
     structuralKey(namedPartsOf(object, this.#names).map(({ path, value }) => (isPlain(value) ? path : [path, value]))),
   );
 
-  readonly #allows = (value: unknown): boolean => {
-    try {
-      return allowsValue(this.#payload, value);
-    } catch {
-      // A schema may throw on a value of another type.
-      return false;
-    }
-  };
+  /** A schema may throw on a value of another type. */
+  readonly #allows = (value: unknown): boolean => unlessThrown(() => allowsValue(this.#payload, value)) ?? false;
 
   #classesIn(whole: unknown): readonly string[] {
     return namedPartsOf(whole, this.#names).map(({ path, value }) => this.#classOf(path, value));

@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import type { ContextLookup } from '../code/lens.ts';
 import { encodeFieldPath } from '../code/term.ts';
 import { structuralKey } from '../values/identity.ts';
-import { memoizeWeak } from '../values/memoize.ts';
+import { entryOf, memoizeWeak } from '../values/memoize.ts';
 import { composePayload, type FieldValues } from './compose.ts';
 import { combineContextIds } from './context-ids.ts';
 import { defaultFieldValues, matchesInferredType } from './defaults.ts';
@@ -35,33 +35,22 @@ export function proposePayloads(
   seed: number,
   most: number,
 ): readonly ProposedPayload[] {
-  const { fields, plain } = partsOf(model);
+  const { plain } = partsOf(model);
   const found = new Map<string, ProposedPayload>();
-  const add = (chosen: FieldValues): boolean => {
-    const value = composePayload(plain, chosen);
-    const key = structuralKey(value);
-    if (!found.has(key)) found.set(key, { value, chosen });
-    return found.size < most;
-  };
   let tries = 0;
-  for (const chosen of candidates(model, fields, look, seed)) if (!add(chosen) || ++tries >= 2 * most) break;
+  for (const chosen of candidates(model, look, seed)) {
+    const value = composePayload(plain, chosen);
+    entryOf(found, structuralKey(value), () => ({ value, chosen }));
+    if (found.size >= most || ++tries >= 2 * most) break;
+  }
   return [...found.values()];
 }
 
-function* candidates(
-  model: PayloadModel,
-  fields: ReadonlyMap<string, FieldOf>,
-  look: ContextLookup,
-  seed: number,
-): Generator<FieldValues> {
+function* candidates(model: PayloadModel, look: ContextLookup, seed: number): Generator<FieldValues> {
+  const { fields, leaves } = partsOf(model);
   yield new Map();
   const seen = new Set<string>();
-  const isNew = (way: FieldValues): boolean => {
-    const key = structuralKey(way);
-    if (seen.has(key)) return false;
-    seen.add(key);
-    return true;
-  };
+  const isNew = (way: FieldValues): boolean => seen.size < seen.add(structuralKey(way)).size;
   // Many guards ask for the same values, whose combinations need to be built only once.
   const asked = new Set<string>();
   const ways = model.ways
@@ -74,7 +63,6 @@ function* candidates(
   for (const [index, one] of ways.entries())
     for (const other of ways.slice(index + 1))
       for (const a of one.slice(0, 3)) for (const b of other.slice(0, 3)) yield new Map([...a, ...b]);
-  const { leaves } = partsOf(model);
   for (const field of leaves)
     for (const value of defaultFieldValues(field)) yield new Map([[encodeFieldPath(field.path), value]]);
   // A field may matter only together with another, such as `value` with `name` in a form event.
@@ -150,14 +138,8 @@ const leavesOf = (model: PayloadModel): readonly FieldOf[] => {
   );
 };
 
-interface Parts {
-  readonly fields: ReadonlyMap<string, FieldOf>;
-  readonly leaves: readonly FieldOf[];
-  readonly plain: FieldValues;
-}
-
 /** Caches the parts of a model that do not depend on the context. */
-const partsOf = memoizeWeak((model: PayloadModel): Parts => {
+const partsOf = memoizeWeak((model: PayloadModel) => {
   const leaves = leavesOf(model);
   return {
     fields: new Map(model.fields.map((field) => [encodeFieldPath(field.path), field])),

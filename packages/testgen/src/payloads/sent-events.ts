@@ -1,6 +1,7 @@
-import { invocationsOf, logicKindOf, machineAndDescendants, PARENT } from '@synod/statechart/internal';
-import type { AnyStateMachine, AnyStateNode } from 'xstate';
+import { logicKindOf, machineAndDescendants, PARENT } from '@synod/statechart/internal';
+import type { AnyStateMachine } from 'xstate';
 import { typesWrittenIn } from '../code/event-types.ts';
+import { actorLogicsOf, allActionsOf } from '../code/machine-parts.ts';
 import { sendOrdersOf } from '../code/send-order.ts';
 import { summaryOf } from '../influence/summary.ts';
 import { memoizeWeak } from '../values/memoize.ts';
@@ -8,41 +9,25 @@ import { memoizeWeak } from '../values/memoize.ts';
 /** The event types that the source code of one machine sends, by receiver. An unknown receiver counts as both `up` and `down`. */
 export type SentEventTypes = Readonly<Record<'self' | 'up' | 'down' | 'remote', readonly string[]>>;
 
-/** Returns a state and all states below it. */
-export const stateNodesOf = (node: AnyStateNode): readonly AnyStateNode[] => [
-  node,
-  ...Object.values(node.states).flatMap(stateNodesOf),
-];
-
 /** Returns the type of an event, or the literal event types in a function. */
 export function eventTypesOf(event: unknown): readonly string[] {
   if (typeof event !== 'function') return typeof Object(event).type === 'string' ? [Object(event).type] : [];
   return typesWrittenIn(event);
 }
 
-const logicsOf = (machine: AnyStateMachine) => [
-  ...Object.values(machine.implementations.actors),
-  ...invocationsOf(machine).map(({ logic }) => logic),
-];
-
 /** Returns the event types that a machine's callbacks pass to `sendBack`, also in helpers. */
 export const callbackEventTypesOf = (machine: AnyStateMachine): readonly string[] =>
-  logicsOf(machine).flatMap((logic) =>
+  actorLogicsOf(machine).flatMap((logic) =>
     logicKindOf(logic as never) === 'callback' ? [...sendOrdersOf(logic as object).keys()] : [],
   );
 
 /** Reads which events a machine's actions send. The events of its callbacks and observables count as `self`. */
 export const sentEventTypesOf = memoizeWeak((machine: AnyStateMachine): SentEventTypes => {
   const sent: Record<keyof SentEventTypes, string[]> = { self: [], up: [], down: [], remote: [] };
-  const inline = stateNodesOf(machine.root).flatMap(({ entry, exit, transitions, always = [] }) => [
-    ...entry,
-    ...exit,
-    ...[...transitions.values(), always].flat().flatMap(({ actions }) => actions),
-  ]);
-  for (const action of [...inline, ...Object.values(machine.implementations.actions)])
+  for (const action of allActionsOf(machine))
     if (typeof action === 'function')
       for (const [receiver, event] of sendsOf(action)) sent[receiver].push(...eventTypesOf(event));
-  for (const logic of logicsOf(machine))
+  for (const logic of actorLogicsOf(machine))
     if (['callback', 'events'].includes(logicKindOf(logic as never)))
       sent.self.push(...eventTypesOf(Object(logic).config));
   return sent;

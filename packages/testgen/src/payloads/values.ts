@@ -1,4 +1,5 @@
 import { SynodError } from '@synod/protocol';
+import { isObject } from '@synod/protocol/internal';
 import fc from 'fast-check';
 import { hiddenPartsOf } from '../code/captured.ts';
 import type { ContextLookup } from '../code/lens.ts';
@@ -8,7 +9,7 @@ import { ValueKeys } from '../values/value-keys.ts';
 import { withFieldValues } from './compose.ts';
 import type { PayloadModel } from './infer/model.ts';
 import type { SuppliedValues } from './options.ts';
-import { type ProposedPayload, proposePayloads } from './propose.ts';
+import { proposePayloads } from './propose.ts';
 import { type PayloadSchema, schemaArbitrary, validationIssues } from './schema/standard.ts';
 
 /** How many values are drawn from a schema, and how many valid ones are kept. */
@@ -68,11 +69,10 @@ export function payloadsFromSchema(
   const proposals = proposePayloads(model, look, seed, most);
   const plain = [proposals[0]?.value, undefined, 'a', 1, true, {}].filter((value) => validate(value) === undefined);
   const bases = drawn.length > 0 ? drawn : plain;
-  const sought = proposals.flatMap((proposal) => {
-    if (proposal.chosen.size === 0) return [];
-    return [...bases.slice(0, BASES).map((base) => changed(base, proposal)), proposal.value].filter(
-      (value) => validate(value) === undefined,
-    );
+  const sought = proposals.flatMap(({ chosen, value }) => {
+    if (chosen.size === 0) return [];
+    const changed = bases.slice(0, BASES).map((base) => (isObject(base) ? withFieldValues(base, chosen) : value));
+    return [...changed, value].filter((each) => validate(each) === undefined);
   });
   const values = distinctByValue([...bases.slice(0, 1), ...sought, ...bases.slice(1)]);
   if (values.length > 0) return values;
@@ -80,12 +80,6 @@ export function payloadsFromSchema(
     'SCHEMA_OPAQUE',
     `Cannot generate values for ${what}, because its schema has no JSON Schema; give cases or a fast-check arbitrary.`,
   );
-}
-
-/** Applies a proposal's overrides to `base`. */
-function changed(base: unknown, { chosen, value }: ProposedPayload): unknown {
-  if (typeof base !== 'object' || base === null) return value;
-  return withFieldValues(base, chosen);
 }
 
 export const payloadValidatorOf = (schema: PayloadSchema | undefined, what: string): PayloadValidator | undefined =>

@@ -3,6 +3,7 @@
 import { SynodError } from '@synod/protocol';
 import { checkSupported } from '@synod/protocol/internal';
 import { type AnyStateMachine, type AnyStateNode, matchesState, type StateValue } from 'xstate';
+import { stateNodesOf } from '../code/machine-parts.ts';
 import type { AnyAdapter, AnyImplementation, StateAssertion } from '../steps/implementation.ts';
 import { describeUnknown } from '../values/unknown-name.ts';
 
@@ -13,19 +14,18 @@ const metaTestsOf = new WeakMap<AnyImplementation, readonly AnyStateNode[]>();
 /** The results of `forModel`, and whether each has given a test context. */
 const boundAdapters = new WeakMap<object, boolean>();
 
-const nodesOf = (node: AnyStateNode): readonly AnyStateNode[] => [node, ...Object.values(node.states).flatMap(nodesOf)];
 const pathOf = ({ path }: AnyStateNode): string => path.map((key) => key.replaceAll(/[.\\]/g, '\\$&')).join('.');
 const nameOf = (node: AnyStateNode): string => node.path.join('.') || node.id;
 const unescaped = (path: string): string => path.replaceAll(/\\(.)/g, '$1');
 
 /** The paths of the states that can be active. */
 export const statePathsOf = ({ root }: AnyStateMachine): readonly string[] =>
-  nodesOf(root)
+  stateNodesOf(root)
     .filter(({ parent, type }) => parent && type !== 'history')
     .map(pathOf);
 
 const statesWithMetaTest = ({ root }: AnyStateMachine): readonly AnyStateNode[] =>
-  nodesOf(root).filter(({ meta }) => typeof meta?.test === 'function');
+  stateNodesOf(root).filter(({ meta }) => typeof meta?.test === 'function');
 
 /** Names the states that have a `meta.test`, for a report. */
 export function metaTestNotes(machine: AnyStateMachine, outcome = 'did not run; it needs'): readonly string[] {

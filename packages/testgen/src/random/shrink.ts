@@ -3,6 +3,7 @@ import { minimiseSteps } from '../explore/minimise.ts';
 import type { MachineViolation } from '../properties/property.ts';
 import { stimulusOfStep } from '../steps/step.ts';
 import type { Stimulus } from '../steps/test-case.ts';
+import { unlessThrown } from '../values/unless-thrown.ts';
 import { runWalkCommands, type WalkArbitrary } from './draw.ts';
 import type { PropertyFailure } from './explored.ts';
 import type { FirstViolation } from './runs.ts';
@@ -24,11 +25,8 @@ export function shrinkViolation(
   let spent = 0;
   const fails = <T>(run: (walk: PropertyWalk, input: unknown, moves: T) => void, given: unknown, moves: T) => {
     const tried = new PropertyWalk(about);
-    try {
-      run(tried, given, moves);
-    } catch {
-      // Ignore unrelated errors in a shrunk run.
-    }
+    // Ignore unrelated errors in a shrunk run.
+    unlessThrown(() => run(tried, given, moves));
     spent += tried.steps.length;
     if (tried.found) [walk, input, steps] = [tried, given, tried.steps];
     return tried === walk;

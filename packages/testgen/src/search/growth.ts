@@ -9,8 +9,6 @@ const MANY_VALUES = 2_000;
 const MANY_CHARACTERS = 10_000;
 const MANY_ACTORS = 50;
 
-type Fields = Readonly<Record<string, unknown>>;
-
 /**
  * Classifies how much a step grew the state, for example by using a generated number as an array length. The text in `stimulus` is no
  * flood, because the user may have given a long one.
@@ -42,7 +40,7 @@ function changedFields(before: SubjectState | undefined, after: SubjectState) {
   const compare = (old: unknown, context: unknown) => {
     if (old === context || !isObject(context)) return;
     for (const field in context) {
-      const [was, is] = [(old as Fields | undefined)?.[field], (context as Fields)[field]];
+      const [was, is] = [isObject(old) ? old[field] : undefined, context[field]];
       if (was === is) continue;
       were.push(was);
       are.push(is);

@@ -2,22 +2,16 @@ import type { SynodError } from '@synod/protocol';
 import { stimulusKey } from '../explore/stimuli.ts';
 import type { GuardOutcome, SubjectStep } from '../steps/subject.ts';
 import type { ActorPath, Stimulus } from '../steps/test-case.ts';
+import { entryOf, memoizeWeak } from '../values/memoize.ts';
 
 /** The number of example stimuli kept per guard. */
 const SAMPLES = 3;
 
 /** How often a guard or condition was true and false. */
 export interface GuardStatistics {
-  readonly true: number;
-  readonly false: number;
-  /** The first few distinct stimuli for which the guard was evaluated. */
-  readonly samples: readonly Stimulus[];
-}
-
-/** The mutable counters of one guard. */
-interface GuardCounters {
   true: number;
   false: number;
+  /** The first few distinct stimuli for which the guard was evaluated. */
   readonly samples: Map<string, Stimulus>;
 }
 
@@ -31,9 +25,11 @@ export interface ThrownError {
 
 /** Observations from the search, used to explain uncovered targets. */
 export class SearchObservations {
-  readonly #asked = new Map<string, GuardCounters>();
+  readonly #asked = new Map<string, GuardStatistics>();
   /** Caches the counters by outcome object, since steps share these objects. */
-  readonly #byOutcome = new WeakMap<GuardOutcome, GuardCounters>();
+  readonly #byOutcome = memoizeWeak(({ actor, transition, condition }: GuardOutcome) =>
+    entryOf(this.#asked, `${actor}|${transition}|${condition}`, () => ({ true: 0, false: 0, samples: new Map() })),
+  );
   readonly #sent = new Map<string, number>();
   readonly #actors = new Set<ActorPath>();
   readonly #thrown = new Map<string, ThrownError>();
@@ -42,20 +38,12 @@ export class SearchObservations {
   guards({ guards }: SubjectStep, stimulus: Stimulus | undefined): boolean {
     let isNew = false;
     for (const guard of guards) {
-      const asked = this.#byOutcome.get(guard) ?? this.#asking(guard);
+      const asked = this.#byOutcome(guard);
       const times = guard.outcome ? ++asked.true : ++asked.false;
       if (times === 1) isNew = true;
       if (stimulus && asked.samples.size < SAMPLES) asked.samples.set(stimulusKey(stimulus), stimulus);
     }
     return isNew;
-  }
-
-  #asking(guard: GuardOutcome): GuardCounters {
-    const key = `${guard.actor}|${guard.transition}|${guard.condition}`;
-    const asked = this.#asked.get(key) ?? { true: 0, false: 0, samples: new Map() };
-    this.#asked.set(key, asked);
-    this.#byOutcome.set(guard, asked);
-    return asked;
   }
 
   /** Whether a guard or condition ever had this outcome. */
@@ -65,8 +53,7 @@ export class SearchObservations {
 
   /** Returns a guard's statistics, or undefined if it was never evaluated. */
   asked(actor: ActorPath, transition: string, condition: string): GuardStatistics | undefined {
-    const asked = this.#asked.get(`${actor}|${transition}|${condition}`);
-    return asked && { true: asked.true, false: asked.false, samples: [...asked.samples.values()] };
+    return this.#asked.get(`${actor}|${transition}|${condition}`);
   }
 
   /** Records how many values were available for an event type. */

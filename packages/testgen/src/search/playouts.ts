@@ -1,9 +1,9 @@
 import { nextRandom } from '@synod/statechart/internal';
 import { minimiseSteps } from '../explore/minimise.ts';
+import { keyWithoutPayload } from '../explore/stimuli.ts';
 import { follow, walk } from '../explore/walk.ts';
 import type { SubjectState, SubjectStep, TestSubject } from '../steps/subject.ts';
 import type { Stimulus } from '../steps/test-case.ts';
-import { toPureStepInput } from '../world/subject.ts';
 import { stepOrErrorCode } from '../world/try-step.ts';
 import { classifyStateGrowth } from './growth.ts';
 import type { StimulusScript } from './near-misses.ts';
@@ -58,7 +58,7 @@ export class RandomPlayouts {
     passed.add(world.key);
     const states = JSON.stringify(world.value);
     const ranked = stimuliIn(world).map((stimulus) => {
-      const kind = `${states} ${kindOf(stimulus)}`;
+      const kind = `${states} ${keyWithoutPayload(stimulus)}`;
       const favour = favours.get(kind) ?? Math.round(this.#draw());
       favours.set(kind, favour);
       return { stimulus, rank: favour + this.#draw() };
@@ -81,9 +81,4 @@ export class RandomPlayouts {
     this.#random = next;
     return value;
   }
-}
-
-function kindOf(stimulus: Stimulus): string {
-  const given = toPureStepInput(stimulus);
-  return `${given.kind} ${'path' in given ? given.path : ''} ${'event' in given ? given.event.type : ''}`;
 }

@@ -202,7 +202,7 @@ class Explainer {
 
   #neverSo(name: string | undefined, asked: GuardStatistics, outcome: boolean): string {
     const times = asked.true + asked.false;
-    const samples = asked.samples.map((stimulus) => shorten(describeStimulus(stimulus))).join('; ');
+    const samples = [...asked.samples.values()].map((stimulus) => shorten(describeStimulus(stimulus))).join('; ');
     const what = name === undefined ? 'its guard' : `"${name}"`;
     const often = times === 1 ? 'the one time' : `all ${times.toLocaleString('en-US')} times`;
     return `${what} was ${!outcome} ${often} that it was asked${samples === '' ? '' : `, for example on ${samples}`}`;

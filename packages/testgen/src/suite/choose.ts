@@ -42,10 +42,9 @@ function needed(plans: readonly CandidateTest[]): readonly CandidateTest[] {
 function credited(plans: readonly CandidateTest[], order: ReadonlyMap<string, number>): readonly SelectedTest[] {
   const seen = new Set<string>();
   const place = (id: string) => order.get(id) ?? order.size;
-  return [...plans]
-    .map((plan, at) => ({ plan, at }))
-    .sort((a, b) => a.plan.steps.length - b.plan.steps.length || a.at - b.at)
-    .map(({ plan }) => {
+  return plans
+    .toSorted((a, b) => a.steps.length - b.steps.length)
+    .map((plan) => {
       const fresh = [...plan.covers].filter((id) => !seen.has(id)).sort((a, b) => place(a) - place(b));
       for (const id of fresh) seen.add(id);
       return { plan, fresh: fresh.length > 0 ? fresh : [...plan.covers].slice(-1) };

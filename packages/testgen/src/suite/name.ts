@@ -102,12 +102,8 @@ function rest({ type: _, ...carried }: { readonly type: string }): object | unde
 export function uniqueTestNames(
   names: readonly { readonly name: string; readonly detail: string }[],
 ): readonly string[] {
-  const count = (list: readonly string[]) => {
-    const counts = new Map<string, number>();
-    for (const each of list) counts.set(each, (counts.get(each) ?? 0) + 1);
-    return counts;
-  };
-  const plain = count(names.map(({ name }) => name));
+  const plain = new Map<string, number>();
+  for (const { name } of names) plain.set(name, (plain.get(name) ?? 0) + 1);
   const detailed = names.map(({ name, detail }) =>
     (plain.get(name) ?? 0) > 1 && detail !== '' ? `${name} (${detail})` : name,
   );

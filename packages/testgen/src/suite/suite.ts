@@ -8,7 +8,7 @@ import type { CoverageTracker } from '../targets/tracker.ts';
 import { candidateTests } from './candidates.ts';
 import { selectTests } from './choose.ts';
 import { lastPayloadText, nameOfTest, uniqueTestNames } from './name.ts';
-import { WaitSplitter } from './split.ts';
+import { waitSplitter } from './split.ts';
 
 /** A generated test with the targets credited to it. */
 export interface GeneratedTest extends TestCase {
@@ -39,7 +39,7 @@ export function buildTestSuite(
   const { targets } = coverage;
   const order = new Map(targets.map(({ id }, at) => [id, at]));
   const byId = new Map(targets.map((target) => [target.id, target]));
-  const splitter = new WaitSplitter(subject);
+  const split = waitSplitter(subject);
   const drafts = selectTests(candidateTests(coverage, witnesses), order)
     .map(({ plan, fresh }) => {
       const own = fresh.flatMap((id) => byId.get(id) ?? []);
@@ -57,7 +57,9 @@ export function buildTestSuite(
     name: names[at] ?? '',
     ...(origin.input !== undefined && { input: origin.input }),
     start: origin.taken.seen,
-    steps: splitter.split(origin.taken.world, steps).map(({ stimulus, taken }) => toMarkedStep(stimulus, taken)),
+    steps: steps
+      .flatMap((step, index) => split((steps[index - 1] ?? origin).taken.world, step))
+      .map(({ stimulus, taken }) => toMarkedStep(stimulus, taken)),
     target,
     also: own.filter((each) => each !== target).sort(byKind),
   }));

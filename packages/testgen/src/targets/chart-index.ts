@@ -1,6 +1,8 @@
 import type { Chart } from '@synod/protocol';
+import { chartOf } from '@synod/protocol';
 import type { ChartState, ChartTransition, TransitionRef } from '@synod/protocol/internal';
-import type { StateValue } from 'xstate';
+import type { AnyStateMachine, StateValue } from 'xstate';
+import { memoizeWeak } from '../values/memoize.ts';
 
 /** A state with links to its parent and children. */
 export interface IndexedState {
@@ -15,8 +17,6 @@ export interface IndexedState {
 export interface IndexedTransition {
   readonly transition: ChartTransition;
   readonly source: IndexedState;
-  /** The position in document order. */
-  readonly order: number;
 }
 
 /** Returns a state and its descendants in document order. */
@@ -38,8 +38,7 @@ export class ChartIndex {
       const children: IndexedState[] = [];
       const indexed: IndexedState = { state, parent, children, order: states.size };
       states.set(state.id, indexed);
-      for (const transition of state.transitions)
-        transitions.set(transition.ref, { transition, source: indexed, order: transitions.size });
+      for (const transition of state.transitions) transitions.set(transition.ref, { transition, source: indexed });
       for (const child of state.states) children.push(add(child, indexed));
       return indexed;
     };
@@ -95,6 +94,8 @@ export class ChartIndex {
 
   readonly #entered = new Map<TransitionRef, ReadonlySet<string>>();
 }
+
+export const chartIndexOf = memoizeWeak((machine: AnyStateMachine) => new ChartIndex(chartOf(machine)));
 
 /** Returns a state and its ancestors, innermost first. */
 export function selfAndAncestors(state: IndexedState): readonly IndexedState[] {

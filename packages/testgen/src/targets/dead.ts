@@ -105,12 +105,12 @@ function finishes({ state, children }: IndexedState, reached: ReadonlySet<string
 function shadowed(index: ChartIndex, { transition, source }: IndexedTransition): string | undefined {
   if (source.state.kind === 'final' && source.parent === index.root && index.root.state.kind === 'compound')
     return `the machine ends in ${relativeStateName(source)}, and takes no more events`;
-  const candidates = [...index.transitions.values()].filter(
-    (each) =>
-      each.source === source && each.transition.kind === transition.kind && each.transition.event === transition.event,
-  );
-  const first = candidates.find((each) => each.transition.guard === undefined);
-  if (first && first.transition.ref !== transition.ref && first.order < ofRef(index, transition.ref))
+  const earlier = source.state.transitions.slice(0, source.state.transitions.indexOf(transition));
+  if (
+    earlier.some(
+      ({ kind, event, guard }) => kind === transition.kind && event === transition.event && guard === undefined,
+    )
+  )
     return `an earlier candidate without a guard ${transition.kind === 'always' ? 'is always taken' : `always takes ${triggerTitle(transition)}`} in ${relativeStateName(source)}`;
   const leaver = transition.kind === 'always' ? undefined : transientAncestor(index, source);
   if (leaver) return `${relativeStateName(leaver)} is left at once, by an always without a guard`;
@@ -118,8 +118,6 @@ function shadowed(index: ChartIndex, { transition, source }: IndexedTransition):
     return `inside ${relativeStateName(source)}, ${triggerTitle(transition)} is always taken without a guard`;
   return undefined;
 }
-
-const ofRef = (index: ChartIndex, ref: TransitionRef): number => index.transitions.get(ref)?.order ?? 0;
 
 /** Returns this state or an ancestor if an unguarded `always` leaves it immediately. */
 export function transientAncestor(index: ChartIndex, source: IndexedState): IndexedState | undefined {

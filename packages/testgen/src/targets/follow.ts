@@ -7,17 +7,9 @@ import { type ChartIndex, type IndexedTransition, selfAndDescendants } from './c
  * a pair.
  */
 export function successorTransitions(index: ChartIndex): ReadonlyMap<TransitionRef, readonly TransitionRef[]> {
-  const bySource = new Map<string, TransitionRef[]>();
-  for (const [ref, { source }] of index.transitions) {
-    const list = bySource.get(source.state.id) ?? [];
-    list.push(ref);
-    bySource.set(source.state.id, list);
-  }
+  const refsOf = (id: string) => index.states.get(id)?.state.transitions.map(({ ref }) => ref) ?? [];
   return new Map(
-    [...index.transitions].map(([ref, indexed]) => [
-      ref,
-      [...sourcesAfter(index, ref, indexed)].flatMap((id) => bySource.get(id) ?? []),
-    ]),
+    [...index.transitions].map(([ref, indexed]) => [ref, [...sourcesAfter(index, ref, indexed)].flatMap(refsOf)]),
   );
 }
 

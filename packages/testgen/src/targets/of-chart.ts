@@ -1,10 +1,10 @@
 import type { TransitionRef } from '@synod/protocol/internal';
 import type { ActorPath } from '../steps/test-case.ts';
-import { type ChartIndex, type IndexedState, relativeStateName, selfAndDescendants } from './chart-index.ts';
+import { type ChartIndex, type IndexedState, relativeStateName } from './chart-index.ts';
 import { transientAncestor } from './dead.ts';
 import { successorTransitions } from './follow.ts';
 import type { CoverageKind, CoverageTarget } from './target.ts';
-import { transitionTitle } from './titles.ts';
+import { titleOfRef, transitionTitle } from './titles.ts';
 
 /** If a parallel state has more combinations than this, its regions are covered pairwise. */
 const MAX_COMBINATIONS = 256;
@@ -34,10 +34,7 @@ export function chartTargets(
     case 'pairs':
       return [...successorTransitions(index)].flatMap(([first, seconds]) =>
         seconds.map((second) => {
-          const titles = [first, second].map((ref) => {
-            const indexed = index.transitions.get(ref);
-            return indexed ? transitionTitle(index, indexed) : ref;
-          });
+          const titles = [first, second].map((ref) => titleOfRef(index, ref));
           return { ...common(`${first}>${second}`, titles.join(', then ')), kind, first, second };
         }),
       );
@@ -69,8 +66,7 @@ export function guardTargets(
   transition: string,
   condition: string,
 ): CoverageTarget[] {
-  const indexed = index.transitions.get(transition);
-  const title = indexed ? transitionTitle(index, indexed) : transition;
+  const title = titleOfRef(index, transition);
   return [true, false].map((outcome) => ({
     id: `guards|${actor}|${transition}|${condition}|${outcome}`,
     title: `${actor === '' ? '' : `${actor}: `}${condition === '' ? 'guard' : `condition ${condition}`} ${outcome} of ${title}`,
@@ -100,14 +96,7 @@ const product = (regions: readonly (readonly IndexedState[])[]): readonly (reado
   );
 
 /** Returns the leaf states of a region. A nested parallel state counts as one leaf. */
-const leaves = (region: IndexedState): readonly IndexedState[] =>
-  selfAndDescendants(region).filter(
-    (each) =>
-      (each.state.kind === 'parallel' || each.state.kind === 'atomic' || each.state.kind === 'final') &&
-      !isInnerRegion(each, region),
-  );
-
-const isInnerRegion = (state: IndexedState, region: IndexedState): boolean => {
-  for (let at = state.parent; at && at !== region.parent; at = at.parent) if (at.state.kind === 'parallel') return true;
-  return false;
-};
+function leaves(region: IndexedState): readonly IndexedState[] {
+  if (region.state.kind === 'history') return [];
+  return region.state.kind === 'compound' ? region.children.flatMap(leaves) : [region];
+}

@@ -36,6 +36,11 @@ export function transitionTitle(index: ChartIndex, { transition, source }: Index
   return `${relativeStateName(source)}${change} ${cause}`;
 }
 
+export function titleOfRef(index: ChartIndex, ref: string): string {
+  const indexed = index.transitions.get(ref);
+  return indexed ? transitionTitle(index, indexed) : ref;
+}
+
 function targetTitle(target: Parameters<typeof relativeStateName>[0]): string {
   return target.state.kind === 'history' && target.parent
     ? `${relativeStateName(target.parent)} as it was`

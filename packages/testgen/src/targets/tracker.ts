@@ -184,7 +184,17 @@ export class CoverageTracker {
    * reached the same state.
    */
   distinction(world: SubjectState, trail: TransitionPredecessors): string {
-    return this.#openPairs(world, trail).join('\n');
+    if (!this.#kinds.has('pairs')) return '';
+    const open: string[] = [];
+    for (const { facts, value } of this.#machines(world)) {
+      const active = this.#active(facts, value).ids;
+      for (const [second, first] of trail.get(facts.actor) ?? []) {
+        const source = facts.index.transitions.get(second)?.source.state.id;
+        const id = `pairs|${facts.actor}|${first}>${second}`;
+        if (source !== undefined && active.has(source) && !this.#covered.has(id)) open.push(id);
+      }
+    }
+    return open.sort().join('\n');
   }
 
   /** Returns the running machines whose charts are known. */
@@ -287,19 +297,5 @@ export class CoverageTracker {
         this.#targets.set(id, { kind: 'effects', id, title, actor, transition, effect });
       }
     }
-  }
-
-  #openPairs(world: SubjectState, trail: TransitionPredecessors): readonly string[] {
-    if (!this.#kinds.has('pairs')) return [];
-    const open: string[] = [];
-    for (const { facts, value } of this.#machines(world)) {
-      const active = this.#active(facts, value).ids;
-      for (const [second, first] of trail.get(facts.actor) ?? []) {
-        const source = facts.index.transitions.get(second)?.source.state.id;
-        const id = `pairs|${facts.actor}|${first}>${second}`;
-        if (source !== undefined && active.has(source) && !this.#covered.has(id)) open.push(id);
-      }
-    }
-    return open.sort();
   }
 }

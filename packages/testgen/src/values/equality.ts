@@ -1,6 +1,8 @@
 import { builtInStateOf, canonical, isPlain } from '@synod/protocol/internal';
 import { anything, instance, maskIgnoredValues } from './instance.ts';
+import { mapFields } from './map-fields.ts';
 import { memoizeWeak } from './memoize.ts';
+import { unlessThrown } from './unless-thrown.ts';
 
 const tagOf = (value: unknown): string => Object.prototype.toString.call(value).slice(8, -1);
 
@@ -99,13 +101,7 @@ class Comparison {
 }
 
 /** The errors of libraries also hold functions, and cyclic objects such as a request. */
-export function isData(value: unknown): boolean {
-  try {
-    return !/function#\d/.test(canonical(value));
-  } catch {
-    return false;
-  }
-}
+export const isData = (value: unknown): boolean => unlessThrown(() => !/function#\d/.test(canonical(value))) ?? false;
 
 const itemsOf = memoizeWeak((iterator: Iterable<unknown>) => instance('Iterator', [...iterator]));
 
@@ -113,9 +109,5 @@ const itemsOf = memoizeWeak((iterator: Iterable<unknown>) => instance('Iterator'
 export function withIteratorsRead(value: unknown, around: readonly unknown[] = []): unknown {
   if (isIterator(value)) return itemsOf(value);
   if (!isPlain(value) || around.includes(value)) return value;
-  const changed = Object.entries(value)
-    .map(([key, part]) => [key, withIteratorsRead(part, [...around, value])] as const)
-    .filter(([key, part]) => !Object.is(part, value[key]));
-  if (changed.length === 0) return value;
-  return Object.assign(Array.isArray(value) ? [] : {}, value, Object.fromEntries(changed));
+  return mapFields(value, (part) => withIteratorsRead(part, [...around, value]));
 }

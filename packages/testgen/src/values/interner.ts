@@ -1,4 +1,5 @@
 import { canonical, isPlainObject } from '@synod/protocol/internal';
+import { entryOf } from './memoize.ts';
 import { internFunction, withInternedFunctions } from './refs.ts';
 
 /** Beyond this depth, `canonical` checks whether the value is cyclic. */
@@ -55,11 +56,7 @@ export class ValueInterner {
   }
 
   ofPair(first: number, second: number): number {
-    let seconds = this.#pairs.get(first);
-    if (!seconds) {
-      seconds = new Map();
-      this.#pairs.set(first, seconds);
-    }
+    const seconds = entryOf(this.#pairs, first, () => new Map<number, number>());
     return this.#numberIn(seconds, second);
   }
 

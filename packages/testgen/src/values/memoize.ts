@@ -9,3 +9,12 @@ export function memoizeWeak<K extends object, V>(make: (key: K) => V): (key: K) 
     return made;
   };
 }
+
+/** Returns the entry of a map, after adding it if it is missing. */
+export function entryOf<K, V>(map: Map<K, V>, key: K, create: () => V): V {
+  const known = map.get(key);
+  if (known !== undefined || map.has(key)) return known as V;
+  const created = create();
+  map.set(key, created);
+  return created;
+}

@@ -1,5 +1,5 @@
 import { SynodError } from '@synod/protocol';
-import { type ActorTreeState, canonical } from '@synod/protocol/internal';
+import { type ActorTreeState, canonical, isObject } from '@synod/protocol/internal';
 import type { AnyStateMachine } from 'xstate';
 import { functionsByUse } from '../influence/outer-state.ts';
 import { summaryOf } from '../influence/summary.ts';
@@ -125,13 +125,9 @@ function differenceOf(once: SubjectStep, again: SubjectStep): string {
   return name === undefined ? '' : `the ${name}`;
 }
 
-type Fields = Readonly<Record<string, unknown>>;
-
 function fieldOf({ context: a }: ActorView, { context: b }: ActorView): string | undefined {
-  if (typeof a !== 'object' || a === null || typeof b !== 'object' || b === null) return undefined;
-  return [...new Set([...Object.keys(a), ...Object.keys(b)])].find(
-    (each) => canonical((a as Fields)[each]) !== canonical((b as Fields)[each]),
-  );
+  if (!isObject(a) || !isObject(b)) return undefined;
+  return [...Object.keys(a), ...Object.keys(b)].find((each) => canonical(a[each]) !== canonical(b[each]));
 }
 
 /** @throws SynodError `CONTEXT_MUTATED` if a step mutated a context, which corrupts all states that share it. */

@@ -3,6 +3,7 @@ import { activeStates } from '@synod/statechart/internal';
 import type { AnyStateMachine, Snapshot } from 'xstate';
 import { hiddenPartsOf } from '../code/captured.ts';
 import { ValueInterner } from '../values/interner.ts';
+import { memoizeWeak } from '../values/memoize.ts';
 import { ValueKeys } from '../values/value-keys.ts';
 import { definitionOf } from './definition.ts';
 import { maskedContextOf } from './masked.ts';
@@ -43,7 +44,7 @@ export class StateKeys {
   /** The keys that compare the same states by value. */
   readonly byValue: StateKeys;
   readonly #snapshots = new WeakMap<object, number>();
-  readonly #nodes = new WeakMap<readonly StateNode[], number>();
+  readonly #numberOf = memoizeWeak((nodes: readonly StateNode[]) => this.values.ofText(idsOf(nodes).join()));
   readonly #heads = new WeakMap<PureActorRef, string>();
   readonly #options: KeyOptions;
   readonly #ids: ValueKeys | ValueInterner;
@@ -145,15 +146,6 @@ export class StateKeys {
     for (const id of remembered.sort()) text += `|${id}:${this.#numberOf(historyValue[id] ?? NO_NODES)}`;
     if (status !== 'active') text += `|${this.#ids.of([output, error])}`;
     return this.values.ofText(text);
-  }
-
-  #numberOf(nodes: readonly StateNode[]): number {
-    let number = this.#nodes.get(nodes);
-    if (number === undefined) {
-      number = this.values.ofText(idsOf(nodes).join());
-      this.#nodes.set(nodes, number);
-    }
-    return number;
   }
 }
 

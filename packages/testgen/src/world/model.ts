@@ -22,7 +22,7 @@ import { fieldsChangedBy } from '../influence/summary.ts';
 import { constantsComparedBy, membersUsedBy } from '../influence/used.ts';
 import type { GuardResults } from '../steps/test-case.ts';
 import { deepCopy } from '../values/deep-copy.ts';
-import { splitInput } from '../values/guarded-input.ts';
+import { splitInput, withGuards } from '../values/guarded-input.ts';
 import { internFunction } from '../values/refs.ts';
 import { DeterminismCheck } from './determinism.ts';
 import { guardResultsOf, withGuardResults, withGuardStubs } from './guard-stubs.ts';
@@ -211,6 +211,12 @@ export class MachineModel<TInput extends ModelInput = ModelInput> {
   /** Returns the possible results of the guards that the app provides later. */
   guardResults(before: LazySubjectState | undefined, input: TInput): readonly (GuardResults | undefined)[] {
     return before && !this.hasGuardStubs ? [undefined] : guardResultsOf(() => this.#compute(before, input));
+  }
+
+  /** Repeats an input for each possible result of those guards at the start. */
+  inputVariants(input: unknown, atMs?: number): readonly unknown[] {
+    const results = this.guardResults(undefined, { action: { kind: 'start', input }, atMs } as TInput);
+    return results.map((guards) => (guards ? withGuards(guards, input) : input));
   }
 
   /** Whether a step draws random numbers. A step that throws may have drawn some. */

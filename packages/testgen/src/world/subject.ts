@@ -11,7 +11,7 @@ import { activeStates, eventWithCaller } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import type { PendingStimulus, SubjectState, TestSubject } from '../steps/subject.ts';
 import type { ActorPath, Stimulus } from '../steps/test-case.ts';
-import { splitGuardedInput, withGuards } from '../values/guarded-input.ts';
+import { splitGuardedInput } from '../values/guarded-input.ts';
 import { memoizeWeak } from '../values/memoize.ts';
 import { MachineModel } from './model.ts';
 import { runningDescendants } from './observe.ts';
@@ -43,10 +43,7 @@ function subjectOf(model: MachineModel): TestSubject {
       model
         .guardResults(world as LazySubjectState, inputOf(stimulus))
         .map((guards) => (guards ? { ...stimulus, guards } : stimulus)),
-    inputVariants: (input) =>
-      model
-        .guardResults(undefined, { action: { kind: 'start', input } })
-        .map((guards) => (guards ? withGuards(guards, input) : input)),
+    inputVariants: (input) => model.inputVariants(input),
   };
   const subject: TestSubject = {
     machine: model.machine,

@@ -9,16 +9,14 @@ import { typesTaken } from './subject.ts';
 type States = ReturnType<typeof activeStates>;
 
 /** Returns the event descriptors of all transitions, including wildcards. */
-export function eventDescriptorsOf(machine: AnyStateMachine): readonly string[] {
+export const eventDescriptorsOf = memoizeWeak((machine: AnyStateMachine): readonly string[] => {
   const transitions = flattenStates(chartOf(machine).root).flatMap((state) => state.transitions);
   return [...new Set(transitions.filter(({ kind }) => kind === 'event').map(({ event }) => event))];
-}
-
-export const descriptorsOf = memoizeWeak(eventDescriptorsOf);
+});
 
 /** Returns the event descriptors of a machine for which none of its active states has a handler. */
 export const typesUnhandled = memoizeWeak((states: States): readonly string[] =>
-  (states[0] ? descriptorsOf(states[0].machine) : []).filter(
+  (states[0] ? eventDescriptorsOf(states[0].machine) : []).filter(
     (type) => !type.startsWith('xstate.') && !typesTaken(states).some((each) => fitsDescriptor(type, each)),
   ),
 );

@@ -5,7 +5,7 @@ import { closureBindings } from '../../code/called.ts';
 import { CALLER_TERM, CALLERS_FIELD } from '../../code/caller.ts';
 import { unbound } from '../../code/captured.ts';
 import { type Callable, isCallable, parseFunction } from '../../code/source.ts';
-import { type CompositeTerm, fieldTerm, type SymbolicTerm } from '../../code/term.ts';
+import { compositeTerm, fieldTerm, type SymbolicTerm } from '../../code/term.ts';
 import { onlyMutatesContext, summaryOf } from '../../influence/summary.ts';
 import { callerReadersBy, callerReadersIn, membersUsedByFunction } from '../../influence/used.ts';
 import { USE_DEFAULT_VALUE } from '../infer/candidate.ts';
@@ -22,11 +22,7 @@ interface Code extends CallerCode {
   readonly args: readonly SymbolicTerm[];
 }
 
-const objectTerm = (fields: Readonly<Record<string, SymbolicTerm>>): CompositeTerm => ({
-  kind: 'shape',
-  list: false,
-  fields: new Map(Object.entries(fields)),
-});
+const objectTerm = (fields: Readonly<Record<string, SymbolicTerm>>) => compositeTerm(Object.entries(fields));
 
 const STATE_TERM = objectTerm({ context: fieldTerm('context') });
 const PROPERTY_ARGUMENTS = [STATE_TERM, STATE_TERM, objectTerm({ send: fieldTerm('event'), by: CALLER_TERM })];

@@ -1,17 +1,13 @@
 import { isObject } from '@synod/protocol/internal';
-import {
-  type Decision,
-  type DecisionCall,
-  mapGuardConditions,
-  VirtualEnvironment,
-  withVirtualEnvironment,
-} from '@synod/statechart/internal';
+import { type Decision, type DecisionCall, mapGuardConditions } from '@synod/statechart/internal';
 import { ANY_FIELD } from '../../code/source.ts';
 import { writtenCallbacks } from '../../in-place/as-assign.ts';
 import { ContextCheckpoint } from '../../in-place/checkpoint.ts';
 import { mayMutate } from '../../influence/summary.ts';
 import { membersUsedByFunction } from '../../influence/used.ts';
 import { memoizeWeak } from '../../values/memoize.ts';
+import { unlessThrown } from '../../values/unless-thrown.ts';
+import { atStart } from '../contexts.ts';
 import { type Condition, type ConditionTap, type DecisionCode, tapConditions } from './conditions.ts';
 
 /** One evaluation of a condition, with the fields of the context and of the event that it may depend on. */
@@ -93,12 +89,8 @@ class Tracer {
     this.#payload.length = 0;
     // An action's parameters were computed before the call, from unknown fields.
     if (call.params !== undefined) for (const reads of [this.#fields, this.#payload]) reads.push(ANY_FIELD);
-    try {
-      const outcome = withVirtualEnvironment(new VirtualEnvironment({ now: 0 }, 0), () => this.#evaluate(call, args));
-      return { conditions: this.#conditions, outcome };
-    } catch {
-      return { conditions: this.#conditions, outcome: undefined };
-    }
+    const outcome = unlessThrown(() => atStart(() => this.#evaluate(call, args)));
+    return { conditions: this.#conditions, outcome };
   }
 }
 

@@ -2,7 +2,7 @@ import type { AnyNode, CallExpression } from 'acorn';
 import fc from 'fast-check';
 import { withBindings } from '../../code/bind.ts';
 import type { ContextLookup } from '../../code/lens.ts';
-import { type FunctionNode, isFunctionNode, propertyKeyName } from '../../code/source.ts';
+import { type FunctionNode, finalResultOf, isFunctionNode, propertyKeyName } from '../../code/source.ts';
 import {
   elementTerm,
   evaluateField,
@@ -159,15 +159,9 @@ function quantified(
 }
 
 /** Solves a callback's expression body or its final `return`. */
-export function solveCallback(
-  { body }: FunctionNode,
-  names: VariableBindings,
-  want: boolean,
-  solve: Solve,
-): ConditionSolutions {
-  if (body.type !== 'BlockStatement') return solve(body, names, want);
-  const last = body.body.at(-1);
-  return last?.type === 'ReturnStatement' && last.argument ? solve(last.argument, names, want) : UNCONSTRAINED;
+export function solveCallback(callback: FunctionNode, names: VariableBindings, want: boolean, solve: Solve) {
+  const result = finalResultOf(callback);
+  return result ? solve(result, names, want) : UNCONSTRAINED;
 }
 
 function matches(term: SymbolicTerm, pattern: unknown, want: boolean): ConditionSolutions | undefined {

@@ -32,24 +32,10 @@ function around(value: unknown): { readonly below: readonly unknown[]; readonly 
 
 /** Returns values of `x` for which `x operator value` equals `want`, boundary values first. */
 export function boundaryValues(operator: string, value: unknown, want: boolean): readonly unknown[] {
-  switch (operator) {
-    case '===':
-    case '==':
-      return want ? [value] : nearbyValues(value);
-    case '!==':
-    case '!=':
-      return want ? nearbyValues(value) : [value];
-    case '<':
-      return want ? around(value).below : [value, ...around(value).above];
-    case '<=':
-      return want ? [value, ...around(value).below] : around(value).above;
-    case '>':
-      return want ? around(value).above : [value, ...around(value).below];
-    case '>=':
-      return want ? [value, ...around(value).above] : around(value).below;
-    default:
-      return [];
-  }
+  if (/^[!=]==?$/.test(operator)) return operator.startsWith('=') === want ? [value] : nearbyValues(value);
+  if (!/^[<>]=?$/.test(operator)) return [];
+  const beside = around(value)[operator.startsWith('<') === want ? 'below' : 'above'];
+  return operator.endsWith('=') === want ? [value, ...beside] : beside;
 }
 
 /** Compares two constants. Returns undefined for unsupported operators or types. */

@@ -2,6 +2,7 @@ import type { AnyNode } from 'acorn';
 import { propertyKeyName } from '../../code/source.ts';
 import type { SymbolicTerm, VariableBindings } from '../../code/term.ts';
 import { constantElements, resolveTerm } from './resolve.ts';
+import { isEventType } from './solve.ts';
 
 /** Functions and methods that forward an event. */
 const FORWARDING_CALLS = new Set(['send', 'sendTo', 'forwardTo', 'sendParent', 'raise']);
@@ -9,8 +10,7 @@ const FORWARDING_CALLS = new Set(['send', 'sendTo', 'forwardTo', 'sendParent', '
 export const isEventTerm = (term: SymbolicTerm): boolean =>
   term?.kind === 'field' && term.root === 'event' && term.path.length === 0 && term.through.length === 0;
 
-const isType = (term: SymbolicTerm): boolean =>
-  term?.kind === 'field' && term.root === 'event' && term.path.length === 1 && term.path[0] === 'type';
+const isType = (term: SymbolicTerm): boolean => term?.kind === 'field' && isEventType(term);
 
 /** Returns the string constants in a term. */
 const textsOf = (term: SymbolicTerm): readonly string[] =>
@@ -27,13 +27,8 @@ export function testedEventTypes(
   }
   if (node.type !== 'CallExpression') return { types: [], forwards: false };
   const { callee } = node;
-  const name =
-    callee.type === 'MemberExpression'
-      ? propertyKeyName(callee.property)
-      : callee.type === 'Identifier'
-        ? callee.name
-        : '';
-  const args = node.arguments.map((each) => (each.type === 'SpreadElement' ? undefined : resolveTerm(each, names)));
+  const name = propertyKeyName(callee.type === 'MemberExpression' ? callee.property : callee);
+  const args = node.arguments.map((each) => resolveTerm(each, names));
   const [first, second] = args;
   if (name === 'assertEvent') return { types: isEventTerm(first) ? textsOf(second) : [], forwards: false };
   if (name === 'includes' && isType(first) && callee.type === 'MemberExpression' && callee.object.type !== 'Super')

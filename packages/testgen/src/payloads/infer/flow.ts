@@ -50,21 +50,13 @@ function into(node: AnyNode, names: VariableBindings, to: readonly string[]): re
         property.type === 'Property' ? ofProperty(property, names, to) : into(property.argument, names, to),
       );
     case 'ArrayExpression':
-      return node.elements.flatMap((item) =>
-        item === null
-          ? []
-          : item.type === 'SpreadElement'
-            ? into(item.argument, names, to)
-            : into(item, names, [...to, '*']),
-      );
+      return intoItems(node.elements, names, to);
     case 'ConditionalExpression':
       return [...into(node.consequent, names, to), ...into(node.alternate, names, to)];
     case 'LogicalExpression':
       return [...into(node.left, names, to), ...into(node.right, names, to)];
     case 'SequenceExpression':
       return node.expressions.slice(-1).flatMap((last) => into(last, names, to));
-    default:
-      break;
   }
   if (isFunctionNode(node)) return dataFlowsOf(node, withBindings(names, node.params[0], ARGUMENTS_TERM), to);
   const term = resolveTerm(node, names);
@@ -79,9 +71,7 @@ function into(node: AnyNode, names: VariableBindings, to: readonly string[]): re
   if (node.type !== 'CallExpression') return [];
   const followed = followCall(node, names, resolveTerm, (called) => dataFlowsOf(called.syntax, called.names, to));
   if (followed) return followed;
-  return node.arguments.flatMap((argument) =>
-    argument.type === 'SpreadElement' ? into(argument.argument, names, to) : into(argument, names, [...to, '*']),
-  );
+  return intoItems(node.arguments, names, to);
 }
 
 const ofProperty = (property: Property, names: VariableBindings, to: readonly string[]): readonly DataFlow[] => {
@@ -90,3 +80,8 @@ const ofProperty = (property: Property, names: VariableBindings, to: readonly st
   const flows = into(property.value, names, [...to, key?.kind === 'known' ? String(key.value) : '*']);
   return key?.kind === 'field' && key.root !== 'context' ? flows.map((flow) => ({ ...flow, key })) : flows;
 };
+
+const intoItems = (items: readonly (AnyNode | null)[], names: VariableBindings, to: readonly string[]) =>
+  items.flatMap((item) =>
+    item?.type === 'SpreadElement' ? into(item.argument, names, to) : item ? into(item, names, [...to, '*']) : [],
+  );

@@ -6,11 +6,11 @@ import {
   machineAndDescendants,
 } from '@synod/protocol/internal';
 import type { AnyStateMachine } from 'xstate';
-import { ARGUMENTS_TERM, argumentsTerm, termFromValue, withBindings } from '../../code/bind.ts';
+import { ARGUMENTS_TERM, argumentsTerm, termFromValue, withArguments, withBindings } from '../../code/bind.ts';
 import { closureBindings } from '../../code/called.ts';
 import type { ContextLookup } from '../../code/lens.ts';
 import { IDENTITY_LENS } from '../../code/lens.ts';
-import { parseFunction } from '../../code/source.ts';
+import { finalResultOf, parseFunction } from '../../code/source.ts';
 import {
   encodeFieldPath,
   evaluateField,
@@ -19,13 +19,13 @@ import {
   invertLenses,
   type SymbolicTerm,
 } from '../../code/term.ts';
-import { memoizeWeak } from '../../values/memoize.ts';
+import { entryOf, memoizeWeak } from '../../values/memoize.ts';
 import { collectionKeys, contextLookup } from '../lookup.ts';
 import type { ConditionSolutions, FieldConstraint } from './constraints.ts';
 import { type DataFlow, type FieldFacts, type InferredType, pathStartsWith, SourceFacts } from './facts.ts';
 import { recordReads } from './record.ts';
 import { resolveTerm } from './resolve.ts';
-import { solveFunction } from './solve.ts';
+import { solveBody } from './solve.ts';
 import { analyseFunction } from './walk.ts';
 
 /** The inferred fields and constraints of one payload: an event type, an actor's output or the machine's input. */
@@ -77,19 +77,15 @@ export function inferInputModel(machine: AnyStateMachine): PayloadModel {
   if (!factory) return { fields: [], ways: [], stored: [], usesContext: false, names: false };
   const syntax = parseFunction(factory);
   const own = syntax ? analyseFunction(syntax, [ARGUMENTS_TERM], [], closureBindings(factory)) : new SourceFacts();
-  for (const { path, kinds } of recordReads((input) => factory({ input })).values())
-    own.read({ root: 'input', path }, ...kinds);
+  recordReads(own, 'input', (input) => factory({ input }));
   return modelOf(propagateConstraints(own, contextFacts(machine), 'input', undefined), 'input', []);
 }
 
-const texts = new WeakMap<MachineFunction['fn'], Map<string | undefined, Map<unknown, SourceFacts>>>();
+const texts = memoizeWeak((_: MachineFunction['fn']) => new Map<string | undefined, Map<unknown, SourceFacts>>());
 
 /** Analyses a function for events of `type`, or for any event if `type` is omitted. */
 function read({ fn, params, field, role, isTarget }: MachineFunction, context: unknown, type?: string): SourceFacts {
-  const byType = texts.get(fn) ?? new Map<string | undefined, Map<unknown, SourceFacts>>();
-  texts.set(fn, byType);
-  const of = byType.get(type) ?? new Map<unknown, SourceFacts>();
-  byType.set(type, of);
+  const of = entryOf(texts(fn), type, () => new Map<unknown, SourceFacts>());
   const known = of.get(params);
   if (known) return known;
   const facts = new SourceFacts();
@@ -100,7 +96,7 @@ function read({ fn, params, field, role, isTarget }: MachineFunction, context: u
     const names = closureBindings(fn);
     const args = [argumentsTerm(type), resultOf(params, facts, type)];
     if (role === 'guard') {
-      const ways = [true, false].map((want) => solveFunction(syntax, names, args, want));
+      const ways = [true, false].map((want) => solveBody(syntax, withArguments(names, syntax, args), want));
       facts.ways.push(...ways.map((solutions) => solutions.filter((solution) => solution.length > 0)));
     }
     facts.add(analyseFunction(syntax, args, to, names));
@@ -109,11 +105,8 @@ function read({ fn, params, field, role, isTarget }: MachineFunction, context: u
   // If static analysis fails, run the function on a recording proxy to find the fields that it reads. Custom actions are never run.
   if ((!syntax || facts.escapes) && (role === 'guard' || role === 'assign')) {
     const run = fn as unknown as (args: unknown, params: unknown) => unknown;
-    const seen = recordReads(
-      (event) => run({ context, event }, typeof params === 'function' ? params({ context, event }) : params),
-      type,
-    );
-    for (const { path, kinds } of seen.values()) facts.read({ root: 'event', path }, ...kinds);
+    const paramsFor = (event: unknown) => (typeof params === 'function' ? params({ context, event }) : params);
+    recordReads(facts, 'event', (event) => run({ context, event }, paramsFor(event)), type);
   }
   return facts;
 }
@@ -126,8 +119,7 @@ function resultOf(given: unknown, facts: SourceFacts, type: string | undefined):
   const around = closureBindings(given as MachineFunction['fn']);
   facts.add(analyseFunction(syntax, [argumentsTerm(type)], undefined, around));
   const names = withBindings(around, syntax.params[0], argumentsTerm(type));
-  const result = syntax.body.type === 'BlockStatement' ? syntax.body.body.at(-1) : syntax.body;
-  const value = result?.type === 'ReturnStatement' ? result.argument : result;
+  const value = finalResultOf(syntax);
   return value ? resolveTerm(value, names) : undefined;
 }
 
@@ -204,26 +196,16 @@ function kindsOf(value: unknown): readonly InferredType[] {
 function modelOf(facts: SourceFacts, root: FieldRoot, at: readonly string[]): PayloadModel {
   const here = (each: { readonly root: FieldRoot; readonly path: readonly string[] }) =>
     each.root === root && at.every((key, index) => each.path[index] === key) && !isEnvelope(root, each.path, at);
-  const fields = new Map<string, Omit<FieldFacts, 'root'>>();
-  const add = (path: readonly string[], { kinds, shown }: Partial<FieldFacts> = {}): void => {
-    const inner = path.slice(at.length);
-    const known = fields.get(encodeFieldPath(inner)) ?? {
-      path: inner,
-      kinds: new Set<InferredType>(),
-      shown: new Set(),
-    };
-    fields.set(encodeFieldPath(inner), known);
-    for (const kind of kinds ?? []) known.kinds.add(kind);
-    for (const value of shown ?? []) known.shown.add(value);
-  };
-  for (const field of facts.fields.filter(here)) add(field.path, field);
+  const own = new SourceFacts();
+  const relative = <T extends Pick<FieldTerm, 'path'>>(each: T): T => ({ ...each, path: each.path.slice(at.length) });
+  for (const field of facts.fields.filter(here).map(relative)) {
+    own.read(field, ...field.kinds);
+    own.show(field, field.shown);
+  }
   const ways = facts.ways.flatMap((solutions) => {
-    const relevant = solutions.map((solution) => solution.filter(here)).filter((solution) => solution.length > 0);
-    for (const constraint of relevant.flat()) add(constraint.path);
-    const shifted = relevant.map((solution) =>
-      solution.map((constraint) => ({ ...constraint, path: constraint.path.slice(at.length) })),
-    );
-    return shifted.length > 0 ? [shifted] : [];
+    const relevant = solutions.map((each) => each.filter(here).map(relative)).filter((each) => each.length > 0);
+    for (const constraint of relevant.flat()) own.read(constraint);
+    return relevant.length > 0 ? [relevant] : [];
   });
   const read = new Set(facts.fields.flatMap(({ root, path }) => (root === 'context' ? (path[0] ?? '*') : [])));
   const names = facts.flows.some(({ key }) => key !== undefined);
@@ -231,7 +213,7 @@ function modelOf(facts: SourceFacts, root: FieldRoot, at: readonly string[]): Pa
     .flatMap(({ from, key }) => (key ? [from, key] : [from]))
     .map(({ path }) => path.slice(at.length));
   return {
-    fields: [...fields.values()],
+    fields: own.fields,
     ways,
     stored,
     usesContext: read.size > 0,

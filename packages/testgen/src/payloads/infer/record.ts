@@ -1,10 +1,6 @@
-import type { InferredType } from './facts.ts';
-
-/** The paths that a function read from a recording proxy, with the types that their use implies. */
-export type RecordedReads = ReadonlyMap<
-  string,
-  { readonly path: readonly string[]; readonly kinds: ReadonlySet<InferredType> }
->;
+import type { FieldRoot } from '../../code/term.ts';
+import { unlessThrown } from '../../values/unless-thrown.ts';
+import type { InferredType, SourceFacts } from './facts.ts';
 
 /** Stops functions that would loop forever over the proxy. */
 const MAX_READS = 500;
@@ -23,18 +19,14 @@ const TEXT = new Set([
 const LIST = new Set(['map', 'filter', 'some', 'every', 'find', 'forEach', 'reduce', 'join', 'flatMap', 'findIndex']);
 
 /**
- * Runs `read` on a recording proxy and returns the paths that it accessed. `type` is the event's type, if known. Errors end the recording
- * and are ignored.
+ * Runs `read` on a recording proxy and adds the paths that it accesses to `facts`. `type` is the event's type, if
+ * known. Errors end the recording and are ignored.
  */
-export function recordReads(read: (value: unknown) => unknown, type?: string): RecordedReads {
-  const seen = new Map<string, { readonly path: readonly string[]; readonly kinds: Set<InferredType> }>();
+export function recordReads(facts: SourceFacts, root: FieldRoot, read: (value: unknown) => unknown, type?: string) {
   let reads = 0;
   const note = (path: readonly string[], kind?: InferredType): void => {
     if (++reads > MAX_READS) throw new Error('it reads without end');
-    const key = path.join('\u0000');
-    const found = seen.get(key) ?? { path, kinds: new Set<InferredType>() };
-    seen.set(key, found);
-    if (kind) found.kinds.add(kind);
+    if (!path.includes('()') && !isMethod(path.at(-1) ?? '')) facts.read({ root, path }, ...(kind ? [kind] : []));
   };
   const value = (path: readonly string[]): unknown =>
     new Proxy(() => {}, {
@@ -64,23 +56,9 @@ export function recordReads(read: (value: unknown) => unknown, type?: string): R
       },
       apply: () => value([...path, '()']),
     });
-  try {
-    read(value([]));
-  } catch {
-    // Return the paths recorded so far.
-  }
-  return new Map([...seen].filter(([, { path }]) => !path.includes('()') && !METHODS.has(path.at(-1) ?? '')));
+  unlessThrown(() => read(value([])));
 }
 
-/** Method names, which are not recorded as fields. */
-const METHODS = new Set([
-  ...TEXT,
-  ...LIST,
-  'toString',
-  'valueOf',
-  'toJSON',
-  'getTime',
-  'toISOString',
-  'test',
-  'includes',
-]);
+/** Method names are not recorded as fields. */
+const isMethod = (name: string): boolean =>
+  TEXT.has(name) || LIST.has(name) || /^(toString|valueOf|toJSON|getTime|toISOString|test|includes)$/.test(name);

@@ -1,7 +1,9 @@
-import type { AnyNode, CallExpression, MemberExpression } from 'acorn';
+import type { AnyNode, CallExpression, MemberExpression, TemplateLiteral } from 'acorn';
 import { bindPattern } from '../../code/bind.ts';
 import { followCall, isCallerCall } from '../../code/called.ts';
 import { CALLER_TERM } from '../../code/caller.ts';
+import { pathOf } from '../../code/captured.ts';
+import type { ContextLookup } from '../../code/lens.ts';
 import {
   applyArithmetic,
   arithmeticLens,
@@ -16,10 +18,10 @@ import {
   splitLens,
   TIME_LENS,
 } from '../../code/lens.ts';
-import { astChildren, type FunctionNode, isFunctionNode, propertyKeyName } from '../../code/source.ts';
+import { astChildren, type FunctionNode, finalResultOf, isFunctionNode, propertyKeyName } from '../../code/source.ts';
 import {
-  type CompositeTerm,
   type ConstantTerm,
+  compositeTerm,
   constantTerm,
   evaluateField,
   type FieldTerm,
@@ -53,9 +55,8 @@ export function resolveTerm(node: AnyNode, names: VariableBindings): SymbolicTer
     case 'Literal':
       return constantTerm(node.value);
     case 'TemplateLiteral':
-      return template(node.quasis, node.expressions, names);
+      return template(node, names);
     case 'ChainExpression':
-    case 'ParenthesizedExpression':
       return resolveTerm(node.expression, names);
     case 'AwaitExpression':
       return resolveTerm(node.argument, names);
@@ -66,9 +67,7 @@ export function resolveTerm(node: AnyNode, names: VariableBindings): SymbolicTer
     case 'UnaryExpression':
       return unary(node.operator, resolveTerm(node.argument, names));
     case 'BinaryExpression':
-      return node.left.type === 'PrivateIdentifier'
-        ? undefined
-        : binary(node.operator, resolveTerm(node.left, names), resolveTerm(node.right, names));
+      return binary(node.operator, resolveTerm(node.left, names), resolveTerm(node.right, names));
     case 'LogicalExpression':
       return node.operator === '&&'
         ? resolveTerm(node.right, names)
@@ -78,21 +77,17 @@ export function resolveTerm(node: AnyNode, names: VariableBindings): SymbolicTer
       return test?.kind === 'known' ? resolveTerm(test.value ? node.consequent : node.alternate, names) : undefined;
     }
     case 'ArrayExpression':
-      return shape(
-        node.elements.map((item, index) => [
-          String(index),
-          item && item.type !== 'SpreadElement' ? resolveTerm(item, names) : undefined,
-        ]),
+      return compositeTerm(
+        node.elements.map((item, index) => [String(index), item ? resolveTerm(item, names) : undefined]),
         true,
       );
     case 'ObjectExpression':
-      return shape(
+      return compositeTerm(
         node.properties.flatMap((property) => {
           if (property.type !== 'Property') return [];
           const key = property.computed ? computedKey(property.key, names) : propertyKeyName(property.key);
           return [[key ?? '*', resolveTerm(property.value, names)] as const];
         }),
-        false,
       );
     case 'CallExpression':
       return isNow(node.callee) ? constantTerm(Date.now()) : call(node, names);
@@ -109,12 +104,7 @@ export function resolveTerm(node: AnyNode, names: VariableBindings): SymbolicTer
 }
 
 /** Matches `Date.now`. Inference runs at virtual time 0, so its result is a constant. */
-const isNow = (node: AnyNode): boolean =>
-  node.type === 'MemberExpression' &&
-  node.object.type === 'Identifier' &&
-  node.object.name === 'Date' &&
-  node.property.type === 'Identifier' &&
-  node.property.name === 'now';
+const isNow = (node: AnyNode): boolean => node.type === 'MemberExpression' && pathOf(node)?.join('.') === 'Date.now';
 
 function identifier(name: string, names: VariableBindings): SymbolicTerm {
   const term = names.get(name);
@@ -125,21 +115,11 @@ function identifier(name: string, names: VariableBindings): SymbolicTerm {
   return name === 'Infinity' ? constantTerm(Number.POSITIVE_INFINITY) : undefined;
 }
 
-function template(
-  quasis: readonly { readonly value: { readonly cooked?: string | null } }[],
-  expressions: readonly AnyNode[],
-  names: VariableBindings,
-): SymbolicTerm {
+function template({ quasis, expressions }: TemplateLiteral, names: VariableBindings): SymbolicTerm {
   if (expressions.length === 0) return constantTerm(quasis[0]?.value.cooked ?? '');
   const [only] = expressions;
   return expressions.length === 1 && only ? through(resolveTerm(only, names), STRING_LENS) : undefined;
 }
-
-const shape = (fields: Iterable<readonly [string, SymbolicTerm]>, list: boolean): CompositeTerm => ({
-  kind: 'shape',
-  fields: new Map(fields),
-  list,
-});
 
 /** Returns the elements of an array term if all are constants, otherwise undefined. */
 export function constantElements(term: SymbolicTerm): readonly unknown[] | undefined {
@@ -179,12 +159,8 @@ function unary(operator: string, term: SymbolicTerm): SymbolicTerm {
     return operator === '!' ? constantTerm(!term.value) : operator === 'void' ? constantTerm(undefined) : undefined;
   }
   if (operator === '+') return through(term, NUMBER_LENS);
-  return operator === '-'
-    ? through(
-        term,
-        arithmeticLens('-', () => [0], false),
-      )
-    : undefined;
+  const negation = arithmeticLens('-', () => [0], false);
+  return operator === '-' ? through(term, negation) : undefined;
 }
 
 const ARITHMETIC = new Set(['+', '-', '*', '/', '%', '**']);
@@ -203,35 +179,22 @@ function binary(operator: string, left: SymbolicTerm, right: SymbolicTerm): Symb
   const leftField = left?.kind === 'field' ? left : undefined;
   const rightField = right?.kind === 'field' ? right : undefined;
   // Solve for the field that a test can choose. Context fields are fixed.
-  if (rightField && (!leftField || (leftField.root === 'context' && rightField.root !== 'context')))
-    return withLens(
-      rightField,
-      arithmeticLens(operator, (look) => operandValues(left, look), false),
-    );
-  return (
-    leftField &&
-    withLens(
-      leftField,
-      arithmeticLens(operator, (look) => operandValues(right, look), true),
-    )
-  );
+  const isRight = rightField && (!leftField || (leftField.root === 'context' && rightField.root !== 'context'));
+  const [field, other] = isRight ? [rightField, left] : [leftField, right];
+  const lens = arithmeticLens(operator, (look) => operandValues(other, look), !isRight);
+  return through(field, lens);
 }
 
-type LookOf = Parameters<typeof evaluateField>[1];
-
 /** Returns the values of an operand that is a constant or a context field. */
-export function operandValues(term: SymbolicTerm, look: LookOf): readonly unknown[] {
+export function operandValues(term: SymbolicTerm, look: ContextLookup): readonly unknown[] {
   if (term?.kind === 'known') return [term.value];
   return term?.kind === 'field' && term.root === 'context' ? evaluateField(term, look) : [];
 }
 
 /** Evaluates a function's expression body or its final `return`. */
-function resultOf({ body }: FunctionNode, names: VariableBindings): SymbolicTerm {
-  if (body.type !== 'BlockStatement') return resolveTerm(body, names);
-  const last = body.body.at(-1);
-  return last?.type === 'ReturnStatement' && last.argument
-    ? resolveTerm(last.argument, withLocalVariables(body, names))
-    : undefined;
+function resultOf(syntax: FunctionNode, names: VariableBindings): SymbolicTerm {
+  const result = finalResultOf(syntax);
+  return result ? resolveTerm(result, withLocalVariables(syntax.body, names)) : undefined;
 }
 
 /** Adds the variables declared in a function body to the bindings. */

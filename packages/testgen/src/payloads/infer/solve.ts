@@ -1,4 +1,4 @@
-import type { AnyNode, BinaryExpression, CallExpression, Statement, SwitchStatement } from 'acorn';
+import type { AnyNode, BinaryExpression, CallExpression, LogicalExpression, Statement, SwitchStatement } from 'acorn';
 import { withBindings } from '../../code/bind.ts';
 import { followCall } from '../../code/called.ts';
 import type { ContextLookup } from '../../code/lens.ts';
@@ -10,6 +10,7 @@ import { returns } from '../../values/returns.ts';
 import { solveCall, solveHasKey } from './calls.ts';
 import {
   boundaryValues,
+  compareConstants,
   FALSY_SAMPLES,
   mirrorOperator,
   nearbyValues,
@@ -34,7 +35,6 @@ import { initialiserTerm, operandValues, resolveTerm } from './resolve.ts';
 export function solveCondition(node: AnyNode, names: VariableBindings, want: boolean): ConditionSolutions {
   switch (node.type) {
     case 'ChainExpression':
-    case 'ParenthesizedExpression':
       return solveCondition(node.expression, names, want);
     case 'UnaryExpression':
       return node.operator === '!'
@@ -42,7 +42,7 @@ export function solveCondition(node: AnyNode, names: VariableBindings, want: boo
         : truth(resolveTerm(node, names), want);
     case 'LogicalExpression':
       if (node.operator === '??') return solveCondition(node.left, names, want);
-      return logical(node.left, node.right, names, want, node.operator === '&&');
+      return logical(node, names, want);
     case 'ConditionalExpression':
       return orSolutions(
         andSolutions(solveCondition(node.test, names, true), solveCondition(node.consequent, names, want)),
@@ -70,18 +70,13 @@ export function solveCondition(node: AnyNode, names: VariableBindings, want: boo
 
 /** Solves a call by analysing the callee. The analysis is incomplete, so finding no solution gives undefined, not "unsatisfiable". */
 function solveFollowed(node: CallExpression, names: VariableBindings, want: boolean): ConditionSolutions | undefined {
-  const solutions = followCall(node, names, resolveTerm, ({ syntax, names: inner }) => inFunction(syntax, inner, want));
+  const solutions = followCall(node, names, resolveTerm, ({ syntax, names: inner }) => solveBody(syntax, inner, want));
   return solutions && solutions.length > 0 ? solutions : undefined;
 }
 
 /** `a && b` is true if both are true. It is false if `a` is false, or if `a` is true and `b` is false. `a || b` is the dual. */
-function logical(
-  left: AnyNode,
-  right: AnyNode,
-  names: VariableBindings,
-  want: boolean,
-  and: boolean,
-): ConditionSolutions {
+function logical({ left, right, operator }: LogicalExpression, names: VariableBindings, want: boolean) {
+  const and = operator === '&&';
   const onward = andSolutions(solveCondition(left, names, and), solveCondition(right, names, want));
   return want === and ? onward : orSolutions(solveCondition(left, names, want), onward);
 }
@@ -102,13 +97,14 @@ function truth(term: SymbolicTerm, want: boolean): ConditionSolutions {
   if (term?.kind === 'known') return Boolean(term.value) === want ? UNCONSTRAINED : UNSATISFIABLE;
   if (term?.kind === 'shape') return want ? UNCONSTRAINED : UNSATISFIABLE;
   if (term?.kind !== 'field') return UNCONSTRAINED;
-  if (isType(term)) return UNCONSTRAINED;
+  if (isEventType(term)) return UNCONSTRAINED;
   if (term.through.length === 0) return [[constrainField(term, () => (want ? TRUTHY_SAMPLES : FALSY_SAMPLES))]];
   return [[constrainField(term, () => (want ? [1, 'a', true, USE_DEFAULT_VALUE] : [0, '', false]))]];
 }
 
 /** An event's type is fixed, so it is never solved for. */
-const isType = ({ root, path }: FieldTerm): boolean => root === 'event' && path.length === 1 && path[0] === 'type';
+export const isEventType = ({ root, path }: FieldTerm): boolean =>
+  root === 'event' && path.length === 1 && path[0] === 'type';
 
 function binary(node: BinaryExpression, names: VariableBindings, want: boolean): ConditionSolutions {
   const { operator } = node;
@@ -165,7 +161,7 @@ function compare(operator: string, left: SymbolicTerm, right: SymbolicTerm, want
 
 /** Solves a comparison between a field and a fixed operand. */
 function choose(seen: string, field: FieldTerm | undefined, other: SymbolicTerm, want: boolean): ConditionSolutions {
-  if (!field || isType(field)) return UNCONSTRAINED;
+  if (!field || isEventType(field)) return UNCONSTRAINED;
   if (boundaryValues(seen, 0, true).length === 0) return truth(field, want);
   const drawn = (look: ContextLookup): readonly unknown[] => {
     const found = operandValues(other, look);
@@ -185,12 +181,11 @@ function between(operator: string, a: FieldTerm, b: FieldTerm, want: boolean): C
     const same = operator.startsWith('!') ? !want : want;
     return same ? [pairs('a', 'a'), pairs(1, 1)] : [pairs('a', 'b'), pairs(1, 2)];
   }
-  const holds = (x: number, y: number) => ({ '<': x < y, '<=': x <= y, '>': x > y, '>=': x >= y })[operator] === want;
   return [
     [1, 1],
     [1, 2],
     [2, 1],
-  ].flatMap(([x = 0, y = 0]) => (holds(x, y) ? [pairs(x, y)] : []));
+  ].flatMap(([x = 0, y = 0]) => (compareConstants(operator, x, y) === want ? [pairs(x, y)] : []));
 }
 
 function typed(term: SymbolicTerm, name: SymbolicTerm, want: boolean): ConditionSolutions {
@@ -210,22 +205,8 @@ function instance(term: SymbolicTerm, type: AnyNode, names: VariableBindings, wa
   return [[constrainField(term, () => (want ? (make ? [make()] : []) : ['a', {}]))]];
 }
 
-/** Returns the ways to make a function return `want`. */
-export function solveFunction(
-  { body, params }: FunctionNode,
-  names: VariableBindings,
-  args: readonly SymbolicTerm[],
-  want: boolean,
-): ConditionSolutions {
-  const inner = params.reduce((before, pattern, index) => withBindings(before, pattern, args[index]), names);
-  return inFunction({ body }, inner, want);
-}
-
-const inFunction = (
-  { body }: Pick<FunctionNode, 'body'>,
-  names: VariableBindings,
-  want: boolean,
-): ConditionSolutions =>
+/** Returns the ways to make a function return `want`. `names` includes its parameters. */
+export const solveBody = ({ body }: FunctionNode, names: VariableBindings, want: boolean): ConditionSolutions =>
   body.type === 'BlockStatement' ? statements(body.body, names, want) : solveCondition(body, names, want);
 
 function statements(list: readonly Statement[], names: VariableBindings, want: boolean): ConditionSolutions {

@@ -1,5 +1,5 @@
 import type { AnyNode, CallExpression } from 'acorn';
-import { bindPattern, withBindings } from '../../code/bind.ts';
+import { bindPattern, withArguments } from '../../code/bind.ts';
 import { followCall, isCallerCall } from '../../code/called.ts';
 import { IDENTITY_LENS, NUMBER_LENS } from '../../code/lens.ts';
 import { type FunctionNode, isFunctionNode, propertyKeyName } from '../../code/source.ts';
@@ -38,10 +38,7 @@ export function analyseFunction(
   around: VariableBindings = new Map(),
 ): SourceFacts {
   const walk = new FactCollector();
-  const names = node.params.reduce<VariableBindings>(
-    (before, pattern, index) => withBindings(before, pattern, args[index]),
-    around,
-  );
+  const names = withArguments(around, node, args);
   walk.visit(node.body, new Map(names));
   walk.facts.flows.push(
     ...(to
@@ -77,10 +74,8 @@ class FactCollector {
       case 'Property':
         if (node.computed) this.visit(node.key, names);
         return this.visit(node.value, names);
-      case 'SpreadElement':
-        return this.visit(node.argument, names);
       default:
-        if (isFunctionNode(node)) return this.visit(node.body, hiding(node, names));
+        if (isFunctionNode(node)) return this.visit(node.body, new Map(withArguments(names, node)));
         if (node.type === 'BinaryExpression') this.#operands(node, names);
         if (node.type === 'ArrayExpression')
           for (const item of node.elements)
@@ -183,10 +178,7 @@ class FactCollector {
   #call(node: CallExpression, names: Map<string, SymbolicTerm>): void {
     const { callee } = node;
     const method = callee.type === 'MemberExpression' ? (propertyKeyName(callee.property) ?? '') : '';
-    const object =
-      callee.type === 'MemberExpression' && callee.object.type !== 'Super'
-        ? resolveTerm(callee.object, names)
-        : undefined;
+    const object = callee.type === 'MemberExpression' ? resolveTerm(callee.object, names) : undefined;
     if (object?.kind === 'field') {
       if (OF_TEXT.has(method)) this.#kind(object, 'string');
       if (OF_LIST.has(method)) this.#kind(object, 'list');
@@ -194,24 +186,19 @@ class FactCollector {
       if (method === 'getSnapshot') this.#kind(object, 'actor');
     }
     const [first] = node.arguments;
-    if ((method === 'get' || method === 'at') && first && first.type !== 'SpreadElement')
-      this.#keyed(object, resolveTerm(first, names));
+    if ((method === 'get' || method === 'at') && first) this.#keyed(object, resolveTerm(first, names));
     if (method === 'sendTo' && first) this.facts.sentTo(resolveTerm(first, names));
     if (PREDICATES.has(method)) this.#ask(node, names);
-    if (callee.type === 'MemberExpression' && callee.object.type !== 'Super') this.visit(callee.object, names);
-    else if (callee.type !== 'Super') this.visit(callee, names);
+    this.visit(callee.type === 'MemberExpression' ? callee.object : callee, names);
     this.#types(node, names);
     // Analyse the callee as if it were inlined.
     const isRead = followCall(node, names, resolveTerm, (called) => {
       this.visit(called.syntax.body, new Map(called.names));
       return true;
     });
-    if (isRead) {
-      for (const argument of node.arguments) this.visit(argument, names);
-      return;
-    }
     for (const argument of node.arguments) {
-      if (isFunctionNode(argument)) this.#callback(argument, method, object, names);
+      if (isRead) this.visit(argument, names);
+      else if (isFunctionNode(argument)) this.#callback(argument, method, object, names);
       else this.#argument(argument, method, callee, names);
     }
   }
@@ -230,7 +217,7 @@ class FactCollector {
 
   #callback(callback: FunctionNode, method: string, object: SymbolicTerm, names: VariableBindings): void {
     const item = OF_ITEMS.has(method) ? elementTerm(object) : undefined;
-    const inner = new Map(hiding(callback, names));
+    const inner = new Map(withArguments(names, callback));
     const pattern = callback.params[method === 'reduce' ? 1 : 0];
     if (pattern && item) bindPattern(pattern, item, inner);
     if (item?.kind === 'field') this.facts.read(item);
@@ -252,10 +239,6 @@ class FactCollector {
     this.visit(node.body, inner);
   }
 }
-
-/** A function's parameters shadow outer variables. */
-const hiding = (node: FunctionNode, names: VariableBindings): Map<string, SymbolicTerm> =>
-  new Map(node.params.reduce<VariableBindings>((before, pattern) => withBindings(before, pattern, undefined), names));
 
 const kindOf = (value: unknown): InferredType | undefined => {
   const type = typeof value;

@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import type { API, ParsedCommandLine, Program } from 'typescript/sync';
+import { unlessThrown } from '../../values/unless-thrown.ts';
 
 type Compiler = typeof import('typescript/sync');
 type Options = ParsedCommandLine['options'];
@@ -73,13 +74,7 @@ function configOf(api: API, file: string): ParsedCommandLine | undefined {
 }
 
 /** Returns undefined if the tsconfig is unreadable or extends a missing package. */
-function read(api: API, path: string): ParsedCommandLine | undefined {
-  try {
-    return api.parseConfigFile(path);
-  } catch {
-    return undefined;
-  }
-}
+const read = (api: API, path: string): ParsedCommandLine | undefined => unlessThrown(() => api.parseConfigFile(path));
 
 function nearest(folder: string): string | undefined {
   const found = ['tsconfig.json', 'jsconfig.json'].map((name) => join(folder, name)).find((path) => existsSync(path));

@@ -4,6 +4,7 @@ import type { ContextLookup } from '../../code/lens.ts';
 import { membersUsedBy } from '../../influence/used.ts';
 import { distinctByValue, structuralKey } from '../../values/identity.ts';
 import { withFieldValues } from '../compose.ts';
+import { pathStartsWith } from '../infer/facts.ts';
 import type { PayloadModel } from '../infer/model.ts';
 import { proposePayloads } from '../propose.ts';
 import { coerceToType } from './coerce.ts';
@@ -40,7 +41,7 @@ export function payloadSamplesOfType(
   machine: AnyStateMachine,
 ): PayloadSamples | undefined {
   const usage: FieldUsageLookup = (path) => {
-    const near = model.fields.filter((field) => meets(field.path, path));
+    const near = model.fields.filter((field) => pathStartsWith(field.path, path) || pathStartsWith(path, field.path));
     return near.find((field) => field.path.length === path.length) ?? (near.length > 0 ? {} : undefined);
   };
   const used = new Set([...membersUsedBy(machine), ...model.fields.flatMap(({ path }) => path)]);
@@ -99,7 +100,3 @@ function pairsOf(plain: unknown, values: readonly unknown[]): readonly unknown[]
     changes.slice(index + 1).map((other) => ({ ...plain, ...Object.fromEntries([...other, ...one]) })),
   );
 }
-
-/** Whether one path is a prefix of the other. `*` matches any index or key. */
-const meets = (a: readonly string[], b: readonly string[]): boolean =>
-  a.every((key, index) => index >= b.length || key === b[index] || key === '*' || b[index] === '*');

@@ -1,0 +1,24 @@
+import { invocationsOf } from '@synod/protocol/internal';
+import type { AnyStateMachine, AnyStateNode } from 'xstate';
+
+/** Returns a state and all states below it. */
+export const stateNodesOf = (node: AnyStateNode): readonly AnyStateNode[] => [
+  node,
+  ...Object.values(node.states).flatMap(stateNodesOf),
+];
+
+/** Returns the inline and the named actions of a machine. */
+export function allActionsOf({ root, implementations }: AnyStateMachine): readonly unknown[] {
+  const inline = stateNodesOf(root).flatMap(({ entry, exit, transitions, always = [] }) => [
+    ...entry,
+    ...exit,
+    ...[...transitions.values(), always].flat().flatMap(({ actions }) => actions),
+  ]);
+  return [...inline, ...Object.values(implementations.actions)];
+}
+
+/** Returns the logic of a machine's named and invoked actors. */
+export const actorLogicsOf = (machine: AnyStateMachine): readonly unknown[] => [
+  ...Object.values(machine.implementations.actors),
+  ...invocationsOf(machine).map(({ logic }) => logic),
+];
