@@ -6,6 +6,7 @@ export type { AppSnapshot } from './app/options.ts';
 export { DEFAULT_RUN_LENGTH } from './app/random-runs.ts';
 export { inspectRun, replayRun } from './app/replay.ts';
 export type { AppFailure, AppRun } from './app/result.ts';
+export type { ClusterStart, ClusterStep } from './cluster/case.ts';
 export { clusterOf } from './cluster/cluster.ts';
 export { generateClusterTestsAsync } from './cluster/generate.ts';
 export type { ClusterTestOptions, ExploredModel, GeneratedCluster, ModelSelection } from './cluster/generated.ts';

@@ -22,70 +22,37 @@ const MAX_BRANCHES = 50_000;
  * bound.
  */
 export function minimumSetCover(candidates: readonly WeightedSet[]): SetCover {
-  return new Search(candidates).best();
+  const sets = candidates.map(({ covers }) => covers);
+  const sizeOf = (at: number) => sets[at]?.size ?? 0;
+  const weigh = (chosen: readonly number[]) => chosen.reduce((sum, at) => sum + (candidates[at]?.weight ?? 0), 0);
+  const largestFirst = [...sets.keys()].sort((a, b) => sizeOf(b) - sizeOf(a));
+  const targets = [...new Set(sets.flatMap((set) => [...set]))]
+    .sort()
+    .map((id) => ({ id, by: largestFirst.filter((at) => sets[at]?.has(id)) }))
+    .sort((a, b) => a.by.length - b.by.length);
+  let best = greedyCover(sets);
+  let left = MAX_BRANCHES;
+  const branch = (chosen: number[], open: typeof targets): void => {
+    if (left-- <= 0 || chosen.length + lowerBound(open) > best.length) return;
+    if (open.length === 0 && (chosen.length < best.length || weigh(chosen) < weigh(best))) best = chosen;
+    // The first target has the fewest candidates.
+    for (const at of open[0]?.by ?? []) {
+      const rest = open.filter(({ id }) => !sets[at]?.has(id));
+      branch([...chosen, at], rest);
+    }
+  };
+  branch([], targets);
+  return { chosen: best.sort((a, b) => a - b), atLeast: left > 0 ? best.length : lowerBound(targets) };
 }
 
-class Search {
-  readonly #candidates: readonly WeightedSet[];
-  /** The candidates that cover each target. Targets with the fewest candidates come first. */
-  readonly #coverers: readonly (readonly [target: string, by: readonly number[]])[];
-  #best: readonly number[];
-  #bestWeight: number;
-  #left = MAX_BRANCHES;
-
-  constructor(candidates: readonly WeightedSet[]) {
-    this.#candidates = candidates;
-    const targets = [...new Set(candidates.flatMap(({ covers }) => [...covers]))].sort();
-    this.#coverers = targets
-      .map((target) => [target, this.#covering(target)] as const)
-      .sort(([a, by], [b, others]) => by.length - others.length || (a < b ? -1 : 1));
-    this.#best = greedyCover(candidates.map(({ covers }) => covers));
-    this.#bestWeight = this.#weigh(this.#best);
+/** Counts targets that share no candidate. `by` has the candidates that cover a target. */
+function lowerBound(targets: readonly { readonly by: readonly number[] }[]): number {
+  const used = new Set<number>();
+  let count = 0;
+  for (const { by } of targets) {
+    if (by.some((at) => used.has(at))) continue;
+    count++;
+    for (const at of by) used.add(at);
   }
-
-  best(): SetCover {
-    const bound = this.#independent(new Set());
-    this.#branch([], new Set());
-    const atLeast = this.#left > 0 ? this.#best.length : bound;
-    return { chosen: [...this.#best].sort((a, b) => a - b), atLeast };
-  }
-
-  #covering(target: string): readonly number[] {
-    const found = [...this.#candidates.keys()].filter((at) => this.#candidates[at]?.covers.has(target));
-    const gain = (at: number) => this.#candidates[at]?.covers.size ?? 0;
-    return found.sort((a, b) => gain(b) - gain(a) || a - b);
-  }
-
-  #weigh(chosen: readonly number[]): number {
-    return chosen.reduce((sum, at) => sum + (this.#candidates[at]?.weight ?? 0), 0);
-  }
-
-  /** Computes a lower bound by counting uncovered targets that share no candidate. */
-  #independent(covered: ReadonlySet<string>): number {
-    const used = new Set<number>();
-    let count = 0;
-    for (const [target, by] of this.#coverers) {
-      if (covered.has(target) || by.some((at) => used.has(at))) continue;
-      count++;
-      for (const at of by) used.add(at);
-    }
-    return count;
-  }
-
-  #branch(chosen: readonly number[], covered: ReadonlySet<string>): void {
-    if (this.#left-- <= 0) return;
-    const open = this.#coverers.find(([target]) => !covered.has(target));
-    if (!open) {
-      const weight = this.#weigh(chosen);
-      if (chosen.length > this.#best.length) return;
-      if (chosen.length === this.#best.length && weight >= this.#bestWeight) return;
-      [this.#best, this.#bestWeight] = [chosen, weight];
-      return;
-    }
-    if (chosen.length + this.#independent(covered) > this.#best.length) return;
-    for (const at of open[1]) {
-      const next = new Set([...covered, ...(this.#candidates[at]?.covers ?? [])]);
-      this.#branch([...chosen, at], next);
-    }
-  }
+  return count;
 }

@@ -221,7 +221,7 @@ class Generation {
     explorer: Explorer,
     runs: ReadonlyMap<string, ExploredRun>,
   ): void {
-    const open = new Set([...runs.keys()]);
+    const open = new Set(runs.keys());
     const make = (run: readonly RunStep[]): CandidateTrace => {
       const script = dryRunCluster(cluster, run);
       const covers = new Set(script.covers.flat().filter((id) => this.#targets.has(id)));

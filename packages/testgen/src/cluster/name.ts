@@ -1,6 +1,7 @@
 import { nodeOf } from '@synod/protocol';
 import type { StateValue } from 'xstate';
 import type { ClusterStart, ClusterStep } from './case.ts';
+import { Routes } from './routes.ts';
 
 /** Maximum steps mentioned in a test name. */
 const MAX_PARTS = 4;
@@ -16,16 +17,11 @@ export function clusterTestName(
   wanted: ReadonlySet<string>,
 ): string {
   const states = new Map(start.map(({ at, state }) => [nodeOf(at), formatState(state)]));
-  const receivers = new Map<number, { readonly node: string; readonly type: string }>();
-  const note = ({ sends = [] }: Pick<ClusterStep, 'sends'>) => {
-    for (const { id, to, message } of sends)
-      if (id !== undefined) receivers.set(id, { node: nodeOf(to), type: message.type });
-  };
-  for (const each of start) note(each);
+  const routes = new Routes(start);
   const parts: { readonly text: string; readonly counts: boolean }[] = [];
   for (const [at, step] of steps.entries()) {
-    const text = describeStep(step, states, receivers);
-    note(step);
+    const text = describeStep(step, states, routes);
+    routes.note(step);
     const isWanted = (covers[at + 1] ?? []).some((target) => wanted.has(target));
     if (text !== undefined) parts.push({ text, counts: isWanted || step.state !== undefined });
   }
@@ -36,14 +32,11 @@ export function clusterTestName(
   return [...all.slice(0, MAX_PARTS - 1), `… (${all.length - MAX_PARTS} more)`, all.at(-1)].join(', ');
 }
 
-function describeStep(
-  step: ClusterStep,
-  states: Map<string, string>,
-  receivers: ReadonlyMap<number, { readonly node: string; readonly type: string }>,
-): string | undefined {
+function describeStep(step: ClusterStep, states: Map<string, string>, routes: Routes): string | undefined {
   if ('drop' in step) return undefined;
   if ('crash' in step) return `${step.crash} crashes`;
-  const node = nodeWhere(step, receivers);
+  const taker = routes.takerOf(step);
+  const node = taker ? nodeOf(taker) : '';
   const before = states.get(node);
   if ('restart' in step) {
     states.set(node, formatState(step.state ?? ''));
@@ -53,17 +46,11 @@ function describeStep(
     states.set(node, formatState(step.state));
     if (states.get(node) !== before) return `${node} becomes ${states.get(node)}`;
   }
-  return `${before} on ${node} takes ${triggerName(step, receivers)}`;
+  return `${before} on ${node} takes ${triggerName(step, routes)}`;
 }
 
-function nodeWhere(step: ClusterStep, receivers: ReadonlyMap<number, { readonly node: string }>): string {
-  if ('deliver' in step) return receivers.get(step.deliver)?.node ?? '';
-  if ('restart' in step) return step.restart;
-  return 'at' in step ? nodeOf(step.at) : '';
-}
-
-function triggerName(step: ClusterStep, receivers: ReadonlyMap<number, { readonly type: string }>): string {
-  if ('deliver' in step) return receivers.get(step.deliver)?.type ?? 'a message';
+function triggerName(step: ClusterStep, routes: Routes): string {
+  if ('deliver' in step) return routes.sent.get(step.deliver)?.type ?? 'a message';
   if ('fire' in step) return step.fire.replace(/\/.*$/, '');
   return 'request' in step ? step.request.type : '';
 }

@@ -1,5 +1,4 @@
 import { syntaxOfFile } from '@synod/files/internal/modules';
-import { type Address, nodeOf } from '@synod/protocol';
 import { checkOptions, layOutItems, stringLiteral } from '@synod/protocol/internal';
 import type { UnwritableValue } from '../values/literal.ts';
 import type { OmittedTest } from '../write/contents.ts';
@@ -8,8 +7,9 @@ import { coverageSummary, formatUncovered, formatUnwritable, lineComment, withHe
 import { formatImports } from '../write/imports.ts';
 import type { FileOptions } from '../write/options.ts';
 import { stepLiteral, TestSourceWriter } from '../write/steps.ts';
-import type { ClusterStart, ClusterStep, GeneratedClusterTest } from './case.ts';
+import type { GeneratedClusterTest } from './case.ts';
 import type { GeneratedCluster } from './generated.ts';
+import { Routes } from './routes.ts';
 import { CLUSTER_TARGET_KINDS } from './targets.ts';
 
 export interface ClusterFileOptions extends Pick<FileOptions, 'language' | 'file'> {
@@ -100,10 +100,10 @@ function groupText(
 function testText(test: GeneratedClusterTest, source: TestSourceWriter, unwritable: UnwritableValue[]): string {
   const routes = new Routes(test.start);
   const steps = test.steps.map((step) => {
-    const route = 'deliver' in step ? routes.of(step.deliver) : 'drop' in step ? routes.of(step.drop) : undefined;
-    routes.note(step, routes.takerOf(step));
-    const remark =
-      route === undefined ? '' : `        ${lineComment(`${'drop' in step ? 'Loses' : 'Delivers'} ${route}`)}`;
+    const route = routes.sent.get('deliver' in step ? step.deliver : 'drop' in step ? step.drop : -1);
+    routes.note(step);
+    const verb = 'drop' in step ? 'Loses' : 'Delivers';
+    const remark = route ? `        ${lineComment(`${verb} ${route.type}: ${route.from} → ${route.to}`)}` : '';
     return `${remark}        ${stepLiteral(step, source, 8, 8, unwritable)},\n`;
   });
   return [
@@ -116,40 +116,10 @@ function testText(test: GeneratedClusterTest, source: TestSourceWriter, unwritab
 
 /** Lists the targets that a test covers, grouped by kind. */
 function coversOf({ covers }: GeneratedClusterTest): readonly string[] {
-  const kinds = new Map<string, string[]>();
-  for (const { id, kind } of covers) {
-    kinds.set(kind, [...(kinds.get(kind) ?? []), id.replace(/^sometimes /, '')]);
-  }
   return CLUSTER_TARGET_KINDS.flatMap((kind) => {
-    const ids = kinds.get(kind);
-    return ids ? [`Covers ${kind}: ${ids.join(', ')}.`] : [];
+    const ids = covers.filter((each) => each.kind === kind).map(({ id }) => id.replace(/^sometimes /, ''));
+    return ids.length > 0 ? [`Covers ${kind}: ${ids.join(', ')}.`] : [];
   });
-}
-
-/** Tracks the type, sender and receiver of each numbered message, for comments in the generated file. */
-class Routes {
-  readonly #members: readonly Address[];
-  readonly #sent = new Map<number, { readonly text: string; readonly to: Address }>();
-
-  constructor(start: readonly ClusterStart[]) {
-    this.#members = start.map(({ at }) => at);
-    for (const each of start) this.note(each, each.at);
-  }
-
-  of(message: number): string | undefined {
-    return this.#sent.get(message)?.text;
-  }
-
-  note({ sends = [] }: Pick<ClusterStep, 'sends'>, from: Address | undefined): void {
-    for (const { id, to, message } of sends)
-      if (id !== undefined) this.#sent.set(id, { text: `${message.type}: ${from} → ${to}`, to });
-  }
-
-  takerOf(step: ClusterStep): Address | undefined {
-    if ('deliver' in step) return this.#sent.get(step.deliver)?.to;
-    if ('restart' in step) return this.#members.find((member) => nodeOf(member) === step.restart);
-    return 'at' in step ? step.at : undefined;
-  }
 }
 
 const listOf = (items: readonly string[]): string => layOutItems('[', items, ']', 2, 43);

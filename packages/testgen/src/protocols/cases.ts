@@ -2,11 +2,12 @@ import { type Address, isSynodError, type Protocol, type Specification } from '@
 import { type Cases, canonical, validateMessage, viewOf } from '@synod/protocol/internal';
 import type { EventObject } from 'xstate';
 import { createPayloads } from '../payloads/create.ts';
+import { interleaveLists } from '../payloads/types/samples.ts';
 import { protocolOfRole } from '../play/role.ts';
 import type { Payloads, SubjectState, TestSubject } from '../steps/subject.ts';
 import type { ReachabilityGoal } from '../targets/tracker.ts';
 import { distinctByValue } from '../values/identity.ts';
-import { memoizeWeak } from '../values/memoize.ts';
+import { entryOf, memoizeWeak } from '../values/memoize.ts';
 import { createSubject } from '../world/subject.ts';
 import { type CandidateEvent, candidateEventsOf, eventsFromSimilarContexts, serialiseFields } from './pool.ts';
 import { holdsAlone, type RoleRecording, recordRoleInputsAndEvents, valueStructure } from './record-role.ts';
@@ -51,10 +52,7 @@ function payloadsOf(protocol: Protocol, recorded: RoleRecording, cases: Cases): 
   // Also infer events from the guards: another cluster or an attacker may send messages that no member does.
   const asked = createPayloads(machine, { inputs });
   const drawn = new Map<string, Payloads | undefined>();
-  const drawnFor = (type: string): Payloads | undefined => {
-    if (!drawn.has(type)) drawn.set(type, ofSchema(protocol, inputs, type));
-    return drawn.get(type);
-  };
+  const drawnFor = (type: string) => entryOf(drawn, type, () => ofSchema(protocol, inputs, type));
   const madeUp = new Map<string, SynthesisedEvents[]>();
   const madeUpFor = (type: string, world: SubjectState, limit: number): SynthesisedEvents => {
     const key = `${type} ${limit} ${JSON.stringify(world.value)}`;
@@ -76,9 +74,7 @@ function payloadsOf(protocol: Protocol, recorded: RoleRecording, cases: Cases): 
       // Skip the wildcard, because the messages that it matches are generated for transitions that name them.
       if (type === '*') return [];
       const self = selfOf(world);
-      const key = `${self}|${type}`;
-      const pool = pools.get(key) ?? candidateEventsOf(recorded, self, type);
-      pools.set(key, pool);
+      const pool = entryOf(pools, `${self}|${type}`, () => candidateEventsOf(recorded, self, type));
       const near = eventsFromSimilarContexts(pool, textsIn(world), Math.max(1, limit - SYNTHESISED_VALUES));
       const certain = distinctByValue([...given.filter((event) => event.type === type), ...near]).slice(0, limit);
       if (!(type in messages) && certain.length > 0) return certain;
@@ -87,13 +83,8 @@ function payloadsOf(protocol: Protocol, recorded: RoleRecording, cases: Cases): 
       const made = asked
         .map((event) => ({ ...plain, ...event }))
         .filter((event) => !(type in messages) || isMessage(protocol, event));
-      return distinctByValue([
-        ...certain,
-        ...alternating(
-          made,
-          drawn.map((event) => ({ ...plain, ...event })),
-        ),
-      ]).slice(0, limit);
+      const synthesised = interleaveLists([made, drawn.map((event) => ({ ...plain, ...event }))]);
+      return distinctByValue([...certain, ...synthesised]).slice(0, limit);
     },
     values: () => [],
   };
@@ -119,12 +110,6 @@ function ofSchema({ machine, messages }: Protocol, inputs: readonly unknown[], t
   }
 }
 
-/** Interleaves two lists. */
-const alternating = <T>(first: readonly T[], second: readonly T[]): readonly T[] =>
-  Array.from({ length: Math.max(first.length, second.length) }, (_, at) => [first[at], second[at]])
-    .flat()
-    .filter((item): item is T => item !== undefined);
-
 /** Whether an event passes the protocol's message validation. */
 function isMessage(protocol: Protocol, event: EventObject): boolean {
   const { from: _, at: __, ...message } = event as EventObject & { readonly from?: unknown; readonly at?: unknown };
@@ -143,18 +128,11 @@ function senderOf(pools: ReadonlyMap<string, readonly CandidateEvent[]>, world: 
 
 /** Returns one input per distinct structure, ignoring the member's address and seed. */
 function inputsOf({ inputs }: RoleRecording): readonly unknown[] {
-  const shapes = new Map<string, Fields>();
-  const recovered: Fields[] = [];
-  for (const input of inputs) {
-    const { self: _, seed: __, recovered: before, ...rest } = input;
-    if (before !== undefined) {
-      recovered.push(input);
-      continue;
-    }
-    const shape = canonical([Object.keys(rest).sort(), Object.values(rest).map(sizeOf)]);
-    if (!shapes.has(shape)) shapes.set(shape, input);
-  }
-  return [...[...shapes.values()].slice(0, MAX_INPUTS), ...restartInputs(recovered)];
+  const shapeOf = ({ self: _self, seed: _seed, recovered: _recovered, ...rest }: Fields) =>
+    canonical([Object.keys(rest).sort(), Object.values(rest).map(sizeOf)]);
+  const firsts = inputs.filter(({ recovered }) => recovered === undefined);
+  const restarts = inputs.filter(({ recovered }) => recovered !== undefined);
+  return [...distinctByValue(firsts, shapeOf).slice(0, MAX_INPUTS), ...restartInputs(restarts)];
 }
 
 /** Returns one restart input per structure of recovered state. It keeps the last of each, which has the most data. */

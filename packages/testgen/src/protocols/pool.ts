@@ -2,7 +2,7 @@ import { type Address, nodeOf } from '@synod/protocol';
 import { canonical, isPlainObject } from '@synod/protocol/internal';
 import type { EventObject } from 'xstate';
 import { distinctByValue } from '../values/identity.ts';
-import { MAX_RECORDED_EVENTS, type RecordedRoleEvent, type RoleRecording } from './record-role.ts';
+import { MAX_RECORDED_EVENTS, type RoleRecording } from './record-role.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -12,12 +12,6 @@ export interface CandidateEvent {
   readonly shape: string;
   readonly contexts: readonly ReadonlyMap<string, string>[];
 }
-
-const candidateOf = ({ event, shape, contexts }: RecordedRoleEvent): CandidateEvent => ({
-  event,
-  shape,
-  contexts: contexts.map(serialiseFields),
-});
 
 /** Serialises each context field for comparison by value. */
 export const serialiseFields = (context: Fields): ReadonlyMap<string, string> =>
@@ -32,7 +26,7 @@ export function candidateEventsOf(
   const pool = new Map<string, CandidateEvent>();
   const others = [...events.keys()].filter((other) => other !== self);
   for (const member of self === undefined ? others : [self, ...others]) {
-    for (const recorded of events.get(member)?.get(type) ?? []) {
+    for (const recorded of events.get(member)?.get(type)?.values() ?? []) {
       const event =
         self === undefined || member === self
           ? recorded.event
@@ -46,7 +40,8 @@ export function candidateEventsOf(
               ]),
             ) as EventObject);
       const key = canonical(event);
-      if (!pool.has(key) && pool.size < MAX_RECORDED_EVENTS) pool.set(key, candidateOf({ ...recorded, event }));
+      if (!pool.has(key) && pool.size < MAX_RECORDED_EVENTS)
+        pool.set(key, { event, shape: recorded.shape, contexts: recorded.contexts.map(serialiseFields) });
     }
   }
   return [...pool.values()];
@@ -70,13 +65,8 @@ export function eventsFromSimilarContexts(
   limit: number,
 ): readonly EventObject[] {
   const ranked = candidates
-    .map(({ event, shape, contexts }, at) => ({
-      event,
-      shape,
-      at,
-      distance: Math.min(...contexts.map((each) => distance(each, context))),
-    }))
-    .sort((a, b) => a.distance - b.distance || a.at - b.at);
+    .map((each) => ({ ...each, distance: Math.min(...each.contexts.map((other) => distance(other, context))) }))
+    .sort((a, b) => a.distance - b.distance);
   const near = ranked.slice(0, Math.ceil(limit / 2));
   const shapes = new Set(near.map(({ shape }) => shape));
   const others = ranked.slice(near.length).filter(({ shape }) => shapes.size < shapes.add(shape).size);

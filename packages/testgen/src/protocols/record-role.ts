@@ -10,6 +10,7 @@ import {
 } from '@synod/protocol/internal';
 import { simulate } from '@synod/simulator';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
+import { entryOf } from '../values/memoize.ts';
 
 /** Bounds for each model and simulation: enough for every message to occur, in about a second. */
 const STATES = 2_000;
@@ -39,8 +40,8 @@ export interface RecordedRoleEvent {
 export interface RoleRecording {
   /** The distinct inputs, including `self`, `seed` and, after a crash, `recovered`. */
   readonly inputs: readonly Fields[];
-  /** The events, by member and event type. */
-  readonly events: ReadonlyMap<Address, ReadonlyMap<string, readonly RecordedRoleEvent[]>>;
+  /** The events, by member, event type and canonical text. */
+  readonly events: ReadonlyMap<Address, ReadonlyMap<string, ReadonlyMap<string, RecordedRoleEvent>>>;
   /** The `sometimes` properties that a single member satisfied. */
   readonly sometimes: readonly StateProperty[];
 }
@@ -69,10 +70,8 @@ export function recordRoleInputsAndEvents(specification: Specification, role: st
     const { members } = simulation.configure({ nodes: nodes.default, clients: clients.default });
     const own = new Map(members.filter((member) => member.role === role).map((member) => [member.address, member]));
     if (own.size === 0) continue;
-    for (const seed of SEEDS) {
-      const follower = new TraceReader(own, notes);
-      simulate(specification, { simulation: simulation.name, seed, seconds: SECONDS, trace: follower.see });
-    }
+    for (const seed of SEEDS)
+      simulate(specification, { simulation: simulation.name, seed, seconds: SECONDS, trace: traceReader(own, notes) });
   }
   return { inputs: notes.inputs, events: notes.events, sometimes: notes.sometimes };
 }
@@ -104,7 +103,7 @@ class RoleRecorder {
   readonly #properties: readonly StateProperty[];
   readonly #shown = new Set<StateProperty>();
   readonly #inputs = new Map<string, Fields>();
-  readonly #events = new Map<Address, Map<string, Map<string, RecordedRoleEvent & { readonly contexts: Fields[] }>>>();
+  readonly events = new Map<Address, Map<string, Map<string, RecordedRoleEvent & { readonly contexts: Fields[] }>>>();
   readonly #alike = new Map<string, number>();
   /** The input of each member's first start. */
   readonly #firsts = new Map<Address, Fields>();
@@ -130,20 +129,10 @@ class RoleRecorder {
     return [...this.#inputs.values()];
   }
 
-  get events(): RoleRecording['events'] {
-    return new Map(
-      [...this.#events].map(([self, types]) => [
-        self,
-        new Map([...types].map(([type, events]) => [type, [...events.values()]])),
-      ]),
-    );
-  }
-
   input(input: Fields): void {
     const { self, recovered } = input as { readonly self: Address; readonly recovered?: unknown };
     if (recovered === undefined && !this.#firsts.has(self)) this.#firsts.set(self, input);
-    const key = canonical(input);
-    if (!this.#inputs.has(key)) this.#inputs.set(key, input);
+    entryOf(this.#inputs, canonical(input), () => input);
   }
 
   /** Records a member's durable state as a possible input for a restart. */
@@ -160,8 +149,8 @@ class RoleRecorder {
   event(self: Address, event: EventObject, context: Fields): void {
     // Skip timer events: tests trigger them by waiting.
     if (event.type.startsWith('xstate.')) return;
-    const types = entry(this.#events, self, () => new Map());
-    const events = entry(types, event.type, () => new Map());
+    const types = entryOf(this.events, self, () => new Map());
+    const events = entryOf(types, event.type, () => new Map());
     const key = canonical(event);
     const known = events.get(key);
     if (known) {
@@ -185,14 +174,6 @@ export function valueStructure(value: unknown): unknown {
   return Object.fromEntries(
     Object.entries(value).map(([key, part]) => [key, key === 'from' ? '' : valueStructure(part)]),
   );
-}
-
-function entry<K, V>(map: Map<K, V>, key: K, make: () => V): V {
-  const known = map.get(key);
-  if (known !== undefined) return known;
-  const made = make();
-  map.set(key, made);
-  return made;
 }
 
 /** Wraps a machine's engine to record its inputs and events. */
@@ -222,23 +203,15 @@ function recordingEngine({ machine, durable }: Protocol, notes: RoleRecorder): E
 }
 
 /** Reads a trace and records each received event with the receiver's context at that time. */
-class TraceReader {
-  readonly #members: ReadonlyMap<Address, Member>;
-  readonly #notes: RoleRecorder;
-  readonly #contexts = new Map<Address, Fields>();
-
-  constructor(members: ReadonlyMap<Address, Member>, notes: RoleRecorder) {
-    this.#members = members;
-    this.#notes = notes;
-    for (const [self, { input }] of members) notes.input({ self, seed: 1, ...input });
-  }
-
-  readonly see = (record: TraceRecord): void => {
-    if (!('actor' in record) || record.actor === undefined || !this.#members.has(record.actor)) return;
+function traceReader(members: ReadonlyMap<Address, Member>, notes: RoleRecorder): (record: TraceRecord) => void {
+  const contexts = new Map<Address, Fields>();
+  for (const [self, { input }] of members) notes.input({ self, seed: 1, ...input });
+  return (record) => {
+    if (!('actor' in record) || record.actor === undefined || !members.has(record.actor)) return;
     const { actor } = record;
-    const context = this.#contexts.get(actor);
-    if (record.type === 'spawn') this.#contexts.set(actor, record.context as Fields);
-    else if (record.type === 'transition') this.#contexts.set(actor, { ...context, ...record.changed });
-    else if (record.type === 'receive' && context) this.#notes.event(actor, record.event, context);
+    const context = contexts.get(actor);
+    if (record.type === 'spawn') contexts.set(actor, record.context as Fields);
+    else if (record.type === 'transition') contexts.set(actor, { ...context, ...record.changed });
+    else if (record.type === 'receive' && context) notes.event(actor, record.event, context);
   };
 }

@@ -143,8 +143,8 @@ async function shrinkAndConfirm(
   // Each candidate that hangs would take another minute.
   if (found.hangs) return found;
   const repeat = ({ test }: SystemMismatch) => {
-    const start = survey.graph.start(test.input);
-    return start && attempt(survey.graph.follow(start, test.steps.map(stimulusOfStep)));
+    const path = survey.graph.run(test.input, test.steps.map(stimulusOfStep));
+    return path && attempt(path);
   };
   const quick = await repeat(await shrinkMismatch(survey, found, (path) => attempt(path, { deadlineMs }), ids));
   if (quick) return quick;

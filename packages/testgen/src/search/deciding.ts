@@ -1,10 +1,9 @@
+import { isObject } from '@synod/protocol/internal';
 import type { AnyStateMachine } from 'xstate';
 import { type ContextFieldSet, type RelevantFieldOptions, relevantContextFields } from '../influence/fields.ts';
 import type { SubjectState, TestSubject } from '../steps/subject.ts';
 import type { StateKeys } from '../world/key.ts';
 import type { LazySubjectState } from '../world/world.ts';
-
-type Fielded = Readonly<Record<string, unknown>>;
 
 /** Projects contexts onto the fields that can affect which transitions are taken. */
 export class RelevantContext {
@@ -40,10 +39,10 @@ export class RelevantContext {
 
   #partOf(machine: AnyStateMachine, context: unknown): unknown {
     const fields = this.#fields.get(machine) ?? 'all';
-    if (fields === 'all' || typeof context !== 'object' || context === null) return context;
+    if (fields === 'all' || !isObject(context)) return context;
     const known = this.#parts.get(context);
     if (known) return known;
-    const part = Object.fromEntries([...fields].map((field) => [field, (context as Fielded)[field]]));
+    const part = Object.fromEntries([...fields].map((field) => [field, context[field]]));
     this.#parts.set(context, part);
     return part;
   }

@@ -102,9 +102,7 @@ export class SearchQueue {
   #isAlike(world: SubjectState, distinction: string): boolean {
     if (!this.#deciding.isPart) return false;
     const likeness = `${this.#deciding.likeness(world)}\n${distinction}`;
-    if (this.#likenesses.has(likeness)) return true;
-    this.#likenesses.add(likeness);
-    return false;
+    return this.#likenesses.size === this.#likenesses.add(likeness).size;
   }
 
   #cost(node: SearchNode, distinction: string, news: CoverageNovelty): number {

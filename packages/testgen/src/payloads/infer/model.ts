@@ -77,7 +77,7 @@ export function inferInputModel(machine: AnyStateMachine): PayloadModel {
   if (!factory) return { fields: [], ways: [], stored: [], usesContext: false, names: false };
   const syntax = parseFunction(factory);
   const own = syntax ? analyseFunction(syntax, [ARGUMENTS_TERM], [], closureBindings(factory)) : new SourceFacts();
-  recordReads(own, 'input', (input) => factory({ input }));
+  own.add(recordReads('input', (input) => factory({ input })));
   return modelOf(propagateConstraints(own, contextFacts(machine), 'input', undefined), 'input', []);
 }
 
@@ -106,7 +106,7 @@ function read({ fn, params, field, role, isTarget }: MachineFunction, context: u
   if ((!syntax || facts.escapes) && (role === 'guard' || role === 'assign')) {
     const run = fn as unknown as (args: unknown, params: unknown) => unknown;
     const paramsFor = (event: unknown) => (typeof params === 'function' ? params({ context, event }) : params);
-    recordReads(facts, 'event', (event) => run({ context, event }, paramsFor(event)), type);
+    facts.add(recordReads('event', (event) => run({ context, event }, paramsFor(event)), type));
   }
   return facts;
 }

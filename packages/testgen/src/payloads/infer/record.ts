@@ -1,6 +1,6 @@
 import type { FieldRoot } from '../../code/term.ts';
 import { unlessThrown } from '../../values/unless-thrown.ts';
-import type { InferredType, SourceFacts } from './facts.ts';
+import { type InferredType, SourceFacts } from './facts.ts';
 
 /** Stops functions that would loop forever over the proxy. */
 const MAX_READS = 500;
@@ -19,10 +19,11 @@ const TEXT = new Set([
 const LIST = new Set(['map', 'filter', 'some', 'every', 'find', 'forEach', 'reduce', 'join', 'flatMap', 'findIndex']);
 
 /**
- * Runs `read` on a recording proxy and adds the paths that it accesses to `facts`. `type` is the event's type, if
+ * Runs `read` on a recording proxy and returns the fields that it accessed. `type` is the event's type, if
  * known. Errors end the recording and are ignored.
  */
-export function recordReads(facts: SourceFacts, root: FieldRoot, read: (value: unknown) => unknown, type?: string) {
+export function recordReads(root: FieldRoot, read: (value: unknown) => unknown, type?: string): SourceFacts {
+  const facts = new SourceFacts();
   let reads = 0;
   const note = (path: readonly string[], kind?: InferredType): void => {
     if (++reads > MAX_READS) throw new Error('it reads without end');
@@ -57,6 +58,7 @@ export function recordReads(facts: SourceFacts, root: FieldRoot, read: (value: u
       apply: () => value([...path, '()']),
     });
   unlessThrown(() => read(value([])));
+  return facts;
 }
 
 /** Method names are not recorded as fields. */

@@ -1,3 +1,4 @@
+import { isObject } from '@synod/protocol/internal';
 import fc from 'fast-check';
 import { formatArbitrary } from './formats.ts';
 
@@ -38,7 +39,6 @@ const anything = (): Arbitrary =>
 
 const number = (value: unknown): number | undefined => (typeof value === 'number' ? value : undefined);
 const list = (value: unknown): readonly JsonSchema[] | undefined => (Array.isArray(value) ? value : undefined);
-const isKeywords = (value: unknown): value is Keywords => typeof value === 'object' && value !== null;
 
 class Generator {
   readonly #root: JsonSchema;
@@ -48,7 +48,7 @@ class Generator {
   }
 
   of(schema: JsonSchema | undefined, depth: number): Arbitrary {
-    if (!isKeywords(schema)) return anything();
+    if (!isObject(schema)) return anything();
     if (typeof schema.$ref === 'string') return this.of(this.#find(schema.$ref), depth + 1);
     if ('const' in schema) return fc.constant(schema.const);
     if (Array.isArray(schema.enum)) return fc.constantFrom(...(schema.enum as unknown[]));
@@ -71,19 +71,19 @@ class Generator {
       .split('/')
       .filter((step) => step !== '');
     return steps.reduce<unknown>(
-      (at, step) => (isKeywords(at) ? at[step.replaceAll('~1', '/').replaceAll('~0', '~')] : undefined),
+      (at, step) => (isObject(at) ? at[step.replaceAll('~1', '/').replaceAll('~0', '~')] : undefined),
       this.#root,
     ) as JsonSchema | undefined;
   }
 
   /** Approximates the intersection of two schemas. */
   #merge(a: Keywords, b: JsonSchema): Keywords {
-    const other = isKeywords(b) && typeof b.$ref === 'string' ? this.#find(b.$ref) : b;
-    if (!isKeywords(other)) return a;
+    const other = isObject(b) && typeof b.$ref === 'string' ? this.#find(b.$ref) : b;
+    if (!isObject(other)) return a;
     return {
       ...a,
       ...other,
-      ...(isKeywords(a.properties) && {
+      ...(isObject(a.properties) && {
         properties: { ...a.properties, ...(other.properties as Keywords | undefined) },
       }),
       ...(Array.isArray(a.required) && {
@@ -94,7 +94,7 @@ class Generator {
 
   #choice(some: readonly JsonSchema[], { anyOf: _, oneOf: __, ...around }: Keywords, depth: number): Arbitrary {
     // At the depth limit, choose an alternative that does not recurse.
-    const open = depth > MAX_DEPTH ? some.filter((each) => !isKeywords(each) || !('$ref' in each)).slice(0, 1) : some;
+    const open = depth > MAX_DEPTH ? some.filter((each) => !isObject(each) || !('$ref' in each)).slice(0, 1) : some;
     const chosen = open.length > 0 ? open : some.slice(0, 1);
     const whole = Object.keys(around).some((key) => key === 'properties' || key === 'required');
     return fc.oneof(...chosen.map((each) => this.of(whole ? this.#merge(around, each) : each, depth + 1)));
@@ -145,9 +145,9 @@ class Generator {
     const requiredKeys = kept.map(([key]) => key).filter((key) => required.has(key));
     const whole = fc.record(fields, { requiredKeys, noNullPrototype: true });
     const others = schema.additionalProperties;
-    if (!isKeywords(others) && properties.length > 0) return whole;
+    if (!isObject(others) && properties.length > 0) return whole;
     if (others === false || (others === undefined && schema.propertyNames === undefined)) return whole;
-    const keys = isKeywords(schema.propertyNames) ? this.of({ type: 'string', ...schema.propertyNames }, depth) : KEY;
+    const keys = isObject(schema.propertyNames) ? this.of({ type: 'string', ...schema.propertyNames }, depth) : KEY;
     const minKeys = number(schema.minProperties) ?? 0;
     const rest = fc.dictionary(keys as fc.Arbitrary<string>, this.of(others as JsonSchema, depth + 1), {
       minKeys,

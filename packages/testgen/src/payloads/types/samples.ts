@@ -98,9 +98,9 @@ const INSTANCES: Readonly<Record<BuiltInClassName, () => unknown>> = {
 const only = (plain: unknown): TypeSamples => ({ plain, named: [], others: [] });
 
 /** Interleaves lists, so that truncating the result keeps the start of each. */
-export const interleaveLists = (lists: readonly (readonly unknown[])[]): readonly unknown[] =>
+export const interleaveLists = <T>(lists: readonly (readonly T[])[]): readonly T[] =>
   Array.from({ length: Math.max(0, ...lists.map(({ length }) => length)) }, (_, index) =>
-    lists.flatMap((list) => (index < list.length ? [list[index]] : [])),
+    lists.flatMap((list) => list.slice(index, index + 1)),
   ).flat();
 
 /** Combines the simplest values of all parts, then varies one part at a time. */
