@@ -96,7 +96,7 @@ export function fitsDescriptor(type: string, descriptor: string): boolean {
 
 /** Returns all functions of a machine in document order. */
 export const functionsOf = (machine: AnyStateMachine): readonly MachineFunction[] =>
-  new Collector(machine).all(rootOf(machine));
+  new Collector(machine, () => {}).all(rootOf(machine));
 
 /**
  * Returns the functions that may receive an event of `type`: the guards and actions of its transitions, and others in the same macrostep,
@@ -113,8 +113,11 @@ class Collector {
   readonly #machine: AnyStateMachine;
   readonly #found: MachineFunction[] = [];
   readonly #entered = new Set<Node>();
+  /** Stands for an action without an implementation, whose `params` function still runs. */
+  readonly #placeholder: Callable | undefined;
 
-  constructor(machine: AnyStateMachine) {
+  constructor(machine: AnyStateMachine, placeholder?: Callable) {
+    this.#placeholder = placeholder;
     this.#machine = machine;
   }
 
@@ -202,6 +205,7 @@ class Collector {
     };
     const implementation: unknown = this.#machine.implementations.actions[type];
     if (implementation !== undefined) this.#action(implementation, given);
+    else if (callable(given)) this.#add('action', this.#placeholder, given);
   }
 
   /** XState's built-in actions store their arguments as properties. */

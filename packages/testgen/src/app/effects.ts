@@ -8,11 +8,22 @@ import type { AppWarning } from './result.ts';
 export const runningFunctionsOf = ({ roots }: App): readonly Callable[] =>
   roots.map(functionsByUse).flatMap(({ run, starts }) => [...run, ...starts]);
 
-export const functionsWithEffectsOf = (app: App): readonly Callable[] =>
-  runningFunctionsOf(app).filter((fn) => outsideCallsOf(fn).length > 0);
+/** Lists the actors in the states that the search has kept as examples. */
+export const sampleActorsOf = ({ coverage }: App) =>
+  [...coverage.landmarks]
+    .flatMap(({ worlds }) => [...worlds.values()])
+    .flatMap(({ open }) => [...open.actors.values()]);
+
+/** Lists the calls that may act outside the machine, each with its function. */
+export function effectsOf(app: App): readonly { readonly fn: Callable; readonly call: string }[] {
+  const contexts = [...new Set(sampleActorsOf(app).map(({ snapshot }) => snapshot.context))];
+  const skipped = [...app.members.values()].flatMap(({ assignmentsSkipped }) => [...assignmentsSkipped]);
+  const running = runningFunctionsOf(app).filter((fn) => !skipped.includes(fn));
+  return running.flatMap((fn) => outsideCallsOf(fn, contexts).map((call) => ({ fn, call })));
+}
 
 export function warningsOfEffects(app: App): readonly AppWarning[] {
-  const calls = [...new Set(functionsWithEffectsOf(app).flatMap(outsideCallsOf))];
+  const calls = [...new Set(effectsOf(app).map(({ call }) => call))];
   if (calls.length === 0 || app.options.ignore?.includes('effect')) return [];
   const message = `A guard or assignment calls ${calls.join(', ')}. Such code really ran, many times and with invented values. Move each effect into a custom action, which the check does not run.`;
   return [{ kind: 'effect', message, steps: [], story: [] }];

@@ -1,27 +1,30 @@
-import { isMachine, isObject, isPlain, machineAndDescendants } from '@synod/protocol/internal';
+import { contextFactoryOf, isMachine, isObject, isPlain, machineAndDescendants } from '@synod/protocol/internal';
+import type { AnyStateMachine } from 'xstate';
 import { unbound } from '../code/captured.ts';
 import { type Callable, isCallable, isNative } from '../code/source.ts';
+import { tryReadProperty } from '../code/term.ts';
 import { actionTitle } from '../influence/actions.ts';
 import { functionsByUse } from '../influence/outer-state.ts';
 import { isActorOrSystem, objectsWithin, partsOf, type Reference } from '../influence/reference.ts';
 import { outerReadsOf, summaryOf } from '../influence/summary.ts';
+import { referencesIn } from '../influence/trace.ts';
 import { titleOf } from '../influence/tracer.ts';
 import { isErrorClass } from '../influence/used.ts';
+import { ownOf } from '../influence/value.ts';
 import type { App } from './app.ts';
+import { sampleActorsOf } from './effects.ts';
 
 /** Records the gaps and assumptions that come from code and state outside the search. */
 export function noteUncontrolled(app: App): void {
   const { assumptions, coverage, members, roots } = app;
-  const actors = [...coverage.landmarks]
-    .flatMap(({ worlds }) => [...worlds.values()])
-    .flatMap(({ open }) => [...open.actors.values()]);
+  const actors = sampleActorsOf(app);
   const contexts = [...new Set(actors.map(({ snapshot }) => snapshot.context))];
   for (const { run, starts } of roots.map(functionsByUse)) {
     for (const fn of [...run, ...starts]) noteOuterReads(app, fn);
     for (const fn of run) noteStoredGlobals(app, fn, contexts);
   }
   for (const { holds, ...rest } of app.properties)
-    for (const fn of 'when' in rest ? [holds, rest.when] : [holds]) noteOuterReads(app, fn);
+    for (const fn of 'when' in rest ? [holds, rest.when] : [holds]) noteOuterReads(app, unbound(fn));
   for (const member of members.values()) {
     for (const { name } of member.assignmentsSkipped) coverage.skippedActions.add(actionTitle(name));
     for (const fn of member.actionsRun) noteOuterReads(app, fn);
@@ -36,9 +39,31 @@ export function noteUncontrolled(app: App): void {
         'Machines that "actors" does not list are assumed to use only their context and event',
         logic.id,
       );
+  for (const machine of roots.flatMap(machineAndDescendants)) {
+    const own = actors.filter(({ ref }) => isMachine(ref.logic) && ref.logic.id === machine.id);
+    noteSharedObjects(app, machine, own.map(({ snapshot }) => snapshot.context).filter(isObject));
+  }
   for (const value of objectsWithin(contexts))
     for (const name of hiddenStateOf(value))
       assumptions.add('outer', 'States are compared without the hidden state of', name);
+}
+
+/** Other code may hold an object that comes from the input, or that the config gives and no step replaces. */
+function noteSharedObjects(
+  { assumptions, relevance }: App,
+  machine: AnyStateMachine,
+  contexts: readonly object[],
+): void {
+  const factory = contextFactoryOf(machine);
+  for (const field of new Set(contexts.flatMap(Object.keys))) {
+    const values = contexts.map((context) => tryReadProperty(context, field));
+    const isShared = factory
+      ? referencesIn(ownOf(summaryOf(factory).result, field)).some(({ name }) => name.startsWith('0.input'))
+      : values.every((value) => value === tryReadProperty(machine.config.context, field));
+    const canChange = (value: object) => value !== values && !Object.isFrozen(value) && !isActorOrSystem(value);
+    if (isShared && relevance.decides(machine, field) && [...objectsWithin(values)].some(canChange))
+      assumptions.add('outer', 'Objects that only the machine is taken to change', `context.${field}`);
+  }
 }
 
 function noteOuterReads({ assumptions }: App, fn: Callable): void {
@@ -52,8 +77,11 @@ function noteOuterReads({ assumptions }: App, fn: Callable): void {
   for (const read of outerReadsOf(fn)) {
     const position = reads.get(read);
     if (isFrozen(read) || calls.some(({ kind, callee }) => kind === 'foreign' && callee === read)) continue;
-    if (position?.fn === fn) add(read.origin === 'global' ? read.name : (titleOf([read.name]).split('.')[0] ?? ''));
-    else if (!unfollowed.some(({ title }) => title === position?.title)) add(`what ${position?.title} reads`);
+    const isInLibrary =
+      /\bassertEvent$/.test(position?.title ?? '') || unfollowed.some(({ title }) => title === position?.title);
+    if (position?.fn !== fn && isInLibrary) continue;
+    if (read.origin !== 'global') add(titleOf([read.name]).split('.')[0] ?? '');
+    else add(String(read.path[0]) in globalThis ? read.name : `the global ${read.name}`);
   }
 }
 

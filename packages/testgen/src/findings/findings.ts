@@ -5,7 +5,7 @@ import { App } from '../app/app.ts';
 import { searchApp } from '../app/check.ts';
 import { followSteps, lastOf, stepsOf } from '../app/confirm.ts';
 import { tellRun } from '../app/describe.ts';
-import { functionsWithEffectsOf } from '../app/effects.ts';
+import { effectsOf } from '../app/effects.ts';
 import type { AppOptions } from '../app/options.ts';
 import { withDecidingStep } from '../app/passing.ts';
 import type { AppFailure, AppResult, AppWarning } from '../app/result.ts';
@@ -44,7 +44,7 @@ export async function searchLoadedMachine(
     ...withDecidingStep(machine, options, failure, onTry),
     ...locate(placeOfRun(followSteps(app, failure.input, failure.steps), failure)),
   }));
-  const [effect] = functionsWithEffectsOf(app);
+  const effect = effectsOf(app)[0]?.fn;
   const guesses = [...result.warnings, ...(await findRaisedEvents(app, result))].map((warning) => ({
     ...warning,
     ...locate(

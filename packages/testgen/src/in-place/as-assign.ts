@@ -3,27 +3,32 @@ import type { AnyStateMachine } from 'xstate';
 import * as xstate from 'xstate';
 import { firstVariablesOf } from '../code/captured.ts';
 import { type Callable, isCallable } from '../code/source.ts';
-import { callsForeignCode } from '../influence/actions.ts';
 import { mayMutate, onlyMutatesContext } from '../influence/summary.ts';
 import { memoizeWeak } from '../values/memoize.ts';
 import { ContextCheckpoint } from './checkpoint.ts';
 import { isAssignmentInTests } from './direct.ts';
+import { callsOnlyHarmlessMethods } from './user-methods.ts';
 
 /**
  * Rewrites actions that mutate the context so that they assign a copy. XState tolerates such mutations, but the search shares one context
  * between many states. A custom action that only mutates the context becomes an `assign()`, so it runs, unlike other custom actions.
  */
-export const mutationsAsAssigns = (machine: AnyStateMachine, isApp = false): AnyStateMachine =>
-  (isApp ? rewrittenForApps : rewrittenForTests)(machine);
+export const mutationsAsAssigns = (machine: AnyStateMachine, isApp = false, runsActions = false): AnyStateMachine =>
+  (isApp ? rewrittenForApps : runsActions ? rewrittenToRun : rewrittenForTests)(machine);
 
 /** A checkpoint is always safe, and costs a test less than interpreting the helpers of a function. */
 const needsCheckpoint = (fn: Callable): boolean => [...firstVariablesOf(fn).values()].some(isCallable) || mayMutate(fn);
 
 const rewrittenForApps = memoizeWeak((machine: AnyStateMachine) => rewritten(machine, onlyMutatesContext));
 const rewrittenForTests = memoizeWeak((machine: AnyStateMachine) => rewritten(machine, isAssignmentInTests));
+const rewrittenToRun = memoizeWeak((machine: AnyStateMachine) => rewritten(machine, isAssignmentInTests, true));
 
-function rewritten(machine: AnyStateMachine, isAssignment: typeof onlyMutatesContext): AnyStateMachine {
-  const replaced = (action: unknown) => replacementOf(action, isAssignment);
+function rewritten(
+  machine: AnyStateMachine,
+  isAssignment: typeof onlyMutatesContext,
+  alwaysRuns = false,
+): AnyStateMachine {
+  const replaced = (action: unknown) => replacementOf(action, isAssignment, alwaysRuns);
   const hasOne = functionsOf(machine).some(({ role, action, fn }) =>
     action === 'xstate.assign' || action === 'xstate.enqueueActions'
       ? needsCheckpoint(fn)
@@ -66,9 +71,9 @@ type Custom = (args: { readonly context: object; readonly enqueue?: unknown }, p
 
 const isFunction = (value: unknown): value is Custom => typeof value === 'function';
 
-function replacementOf(action: unknown, isAssignment: typeof onlyMutatesContext): unknown {
+function replacementOf(action: unknown, isAssignment: typeof onlyMutatesContext, alwaysRuns: boolean): unknown {
   if (!isFunction(action)) return action;
-  if (!('resolve' in action)) return isAssignment(action) ? assigningCustom(action) : action;
+  if (!('resolve' in action)) return isAssignment(action) ? assigningCustom(action, alwaysRuns) : action;
   const collect = enqueueCallbackOf(action);
   if (isFunction(collect)) return needsCheckpoint(collect) ? enqueuing(collect) : action;
   const assignment = assignmentOf(action) ?? {};
@@ -91,10 +96,9 @@ export function withSkipListener<T>(listener: typeof onSkip, step: () => T): T {
 }
 
 /** Only the real receiver shows whether `store.delete(id)` changes a Map or calls a service. */
-function assigningCustom(action: Custom) {
-  const alwaysRuns = isAssignmentInTests(action);
+function assigningCustom(action: Custom, alwaysRuns: boolean) {
   return assigning((...args: Parameters<Custom>) => {
-    if (alwaysRuns || !callsForeignCode(action, args)) action(...args);
+    if (alwaysRuns || callsOnlyHarmlessMethods(action, args)) action(...args);
     else onSkip?.(action, args);
   });
 }

@@ -1,5 +1,7 @@
-import { isPlainObject } from '@synod/protocol/internal';
+import { isObject, isPlainObject } from '@synod/protocol/internal';
 import { ActorStandIn } from '@synod/statechart/internal';
+import { firstVariablesOf } from '../code/captured.ts';
+import { type Callable, isCallable } from '../code/source.ts';
 import { memoizeWeak } from '../values/memoize.ts';
 import { isActorRef } from '../values/refs.ts';
 
@@ -68,6 +70,26 @@ const RECORD: ContainerOperations<Record<string, unknown>> = {
   blank: (like) => Object.create(Object.getPrototypeOf(like)),
 };
 
+/** Each key is followed by its value, its getter and its setter. No accessor is called. */
+const WITH_ACCESSORS: ContainerOperations<Record<string, unknown>> = {
+  read: (record) =>
+    Object.entries(Object.getOwnPropertyDescriptors(record)).flatMap(([key, { value, get, set }]) => [
+      key,
+      value,
+      get,
+      set,
+    ]),
+  write(record, contents) {
+    RECORD.write(record, []);
+    for (let at = 0; at < contents.length; at += 4) {
+      const [key, value, get, set] = contents.slice(at, at + 4) as [string, unknown, () => unknown, () => void];
+      const field = (get ?? set) === undefined ? { value, writable: true } : { get, set };
+      Reflect.defineProperty(record, key, { ...field, enumerable: true, configurable: true });
+    }
+  },
+  blank: RECORD.blank,
+};
+
 const BY_PROTOTYPE = new Map<unknown, ContainerOperations>([
   [Array.prototype, LIST],
   [Set.prototype, SET],
@@ -78,16 +100,21 @@ const BY_PROTOTYPE = new Map<unknown, ContainerOperations>([
 
 /** Returns undefined for objects that cannot be copied: actors, and objects with hidden state. */
 export const containerAccessOf = (value: object): ContainerOperations | undefined =>
-  BY_PROTOTYPE.get(Object.getPrototypeOf(value)) ?? (isRecord(value) ? RECORD : undefined);
+  BY_PROTOTYPE.get(Object.getPrototypeOf(value)) ?? (recordAccessOf(value) || undefined);
 
-const isRecord = memoizeWeak((value: object): boolean => {
+const recordAccessOf = memoizeWeak((value: object): ContainerOperations | false => {
   if (isActorRef(value) || value instanceof ActorStandIn) return false;
   const fields = Object.getOwnPropertyNames(value).map((name) => Object.getOwnPropertyDescriptor(value, name) ?? {});
-  if (fields.some(({ get, enumerable }) => get || !enumerable)) return false;
-  return (
-    isPlainObject(value) || (isOpen(Object.getPrototypeOf(value)) && !fields.some((field) => isBound(field.value)))
-  );
+  const accessors = fields.flatMap(({ get, set }): unknown[] => [get, set]).filter(isCallable);
+  if (fields.some(({ enumerable }) => !enumerable) || !accessors.every(usesOnlyThis)) return false;
+  const canCopy =
+    isPlainObject(value) || (isOpen(Object.getPrototypeOf(value)) && !fields.some((field) => isBound(field.value)));
+  return canCopy && (accessors.length > 0 ? WITH_ACCESSORS : RECORD);
 });
+
+/** In a copy, an accessor with an outer object could still use the parts of the original. */
+const usesOnlyThis = (fn: Callable): boolean =>
+  /\bthis\b/.test(String(fn)) && ![...firstVariablesOf(fn).values()].some(isObject);
 
 /** Whether a class and its base classes have neither native code nor private members, including transpiled ones. */
 const isOpen = memoizeWeak((prototype: object): boolean => {

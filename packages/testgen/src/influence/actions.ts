@@ -54,12 +54,13 @@ function isForeign(call: TracedCall, args: Arguments): boolean {
   }
   return receivers.some((receiver) => {
     const method = isActorOrSystem(receiver) ? undefined : tryReadProperty(receiver, key);
-    return isCallable(receiver) || (isCallable(method) && (call.kind === 'send' || !isNative(method)));
+    return isCallable(receiver) || (isCallable(method) && (call.kind === 'send' || isUserCode(method)));
   });
 }
 
-export const callsForeignCode = (fn: Callable, args: Arguments): boolean =>
-  summaryOf(fn).calls.some((call) => isForeign(call, args));
+/** A bound function only looks native. */
+export const isUserCode = (value: unknown): value is Callable =>
+  isCallable(value) && (!isNative(value) || /^(bound |$)/.test(value.name));
 
 const isInSystemOf = (member: unknown, actor: object): boolean =>
   [actor, tryReadProperty(actor, 'system')].includes(tryReadProperty(member, 'system'));
@@ -70,7 +71,7 @@ const isInSystemOf = (member: unknown, actor: object): boolean =>
  */
 export function sendingOf(action: Callable, args: Arguments): 'runs' | 'sends' | 'passes' | 'none' {
   const { calls } = summaryOf(action);
-  if (mayRun(action) && !callsForeignCode(action, args)) return 'runs';
+  if (mayRun(action) && !calls.some((call) => isForeign(call, args))) return 'runs';
   if (!canReachActor(action, args)) return 'none';
   return calls.some(({ callee }) => callee?.key === 'send') ? 'sends' : 'passes';
 }

@@ -49,11 +49,11 @@ export abstract class FunctionTracer extends Interpreter {
   protected expressions = 0;
 
   /** Evaluates a function once, and then the closures that it has not called. */
-  run(fn: Callable, args: readonly Value[]): Value {
+  run(fn: Callable, args: readonly Value[], receiver: Value): Value {
     const trace = this.effects;
     trace.calls = [];
     trace.comparisons = [];
-    const call = this.callAt(this.site, args);
+    const call = this.callAt(this.site, args, receiver);
     const result = this.#follow(fn, call) ?? callForeign(trace, call);
     for (const [closure, isCalled] of this.closures) {
       if (isCalled) continue;

@@ -1,7 +1,7 @@
-import { ANY_FIELD, type Callable, isCallable } from '../code/source.ts';
+import { ANY_FIELD, type Callable, isCallable, parseFunction } from '../code/source.ts';
 import { tryReadProperty } from '../code/term.ts';
 import { memoizeWeak } from '../values/memoize.ts';
-import { Reference } from './reference.ts';
+import { isActorOrSystem, Reference } from './reference.ts';
 import { type Comparison, type Position, Trace, type TracedCall, type Trait } from './trace.ts';
 import { mayReject, PURE_GLOBALS } from './traced-calls.ts';
 import { Tracer } from './tracer.ts';
@@ -33,20 +33,30 @@ export interface FunctionSummary {
   readonly mayFail: boolean;
 }
 
-export const summaryOf = memoizeWeak((fn: Callable): FunctionSummary => {
-  const args = [0, 1, 2].map((at) => new Reference('argument', `${at}`, (given) => given[at]).value);
+export const summaryOf = memoizeWeak((fn: Callable) => summarize(fn, NOTHING));
+
+/** Treats `this` as the fourth argument. The `this` of an arrow function stays unknown. */
+export const methodSummaryOf = memoizeWeak((fn: Callable) =>
+  parseFunction(fn)?.type === 'ArrowFunctionExpression'
+    ? summaryOf(fn)
+    : summarize(fn, new Reference('argument', 'this', (given) => given[3]).value),
+);
+
+function summarize(fn: Callable, receiver: Value): FunctionSummary {
+  const length = Math.max(3, parseFunction(fn)?.params.length ?? 0);
+  const args = Array.from({ length }, (_, at) => new Reference('argument', `${at}`, (given) => given[at]).value);
   const trace = new Trace(fn, args[0] ?? NOTHING);
   const tracer = new Tracer(trace);
   const before = Cell.changes;
   let result = NOTHING;
   untilStable(() => {
-    result = tracer.run(fn, args);
+    result = tracer.run(fn, args, receiver);
   });
   trace.settleDoubts();
   // No other analysis shares these cells, so none needs to be repeated.
   Cell.changes = before;
   return { ...trace, result, functions: tracer.functions, mayFail: trace.mayThrow || mayReject(result) };
-});
+}
 
 /** Returns the context fields that a function changes in place, as far as its code alone shows. */
 export const fieldsChangedBy = memoizeWeak((fn: Callable): readonly string[] => {
@@ -79,16 +89,15 @@ export const mayMutate = memoizeWeak((fn: Callable): boolean => {
 });
 
 /** Whether a custom action changes the context, and uses neither actors nor anything outside the program. */
-export const onlyMutatesContext = memoizeWeak((fn: Callable): boolean => {
-  const { reads, changes, calls, traits } = summaryOf(fn);
-  return (
-    fieldsChangedBy(fn).length > 0 &&
-    !traits.has('isAsync') &&
-    !traits.has('awaits') &&
-    calls.every(({ kind, callee }) => kind === 'method' && callee?.key !== 'getSnapshot') &&
-    [...reads.keys(), ...changes.keys()].every(({ origin, name }) => origin !== 'global' || PURE_GLOBALS.test(name))
-  );
-});
+export const onlyMutatesContext = memoizeWeak(
+  (fn: Callable) => fieldsChangedBy(fn).length > 0 && staysInProgram(summaryOf(fn)),
+);
+
+export const staysInProgram = ({ reads, changes, calls, traits }: FunctionSummary): boolean =>
+  !traits.has('isAsync') &&
+  !traits.has('awaits') &&
+  calls.every(({ kind, callee }) => kind === 'method' && callee?.key !== 'getSnapshot') &&
+  [...reads.keys(), ...changes.keys()].every(({ origin, name }) => origin !== 'global' || PURE_GLOBALS.test(name));
 
 /** False only if the code of a `fromPromise` cannot reject, given that it has an input. */
 export const canReject = (promiseCreator: Callable): boolean => summaryOf(promiseCreator).mayFail;
@@ -100,14 +109,39 @@ const ACTING_MODULES = ['node:fs', 'node:fs/promises', 'node:child_process'];
 const isOfActingModule = (fn: unknown): boolean =>
   isCallable(fn) && ACTING_MODULES.some((name) => tryReadProperty(process.getBuiltinModule?.(name), fn.name) === fn);
 
+const isOfPureClass = (value: unknown): boolean => value instanceof URL || value instanceof URLSearchParams;
+
 /** Names the calls of a guard, an assignment or `enqueueActions` that may have an effect outside the machine. */
-export function outsideCallsOf(fn: Callable): readonly string[] {
-  const { calls } = summaryOf(fn);
+export function outsideCallsOf(fn: Callable, contexts: readonly unknown[] = []): readonly string[] {
+  const outside = actingCallsIn(
+    summaryOf(fn),
+    contexts.map((context) => [{ context }]),
+    3,
+  );
+  return [...new Set(outside.map(({ title }) => title || 'a computed function'))];
+}
+
+/** Follows the methods of real arguments and of new instances, through `depth` calls. */
+function actingCallsIn({ calls }: FunctionSummary, given: readonly unknown[][], depth: number): readonly TracedCall[] {
+  const prototypes = calls
+    .flatMap(({ callee }) => (callee?.origin === 'outer' ? callee.resolve() : []))
+    .map((type) => tryReadProperty(type, 'prototype'));
+  const entersActing = ({ callee, title }: TracedCall) => {
+    if (depth === 0 || (callee && callee.origin !== 'argument')) return false;
+    const owners = callee ? given.flatMap((args) => callee.parent?.resolve(args) ?? []) : prototypes;
+    const key = String(callee?.key ?? title.split('.').at(-1));
+    return [...new Map(owners.map((owner) => [tryReadProperty(owner, key), owner]))].some(
+      ([method, owner]) =>
+        isCallable(method) &&
+        !isActorOrSystem(owner) &&
+        !isOfPureClass(owner) &&
+        actingCallsIn(methodSummaryOf(method), [[{}, {}, {}, owner]], depth - 1).length > 0,
+    );
+  };
   const acts = ({ callee, isDiscarded, fn: caller }: TracedCall) =>
     isOfActingModule(caller) ||
     callee?.resolve().some(isOfActingModule) ||
     (callee?.origin === 'global' && ACTING_GLOBALS.test(callee.name)) ||
     (isDiscarded && callee !== undefined && callee.origin !== 'argument');
-  const outside = calls.filter((call) => call.kind === 'foreign' && !call.isDeferred && acts(call));
-  return [...new Set(outside.map(({ title }) => title || 'a computed function'))];
+  return calls.filter((call) => !call.isDeferred && ((call.kind === 'foreign' && acts(call)) || entersActing(call)));
 }

@@ -106,7 +106,9 @@ export class Trace extends Effects {
 
   override throw(error: Value): void {
     this.traits.add('throws');
-    this.#thrown.add(error);
+    this.#thrown.add(
+      mapForms(error, (form) => (FORMS.data.forms.has(form) || form.kind === 'code' ? NOTHING : valueOfForm(form))),
+    );
     this.risk();
   }
 
@@ -154,7 +156,7 @@ export class Trace extends Effects {
     this.touch(owner);
     return mapForms(owner, (form) =>
       form instanceof Reference || form instanceof Collection
-        ? without(form.own(key), 'absent')
+        ? either(without(form.own(key), 'absent'), key === EACH && isOuter(form) ? FORMS.undefined : NOTHING)
         : super.read(valueOfForm(form), key),
     );
   }
@@ -201,9 +203,11 @@ export class Trace extends Effects {
   }
 }
 
+export const isOuter = (form: Form): form is Reference => form instanceof Reference && form.origin === 'outer';
+
 /** Globals, and the fields that XState passes, are taken to exist. */
 function mayBeMissing(form: Form): boolean {
   if (!(form instanceof Reference)) return form !== NEW_INSTANCE && mayBe(valueOfForm(form), ...NULLISH, ...OPAQUE);
-  if (form.origin === 'outer') return form.path.includes(EACH) || form.resolve().some((value) => value == null);
+  if (form.origin === 'outer') return form.resolve().length === 0 || form.resolve().some((value) => value == null);
   return form.path.length > (form.origin === 'argument' ? 2 : 1);
 }

@@ -4,8 +4,20 @@ import { METHODS } from './methods.ts';
 import { EACH } from './place.ts';
 import { Reference } from './reference.ts';
 import { BuiltIn, Closure } from './scope.ts';
-import { Collection, formsWithin, referencesIn, type Trace } from './trace.ts';
-import { either, entryOf, FORMS, type Form, itemsOf, mayBe, NOTHING, ownOf, type Value, valueOfForm } from './value.ts';
+import { Collection, formsWithin, isOuter, referencesIn, type Trace } from './trace.ts';
+import {
+  either,
+  entryOf,
+  FORMS,
+  type Form,
+  isOnly,
+  itemsOf,
+  mayBe,
+  NOTHING,
+  ownOf,
+  type Value,
+  valueOfForm,
+} from './value.ts';
 
 /** The globals that cannot affect the rest of an app. */
 export const PURE_GLOBALS =
@@ -43,8 +55,7 @@ export const mayReject = (value: Value): boolean =>
   );
 
 const isCallback = (form: Form): boolean =>
-  form instanceof Closure ||
-  (form instanceof Reference && form.origin === 'outer' && form.resolve().some((each) => typeof each === 'function'));
+  form instanceof Closure || (isOuter(form) && form.resolve().some((each) => typeof each === 'function'));
 
 /** Calls the functions among some forms. */
 export const callEach = ({ invoke }: Call, forms: Iterable<Form>, args: readonly Value[]): Value =>
@@ -78,6 +89,10 @@ export function callGlobal(trace: Trace, call: Call, callee: Reference): Value {
   }
   if (name === 'Promise') return createPromise(trace, call);
   if (name === 'Promise.resolve' || name === 'Object') return first;
+  if (/^Promise\.(all|allSettled|race)$/.test(name) && isOnly(first, 'array')) {
+    trace.noteCall('foreign', callee, call.args);
+    return name !== 'Promise.allSettled' && mayReject(itemsOf(first)) ? FORMS.code : FORMS.data;
+  }
   const isIndirect = /^Promise|^Reflect\.(apply|construct)|\*|\.prototype\.(?!hasOwnProperty|toString)/.test(name);
   if (isIndirect || !PURE_GLOBALS.test(name)) return callForeign(trace, call, callee);
   if (name === 'Object.is') return trace.compare(first, either(...rest));
@@ -100,7 +115,8 @@ export function callGlobal(trace: Trace, call: Call, callee: Reference): Value {
 export function callByName(trace: Trace, call: Call, name: string): Value {
   const { receiver, args } = call;
   const items = itemsOf(receiver);
-  if (mayBe(receiver, 'data')) trace.risk();
+  const isList = [...receiver.forms].every((form) => isOuter(form) && form.resolve().every(Array.isArray));
+  if (mayBe(receiver, 'data') && !(isList && name in [] && !CHANGING_METHODS.has(name))) trace.risk();
   if (name === 'getSnapshot') return trace.read(receiver, name);
   if (!CHANGING_METHODS.has(name) && name !== 'test' && name !== 'exec') trace.noteRead(items);
   const model = METHODS.array?.get(name);

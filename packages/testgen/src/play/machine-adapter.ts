@@ -92,7 +92,7 @@ export class MachineRun implements Implementation {
     this.#clock = options.clock ?? new VirtualTimers();
     this.#environment = new VirtualEnvironment(this.#clock, 0);
     this.#machine = withPlaceholderActors(
-      options.hosted ? machine : withGuardStubs(mutationsAsAssigns(machine, !!options.wholeApp)),
+      options.hosted ? machine : withGuardStubs(mutationsAsAssigns(machine, !!options.wholeApp, options.runActions)),
     );
     this.#withClasses = (value) => withErrorClasses(machine, value);
     this.#snapshot = snapshot;
@@ -228,7 +228,7 @@ export class MachineRun implements Implementation {
     if (wholeApp && logicKindOf(logic) === 'transition') return;
     const prepared =
       isChild && isMachine(logic)
-        ? withPlaceholderActors(withGuardStubs(mutationsAsAssigns(logic, !!wholeApp)))
+        ? withPlaceholderActors(withGuardStubs(mutationsAsAssigns(logic, !!wholeApp, runActions)))
         : logic;
     actor.logic = isMachine(prepared)
       ? withRecordedActions(startingAt(this.#from, prepared), {

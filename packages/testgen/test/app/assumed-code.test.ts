@@ -1,8 +1,8 @@
 /** @module-tag slow */
 
 import { expect, it, vi } from 'vitest';
-import { type AnyActorRef, assign, createMachine } from 'xstate';
-import { type AppProperty, generateTests, searchMachine } from '../../src/index.ts';
+import { type AnyActorRef, assertEvent, assign, createMachine } from 'xstate';
+import { type AppProperty, generateTests, machineAdapter, play, searchMachine } from '../../src/index.ts';
 
 type Args = { context: { row: { n: number }; log: string[]; other: unknown } };
 
@@ -76,4 +76,98 @@ it('does not call a service whose method has the name of one of a Set', async ()
   const remove = ({ context: { other } }: Args) => (other as Set<number>).delete(1);
   expect(await reportOf(remove, isChanged, service)).toMatch(/changes "context.other".*not run: remove/);
   expect(service.delete).not.toHaveBeenCalled();
+});
+
+const actionOf = (code: string) => new Function(`return function act({ context }) { ${code} }`)();
+
+it.each([
+  'context.other.delete(1)',
+  'context.other.clear()',
+  'context.other.add(1)',
+  'context.other.get().push(1)',
+  'context.other.theme = 1',
+  'Object.assign(context.other, { theme: 1 })',
+])('skips the effect behind %s', async (code) => {
+  const effect = vi.fn();
+  const queue = { push: () => effect() };
+  class Store {
+    clear = this.delete.bind(this);
+    delete() {
+      effect();
+    }
+    add() {
+      this.theme = 1;
+    }
+    get() {
+      return queue;
+    }
+    set theme(value: number) {
+      effect(value);
+    }
+  }
+  expect(await reportOf(actionOf(code), isChanged, new Store())).toContain('not run: act');
+  const machine = machineWith(actionOf(code), isChanged, new Store());
+  expect((await searchMachine(machine)).warnings).toEqual([]);
+  const { tests } = generateTests(machine);
+  for (const test of tests) await play(machineAdapter(machine), test);
+  expect(effect).not.toHaveBeenCalled();
+  for (const test of tests) await play(machineAdapter(machine, { runActions: true }), test);
+  expect(effect).toHaveBeenCalled();
+});
+
+it.each(['context.other.add(1)', 'const { other } = context; other.add(1)', 'context.other.items.push(1)'])(
+  'runs %s, which only changes an object with a getter',
+  async (code) => {
+    const cart = {
+      items: [] as number[],
+      get size() {
+        return this.items.length;
+      },
+      add(item: number) {
+        this.insert(item);
+      },
+      insert(item: number) {
+        this.items.push(item);
+      },
+    };
+    expect(await reportOf(actionOf(code), actionOf('return context.other.size > 1'), cart)).toMatch(/^violated/);
+    expect(cart.items).toEqual([]);
+  },
+);
+
+it('warns of an effect in a method and in params', async () => {
+  class Repository {
+    save() {
+      foreign();
+    }
+  }
+  for (const action of [
+    assign({ log: actionOf('return context.other.save()') }),
+    assign({ log: () => new Repository().save() }),
+    { type: 'provided later', params: () => new Repository().save() },
+  ]) {
+    const { warnings } = await searchMachine(machineWith(action, isChanged, new Repository()));
+    expect(warnings).toMatchObject([{ kind: 'effect' }]);
+  }
+});
+
+it('names the deciding objects that other code may hold', async () => {
+  const given = { ref: { current: false }, unused: {} };
+  for (const context of [given, ({ input }: { input: object }) => ({ ...input })]) {
+    const machine = createMachine({ context, on: { GO: { guard: actionOf('return context.ref.current') } } } as never);
+    const { assumptions } = await searchMachine(machine, { cases: { inputs: [given] } });
+    expect(assumptions.filter(({ kind }) => kind === 'outer')).toMatchObject([{ places: [{ name: 'context.ref' }] }]);
+  }
+});
+
+it('names the variables that helpers and properties read, but not those of XState', async () => {
+  const [flags, limits] = [{ isOn: false }, { max: 1 }];
+  const isOn = () => flags.isOn;
+  const machine = machineWith(assign({ log: ({ event }) => assertEvent(event, 'ACT') }), () => isOn());
+  const { assumptions } = await searchMachine(machine, {
+    properties: [{ name: 'Has room', kind: 'always', holds: () => limits.max > 0 }],
+  });
+  expect(assumptions.filter(({ kind }) => kind === 'outer')).toMatchObject([
+    { places: [{ name: 'flags' }, { name: 'other' }, { name: 'limits' }] },
+  ]);
 });

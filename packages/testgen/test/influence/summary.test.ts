@@ -1,4 +1,5 @@
 import { appendFileSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
 import { object, safeParse, string } from 'valibot';
 import { expect, it } from 'vitest';
 import { assertEvent, fromPromise } from 'xstate';
@@ -8,6 +9,8 @@ const FORM = object({ name: string() });
 const OUTER = {
   validate: (form: unknown) => safeParse(FORM, form),
   assertEvent,
+  readFile,
+  ROWS: [{ n: 1 }],
   fromPromise,
   service: { remove: (id: string) => appendFileSync('never-written.txt', id) },
   foreign: (() => {}).bind(null),
@@ -30,6 +33,16 @@ it.each([
   ['({ input }) => input', true],
   ['() => Promise.reject(1)', true],
   ['foreign', true],
+  [
+    'async () => { try { await readFile("a"); } catch (e) { return e instanceof Error ? e.message : String(e); } }',
+    false,
+  ],
+  ['() => Promise.allSettled([fetch("/")])', false],
+  ['() => Promise.all([sleep(1), sleep(2)])', false],
+  ['() => Promise.all([sleep(1), fetch("/")])', true],
+  ['async () => ROWS.filter((row) => row.n > 1)', false],
+  ['async () => ROWS.filter((row) => row.user.name)', true],
+  ['async ({ input }) => ({ n: ROWS[input.at].n })', true],
 ])('decides whether %s can reject', (code, expected) => expect(canReject(compile(code))).toBe(expected));
 
 it.each([

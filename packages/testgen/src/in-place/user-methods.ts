@@ -1,0 +1,61 @@
+import { isObject } from '@synod/protocol/internal';
+import { type Callable, isCallable } from '../code/source.ts';
+import { tryReadProperty } from '../code/term.ts';
+import { isUserCode } from '../influence/actions.ts';
+import { isActorOrSystem, partsOf, type Reference } from '../influence/reference.ts';
+import { methodSummaryOf, staysInProgram, summaryOf } from '../influence/summary.ts';
+import { isErrorClass } from '../influence/used.ts';
+
+const methodsOf = (owners: readonly unknown[], { key }: Reference): readonly Callable[] =>
+  owners.map((owner) => !isActorOrSystem(owner) && tryReadProperty(owner, String(key))).filter(isUserCode);
+
+function accessorsOf(owners: readonly unknown[], field: Reference, kind: 'get' | 'set'): readonly Callable[] {
+  return owners.flatMap((owner) => {
+    const isBuiltIn = Array.isArray(owner) || owner === Object.prototype || owner === Function.prototype;
+    if (isBuiltIn || !(isObject(owner) || isCallable(owner))) return [];
+    const keys = typeof field.key === 'string' ? [field.key] : Reflect.ownKeys(owner);
+    const own = keys.map((key): unknown => Object.getOwnPropertyDescriptor(owner, key)?.[kind]).filter(isUserCode);
+    return [...own, ...accessorsOf([Object.getPrototypeOf(owner)], field, kind)];
+  });
+}
+
+/** Whether the user's methods and setters that an action calls only change their objects. */
+export function callsOnlyHarmlessMethods(action: Callable, args: readonly unknown[]): boolean {
+  const { calls, changes, reads } = summaryOf(action);
+  const ownersOf = ({ parent }: Reference) => parent?.resolve(args) ?? [];
+  const entries = [
+    ...calls.flatMap(({ callee }) => callee ?? []).filter((each) => methodsOf(ownersOf(each), each).length > 0),
+    ...[...changes.keys()].filter((each) => accessorsOf(ownersOf(each), each, 'set').length > 0),
+  ];
+  if (entries.length === 0) return true;
+  const fields = [...reads.keys()].filter(({ name }) => !/^0(\.context)?$/.test(name));
+  const given = [...fields, ...calls.flatMap(({ passed }) => passed)].flatMap((each) => each.resolve(args));
+  return areHarmless(action, [], new Set([...entries.flatMap(ownersOf), ...given]));
+}
+
+/** Any value in reach may be the receiver of any call, because methods pass values on and return them. */
+function areHarmless(action: Callable, methods: readonly Callable[], reach: Set<unknown>): boolean {
+  const summaries = methods.map(methodSummaryOf);
+  for (const read of summaries.flatMap(({ reads }) => [...reads.keys()]))
+    if (read.origin === 'outer') for (const value of read.resolve()) reach.add(value);
+  for (const value of reach) {
+    if (value instanceof WeakMap || process.getBuiltinModule?.('node:util').types.isProxy(value)) return false;
+    const parts = isObject(value) && !isActorOrSystem(value) ? partsOf(value) : [];
+    for (const part of isCallable(value) ? Object.values(value) : parts) reach.add(part);
+  }
+  const owners = [...reach];
+  const found = [summaryOf(action), ...summaries].flatMap(({ calls, changes, reads }) => [
+    ...calls.flatMap(({ callee }) => (callee ? methodsOf(owners, callee) : [])),
+    ...[...changes.keys()].flatMap((each) => accessorsOf(owners, each, 'set')),
+    ...[...reads.keys()].flatMap((each) => accessorsOf(owners, each, 'get')),
+  ]);
+  const isCovered = (callee: Reference) =>
+    callee.path[0] === 'this' ? methodsOf(owners, callee).length > 0 : callee.resolve().some(isErrorClass);
+  for (const summary of summaries) {
+    const calls = summary.calls.filter(({ kind, callee }) => kind !== 'foreign' || !callee || !isCovered(callee));
+    const changesOuter = [...summary.changes.keys()].some(({ origin }) => origin !== 'argument');
+    if (changesOuter || !staysInProgram({ ...summary, calls })) return false;
+  }
+  const all = [...new Set([...methods, ...found])];
+  return all.length === methods.length || areHarmless(action, all, reach);
+}
