@@ -1,10 +1,12 @@
 import { isObject } from '@synod/protocol/internal';
-import { type Callable, isCallable } from '../code/source.ts';
+import { type Callable, isCallable, isNative } from '../code/source.ts';
 import { tryReadProperty } from '../code/term.ts';
-import { isUserCode } from '../influence/actions.ts';
 import { isActorOrSystem, partsOf, type Reference } from '../influence/reference.ts';
 import { methodSummaryOf, staysInProgram, summaryOf } from '../influence/summary.ts';
 import { isErrorClass } from '../influence/used.ts';
+import { isStub } from '../values/returns.ts';
+
+const isUserCode = (value: unknown): value is Callable => isCallable(value) && !isNative(value) && !isStub(value);
 
 const methodsOf = (owners: readonly unknown[], { key }: Reference): readonly Callable[] =>
   owners.map((owner) => !isActorOrSystem(owner) && tryReadProperty(owner, String(key))).filter(isUserCode);

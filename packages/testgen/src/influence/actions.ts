@@ -6,6 +6,7 @@ import { ANY_FIELD, type Callable, isCallable, isNative, parseFunction } from '.
 import { tryReadProperty } from '../code/term.ts';
 import { memoizeWeak } from '../values/memoize.ts';
 import { isActorRef } from '../values/refs.ts';
+import { isStub } from '../values/returns.ts';
 import { isActorOrSystem, objectsWithin, partsOf, type Reference } from './reference.ts';
 import { mayChangeReceiver, outerReadsOf, summaryOf } from './summary.ts';
 import type { TracedCall } from './trace.ts';
@@ -54,13 +55,9 @@ function isForeign(call: TracedCall, args: Arguments): boolean {
   }
   return receivers.some((receiver) => {
     const method = isActorOrSystem(receiver) ? undefined : tryReadProperty(receiver, key);
-    return isCallable(receiver) || (isCallable(method) && (call.kind === 'send' || isUserCode(method)));
+    return isCallable(receiver) || (isCallable(method) && (call.kind === 'send' || !isNative(method)));
   });
 }
-
-/** A bound function only looks native. */
-export const isUserCode = (value: unknown): value is Callable =>
-  isCallable(value) && (!isNative(value) || /^(bound |$)/.test(value.name));
 
 const isInSystemOf = (member: unknown, actor: object): boolean =>
   [actor, tryReadProperty(actor, 'system')].includes(tryReadProperty(member, 'system'));
@@ -109,7 +106,7 @@ export function canReachActor(fn: Callable, args: Arguments): boolean {
         const actors = isObject(value) ? actorsIn(value) : [];
         if (escaped.origin === 'outer') return actors.some((actor) => isOfSameApp(actor, self));
         const callbacks = (isPlain(value) ? partsOf(value) : [value]).filter(isCallable);
-        return actors.length > 0 || callbacks.some((callback) => reaches(callback, []));
+        return actors.length > 0 || callbacks.some((callback) => !isStub(callback) && reaches(callback, []));
       }),
     );
   return code !== undefined && reaches(code, args);
