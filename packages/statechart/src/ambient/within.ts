@@ -57,12 +57,14 @@ export function withPatchedGlobals<T>(work: () => T): T {
 
 /** Suspends the current step's virtual time and random numbers while `work` runs. */
 export function withRealEnvironment<T>(work: () => T): T {
-  const { step } = ambientState;
+  const [{ step }, held] = [ambientState, holders];
   ambientState.step = undefined;
   try {
     return work();
   } finally {
     ambientState.step = step;
+    // A step that V8 has interrupted has not released the globals.
+    while (holders > held) release();
   }
 }
 

@@ -131,7 +131,9 @@ it('the time limit interrupts an endless step', { tags: 'exhaustive' }, async ()
   const subject = createSubject(
     createMachine({ initial: 'a', states: { a: { on: { GO: 'b' } }, b: { on: { HANG: { guard } } } } }),
   );
+  const { random } = Math;
   const { ended, tests } = generateTests(subject, { bounds: { seconds: 1 } });
+  expect(Math.random).toBe(random);
   expect([ended, tests.length, await failingTests(subject, tests)]).toEqual(['slow', 1, []]);
   expect(Date.now()).toBeGreaterThanOrEqual(Math.floor(performance.timeOrigin));
 });
