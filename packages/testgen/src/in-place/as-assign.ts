@@ -73,7 +73,8 @@ const isFunction = (value: unknown): value is Custom => typeof value === 'functi
 
 function replacementOf(action: unknown, isAssignment: typeof onlyMutatesContext, alwaysRuns: boolean): unknown {
   if (!isFunction(action)) return action;
-  if (!('resolve' in action)) return isAssignment(action) ? assigningCustom(action, alwaysRuns) : action;
+  if (!('resolve' in action))
+    return isAssignment(action) ? assigningCustom(action, alwaysRuns, isAssignment === isAssignmentInTests) : action;
   const collect = enqueueCallbackOf(action);
   if (isFunction(collect)) return needsCheckpoint(collect) ? enqueuing(collect) : action;
   const assignment = assignmentOf(action) ?? {};
@@ -96,9 +97,9 @@ export function withSkipListener<T>(listener: typeof onSkip, step: () => T): T {
 }
 
 /** Only the real receiver shows whether `store.delete(id)` changes a Map or calls a service. */
-function assigningCustom(action: Custom, alwaysRuns: boolean) {
+function assigningCustom(action: Custom, alwaysRuns: boolean, isTest: boolean) {
   return assigning((...args: Parameters<Custom>) => {
-    if (alwaysRuns || callsOnlyHarmlessMethods(action, args)) action(...args);
+    if (alwaysRuns || callsOnlyHarmlessMethods(action, args, isTest)) action(...args);
     else onSkip?.(action, args);
   });
 }

@@ -3,10 +3,17 @@ import { type Callable, isCallable, isNative } from '../code/source.ts';
 import { tryReadProperty } from '../code/term.ts';
 import { isActorOrSystem, partsOf, type Reference } from '../influence/reference.ts';
 import { methodSummaryOf, staysInProgram, summaryOf } from '../influence/summary.ts';
+import type { TracedCall } from '../influence/trace.ts';
 import { isErrorClass } from '../influence/used.ts';
 import { isStub } from '../values/returns.ts';
 
 const isUserCode = (value: unknown): value is Callable => isCallable(value) && !isNative(value) && !isStub(value);
+
+const isClass = (value: unknown): boolean => isCallable(value) && /^class\b/.test(String(value));
+
+/** Lists a value and its prototypes, whose methods `super` can call. */
+const withPrototypes = (value: unknown): readonly unknown[] =>
+  isObject(value) ? [value, ...withPrototypes(Object.getPrototypeOf(value))] : [value];
 
 const methodsOf = (owners: readonly unknown[], { key }: Reference): readonly Callable[] =>
   owners.map((owner) => !isActorOrSystem(owner) && tryReadProperty(owner, String(key))).filter(isUserCode);
@@ -21,8 +28,11 @@ function accessorsOf(owners: readonly unknown[], field: Reference, kind: 'get' |
   });
 }
 
-/** Whether the user's methods and setters that an action calls only change their objects. */
-export function callsOnlyHarmlessMethods(action: Callable, args: readonly unknown[]): boolean {
+/**
+ * Whether the user's methods and setters that an action calls only change their objects. In a test, they may also
+ * construct classes, use `super` and change outer variables, because the files of 0.4.0 expect such methods to run.
+ */
+export function callsOnlyHarmlessMethods(action: Callable, args: readonly unknown[], isTest: boolean): boolean {
   const { calls, changes, reads } = summaryOf(action);
   const ownersOf = ({ parent }: Reference) => parent?.resolve(args) ?? [];
   const entries = [
@@ -32,11 +42,11 @@ export function callsOnlyHarmlessMethods(action: Callable, args: readonly unknow
   if (entries.length === 0) return true;
   const fields = [...reads.keys()].filter(({ name }) => !/^0(\.context)?$/.test(name));
   const given = [...fields, ...calls.flatMap(({ passed }) => passed)].flatMap((each) => each.resolve(args));
-  return areHarmless(action, [], new Set([...entries.flatMap(ownersOf), ...given]));
+  return areHarmless(action, [], new Set([...entries.flatMap(ownersOf), ...given]), isTest);
 }
 
 /** Any value in reach may be the receiver of any call, because methods pass values on and return them. */
-function areHarmless(action: Callable, methods: readonly Callable[], reach: Set<unknown>): boolean {
+function areHarmless(action: Callable, methods: readonly Callable[], reach: Set<unknown>, isTest: boolean): boolean {
   const summaries = methods.map(methodSummaryOf);
   for (const read of summaries.flatMap(({ reads }) => [...reads.keys()]))
     if (read.origin === 'outer') for (const value of read.resolve()) reach.add(value);
@@ -45,19 +55,25 @@ function areHarmless(action: Callable, methods: readonly Callable[], reach: Set<
     const parts = isObject(value) && !isActorOrSystem(value) ? partsOf(value) : [];
     for (const part of isCallable(value) ? Object.values(value) : parts) reach.add(part);
   }
-  const owners = [...reach];
+  const owners = [...reach].flatMap((each) => (isActorOrSystem(each) ? [each] : withPrototypes(each)));
   const found = [summaryOf(action), ...summaries].flatMap(({ calls, changes, reads }) => [
     ...calls.flatMap(({ callee }) => (callee ? methodsOf(owners, callee) : [])),
     ...[...changes.keys()].flatMap((each) => accessorsOf(owners, each, 'set')),
     ...[...reads.keys()].flatMap((each) => accessorsOf(owners, each, 'get')),
   ]);
-  const isCovered = (callee: Reference) =>
-    callee.path[0] === 'this' ? methodsOf(owners, callee).length > 0 : callee.resolve().some(isErrorClass);
+  const isCovered = ({ kind, callee, fn }: TracedCall) => {
+    if (kind !== 'foreign') return false;
+    if (!callee) return isTest && /\bsuper\./.test(String(fn));
+    if (callee.path[0] === 'this') return methodsOf(owners, callee).length > 0;
+    return callee
+      .resolve()
+      .some((type) => isErrorClass(type) || (isTest && callee.origin === 'outer' && isClass(type)));
+  };
   for (const summary of summaries) {
-    const calls = summary.calls.filter(({ kind, callee }) => kind !== 'foreign' || !callee || !isCovered(callee));
-    const changesOuter = [...summary.changes.keys()].some(({ origin }) => origin !== 'argument');
+    const calls = summary.calls.filter((call) => !isCovered(call));
+    const changesOuter = !isTest && [...summary.changes.keys()].some(({ origin }) => origin !== 'argument');
     if (changesOuter || !staysInProgram({ ...summary, calls })) return false;
   }
   const all = [...new Set([...methods, ...found])];
-  return all.length === methods.length || areHarmless(action, all, reach);
+  return all.length === methods.length || areHarmless(action, all, reach, isTest);
 }
