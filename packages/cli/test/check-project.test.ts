@@ -12,7 +12,7 @@ import { checkInOwnProcess } from '../src/project/isolate.ts';
 const moduleOf = (config: string, rest = '') =>
   `import { assign, createMachine, fromPromise } from 'xstate';\nexport const app = createMachine(${config});\n${rest}`;
 const SOUND = "{ initial: 'a', states: { a: { on: { GO: 'b' } }, b: {} } }";
-const REJECTS = '{\ninvoke: { src: fromPromise(async () => {}) } }';
+const REJECTS = '{\ninvoke: { src: fromPromise(() => fetch(url)) } }';
 const LOOPS = '{ on: { GO: { actions: assign(() => { for (;;); }) } } }';
 const DROPS = `{ initial: 'a', states: { a: { on: { SET: { target: 'b', actions: assign({ n: ({ event }) => event.n }) } } },
   b: { invoke: { src: fromPromise(async () => {}), onDone: 'a', onError: 'a' } } } }`;

@@ -62,7 +62,7 @@ function noteCode(app: App): void {
   if (runningFunctionsOf(app).length > 0) assumptions.add('code', 'Guards and assign really ran, many times.');
 }
 
-function noteBounds({ options, limits, coverage, assumptions }: App): void {
+function noteBounds({ options, limits, coverage, assumptions, relevance }: App): void {
   const { maxEvents, maxDepth = DEFAULT_RUN_LENGTH, waits, draws } = options;
   const add = (text: string) => assumptions.add('bounds', text);
   if (maxEvents !== undefined) add(`A run has at most ${counted(maxEvents, 'event')} from outside or from callbacks.`);
@@ -75,4 +75,6 @@ function noteBounds({ options, limits, coverage, assumptions }: App): void {
   if (draws) add(`Random numbers: ${counted(draws, 'sequence')} for each step that draws.`);
   if (options.lateMs) add(`Timers fire up to ${options.lateMs} ms late.`);
   else if (coverage.hasTimers) add('Timers fire on time; "lateMs" lets them be late.');
+  for (const part of relevance.leftOut)
+    assumptions.add('bounds', 'Context that decides nothing, and was left out', part);
 }

@@ -1,6 +1,6 @@
 import { userPlaceOf } from '@synod/files/internal/modules';
 import { isSynodError } from '@synod/protocol';
-import { describeError, machineAndDescendants, truncateText } from '@synod/protocol/internal';
+import { describeError, machineAndDescendants } from '@synod/protocol/internal';
 import { NO_ERRORS } from '../properties/errors.ts';
 import { distinctByValue } from '../values/identity.ts';
 import type { App } from './app.ts';
@@ -41,7 +41,6 @@ export function summarise(app: App, { suspects, states, runs, depth }: SearchOut
   noteAssumptions(app);
   noteMissingImplementations(app);
   const assumptions = app.assumptions.list();
-  const leftOut = truncateText(app.relevance.leftOut.join(', '), 300);
   const general = [...app.gaps, ...gapsOf(app)];
   const gaps = [...general, ...undecided.values()];
   const unreached = [...app.members.values()].flatMap(({ machine }) =>
@@ -65,7 +64,6 @@ export function summarise(app: App, { suspects, states, runs, depth }: SearchOut
     assumptions,
     bounds: [
       ...assumptions.map((each) => describeAssumption(each)),
-      ...(leftOut ? [`Context that decides nothing, and was left out: ${leftOut}.`] : []),
       ...(isViolated(NO_ERRORS) ? app.main.payloads.notes : []),
     ],
     gaps,

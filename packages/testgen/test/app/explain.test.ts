@@ -10,7 +10,7 @@ const loader = (onDone: string, onError?: string, on = {}) =>
   createMachine({
     initial: 'loading',
     states: {
-      loading: { invoke: { id: 'load', src: fromPromise(async () => {}), onDone, ...(onError && { onError }) }, on },
+      loading: { invoke: { id: 'load', src: fromPromise(() => fetch('/')), onDone, ...(onError && { onError }) }, on },
       ok: {},
       bad: {},
     },
