@@ -166,6 +166,16 @@ export {
 } from './open/conditions.ts';
 export {
   /** @deprecated Internal. */
+  evaluatorsOn,
+  /** @deprecated Internal. */
+  evaluatorsOn as asksOn,
+  /** @deprecated Internal. */
+  type MachineEvaluator,
+  /** @deprecated Internal. */
+  type MachineEvaluator as Ask,
+} from './open/evaluators.ts';
+export {
+  /** @deprecated Internal. */
   assignmentOf,
   /** @deprecated Internal. */
   contextFactoryOf,
@@ -173,10 +183,6 @@ export {
   enqueueCallbackOf,
   /** @deprecated Internal. */
   enqueueCallbackOf as collectorOf,
-  /** @deprecated Internal. */
-  evaluatorsOn,
-  /** @deprecated Internal. */
-  evaluatorsOn as asksOn,
   /** @deprecated Internal. */
   fitsDescriptor,
   /** @deprecated Internal. */
@@ -189,10 +195,6 @@ export {
   invocationsOf,
   /** @deprecated Internal. */
   isMachine,
-  /** @deprecated Internal. */
-  type MachineEvaluator,
-  /** @deprecated Internal. */
-  type MachineEvaluator as Ask,
   /** @deprecated Internal. */
   type MachineFunction,
   /** @deprecated Internal. */

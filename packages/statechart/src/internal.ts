@@ -52,17 +52,19 @@ export type { Address, Message } from './message.ts';
 export { guardConditions, guardNamesOf, usedGuardNamesOf } from './open/conditions.ts';
 export type { Decision, DecisionCall } from './open/decisions.ts';
 export {
+  evaluatorsOn,
+  type MachineEvaluator,
+} from './open/evaluators.ts';
+export {
   assignmentOf,
   contextFactoryOf,
   enqueueCallbackOf,
-  evaluatorsOn,
   fitsDescriptor,
   functionsIn,
   functionsOf,
   functionsOn,
   invocationsOf,
   isMachine,
-  type MachineEvaluator,
   type MachineFunction,
   machineAndDescendants,
 } from './open/functions.ts';

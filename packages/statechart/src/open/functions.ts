@@ -265,34 +265,6 @@ function conditionsOf(machine: AnyStateMachine, guard: unknown, params?: unknown
   return (guards ?? []).flatMap((each) => conditionsOf(machine, each));
 }
 
-/** Evaluates one guard or assignment in isolation. Errors are not caught. */
-export interface MachineEvaluator {
-  (context: unknown, event: unknown): unknown;
-  /** The context field to which the result is assigned. */
-  readonly field?: string;
-}
-
-/**
- * Returns evaluators for the guard conditions or the assignments that may receive an event of `type`, in document order. Without `type`, it
- * includes all events.
- */
-export function evaluatorsOn(
-  machine: AnyStateMachine,
-  type: string | undefined,
-  of: 'guard' | 'assign',
-): readonly MachineEvaluator[] {
-  const functions = type === undefined ? functionsOf(machine) : functionsOn(machine, type);
-  return functions
-    .filter(({ role }) => role === of)
-    .map(({ fn, params, field }): MachineEvaluator => {
-      const ask = fn as unknown as (args: unknown, params: unknown) => unknown;
-      const paramsOf = params as (args: unknown) => unknown;
-      const asking = (context: unknown, event: unknown) =>
-        ask({ context, event }, callable(params) ? paramsOf({ context, event }) : params);
-      return field === undefined ? asking : Object.assign(asking, { field });
-    });
-}
-
 /** Returns the function that computes the initial context from the input, or undefined if the context is a plain value. */
 export function contextFactoryOf(
   machine: AnyStateMachine,
