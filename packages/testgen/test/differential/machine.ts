@@ -94,7 +94,7 @@ export interface Subject {
 }
 
 const actors = {
-  load: fromPromise(async () => 1),
+  load: fromPromise(() => fetch('/')),
   ticks: fromCallback(({ sendBack, receive }) => receive(() => sendBack({ type: 'TICK' }))),
 };
 

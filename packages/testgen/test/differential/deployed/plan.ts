@@ -124,7 +124,7 @@ export function machineOf({ layout, members, creation }: Deployment, { name, sta
     states: Object.fromEntries(nodes),
     on: { 'entity.undelivered': { actions: log } },
   };
-  return createMachine(config as never, { actors: { load: fromPromise(async () => {}) } });
+  return createMachine(config as never, { actors: { load: fromPromise(() => fetch('/')) } });
 }
 
 export interface MemberState {
