@@ -86,3 +86,14 @@ it.each([
   const file = await moduleWith(`export { soundMachine } from '${MODULE}'; export const ${exported};`);
   expect((await synod('check', file, '--max-depth', '1')).err).toContain(warning);
 });
+
+it.each([['check'], ['property', '--runs', '2'], ['mutate']])(
+  'synod %s warns of an effect in assign',
+  async (command, ...flags) => {
+    const module = await moduleWith(`import { existsSync } from 'node:fs';
+    import { assign, createMachine } from '${createRequire(import.meta.url).resolve('xstate')}';
+    export const app = createMachine({ context: {}, on: { GO: { actions: assign({ isThere: () => existsSync('.') }) } } });`);
+    const { out, err } = await synod(command, module, ...flags);
+    expect(out + err).toContain('Warning: A guard or assignment calls existsSync.');
+  },
+);

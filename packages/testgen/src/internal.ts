@@ -2,6 +2,7 @@
 
 export { bundlerFeatures, loadExport, loadModule, type ModuleExports, referenceOf } from '@synod/simulator/internal';
 export { describeAppFailure, describeAssumption, describeStory, withoutInternalIds } from './app/describe.ts';
+export { effectNotesOf } from './app/effects.ts';
 export type { AppSnapshot } from './app/options.ts';
 export { DEFAULT_RUN_LENGTH } from './app/random-runs.ts';
 export { inspectRun, replayRun } from './app/replay.ts';

@@ -23,6 +23,7 @@ import {
   type WrittenFile,
 } from '@synod/testgen/internal';
 import { CHART_COVERAGE, DEFAULT_COVERAGE } from '@synod/testgen/internal/coverage';
+import { warnOfEffects } from './effects.ts';
 import { encodedLike, hasOnlyGeneratedTests, keepCopy, plainText, readExisting } from './existing-file.ts';
 import type { GenerateCommandOptions } from './options.ts';
 import { formatGenerateReport, generateReportToJson } from './report.ts';
@@ -129,6 +130,7 @@ async function loadAndGenerate(
   output: Output,
 ): Promise<{ readonly source: MachineSource; readonly generated: GeneratedSuite }> {
   const source = await loadMachineSource(machine, options);
+  warnOfEffects(source, output);
   const hasNewDom = async (errors: readonly unknown[]) =>
     !source.isProtocol && installDomFor(source.subjects.module, errors);
   try {

@@ -4,6 +4,7 @@ import { EXIT, type Output } from '@synod/terminal/output';
 import { createProgressBar, createStatusLine } from '@synod/terminal/progress';
 import { CHART_OPERATORS, type MutationReport, mutationScore } from '@synod/testgen';
 import { DEFAULT_BOUNDS } from '@synod/testgen/internal';
+import { warnOfEffects } from '../generate/effects.ts';
 import { PROTOCOL_VALUES_PER_EVENT } from '../generate/run.ts';
 import { loadMachineSource, type MachineSource } from '../generate/source.ts';
 import type { MutateCommandOptions } from './options.ts';
@@ -12,6 +13,7 @@ import { isScored, mutationJson, mutationSummary } from './report.ts';
 /** Scores the generated tests of a machine with its mutants. Returns the exit code. */
 export async function runMutate(machine: string, options: MutateCommandOptions, output: Output): Promise<number> {
   const source = await loadMachineSource(machine, options);
+  warnOfEffects(source, output);
   for (const note of source.notes) output.remark(forTerminal(note, process.stderr));
   if (judgesEachKind(options))
     output.remark('Mutants that add a transition, or remove or shift a guard, are left out; --together includes them.');

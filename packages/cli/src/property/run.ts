@@ -14,6 +14,7 @@ import {
   savedRunOf,
   whyUnknown,
 } from '@synod/testgen/internal';
+import { warnOfEffects } from '../generate/effects.ts';
 import { loadStartingPoint } from '../generate/starting-point.ts';
 import { fileNameOf, saveMachineRun } from '../saved-runs/save.ts';
 import { VERDICT_EXIT, type Verdict, verdictLine } from '../verdict.ts';
@@ -30,6 +31,7 @@ const LARGEST_SEED = 2 ** 31;
 export async function runProperty(machine: string, options: PropertyCommandOptions, output: Output): Promise<number> {
   const seed = options.seed ?? randomInt(LARGEST_SEED);
   const source = await loadPropertySource(machine, seed, options);
+  warnOfEffects(source, output);
   const { length, real = false, errors, path, adapter, deadline } = options;
   const runs = options.runs ?? (adapter === undefined ? 100 : defaultAdapterRuns(source.subject, options.clients));
   output.remark(

@@ -1,3 +1,4 @@
+import type { AnyStateMachine } from 'xstate';
 import type { Callable } from '../code/source.ts';
 import { functionsByUse } from '../influence/outer-state.ts';
 import { outsideCallsOf } from '../influence/summary.ts';
@@ -25,6 +26,15 @@ export function effectsOf(app: App): readonly { readonly fn: Callable; readonly 
 export function warningsOfEffects(app: App): readonly AppWarning[] {
   const calls = [...new Set(effectsOf(app).map(({ call }) => call))];
   if (calls.length === 0 || app.options.ignore?.includes('effect')) return [];
-  const message = `A guard or assignment calls ${calls.join(', ')}. Such code really ran, many times and with invented values. Move each effect into a custom action, which the check does not run.`;
-  return [{ kind: 'effect', message, steps: [], story: [] }];
+  return [{ kind: 'effect', message: describeEffects(calls), steps: [], story: [] }];
 }
+
+/** Warns of the effects that the code of a machine shows without a search. */
+export function effectNotesOf(machine: AnyStateMachine): readonly string[] {
+  const { run, starts } = functionsByUse(machine);
+  const calls = [...new Set([...run, ...starts].flatMap((fn) => outsideCallsOf(fn)))];
+  return calls.length > 0 ? [`Warning: ${describeEffects(calls)}`] : [];
+}
+
+const describeEffects = (calls: readonly string[]): string =>
+  `A guard or assignment calls ${calls.join(', ')}. Such code really runs, many times and with invented values. Move each effect into a custom action.`;

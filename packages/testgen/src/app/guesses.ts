@@ -127,13 +127,17 @@ const samplesOf = (app: App, state: AppState, cases: string): readonly unknown[]
     .flatMap((each) => (each?.cases === cases ? [each.value] : []));
 
 /** Returns the empty collection on the path of a read, or the unset variable that the error concerns. */
-function unsetPartOf(read: Reference | undefined, error: unknown, key?: unknown): Reference | undefined {
+function unsetPartOf(
+  read: Reference | undefined,
+  error: unknown,
+  keys: readonly unknown[] = [],
+): Reference | undefined {
   if (!read) return undefined;
   const isEmpty = (value: unknown) => (value instanceof Map || isPlain(value)) && partsOf(value).length === 0;
   const isUnset = (value: unknown) => value === null || (value === undefined && !read.parent);
-  const isBlamed = !(error instanceof TypeError) || error.message.includes(`'${String(key)}'`);
-  const isCause = (value: unknown) => (key !== undefined && isEmpty(value)) || (isBlamed && isUnset(value));
-  return read.resolve().some(isCause) ? read : unsetPartOf(read.parent, error, read.key);
+  const isBlamed = (key: unknown) => !(error instanceof TypeError) || error.message.includes(`'${String(key)}'`);
+  const isCause = (value: unknown) => (isEmpty(value) && keys.some(isBlamed)) || (isUnset(value) && isBlamed(keys[0]));
+  return read.resolve().some(isCause) ? read : unsetPartOf(read.parent, error, [read.key, ...keys]);
 }
 
 /** Names an empty outer variable that the function reads which throws at the end of a run. */

@@ -3,8 +3,8 @@ import type { PureActorState } from '@synod/statechart/internal';
 import { schemasOf } from '../payloads/options.ts';
 import { constrainsValues, type TypeShape } from '../payloads/types/shape.ts';
 import type { AppStep } from '../steps/app-step.ts';
-import { isLiteralSend } from './callbacks.ts';
 import { actorTitle } from '../targets/titles.ts';
+import { isLiteralSend } from './callbacks.ts';
 import { type AppMember, activeActorsOf } from './member.ts';
 import type { AppState } from './state.ts';
 

@@ -17,6 +17,9 @@ export interface UnfitKind {
 
 export const partsIn = (value: unknown): readonly Part[] => namedPartsOf(value, new Set());
 
+const valuesAt = (path: string, samples: readonly unknown[]): readonly unknown[] =>
+  samples.flatMap(partsIn).flatMap((part) => (part.path === path ? [part.value] : []));
+
 const ID_PATH = /[._]id$|Id$/;
 
 /** Lists the ids in the contexts of a state, the keys of their records, and the ids of actors. */
@@ -58,12 +61,11 @@ export const UNFIT_KINDS: readonly UnfitKind[] = [
     error: /undefined|empty/,
     replacementsOf({ path, value }, samples) {
       if (!Array.isArray(value) || value.length > 0) return undefined;
-      const others = samples.flatMap(partsIn).filter((each) => each.path === path);
-      return others.map((each) => each.value).filter((list) => Array.isArray(list) && list.length > 0);
+      return valuesAt(path, samples).filter((list) => Array.isArray(list) && list.length > 0);
     },
   },
   {
-    name: 'an index that is out of range',
+    name: 'an index that may be out of range',
     error: /undefined|Invalid array length/,
     replacementsOf: ({ value, path }) => (typeof value === 'number' && !ID_PATH.test(path) ? [0, 1] : undefined),
   },
@@ -71,6 +73,14 @@ export const UNFIT_KINDS: readonly UnfitKind[] = [
   textKind('a date', /Invalid time value/, '2024-01-01'),
   textKind('a URL', /Invalid URL/, 'https://example.com'),
   UNKNOWN_ID,
+  {
+    name: 'an invented text',
+    error: /undefined|Invalid/,
+    replacementsOf: ({ path, value }, samples) =>
+      typeof value === 'string' && !ID_PATH.test(path)
+        ? valuesAt(path, samples).filter((other) => typeof other === 'string')
+        : undefined,
+  },
 ];
 
 /** Whether a type names the value of a part, as `1 | 2 | 3` does. Such a value is no guess. */

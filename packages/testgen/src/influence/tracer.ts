@@ -49,6 +49,11 @@ export class Tracer extends FunctionTracer {
     if (node.type === 'UpdateExpression' && !discardedIn(scope.owner).has(node))
       for (const each of referencesIn(this.evaluate(node.argument, scope))) this.effects.counters.add(each);
     if (node.type === 'ThisExpression') return scope.variable('this')?.value ?? FORMS.code;
+    if (node.type === 'MemberExpression' && node.optional && !node.computed) {
+      // Only the object of `a?.b` can throw.
+      this.evaluate(node.object, scope);
+      return this.effects.catching(() => super.evaluate(node, scope));
+    }
     if (node.type === 'AwaitExpression') {
       const promise = this.evaluate(node.argument, scope);
       this.effects.traits.add('awaits');

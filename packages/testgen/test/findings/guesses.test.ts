@@ -56,12 +56,14 @@ describe('an error on a value that only its type allows', () => {
     return check(machine, { cases: { types: { events, actors: new Map(), notes: [] } } as never });
   };
   const text = { kind: 'string' };
+  const PRICES: Args = { book: { net: 1 } };
   const atIndex = ({ context, event }: Args) => context.items[event.index].n;
 
   it.each<[string, string, object, (args: Args) => unknown]>([
     ['an index', 'index', { kind: 'number' }, atIndex],
     ['an id', 'id', text, ({ context, event }) => context.items.find(({ id }: Args) => id === event.id).n],
     ['an empty list', 'names', { kind: 'list', item: text }, ({ event }) => event.names[0].length],
+    ['an invented text', 'sku', text, ({ event }) => PRICES[event.sku].net],
     ['a text', 'raw', text, ({ event }) => JSON.parse(event.raw)],
   ])('is a warning for %s', async (guess, field, shape, use) => {
     expect(await search(field, shape, use)).toMatchObject({ verdict: 'holds', warnings: warning('guess', guess) });
@@ -78,8 +80,11 @@ describe('an error on a value that only its type allows', () => {
 });
 
 it('blames an assignment for an error that an unset variable does not cause', async () => {
-  const settings: Args = { token: null, retry: { max: 3 } };
-  for (const use of [() => settings.retries.max, ({ context }: Args) => [settings.token, context.user.name]])
+  const settings: Args = { token: null, banned: [], retry: { max: 3 } };
+  for (const use of [
+    () => settings.retries.max,
+    ({ context }: Args) => [settings.token, settings.banned.includes(1), context.user.name],
+  ])
     expect((await check(chart({ a: { on: { GO: { actions: assign({ use }) } } } }))).verdict).toBe('violated');
 });
 
@@ -117,7 +122,7 @@ it('warns of an assignment that calls out', async () => {
     return {};
   });
   const machine = chart({ a: { on: { GO: { actions } } } });
-  expect((await check(machine)).warnings).toMatchObject(warning('effect', 'really ran'));
+  expect((await check(machine)).warnings).toMatchObject(warning('effect', 'really runs'));
 });
 
 it('reports code that throws in two transitions once, and without generated ids', async () => {

@@ -30,6 +30,8 @@ it.each([
   ['() => new Promise((resolve) => resolve(fetch("/")))', true],
   ['() => sleep(1).then(() => JSON.parse("{"))', true],
   ['async ({ input }) => ({ name: input.user.name })', true],
+  ['async ({ input }) => ({ name: input.user?.address?.city })', false],
+  ['async ({ input }) => ({ name: input.user.address?.city })', true],
   ['({ input }) => input', true],
   ['() => Promise.reject(1)', true],
   ['foreign', true],
