@@ -1,3 +1,4 @@
+import { isSynodError } from '@synod/protocol';
 import { canonical, describeError, isPlain, machineAndDescendants } from '@synod/protocol/internal';
 import { partsOf, type Reference } from '../influence/reference.ts';
 import { outerReadsOf, outsideCallsOf } from '../influence/summary.ts';
@@ -15,7 +16,7 @@ import { actorAt, type InventedValue, inventedValueOf, namesOfActor, withoutEmpt
 import type { AppFailure } from './result.ts';
 import type { Guess, Suspect } from './search.ts';
 import type { AppState } from './state.ts';
-import { isDeclared, partsIn, UNFIT_KINDS, UNKNOWN_ID } from './unfit-parts.ts';
+import { isDeclared, partsIn, UNFIT_KINDS, UNKNOWN_ID, usesOf } from './unfit-parts.ts';
 
 /** JavaScript's errors for a value of the wrong type or format. They have no codes. */
 const WRONG_KIND = /is not (a function|iterable|valid JSON)|Invalid (time value|URL)/;
@@ -96,22 +97,31 @@ function unfitPartIn(app: App, run: TakenRun, message: string): Guess | undefine
   const start = {
     cases: 'inputs',
     field: 'input',
+    type: undefined,
     shape: app.main.payloads.options?.types?.input,
     value: hasUndescribedInput(app) ? input : undefined,
     state: lastOf(run.slice(0, 1)).state,
     samples: app.inputs.get(app.main) ?? [],
     runWith: (value: unknown) => followSteps(app, value, steps),
   };
+  const states = run.map(({ state }) => state);
+  const thrower = lastOf(run).members.some(({ thrown }) => isSynodError(thrown, 'GUARD_THREW')) ? 'guard' : 'action';
   for (const kind of UNFIT_KINDS.filter(({ error }) => error.test(message)))
-    for (const { cases, field, shape, value, state, samples, runWith } of [start, ...sources].reverse())
+    for (const { cases, type, field, shape, value, state, samples, runWith } of [start, ...sources].reverse())
       for (const part of kind.appliesToResults || field === 'send' || field === 'input' ? partsIn(value) : []) {
-        const others = isDeclared(shape, part) ? undefined : kind.replacementsOf(part, samples, state);
+        // An id that the machine has had can come late, as with a double click.
+        const isUnfit = (each: typeof part, within: readonly AppState[]) =>
+          within.every((at) => kind.replacementsOf(each, samples, at));
+        const earlier = states.slice(0, states.indexOf(state) + 1);
+        if (isDeclared(shape, part) || !isUnfit(part, earlier) || usesOf(app, type, part, 'guard').checksRange)
+          continue;
+        const others = kind.replacementsOf(part, samples, state);
         const fit = others?.find((other) => passes(runWith(part.replace(other))));
         const namesNothing = kind === UNKNOWN_ID && others?.length === 0 && state === run.at(-2)?.state;
-        if (fit === undefined && !namesNothing) continue;
+        if (fit === undefined && !(namesNothing && usesOf(app, type, part, thrower).looksUp)) continue;
         const apply = (given: unknown, at: AppState) => {
           const same = partsIn(given).find(({ path }) => path === part.path);
-          if (!same || !kind.replacementsOf(same, samples, at)) return [given];
+          if (!same || !isUnfit(same, [start.state, at])) return [given];
           return kind === UNKNOWN_ID ? [] : [same.replace(fit)];
         };
         const text = `${kind.name}${part.path && ` (${part.path.slice(1)})`}; give real values as the cases ${cases}`;

@@ -1,5 +1,9 @@
+import { functionsOn, machineAndDescendants } from '@synod/protocol/internal';
+import { Reference } from '../influence/reference.ts';
+import { summaryOf } from '../influence/summary.ts';
 import { type TypeShape, UNKNOWN_SHAPE } from '../payloads/types/shape.ts';
 import { namedPartsOf } from '../payloads/vary.ts';
+import type { App } from './app.ts';
 import type { AppState } from './state.ts';
 
 type Part = ReturnType<typeof namedPartsOf>[number];
@@ -93,4 +97,19 @@ export function isDeclared(shape: TypeShape | undefined, { path }: Part): boolea
       return each.kind === 'list' ? membersOf(each.item) : [];
     });
   return shapes.some((each) => each.kind === 'literal' && each.value != null);
+}
+
+/** Says whether the handlers of an event check the range of a part, and whether they look something up with it. */
+export function usesOf({ roots }: App, type: string | undefined, { path }: Part, role: 'guard' | 'action') {
+  const summaries = roots
+    .flatMap(machineAndDescendants)
+    .flatMap((machine) => (type === undefined ? [] : functionsOn(machine, type)))
+    .filter((each) => (each.role === 'guard') === (role === 'guard'))
+    .map(({ fn }) => summaryOf(fn));
+  const isPart = (form: unknown) => form instanceof Reference && [`0.event${path}`, `1${path}`].includes(form.name);
+  const comparisons = summaries.flatMap((each) => each.comparisons).filter(([{ forms }]) => [...forms].some(isPart));
+  return {
+    checksRange: comparisons.some(([, , isOrdered]) => isOrdered),
+    looksUp: comparisons.length > 0 || summaries.some(({ converted }) => [...converted].some(isPart)),
+  };
 }

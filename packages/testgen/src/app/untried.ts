@@ -66,7 +66,8 @@ export function* tryOtherValues(
   }
   if (app.isStale) return;
   for (const { text, decision, isCutOff } of missing) {
-    if (isCutOff) app.gaps.add('The search for other values was cut off.');
+    // A search without guesses takes some added values out again.
+    if (isCutOff && !app.restrict) app.gaps.add('The search for other values was cut off.');
     app.assumptions.add('values', 'No sample makes', text, decision);
   }
 }

@@ -98,6 +98,8 @@ export function callGlobal(trace: Trace, call: Call, callee: Reference): Value {
   if (name === 'Object.is') return trace.compare(first, either(...rest));
   if (name === 'Boolean') return trace.test(first);
   trace.convert(...call.args);
+  // An invalid date throws when it is formatted.
+  if (name === 'Date' && referencesIn(first).length > 0) trace.risk();
   if (NEVER_THROWING.test(name)) return FORMS.string;
   const items = itemsOf(first);
   trace.noteRead(items);

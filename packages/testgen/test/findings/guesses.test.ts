@@ -50,9 +50,14 @@ describe('an error on an empty id', () => {
 });
 
 describe('an error on a value that only its type allows', () => {
-  const search = (field: string, shape: object, use: (args: Args) => unknown) => {
+  const search = (
+    field: string,
+    shape: object,
+    use: (args: Args) => unknown,
+    { guard, items = [{ id: 'x', n: 1 }] }: Args = {},
+  ) => {
     const events = new Map([['GO', { kind: 'object', fields: new Map([[field, { shape, optional: false }]]) }]]);
-    const machine = chart({ a: { on: { GO: { actions: assign({ use }) } } } }, { items: [{ id: 'x', n: 1 }] });
+    const machine = chart({ a: { on: { GO: { guard, actions: assign({ use }) } } } }, { items });
     return check(machine, { cases: { types: { events, actors: new Map(), notes: [] } } as never });
   };
   const text = { kind: 'string' };
@@ -72,6 +77,18 @@ describe('an error on a value that only its type allows', () => {
   it('is a violation if a union names the value', async () => {
     const members = [0, 1].map((value) => ({ kind: 'literal', value }));
     expect((await search('index', { kind: 'union', members }, atIndex)).verdict).toBe('violated');
+  });
+
+  it('is a violation if a guard checks the range, and admits the value', async () => {
+    const guard = ({ context, event }: Args) => event.index >= 0 && event.index <= context.items.length;
+    expect((await search('index', { kind: 'number' }, atIndex, { guard })).verdict).toBe('violated');
+  });
+
+  it.each<[string, string, (args: Args) => unknown]>([
+    ['violated', 'only stores', ({ context, event }) => ({ id: event.id, n: context.items.at(-1).n })],
+    ['unknown', 'looks up', ({ context, event }) => context.items.find(({ id }: Args) => id === event.id).n],
+  ])('is %s with an empty list, if the code %s the id', async (verdict, _, use) => {
+    expect((await search('id', text, use, { items: [] })).verdict).toBe(verdict);
   });
 
   it('is a violation if every value throws', async () => {

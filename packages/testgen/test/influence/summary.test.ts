@@ -32,6 +32,7 @@ it.each([
   ['async ({ input }) => ({ name: input.user.name })', true],
   ['async ({ input }) => ({ name: input.user?.address?.city })', false],
   ['async ({ input }) => ({ name: input.user.address?.city })', true],
+  ['async ({ input }) => new Date(input.day).toISOString()', true],
   ['({ input }) => input', true],
   ['() => Promise.reject(1)', true],
   ['foreign', true],
