@@ -39,8 +39,14 @@ export class Lookahead {
       const open = !last.isFatal && goalOf(app, last.state, property);
       return !!open && findWayOut(app, last.state, open, MAX_STATES, ways) === 'stuck';
     });
-    const steps = stepsOf(followSteps(app, input, shortest));
-    this.#suspects.set(violationKey(violation), { violation, input, steps, isStuck: true, seed });
+    const run = followSteps(app, input, shortest);
+    // The goal may only come too late. The run must then go on until its limit has passed.
+    const hasLimit = app.properties.some(
+      (each) => each.name === property && ('withinMs' in each || 'withinSteps' in each),
+    );
+    const late = hasLimit && app.offRecord(() => searchOnce(app, lastOf(run), property, MAX_STATES)).result;
+    const end = late && !late.isStuck ? late : { violation, input, steps: [], isStuck: true };
+    this.#suspects.set(violationKey(violation), { ...end, steps: [...stepsOf(run), ...end.steps], seed });
     return false;
   }
 }
