@@ -90,7 +90,7 @@ export class Effects {
     this.risk(deep(error));
   }
 
-  /** What a `catch` clause can get. */
+  /** The errors that a `catch` clause can get. */
   get caught(): Value {
     return FORMS.code;
   }

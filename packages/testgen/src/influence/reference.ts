@@ -23,7 +23,7 @@ export class Reference extends Container {
   /** Begins with the name of the variable, or the position of the argument. */
   readonly path: readonly Step[];
   readonly parent: Reference | undefined;
-  /** What the function has written into the value. */
+  /** The fields that the function has written into the value. */
   readonly stored = new Created('object');
   readonly value: Value = valueOfForm(this);
   readonly #children = new Map<Step, Reference>();

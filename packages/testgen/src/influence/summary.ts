@@ -7,7 +7,7 @@ import { mayReject, PURE_GLOBALS } from './traced-calls.ts';
 import { Tracer } from './tracer.ts';
 import { Cell, NOTHING, untilStable, type Value } from './value.ts';
 
-/** What a function and its helpers may do, with any arguments. Whatever was not followed is a `foreign` call. */
+/** The possible effects of a function and its helpers. Code that was not followed is a `foreign` call. */
 export interface FunctionSummary {
   /** The parts of its arguments, the outer variables and the globals that it evaluates. */
   readonly reads: ReadonlyMap<Reference, Position>;
@@ -25,7 +25,7 @@ export interface FunctionSummary {
   readonly sends: ReadonlyMap<string, ReadonlySet<string | undefined>>;
   readonly result: Value;
   readonly calls: readonly TracedCall[];
-  /** What it stores in outer variables, or leaves to a library. */
+  /** The values that it stores in outer variables, or leaves to a library. */
   readonly escapes: ReadonlySet<Reference>;
   readonly traits: ReadonlySet<Trait>;
   readonly functions: ReadonlySet<Callable>;
