@@ -1,7 +1,13 @@
 // For Synod's other packages. This entry is not published.
 
 export { bundlerFeatures, loadExport, loadModule, type ModuleExports, referenceOf } from '@synod/simulator/internal';
-export { describeAppFailure, describeAssumption, describeStory, withoutInternalIds } from './app/describe.ts';
+export {
+  describeAppFailure,
+  describeAssumption,
+  describeReach,
+  describeStory,
+  withoutInternalIds,
+} from './app/describe.ts';
 export { effectNotesOf } from './app/effects.ts';
 export type { AppSnapshot } from './app/options.ts';
 export { DEFAULT_RUN_LENGTH } from './app/random-runs.ts';

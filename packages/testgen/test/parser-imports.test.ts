@@ -3,10 +3,10 @@ import { expect, it } from 'vitest';
 
 /** The modules that may read syntax trees, by folder. To learn what a user's function does, use `summaryOf` instead. */
 const READERS = {
-  code: 'bind called captured event-types literal-fields send-order send-scope source term',
+  code: 'bind called captured event-types literal-fields source term',
   conformance: 'instrument',
   'in-place': 'direct',
-  influence: 'expressions facts interpreter scope syntax tracer used',
+  influence: 'expressions facts interpreter scope send-order send-trace syntax tracer used',
   load: 'arguments chart-source module-syntax',
   'load/project': 'find holder',
   mutation: 'formula',

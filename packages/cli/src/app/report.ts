@@ -6,6 +6,7 @@ import {
   describeAppFailure,
   describeAssumption,
   describePropertyExplanation,
+  describeReach,
   describeStory,
   withoutInternalIds,
 } from '@synod/testgen/internal';
@@ -23,12 +24,6 @@ const NO_RULE = [
 ];
 
 export const describeGaps = ({ gaps }: AppResult): readonly string[] => forTerminal(gaps.map(withoutInternalIds));
-
-/** States how far a search that was cut off is complete. */
-export const describeDepth = ({ verdict, depth }: AppResult): string | undefined =>
-  verdict === 'unknown' && depth !== undefined
-    ? `no violation in runs of up to ${countWithNoun(depth, 'step')}`
-    : undefined;
 
 function describeAssumptions({ runs, states, steps, assumptions, unreached }: AppResult): readonly string[] {
   const size = [
@@ -90,7 +85,7 @@ function describeVerdict(result: AppResult, options: AppOptions): string {
   const { verdict, runs, states, gaps, warnings } = result;
   const { maxEvents, maxDepth = DEFAULT_RUN_LENGTH } = options;
   return verdictLine(runs && verdict === 'holds' ? 'passed' : verdict, [
-    describeDepth(result),
+    describeReach(result),
     runs
       ? `${countWithNoun(runs, 'random run')} of at most ${countWithNoun(maxDepth, 'step')}`
       : countWithNoun(states, 'state'),

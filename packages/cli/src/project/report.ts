@@ -2,8 +2,9 @@ import { truncateText } from '@synod/protocol/internal';
 import { forTerminal } from '@synod/terminal/escape';
 import { countWithNoun, formatCount, formatTable, paint } from '@synod/terminal/output';
 import type { FoundMachine, ProjectMachines } from '@synod/testgen/internal';
+import { describeReach } from '@synod/testgen/internal';
 import type { AppCommandOptions, AppReport } from '../app/check.ts';
-import { describeDepth, describeFindings, describeGaps, RULE_EXAMPLE } from '../app/report.ts';
+import { describeFindings, describeGaps, RULE_EXAMPLE } from '../app/report.ts';
 import { verdictLine } from '../verdict.ts';
 import type { MachineOutcome } from './child.ts';
 import { INTERRUPTED } from './isolate.ts';
@@ -69,6 +70,6 @@ function cellsOf(row: MachineRow): readonly string[] {
   const violated = [...new Set(row.failures.map(({ property }) => JSON.stringify(property)))].join(', ');
   const reason = violated
     ? truncateText(`violates ${violated}`, REASON_WIDTH)
-    : (describeDepth(row) ?? firstClause(describeGaps(row)[0]));
+    : (describeReach(row) ?? firstClause(describeGaps(row)[0]));
   return [...start, formatCount(row.states), String(row.warnings.length), reason];
 }

@@ -2,6 +2,7 @@ import { checkSupported, fitsDescriptor, machineAndDescendants } from '@synod/pr
 import type { AnyStateMachine } from 'xstate';
 import { hiddenPartsOf } from '../code/captured.ts';
 import { constantsComparedIn } from '../influence/used.ts';
+import { predicatesOf } from '../payloads/callers/analyse.ts';
 import { createCheckPayloads } from '../payloads/create.ts';
 import { validateProperties } from '../properties/monitor.ts';
 import type { AppStep } from '../steps/app-step.ts';
@@ -54,7 +55,7 @@ export class App {
   /** Is told of each state that the search expands. */
   visited?: { add(state: AppState, stepsTo: () => readonly AppStep[]): void; clear(): void };
   /** Replaces the steps that the search takes for one actor or timer. */
-  restrict?: (member: AppMember, state: AppState, steps: readonly AppStep[]) => readonly AppStep[];
+  restrict?: (state: AppState, steps: readonly AppStep[]) => readonly AppStep[];
   /** How often further values have been looked for. */
   valueRounds = 0;
   readonly #descriptors: readonly string[];
@@ -177,7 +178,7 @@ export class App {
       createCheckPayloads(machine, { seed: 1, ...cases }, !this.options.seeds, this.properties),
       this.#outsideOf(machine),
       place,
-      constantsComparedIn(this.properties.flatMap((each) => [each.holds, Object(each).when])),
+      constantsComparedIn(predicatesOf(this.properties)),
     );
     member.onDecision = (call) => this.coverage.decisions.add(call);
     member.decides = (owner, field) => this.relevance.decides(owner, field);

@@ -4,9 +4,9 @@ import type { App } from './app.ts';
 import { appChoices } from './choices.ts';
 import { counted } from './describe.ts';
 import { runningFunctionsOf } from './effects.ts';
-import { inventedValueOf, titleOfActor } from './invented.ts';
 import { activeActorsOf } from './member.ts';
 import { DEFAULT_RUN_LENGTH } from './random-runs.ts';
+import { inventedPayloadOf, titleOfActor } from './step-payload.ts';
 
 /** Records the assumptions that only a finished search shows. */
 export function noteAssumptions(app: App): void {
@@ -31,9 +31,9 @@ function noteValues(app: App): void {
   if (!main.payloads.options?.inputs && inputs.get(main)?.some((each) => each !== undefined)) addSampled('the input');
   for (const state of coverage.landmarks)
     for (const step of [...app.offRecord(() => appChoices(app, state)).result.values()].flat()) {
-      const invented = inventedValueOf(members.get(step.on ?? '') ?? main, state, step);
-      if (invented && invented.type === undefined) addSampled('the results and errors of actors');
-      else if (invented?.type && Object.keys(invented.value as object).length > 1) addSampled(invented.type);
+      const invented = inventedPayloadOf(app, state, step);
+      if (invented && !invented.slot.isEvent) addSampled('the results and errors of actors');
+      else if (invented && Object.keys(invented.value as object).length > 1) addSampled(invented.type);
     }
   for (const { callers, payloads } of members.values()) {
     const { inputs, events, actors } = payloads.options ?? {};

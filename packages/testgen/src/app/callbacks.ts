@@ -1,7 +1,8 @@
 import type { PureActorState } from '@synod/statechart/internal';
 import type { EventObject } from 'xstate';
 import { type LiteralFields, literalFieldsOf } from '../code/literal-fields.ts';
-import { type SendOrder, sendOrdersOf } from '../code/send-order.ts';
+import { sendOrdersOf } from '../influence/send-order.ts';
+import type { SendOrder } from '../influence/send-trace.ts';
 import { withFieldValues } from '../payloads/compose.ts';
 import { allowsValue } from '../payloads/space.ts';
 import { actorTitle } from '../targets/titles.ts';
@@ -77,8 +78,8 @@ export function literalSendsOf(
   type: string,
 ): readonly LiteralFields[] | undefined {
   const order = ordersOf(member, actor).get(type);
-  const hasFields = order && literalsOf(order).some(({ size }) => size > 1);
-  return hasFields && !member.payloads.slots.event(type).cases ? literalsOf(order) : undefined;
+  const sends = (order ? literalsOf(order) : []).filter((fields) => (fields.get('type') ?? type) === type);
+  return sends.some(({ size }) => size > 1) && !member.payloads.slots.event(type).cases ? sends : undefined;
 }
 
 /** Puts the fields that a callback writes as literals into the samples of one event type. */

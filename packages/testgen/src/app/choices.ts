@@ -16,9 +16,9 @@ import type { LazySubjectState } from '../world/world.ts';
 import { type App, DEFAULT_VALUES } from './app.ts';
 import { advancesCallback, assumptionOf, canSendNow, hasCases, ordersOf, withLiteralFields } from './callbacks.ts';
 import { canFail } from './failing-actors.ts';
-import { titleOfActor } from './invented.ts';
 import { type AppMember, activeActorsOf } from './member.ts';
 import type { AppState } from './state.ts';
+import { titleOfActor } from './step-payload.ts';
 import { planStep } from './transition.ts';
 
 /** Lists the steps to try in a state, grouped by the event type, actor, timer or message that they belong to. */
@@ -31,7 +31,7 @@ export function appChoices(app: App, state: AppState): ReadonlyMap<string, reado
     let placed = member?.name || nth > 0 ? steps.map((step) => placeStep(step, member, nth)) : steps;
     if (member?.hasGuardStubs) placed = placed.flatMap((step) => withGuards(app, state, member, step));
     if (member && app.options.draws) placed = placed.flatMap((step) => withDraws(app, state, member, step));
-    if (member && app.restrict) placed = app.restrict(member, state, placed);
+    if (member && app.restrict) placed = app.restrict(state, placed);
     choices.set(`${member?.name} ${name} ${nth}`, placed);
   };
   for (const [member, world] of state.worlds) {
@@ -87,7 +87,7 @@ function* unhandledEvents(
     for (const actor of actors) {
       const nth = actors.filter(({ path }) => path === actor.path).indexOf(actor);
       const steps = choices.unhandled(actor).map((step) => placeStep(step, member, nth));
-      for (const step of app.restrict?.(member, state, steps) ?? steps) yield [member, step];
+      for (const step of app.restrict?.(state, steps) ?? steps) yield [member, step];
     }
   }
 }

@@ -174,6 +174,22 @@ const describeDecidingStep = (
   ...instead.map((text, at) => `${String(step + at).padStart(5)}. ${text}`),
 ];
 
+export const CLOCK_GAP =
+  'The app reads the clock, and only the earliest time of each step was tried; give pauses as "waits", or [] if the time decides nothing.';
+export const CHANCE_GAP =
+  'The app draws random numbers, and only one sequence was tried; give the number of sequences as "draws", or 1 if they only make ids.';
+
+/** States how far an undecided search is complete, if its gaps are bounds. */
+export function describeReach({ verdict, depth, gaps, warnings, runs }: AppResult): string | undefined {
+  const bounds = [
+    depth !== undefined && `of up to ${counted(depth, 'step')}`,
+    gaps.includes(CLOCK_GAP) && 'without pauses',
+    gaps.includes(CHANCE_GAP) && 'with one sequence of random numbers',
+    warnings.some(({ kind }) => kind === 'guess') && 'without the guesses above',
+  ].filter(Boolean);
+  return verdict === 'unknown' && !runs && bounds.length > 0 ? `no violation in runs ${bounds.join(', ')}` : undefined;
+}
+
 /** Formats the size and the bounds of a search. */
 export const describeAppCoverage = ({ runs, states, steps, bounds, unreached }: AppResult): readonly string[] => [
   `${runs === undefined ? '' : `${counted(runs, 'random run')}, `}${counted(states, 'state')}, ${counted(steps, 'step')}.`,

@@ -5,27 +5,42 @@ import { outerReadsOf, outsideCallsOf } from '../influence/summary.ts';
 import { membersUsedByFunction } from '../influence/used.ts';
 import { schemasOf } from '../payloads/options.ts';
 import { callbackEventTypesOf } from '../payloads/sent-events.ts';
-import { isUnknownAt } from '../payloads/types/shape.ts';
+import { constrainsValues, isUnknownAt, type TypeShape } from '../payloads/types/shape.ts';
 import { type AppStep, causeOf, type StepCause, withoutTime } from '../steps/app-step.ts';
 import { deepCopy } from '../values/deep-copy.ts';
 import type { App } from './app.ts';
 import { appChoices } from './choices.ts';
 import { followSteps, lastOf, stepsOf, type TakenRun } from './confirm.ts';
 import { runningFunctionsOf } from './effects.ts';
-import { actorAt, type InventedValue, inventedValueOf, namesOfActor, withoutEmptyIds } from './invented.ts';
 import type { AppFailure } from './result.ts';
 import type { Guess, Suspect } from './search.ts';
 import type { AppState } from './state.ts';
-import { isDeclared, partsIn, UNFIT_KINDS, UNKNOWN_ID, usesOf } from './unfit-parts.ts';
+import { casesKeyOf, casesKeyOfActor, inventedPayloadOf, type StepPayload } from './step-payload.ts';
+import {
+  hasOpenPart,
+  isDeclared,
+  isRefusal,
+  partsIn,
+  UNFIT_KINDS,
+  UNKNOWN_ID,
+  usesOf,
+  withoutEmptyIds,
+} from './unfit-parts.ts';
 
 /** JavaScript's errors for a value of the wrong type or format. They have no codes. */
 const WRONG_KIND = /is not (a function|iterable|valid JSON)|Invalid (time value|URL)/;
 
-/** Returns the value of a step if neither cases nor a schema describe it. */
+/** A payload that neither cases nor a schema describe. */
+interface InventedValue extends StepPayload {
+  readonly cases: string;
+  readonly shape: TypeShape | undefined;
+}
+
 export function undescribedValueOf(app: App, state: AppState, step: AppStep): InventedValue | undefined {
-  const member = app.members.get(step.on ?? '');
-  const invented = member && inventedValueOf(member, state, step);
-  return invented?.hasSchema ? undefined : invented;
+  const payload = inventedPayloadOf(app, state, step);
+  if (!payload || payload.slot.drawn) return undefined;
+  const shape = payload.slot.typed?.shape;
+  return { ...payload, cases: casesKeyOf(payload), shape: shape && constrainsValues(shape) ? shape : undefined };
 }
 
 export const hasUndescribedInput = ({ main: { machine, payloads } }: App): boolean =>
@@ -58,8 +73,11 @@ function guessOfError(app: App, { violation: { message }, input, steps }: Suspec
   if (unset)
     return { text: `"${unset}" still empty, which the app may fill; fill it before the check, as with --setup` };
   const isWrongKind = WRONG_KIND.test(message);
-  if (input !== undefined && !app.main.payloads.options?.inputs && (steps.length === 0 || isWrongKind))
-    return { text: 'an inferred input; give real ones as the cases "inputs"', choice: { input } };
+  const ofInput =
+    input !== undefined && !app.main.payloads.options?.inputs
+      ? { text: 'an inferred input; give real ones as the cases "inputs"', choice: { input } }
+      : undefined;
+  if (ofInput && steps.length === 0) return ofInput;
   const avoidsError = (index: number) => (other: AppStep) => {
     const again = followSteps(app, input, steps.with(index, other));
     return again.length === run.length && !lastOf(again).violations.some((each) => each.message === message);
@@ -73,6 +91,11 @@ function guessOfError(app: App, { violation: { message }, input, steps }: Suspec
   }
   const unfit = unfitPartIn(app, run, message);
   if (unfit) return unfit;
+  const isRefused = lastOf(run).members.some(({ thrown }) => isRefusal(thrown));
+  const open = undescribedStepsOf(app, run).findLast(({ invented }) => hasOpenPart(invented));
+  if (isRefused && open)
+    return { text: `an invented value; give real ones as the cases ${open.invented.cases}`, choice: open.step };
+  if (ofInput && (isWrongKind || isRefused)) return ofInput;
   const last = steps.at(-1);
   const guards = Object.keys(last?.guards ?? {}).join(', ');
   return last && guards ? { text: `a chosen result of ${guards}; provide the guard`, choice: last } : undefined;
@@ -90,6 +113,7 @@ function unfitPartIn(app: App, run: TakenRun, message: string): Guess | undefine
     );
   const sources = undescribedStepsOf(app, run).map(({ index, state, step, invented }) => ({
     ...invented,
+    type: invented.slot.type,
     state,
     samples: samplesOf(app, state, invented.cases),
     runWith: (value: unknown) => followSteps(app, input, steps.with(index, { ...step, [invented.field]: value })),
@@ -170,7 +194,7 @@ function unsetVariableIn(app: App, run: TakenRun, message: string): string | und
 }
 
 /** Puts objects in place of the missing parts of an untyped value. */
-function filledValues(app: App, { type, shape, value }: InventedValue): readonly unknown[] {
+function filledValues(app: App, { slot: { type }, shape, value }: InventedValue): readonly unknown[] {
   if (shape) return [];
   if (type === undefined) return value == null ? [{}] : [];
   const readers = app.coverage.unlistedIn(app.roots).readersOf(type);
@@ -179,8 +203,8 @@ function filledValues(app: App, { type, shape, value }: InventedValue): readonly
 }
 
 /** Varies the untyped parts of a value. */
-function otherValues(app: App, state: AppState, { type, shape, value, cases }: InventedValue): readonly unknown[] {
-  if (type !== undefined)
+function otherValues(app: App, state: AppState, { slot, shape, value, cases }: InventedValue): readonly unknown[] {
+  if (slot.isEvent)
     return Object.keys(value as object)
       .filter((field) => field !== 'type' && (!shape || isUnknownAt(shape, [field])))
       .flatMap((field) => [{}, undefined].map((other) => ({ ...(value as object), [field]: other })));
@@ -211,13 +235,11 @@ export function withInventedEventNote(app: App, failure: AppFailure): AppFailure
   const { input, steps, story } = failure;
   if (!steps.some((step) => 'relay' in step)) return failure;
   const callbackTypes = app.roots.flatMap(machineAndDescendants).flatMap(callbackEventTypesOf);
-  for (const { index, state, step } of undescribedStepsOf(app, followSteps(app, input, steps)).reverse()) {
+  for (const { index, step, invented } of undescribedStepsOf(app, followSteps(app, input, steps)).reverse()) {
     if (!('relay' in step) || Object.keys(step.event).length === 1) continue;
-    const sender = actorAt(state, app.members.get(step.on ?? '') ?? app.main, step.relay);
-    const [name] = sender ? namesOfActor(sender) : [step.relay];
     // An event that comes only once would repeat as a `relay` case.
     const isKnown = callbackTypes.includes(step.event.type);
-    const cases = isKnown ? `events["${step.event.type}"]` : `actors["${name}"].relay`;
+    const cases = isKnown ? invented.cases : casesKeyOfActor(invented.actor, 'relay');
     const note = `The sender's code is not run, so the event's fields are invented; give real ones as the cases ${cases}.`;
     return { ...failure, story: story.map((lines, at) => (at === index + 1 ? [...lines, note] : lines)) };
   }

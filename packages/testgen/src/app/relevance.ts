@@ -1,6 +1,5 @@
 import { isMachine, machineAndDescendants, type PureActorRef, parentOf } from '@synod/statechart/internal';
 import type { AnyStateMachine, EventObject } from 'xstate';
-import { unbound } from '../code/captured.ts';
 import { ANY_FIELD } from '../code/source.ts';
 import { outlineOf } from '../influence/constant.ts';
 import { Created } from '../influence/created.ts';
@@ -23,6 +22,7 @@ import {
   type Value,
   valueOfForm,
 } from '../influence/value.ts';
+import { predicatesOf } from '../payloads/callers/analyse.ts';
 import { orderedKey } from '../values/identity.ts';
 import { memoizeWeak } from '../values/memoize.ts';
 import type { StateKeys } from '../world/key.ts';
@@ -193,13 +193,10 @@ export class Relevance {
   }
 
   #readByProperties(): Value {
-    const predicates = (this.#options.properties ?? []).flatMap((each) =>
-      each.kind === 'leadsTo' ? [each.when, each.holds] : [each.holds],
-    );
     const contexts = either(...[...this.#flows.values()].map(({ context }) => context));
     const read = new Cell();
-    for (const predicate of predicates) {
-      const flow = new FunctionFlow(unbound(predicate));
+    for (const predicate of predicatesOf(this.#options.properties ?? [])) {
+      const flow = new FunctionFlow(predicate);
       const view = viewOf((this.#flows.get(this.#main) as MachineFlow).context, contexts);
       untilStable(() => read.add(flow.call([view, view, FORMS.data])));
       read.add(derived(flow.effects.risks.value, flow.effects.deciding.value));

@@ -6,7 +6,7 @@ import { distinctByValue } from '../values/identity.ts';
 import type { App } from './app.ts';
 import { noteAssumptions } from './assumed.ts';
 import { confirmSuspect, followSteps, lastOf, stepsOf, timedStepsOf } from './confirm.ts';
-import { describeAssumption, tellRun } from './describe.ts';
+import { CHANCE_GAP, CLOCK_GAP, describeAssumption, tellRun } from './describe.ts';
 import { NO_STOPPED_RECEIVERS } from './draft.ts';
 import { warningsOfEffects } from './effects.ts';
 import { NO_DEADLOCK, NO_LOOPS } from './goals.ts';
@@ -95,10 +95,8 @@ function warningOfGuess(app: App, suspect: Suspect): { guess: string; warning: A
 
 function* gapsOf({ coverage, options, members, used, relevance }: App): Generator<string> {
   if (coverage.steps === 0) yield 'No step was possible; list the events that come from outside in "outside".';
-  if (coverage.readsClock && relevance.needsClock && !options.waits)
-    yield 'The app reads the clock, and only the earliest time of each step was tried; give pauses as "waits", or [] if the time decides nothing.';
-  if (coverage.drawsRandom && relevance.needsRandom && !options.draws)
-    yield 'The app draws random numbers, and only one sequence was tried; give the number of sequences as "draws", or 1 if they only make ids.';
+  if (coverage.readsClock && relevance.needsClock && !options.waits) yield CLOCK_GAP;
+  if (coverage.drawsRandom && relevance.needsRandom && !options.draws) yield CHANCE_GAP;
   if (coverage.longestDelayMs >= 2 ** 31 && !options.deploy)
     yield `A delay of ${coverage.longestDelayMs} ms is over the 24.8 days that setTimeout allows, so it fires at once; split it, or set "deploy" if Synod's runtime runs the machine.`;
   if (coverage.isNondeterministic)

@@ -11,6 +11,7 @@ import { referencesIn } from '../influence/trace.ts';
 import { titleOf } from '../influence/tracer.ts';
 import { isErrorClass } from '../influence/used.ts';
 import { ownOf } from '../influence/value.ts';
+import { predicatesOf } from '../payloads/callers/analyse.ts';
 import type { App } from './app.ts';
 import { sampleActorsOf } from './effects.ts';
 
@@ -23,8 +24,7 @@ export function noteUncontrolled(app: App): void {
     for (const fn of [...run, ...starts]) noteOuterReads(app, fn);
     for (const fn of run) noteStoredGlobals(app, fn, contexts);
   }
-  for (const { holds, ...rest } of app.properties)
-    for (const fn of 'when' in rest ? [holds, rest.when] : [holds]) noteOuterReads(app, unbound(fn));
+  for (const fn of predicatesOf(app.properties)) noteOuterReads(app, fn);
   for (const member of members.values()) {
     for (const { name } of member.assignmentsSkipped) coverage.skippedActions.add(actionTitle(name));
     for (const fn of member.actionsRun) noteOuterReads(app, fn);

@@ -1,4 +1,5 @@
-import { functionsOn, machineAndDescendants } from '@synod/protocol/internal';
+import { isSynodError } from '@synod/protocol';
+import { functionsOn, isPlainObject, machineAndDescendants } from '@synod/protocol/internal';
 import { Reference } from '../influence/reference.ts';
 import { summaryOf } from '../influence/summary.ts';
 import { type TypeShape, UNKNOWN_SHAPE } from '../payloads/types/shape.ts';
@@ -99,6 +100,25 @@ export function isDeclared(shape: TypeShape | undefined, { path }: Part): boolea
   return shapes.some((each) => each.kind === 'literal' && each.value != null);
 }
 
+/** Whether a value has a text or an object that stands for a format or a class, which its type may not show. */
+export const hasOpenPart = ({ value, shape }: { value: unknown; shape: TypeShape | undefined }): boolean =>
+  partsIn(value).some((part) =>
+    typeof part.value === 'string'
+      ? part.path !== '.type' && !isDeclared(shape, part)
+      : part.path !== '' && isPlainObject(part.value),
+  );
+
+/** Whether JavaScript, Node or a library has refused the format or the class of a value, such as a token or a file. */
+export function isRefusal(thrown: unknown): boolean {
+  const error = isSynodError(thrown) ? thrown.cause : thrown;
+  if (!(error instanceof Error) || /(of|Received) (null|undefined)/.test(error.message)) return false;
+  const thrower = /^ +at .*/m.exec(error.stack ?? '')?.[0] ?? '';
+  if (!thrower.endsWith('<anonymous>)')) return /\bnode:|node_modules[/\\](?!.*\b(xstate|synod)\b)/.test(thrower);
+  return (
+    error instanceof SyntaxError || error instanceof URIError || /currency|locale|language|zone/.test(error.message)
+  );
+}
+
 /** Says whether the handlers of an event check the range of a part, and whether they look something up with it. */
 export function usesOf({ roots }: App, type: string | undefined, { path }: Part, role: 'guard' | 'action') {
   const summaries = roots
@@ -112,4 +132,19 @@ export function usesOf({ roots }: App, type: string | undefined, { path }: Part,
     checksRange: comparisons.some(([, , isOrdered]) => isOrdered),
     looksUp: comparisons.length > 0 || summaries.some(({ converted }) => [...converted].some(isPart)),
   };
+}
+
+/** The names of fields whose text identifies something. A program makes such a text, so it is rarely empty. */
+const ID_NAME = /(^|_)(id|uuid|key|token|slug|hash)s?$|[a-z](Id|ID|Uuid|Key|Token|Slug|Hash)s?$/;
+
+/** Returns a copy with a text in place of each empty id, or the value itself if it has none. */
+export function withoutEmptyIds(value: unknown, name = ''): unknown {
+  if (value === '') return ID_NAME.test(name) ? 'id' : value;
+  if (Array.isArray(value)) {
+    const items = value.map((item) => withoutEmptyIds(item, name));
+    return items.every((item, at) => Object.is(item, value[at])) ? value : items;
+  }
+  if (!isPlainObject(value)) return value;
+  const fields = Object.entries(value).map(([key, part]) => [key, withoutEmptyIds(part, key)] as const);
+  return fields.every(([key, part]) => Object.is(part, value[key])) ? value : Object.fromEntries(fields);
 }

@@ -11,7 +11,7 @@ import { addDelayValues } from './delay-values.ts';
 import { goalOf } from './goals.ts';
 import { gapOfErrorAfter } from './guesses.ts';
 import { searchOn } from './lookahead.ts';
-import { type ChosenPayload, caseKeyOf, chosenInput, chosenPayloads } from './sampled.ts';
+import { type ChosenPayload, chosenInput, chosenPayloads } from './sampled.ts';
 import type { Suspect } from './search.ts';
 import type { AppState } from './state.ts';
 import { ValueSearch } from './value-search.ts';
@@ -86,15 +86,15 @@ const isOpen = ({ outcomes, fields, types }: ConditionRecord<AppState>): boolean
   outcomes.size === 1 && fields.size + types.size > 0;
 
 /** Whether an event has no fields, because none of its handlers reads one. It may still be passed on whole. */
-const isBare = ({ place, tried }: ChosenPayload): boolean =>
-  place[0] === 'events' && tried.every((event) => Object.keys(Object(event)).length === 1);
+const isBare = ({ isEvent, tried }: ChosenPayload): boolean =>
+  isEvent && tried.every((event) => Object.keys(Object(event)).length === 1);
 
 const isTyped = ({ member, type }: ChosenPayload): boolean => member.payloads.options?.types?.events.has(type) === true;
 
 const lacksField = ({ payload, examples }: ConditionRecord<AppState>): boolean =>
   examples.some(({ call }) => [...payload].some((field) => Object(call.args.event)[field] === undefined));
 
-const placeOf = ({ member, place, type }: ChosenPayload): string => `${member.name} ${place} ${type}`;
+const placeOf = ({ member, cases, type }: ChosenPayload): string => `${member.name} ${cases} ${type}`;
 
 /** Returns the event types that no machine sends. If a stuck run cannot get one, no other payload can arrive inside it. */
 function foreignTypesOf({ members }: App): readonly string[] {
@@ -222,10 +222,13 @@ function promisingOf(
   return sorted.filter((each) => sorted.filter((other) => placeOf(other) === placeOf(each)).indexOf(each) < STATES);
 }
 
+const pathOfCases = ({ cases, member }: ChosenPayload): string =>
+  `cases.${cases.replace(/\["([\w$]+)"\]/, '.$1')}${member.name && ` of ${member.name}`}`;
+
 function describeOutcome(
   { condition, outcomes }: ConditionRecord<AppState>,
   sampled: readonly ChosenPayload[],
 ): string {
-  const keys = [...new Set(sampled.map(caseKeyOf))].slice(0, MAX_KEYS);
+  const keys = [...new Set(sampled.map(pathOfCases))].slice(0, MAX_KEYS);
   return `"${truncateText(condition.text, 60)}" ${outcomes.has(false)} (give ${keys.join(' or ')})`;
 }

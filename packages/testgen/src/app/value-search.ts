@@ -1,11 +1,13 @@
 import { contextFactoryOf, functionsOn, isPlain, isPlainObject, machineAndDescendants } from '@synod/protocol/internal';
 import type { DecisionCall } from '@synod/statechart/internal';
 import { ANY_FIELD } from '../code/source.ts';
+import { tryReadProperty } from '../code/term.ts';
 import { constantsUsedBy, membersUsedBy } from '../influence/used.ts';
 import { type ConditionRecord, type DecisionRecord, recordCondition } from '../payloads/decisions/coverage.ts';
 import { isPreempted, RelatedConditions } from '../payloads/decisions/related.ts';
 import { type DecisionTrace, traceDecision } from '../payloads/decisions/trace.ts';
 import { ordersOf } from '../payloads/orders.ts';
+import { INIT } from '../payloads/origins.ts';
 import { hintsIn, leavesOf, substitutionsOf, variationsOf } from '../payloads/vary.ts';
 import { distinctByValue, structuralKey } from '../values/identity.ts';
 import type { ChosenPayload } from './sampled.ts';
@@ -129,19 +131,18 @@ export class ValueSearch {
       ...constantsUsedBy(related.map(({ fn }) => fn)),
       ...[...new Set([...fields, ...names])].map((field) => Object(examples.at(-1)?.call.args.context)[field]),
     ].flatMap((each) => hintsIn(each));
-    const isEvent = Object(base).type === chosen.type;
     const areRelated = related.some(({ isRelation }) => isRelation);
     let left = MAX_ORDERS;
     // Untyped samples can mix numbers and texts.
     for (const each of distinctByValue([base, ...chosen.tried], typesOf))
       for (const value of ordersOf(each, constants, names, areRelated)) {
         if (left-- === 0) return;
-        if ((!isEvent || Object(value).type === chosen.type) && chosen.space?.allows(value)) yield value;
+        if (isPossibleValue(chosen, value)) yield value;
       }
   }
 
   *#candidates(chosen: ChosenPayload, most: number): Generator<unknown> {
-    const { space, tried, context, member, type, place } = chosen;
+    const { space, tried, context, member, type, isEvent } = chosen;
     const { condition, examples, fields, payload } = this.#record;
     const proposals = space?.proposals(context) ?? [];
     yield* proposals;
@@ -153,7 +154,7 @@ export class ValueSearch {
       Object(guard).params,
       ...(member.callers?.known ?? []),
       ...examples.flatMap(({ call }) => [...fields].map((field) => Object(call.args.context)[field])),
-      ...constantsUsedBy(place[0] === 'inputs' ? [contextFactoryOf(member.machine)] : handlers.map(({ fn }) => fn)),
+      ...constantsUsedBy(type === INIT ? [contextFactoryOf(member.machine)] : handlers.map(({ fn }) => fn)),
     ];
     const hints = constants.flatMap((each) => hintsIn(each));
     // The samples that lead to the condition come first.
@@ -162,7 +163,6 @@ export class ValueSearch {
       ...distinctByValue([...leading, ...tried]).slice(0, BASES),
       ...distinctByValue([...tried, ...proposals], typesOf).slice(1, BASES),
     ];
-    const isEvent = place[0] === 'events' || place[2] === 'relay';
     // A field that the machine only passes on is missing in the samples.
     const missing = isEvent ? [...payload].filter((field) => field !== ANY_FIELD && !(field in Object(tried[0]))) : [];
     const extended = missing.map((field) => ({ ...Object(bases[0]), [field]: undefined }));
@@ -174,7 +174,7 @@ export class ValueSearch {
       let left = most;
       for (const value of values) {
         if (left-- === 0) break;
-        if ((!isEvent || Object(value).type === type) && space?.allows(value)) yield value;
+        if (isPossibleValue(chosen, value)) yield value;
       }
     }
   }
@@ -217,6 +217,9 @@ export class ValueSearch {
     };
   }
 }
+
+const isPossibleValue = ({ isEvent, type, space }: ChosenPayload, value: unknown) =>
+  (!isEvent || tryReadProperty(value, 'type') === type) && space?.allows(value);
 
 const evaluate = (call: DecisionCall): Evaluation => ({ call, ...traceDecision(call) });
 

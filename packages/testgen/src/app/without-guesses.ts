@@ -3,10 +3,11 @@ import { withActorPaths } from '../values/refs.ts';
 import { Budget } from '../world/work.ts';
 import { App } from './app.ts';
 import { guessOf, hasUndescribedInput, undescribedValueOf } from './guesses.ts';
-import { inventedValueOf, withoutEmptyIds } from './invented.ts';
 import type { Guess, SearchOutcome, Suspect } from './search.ts';
 import type { AppState } from './state.ts';
+import { inventedPayloadOf } from './step-payload.ts';
 import { startApp } from './transition.ts';
+import { withoutEmptyIds } from './unfit-parts.ts';
 
 const MAX_SEARCHES = 4;
 /** A repeated search may do this much more work than the first. */
@@ -76,13 +77,13 @@ function appWithout(original: App, avoided: ReadonlyMap<string, Guess>, passed: 
   );
   const kept = inputs.filter((input) => !avoided.has(keyOf({ input })));
   app.inputs.set(app.main, kept.length > 0 ? kept : inputs);
-  app.restrict = (member, state, all) => {
+  app.restrict = (state, all) => {
     const steps = all.flatMap((step) => {
       const invented = undescribedValueOf(app, state, step);
       if (invented?.value === undefined) return step;
       return repaired(invented.cases, invented.value, state).map((value) => ({ ...step, [invented.field]: value }));
     });
-    const names = steps.map((step) => inventedValueOf(member, state, step)?.cases);
+    const names = steps.map((step) => inventedPayloadOf(app, state, step)?.slot);
     const isKept = steps.map((step) => !avoided.has(keyOf(step)));
     const left = new Set(names.filter((_, at) => isKept[at]));
     return steps.filter((_, at) => isKept[at] || !left.has(names[at]));

@@ -1,5 +1,7 @@
 import { invocationsOf } from '@synod/protocol/internal';
 import type { AnyStateMachine, AnyStateNode } from 'xstate';
+import { type Callable, isCallable } from './source.ts';
+import { tryReadProperty } from './term.ts';
 
 /** Returns a state and all states below it. */
 export const stateNodesOf = (node: AnyStateNode): readonly AnyStateNode[] => [
@@ -22,3 +24,9 @@ export const actorLogicsOf = (machine: AnyStateMachine): readonly unknown[] => [
   ...Object.values(machine.implementations.actors),
   ...invocationsOf(machine).map(({ logic }) => logic),
 ];
+
+/** Returns the functions of those actors, such as the argument of `fromCallback`. */
+export const actorCodeOf = (machine: AnyStateMachine): readonly Callable[] =>
+  actorLogicsOf(machine)
+    .map((logic) => tryReadProperty(logic, 'config'))
+    .filter(isCallable);

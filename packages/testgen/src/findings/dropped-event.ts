@@ -9,6 +9,9 @@ import { isSameValue, listNames, type PromiseProbe, type Suspicion, transitionsO
 /** Forms drop a second submission on purpose. */
 const SUBMISSION = /(submit|create|register)(?!t?e?d)|(log|sign).?(in|up)$/i;
 
+/** Such an event usually comes from a server, which does not wait for a promise. */
+const NOTIFICATION = /(receiv|creat|updat|delet|remov|add)ed$/i;
+
 /** Finds events with data that a machine accepts before and after a promise, but has no handler for while the promise runs. */
 export function findDroppedEvent(probe: PromiseProbe): Suspicion | undefined {
   const { run, startedAt } = probe;
@@ -17,16 +20,23 @@ export function findDroppedEvent(probe: PromiseProbe): Suspicion | undefined {
     const owner = probe.ownerAfter(at);
     return owner && typesTaken(activeStates(owner.snapshot)).some((each) => fitsDescriptor(type, each));
   };
+  const trigger = run
+    .slice(0, startedAt + 1)
+    .map(({ step }) => eventOf(step))
+    .findLast(Boolean);
+  // After a user's command, a page usually disables its other controls. It cannot disable the input that it reacts to.
+  const isExpected = ({ type }: EventObject) =>
+    startedAt === 0 ||
+    (earlier.some((each) => hasHandler(each, type)) && (!trigger || trigger.type === type || NOTIFICATION.test(type)));
   const dropped = new Map<string, TakenRun>();
   for (const settled of probe.resolve(run).flatMap((each) => probe.withFollowUps(each)))
     for (const step of probe.stepsAfter(settled)) {
       const event = eventOf(step);
       if (!event || Object.keys(event).length === 1 || dropped.has(event.type)) continue;
       if (hasHandler(run, event.type) || !hasHandler(settled, event.type)) continue;
-      // A user cannot take the next step of a flow early, but a callback does not wait.
-      const isExpected = 'relay' in step || startedAt === 0 || earlier.some((each) => hasHandler(each, event.type));
+      if (!('relay' in step || isExpected(event))) continue;
       // Dropping the repetition of an event loses nothing.
-      if (!isExpected || run.some((each) => isSameValue(eventOf(each.step), event))) continue;
+      if (run.some((each) => isSameValue(eventOf(each.step), event))) continue;
       const [during, after] = [run, settled].map((each) => probe.take(each, step));
       if (during && after && !isHandledByOwner(probe, during) && isHandledByOwner(probe, after))
         dropped.set(event.type, during);

@@ -54,8 +54,11 @@ function isForeign(call: TracedCall, args: Arguments): boolean {
     if (actors.length === 0 || !actors.every((actor) => isInSystemOf(args[0], actor))) return true;
   }
   return receivers.some((receiver) => {
-    const method = isActorOrSystem(receiver) ? undefined : tryReadProperty(receiver, key);
-    return isCallable(receiver) || (isCallable(method) && (call.kind === 'send' || !isNative(method)));
+    if (isActorOrSystem(receiver)) return false;
+    // An invented object may lack the `send` of its type.
+    if (isCallable(receiver) || (call.kind === 'send' && isObject(receiver))) return true;
+    const method = tryReadProperty(receiver, key);
+    return isCallable(method) && !isNative(method);
   });
 }
 

@@ -50,6 +50,9 @@ export interface Call {
   invoke(callee: Value, args: readonly Value[]): Value;
 }
 
+/** A way to leave code early. `break` and `continue` are jumps. */
+export type Exit = 'return' | 'throw' | 'jump';
+
 /** What one function of a machine can do besides returning a value, and the basic operations that record it. */
 export class Effects {
   /** What its sent events and enqueued actions depend on. */
@@ -97,6 +100,28 @@ export class Effects {
 
   /** Evaluates code whose errors are caught. */
   catching<T>(work: () => T): T {
+    return work();
+  }
+
+  // The next five methods show the paths through the code. They matter only to an analysis of order.
+
+  /** Evaluates code for each of several choices, of which a run takes one. */
+  oneOf<T, R>(choices: readonly T[], work: (choice: T) => R): R[] {
+    return choices.map(work);
+  }
+
+  /** Evaluates code that a run may skip, or leave with a jump. */
+  maybe<T>(work: () => T): T {
+    return work();
+  }
+
+  leave(_exit: Exit): void {}
+
+  /** Records that the following code runs only after an error. */
+  recover(): void {}
+
+  /** Evaluates code that follows each way out of a `try` block. */
+  finalize<T>(work: () => T): T {
     return work();
   }
 

@@ -66,6 +66,18 @@ export abstract class ExpressionInterpreter {
     return result;
   }
 
+  /** Evaluates the two sides of an `if` or of `?:`. */
+  protected bothSides<TSide, T>(
+    { test, consequent, alternate }: { test: AnyNode; consequent: TSide; alternate?: TSide },
+    condition: Value,
+    scope: Scope,
+    work: (side: TSide) => T,
+  ): readonly T[] {
+    return this.effects.oneOf([true, false], (outcome) =>
+      this.branch(condition, factsOf(test, outcome, scope), () => work((outcome ? consequent : alternate) as TSide)),
+    );
+  }
+
   /** Returns the keys that a member or property can have, and what the choice depends on. */
   protected keysIn(key: AnyNode, isComputed: boolean, scope: Scope): { keys: readonly Key[]; choice: Value } {
     if (!isComputed || key.type === 'Literal') return { keys: [propertyKeyName(key) ?? EACH], choice: NOTHING };
@@ -113,9 +125,7 @@ export abstract class ExpressionInterpreter {
         return this.#binary(node.operator, node, scope);
       case 'ConditionalExpression': {
         const test = evaluate(node.test);
-        const side = (part: AnyNode, outcome: boolean) =>
-          this.branch(test, factsOf(node.test, outcome, scope), () => evaluate(part));
-        return derived(either(side(node.consequent, true), side(node.alternate, false)), test);
+        return derived(either(...this.bothSides(node, test, scope, evaluate)), test);
       }
       case 'UpdateExpression':
         return this.#assign(node.argument, this.#arithmetic(evaluate(node.argument)), scope);
@@ -142,7 +152,8 @@ export abstract class ExpressionInterpreter {
   #chain(expression: AnyNode, scope: Scope): Value {
     const outer = this.#shortCut;
     this.#shortCut = NOTHING;
-    const value = this.effects.under(NOTHING, () => either(this.evaluate(expression, scope), this.#shortCut));
+    const work = () => either(this.evaluate(expression, scope), this.#shortCut);
+    const value = this.effects.maybe(() => this.effects.under(NOTHING, work));
     this.#shortCut = outer;
     return value;
   }
@@ -206,7 +217,7 @@ export abstract class ExpressionInterpreter {
     const left = this.evaluate(node.left, scope);
     if (!['&&', '||', '??'].includes(operator)) return this.#operate(operator, left, this.evaluate(node.right, scope));
     const facts = operator === '??' ? [] : factsOf(node.left, operator === '&&', scope);
-    const right = this.branch(left, facts, () => this.evaluate(node.right, scope));
+    const right = this.effects.maybe(() => this.branch(left, facts, () => this.evaluate(node.right, scope)));
     return either(operator === '&&' ? without(left, 'object', 'array', 'date') : without(left, ...NULLISH), right);
   }
 

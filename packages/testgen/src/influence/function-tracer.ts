@@ -48,8 +48,8 @@ export abstract class FunctionTracer extends Interpreter {
   protected readonly closures = new Map<Closure, boolean>();
   protected expressions = 0;
 
-  /** Evaluates a function once, and then the closures that it has not called. */
-  run(fn: Callable, args: readonly Value[], receiver: Value): Value {
+  /** Evaluates a function once, and then the closures that it has not called, with `laterArgs`. */
+  run(fn: Callable, args: readonly Value[], receiver: Value, laterArgs = args): Value {
     const trace = this.effects;
     trace.calls = [];
     trace.comparisons = [];
@@ -57,7 +57,7 @@ export abstract class FunctionTracer extends Interpreter {
     const result = this.#follow(fn, call) ?? callForeign(trace, call);
     for (const [closure, isCalled] of this.closures) {
       if (isCalled) continue;
-      const later = this.callAt(this.site.at(closure), args);
+      const later = this.callAt(this.site.at(closure), laterArgs);
       trace.catching(() =>
         trace.at({ isDeferred: true }, () => trace.convert(this.apply(valueOfForm(closure), later))),
       );
@@ -77,7 +77,7 @@ export abstract class FunctionTracer extends Interpreter {
       }
       if (!(form instanceof Closure)) return callForeign(trace, call);
       if (!trace.position.isDeferred) this.closures.set(form, true);
-      const result = trace.at({ fn: form.scope.owner }, () => this.#enter(form.node, form.scope, form, call));
+      const result = trace.at({ fn: form.scope.owner }, () => this.callFunction(form.node, form.scope, form, call));
       if (!result) trace.noteCall('foreign', undefined, [...call.args, form.own()]);
       return result ?? FORMS.code;
     });
@@ -128,11 +128,11 @@ export abstract class FunctionTracer extends Interpreter {
     if (!syntax) return undefined;
     this.functions.add(fn);
     const itself = this.site.at(fn).keep(fn, () => new Reference('outer', fn.name, () => fn));
-    return this.effects.at({ fn }, () => this.#enter(syntax, fn, itself, call));
+    return this.effects.at({ fn }, () => this.callFunction(syntax, fn, itself, call));
   }
 
   /** A recursive call adds its arguments to those of the call in progress, and shares its result. */
-  #enter(node: FunctionNode, outer: Scope | Callable, callee: Form, call: Call): Value | undefined {
+  protected callFunction(node: FunctionNode, outer: Scope | Callable, callee: Form, call: Call): Value | undefined {
     const site = this.#active.get(callee) ?? call.site.at(node);
     const cells = site.keep('arguments', () => new Map<number, Cell>());
     const result = site.keep('result', () => new Cell());

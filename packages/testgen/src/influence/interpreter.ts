@@ -117,7 +117,7 @@ export class Interpreter extends ExpressionInterpreter {
       case 'MemberExpression':
         return this.#storeField(target, value, scope);
       case 'AssignmentPattern': {
-        const fallback = () => effects.under(value, () => this.evaluate(target.right, scope));
+        const fallback = () => effects.maybe(() => effects.under(value, () => this.evaluate(target.right, scope)));
         return bind(
           target.left,
           either(without(value, 'undefined'), mayBe(value, 'undefined', ...OPAQUE) ? fallback() : NOTHING),
@@ -189,12 +189,14 @@ export class Interpreter extends ExpressionInterpreter {
         return true;
       case 'ThrowStatement':
         this.effects.throw(evaluate(node.argument));
+        this.effects.leave('throw');
         return false;
       case 'ReturnStatement':
       case 'BreakStatement':
       case 'ContinueStatement':
         if (node.type === 'ReturnStatement') frame.result.add(derived(evaluate(node.argument), this.effects.control));
         frame.exits = derived(frame.exits, this.effects.control);
+        this.effects.leave(node.type === 'ReturnStatement' ? 'return' : 'jump');
         return false;
       case 'IfStatement':
         return this.#if(node, scope);
@@ -208,7 +210,8 @@ export class Interpreter extends ExpressionInterpreter {
       case 'WhileStatement':
       case 'DoWhileStatement':
         // The second round depends on the exits of the first.
-        for (const _ of [1, 2]) this.branch(frame.exits, [], () => this.#loop(node, scope.inner(node)));
+        for (const _ of [1, 2])
+          this.effects.maybe(() => this.branch(frame.exits, [], () => this.#loop(node, scope.inner(node))));
         return true;
       case 'FunctionDeclaration':
       case 'EmptyStatement':
@@ -234,11 +237,10 @@ export class Interpreter extends ExpressionInterpreter {
     return this.branch(NOTHING, [], () => statements.every((each) => this.#run(each, scope)));
   }
 
-  #if({ test, consequent, alternate }: NodeOf<'IfStatement'>, scope: Scope): boolean {
-    const condition = this.evaluate(test, scope);
-    const afterTrue = this.branch(condition, factsOf(test, true, scope), () => this.#run(consequent, scope));
-    const afterFalse = this.branch(condition, factsOf(test, false, scope), () => this.#run(alternate, scope));
-    if (afterTrue !== afterFalse) this.facts = [...this.facts, ...factsOf(test, afterTrue, scope)];
+  #if(node: NodeOf<'IfStatement'>, scope: Scope): boolean {
+    const run = (side: AnyNode | null) => this.#run(side, scope);
+    const [afterTrue = true, afterFalse = true] = this.bothSides(node, this.evaluate(node.test, scope), scope, run);
+    if (afterTrue !== afterFalse) this.facts = [...this.facts, ...factsOf(node.test, afterTrue, scope)];
     return afterTrue || afterFalse;
   }
 
@@ -258,20 +260,25 @@ export class Interpreter extends ExpressionInterpreter {
             this.effects.under(choice, () => this.evaluate(test, scope)),
           ),
         );
-    const goesOn = this.effects.under(choice, () => cases.map(({ consequent }) => this.#sequence(consequent, scope)));
+    const runCase = ({ consequent }: NodeOf<'SwitchCase'>) =>
+      this.effects.maybe(() => this.#sequence(consequent, scope));
+    const goesOn = this.effects.under(choice, () => cases.map(runCase));
     return (
       goesOn.at(-1) || cases.every(({ test }) => test) || nodesIn(node).some(({ type }) => type === 'BreakStatement')
     );
   }
 
   #try({ block, handler, finalizer }: NodeOf<'TryStatement'>, scope: Scope): boolean {
-    const afterBlock = handler ? this.effects.catching(() => this.#run(block, scope)) : this.#run(block, scope);
-    const inner = handler ? scope.inner(handler) : scope;
-    if (handler?.param) inner.declare(handler.param);
-    if (handler?.param) this.bind(handler.param, this.effects.caught, inner);
-    const afterHandler =
-      !!handler && this.effects.under(this.effects.risks.value, () => this.#run(handler.body, inner));
-    return this.#run(finalizer, scope) && (afterBlock || afterHandler);
+    const { effects } = this;
+    const goesOn = effects.oneOf(handler ? [undefined, handler] : [undefined], (clause) => {
+      if (!clause) return handler ? effects.catching(() => this.#run(block, scope)) : this.#run(block, scope);
+      const inner = scope.inner(clause);
+      effects.recover();
+      if (clause.param) inner.declare(clause.param);
+      if (clause.param) this.bind(clause.param, effects.caught, inner);
+      return effects.under(effects.risks.value, () => this.#run(clause.body, inner));
+    });
+    return (!finalizer || effects.finalize(() => this.#run(finalizer, scope))) && goesOn.includes(true);
   }
 
   #loop(node: NodeOf<`${'For' | 'ForIn' | 'ForOf' | 'While' | 'DoWhile'}Statement`>, scope: Scope): void {

@@ -1,13 +1,7 @@
-import {
-  contextFactoryOf,
-  functionsOf,
-  invocationsOf,
-  isObject,
-  machineAndDescendants,
-} from '@synod/protocol/internal';
+import { contextFactoryOf, functionsOf, isObject, machineAndDescendants } from '@synod/protocol/internal';
 import type { AnyStateMachine } from 'xstate';
+import { actorCodeOf } from '../code/machine-parts.ts';
 import { type Callable, isCallable } from '../code/source.ts';
-import { tryReadProperty } from '../code/term.ts';
 import { memoizeWeak } from '../values/memoize.ts';
 import { EACH } from './place.ts';
 import type { Reference } from './reference.ts';
@@ -17,12 +11,6 @@ import { onlyMutatesContext, outerReadsOf, summaryOf } from './summary.ts';
 export const functionsByUse = memoizeWeak((root: AnyStateMachine) => {
   const machines = machineAndDescendants(root);
   const all = machines.flatMap(functionsOf);
-  const actors = machines
-    .flatMap((each) => [
-      ...Object.values(each.implementations.actors),
-      ...invocationsOf(each).map(({ logic }) => logic),
-    ])
-    .map((logic) => tryReadProperty(logic, 'config'));
   const custom = all.flatMap(({ role, action, fn }) =>
     role === 'action' && !action && !onlyMutatesContext(fn) ? fn : [],
   );
@@ -30,7 +18,7 @@ export const functionsByUse = memoizeWeak((root: AnyStateMachine) => {
     run: all.flatMap(({ fn, params }) => (custom.includes(fn) ? [params] : [fn, params])).filter(isCallable),
     guards: all.filter(({ role }) => role === 'guard').map(({ fn }) => fn),
     starts: machines.flatMap((each) => contextFactoryOf(each) ?? []),
-    skipped: [...custom, ...actors].filter(isCallable),
+    skipped: [...custom.filter(isCallable), ...machines.flatMap(actorCodeOf)],
   };
 });
 

@@ -5,7 +5,7 @@ import { isActorOrSystem, Reference } from './reference.ts';
 import { type Comparison, type Position, Trace, type TracedCall, type Trait } from './trace.ts';
 import { mayReject, PURE_GLOBALS } from './traced-calls.ts';
 import { Tracer } from './tracer.ts';
-import { Cell, NOTHING, untilStable, type Value } from './value.ts';
+import { NOTHING, untilStableAlone, type Value } from './value.ts';
 
 /** The possible effects of a function and its helpers. Code that was not followed is a `foreign` call. */
 export interface FunctionSummary {
@@ -47,14 +47,11 @@ function summarize(fn: Callable, receiver: Value): FunctionSummary {
   const args = Array.from({ length }, (_, at) => new Reference('argument', `${at}`, (given) => given[at]).value);
   const trace = new Trace(fn, args[0] ?? NOTHING);
   const tracer = new Tracer(trace);
-  const before = Cell.changes;
   let result = NOTHING;
-  untilStable(() => {
+  untilStableAlone(() => {
     result = tracer.run(fn, args, receiver);
   });
   trace.settleDoubts();
-  // No other analysis shares these cells, so none needs to be repeated.
-  Cell.changes = before;
   return { ...trace, result, functions: tracer.functions, mayFail: trace.mayThrow || mayReject(result) };
 }
 

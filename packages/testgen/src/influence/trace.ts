@@ -130,7 +130,7 @@ export class Trace extends Effects {
   }
 
   override touch({ forms }: Value): void {
-    for (const form of forms) this.mayThrow ||= mayBeMissing(form);
+    for (const form of forms) if (mayBeMissing(form)) this.risk();
   }
 
   override compare(a: Value, b: Value, isOrdered = false): Value {

@@ -17,6 +17,7 @@ import {
   ownOf,
   type Value,
   valueOfForm,
+  without,
 } from './value.ts';
 
 /** The globals that cannot affect the rest of an app. */
@@ -138,15 +139,19 @@ export function callByName(trace: Trace, call: Call, name: string): Value {
   return collect(trace, call, either(items, ...args, name === 'flat' ? itemsOf(items) : NOTHING));
 }
 
+/** Returns the texts that a value can be. Undefined stands for any other value. */
+export const textsOf = (value: Value): readonly (string | undefined)[] =>
+  [...without(value, 'absent').forms]
+    .flatMap((form) => (form instanceof Reference ? form.resolve() : [form.text]))
+    .map((text) => (typeof text === 'string' ? text : undefined));
+
 /** Records the event types of a call whose name says that it sends. */
 export function noteSend(trace: Trace, title: string, call: Call): void {
   const way = /\b(raise|send(Parent|To|ToActor|ToEntity)?)$/.exec(title)?.[0];
   if (!way) return;
   const given = either(...call.args);
   const events = either(given, way === 'send' ? NOTHING : callEach(call, given.forms, [trace.args, FORMS.data]));
-  const types = [...ownOf(events, 'type').forms]
-    .flatMap((form) => (form instanceof Reference ? form.resolve() : [form.text]))
-    .filter((type) => typeof type === 'string');
+  const types = textsOf(ownOf(events, 'type')).filter((type) => type !== undefined);
   const isToSelf = referencesIn(call.receiver).some(({ name }) => /^0\.self(\.send)?$/.test(name));
   const known = entryOf(trace.sends, isToSelf ? 'self.send' : way, () => new Set<string | undefined>());
   for (const type of types.length > 0 ? types : [undefined]) known.add(type);

@@ -14,18 +14,7 @@ import { Closure, type Scope } from './scope.ts';
 import { discardedIn } from './syntax.ts';
 import { Collection, referencesIn } from './trace.ts';
 import { callByName, callForeign, callOnPromise, isMethodName, mayReject, noteSend, REJECT } from './traced-calls.ts';
-import {
-  either,
-  FORMS,
-  type Form,
-  mapForms,
-  mayBe,
-  NOTHING,
-  NULLISH,
-  type Value,
-  valueOfForm,
-  without,
-} from './value.ts';
+import { either, FORMS, type Form, mayBe, NOTHING, NULLISH, type Value, valueOfForm, without } from './value.ts';
 
 /** Joins the parts of a name, without the variable that a compiler has made for an imported module. */
 export const titleOf = (path: readonly string[]): string =>
@@ -142,7 +131,7 @@ export class Tracer extends FunctionTracer {
     const args = this.#arguments(node.arguments, scope);
     const callOn = (form: Form): Value => {
       const call = this.callAt(scope.at(node), args, member && valueOfForm(form));
-      if (keys) return either(...keys.map((key) => this.#callMethod(form, key, call)));
+      if (keys) return either(...keys.map((key) => this.callMethod(form, key, call)));
       const known = form instanceof Reference ? form : undefined;
       const isClass = node.type === 'NewExpression' && known?.origin !== 'global';
       return isClass ? callForeign(trace, call, known) : this.apply(valueOfForm(form), call);
@@ -150,7 +139,7 @@ export class Tracer extends FunctionTracer {
     noteSend(trace, title, this.callAt(scope.at(node).at('event'), args, target));
     const [root] = this.functions;
     const position = scope.owner === root ? { title, isDiscarded: discardedIn(root).has(node) } : {};
-    return trace.at(position, () => mapForms(target, callOn));
+    return trace.at(position, () => either(...trace.oneOf([...target.forms], callOn)));
   }
 
   /** From a spread on, each position may have any of the remaining values. */
@@ -166,7 +155,7 @@ export class Tracer extends FunctionTracer {
       : [...values.slice(0, spread), ...Array(6).fill(either(FORMS.undefined, ...values.slice(spread)))];
   }
 
-  #callMethod(form: Form, key: Key, call: Call): Value {
+  protected callMethod(form: Form, key: Key, call: Call): Value {
     const trace = this.effects;
     const [first = NOTHING, ...rest] = call.args;
     if (key === 'then' || key === 'catch' || key === 'finally') return callOnPromise(trace, call, key);

@@ -169,4 +169,11 @@ export function untilStable(work: () => void): void {
   }
 }
 
+/** The same for an analysis that shares no cell with another, so that none needs to be repeated. */
+export function untilStableAlone(work: () => void): void {
+  const before = Cell.changes;
+  untilStable(work);
+  Cell.changes = before;
+}
+
 export { entryOf } from '../values/memoize.ts';

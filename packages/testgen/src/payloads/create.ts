@@ -1,10 +1,9 @@
 import { checkSupported } from '@synod/protocol/internal';
 import type { AnyStateMachine, EventObject } from 'xstate';
-import { unbound } from '../code/captured.ts';
 import { membersUsedBy, membersUsedByFunction } from '../influence/used.ts';
 import type { Payloads } from '../steps/subject.ts';
 import { entryOf, memoizeWeak } from '../values/memoize.ts';
-import type { Predicates } from './callers/analyse.ts';
+import { type Predicates, predicatesOf } from './callers/analyse.ts';
 import { createCallers } from './callers/callers.ts';
 import { CheckSamples } from './check-samples.ts';
 import { atStart, parentContextOf } from './contexts.ts';
@@ -51,13 +50,9 @@ export function createCheckPayloads(
   isBounded: boolean,
   properties: readonly Predicates[] = [],
 ): CheckPayloads {
-  const predicates = properties
-    .flatMap(({ holds, when }) => [holds, when])
-    .filter((each) => typeof each === 'function');
-  const names = new Set([
-    ...membersUsedBy(machine),
-    ...predicates.flatMap((each) => [...membersUsedByFunction(unbound(each))]),
-  ]);
+  const names = new Set(
+    [membersUsedBy(machine), ...predicatesOf(properties).map(membersUsedByFunction)].flatMap((each) => [...each]),
+  );
   const written = writtenEventsOf(machine);
   const samplesOf = memoizeWeak((slot: PayloadSlot) => new CheckSamples(slot, names, written));
   const samples: typeof samplesForTests = (slot, context, limit) => samplesOf(slot).in(context, limit);
@@ -79,8 +74,13 @@ function buildPayloads(
   const callers = createCallers(machine, options.callers, check?.properties);
   const infersCallers = callers?.isGiven === false;
   checkPayloadFields(options, infersCallers);
-  const { inputs, space } = inputsOf(machine, options, schemas.input, check?.names);
-  const slots = new PayloadSlots(machine, options, inputs[0], check?.isBounded ?? false, callers?.known);
+  const predicates = predicatesOf(check?.properties ?? []);
+  const { inputs, space } = inputsOf(machine, options, schemas.input, check?.names, predicates);
+  const slots = new PayloadSlots(machine, options, inputs[0], {
+    isBounded: check?.isBounded ?? false,
+    callers: callers?.known ?? [],
+    predicates,
+  });
   // Report invalid cases and schemas before anything runs.
   for (const type of Object.keys({ ...options.events, ...schemas.events })) slots.event(type);
   const ofCallers = infersCallers ? ['Callers were inferred from the code; give cases as "callers".'] : [];

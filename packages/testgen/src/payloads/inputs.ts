@@ -1,5 +1,6 @@
 import { contextFactoryOf, evaluatorsOn, machineAndDescendants } from '@synod/protocol/internal';
 import type { AnyStateMachine } from 'xstate';
+import type { Callable } from '../code/source.ts';
 import { distinctByValue, structuralKey } from '../values/identity.ts';
 import { unlessThrown } from '../values/unless-thrown.ts';
 import { limitPayloads } from './first.ts';
@@ -28,12 +29,13 @@ export function inputsOf(
   { inputs, types, seed = 0 }: PayloadOptions,
   schema: unknown,
   names?: ReadonlySet<string>,
+  predicates?: readonly Callable[],
 ): { readonly inputs: readonly unknown[]; readonly space?: SampleSpace } {
   const settings = { seed, most: MAX_PROPOSALS, what: 'the input' };
   const given = classifyValueSource(inputs, schema, settings.what);
   const validate = payloadValidatorOf(given.schema, settings.what);
   if (given.cases) return { inputs: validateCases(given.cases, validate, settings.what) };
-  const model = inferInputModel(machine);
+  const model = inferInputModel(machine, predicates);
   const look = contextLookup(undefined);
   const complete = (chosen: readonly unknown[], all: readonly unknown[], known: Partial<PayloadSlot>) => {
     const payload = { ...known, isEvent: false, shape: (value: unknown) => value };

@@ -2,7 +2,7 @@ import { logicKindOf, machineAndDescendants, PARENT } from '@synod/statechart/in
 import type { AnyStateMachine } from 'xstate';
 import { typesWrittenIn } from '../code/event-types.ts';
 import { actorLogicsOf, allActionsOf } from '../code/machine-parts.ts';
-import { sendOrdersOf } from '../code/send-order.ts';
+import { sendOrdersOf } from '../influence/send-order.ts';
 import { summaryOf } from '../influence/summary.ts';
 import { memoizeWeak } from '../values/memoize.ts';
 

@@ -1,4 +1,5 @@
 import type { AnyStateMachine } from 'xstate';
+import type { Callable } from '../code/source.ts';
 import { withErrorClasses } from '../influence/error-classes.ts';
 import { errorClassesUsedBy } from '../influence/used.ts';
 import type { ActorView } from '../steps/subject.ts';
@@ -25,6 +26,14 @@ import { drawValues, type PayloadValidator, payloadValidatorOf, validateCases } 
 
 export type ActorValueKind = 'done' | 'fail' | 'relay' | 'next';
 
+interface SlotUse {
+  /** Whether only a few values are derived from earlier ones. */
+  readonly isBounded: boolean;
+  readonly callers: readonly unknown[];
+  /** The functions of the properties. */
+  readonly predicates: readonly Callable[];
+}
+
 /** Builds the slot of each event type and actor result on first use. */
 export class PayloadSlots {
   readonly #machine: AnyStateMachine;
@@ -32,24 +41,16 @@ export class PayloadSlots {
   readonly #schemas: MachineSchemas;
   /** The machine's initial context, used to infer the types of fields. */
   readonly #context: unknown;
-  readonly #isBounded: boolean;
-  readonly #callers: readonly unknown[];
+  readonly #use: SlotUse;
   readonly #places = new Map<string, PayloadSlot>();
   readonly #contexts = new ValueInterner();
 
-  constructor(
-    machine: AnyStateMachine,
-    options: PayloadOptions,
-    input: unknown,
-    isBounded: boolean,
-    callers: readonly unknown[] = [],
-  ) {
-    this.#callers = callers;
+  constructor(machine: AnyStateMachine, options: PayloadOptions, input: unknown, use: SlotUse) {
     this.#machine = machine;
     this.#options = options;
     this.#schemas = schemasOf(machine, options.schemas);
     this.#context = deepCopy(tryInitialContext(machine, input));
-    this.#isBounded = isBounded;
+    this.#use = use;
   }
 
   /** Returns a slot that was already built, by its event type, or by its kind and actor path. */
@@ -99,7 +100,7 @@ export class PayloadSlots {
       ...this.#given(given, validateEvent, what, (value) => eventFromCase(type, value, what)),
       type,
       model: this.#model(type, []),
-      evaluators: evaluatorsWithCallers(eventEvaluatorsOf(this.#machine, type), this.#callers),
+      evaluators: evaluatorsWithCallers(eventEvaluatorsOf(this.#machine, type), this.#use.callers),
       isEvent: true,
       eventOf: errorClassesUsedBy(this.#machine).size === 0 ? same : (event) => withErrorClasses(this.#machine, event),
     };
@@ -161,8 +162,9 @@ export class PayloadSlots {
   }
 
   #model(type: string, at: readonly string[]): PayloadModel {
-    const model = modelWithCallers(inferEventModel(this.#machine, type, at, this.#context), this.#callers);
-    if (!this.#isBounded) return model;
+    const { isBounded, callers, predicates } = this.#use;
+    const model = modelWithCallers(inferEventModel(this.#machine, type, at, this.#context, predicates), callers);
+    if (!isBounded) return model;
     return withFiniteValues(at[0] === 'error' ? withTextMessage(model) : model, this.#machine, this.#contexts);
   }
 }

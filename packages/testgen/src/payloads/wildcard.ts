@@ -1,7 +1,7 @@
-import { fitsDescriptor, invocationsOf, machineAndDescendants } from '@synod/protocol/internal';
+import { fitsDescriptor, machineAndDescendants } from '@synod/protocol/internal';
 import type { AnyStateMachine } from 'xstate';
 import { typesComparedIn } from '../code/event-types.ts';
-import { tryReadProperty } from '../code/term.ts';
+import { actorCodeOf } from '../code/machine-parts.ts';
 import { eventDescriptorsOf } from '../world/unhandled.ts';
 import { analyseWildcardHandlers } from './infer/model.ts';
 import type { PayloadOptions } from './options.ts';
@@ -28,7 +28,5 @@ function inferredTypes(machine: AnyStateMachine, descriptor: string, typed: read
 
 const takenByChildren = (machine: AnyStateMachine): readonly string[] => [
   ...machineAndDescendants(machine).slice(1).flatMap(eventDescriptorsOf),
-  ...[...invocationsOf(machine).map(({ logic }) => logic), ...Object.values(machine.implementations.actors)].flatMap(
-    (logic) => typesComparedIn(tryReadProperty(logic, 'config')),
-  ),
+  ...actorCodeOf(machine).flatMap(typesComparedIn),
 ];

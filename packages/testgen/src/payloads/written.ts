@@ -1,7 +1,7 @@
 import { functionsOf, isPlainObject, machineAndDescendants } from '@synod/protocol/internal';
 import type { AnyStateMachine } from 'xstate';
 import { type LiteralFields, literalFieldsOf } from '../code/literal-fields.ts';
-import { actorLogicsOf, allActionsOf } from '../code/machine-parts.ts';
+import { actorCodeOf, allActionsOf } from '../code/machine-parts.ts';
 import { isCallable, nodesIn, parseFunction } from '../code/source.ts';
 import { tryReadProperty } from '../code/term.ts';
 
@@ -9,10 +9,7 @@ import { tryReadProperty } from '../code/term.ts';
 export const writtenEventsOf = (root: AnyStateMachine): readonly LiteralFields[] =>
   machineAndDescendants(root).flatMap((machine) => {
     const constants = allActionsOf(machine).map((each) => tryReadProperty(each, 'event'));
-    const code = [
-      ...functionsOf(machine).map(({ fn }) => fn),
-      ...actorLogicsOf(machine).map((each) => tryReadProperty(each, 'config')),
-    ];
+    const code = [...functionsOf(machine).map(({ fn }) => fn), ...actorCodeOf(machine)];
     const nodes = code.flatMap((fn) => (isCallable(fn) && parseFunction(fn)) || []).flatMap(nodesIn);
     return [
       ...constants.filter(isPlainObject).map((event) => new Map(Object.entries(event))),

@@ -56,6 +56,13 @@ const ONCE: Record<string, Code> = {
   'a listener with once': ({ sendBack }) =>
     new EventTarget().addEventListener('a', () => finish(sendBack), { once: true }),
   'exclusive places in helpers': viaHelper,
+  'a helper that gets the type': ({ sendBack }) => {
+    const report = (type: string) => sendBack({ type });
+    load().then(
+      () => report('DONE'),
+      () => report('FAILED'),
+    );
+  },
 };
 it.each(Object.entries(ONCE))('expects no further event from %s', async (_, code) => {
   const { failures, bounds } = await check(needsTwo(code));
@@ -83,6 +90,17 @@ const AGAIN: Record<string, Code> = {
       setTimeout(poll);
     });
   },
+  'a function that is called and stored': ({ sendBack }) => {
+    const done = () => finish(sendBack);
+    done();
+    Object.assign(new EventTarget(), { onclick: done });
+  },
+  'a function that is called and returned': ({ sendBack }) => {
+    const done = () => finish(sendBack);
+    done();
+    return done;
+  },
+  'a callback of a list': ({ sendBack }) => kept.map(() => finish(sendBack)),
   'two calls': ({ sendBack }) => [finish(sendBack), finish(sendBack)],
   'a stored sendBack': ({ sendBack }) => [finish(sendBack), kept.push(sendBack)],
   'a computed type': ({ sendBack }) => [finish(sendBack), sendBack({ type: String(kept) })],

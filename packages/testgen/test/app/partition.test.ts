@@ -85,6 +85,17 @@ it.each<[string, (args: any) => boolean]>([
   );
 });
 
+it.each<[string, object]>([
+  ['an event', { context: { data: 0 }, on: { SET: { actions } } }],
+  ['the input', { context: ({ input }: any) => ({ data: input?.data ?? 0 }), on: { GO: {} } }],
+])('tries a boundary for %s that only a property names', async (_, config) => {
+  const holds = ({ context }: any) => !(context.data > 12_345);
+  const { failures } = await searchMachine(createMachine(config as never), {
+    properties: [{ name: 'Within the limit', kind: 'always', holds }],
+  });
+  expect(JSON.stringify(failures.map(({ input, steps }) => [input, steps]))).toContain('12346');
+});
+
 it('tries the literals that the machine itself sends', async () => {
   const states = { idle: {}, unused: { entry: raise({ type: 'SET', data: 'reset' } as never) } };
   const config = { initial: 'idle', states, on: { SET: { actions } } };

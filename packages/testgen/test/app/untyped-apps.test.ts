@@ -5,6 +5,7 @@ import { type AnyStateMachine, assign, createMachine, fromPromise } from 'xstate
 import { App } from '../../src/app/app.ts';
 import { searchMachine } from '../../src/app/check.ts';
 import { appChoices } from '../../src/app/choices.ts';
+import { describeReach } from '../../src/app/describe.ts';
 import type { AppOptions } from '../../src/app/options.ts';
 import { startApp } from '../../src/app/transition.ts';
 
@@ -69,6 +70,11 @@ it('names only the growing context that decides something when the search is cut
   const on = { ADD: { actions: assign(add) }, END: when(({ context }) => context.score < context.turn) };
   const { gaps } = await search({ on }, { score: 0, clicks: 0, turn: 0 }, { maxStates: 600 });
   expect(gaps).toEqual([expect.stringContaining('Context that keeps taking new values: score. ')]);
+});
+
+it('states the bounds of a search in which the clock and chance decide', async () => {
+  const result = await search({ on: { GO: when(() => Date.now() * Math.random() > 5) } });
+  expect(describeReach(result)).toBe('no violation in runs without pauses, with one sequence of random numbers');
 });
 
 it('reports a missing global once', async () => {

@@ -74,6 +74,18 @@ describe('an error on a value that only its type allows', () => {
     expect(await search(field, shape, use)).toMatchObject({ verdict: 'holds', warnings: warning('guess', guess) });
   });
 
+  it.each<[string, object, (args: Args) => unknown]>([
+    [
+      'currency',
+      text,
+      ({ event }) => new Intl.NumberFormat('en', { style: 'currency', currency: `${event.currency}!` }),
+    ],
+    ['token', text, ({ event }) => JSON.parse(atob(event.token.split('.')[1]))],
+    ['file', { kind: 'object', fields: new Map() }, ({ event }) => URL.createObjectURL(event.file)],
+  ])('is no violation if a built-in function refuses each invented %s', async (field, shape, use) => {
+    expect(await search(field, shape, use)).toMatchObject({ failures: [], warnings: warning('guess', 'events["GO"]') });
+  });
+
   it('is a violation if a union names the value', async () => {
     const members = [0, 1].map((value) => ({ kind: 'literal', value }));
     expect((await search('index', { kind: 'union', members }, atIndex)).verdict).toBe('violated');
@@ -94,6 +106,15 @@ describe('an error on a value that only its type allows', () => {
   it('is a violation if every value throws', async () => {
     expect((await search('id', text, ({ context, event }) => context.user.id + event.id)).verdict).toBe('violated');
   });
+});
+
+it('does not run a send to an invented object', async () => {
+  const ASK = {
+    actions: [assign(({ event }: Args) => ({ to: event.to })), ({ context }: Args) => context.to.send({})],
+  };
+  const cases = { events: { ASK: [{ to: {} }] } };
+  const { verdict, bounds } = await check(chart({ a: { on: { ASK } } }), { cases });
+  expect([verdict, bounds.join()]).toEqual(['holds', expect.stringContaining('Custom actions that were not run')]);
 });
 
 it('blames an assignment for an error that an unset variable does not cause', async () => {

@@ -105,6 +105,19 @@ it('warns once of an event that several promises drop, and not of a second submi
   expect((await twoSteps('SUBMIT', 'text', false)).warnings).toEqual([]);
 });
 
+it.each([
+  ['TYPE', []],
+  ['MESSAGE_RECEIVED', ['dropped']],
+])('judges %s, which is dropped only after a command', async (type, kinds) => {
+  const states = {
+    idle: { on: { [type]: { actions: setText }, SAVE: 'busy' } },
+    busy: { invoke: { src: 'find', onDone: 'idle' } },
+  };
+  const machine = createMachine({ context, initial: 'idle', states } as never, { actors });
+  const { warnings } = await check(machine, { cases: { ...cases, events: { [type]: cases.events.TYPE } } });
+  expect(warnings.map(({ kind }) => kind)).toEqual(kinds);
+});
+
 it('warns of a changed token only if the result is stored', async () => {
   expect((await twoSteps('SET', 'accessToken', true, apply.actions)).warnings).toHaveLength(1);
   expect((await twoSteps('SET', 'accessToken', true)).warnings).toEqual([]);

@@ -18,6 +18,12 @@ export interface Predicates {
   readonly when?: Callable;
 }
 
+export const predicatesOf = (properties: readonly Predicates[]): readonly Callable[] =>
+  properties
+    .flatMap(({ holds, when }) => [holds, when])
+    .filter(isCallable)
+    .map(unbound);
+
 interface Code extends CallerCode {
   readonly args: readonly SymbolicTerm[];
 }
@@ -30,7 +36,7 @@ const PROPERTY_ARGUMENTS = [STATE_TERM, STATE_TERM, objectTerm({ send: fieldTerm
 /** Finds how a machine and its properties use callers. */
 export function analyseCallers(machine: AnyStateMachine, properties: readonly Predicates[]): CallerUses {
   const uses = new CallerUses();
-  const predicates = properties.flatMap(({ holds, when }) => (when ? [holds, when] : [holds])).map(unbound);
+  const predicates = predicatesOf(properties);
   const reads = [...callerReadersBy(machine), ...callerReadersIn(predicates)];
   if (reads.length === 0 && !predicates.some((fn) => membersUsedByFunction(fn).has('by'))) return uses;
   const all: readonly Code[] = [

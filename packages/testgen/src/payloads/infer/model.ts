@@ -10,7 +10,7 @@ import { ARGUMENTS_TERM, argumentsTerm, termFromValue, withArguments, withBindin
 import { closureBindings } from '../../code/called.ts';
 import type { ContextLookup } from '../../code/lens.ts';
 import { IDENTITY_LENS } from '../../code/lens.ts';
-import { finalResultOf, parseFunction } from '../../code/source.ts';
+import { type Callable, finalResultOf, parseFunction } from '../../code/source.ts';
 import {
   encodeFieldPath,
   evaluateField,
@@ -42,18 +42,29 @@ export interface PayloadModel {
   readonly names: boolean;
 }
 
-/** Infers the model of the value at path `at` in an event: `[]` for the event itself, `['output']` for an actor's output. */
+/**
+ * Infers the model of the value at path `at` in an event: `[]` for the event itself, `['output']` for an actor's output.
+ * `predicates` are the functions of properties. Their conditions on the context count like those of guards.
+ */
 export function inferEventModel(
   machine: AnyStateMachine,
   type: string,
   at: readonly string[],
   context: unknown,
+  predicates: readonly Callable[] = [],
 ): PayloadModel {
   const facts = new SourceFacts();
   for (const member of machineAndDescendants(machine)) {
     const own = new SourceFacts();
     for (const each of functionsOn(member, type)) own.add(read(each, context, type));
-    facts.add(propagateConstraints(own, contextFacts(member), 'event', context));
+    facts.add(
+      propagateConstraints(
+        own,
+        withPredicates(contextFacts(member), member === machine ? predicates : []),
+        'event',
+        context,
+      ),
+    );
   }
   return modelOf(facts, 'event', at);
 }
@@ -72,13 +83,14 @@ export function analyseWildcardHandlers(
 const isWhole = ({ from, to }: DataFlow): boolean => from.root === 'event' && from.path.length + to.length === 0;
 
 /** Infers the fields and constraints of a machine's input from its context factory. */
-export function inferInputModel(machine: AnyStateMachine): PayloadModel {
+export function inferInputModel(machine: AnyStateMachine, predicates: readonly Callable[] = []): PayloadModel {
   const factory = contextFactoryOf(machine);
   if (!factory) return { fields: [], ways: [], stored: [], usesContext: false, names: false };
   const syntax = parseFunction(factory);
   const own = syntax ? analyseFunction(syntax, [ARGUMENTS_TERM], [], closureBindings(factory)) : new SourceFacts();
   own.add(recordReads('input', (input) => factory({ input })));
-  return modelOf(propagateConstraints(own, contextFacts(machine), 'input', undefined), 'input', []);
+  const all = withPredicates(contextFacts(machine), predicates);
+  return modelOf(propagateConstraints(own, all, 'input', undefined), 'input', []);
 }
 
 const texts = memoizeWeak((_: MachineFunction['fn']) => new Map<string | undefined, Map<unknown, SourceFacts>>());
@@ -95,10 +107,7 @@ function read({ fn, params, field, role, isTarget }: MachineFunction, context: u
   if (syntax) {
     const names = closureBindings(fn);
     const args = [argumentsTerm(type), resultOf(params, facts, type)];
-    if (role === 'guard') {
-      const ways = [true, false].map((want) => solveBody(syntax, withArguments(names, syntax, args), want));
-      facts.ways.push(...ways.map((solutions) => solutions.filter((solution) => solution.length > 0)));
-    }
+    if (role === 'guard') facts.ways.push(...waysToBothResults(fn, args));
     facts.add(analyseFunction(syntax, args, to, names));
     if (isTarget) facts.sentTo(resultOf(fn, facts, type));
   }
@@ -108,6 +117,21 @@ function read({ fn, params, field, role, isTarget }: MachineFunction, context: u
     const paramsFor = (event: unknown) => (typeof params === 'function' ? params({ context, event }) : params);
     facts.add(recordReads('event', (event) => run({ context, event }, paramsFor(event)), type));
   }
+  return facts;
+}
+
+function waysToBothResults(fn: Callable, args: readonly SymbolicTerm[]): readonly ConditionSolutions[] {
+  const syntax = parseFunction(fn);
+  if (!syntax) return [];
+  const names = withArguments(closureBindings(fn), syntax, args);
+  return [true, false].map((want) => solveBody(syntax, names, want).filter((solution) => solution.length > 0));
+}
+
+function withPredicates(known: SourceFacts, predicates: readonly Callable[]): SourceFacts {
+  if (predicates.length === 0) return known;
+  const facts = new SourceFacts();
+  facts.add(known);
+  facts.ways.push(...predicates.flatMap((fn) => waysToBothResults(fn, [ARGUMENTS_TERM, ARGUMENTS_TERM])));
   return facts;
 }
 

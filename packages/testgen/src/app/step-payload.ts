@@ -1,0 +1,65 @@
+import { type PureActorState, parentOf } from '@synod/statechart/internal';
+import { ACTOR_RESULT_EVENTS } from '../payloads/options.ts';
+import type { PayloadSlot } from '../payloads/slot.ts';
+import type { AppStep } from '../steps/app-step.ts';
+import { actorTitle } from '../targets/titles.ts';
+import type { App } from './app.ts';
+import { isLiteralSend } from './callbacks.ts';
+import { type AppMember, activeActorsOf } from './member.ts';
+import type { AppState } from './state.ts';
+
+/** For each kind of step with a payload, the field that has it. */
+const FIELDS = { send: 'send', relay: 'event', done: 'output', fail: 'error', next: 'value' } as const;
+const KINDS = Object.keys(FIELDS) as (keyof typeof FIELDS)[];
+
+/** The value that the check has chosen for a step: an event, or an actor's result. */
+export interface StepPayload {
+  readonly member: AppMember;
+  readonly kind: keyof typeof FIELDS;
+  readonly field: string;
+  readonly value: unknown;
+  /** The type of the event that carries it. */
+  readonly type: string;
+  /** The actor that the step names: the receiver of an outside event, and otherwise the sender. */
+  readonly actor: PureActorState;
+  readonly receiver: PureActorState | undefined;
+  readonly slot: PayloadSlot;
+}
+
+/** Returns undefined for a step without a chosen value, which includes the result of a fake. */
+export function payloadOfStep({ members, main }: App, state: AppState, step: AppStep): StepPayload | undefined {
+  const kind = KINDS.find((each) => each in step);
+  const member = members.get(step.on ?? '') ?? main;
+  const world = state.worlds.get(member);
+  if (!kind || !world) return undefined;
+  const path = 'send' in step ? (step.to ?? '') : Reflect.get(step, kind);
+  const actor = activeActorsOf(world).filter((each) => each.path === path)[step.nth ?? 0];
+  if (!actor || (kind === 'done' && state.calls.some(({ ref }) => ref === actor.ref))) return undefined;
+  const { slots } = member.payloads;
+  const value = Reflect.get(step, FIELDS[kind]);
+  const type = kind === 'send' || kind === 'relay' ? value.type : ACTOR_RESULT_EVENTS[kind].event + actor.ref.id;
+  const receiver = kind === 'send' ? actor : world.open.actors.get(parentOf(actor.ref) as typeof actor.ref);
+  const slot = (kind !== 'send' && slots.actor(kind, actor)) || slots.event(type);
+  return { member, kind, field: FIELDS[kind], value, type, actor, receiver, slot };
+}
+
+/** The same, unless the value comes from cases, or from the literals of a callback. */
+export function inventedPayloadOf(app: App, state: AppState, step: AppStep): StepPayload | undefined {
+  const payload = payloadOfStep(app, state, step);
+  if (!payload || payload.slot.cases) return undefined;
+  return 'relay' in step && isLiteralSend(payload.member, payload.actor, step.event) ? undefined : payload;
+}
+
+const nameOfActor = ({ src, ref }: PureActorState): string => (src && !src.startsWith('xstate.') ? src : ref.id);
+
+export const titleOfActor = (actor: PureActorState): string => actorTitle(nameOfActor(actor));
+
+/** Names a key of `cases.actors`. An inline actor without an id has no name that its author knows. */
+export function casesKeyOfActor(actor: PureActorState, kind: string): string {
+  const [name, title] = [nameOfActor(actor), titleOfActor(actor)];
+  return name === title ? `actors["${name}"].${kind}` : `actors[ID].${kind}, with an id for ${title}`;
+}
+
+/** Names the key of `cases` for a payload, as in `actors["pay"].done`. */
+export const casesKeyOf = ({ slot, type, actor, kind }: StepPayload): string =>
+  slot.type === undefined ? casesKeyOfActor(actor, kind) : `events["${type}"]`;

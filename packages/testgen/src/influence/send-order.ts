@@ -1,0 +1,148 @@
+import type { AnyNode } from 'acorn';
+import { type Callable, type FunctionNode, isCallable, parseFunction, propertyKeyName } from '../code/source.ts';
+import { tryReadProperty } from '../code/term.ts';
+import { memoizeWeak } from '../values/memoize.ts';
+import type { Call } from './effects.ts';
+import type { Key } from './place.ts';
+import { Reference } from './reference.ts';
+import { Closure, type Scope, type Site } from './scope.ts';
+import { type SendOrder, SendTrace } from './send-trace.ts';
+import { formsWithin } from './trace.ts';
+import { textsOf } from './traced-calls.ts';
+import { Tracer } from './tracer.ts';
+import { either, FORMS, type Form, NOTHING, ownOf, untilStableAlone, type Value, valueOfForm } from './value.ts';
+
+/** The parts of a callback's argument through which it can send. */
+const SENDER = /^0($|\.(sendBack|self|system|\*))/;
+const SCHEDULER = /^((window|globalThis)\.)?(setTimeout|setImmediate|queueMicrotask|requestAnimationFrame)$/;
+const PROMISE_METHOD = /^(then|catch|finally)$/;
+
+/** The event types that a callback and its helpers pass to `sendBack`. Empty unless each use of `sendBack` is understood. */
+export const sendOrdersOf = memoizeWeak((logic: object): ReadonlyMap<string, SendOrder> => {
+  const callback = tryReadProperty(logic, 'config');
+  const syntax = isCallable(callback) && parseFunction(callback);
+  if (!syntax) return new Map();
+  const args = ['0', '1'].map((name) => new Reference('argument', name, () => undefined).value);
+  const trace = new SendTrace(callback, NOTHING);
+  const tracer = new SendTracer(trace);
+  untilStableAlone(() => trace.pass(syntax.async, () => tracer.run(callback, args, NOTHING)));
+  const used = [...trace.escapes, ...trace.calls.flatMap(({ callee, passed }) => [callee ?? [], passed].flat())];
+  const isUnderstood = !used.some(({ origin, name }) => origin === 'argument' && SENDER.test(name));
+  return isUnderstood ? trace.orders : new Map();
+});
+
+/** The result of a promise's handlers. It rejects only where they do. */
+const HANDLED = valueOfForm({ kind: 'code' });
+
+/** The result of a scheduler. In Node.js, its `refresh` lets it fire again. */
+class Timer implements Form {
+  readonly kind = 'code';
+  isRefreshed = false;
+}
+
+/** Tells a `SendTrace` when each function runs: at once, once later, or at any time. */
+class SendTracer extends Tracer {
+  declare readonly effects: SendTrace;
+  /** The calls whose promise must settle before the code goes on. */
+  readonly #awaited = new Set<AnyNode | undefined>([undefined]);
+  readonly #active = new Map<Form, { isRecursive: boolean }>();
+  /** The call that is being evaluated. Undefined if the callee's promise is awaited without one. */
+  #call: Extract<AnyNode, { type: 'CallExpression' }> | undefined;
+
+  override run(fn: Callable, args: readonly Value[], receiver: Value): Value {
+    const release = (value: Value) => {
+      for (const form of formsWithin(value).filter((each) => each instanceof Closure))
+        this.callAt(this.site.at(form), []).invoke(valueOfForm(form), [FORMS.code]);
+    };
+    this.effects.onStore = release;
+    const cleanup = super.run(fn, args, receiver, [FORMS.code]);
+    release(cleanup);
+    return cleanup;
+  }
+
+  /** Any other code that gets a function may call it at any time. */
+  override callAt(site: Site, args: readonly Value[], receiver?: Value): Call {
+    const call = super.callAt(site, args, receiver);
+    return { ...call, invoke: (callee, passed) => this.effects.anyTime(() => call.invoke(callee, passed)) };
+  }
+
+  protected override evaluate(node: AnyNode, scope: Scope): Value {
+    if (node.type === 'AwaitExpression') this.#awaited.add(node.argument);
+    if (node.type !== 'CallExpression') return super.evaluate(node, scope);
+    const { callee } = node;
+    const isChained = callee.type === 'MemberExpression' && PROMISE_METHOD.test(propertyKeyName(callee.property) ?? '');
+    if (isChained) this.#awaited.add(callee.object);
+    const work = () => this.#within(node, () => super.evaluate(node, scope));
+    return isChained && !this.#awaited.has(node) ? this.effects.later(work) : work();
+  }
+
+  #within(call: Extract<AnyNode, { type: 'CallExpression' }> | undefined, work: () => Value): Value {
+    const outer = this.#call;
+    this.#call = call;
+    const result = work();
+    this.#call = outer;
+    return result;
+  }
+
+  override apply(callee: Value, call: Call): Value {
+    const trace = this.effects;
+    const [results, types] = trace.sendsOf(() => trace.oneOf([...callee.forms], (form) => this.#applyForm(form, call)));
+    // A function that does not send may be a placeholder, so it can throw whatever its code.
+    if (types.length === 0) trace.risk();
+    return either(...results);
+  }
+
+  #applyForm(form: Form, call: Call): Value {
+    const trace = this.effects;
+    const [first = NOTHING] = call.args;
+    const types = form instanceof Reference && form.name === '0.sendBack' ? textsOf(ownOf(first, 'type')) : [];
+    if (types.length > 0 && types.every((type) => type !== undefined)) {
+      trace.oneOf(types, (type) => trace.send(type, this.#call?.arguments[0]));
+      return FORMS.undefined;
+    }
+    if (!(form instanceof Reference && form.origin === 'global' && SCHEDULER.test(form.name)))
+      return super.apply(valueOfForm(form), call);
+    const timer = call.site.keep('timer', () => new Timer());
+    const [, sent] = trace.sendsOf(() => trace.later(() => this.#callLater(first, call, call.args.slice(2))));
+    if (timer.isRefreshed) trace.setFree(sent);
+    return valueOfForm(timer);
+  }
+
+  protected override callMethod(form: Form, key: Key, call: Call): Value {
+    const trace = this.effects;
+    const [first = NOTHING, second, options = NOTHING] = call.args;
+    if (form instanceof Timer) form.isRefreshed ||= key === 'refresh';
+    if (key === 'addEventListener' && second && textsOf(ownOf(options, 'once')).join() === 'true')
+      return trace.later(() => this.#callLater(second, call));
+    if (typeof key !== 'string' || !PROMISE_METHOD.test(key)) return super.callMethod(form, key, call);
+    if (!HANDLED.forms.has(form)) trace.risk();
+    if (key === 'finally') return trace.finalize(() => this.#callLater(first, call));
+    const handlers = key === 'catch' ? [undefined, first] : second ? [first, second] : [first];
+    trace.oneOf([...handlers.entries()], ([at, handler]) => {
+      if (at > 0) trace.recover();
+      return handler && this.#callLater(handler, call);
+    });
+    return HANDLED;
+  }
+
+  #callLater(callee: Value, { site }: Call, args = [FORMS.code]): Value {
+    this.effects.defer();
+    this.#within(undefined, () => this.apply(callee, this.callAt(site.at('later'), args)));
+    return HANDLED;
+  }
+
+  protected override callFunction(node: FunctionNode, outer: Scope | Callable, callee: Form, call: Call) {
+    const trace = this.effects;
+    const work = () => trace.inFunction(() => super.callFunction(node, outer, callee, call));
+    const running = this.#active.get(callee);
+    if (running) running.isRecursive = true;
+    if (running) return work();
+    const own = { isRecursive: false };
+    this.#active.set(callee, own);
+    const isLater = node.async && !this.#awaited.has(this.#call);
+    const [result, types] = trace.sendsOf(() => (isLater ? trace.later(work) : work()));
+    this.#active.delete(callee);
+    if (own.isRecursive || node.generator) trace.setFree(types);
+    return result;
+  }
+}
