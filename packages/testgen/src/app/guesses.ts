@@ -78,15 +78,15 @@ function guessOfError(app: App, { violation: { message }, input, steps }: Suspec
       ? { text: 'an inferred input; give real ones as the cases "inputs"', choice: { input } }
       : undefined;
   if (ofInput && steps.length === 0) return ofInput;
-  const avoidsError = (index: number) => (other: AppStep) => {
-    const again = followSteps(app, input, steps.with(index, other));
-    return again.length === run.length && !lastOf(again).violations.some((each) => each.message === message);
-  };
   for (const { index, state, step, invented } of undescribedStepsOf(app, run)) {
     if (message.includes(' of null') && !canonical(step).includes('null')) continue;
+    const avoidsError = (mayThrowAnother: boolean) => (value: unknown) => {
+      const again = followSteps(app, input, steps.with(index, { ...step, [invented.field]: value }));
+      const errors = lastOf(again).violations.filter(({ kind }) => kind === 'error');
+      return again.length === run.length && errors.every((each) => mayThrowAnother && each.message !== message);
+    };
     const others = index === steps.length - 1 || isWrongKind ? otherValues(app, state, invented) : [];
-    const changed = [...filledValues(app, invented), ...others].map((value) => ({ ...step, [invented.field]: value }));
-    if (changed.some(avoidsError(index)))
+    if (filledValues(app, invented).some(avoidsError(true)) || others.some(avoidsError(isWrongKind)))
       return { text: `an inferred value; give real ones as the cases ${invented.cases}`, choice: step };
   }
   const unfit = unfitPartIn(app, run, message);

@@ -3,6 +3,7 @@ import { functionsOn, isPlainObject, machineAndDescendants } from '@synod/protoc
 import { Reference } from '../influence/reference.ts';
 import { summaryOf } from '../influence/summary.ts';
 import { type TypeShape, UNKNOWN_SHAPE } from '../payloads/types/shape.ts';
+import { ID_PATH } from '../payloads/names.ts';
 import { namedPartsOf } from '../payloads/vary.ts';
 import type { App } from './app.ts';
 import type { AppState } from './state.ts';
@@ -24,8 +25,6 @@ export const partsIn = (value: unknown): readonly Part[] => namedPartsOf(value, 
 
 const valuesAt = (path: string, samples: readonly unknown[]): readonly unknown[] =>
   samples.flatMap(partsIn).flatMap((part) => (part.path === path ? [part.value] : []));
-
-const ID_PATH = /[._]id$|Id$/;
 
 /** Lists the ids in the contexts of a state, the keys of their records, and the ids of actors. */
 function idsIn({ worlds }: AppState): readonly unknown[] {

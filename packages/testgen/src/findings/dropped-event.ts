@@ -2,15 +2,15 @@ import { fitsDescriptor } from '@synod/protocol/internal';
 import { activeStates } from '@synod/statechart/internal';
 import type { EventObject } from 'xstate';
 import type { TakenRun } from '../app/confirm.ts';
+import { wordsOf } from '../payloads/names.ts';
 import type { AppStep } from '../steps/app-step.ts';
 import { typesTaken } from '../world/subject.ts';
 import { isSameValue, listNames, type PromiseProbe, type Suspicion, transitionsOf } from './probe.ts';
 
-/** Forms drop a second submission on purpose. */
-const SUBMISSION = /(submit|create|register)(?!t?e?d)|(log|sign).?(in|up)$/i;
-
-/** Such an event usually comes from a server, which does not wait for a promise. */
-const NOTIFICATION = /(receiv|creat|updat|delet|remov|add)ed$/i;
+/** The names of events that come while a user types or picks. A page usually disables its commands, but not its inputs. */
+const INPUT = /\b(typ|input|chang|edit|search|query|filter|sort|select|set|toggl)(e|t?ed|t?ing)?\b/;
+/** The names of events that usually come from a server, which does not wait for a promise. */
+const NOTIFICATION = /(receiv|creat|updat|delet|remov|add)ed$/;
 
 /** Finds events with data that a machine accepts before and after a promise, but has no handler for while the promise runs. */
 export function findDroppedEvent(probe: PromiseProbe): Suspicion | undefined {
@@ -24,10 +24,11 @@ export function findDroppedEvent(probe: PromiseProbe): Suspicion | undefined {
     .slice(0, startedAt + 1)
     .map(({ step }) => eventOf(step))
     .findLast(Boolean);
-  // After a user's command, a page usually disables its other controls. It cannot disable the input that it reacts to.
+  // A user cannot take the next step of a flow early, nor use a page that is starting or busy with a command.
   const isExpected = ({ type }: EventObject) =>
-    startedAt === 0 ||
-    (earlier.some((each) => hasHandler(each, type)) && (!trigger || trigger.type === type || NOTIFICATION.test(type)));
+    NOTIFICATION.test(wordsOf(type))
+      ? startedAt === 0 || earlier.some((each) => hasHandler(each, type))
+      : INPUT.test(wordsOf(type)) && type === trigger?.type;
   const dropped = new Map<string, TakenRun>();
   for (const settled of probe.resolve(run).flatMap((each) => probe.withFollowUps(each)))
     for (const step of probe.stepsAfter(settled)) {
@@ -43,7 +44,6 @@ export function findDroppedEvent(probe: PromiseProbe): Suspicion | undefined {
     }
   const [first] = dropped.values();
   const subjects = [...dropped.keys()];
-  if (subjects.every((type) => SUBMISSION.test(type))) return undefined;
   const [are, its, it] = subjects.length > 1 ? ['are', 'their', 'them'] : ['is', 'its', 'it'];
   const message = `${listNames(subjects)} ${are} dropped with ${its} data while ${probe.title} runs. Handle ${it} in that state, or ignore ${it} there with an empty transition.`;
   return first && { run: first, subjects, message };

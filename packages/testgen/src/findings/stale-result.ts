@@ -1,6 +1,8 @@
 import { isPlainObject } from '@synod/protocol/internal';
 import { VirtualEnvironment, withVirtualEnvironment } from '@synod/statechart/internal';
 import { lastOf, stepsOf, type TakenRun } from '../app/confirm.ts';
+import { isCallable } from '../code/source.ts';
+import { summaryOf } from '../influence/summary.ts';
 import { differingFields, isSameValue, type PromiseProbe, type Suspicion, transitionsOf } from './probe.ts';
 
 /** Finds a run in which a promise's input changes, and the result for the old input is applied. */
@@ -67,13 +69,10 @@ function changedInputFields(probe: PromiseProbe, context: unknown): readonly str
   const isWhole = [input, ...(isPlainObject(input) ? Object.values(input) : [])].some(
     (each) => isPlainObject(each) && Object.keys(old).every((key) => key in each),
   );
-  const words = String(Object(probe.promise.ref.logic).config).split(/[^\w$]+/);
-  const isRead = (field: string) =>
-    !isWhole ||
-    words.includes(field) ||
-    String(probe.invocation?.definition?.input)
-      .split(/[^\w$]+/)
-      .includes(field);
+  const reads = [probe.promise.ref.logic.config, probe.invocation?.definition?.input]
+    .filter(isCallable)
+    .flatMap((fn) => [...summaryOf(fn).reads.keys()]);
+  const isRead = (field: string) => !isWhole || reads.some(({ origin, key }) => origin === 'argument' && key === field);
   return differingFields(old, context).filter(
     (field) => isRead(field) && !isSameValue(input, inputFor(probe, { ...old, [field]: Object(context)[field] })),
   );

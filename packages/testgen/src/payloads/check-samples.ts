@@ -10,6 +10,8 @@ import { withoutType } from './events.ts';
 import { limitPayloads } from './first.ts';
 import type { FieldConstraint } from './infer/constraints.ts';
 import { contextLookup } from './lookup.ts';
+import { ID_PATH } from './names.ts';
+import { hintsIn, leavesOf } from './vary.ts';
 import { boundariesOf, Partition } from './partition.ts';
 import { proposalsOf, rankingOf } from './samples.ts';
 import type { PayloadSlot } from './slot.ts';
@@ -30,6 +32,7 @@ export class CheckSamples {
   readonly #boundaries = new Map<number, readonly unknown[]>();
   /** Set if all contexts get the same values. */
   #fixed: readonly unknown[] | undefined;
+  #hasId = false;
   readonly #chosen = memoizeWeak((_: Ranking) => new Map<number, readonly unknown[]>());
 
   /** `names` are the fields that code reads. `written` has the literal fields of the events that code sends. */
@@ -71,6 +74,7 @@ export class CheckSamples {
   #choose({ values, needed, outcomes = 1, throwing = [] }: Ranking, context: unknown, limit: number) {
     const [slot, partition] = [this.#slot, this.#partition];
     if (slot.errorClasses && !slot.drawn) notePlainError(slot, values[0], context);
+    this.#keepId(values, context);
     const first = new Set(values.slice(0, needed));
     if (partition && first.size < limit)
       for (const value of distinctByValue(values, partition.keyOf)) if (first.size < limit) first.add(value);
@@ -80,6 +84,17 @@ export class CheckSamples {
       ...values.slice(0, Math.min(outcomes, MAX_BASES)).flatMap((base) => partition?.membersAround(base) ?? []),
       ...this.#boundariesIn(context, values),
     ]);
+  }
+
+  /** Keeps the first event with an id of the context for all states, because an event can come after its item has gone. */
+  #keepId(values: readonly unknown[], context: unknown): void {
+    if (this.#hasId || !this.#slot.isEvent || !this.#slot.model.usesContext) return;
+    const held = hintsIn(context).filter(Boolean);
+    const hasId = (value: unknown) =>
+      leavesOf(value, new Set()).some((part) => ID_PATH.test(part.path) && held.includes(part.value));
+    const first = values.filter(hasId).slice(0, 1);
+    this.#hasId = first.length > 0;
+    this.#slot.found.push(...first);
   }
 
   /** Returns the values at boundaries, and those that code sends. It leaves out guesses that throw. */

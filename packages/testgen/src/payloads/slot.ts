@@ -25,7 +25,7 @@ export interface PayloadSlot {
   readonly named?: ReadonlySet<string>;
   /** The names of the classes to try each inferred error with. */
   readonly errorClasses?: readonly string[];
-  /** The values that a check has found for untried outcomes of guards. */
+  /** The values that a check has found for untried outcomes of guards, or keeps from an earlier state. */
   readonly found: unknown[];
   /** Keys of the guessed values that a check has dropped because a guard or assignment throws on them. */
   readonly leftOut: Set<string>;

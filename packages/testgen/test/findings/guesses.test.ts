@@ -3,7 +3,7 @@
 import { appendFileSync } from 'node:fs';
 import { devNull } from 'node:os';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { type AnyStateMachine, assign, createMachine, fromPromise, raise, sendParent } from 'xstate';
+import { type AnyStateMachine, assertEvent, assign, createMachine, fromPromise, raise, sendParent } from 'xstate';
 import { checkMachine } from '../../src/app/check.ts';
 import { describeAppFailure } from '../../src/app/describe.ts';
 import type { AppOptions } from '../../src/app/options.ts';
@@ -106,6 +106,21 @@ describe('an error on a value that only its type allows', () => {
   it('is a violation if every value throws', async () => {
     expect((await search('id', text, ({ context, event }) => context.user.id + event.id)).verdict).toBe('violated');
   });
+});
+
+it('blames no value for an error that quotes each value', async () => {
+  const use = ({ event }: Args) => [event.error.code, assertEvent(event, 'xstate.error.actor')];
+  const invoke = { id: 'job', src: fromPromise(() => fetch('/')), onError: { actions: assign({ use }) } };
+  expect(await check(chart({ a: { invoke } }))).toMatchObject({ verdict: 'violated', warnings: [] });
+});
+
+it('is a violation if code throws on an id that the context has had', async () => {
+  const remove = ({ context, event }: Args) => {
+    const { id } = context.items.find((each: Args) => each.id === event.id);
+    return context.items.filter((each: Args) => each.id !== id);
+  };
+  const machine = chart({ a: { on: { REMOVE: { actions: assign({ items: remove }) } } } }, { items: [{ id: 'x' }] });
+  expect((await check(machine)).failures).toMatchObject([{ steps: [{ send: { id: 'x' } }, { send: { id: 'x' } }] }]);
 });
 
 it('does not run a send to an invented object', async () => {

@@ -71,6 +71,10 @@ it.each([
   ['polls', search(EDITS, {}, { after: { 100: 'busy' } })],
   ['does not use the result', search(EDITS, { onDone: undefined })],
   ['changes a field that the promise does not read', search(EDITS, { input: ({ context }: Args) => context })],
+  [
+    'changes a field whose name the promise uses for something else',
+    search(EDITS, { src: fromPromise(async () => ({ text: 'found' })), input: ({ context }: Args) => context }),
+  ],
 ])('does not warn if the machine %s', async (_, machine) => {
   expect((await check(machine)).warnings).toEqual([]);
 });
@@ -103,6 +107,8 @@ function twoSteps(type: string, field: string, isHandled: boolean, actions: unkn
 it('warns once of an event that several promises drop, and not of a second submission', async () => {
   expect((await twoSteps('ITEM_CREATED', 'text', false)).warnings).toHaveLength(1);
   expect((await twoSteps('SUBMIT', 'text', false)).warnings).toEqual([]);
+  expect((await twoSteps('enterPin', 'text', false)).warnings).toEqual([]);
+  expect((await twoSteps('filter.changed', 'text', false)).warnings).toHaveLength(1);
 });
 
 it.each([
