@@ -1,10 +1,10 @@
 import {
-  type Address,
   assert,
   type CheckConfiguration,
   type Member,
   type NodeView,
   nodeOf,
+  type Property,
   type Protocol,
   type Specification,
   SynodError,
@@ -79,35 +79,27 @@ function configurationOf(specification: Specification, name: string, nodes: numb
 
 /** Rejects two actors on one node: their messages bypass the network, so a test cannot delay or reorder them. */
 function checkNodes(members: readonly Member[]): void {
-  const first = new Map<string, Address>();
-  for (const { address } of members) {
-    const other = first.get(nodeOf(address));
-    if (other !== undefined) {
-      const text = `${other} and ${address} are on the same node, so their messages do not pass through the network; choose a model with one actor per node.`;
-      throw new SynodError('CLUSTER_SHARED_NODE', text);
-    }
-    first.set(nodeOf(address), address);
+  for (const member of members) {
+    const first = members.find(({ address }) => nodeOf(address) === nodeOf(member.address));
+    if (first === member) continue;
+    const text = `${first?.address} and ${member.address} are on the same node, so their messages do not pass through the network; choose a model with one actor per node.`;
+    throw new SynodError('CLUSTER_SHARED_NODE', text);
   }
 }
 
 export const protocolOfMember = ({ roles }: ClusterUnderTest, member: Member): Protocol =>
   roles[member.role] as Protocol;
 
-/** Returns a member's input, without the fields that the host adds. The seed is the checker's, so random choices match the model. */
-export const memberInput = (member: Member): Readonly<Record<string, unknown>> => ({ seed: 1, ...member.input });
-
-/** Returns the names of the `sometimes` properties that hold for these actors. */
-export const satisfiedSometimesProperties = (
+/** Returns the names of the wanted properties that hold for these actors. */
+export function propertiesThatHold(
   { configuration }: ClusterUnderTest,
   views: readonly NodeView[],
-): readonly string[] =>
-  configuration.properties
-    .filter(
-      (property) =>
-        property.kind === 'sometimes' &&
-        evaluateWithoutNetwork(property.name, (network) => property.holds(views, network)),
-    )
-    .map(({ name }) => name);
+  isWanted: (property: Property) => boolean,
+): readonly string[] {
+  const holds = (property: Property) =>
+    property.kind !== 'step' && evaluateWithoutNetwork(property.name, (network) => property.holds(views, network));
+  return configuration.properties.filter((each) => isWanted(each) && holds(each)).map(({ name }) => name);
+}
 
 /** Finds an armed timer by its full id or by the name of its delay. */
 export function findArmedTimer(name: string, armed: Iterable<string>): string | undefined {

@@ -1,115 +1,78 @@
-import type { ActorStep } from '@synod/checker/internal';
-import type { Address, Member, NodeView, Protocol } from '@synod/protocol';
-import {
-  type ActorOutput,
-  canonical,
-  durableState,
-  type HostStep,
-  Stepper,
-  type TransitionRef,
-  viewOf,
-} from '@synod/protocol/internal';
+import type { Member, Protocol } from '@synod/protocol';
+import { canonical, durableState, type HostStep, Stepper, type TransitionRef, viewOf } from '@synod/protocol/internal';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
+import { targetsCoveredBy } from './targets.ts';
 
-type Fields = Readonly<Record<string, unknown>>;
+export type Fields = Readonly<Record<string, unknown>>;
 
 /** The result of one step in a dry run. */
-export interface DryRunStep {
-  readonly step: ActorStep;
-  readonly outputs: readonly ActorOutput[];
+export interface DryRunStep extends Pick<HostStep, 'outputs'> {
+  readonly covers: readonly string[];
 }
 
 /** A member in a dry run: its machine, timers and durable state, without a runtime. */
 export class DryRunActor {
   readonly member: Member;
-  readonly protocol: Protocol;
   readonly timers = new Map<string, EventObject>();
-  /** The result of the first start. `first` is the context at that time. */
-  readonly started: DryRunStep;
+  /** The context at the first start. */
   readonly first: Fields;
-  up = true;
+  /** While the actor is down, this is the snapshot that it would start with. */
+  snapshot: AnyMachineSnapshot;
+  up = false;
   readonly #stepper: Stepper;
-  #snapshot: AnyMachineSnapshot;
   /** The durable state at the last crash. */
-  #durable: Fields = {};
+  #recovered: Fields | undefined;
 
   constructor(member: Member, protocol: Protocol) {
     this.member = member;
-    this.protocol = protocol;
     this.#stepper = new Stepper(protocol);
-    [this.#snapshot, this.started] = this.#begin(undefined);
-    this.first = this.#snapshot.context as Fields;
+    this.snapshot = startOf(this.#stepper, member, undefined).snapshot;
+    this.first = this.snapshot.context;
   }
 
-  get address(): Address {
-    return this.member.address;
+  start(): DryRunStep {
+    const [{ protocol }, recovered, { role }] = [this.#stepper, this.#recovered, this.member];
+    const transitions: TransitionRef[] = [];
+    const step = startOf(this.#stepper, this.member, recovered, (_, taken) => transitions.push(...taken));
+    const survived =
+      recovered && Object.keys(changedContextFields(durableState(protocol.durable, this.first), recovered));
+    const before = viewOf(this.member, step.snapshot, false);
+    this.up = true;
+    return this.#adopt(step, targetsCoveredBy({ role, before, transitions, ...(survived && { survived }) }, protocol));
   }
 
-  get snapshot(): AnyMachineSnapshot {
-    return this.#snapshot;
-  }
-
-  get takesEvents(): boolean {
-    return this.up && this.#snapshot.status === 'active';
-  }
-
-  get view(): NodeView {
-    return viewOf(this.member, this.#snapshot, this.up);
-  }
-
-  /** Crashes the actor. While it is down, its snapshot is the one that it would restart with. */
   crash(): void {
     this.up = false;
     this.timers.clear();
-    this.#durable = durableState(this.protocol.durable, this.#snapshot.context);
-    this.#snapshot = recoveredSnapshot(this.#stepper, this.member, this.#durable);
-  }
-
-  restart(): DryRunStep {
-    const [, played] = this.#begin(this.#durable);
-    this.up = true;
-    return played;
+    this.#recovered = durableState(this.#stepper.protocol.durable, this.snapshot.context);
+    this.snapshot = startOf(this.#stepper, this.member, this.#recovered).snapshot;
   }
 
   take(event: EventObject): DryRunStep {
-    const before = this.view;
+    const [before, { role }] = [viewOf(this.member, this.snapshot, true), this.member];
     const transitions: TransitionRef[] = [];
-    const { role } = this.member;
-    const step = this.#stepper.take(this.#snapshot, event, (_, taken) => transitions.push(...taken));
-    this.#adopt(step);
-    return { step: { role, before, event, transitions }, outputs: step.outputs };
+    const step = this.#stepper.take(this.snapshot, event, (_, taken) => transitions.push(...taken));
+    return this.#adopt(step, targetsCoveredBy({ role, before, event, transitions }, this.#stepper.protocol));
   }
 
-  #begin(recovered: Fields | undefined): [AnyMachineSnapshot, DryRunStep] {
-    const transitions: TransitionRef[] = [];
-    const step = this.#stepper.start(inputOf(this.member, recovered), (_, taken) => transitions.push(...taken));
-    const before = viewOf(this.member, step.snapshot, false);
-    this.#adopt(step);
-    const survived =
-      recovered && Object.keys(changedContextFields(durableState(this.protocol.durable, this.first), recovered));
-    const { role } = this.member;
-    return [
-      step.snapshot,
-      { step: { role, before, transitions, ...(survived && { survived }) }, outputs: step.outputs },
-    ];
-  }
-
-  #adopt({ snapshot, timers }: HostStep): void {
-    this.#snapshot = snapshot;
+  #adopt({ snapshot, timers, outputs }: HostStep, covers: readonly string[]): DryRunStep {
+    this.snapshot = snapshot;
     for (const timer of timers) {
       if (timer.kind === 'setTimer') this.timers.set(timer.id, timer.event);
       else this.timers.delete(timer.id);
     }
     if (snapshot.status !== 'active') this.timers.clear();
+    return { outputs, covers };
   }
 }
 
-const inputOf = ({ address, input }: Member, recovered: Fields | undefined): Fields =>
-  Stepper.input(address, 1, recovered, input);
-
-/** Returns the snapshot that a crashed actor would restart with. The checker shows crashed actors in the same way. */
-export const recoveredSnapshot = (stepper: Stepper, member: Member, recovered: Fields): AnyMachineSnapshot =>
-  stepper.start(inputOf(member, recovered)).snapshot;
+/** Starts a member's machine. The seed is the checker's, so random choices match the model. */
+export const startOf = (
+  stepper: Stepper,
+  { address, input }: Member,
+  recovered: Fields | undefined,
+  taken?: Parameters<Stepper['start']>[1],
+): HostStep => stepper.start(Stepper.input(address, 1, recovered, input), taken);
 
 /** Returns the fields that differ between `before` and `after`, sorted by name, except the ignored ones. */
 export function changedContextFields(before: Fields, after: Fields, ignored: readonly string[] = []): Fields {

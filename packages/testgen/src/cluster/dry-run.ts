@@ -1,11 +1,11 @@
 import type { RunStep } from '@synod/checker/internal';
 import { type Address, type Message, nodeOf } from '@synod/protocol';
-import { canonical, toReceivedEvent } from '@synod/protocol/internal';
+import { canonical, toReceivedEvent, viewOf } from '@synod/protocol/internal';
 import type { EventObject } from 'xstate';
 import type { ClusterAction, ClusterExpectation, ClusterStart, ClusterStep, ExpectedMessage } from './case.ts';
-import { type ClusterUnderTest, nameOfTimer, protocolOfMember, satisfiedSometimesProperties } from './cluster.ts';
-import { changedContextFields, DryRunActor, type DryRunStep } from './dry-run-actor.ts';
-import { sometimesTargetId, targetsCoveredBy } from './targets.ts';
+import { type ClusterUnderTest, nameOfTimer, propertiesThatHold, protocolOfMember } from './cluster.ts';
+import { changedContextFields, DryRunActor, type DryRunStep, type Fields } from './dry-run-actor.ts';
+import { sometimesTargetId } from './targets.ts';
 
 /** The reproducible prefix of a checker run, as a test script. */
 export interface DryRunScript {
@@ -19,10 +19,8 @@ export interface DryRunScript {
 
 interface InFlightMessage {
   readonly id: number;
-  readonly from: Address;
-  readonly to: Address;
+  /** Its sender, receiver and content. */
   readonly key: string;
-  readonly message: Message;
   isTaken: boolean;
 }
 
@@ -31,89 +29,60 @@ interface InFlightMessage {
  * be reproduced, which happens if it depends on a field that the model ignores.
  */
 export function dryRunCluster(cluster: ClusterUnderTest, run: readonly RunStep[]): DryRunScript {
-  return new DryRun(cluster).play(run);
+  const dryRun = new DryRun(cluster);
+  const failed = run.findIndex((step) => !dryRun.take(step));
+  const { start, steps, covers } = dryRun;
+  return { start, steps, covers, repeated: failed < 0 ? run.length : failed };
 }
 
 class DryRun {
+  readonly start: ClusterStart[] = [];
+  readonly steps: ClusterStep[] = [];
+  readonly covers: string[][] = [];
   readonly #cluster: ClusterUnderTest;
-  readonly #actors: Map<Address, DryRunActor>;
+  /** Each node has one actor. */
+  readonly #actors: readonly DryRunActor[];
   readonly #inFlight: InFlightMessage[] = [];
-  readonly #start: ClusterStart[] = [];
-  readonly #steps: ClusterStep[] = [];
-  readonly #covers: string[][] = [];
   #held: readonly string[] = [];
 
   constructor(cluster: ClusterUnderTest) {
     this.#cluster = cluster;
-    const { members } = cluster.configuration;
-    this.#actors = new Map(
-      members.map((member) => [member.address, new DryRunActor(member, protocolOfMember(cluster, member))]),
+    this.#actors = cluster.configuration.members.map(
+      (member) => new DryRunActor(member, protocolOfMember(cluster, member)),
     );
-  }
-
-  play(run: readonly RunStep[]): DryRunScript {
-    this.#begin();
-    let repeated = 0;
-    for (const step of run) {
-      if (!this.#step(step)) break;
-      repeated++;
-    }
-    return { start: this.#start, steps: this.#steps, covers: this.#covers, repeated };
-  }
-
-  #begin(): void {
-    const covers: string[] = [];
-    for (const [at, actor] of this.#actors) {
-      covers.push(...targetsCoveredBy(actor.started.step, actor.protocol));
-      this.#start.push({ at, state: actor.snapshot.value, ...this.#outputsOf(actor, actor.started) });
-    }
-    this.#held = satisfiedSometimesProperties(this.#cluster, this.#views());
-    this.#covers.push([...covers, ...this.#held.map(sometimesTargetId)]);
-  }
-
-  #views() {
-    return [...this.#actors.values()].map((actor) => actor.view);
+    const covers = this.#actors.flatMap((actor) => {
+      const started = actor.start();
+      this.start.push({ at: actor.member.address, state: actor.snapshot.value, ...this.#outputsOf(actor, started) });
+      return started.covers;
+    });
+    this.#cover(covers);
   }
 
   /** Replays one step of the checker's run. Returns false if it cannot be reproduced. */
-  #step(step: RunStep): boolean {
-    switch (step.kind) {
-      case 'partition':
-      case 'heal':
-        return true;
-      case 'crash':
-        return this.#crash(step.node);
-      case 'restart':
-        return this.#restart(step.node);
-      case 'drop':
-      case 'lose':
-        return this.#drop(step);
-      default:
-        return this.#taken(step);
+  take(step: RunStep): boolean {
+    if (step.kind === 'partition' || step.kind === 'heal') return true;
+    if (step.kind === 'drop' || step.kind === 'lose') return this.#lose(this.#find(step));
+    if (step.kind === 'crash' || step.kind === 'restart') {
+      const actor = this.#actors.find(({ member }) => nodeOf(member.address) === step.node);
+      if (actor?.up !== (step.kind === 'crash')) return false;
+      if (actor.up) this.#crash(actor);
+      else this.#noteTaken({ restart: step.node }, actor, actor.start(), { context: actor.first });
+      return true;
     }
-  }
-
-  #taken(step: RunStep): boolean {
-    const actor = step.actor && this.#actors.get(step.actor);
+    const actor = this.#actors.find(({ member }) => member.address === step.actor);
     if (!actor) return false;
     // A message to a stopped actor is dropped.
-    if (!actor.takesEvents) return step.message !== undefined && this.#drop(step);
+    if (!actor.up || actor.snapshot.status !== 'active')
+      return step.message !== undefined && this.#lose(this.#find(step));
     const given = this.#stimulus(step, actor);
     if (!given) return false;
-    const before = actor.snapshot;
-    const played = actor.take(given.event);
-    const isMoved = canonical(before.value) !== canonical(actor.snapshot.value);
-    const unsent = this.#inFlight.length;
-    this.#note(
-      given.action,
-      {
-        ...(isMoved && { state: actor.snapshot.value }),
-        ...this.#changed(before.context, actor),
-        ...this.#outputsOf(actor, played),
-      },
-      targetsCoveredBy(played.step, actor.protocol),
-    );
-    if (step.kind === 'cutShort') this.#cutShort(actor, unsent, step.sent ?? 0);
+    const [before, unsent] = [actor.snapshot, this.#inFlight.length];
+    this.#noteTaken(given.action, actor, actor.take(given.event), before);
+    if (step.kind !== 'cutShort') return true;
+    // The node crashes after it has sent only some messages. `sent` is their bit mask.
+    for (const [place, inFlight] of this.#inFlight.slice(unsent).entries())
+      if ((((step.sent ?? 0) >> place) & 1) === 0) this.#lose(inFlight);
+    this.#crash(actor);
     return true;
   }
 
@@ -125,7 +94,7 @@ class DryRun {
       if (step.kind !== 'duplicate') inFlight.isTaken = true;
       return { action: { deliver: inFlight.id }, event: toReceivedEvent(message, from, 0) };
     }
-    const at = actor.address;
+    const at = actor.member.address;
     if (timer !== undefined) {
       const due = actor.timers.get(timer);
       if (!due) return undefined;
@@ -140,86 +109,68 @@ class DryRun {
 
   /** Finds the oldest matching message in flight. A duplicating network may also reuse a delivered one. */
   #find({ actor, from, message }: RunStep): InFlightMessage | undefined {
-    const key = canonical(message);
-    const alike = this.#inFlight.filter((each) => each.to === actor && each.from === from && each.key === key);
+    const key = canonical([from, actor, message]);
+    const alike = this.#inFlight.filter((each) => each.key === key);
     const repeats = this.#cluster.configuration.network?.order === 'duplicating';
     return alike.find(({ isTaken }) => !isTaken) ?? (repeats ? alike[0] : undefined);
   }
 
-  #drop(step: RunStep): boolean {
-    const inFlight = this.#find(step);
+  #lose(inFlight: InFlightMessage | undefined): boolean {
     if (!inFlight) return false;
-    this.#lose(inFlight);
-    return true;
-  }
-
-  #lose(inFlight: InFlightMessage): void {
     inFlight.isTaken = true;
-    this.#note({ drop: inFlight.id }, {}, []);
-  }
-
-  /** Crashes a node after it sent only some messages of its last step. `sent` is their bit mask. */
-  #cutShort(actor: DryRunActor, first: number, sent: number): void {
-    for (const [place, inFlight] of this.#inFlight.slice(first).entries())
-      if (((sent >> place) & 1) === 0) this.#lose(inFlight);
-    this.#crash(nodeOf(actor.address));
-  }
-
-  #crash(node: string): boolean {
-    const those = this.#on(node).filter(({ up }) => up);
-    if (those.length === 0) return false;
-    for (const actor of those) actor.crash();
-    this.#note({ crash: node }, {}, []);
+    this.#note({ drop: inFlight.id });
     return true;
   }
 
-  #restart(node: string): boolean {
-    const [actor] = this.#on(node);
-    if (!actor || actor.up) return false;
-    const played = actor.restart();
-    this.#note(
-      { restart: node },
-      { state: actor.snapshot.value, ...this.#changed(actor.first, actor), ...this.#outputsOf(actor, played) },
-      targetsCoveredBy(played.step, actor.protocol),
-    );
-    return true;
+  #crash(actor: DryRunActor): void {
+    actor.crash();
+    this.#note({ crash: nodeOf(actor.member.address) });
   }
 
-  #on(node: string): readonly DryRunActor[] {
-    return [...this.#actors.values()].filter(({ address }) => nodeOf(address) === node);
-  }
-
-  /** Returns the changed context fields, if any. */
-  #changed(before: Fields, { snapshot }: DryRunActor): Pick<ClusterExpectation, 'context'> {
-    const context = changedContextFields(before, snapshot.context, this.#cluster.configuration.ignored);
-    return Object.keys(context).length > 0 ? { context } : {};
+  /** Notes a step with what has changed since `before`. */
+  #noteTaken(
+    action: ClusterAction,
+    actor: DryRunActor,
+    taken: DryRunStep,
+    before: { value?: unknown; context: Fields },
+  ): void {
+    const { value, context: after } = actor.snapshot;
+    const context = changedContextFields(before.context, after, this.#cluster.configuration.ignored);
+    const changes = {
+      ...(canonical(before.value) !== canonical(value) && { state: value }),
+      ...(Object.keys(context).length > 0 && { context }),
+    };
+    this.#note({ ...action, ...changes, ...this.#outputsOf(actor, taken) }, taken.covers);
   }
 
   /** Returns the messages and events of a step, and puts messages to members in flight. */
-  #outputsOf(actor: DryRunActor, { outputs }: DryRunStep): Pick<ClusterExpectation, 'sends' | 'emits'> {
-    const sends: ExpectedMessage[] = [];
-    const emits: EventObject[] = [];
-    for (const output of outputs) {
-      if (output.kind === 'emit') emits.push(output.event);
-      else sends.push(this.#send(actor.address, output.to, output.message));
-    }
+  #outputsOf({ member }: DryRunActor, { outputs }: DryRunStep): Pick<ClusterExpectation, 'sends' | 'emits'> {
+    const sends = outputs.flatMap((each) =>
+      each.kind === 'emit' ? [] : this.#send(member.address, each.to, each.message),
+    );
+    const emits = outputs.flatMap((each) => (each.kind === 'emit' ? each.event : []));
     return { ...(sends.length > 0 && { sends }), ...(emits.length > 0 && { emits }) };
   }
 
   #send(from: Address, to: Address, message: Message): ExpectedMessage {
-    if (!this.#actors.has(to)) return { to, message };
+    if (!this.#actors.some(({ member }) => member.address === to)) return { to, message };
     const id = this.#inFlight.length + 1;
-    this.#inFlight.push({ id, from, to, message, key: canonical(message), isTaken: false });
+    this.#inFlight.push({ id, key: canonical([from, to, message]), isTaken: false });
     return { id, to, message };
   }
 
-  #note(action: ClusterAction, expectation: ClusterExpectation, covers: readonly string[]): void {
-    const now = satisfiedSometimesProperties(this.#cluster, this.#views());
+  #note(step: ClusterStep, covers: readonly string[] = []): void {
+    const holds = this.#cover(covers);
+    this.steps.push({ ...step, ...(holds.length > 0 && { holds }) });
+  }
+
+  /** Records the targets of a step. Returns the `sometimes` properties that have begun to hold. */
+  #cover(covers: readonly string[]): readonly string[] {
+    const views = this.#actors.map(({ member, snapshot, up }) => viewOf(member, snapshot, up));
+    const now = propertiesThatHold(this.#cluster, views, ({ kind }) => kind === 'sometimes');
     const holds = now.filter((name) => !this.#held.includes(name));
     this.#held = now;
-    this.#steps.push({ ...action, ...expectation, ...(holds.length > 0 && { holds }) });
-    this.#covers.push([...covers, ...holds.map(sometimesTargetId)]);
+    this.covers.push([...covers, ...holds.map(sometimesTargetId)]);
+    return holds;
   }
 }
-
-type Fields = Readonly<Record<string, unknown>>;

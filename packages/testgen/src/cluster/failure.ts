@@ -26,12 +26,3 @@ export const impossibleStepError = (step: number, what: string): SynodError =>
     `Step ${step} is not possible: ${what}. If the machine or the model was changed on purpose, generate the tests again.`,
     { details: { step } },
   );
-
-export const clusterTimeoutError = (what: string, ms: number): SynodError =>
-  new SynodError(
-    'CLUSTER_TEST_TIMEOUT',
-    `${what} within ${ms} ms; check whether this computer is overloaded, or raise deadlineMs.`,
-  );
-
-/** The error for a member that crashed or rejected a message. */
-export const memberFailedError = (text: string): SynodError => new SynodError('CLUSTER_MEMBER_FAILED', text);

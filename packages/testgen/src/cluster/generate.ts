@@ -1,5 +1,5 @@
 import { type ActorStep, type ExploredRun, Explorer, type RunStep } from '@synod/checker/internal';
-import { type CheckConfiguration, isSynodError, type Specification } from '@synod/protocol';
+import { isSynodError, type Specification } from '@synod/protocol';
 import { canonical, checkOptions } from '@synod/protocol/internal';
 import { realTime } from '../values/real-time.ts';
 import { type ClusterUnderTest, clusterOf, nodeCountOf } from './cluster.ts';
@@ -16,9 +16,7 @@ import type {
 import {
   CLUSTER_TARGET_KINDS,
   type ClusterTarget,
-  restartTarget,
-  roleTargets,
-  sometimesTarget,
+  clusterTargets,
   sometimesTargetId,
   targetsCoveredBy,
 } from './targets.ts';
@@ -36,10 +34,8 @@ const MAX_NEARBY_STATES = 4_000;
  */
 export function generateClusterTests(specification: Specification, options: ClusterTestOptions = {}): GeneratedCluster {
   checkOptions('generateClusterTests', options, 'models maxSteps maxWorlds');
-  const passes = generation(specification, options);
-  let pass = passes.next();
-  while (!pass.done) pass = passes.next();
-  return pass.value;
+  const generation = new Generation(specification, options);
+  return generation.result([...generation.explore()]);
 }
 
 /** Like `generateClusterTests`, but yields to the event loop after each model. Returns undefined if `signal` aborts it. */
@@ -50,32 +46,19 @@ export async function generateClusterTestsAsync(
     readonly onProgress?: (model: ExploredModel) => void;
   } = {},
 ): Promise<GeneratedCluster | undefined> {
-  const passes = generation(specification, options);
-  let pass = passes.next();
-  while (!pass.done) {
-    options.onProgress?.(pass.value);
+  const generation = new Generation(specification, options);
+  const models: ExploredModel[] = [];
+  for (const model of generation.explore()) {
+    models.push(model);
+    options.onProgress?.(model);
     await realTime.nextTurn();
     if (options.signal?.aborted) return undefined;
-    pass = passes.next();
   }
-  return pass.value;
-}
-
-function* generation(
-  specification: Specification,
-  options: ClusterTestOptions,
-): Generator<ExploredModel, GeneratedCluster, undefined> {
-  const work = new Generation(specification, options);
-  const { models, simulations } = specification;
-  const hidden = simulations.filter(({ name }) => models.some((model) => model.name === name));
-  if (!options.models)
-    for (const { name } of hidden) work.leaveOut(name, 'A model has the same name as this simulation.');
-  for (const each of options.models ?? allOf(specification)) yield* work.explore(each, options.models === undefined);
-  return work.result();
+  return generation.result(models);
 }
 
 /** Lists all models, then each simulation at its minimum size (where clients get furthest) and at its default size. */
-function allOf(specification: Specification): NonNullable<ClusterTestOptions['models']> {
+function allOf(specification: Specification): readonly ModelSelection[] {
   const { models, simulations } = specification;
   // Skip swarm simulations, which have no fixed configuration.
   const others = simulations.filter(({ name, swarm }) => !swarm && !models.some((model) => model.name === name));
@@ -93,6 +76,7 @@ const UNPLAYABLE: readonly string[] = ['CLUSTER_SHARED_NODE', 'CLUSTER_SLOW_DISK
 
 class Generation {
   readonly #specification: Specification;
+  readonly #asked: ClusterTestOptions['models'];
   readonly #maxWorlds: number;
   readonly #maxSteps: number;
   readonly #targets = new Map<string, ClusterTarget>();
@@ -103,39 +87,42 @@ class Generation {
   readonly #received = new Set<string>();
   /** Roles that restarted. */
   readonly #restarted = new Set<string>();
-  readonly #models: ExploredModel[] = [];
-  readonly #leftOut: { readonly model: string; readonly text: string }[] = [];
+  /** The reason for each model that cannot run as a test. */
+  readonly #leftOut = new Map<string, string>();
   readonly #traces: CandidateTrace[] = [];
 
-  constructor(specification: Specification, { maxWorlds = 50_000, maxSteps = 24 }: ClusterTestOptions) {
+  constructor(specification: Specification, { models, maxWorlds = 50_000, maxSteps = 24 }: ClusterTestOptions) {
     this.#specification = specification;
+    this.#asked = models;
     this.#maxWorlds = maxWorlds;
     this.#maxSteps = maxSteps;
   }
 
-  /** Explores one model with its timing assumptions. If targets remain, explores it again with timers firing at any time. */
-  *explore(asked: ModelSelection, mayLeaveOut: boolean): Generator<ExploredModel, void, undefined> {
-    const cluster = this.#clusterOf(asked, mayLeaveOut);
-    if (!cluster) return;
-    const model = asked.name;
-    const nodes = nodeCountOf(this.#specification, model, asked.nodes);
-    this.#addTargets(cluster);
-    const { timerMayFire, ...free } = cluster.configuration;
-    yield this.#search({ model, nodes, timing: timerMayFire ? 'assumed' : 'any' }, cluster, cluster.configuration);
-    if (timerMayFire && this.#open.size > 0) yield this.#search({ model, nodes, timing: 'any' }, cluster, free);
+  /** Explores each model with its timing assumptions. If targets remain, explores it again with timers firing at any time. */
+  *explore(): Generator<ExploredModel> {
+    const { models, simulations } = this.#specification;
+    for (const { name } of this.#asked ? [] : simulations)
+      if (models.some((model) => model.name === name))
+        this.#leftOut.set(name, 'A model has the same name as this simulation.');
+    for (const asked of this.#asked ?? allOf(this.#specification)) {
+      const cluster = this.#clusterOf(asked);
+      if (!cluster) continue;
+      const about = { model: asked.name, nodes: nodeCountOf(this.#specification, asked.name, asked.nodes) };
+      for (const target of clusterTargets(cluster)) this.#targets.set(target.id, target);
+      const { timerMayFire, ...free } = cluster.configuration;
+      yield this.#search({ ...about, timing: timerMayFire ? 'assumed' : 'any' }, cluster);
+      if (timerMayFire && this.#open.size > 0)
+        yield this.#search({ ...about, timing: 'any' }, { ...cluster, configuration: free });
+    }
   }
 
-  leaveOut(model: string, text: string): void {
-    if (!this.#leftOut.some((each) => each.model === model)) this.#leftOut.push({ model, text });
-  }
-
-  /** With `mayLeaveOut`, a model that cannot run as a test is skipped and listed. */
-  #clusterOf({ name, nodes }: ModelSelection, mayLeaveOut: boolean): ClusterUnderTest | undefined {
+  /** A model that cannot run as a test is skipped and listed, unless the user has asked for it. */
+  #clusterOf({ name, nodes }: ModelSelection): ClusterUnderTest | undefined {
     try {
       return clusterOf(this.#specification, name, nodes);
     } catch (error) {
-      if (!mayLeaveOut || !isSynodError(error) || !UNPLAYABLE.includes(error.code)) throw error;
-      this.leaveOut(name, error.message);
+      if (this.#asked || !isSynodError(error) || !UNPLAYABLE.includes(error.code)) throw error;
+      if (!this.#leftOut.has(name)) this.#leftOut.set(name, error.message);
       return undefined;
     }
   }
@@ -144,8 +131,8 @@ class Generation {
     return new Set([...this.#targets.keys()].filter((id) => !this.#covered.has(id)));
   }
 
-  #search(about: ModelPass, cluster: ClusterUnderTest, configuration: CheckConfiguration): ExploredModel {
-    const explorer = new Explorer(configuration, cluster.roles, {
+  #search(about: ModelPass, cluster: ClusterUnderTest): ExploredModel {
+    const explorer = new Explorer(cluster.configuration, cluster.roles, {
       labelsOf: (step) => this.#labelsOf(step, cluster),
       labelOfProperty: sometimesTargetId,
     });
@@ -154,7 +141,6 @@ class Generation {
     const open = this.#open;
     const more = complete ? 0 : this.#searchOn(explorer, found, open);
     const model: ExploredModel = { ...about, worlds: worlds + more, complete };
-    this.#models.push(model);
     this.#trace(model, cluster, explorer, new Map([...found].filter(([label]) => open.has(label))));
     return model;
   }
@@ -175,36 +161,21 @@ class Generation {
     return worlds;
   }
 
-  result(): GeneratedCluster {
+  result(models: readonly ExploredModel[]): GeneratedCluster {
     const { chosen, atLeast } = minimumSetCover(this.#traces);
+    const traces = this.#traces.filter((_, at) => chosen.includes(at));
     const all = [...this.#targets.values()];
     return {
-      tests: testsFromTraces(
-        chosen.map((at) => this.#traces[at] as CandidateTrace),
-        this.#targets,
-      ),
+      tests: testsFromTraces(traces, this.#targets),
       coverage: CLUSTER_TARGET_KINDS.map((kind) => {
         const those = all.filter((target) => target.kind === kind);
         return { kind, covered: those.filter(({ id }) => this.#covered.has(id)).length, total: those.length };
       }),
-      unreached: all.filter(({ id }) => !this.#covered.has(id)).map((target) => this.#explain(target)),
-      models: this.#models,
-      leftOut: this.#leftOut,
+      unreached: all.filter(({ id }) => !this.#covered.has(id)).map((target) => this.#explain(target, models)),
+      models,
+      leftOut: [...this.#leftOut].map(([model, text]) => ({ model, text })),
       choice: { candidates: this.#traces.length, atLeast },
     };
-  }
-
-  #addTargets({ configuration, roles }: ClusterUnderTest): void {
-    const names = [...new Set(configuration.members.map(({ role }) => role))];
-    const targets = names.flatMap((role) => roleTargets(role, roles[role] as never));
-    const { faults, members, properties } = configuration;
-    const crashes = (faults?.crashes ?? 0) > 0 && faults?.restarts !== false;
-    const crashing = names.filter(
-      (role) => crashes && members.some((member) => member.role === role && !member.stable),
-    );
-    const sometimes = properties.filter(({ kind }) => kind === 'sometimes').map(({ name }) => sometimesTarget(name));
-    for (const target of [...targets, ...crashing.map(restartTarget), ...sometimes])
-      this.#targets.set(target.id, target);
   }
 
   #labelsOf(step: ActorStep, { roles }: ClusterUnderTest): readonly string[] {
@@ -215,12 +186,7 @@ class Generation {
   }
 
   /** Builds traces for the targets that this model adds, farthest first, and extends each trace to other uncovered targets. */
-  #trace(
-    model: ExploredModel,
-    cluster: ClusterUnderTest,
-    explorer: Explorer,
-    runs: ReadonlyMap<string, ExploredRun>,
-  ): void {
+  #trace(model: ModelPass, cluster: ClusterUnderTest, explorer: Explorer, runs: Map<string, ExploredRun>): void {
     const open = new Set(runs.keys());
     const make = (run: readonly RunStep[]): CandidateTrace => {
       const script = dryRunCluster(cluster, run);
@@ -245,12 +211,7 @@ class Generation {
   }
 
   /** Extends a run repeatedly to the nearest uncovered target. */
-  #extend(
-    explorer: Explorer,
-    run: ExploredRun,
-    { covers }: CandidateTrace,
-    open: ReadonlySet<string>,
-  ): readonly RunStep[] {
+  #extend(explorer: Explorer, run: ExploredRun, { covers }: CandidateTrace, open: ReadonlySet<string>) {
     const wanted = new Set([...open].filter((label) => !covers.has(label)));
     let longest = run;
     while (wanted.size > 0) {
@@ -266,7 +227,7 @@ class Generation {
     return longest.steps;
   }
 
-  #explain(target: ClusterTarget): UnreachedTarget {
+  #explain(target: ClusterTarget, models: readonly ExploredModel[]): UnreachedTarget {
     const { id, kind, role, event } = target;
     if (this.#lost.has(id)) {
       const text = 'The way to it goes by a field that the model ignores, so that no machine takes it for certain.';
@@ -276,7 +237,7 @@ class Generation {
       return { target, reason: 'never-comes', text: `No ${event} comes to a ${role} in what was explored.` };
     if (kind === 'restarts' && !this.#restarted.has(role as string))
       return { target, reason: 'never-comes', text: `No ${role} starts again in what was explored.` };
-    const cut = this.#models.filter(({ complete }) => !complete);
+    const cut = models.filter(({ complete }) => !complete);
     if (cut.length === 0) return { target, reason: 'dead', text: 'No schedule of what was explored comes to it.' };
     const where = [...new Set(cut.map(({ model, nodes }) => `${model} of ${nodes}`))].join(', ');
     return { target, reason: 'bound', text: `Not within the bounds of the search through ${where}.` };

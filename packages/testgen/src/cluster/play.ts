@@ -1,10 +1,10 @@
-import { type Address, nodeOf, type Property } from '@synod/protocol';
-import { canonical, checkOptions, evaluateWithoutNetwork } from '@synod/protocol/internal';
+import { type Address, nodeOf } from '@synod/protocol';
+import { canonical, checkOptions } from '@synod/protocol/internal';
 import type { EventObject } from 'xstate';
 import { maskIgnoredValues } from '../values/instance.ts';
 import type { ClusterCase, ClusterExpectation, ClusterStep, ExpectedMessage } from './case.ts';
-import { type ClusterUnderTest, findArmedTimer, protocolOfMember } from './cluster.ts';
-import { changedContextFields } from './dry-run-actor.ts';
+import { type ClusterUnderTest, findArmedTimer, propertiesThatHold, protocolOfMember } from './cluster.ts';
+import { changedContextFields, type Fields } from './dry-run-actor.ts';
 import { ClusterStepFailed, impossibleStepError } from './failure.ts';
 import { RunningTestNode } from './live-node.ts';
 import { ScriptingProxy } from './proxy.ts';
@@ -33,12 +33,11 @@ export async function playCluster(
   options: PlayClusterOptions = {},
 ): Promise<PlayedCluster> {
   checkOptions('playCluster', options, 'deadlineMs');
-  const { deadlineMs = 4_000 } = options;
-  const playing = new ClusterPlayer(cluster, deadlineMs);
+  const playing = new ClusterPlayer(cluster, options.deadlineMs ?? 4_000);
   try {
     await playing.begin(test);
     for (const [index, step] of test.steps.entries()) await playing.step(index + 1, step);
-    return { steps: test.steps.length, messages: playing.messages };
+    return { steps: test.steps.length, messages: playing.sent.size };
   } finally {
     await playing.stop();
   }
@@ -51,69 +50,52 @@ interface NumberedMessage {
   readonly type: string;
 }
 
-type Fields = Readonly<Record<string, unknown>>;
-
 class ClusterPlayer {
+  readonly sent = new Map<number, NumberedMessage>();
   readonly #cluster: ClusterUnderTest;
   readonly #proxy: ScriptingProxy;
-  readonly #nodes: ReadonlyMap<string, RunningTestNode>;
-  readonly #sent = new Map<number, NumberedMessage>();
+  readonly #nodes: readonly RunningTestNode[];
   readonly #first = new Map<string, Fields>();
   #clientMessages = 0;
 
   constructor(cluster: ClusterUnderTest, deadlineMs: number) {
     this.#cluster = cluster;
     this.#proxy = new ScriptingProxy(deadlineMs);
-    const { members } = cluster.configuration;
-    const nodes = members.map(
+    this.#nodes = cluster.configuration.members.map(
       (member) => new RunningTestNode(member, protocolOfMember(cluster, member), this.#proxy, deadlineMs),
     );
-    this.#nodes = new Map(nodes.map((node) => [node.name, node]));
-  }
-
-  get messages(): number {
-    return this.#sent.size;
   }
 
   async begin({ start, steps }: Pick<ClusterCase, 'start' | 'steps'>): Promise<void> {
-    const names = [...this.#nodes.keys()];
+    const names = this.#nodes.map(({ name }) => name);
     const outside = steps.flatMap((step) => ('request' in step && step.from ? [nodeOf(step.from)] : []));
     await this.#proxy.start(names, [...new Set(outside)].filter((name) => !names.includes(name)).sort());
-    await Promise.all([...this.#nodes.values()].map((node) => node.start()));
+    await Promise.all(this.#nodes.map((node) => node.start()));
     for (const expected of start) {
       const node = this.#node(0, nodeOf(expected.at), true);
       this.#first.set(node.name, node.snapshot.context);
-      await this.#judge(0, node.name, node, expected, {});
+      await this.#judge(0, node.name, node, expected, node.snapshot.context);
     }
   }
 
   async step(number: number, step: ClusterStep): Promise<void> {
     if ('drop' in step) return this.#proxy.arrival(this.#message(number, step.drop).id);
     if ('crash' in step) return this.#node(number, step.crash, true).crash();
-    if ('restart' in step) return this.#restart(number, step, this.#node(number, step.restart, false));
+    if ('restart' in step) {
+      const node = this.#node(number, step.restart, false);
+      await node.start();
+      return this.#judge(number, `restart ${node.name}`, node, step, this.#first.get(node.name) as Fields);
+    }
     const { node, what, act } = this.#stimulus(number, step);
     if (node.hasEnded) throw impossibleStepError(number, `the machine of ${node.address} has come to its end`);
     const before = node.snapshot;
-    await node.step(
-      `Step ${number}, ${what},`,
-      act,
-      (record) => record.type === 'transition' && record.actor === node.address,
-    );
-    const { ignored } = this.#cluster.configuration;
-    const changed = changedContextFields(before.context, node.snapshot.context, ignored);
-    await this.#judge(number, what, node, { state: before.value, ...step }, changed);
+    await node.step(`Step ${number}, ${what},`, act);
+    await this.#judge(number, what, node, { state: before.value, ...step }, before.context);
   }
 
   async stop(): Promise<void> {
-    await Promise.all([...this.#nodes.values()].map((node) => node.stop()));
+    await Promise.all(this.#nodes.map((node) => node.stop()));
     await this.#proxy.stop();
-  }
-
-  async #restart(number: number, step: ClusterStep, node: RunningTestNode): Promise<void> {
-    await node.start();
-    const { ignored } = this.#cluster.configuration;
-    const changed = changedContextFields(this.#first.get(node.name) as Fields, node.snapshot.context, ignored);
-    await this.#judge(number, `restart ${node.name}`, node, step, changed);
   }
 
   #stimulus(number: number, step: ClusterStep): { node: RunningTestNode; what: string; act: () => void } {
@@ -124,14 +106,14 @@ class ClusterPlayer {
     }
     if ('fire' in step) {
       const node = this.#node(number, nodeOf(step.at), true);
-      const id = findArmedTimer(step.fire, node.armed);
+      const id = findArmedTimer(step.fire, node.clock.timers.keys());
       if (id === undefined) throw impossibleStepError(number, `${step.at} has no timer ${step.fire}`);
-      return { node, what: `timer ${step.fire} of ${step.at}`, act: () => node.fire(id) };
+      return { node, what: `timer ${step.fire} of ${step.at}`, act: () => node.clock.fire(id) };
     }
     if (!('request' in step)) throw impossibleStepError(number, 'it says nothing that can be done');
     const { request, at, from } = step;
     const node = this.#node(number, nodeOf(at), true);
-    const act = () => (from ? this.#sendFromClient(request, from, at) : node.ask(request));
+    const act = () => (from ? this.#sendFromClient(request, from, at) : node.actor.send(request));
     return { node, what: `${request.type} to ${at}`, act };
   }
 
@@ -142,26 +124,22 @@ class ClusterPlayer {
   }
 
   #message(step: number, number: number): NumberedMessage {
-    const found = this.#sent.get(number);
+    const found = this.sent.get(number);
     if (!found) throw impossibleStepError(step, `no message has the number ${number}`);
     return found;
   }
 
   #node(step: number, name: string, up: boolean): RunningTestNode {
-    const node = this.#nodes.get(name);
+    const node = this.#nodes.find((each) => each.name === name);
     if (!node) throw impossibleStepError(step, `there is no node ${name}`);
     if (node.up !== up) throw impossibleStepError(step, `node ${name} is ${up ? 'down' : 'up'}`);
     return node;
   }
 
-  async #judge(
-    step: number,
-    what: string,
-    node: RunningTestNode,
-    expected: ClusterExpectation,
-    changed: Fields,
-  ): Promise<void> {
-    const { sends, emits } = node.take();
+  /** Compares a node with the expectation. `before` is the context that its changes refer to. */
+  async #judge(step: number, what: string, node: RunningTestNode, expected: ClusterExpectation, before: Fields) {
+    const [sends, emits] = [node.sends.splice(0), node.emits.splice(0)];
+    const changed = changedContextFields(before, node.snapshot.context, this.#cluster.configuration.ignored);
     const same = (field: string, wanted: unknown, actual: unknown) => {
       const looked = maskIgnoredValues(wanted, actual);
       if (canonical(wanted) !== canonical(looked))
@@ -176,17 +154,12 @@ class ClusterPlayer {
     same('what is sent', wanted.map(withoutId), sends.map(withoutId));
     same('what is emitted', expected.emits ?? [], emits);
     for (const [place, { id, to, message }] of wanted.entries())
-      if (id !== undefined) this.#sent.set(id, { id: sends[place]?.id as string, to, type: message.type });
+      if (id !== undefined) this.sent.set(id, { id: sends[place]?.id as string, to, type: message.type });
     await Promise.all(wanted.map(({ id }) => id !== undefined && this.#proxy.arrival(this.#message(step, id).id)));
-    this.#judgeProperties(step, what, expected.holds ?? []);
-  }
-
-  #judgeProperties(step: number, what: string, names: readonly string[]): void {
-    const views = [...this.#nodes.values()].map((node) => node.view);
-    const { properties } = this.#cluster.configuration;
-    const isTrue = (property: Property) =>
-      property.kind !== 'step' && evaluateWithoutNetwork(property.name, (network) => property.holds(views, network));
-    const actual = names.filter((name) => properties.some((property) => property.name === name && isTrue(property)));
+    const names = expected.holds ?? [];
+    const views = this.#nodes.map(({ view }) => view);
+    const holding = propertiesThatHold(this.#cluster, views, ({ name }) => names.includes(name));
+    const actual = names.filter((name) => holding.includes(name));
     if (actual.length < names.length) throw new ClusterStepFailed(step, what, 'what the world comes to', names, actual);
   }
 }

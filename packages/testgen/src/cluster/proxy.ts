@@ -1,17 +1,20 @@
-import { assert, type Envelope, nodeOf } from '@synod/protocol';
+import { assert, type Envelope, nodeOf, SynodError } from '@synod/protocol';
 import { createWebSocketTransport, type WebSocketTransport } from '@synod/runtime';
-import { clusterTimeoutError } from './failure.ts';
-
-/** Timeouts are long, so that a slow computer does not close a connection. */
-export const TEST_CONNECTION_OPTIONS = {
-  heartbeatMs: 30_000,
-  handshakeMs: 30_000,
-  drainMs: 50,
-  backoff: { minMs: 5, maxMs: 100 },
-};
+import { realTime } from '../values/real-time.ts';
 
 /** The cluster name that all nodes of a test use. */
 export const TEST_CLUSTER_NAME = 'script';
+
+/** Timeouts are long, so that a slow computer does not close a connection. */
+export const createTestTransport = (peers: (peer: string) => string | undefined): WebSocketTransport =>
+  createWebSocketTransport({
+    cluster: TEST_CLUSTER_NAME,
+    peers,
+    heartbeatMs: 30_000,
+    handshakeMs: 30_000,
+    drainMs: 50,
+    backoff: { minMs: 5, maxMs: 100 },
+  });
 
 /**
  * The network between the nodes of a test. The proxy impersonates every peer of every node: it listens on one socket per pair, performs the
@@ -73,11 +76,7 @@ export class ScriptingProxy {
   }
 
   async #listen(name: string, towards: string): Promise<void> {
-    const socket = createWebSocketTransport({
-      cluster: TEST_CLUSTER_NAME,
-      peers: () => this.#urls.get(towards),
-      ...TEST_CONNECTION_OPTIONS,
-    });
+    const socket = createTestTransport(() => this.#urls.get(towards));
     this.#sockets.set(`${name}>${towards}`, socket);
     await socket.start(name, {
       receive: (envelope) => {
@@ -94,9 +93,9 @@ export class ScriptingProxy {
 
 /** Waits for a promise, or fails after `ms` with a timeout error that begins with `what`. */
 export async function awaitWithDeadline(ms: number, promise: Promise<void>, what: string): Promise<void> {
-  let timer: NodeJS.Timeout | undefined;
-  const late = new Promise<never>((_, reject) => {
-    timer = setTimeout(() => reject(clusterTimeoutError(what, ms)), ms);
+  const message = `${what} within ${ms} ms; check whether this computer is overloaded, or raise deadlineMs.`;
+  await new Promise<void>((resolve, reject) => {
+    const cancel = realTime.after(ms, () => reject(new SynodError('CLUSTER_TEST_TIMEOUT', message)));
+    promise.finally(cancel).then(resolve, reject);
   });
-  await Promise.race([promise, late]).finally(() => clearTimeout(timer));
 }

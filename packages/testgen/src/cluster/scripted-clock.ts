@@ -1,17 +1,14 @@
 import type { Clock, Timer } from '@synod/runtime';
 
-interface Entry {
-  readonly name: string;
-  readonly callback: () => void;
-}
-
 /**
  * A frozen clock whose timers fire when the test says so, regardless of their delays. This matches the checker, which tries timers in every
  * order. The host's own timers have no name and never fire.
  */
 export class ScriptedClock implements Clock {
-  readonly #armed = new Set<Entry>();
-  #next: string | undefined;
+  /** The callbacks of the armed timers, by id. */
+  readonly timers = new Map<string, () => void>();
+  /** The id of the next timer. The host writes it to its trace just before it sets the timer. */
+  nextId: string | undefined;
 
   now(): number {
     return 0;
@@ -22,30 +19,16 @@ export class ScriptedClock implements Clock {
   }
 
   setTimer(callback: () => void): Timer {
-    const name = this.#next;
-    this.#next = undefined;
-    if (name === undefined) return { cancel: () => {} };
-    const entry = { name, callback };
-    this.#armed.add(entry);
-    return { cancel: () => void this.#armed.delete(entry) };
+    const id = this.nextId;
+    this.nextId = undefined;
+    if (id === undefined) return { cancel: () => {} };
+    this.timers.set(id, callback);
+    return { cancel: () => void (this.timers.get(id) === callback && this.timers.delete(id)) };
   }
 
-  /** Names the next timer. The host writes the id to its trace just before it sets the timer. */
-  name(id: string): void {
-    this.#next = id;
-  }
-
-  /** Ids of the timers that are armed. */
-  get armed(): readonly string[] {
-    return [...this.#armed].map(({ name }) => name);
-  }
-
-  /** Fires a timer. Returns false if it is not armed. */
-  fire(id: string): boolean {
-    const entry = [...this.#armed].find(({ name }) => name === id);
-    if (!entry) return false;
-    this.#armed.delete(entry);
-    entry.callback();
-    return true;
+  fire(id: string): void {
+    const callback = this.timers.get(id);
+    this.timers.delete(id);
+    callback?.();
   }
 }

@@ -1,8 +1,9 @@
 import type { ActorStep } from '@synod/checker/internal';
 import { chartOf, type Protocol } from '@synod/protocol';
 import type { ChartState } from '@synod/protocol/internal';
-import type { StateValue } from 'xstate';
+import { leafPathsOf } from '@synod/statechart/internal/host';
 import { flattenStates } from '../targets/chart-index.ts';
+import type { ClusterUnderTest } from './cluster.ts';
 
 /** The kinds of coverage for cluster tests. */
 export const CLUSTER_TARGET_KINDS = ['transitions', 'messages', 'restarts', 'sometimes'] as const;
@@ -32,8 +33,22 @@ export const sometimesTargetId = (name: string): string => `sometimes ${name}`;
 const restartId = (role: string, field?: string): string =>
   field === undefined ? `${role} starts again` : `${role} starts again with ${field}`;
 
+/** Returns the targets of a cluster: those of its roles, a restart of each role that can crash, and the `sometimes` properties. */
+export function clusterTargets({ configuration, roles }: ClusterUnderTest): readonly ClusterTarget[] {
+  const { faults, members, properties } = configuration;
+  const names = [...new Set(members.map(({ role }) => role))];
+  const crashes = (faults?.crashes ?? 0) > 0 && faults?.restarts !== false;
+  const crashing = names.filter((role) => crashes && members.some((member) => member.role === role && !member.stable));
+  const sometimes = properties.filter(({ kind }) => kind === 'sometimes');
+  return [
+    ...names.flatMap((role) => roleTargets(role, roles[role] as Protocol)),
+    ...crashing.map((role): ClusterTarget => ({ id: restartId(role), kind: 'restarts', role })),
+    ...sometimes.map(({ name }): ClusterTarget => ({ id: sometimesTargetId(name), kind: 'sometimes' })),
+  ];
+}
+
 /** Returns a role's targets: its transitions, its pairs of message and state, and its durable fields. */
-export function roleTargets(role: string, { machine, messages, durable }: Protocol): readonly ClusterTarget[] {
+function roleTargets(role: string, { machine, messages, durable }: Protocol): readonly ClusterTarget[] {
   const chart = chartOf(machine);
   const transitions = flattenStates(chart.root).flatMap((state) => state.transitions);
   const leaves = leavesOf(chart.root);
@@ -49,11 +64,6 @@ export function roleTargets(role: string, { machine, messages, durable }: Protoc
   ];
 }
 
-/** The target that any restart of the role covers. */
-export const restartTarget = (role: string): ClusterTarget => ({ id: restartId(role), kind: 'restarts', role });
-
-export const sometimesTarget = (name: string): ClusterTarget => ({ id: sometimesTargetId(name), kind: 'sometimes' });
-
 /** The targets that one step of an actor covers. */
 export function targetsCoveredBy(step: ActorStep, protocol: Protocol): readonly string[] {
   const { role, before, event, message, survived, transitions } = step;
@@ -61,16 +71,9 @@ export function targetsCoveredBy(step: ActorStep, protocol: Protocol): readonly 
   if (survived) ids.push(restartId(role), ...survived.map((field) => restartId(role, field)));
   const type = message?.type ?? event?.type;
   if (type === undefined || !(type in protocol.messages) || !before.up) return [...new Set(ids)];
-  for (const leaf of activeLeaves(protocol.machine.id, before.value)) ids.push(messageId(role, type, leaf));
+  const leaves = leafPathsOf(before.value).map((path) => `${protocol.machine.id}.${path}`);
+  for (const leaf of leaves.length > 0 ? leaves : [protocol.machine.id]) ids.push(messageId(role, type, leaf));
   return [...new Set(ids)];
-}
-
-/** Returns the dotted ids of the active leaf states. */
-function activeLeaves(id: string, value: StateValue): readonly string[] {
-  if (typeof value === 'string') return value === '' ? [id] : [`${id}.${value}`];
-  const parts = Object.entries(value);
-  if (parts.length === 0) return [id];
-  return parts.flatMap(([key, inner]) => (inner === undefined ? [] : activeLeaves(`${id}.${key}`, inner)));
 }
 
 /**

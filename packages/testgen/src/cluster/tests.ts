@@ -1,13 +1,13 @@
 import type { GeneratedClusterTest } from './case.ts';
 import type { WeightedSet } from './cover.ts';
 import type { DryRunScript } from './dry-run.ts';
-import type { ExploredModel } from './generated.ts';
+import type { ModelPass } from './generated.ts';
 import { clusterTestName } from './name.ts';
 import type { ClusterTarget } from './targets.ts';
 
 /** A dry-run script that is a candidate for the test suite. */
 export interface CandidateTrace extends WeightedSet {
-  readonly model: ExploredModel;
+  readonly model: ModelPass;
   readonly script: DryRunScript;
 }
 
@@ -16,13 +16,9 @@ export function testsFromTraces(
   traces: readonly CandidateTrace[],
   targets: ReadonlyMap<string, ClusterTarget>,
 ): readonly GeneratedClusterTest[] {
-  const rest = [...traces];
-  const cut = rest.map((trace, at) => {
-    const others = new Set(rest.flatMap((other, index) => (index === at ? [] : [...other.covers])));
-    const shorter = shorten(trace, others);
-    rest[at] = shorter;
-    return shorter;
-  });
+  const cut = [...traces];
+  for (const [at, trace] of traces.entries())
+    cut[at] = shorten(trace, new Set(cut.toSpliced(at, 1).flatMap(({ covers }) => [...covers])));
   const seen = new Set<string>();
   const names = new Map<string, number>();
   return cut.map((trace) => {
@@ -45,14 +41,8 @@ export function testsFromTraces(
 
 function shorten(trace: CandidateTrace, others: ReadonlySet<string>): CandidateTrace {
   const { start, steps, covers, repeated } = trace.script;
-  const seen = new Set<string>();
-  let last = 0;
-  for (const [at, targets] of covers.entries()) {
-    for (const target of targets) {
-      if (trace.covers.has(target) && !others.has(target) && !seen.has(target)) last = at;
-      seen.add(target);
-    }
-  }
+  const own = [...trace.covers].filter((target) => !others.has(target));
+  const last = Math.max(0, ...own.map((target) => covers.findIndex((targets) => targets.includes(target))));
   const kept = covers.slice(0, last + 1);
   const left = new Set(kept.flat().filter((target) => trace.covers.has(target)));
   const script = { start, steps: steps.slice(0, last), covers: kept, repeated };

@@ -1,6 +1,7 @@
 import { syntaxOfFile } from '@synod/files/internal/modules';
 import { checkOptions, layOutItems, stringLiteral } from '@synod/protocol/internal';
 import type { UnwritableValue } from '../values/literal.ts';
+import { entryOf } from '../values/memoize.ts';
 import type { OmittedTest } from '../write/contents.ts';
 import { finishFile } from '../write/finish.ts';
 import { coverageSummary, formatUncovered, formatUnwritable, lineComment, withHeader } from '../write/header.ts';
@@ -9,7 +10,7 @@ import type { FileOptions } from '../write/options.ts';
 import { stepLiteral, TestSourceWriter } from '../write/steps.ts';
 import type { GeneratedClusterTest } from './case.ts';
 import type { GeneratedCluster } from './generated.ts';
-import { Routes } from './routes.ts';
+import { withRoutes } from './name.ts';
 import { CLUSTER_TARGET_KINDS } from './targets.ts';
 
 export interface ClusterFileOptions extends Pick<FileOptions, 'language' | 'file'> {
@@ -32,31 +33,28 @@ export function writeClusterTests(generated: GeneratedCluster, options: ClusterF
   checkOptions('writeClusterTests', options, 'command module title file language');
   const source = new TestSourceWriter();
   const groups = new Map<string, GeneratedClusterTest[]>();
-  for (const test of generated.tests) {
-    const key = `${test.model} ${test.nodes}`;
-    groups.set(key, [...(groups.get(key) ?? []), test]);
-  }
+  for (const test of generated.tests) entryOf(groups, `${test.model} ${test.nodes}`, () => []).push(test);
   const blocks = [...groups.values()].map((tests) => {
     const written = tests.flatMap((test) => source.test(test.name, (unwritable) => testText(test, source, unwritable)));
     return groupText(tests[0] as GeneratedClusterTest, written, source, options);
   });
-  const tested = { from: options.module, text: '{ specification }' };
-  const parts = [
-    formatImports(
-      'play-cluster',
-      options.language === 'javascript' ? [] : ['ClusterStart'],
-      ['clusterOf', 'playCluster'],
-      [{ from: 'vitest', text: '{ describe, it }' }, tested],
-      source,
-      syntaxOfFile(options.file),
-    ),
-    blocks.join('\n'),
-  ];
+  const imports = formatImports(
+    'play-cluster',
+    options.language === 'javascript' ? [] : ['ClusterStart'],
+    ['clusterOf', 'playCluster'],
+    [
+      { from: 'vitest', text: '{ describe, it }' },
+      { from: options.module, text: '{ specification }' },
+    ],
+    source,
+    syntaxOfFile(options.file),
+  );
+  const notes = notesOf(generated, source.leftOut);
   const text = withHeader(
-    parts.join('\n'),
+    `${imports}\n${blocks.join('\n')}`,
     options.command,
     coverageSummary(generated.coverage),
-    notesOf(generated, source.leftOut),
+    notes,
   );
   return { source: finishFile(text, options), leftOut: source.leftOut };
 }
@@ -98,10 +96,7 @@ function groupText(
 }
 
 function testText(test: GeneratedClusterTest, source: TestSourceWriter, unwritable: UnwritableValue[]): string {
-  const routes = new Routes(test.start);
-  const steps = test.steps.map((step) => {
-    const route = routes.sent.get('deliver' in step ? step.deliver : 'drop' in step ? step.drop : -1);
-    routes.note(step);
+  const steps = withRoutes(test.start, test.steps).map(({ step, route }) => {
     const verb = 'drop' in step ? 'Loses' : 'Delivers';
     const remark = route ? `        ${lineComment(`${verb} ${route.type}: ${route.from} → ${route.to}`)}` : '';
     return `${remark}        ${stepLiteral(step, source, 8, 8, unwritable)},\n`;
