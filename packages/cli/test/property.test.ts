@@ -41,6 +41,15 @@ describe('synod property', () => {
     });
   });
 
+  it('warns of a guess, and prints no internal ids: status 0', async () => {
+    const module = fileURLToPath(new URL('./fixtures/guessed-failure.mjs', import.meta.url));
+    const { code, out } = await synod('property', module, '--seed', '1', '--runs', '20');
+    expect(out).toContain('Warning: "No errors are thrown" is violated with a failure of the actor of loading');
+    expect(out).toContain('never fire in a restored machine: after 500 in ready.');
+    expect(out.replaceAll(/actors\[".*?"\]/g, '')).not.toMatch(/\(machine\)|xstate\./);
+    expect(code).toBe(0);
+  });
+
   it('writes the same file for the same seed', async () => {
     const [one, other] = [await failing(), await failing()];
     expect(await readFile(one.file, 'utf8')).toBe(await readFile(other.file, 'utf8'));

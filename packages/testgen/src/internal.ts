@@ -38,7 +38,7 @@ export { differsOnlyInLayout } from './previous/file.ts';
 export { describePropertyExplanation } from './properties/explain.ts';
 export { validateProperties } from './properties/monitor.ts';
 export { casesOf } from './protocols/cases.ts';
-export { describeFailure, describeSteps, whyUnknown } from './random/describe.ts';
+export { describeFailure, describeSteps, describeWarnings, whyUnknown } from './random/describe.ts';
 export type { ExploreProgress, PropertyFailure } from './random/explored.ts';
 export {
   inspectPropertyRun,
@@ -57,6 +57,7 @@ export type { FailedRace } from './steps/race.ts';
 export { stimulusOfStep } from './steps/step.ts';
 export type { ActorView, Payloads, SubjectState, TestSubject } from './steps/subject.ts';
 export type { AnyEvent, Stimulus, TestCase } from './steps/test-case.ts';
+export { actorTitle } from './targets/titles.ts';
 export type { ReachabilityGoal } from './targets/tracker.ts';
 export { literal } from './values/literal.ts';
 export { realTime } from './values/real-time.ts';

@@ -2,16 +2,19 @@ import { forTerminal } from '@synod/terminal/escape';
 import { failureLine, formatCount, paint, successLine } from '@synod/terminal/output';
 import type { ExploreResult } from '@synod/testgen';
 import {
+  actorTitle,
   describeClientCoverage,
   describeFailure,
   describePropertyExplanation,
   describeRace,
   describeSteps,
+  describeWarnings,
   type PropertyFailure,
   type PropertyReplayed,
   type PropertyRun,
   type SavedRun,
   whyUnknown,
+  withoutInternalIds,
 } from '@synod/testgen/internal';
 
 const out = process.stdout;
@@ -26,15 +29,16 @@ export function describeExploreResult(explored: ExploreResult, wallSeconds: numb
     : 'no run violates a property';
   const cut = complete ? '' : ', stopped by Ctrl-C';
   const head = `seed ${seed}: ${formatCount(runs)} run${runs === 1 ? '' : 's'}, ${formatCount(steps)} steps, ${formatCount(worlds)} distinct worlds in ${wallSeconds.toFixed(2)} s${cut}.`;
+  const timers = new Set(lostTimers.map(titleOfTimer));
   const remarks = [
-    ...notes,
+    ...notes.map(withoutInternalIds),
     ...Object.entries(undecided).map(
       ([name, of]) =>
         `${name}: undecided in ${formatCount(of)} of ${formatCount(runs)} runs, which were cut off too early.`,
     ),
     ...(lostTimers.length > 0
       ? [
-          `XState does not persist timers, so these never fire in a restored machine: ${lostTimers.join(', ')}. Start them again after restoring.`,
+          `XState does not persist timers, so these never fire in a restored machine: ${[...timers].join(', ')}. Start them again after restoring.`,
         ]
       : []),
   ];
@@ -52,13 +56,20 @@ export function describeExploreResult(explored: ExploreResult, wallSeconds: numb
     ...(given > 0 ? [`Properties that at least one run decided: ${explored.checked.length} of ${given}.`] : []),
     ...(given > 0 || transitions ? [] : ['No properties were given; only the built-in checks ran.']),
     ...forTerminal(remarks).map((remark) => paint('dim', remark, out)),
+    ...forTerminal(describeWarnings(explored)),
     ...(unseen.length > 0 ? [`never reached: ${forTerminal(unseen).join(', ')}`] : []),
     ...(failures.length > 0
       ? []
-      : [unknown === undefined ? successLine(success) : `? unknown: ${forTerminal(unknown)}`]),
+      : [unknown === undefined ? successLine(success) : `? unknown: ${forTerminal(withoutInternalIds(unknown))}`]),
     ...failures.flatMap(linesOf),
   ].join('\n');
 }
+
+/** A lost timer is an id, after the path of its actor. XState's id for `after` has the delay and the id of the state. */
+const titleOfTimer = (timer: string): string =>
+  timer
+    .replace(/xstate\.after\.([^.]+)\.(.+)$/, (_, delay, state) => `after ${delay} in ${withoutInternalIds(state)}`)
+    .replaceAll(/[^/]+(?=\/|: )/g, actorTitle);
 
 function linesOf(failure: PropertyFailure): readonly string[] {
   const [first = '', ...steps] = forTerminal(describeFailure(failure));
@@ -72,8 +83,10 @@ export function describePropertyReplay(file: SavedRun, replayed: PropertyReplaye
   const { broken, sameFailure, differsAt, race } = replayed;
   // The message numbers the commands of the history that is drawn.
   const { message } = (race && sameFailure && broken) || file.broken;
-  const failure = forTerminal(`${file.broken.property} (${file.broken.kind}): ${message}`);
-  const now = broken ? forTerminal(`${broken.property} is violated: ${broken.message}`) : 'no property is violated';
+  const failure = forTerminal(`${file.broken.property} (${file.broken.kind}): ${withoutInternalIds(message)}`);
+  const now = broken
+    ? forTerminal(`${broken.property} is violated: ${withoutInternalIds(broken.message)}`)
+    : 'no property is violated';
   return [
     paint(
       'bold',

@@ -1,10 +1,10 @@
-import { type ModelGraph, type ModelPath, stimuliOfPath } from '../conformance/graph.ts';
+import type { ModelGraph } from '../conformance/graph.ts';
 import type { PayloadMixer } from '../conformance/mixer.ts';
-import { IdFields, keyOfId } from '../play/id-fields.ts';
-import { sendsRefused } from '../play/refusals.ts';
+import { isSent } from '../conformance/preconditions.ts';
+import { IdFields, type KindedId } from '../play/id-fields.ts';
 import type { AnyImplementation } from '../steps/implementation.ts';
 import type { ClientCommand } from '../steps/race.ts';
-import { isRefusal, sendStepOf } from '../steps/step.ts';
+import { sendStepOf } from '../steps/step.ts';
 import type { SubjectState } from '../steps/subject.ts';
 
 /** Maximum partial orders of one set of commands. It bounds the work of judging a run. */
@@ -24,8 +24,8 @@ export function findObstacle(
   { refusals, idFields }: CommandRules,
 ): Obstacle | undefined {
   const fields = new IdFields(idFields);
-  const idsIn = ({ context }: SubjectState) => collectIds((visit) => fields.map({ context }, [], visit));
-  const used = commands.map(({ send }) => collectIds((visit) => fields.mapStimulus({ send }, visit)));
+  const holds = (world: SubjectState, id: KindedId) => fields.inContext(world).some(({ key }) => key === id.key);
+  const used = commands.map(({ send }) => fields.inStimulus({ send }));
   const orders = new Map([['', { world: start, left: [...commands.keys()] }]]);
   for (const { world, left } of orders.values())
     for (const at of left) {
@@ -33,31 +33,13 @@ export function findObstacle(
       if (left.some((other) => other < at && commands[other]?.client === client)) continue;
       const edge = graph.step(world, sendStepOf({ send, by }));
       if (!edge || mixer?.hasDoubtfulFraction([edge])) return 'model';
-      if (isRefusal(edge.taken) && !sendsRefused(refusals, send.type)) return 'refusal';
+      if (!isSent(refusals, edge)) return 'refusal';
       const rest = left.filter((other) => other !== at);
       const wanted = rest.flatMap((other) => used[other] ?? []);
       // No client can know the system's id of a thing that another command is still making.
-      if (wanted.some((id) => !idsIn(world).includes(id) && idsIn(edge.taken.world).includes(id))) return 'id';
+      if (wanted.some((id) => !holds(world, id) && holds(edge.taken.world, id))) return 'id';
       orders.set(`${rest} ${edge.taken.world.key}`, { world: edge.taken.world, left: rest });
       if (orders.size > MAX_ORDERS) return 'size';
     }
   return undefined;
-}
-
-function collectIds(walk: (visit: Parameters<IdFields['mapStimulus']>[1]) => unknown): readonly string[] {
-  const found: string[] = [];
-  walk((id, kind) => {
-    found.push(keyOfId(id, kind));
-    return id;
-  });
-  return found;
-}
-
-/** Removes the refused events that the adapter does not want. */
-export function sendablePath(graph: ModelGraph, path: ModelPath, { refusals }: CommandRules): ModelPath {
-  const edges = path.edges.filter(
-    ({ taken, stimulus }) => !isRefusal(taken) || !('send' in stimulus) || sendsRefused(refusals, stimulus.send.type),
-  );
-  const start = edges.length < path.edges.length && graph.start(path.input);
-  return start ? graph.follow(start, stimuliOfPath({ edges })) : path;
 }

@@ -1,6 +1,6 @@
 import { streamOf } from '@synod/protocol';
 import type { RandomStream } from '@synod/protocol/internal';
-import type { ModelEdge, ModelPath } from '../conformance/graph.ts';
+import { type ModelEdge, type ModelPath, pathBefore } from '../conformance/graph.ts';
 import { partsOfPayload } from '../conformance/parts.ts';
 import type { ModelSurvey } from '../conformance/survey.ts';
 import { stimulusKey } from '../explore/stimuli.ts';
@@ -99,7 +99,7 @@ export class ConflictChooser {
 
   #pairsAt(path: ModelPath, at: number): readonly Pair[] {
     const random = this.#random;
-    const prefix = { input: path.input, edges: path.edges.slice(0, at), world: path.edges[at]?.from ?? path.world };
+    const prefix = at < path.edges.length ? pathBefore(path, at) : path;
     const pool = this.#poolOf(prefix, path.edges.slice(Math.max(0, at - 2), at + 3));
     const changing = pool.filter(changesState);
     return Array.from({ length: Math.min(PAIRS, 2 * pool.length ** 2) }).flatMap(() => {

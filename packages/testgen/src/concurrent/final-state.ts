@@ -1,4 +1,5 @@
 import { canonical } from '@synod/protocol/internal';
+import { EFFECTS } from '../play/compare.ts';
 import { StepFailed } from '../play/failure.ts';
 import { accumulate, StepObserver } from '../play/observer.ts';
 import type { PlayedSteps } from '../play/play.ts';
@@ -6,13 +7,13 @@ import type { AnyImplementation } from '../steps/implementation.ts';
 import type { Expectation } from '../steps/test-case.ts';
 import { realTime } from '../values/real-time.ts';
 import { withActorPaths } from '../values/refs.ts';
-import { EFFECTS, type Order } from './orders.ts';
+import type { Order } from './orders.ts';
 
 const MAX_POLL_INTERVAL_MS = 50;
 const NO_RECORD = { state: undefined, context: undefined };
 
 /** The order that the system's state fits, or else the nearest one with its `error`. */
-export interface FinalState {
+export interface StateAfterRun {
   readonly order: Order;
   readonly error?: unknown;
   readonly fits: boolean;
@@ -24,19 +25,15 @@ export interface FinalState {
 
 /** Compares the system's state after concurrent commands with each order that explains their results. */
 export class FinalObserver {
-  readonly #system: AnyImplementation;
-  readonly #sightings: PlayedSteps['sightings'];
-  readonly #onObserve: () => void;
+  readonly #played: PlayedSteps;
   observed: Expectation | undefined;
 
-  constructor({ system, sightings, keepAlive }: PlayedSteps) {
-    this.#system = system;
-    this.#onObserve = keepAlive;
-    this.#sightings = sightings;
+  constructor(played: PlayedSteps) {
+    this.#played = played;
   }
 
   /** Observes until an order fits or the deadline passes. `orders` must not be empty. */
-  async settle(orders: readonly Order[], deadlineMs: number): Promise<FinalState> {
+  async settle(orders: readonly Order[], deadlineMs: number): Promise<StateAfterRun> {
     const begun = realTime.now();
     for (let interval = 1; ; interval = Math.min(2 * interval, MAX_POLL_INTERVAL_MS)) {
       const elapsed = realTime.now() - begun;
@@ -48,21 +45,21 @@ export class FinalObserver {
   }
 
   /** One observation usually serves all orders. But `observe` may use its argument to decide what to read, so each order then gets its own. */
-  async #compareAll(orders: readonly Order[]): Promise<FinalState> {
-    const results: FinalState[] = [];
-    for (const [at, order] of [...orders, ...(this.#system.observe ? orders.slice(1) : [])].entries()) {
-      this.#onObserve();
+  async #compareAll(orders: readonly Order[]): Promise<StateAfterRun> {
+    const results: StateAfterRun[] = [];
+    for (const [at, order] of [...orders, ...(this.#played.system.observe ? orders.slice(1) : [])].entries()) {
+      this.#played.keepAlive();
       const result = await this.#compare(order, at === 0 || at >= orders.length || !this.observed);
       if (result.fits && result.compared) return result;
       results.push(result);
     }
-    const distance = ({ fits, error }: FinalState) =>
+    const distance = ({ fits, error }: StateAfterRun) =>
       fits ? -1 : error instanceof StepFailed ? error.field.split(', ').length : 0;
     return results.reduce((best, each) => (distance(each) < distance(best) ? each : best));
   }
 
-  async #compare(order: Order, observesAgain: boolean): Promise<FinalState> {
-    const [system, expected] = [this.#system, expectationAfter(order)];
+  async #compare(order: Order, observesAgain: boolean): Promise<StateAfterRun> {
+    const [{ system, sightings }, expected] = [this.#played, expectationAfter(order)];
     const observe = async (wanted?: Expectation) => {
       if (observesAgain)
         this.observed = accumulate(this.observed ?? {}, Object((await system.observe?.(wanted)) ?? NO_RECORD));
@@ -72,7 +69,7 @@ export class FinalObserver {
     const observer = new StepObserver(system, 0, { ms: 0 });
     if (system.observe) observer.source = { observe };
     observer.ids = order.ids;
-    observer.sightings = this.#sightings;
+    observer.sightings = sightings;
     try {
       await observer.check(expected, 1, () => 'At the end');
       return { order, fits: true, compared: observer.checker.compared > 0 };
@@ -111,10 +108,5 @@ function withEffectsAsIn(expected: Expectation, observed: Expectation): Expectat
 /** Whether the adapter may be unable to look up a thing, because the command that made it has timed out without returning its id. */
 export function lacksId({ observe }: AnyImplementation, { calls, ids, world }: Order): boolean {
   if (observe?.length === 0 || calls.every(({ outcome }) => outcome)) return false;
-  let isComplete = true;
-  ids.fields.map(world.context, ['context'], (id, kind) => {
-    isComplete &&= ids.has(id, kind);
-    return id;
-  });
-  return !isComplete;
+  return ids.fields.inContext(world).some(({ id, kind }) => !ids.has(id, kind));
 }

@@ -2,6 +2,7 @@ import type { Operation } from '@synod/checker/history';
 import { searchLinearizationsByKey } from '@synod/checker/internal/history';
 import { isSynodError, type SequentialObject, SynodError } from '@synod/protocol';
 import { canonical, withPatchedGlobals } from '@synod/protocol/internal';
+import { EFFECTS } from '../play/compare.ts';
 import type { IdBindings } from '../play/ids.ts';
 import { describeOutcome, expectedOutcome, hasResults, judgeOutcome, modelStepOf } from '../play/results.ts';
 import type { AnyImplementation } from '../steps/implementation.ts';
@@ -10,9 +11,6 @@ import type { SubjectState, TestSubject } from '../steps/subject.ts';
 import type { Expectation } from '../steps/test-case.ts';
 import { anything } from '../values/instance.ts';
 import type { Call } from './send.ts';
-
-/** The parts of an observation that list what has happened since the last one. */
-export const EFFECTS = ['actions', 'emitted', 'told'] as const;
 
 /** The model after some of the calls, taken in one order. */
 export interface Order {
@@ -31,6 +29,8 @@ export interface Misfit {
   readonly text: string;
 }
 
+type Results = Pick<AnyImplementation, 'expectedResult'>;
+
 /** The input of the operation that stands for the final observation. The other inputs are indexes of calls. */
 const OBSERVE = -1;
 
@@ -40,7 +40,7 @@ const OBSERVE = -1;
  */
 export function findOrders(
   subject: TestSubject,
-  system: Pick<AnyImplementation, 'expectedResult'>,
+  system: Results,
   start: Pick<Order, 'world' | 'ids'>,
   calls: readonly Call[],
 ): { readonly orders: readonly Order[]; readonly misfit: Misfit | undefined } {
@@ -83,12 +83,7 @@ const operationOf = ({ invokedAt, returnedAt }: Omit<Call, 'command'>, input: nu
 });
 
 /** Returns the longer order, or says why the call's result does not fit. */
-function extend(
-  subject: TestSubject,
-  system: Pick<AnyImplementation, 'expectedResult'>,
-  order: Order,
-  call: Call,
-): Order | string {
+function extend(subject: TestSubject, system: Results, order: Order, call: Call): Order | string {
   const { command, outcome } = call;
   const { send } = command;
   const taken = subject.step(order.world, sendStepOf(command));

@@ -4,15 +4,14 @@ import { withPatchedGlobals } from '@synod/protocol/internal';
 import { eventWithCaller } from '@synod/statechart/internal';
 import { StepTimer } from '../conformance/step-timer.ts';
 import { recordModelRun } from '../conformance/suite.ts';
-import { findMismatch, mismatchOf, type SystemMismatch } from '../conformance/system.ts';
+import { findMismatch, mismatchOf, mismatchWith, type SystemMismatch } from '../conformance/system.ts';
+import type { SystemPlayer } from '../conformance/system-player.ts';
 import { StepFailed } from '../play/failure.ts';
 import { assertIdsShown } from '../play/performer.ts';
-import { describeStimulus, type PlayedSteps, type PlayOptions } from '../play/play.ts';
+import { describeStimulus, type PlayedSteps } from '../play/play.ts';
 import { hasResults } from '../play/results.ts';
-import { LINGER_MS } from '../play/uncaught.ts';
-import type { AnyAdapter } from '../steps/implementation.ts';
-import type { ClientCommand } from '../steps/race.ts';
-import type { SubjectState, TestSubject } from '../steps/subject.ts';
+import type { ClientCommand, FailedRace } from '../steps/race.ts';
+import type { SubjectState } from '../steps/subject.ts';
 import type { AnyEvent, Stimulus } from '../steps/test-case.ts';
 import { deepCopy } from '../values/deep-copy.ts';
 import { realTime } from '../values/real-time.ts';
@@ -31,12 +30,11 @@ export interface Race {
 
 export interface RaceResult {
   readonly race: Race;
-  /** The sequential steps with their expectations. */
-  readonly test: SystemMismatch['test'];
+  /** The sequential steps with their expectations, and the history of the commands if they were sent. */
+  readonly played: Pick<SystemMismatch, 'test' | 'race'>;
   readonly mismatch?: SystemMismatch;
   /** Empty if the run ended before its commands. */
   readonly calls: readonly Call[];
-  readonly history: readonly Operation[];
   /** An order that fits all that was compared. Absent if nothing was. */
   readonly order?: Order;
   /** Whether a sequential step or the final observation has timed out. */
@@ -59,55 +57,51 @@ const QUICK_DEADLINE_MS = 5;
 
 /** Plays races on new instances of a system, and judges them. */
 export class RacePlayer {
-  /** Known after the first run. */
-  rules: CommandRules = {};
-  /** Whether each run waits for uncaught errors of its background work. */
-  lingers = false;
-  readonly #subject: TestSubject;
-  readonly #adapter: AnyAdapter;
-  readonly #options: PlayOptions;
+  readonly system: SystemPlayer;
   /** The longest time that the system has taken to show a result. */
   #lagMs = 0;
 
-  constructor(subject: TestSubject, adapter: AnyAdapter, options: PlayOptions) {
-    this.#subject = subject;
-    this.#adapter = adapter;
-    this.#options = options;
+  constructor(system: SystemPlayer) {
+    this.system = system;
+  }
+
+  /** Known after the first run. */
+  get rules(): CommandRules {
+    return this.system.instance ?? {};
   }
 
   get isAborted(): boolean {
-    return this.#options.signal?.aborted === true;
+    return this.system.options.signal?.aborted === true;
   }
 
   /** A quick run waits only a short time for a final state that fits, so its failure needs a confirmation. */
   async play(race: Race, isQuick = false): Promise<RaceResult> {
-    const { test, start, steps } = withPatchedGlobals(() => recordModelRun(this.#subject, race.input, race.prefix));
+    const { subject, adapter, series } = this.system;
+    const { test, start, steps } = withPatchedGlobals(() => recordModelRun(subject, race.input, race.prefix));
     const { world } = steps.at(-1)?.taken ?? start;
     const progress: Progress = {};
     const afterSteps = async (played: PlayedSteps) => {
-      this.rules = played.system;
       this.#lagMs = Math.max(this.#lagMs, played.lagMs);
       const deadlineMs = Math.min(played.deadlineMs, isQuick ? QUICK_DEADLINE_MS + 3 * this.#lagMs : Infinity);
       if (race.commands.length > 0) await this.#race(world, race.commands, { ...played, deadlineMs }, progress);
     };
-    const options = { ...this.#options, afterSteps };
-    const failure = (message: string, hangs = false): SystemMismatch => {
-      return { test, hangs, broken: { property: 'Conformance to the model', kind: 'adapter', message } };
-    };
-    const found = await findMismatch(this.#adapter, test, options, this.lingers ? LINGER_MS : 0).catch((error) => {
+    const options = { ...this.system.options, afterSteps };
+    const found = await findMismatch(adapter, test, options, series.lingerMs).catch((error) => {
       if (!isSynodError(error, 'ADAPTER_FAILED')) throw error;
-      if (progress.isSending) return failure('A command did not finish within a minute.', true);
+      if (progress.isSending)
+        return { ...mismatchWith(test, 'A command did not finish within a minute.'), hangs: true };
       // A system that has failed may also fail to stop.
       if (!progress.message) throw isSynodError(error.cause) ? error.cause : error;
       return undefined;
     });
     const { log, message, order, timedOut = false } = progress;
     const calls = log?.calls ?? [];
-    const result = { race, test, calls, history: historyOf(calls, progress.hasResults, progress.observation) };
+    const played = { test, ...(calls.length > 0 && { race: raceSoFar(race.commands, progress) }) };
+    const result = { race, played, calls };
     if (this.isAborted) return result;
     if (found && !found.isUncaught && isTimeoutOfRequest(found.error)) return { ...result, timedOut: true };
-    const mismatch = found ?? (message && failure(message));
-    return { ...result, timedOut, ...(mismatch ? { mismatch } : order && { order }) };
+    const mismatch = found ?? (message && mismatchWith(test, message));
+    return { ...result, timedOut, ...(mismatch ? { mismatch: { ...played, ...mismatch } } : order && { order }) };
   }
 
   async #race(world: SubjectState, commands: readonly ClientCommand[], played: PlayedSteps, progress: Progress) {
@@ -124,18 +118,12 @@ export class RacePlayer {
     await system.setGuards?.({});
     const log = new CallLog();
     Object.assign(progress, { log, isSending: true, hasResults: hasResults(system) });
-    if (StepTimer.latest)
-      StepTimer.latest.race = () => ({
-        commands,
-        history: historyOf(log.calls, progress.hasResults, undefined),
-        repeats: 0,
-        failed: 0,
-      });
+    if (StepTimer.latest) StepTimer.latest.race = () => raceSoFar(commands, progress);
     await log.sendAll(commands, (command) =>
       system.send?.(events[commands.indexOf(command)] as AnyEvent, command.client),
     );
     progress.isSending = false;
-    const { orders, misfit } = findOrders(this.#subject, system, { world, ids }, log.calls);
+    const { orders, misfit } = findOrders(this.system.subject, system, { world, ids }, log.calls);
     if (misfit && orders.length === 0) {
       progress.message = describeMisfit(misfit, log.calls);
       return;
@@ -153,6 +141,10 @@ export class RacePlayer {
       progress.message = describeNearest(order, log.calls, mismatchOf({ steps: [] }, error).broken.message);
     }
   }
+}
+
+function raceSoFar(commands: readonly ClientCommand[], { log, hasResults, observation }: Progress): FailedRace {
+  return { commands, history: historyOf(log?.calls ?? [], hasResults, observation), repeats: 0, failed: 0 };
 }
 
 /** An assertion that has waited in vain is a failure, whatever its error is called. */

@@ -1,9 +1,7 @@
 import { SynodError } from '@synod/protocol';
 import { ModelGraph } from '../conformance/graph.ts';
-import type { PlayOptions } from '../play/play.ts';
+import type { SystemPlayer } from '../conformance/system-player.ts';
 import { excludedRefusalError } from '../play/refusals.ts';
-import type { AnyAdapter } from '../steps/implementation.ts';
-import type { TestSubject } from '../steps/subject.ts';
 import { findObstacle } from './allowed.ts';
 import { whyUndecided } from './describe.ts';
 import { type Race, RacePlayer } from './player.ts';
@@ -14,11 +12,10 @@ import { RaceTally } from './tally.ts';
 const MAX_REPEATS = 100;
 
 /** Repeats a saved race with the current model. @throws SynodError `NOTHING_JUDGED` if the repeats say nothing. */
-export async function replayRace(subject: TestSubject, adapter: AnyAdapter, race: Race, options: PlayOptions) {
-  const player = new RacePlayer(subject, adapter, options);
-  const graph = new ModelGraph(subject);
-  const start = graph.start(race.input);
-  const world = start && graph.follow(start, race.prefix).world;
+export async function replayRace(system: SystemPlayer, race: Race) {
+  const player = new RacePlayer(system);
+  const graph = new ModelGraph(system.subject);
+  const world = graph.run(race.input, race.prefix)?.world;
   if (!world || findObstacle({ graph }, world, race.commands, {}))
     throw new SynodError('NOTHING_JUDGED', 'The model cannot take the saved commands any more; test the system again.');
   // Only an instance of the system can tell which commands it takes.

@@ -1,11 +1,14 @@
 import { canonical, withPatchedGlobals } from '@synod/protocol/internal';
 import { type ModelPath, stimuliOfPath } from '../conformance/graph.ts';
+import { sendablePath } from '../conformance/preconditions.ts';
 import { IdRenumberer } from '../conformance/renumber.ts';
+import { descend } from '../conformance/shrink.ts';
 import type { ModelSurvey } from '../conformance/survey.ts';
+import type { SystemMismatch } from '../conformance/system.ts';
 import { sendStepOf, stimulusOfStep } from '../steps/step.ts';
 import type { AnyEvent } from '../steps/test-case.ts';
 import { realTime } from '../values/real-time.ts';
-import { findObstacle, sendablePath } from './allowed.ts';
+import { findObstacle } from './allowed.ts';
 import type { Race, RacePlayer, RaceResult } from './player.ts';
 
 /** How often a failing run is repeated to measure how often it fails. */
@@ -19,48 +22,54 @@ const MAX_REPEAT_MS = 10_000;
 export async function repeatRace(player: RacePlayer, race: Race, times: number, maxMs = Infinity) {
   const results: RaceResult[] = [];
   const end = realTime.now() + maxMs;
-  let failure: RaceResult | undefined;
+  let failure: SystemMismatch | undefined;
   while (results.length < times && !results.at(-1)?.mismatch?.hangs && realTime.now() < end) {
     const result = await player.play(race, failure !== undefined);
     if (player.isAborted) break;
     results.push(result);
-    if (result.mismatch) failure ??= result;
+    failure ??= result.mismatch;
   }
   return { failure, results, repeats: results.length, failed: results.filter(({ mismatch }) => mismatch).length };
 }
 
 /** Shrinks a failing race, and repeats the result. A race fails only sometimes, so each candidate gets several runs. */
-export async function shrinkRace(survey: ModelSurvey, player: RacePlayer, found: RaceResult) {
-  if (found.calls.length === 0) return { failure: found, repeats: 0, failed: 0 };
-  const original = await repeatRace(player, played(found), REPEATS / 2, MAX_REPEAT_MS);
+export async function shrinkRace(survey: ModelSurvey, player: RacePlayer, found: SystemMismatch) {
+  const original = await repeatRace(player, raceOf(found), REPEATS / 2, MAX_REPEAT_MS);
   // A candidate that fails as often as the original is then missed about once in 20 times.
   const tries = Math.min(REPEATS, Math.ceil((3 * original.repeats) / Math.max(1, original.failed)));
-  const [tried, end] = [new Set<string>(), realTime.now() + MAX_MS];
+  const end = realTime.now() + MAX_MS;
   let runs = 0;
-  const shorten = async (race: Race): Promise<Race | undefined> => {
-    for (const candidate of withPatchedGlobals(() => smallerRaces(survey, player, race))) {
-      if (tried.size === tried.add(canonical(candidate)).size) continue;
-      for (let left = candidate.commands.length > 0 ? tries : 1; left > 0; left--) {
-        if (++runs > MAX_RUNS || realTime.now() > end || player.isAborted) return undefined;
-        const result = await player.play(candidate, true);
-        if (result.mismatch) return played(result);
-      }
+  const isOver = () => runs >= MAX_RUNS || realTime.now() > end || player.isAborted;
+  const attempt = async (race: Race) => {
+    for (let left = race.commands.length > 0 ? tries : 1; left > 0 && !isOver(); left--) {
+      runs++;
+      const { mismatch } = await player.play(race, true);
+      if (mismatch) return mismatch;
     }
     return undefined;
   };
-  const smaller: Race[] = [];
-  for (let next = await shorten(played(found)); next; next = await shorten(next)) smaller.unshift(next);
+  const candidatesOf = (failure: SystemMismatch) =>
+    withPatchedGlobals(() => smallerRaces(survey, player, raceOf(failure))).map(
+      (race) => [canonical(race), race] as const,
+    );
+  const failures = await descend(found, candidatesOf, attempt, isOver);
   // The smallest candidate may have failed by rare luck, or only for its short deadline.
-  for (const race of [...smaller.slice(0, 2), played(found)]) {
-    const repeated = await repeatRace(player, race, race.commands.length > 0 ? REPEATS : 1, MAX_REPEAT_MS);
-    if (repeated.failure) return { ...repeated, failure: repeated.failure };
+  for (const each of new Set([...failures.slice(0, 2), found])) {
+    const repeated = await repeatRace(player, raceOf(each), each.race ? REPEATS : 1, MAX_REPEAT_MS);
+    if (repeated.failure) return withCounts(repeated.failure, repeated);
   }
-  return { ...original, failure: found };
+  return withCounts(found, original);
 }
 
+const withCounts = (
+  failure: SystemMismatch,
+  { repeats, failed }: { repeats: number; failed: number },
+): SystemMismatch => (failure.race ? { ...failure, race: { ...failure.race, repeats, failed } } : failure);
+
 /** The part of a race that was played before it failed. */
-const played = ({ race, calls, mismatch }: RaceResult): Race =>
-  calls.length > 0 ? race : { ...race, prefix: mismatch?.test.steps.map(stimulusOfStep) ?? [], commands: [] };
+function raceOf({ test, race }: SystemMismatch): Race {
+  return { input: test.input, prefix: test.steps.map(stimulusOfStep), commands: race?.commands ?? [] };
+}
 
 /** Lists smaller races. Those in which the model decides the commands as before come first. */
 function smallerRaces(survey: ModelSurvey, { rules }: RacePlayer, race: Race): readonly Race[] {
@@ -101,7 +110,7 @@ function smallerRaces(survey: ModelSurvey, { rules }: RacePlayer, race: Race): r
     { commands: commands.map((each) => ({ client: each.client, ...sendStepOf(each) })) },
   ];
   return changes.flatMap((change) => {
-    const path = sendablePath(graph, graph.follow(start, change.prefix ?? prefix), rules);
+    const path = sendablePath(graph, graph.follow(start, change.prefix ?? prefix), rules.refusals);
     const next = { ...race, ...change, prefix: stimuliOfPath(path) };
     const isValid = !mixer.hasDoubtfulFraction(path.edges) && !findObstacle(survey, path.world, next.commands, rules);
     return isValid && canonical(next) !== canonical(race) ? [next] : [];

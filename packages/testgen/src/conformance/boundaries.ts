@@ -1,10 +1,11 @@
 import { streamOf } from '@synod/protocol';
 import { isPlainObject, type RandomStream } from '@synod/protocol/internal';
 import type { Stimulus } from '../steps/test-case.ts';
-import { type ComparisonResult, type GuardComparison, offsetFromBoundary } from './comparisons.ts';
+import { type GuardComparison, offsetFromBoundary } from './comparisons.ts';
 import type { GivenValues } from './given.ts';
 import {
   extendPath,
+  lastResultOf,
   type ModelEdge,
   type ModelGraph,
   type ModelPath,
@@ -112,7 +113,7 @@ export class BoundarySearch {
     let tries = 0;
     for (let from = side[best]; from && from.offset !== 0 && !this.#tried.has(from); from = side[best]) {
       this.#tried.add(from);
-      if (resultOf(from.path, side)?.distance === undefined) return;
+      if (lastResultOf(from.path, side.comparison)?.distance === undefined) return;
       for (const path of this.#neighbours(from, side)) {
         if (path) this.record(path);
         if (++tries > MAX_TRIES) return;
@@ -156,13 +157,8 @@ export class BoundarySearch {
     for (let size = 1; size <= MAX_CYCLE; size++)
       for (let at = stimuli.length - size; at >= 0; at--) {
         const cycle = stimuli.slice(at, at + size);
-        const repeat = (times: number) =>
-          times < 0
-            ? run(stimuli.toSpliced(at, size))
-            : run(
-                stimuli.toSpliced(at, 0, ...Array.from({ length: Math.min(times, this.#depth) }, () => cycle).flat()),
-              );
-        yield* solve(from, side, repeat);
+        const copies = (times: number) => Array.from({ length: Math.min(times, this.#depth) }, () => cycle).flat();
+        yield* solve(from, side, (times) => run(stimuli.toSpliced(at, times < 0 ? size : 0, ...copies(times))));
       }
   }
 }
@@ -172,16 +168,13 @@ function isNearer(a: Approach, b: Approach | undefined): boolean {
   return (Math.abs(a.offset) - Math.abs(b.offset) || a.path.edges.length - b.path.edges.length) < 0;
 }
 
-const resultOf = (path: ModelPath | undefined, { comparison }: BoundarySide): ComparisonResult | undefined =>
-  path?.edges.at(-1)?.comparisons.findLast((each) => each.comparison === comparison);
-
 /** Measures the effect of a change by one, and yields the change that would reach the boundary, then smaller ones. */
 function* solve(
   from: Approach,
   side: BoundarySide,
   change: (by: number) => ModelPath | undefined,
 ): Generator<ModelPath | undefined> {
-  const distance = (path: ModelPath | undefined) => resultOf(path, side)?.distance ?? Number.NaN;
+  const distance = (path: ModelPath | undefined) => lastResultOf(path, side.comparison)?.distance ?? Number.NaN;
   for (const unit of [1, -1]) {
     const probe = change(unit);
     const exact = (-from.offset * unit) / (distance(probe) - distance(from.path));

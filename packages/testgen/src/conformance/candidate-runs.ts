@@ -19,6 +19,7 @@ import {
   lastEdgeOf,
   type ModelEdge,
   type ModelPath,
+  pathBefore,
   stimuliOfPath,
   stimulusKind,
 } from './graph.ts';
@@ -67,13 +68,8 @@ function* refusals(survey: ModelSurvey): CandidateSearch {
       const id = `${state} ${type} ${taken.guards.map(({ outcome }) => outcome)}`;
       if (leaf?.children.length !== 0 || covered.has(id)) return [];
       covered.add(id);
-      return [
-        targetOf(
-          'refusals',
-          id,
-          `${relativeStateName(leaf)} ${taken.guards.length > 0 ? 'refuses' : 'ignores'} ${type}`,
-        ),
-      ];
+      const verb = taken.guards.length > 0 ? 'refuses' : 'ignores';
+      return targetOf('refusals', id, `${relativeStateName(leaf)} ${verb} ${type}`);
     });
   for (let path of places.values()) {
     const { world } = path;
@@ -101,9 +97,8 @@ function* refusals(survey: ModelSurvey): CandidateSearch {
 /** Sends the event of each transition as each caller. The refused callers share a test with the first accepted one. */
 function* accessRules(survey: ModelSurvey): CandidateSearch {
   const covered = new Set<string>();
-  for (const { input, edges } of survey.behaviours.values()) {
-    const last = edges.at(-1) as ModelEdge;
-    const all = survey.byEachCaller(last);
+  for (const path of survey.behaviours.values()) {
+    const all = survey.byEachCaller(lastEdgeOf(path));
     const accepted = all.find(({ isRefused }) => !isRefused);
     if (!accepted) continue;
     const target = ({ from, stimulus, isRefused, label }: ModelEdge) => {
@@ -112,12 +107,11 @@ function* accessRules(survey: ModelSurvey): CandidateSearch {
       return targetOf('refusals', `${isRefused ? accepted.label : label} ${isRefused} ${event}`, title);
     };
     const fresh = all.filter((edge) => covered.size < covered.add(target(edge).id).size);
-    const before: ModelPath = { input, edges: edges.slice(0, -1), world: last.from };
     const refused = fresh.filter(isIgnored);
     const others = fresh.filter((edge) => !edge.isRefused && edge !== accepted);
     for (const run of [[...refused, accepted], ...others.map((edge) => [edge])]) {
       const targets = run.filter((edge) => fresh.includes(edge)).map(target);
-      if (targets.length > 0) yield { path: run.reduce(extendPath, before), targets };
+      if (targets.length > 0) yield { path: run.reduce(extendPath, pathBefore(path)), targets };
     }
   }
 }
@@ -183,12 +177,8 @@ function* boundaries(survey: ModelSurvey): CandidateSearch {
   for (const [key, path] of survey.cases)
     yield { path, targets: [targetOf('boundaries', key, `case: ${describeStimulus(lastEdgeOf(path).stimulus)}`)] };
   for (const start of survey.given.hasInputCases ? survey.starts : []) {
-    const target = targetOf(
-      'boundaries',
-      canonical(start.input),
-      `case: start with ${displayValueOnOneLine(start.input)}`,
-    );
-    yield { path: withNextTransition(survey, start), targets: [target] };
+    const title = `case: start with ${displayValueOnOneLine(start.input)}`;
+    yield { path: withNextTransition(survey, start), targets: [targetOf('boundaries', canonical(start.input), title)] };
   }
 }
 
@@ -283,10 +273,4 @@ function historyTargets(edge: ModelEdge, before: readonly ModelEdge[]): readonly
   ];
 }
 
-export const CANDIDATE_RUNS_BY_COVERAGE: Readonly<
-  Record<ConformanceKind, (survey: ModelSurvey, seed: number, known: KnownRuns) => CandidateSearch>
-> = {
-  refusals,
-  boundaries,
-  history,
-};
+export const CANDIDATE_RUNS_BY_COVERAGE = { refusals, boundaries, history };

@@ -1,4 +1,5 @@
 import { isSynodError } from '@synod/protocol';
+import { canonical } from '@synod/protocol/internal';
 import { VirtualEnvironment } from '@synod/statechart/internal';
 import { stimulusKey } from '../explore/stimuli.ts';
 import { classifyStateGrowth } from '../search/growth.ts';
@@ -67,6 +68,12 @@ export const lastEdgeOf = ({ edges }: ModelPath): ModelEdge => edges.at(-1) as M
 
 export const stimuliOfPath = ({ edges }: Pick<ModelPath, 'edges'>): Stimulus[] => edges.map(({ stimulus }) => stimulus);
 
+export const keyOfPath = (path: ModelPath): string => canonical([path.input, stimuliOfPath(path)]);
+
+/** The last result of a comparison in the last step of a run. */
+export const lastResultOf = (path: ModelPath | undefined, wanted: GuardComparison): ComparisonResult | undefined =>
+  path?.edges.at(-1)?.comparisons.findLast(({ comparison }) => comparison === wanted);
+
 /** Maximum distinct results of comparisons to record in one step, which may run a long loop. */
 const MAX_RESULTS = 100;
 
@@ -134,10 +141,7 @@ export class ModelGraph {
   }
 
   /** Whether the opposite result would change the step. Otherwise another condition hides a mistake in this one. */
-  decides(
-    { from, stimulus, taken }: Pick<ModelEdge, 'from' | 'stimulus' | 'taken'>,
-    result: ComparisonResult,
-  ): boolean {
+  decides({ from, stimulus, taken }: Pick<ModelEdge, 'from' | 'stimulus' | 'taken'>, result: ComparisonResult) {
     this.#inverted = result;
     this.#results = [];
     const other = stepOrErrorCode(() => this.subject.step(from, stimulus));

@@ -1,15 +1,14 @@
 import type { BoundarySide } from './boundaries.ts';
 import { BOUNDARY_DISTANCES, offsetFromBoundary } from './comparisons.ts';
-import type { GivenValues } from './given.ts';
-import { lastEdgeOf, type ModelEdge, type ModelGraph, type ModelPath, pathBefore, stimuliOfPath } from './graph.ts';
-import type { PayloadMixer } from './mixer.ts';
+import { lastEdgeOf, lastResultOf, type ModelEdge, type ModelPath, pathBefore, stimuliOfPath } from './graph.ts';
 import { partsOfPayload, type ValuePart, withPart } from './parts.ts';
+import type { ModelSurvey } from './survey.ts';
 
 /**
  * Finds the boundaries that are not comparisons of numbers, such as a regular expression or `trim()`. It changes each field of an accepted
  * event slightly, and returns the steps in which the model takes other transitions or treats the value as the same.
  */
-export function stepsWithNearValues(graph: ModelGraph, given: GivenValues, edge: ModelEdge): readonly ModelEdge[] {
+export function stepsWithNearValues({ graph, given }: ModelSurvey, edge: ModelEdge): readonly ModelEdge[] {
   const { from, stimulus, label, taken } = edge;
   if (!('send' in stimulus)) return [];
   const isSame = (step: ModelEdge) => step.label === label && step.taken.world.key === taken.world.key;
@@ -29,34 +28,39 @@ export function stepsWithNearValues(graph: ModelGraph, given: GivenValues, edge:
   });
 }
 
+/** Repeats a run with another value in the payload of one step. Returns undefined if the value is not allowed. */
+function withValue(
+  { graph, given }: ModelSurvey,
+  path: ModelPath,
+  at: number,
+  keys: ValuePart['keys'],
+  value: unknown,
+) {
+  const { from, stimulus } = path.edges[at] as ModelEdge;
+  const steps = [withPart(stimulus, keys, value), ...stimuliOfPath(path).slice(at + 1)] as const;
+  return given.allows(steps[0], from) ? graph.follow(pathBefore(path, at), steps) : undefined;
+}
+
 /** A fraction is tried in this many of the last steps before a boundary. */
 const FRACTION_STEPS = 4;
 
 /** Returns runs that miss a boundary by a fraction, which exposes rounding. */
-export function runsWithFractions(
-  { graph, given, mixer }: { graph: ModelGraph; given: GivenValues; mixer: PayloadMixer },
-  { comparison, outcome, witness }: BoundarySide,
-): readonly ModelPath[] {
+export function runsWithFractions(survey: ModelSurvey, { comparison, outcome, witness }: BoundarySide): ModelPath[] {
   if (!outcome || !witness || !BOUNDARY_DISTANCES[comparison.operator]) return [];
   const { edges } = witness.path;
-  const distanceIn = (path: ModelPath) =>
-    path.edges.at(-1)?.comparisons.findLast((each) => each.comparison === comparison)?.distance ?? Number.NaN;
+  const distanceIn = (path: ModelPath | undefined) => lastResultOf(path, comparison)?.distance ?? Number.NaN;
   const distance = distanceIn(witness.path);
-  for (const [at, { from, stimulus }] of [...edges.entries()].slice(-FRACTION_STEPS).reverse())
+  for (const [at, { stimulus }] of [...edges.entries()].slice(-FRACTION_STEPS).reverse())
     for (const { keys, value } of partsOfPayload(stimulus)) {
       if (typeof value !== 'number') continue;
-      const run = (by: number) => {
-        const changed = withPart(stimulus, keys, Number((value + by).toPrecision(12)));
-        const rest = given.allows(changed, from) ? [changed, ...stimuliOfPath(witness.path).slice(at + 1)] : [];
-        return graph.follow(pathBefore(witness.path, at), rest);
-      };
+      const run = (by: number) => withValue(survey, witness.path, at, keys, Number((value + by).toPrecision(12)));
       // Sums of quarters are exact in floating point.
       const gap = Number.isInteger(value) && Number.isInteger(distance) ? 0.25 : 0.01;
       const slope = (distanceIn(run(gap)) - distance) / gap;
       if (!slope) continue;
       return [gap, -gap]
-        .map((by) => run(Math.round(-distance / slope / gap) * gap + by))
-        .filter((path) => path.edges.length === edges.length && !mixer.hasDoubtfulFraction(path.edges));
+        .flatMap((by) => run(Math.round(-distance / slope / gap) * gap + by) ?? [])
+        .filter((path) => path.edges.length === edges.length && !survey.mixer.hasDoubtfulFraction(path.edges));
     }
   return [];
 }
@@ -65,32 +69,26 @@ export function runsWithFractions(
 const MAX_CHOICE_STEPS = 12;
 
 /** Returns runs to the same boundary for each other choice that moves it, such as a plan with a limit of its own. */
-export function runsWithOtherLimits(
-  { graph, given, mixer }: { graph: ModelGraph; given: GivenValues; mixer: PayloadMixer },
-  { comparison, outcome, witness }: BoundarySide,
-): readonly ModelPath[] {
+export function runsWithOtherLimits(survey: ModelSurvey, { comparison, outcome, witness }: BoundarySide): ModelPath[] {
   if (witness?.offset !== 0 || !BOUNDARY_DISTANCES[comparison.operator]) return [];
   const { edges } = witness.path;
   const offsetIn = (path: ModelPath | undefined) => {
     const result = path?.edges[edges.length - 1]?.comparisons.findLast((each) => each.comparison === comparison);
     return result ? offsetFromBoundary(result, outcome) : Number.NaN;
   };
-  const withValue = (path: ModelPath, at: number, keys: ValuePart['keys'], value: unknown) => {
-    const { from, stimulus } = path.edges[at] as ModelEdge;
-    const steps = [withPart(stimulus, keys, value), ...stimuliOfPath(path).slice(at + 1)] as const;
-    return given.allows(steps[0], from) ? graph.follow(pathBefore(path, at), steps) : undefined;
-  };
   const byOffset = new Map<number, ModelPath>();
   for (const [at, edge] of edges.slice(0, MAX_CHOICE_STEPS).entries())
-    for (const { field, keys } of mixer.choicesOf(edge))
-      for (const path of mixer.triedValues(field).map((value) => withValue(witness.path, at, keys, value)))
+    for (const { field, keys } of survey.mixer.choicesOf(edge))
+      for (const path of survey.mixer
+        .triedValues(field)
+        .map((value) => withValue(survey, witness.path, at, keys, value)))
         if (path && offsetIn(path)) byOffset.set(offsetIn(path), path);
   return [...byOffset].flatMap(([offset, path]) => {
     const numbers = partsOfPayload(lastEdgeOf(path).stimulus).filter(({ value }) => Number.isFinite(value));
     const moved = numbers.flatMap(({ keys, value }) =>
-      [-offset, offset].map((by) => withValue(path, edges.length - 1, keys, Number(value) + by)),
+      [-offset, offset].map((by) => withValue(survey, path, edges.length - 1, keys, Number(value) + by)),
     );
-    return moved.find((each) => each && offsetIn(each) === 0 && !mixer.hasDoubtfulFraction(each.edges)) ?? [];
+    return moved.find((each) => each && offsetIn(each) === 0 && !survey.mixer.hasDoubtfulFraction(each.edges)) ?? [];
   });
 }
 

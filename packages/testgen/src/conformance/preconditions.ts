@@ -1,54 +1,30 @@
+// Keeps the refused events that `play` skips out of plans, counts and reports.
+
 import { SynodError } from '@synod/protocol';
 import { fitsDescriptor, machineAndDescendants } from '@synod/protocol/internal';
 import type { AnyStateMachine } from 'xstate';
-import { isSkipped, type Refusals, refusalNotes, sendsRefused } from '../play/refusals.ts';
-import type { AnyImplementation } from '../steps/implementation.ts';
+import { type Refusals, sendsRefused } from '../play/refusals.ts';
 import { isRefusal } from '../steps/step.ts';
 import { eventDescriptorsOf } from '../world/unhandled.ts';
-import type { ModelEdge } from './graph.ts';
-import type { SystemMismatch } from './system.ts';
+import { type ModelEdge, type ModelGraph, type ModelPath, stimuliOfPath } from './graph.ts';
 
-/** Keeps the refused events that `play` skips out of counts and reports. */
-export class Preconditions {
-  readonly #machine: AnyStateMachine;
-  #refusals: Refusals;
+export const isSent = (refusals: Refusals, { stimulus, taken }: ModelEdge): boolean =>
+  !('send' in stimulus) || sendsRefused(refusals, stimulus.send.type) || !isRefusal(taken);
 
-  constructor(machine: AnyStateMachine) {
-    this.#machine = machine;
-  }
+/** Removes the refused events that the adapter does not want. */
+export function sendablePath(graph: ModelGraph, path: ModelPath, refusals: Refusals): ModelPath {
+  const edges = path.edges.filter((edge) => isSent(refusals, edge));
+  return (edges.length < path.edges.length && graph.run(path.input, stimuliOfPath({ edges }))) || path;
+}
 
-  /** Reads the `refusals` of an implementation, and returns the implementation. `play` validates it. */
-  readonly learn = (system: AnyImplementation): AnyImplementation => {
-    this.#refusals = system?.refusals;
-    return system;
-  };
-
-  get notes(): readonly string[] {
-    return refusalNotes(this.#refusals);
-  }
-
-  readonly isSent = ({ stimulus, taken }: ModelEdge): boolean =>
-    !('send' in stimulus) || sendsRefused(this.#refusals, stimulus.send.type) || !isRefusal(taken);
-
-  /** Removes the skipped steps from the result of a run. @throws SynodError `ADAPTER_INCOMPLETE` for an unknown event type. */
-  readonly asPlayed = (found: SystemMismatch | undefined): SystemMismatch | undefined => {
-    const refusals = this.#refusals;
-    if (typeof refusals === 'object') this.#assertKnown(refusals);
-    return (
-      found && {
-        ...found,
-        test: { ...found.test, steps: found.test.steps.filter((step) => !isSkipped(refusals, step)) },
-      }
+/** @throws SynodError `ADAPTER_INCOMPLETE` for an unknown event type. */
+export function assertKnownRefusals(machine: AnyStateMachine, refusals: Refusals): void {
+  if (typeof refusals !== 'object') return;
+  const known = machineAndDescendants(machine).flatMap((each) => eventDescriptorsOf(each));
+  const unknown = refusals.find((type) => !known.some((each) => fitsDescriptor(type, each)));
+  if (unknown !== undefined)
+    throw new SynodError(
+      'ADAPTER_INCOMPLETE',
+      `The adapter's "refusals" lists "${unknown}", but the model has no such event.`,
     );
-  };
-
-  #assertKnown(types: readonly string[]): void {
-    const known = machineAndDescendants(this.#machine).flatMap((each) => eventDescriptorsOf(each));
-    const unknown = types.find((type) => !known.some((each) => fitsDescriptor(type, each)));
-    if (unknown !== undefined)
-      throw new SynodError(
-        'ADAPTER_INCOMPLETE',
-        `The adapter's "refusals" lists "${unknown}", but the model has no such event.`,
-      );
-  }
 }

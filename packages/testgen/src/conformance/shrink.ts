@@ -1,51 +1,100 @@
 import { canonical } from '@synod/protocol/internal';
+import type { UnnamedTestCase } from '../play/play.ts';
 import { stimulusOfStep } from '../steps/step.ts';
 import type { Stimulus } from '../steps/test-case.ts';
-import { type ModelPath, stimuliOfPath, stimulusKind } from './graph.ts';
+import { keyOfPath, type ModelPath, stimuliOfPath, stimulusKind } from './graph.ts';
 import type { IdRenumberer } from './renumber.ts';
-import { shrinkWaits } from './shrink-waits.ts';
 import type { ModelSurvey } from './survey.ts';
 import type { SystemMismatch } from './system.ts';
 
-/** Maximum runs of the real system while shrinking. */
-const MAX_TRIES = 400;
+/** Maximum runs of the real system to remove steps, and to shorten all waits. */
+const [MAX_TRIES, MAX_WAIT_TRIES] = [400, 100];
 
-/** Shortens a failing run until no shorter candidate fails. `attempt` plays a run on the system. */
+/** Plays something on the system. */
+type Attempt<T> = (candidate: T) => Promise<SystemMismatch | undefined>;
+
+/** Replaces a failure by its first candidate that fails too, until none does. Returns all these failures, the last one first. */
+export async function descend<T>(
+  found: SystemMismatch,
+  candidatesOf: (failure: SystemMismatch) => Iterable<readonly [key: string, candidate: T]>,
+  attempt: Attempt<T>,
+  isOver: (tries: number) => boolean,
+): Promise<readonly SystemMismatch[]> {
+  const tried = new Set<string>();
+  for (const failures = [found]; ; ) {
+    let smaller: SystemMismatch | undefined;
+    for (const [key, candidate] of candidatesOf(failures[0] as SystemMismatch)) {
+      if (tried.has(key)) continue;
+      if (isOver(tried.add(key).size)) break;
+      smaller = await attempt(candidate);
+      if (smaller) break;
+    }
+    if (!smaller) return failures;
+    failures.unshift(smaller);
+  }
+}
+
+/** Finds the least number above `passes` that fails, given that `fails` does. It tries the `guesses` first. */
+async function bisect([passes, fails]: [number, number], guesses: number[], attempt: Attempt<number>) {
+  let least: SystemMismatch | undefined;
+  while (fails - passes > 1) {
+    const middle = guesses.shift() ?? Math.floor((passes + fails) / 2);
+    const mismatch = await attempt(middle);
+    if (mismatch) [least, fails] = [mismatch, middle];
+    else passes = middle;
+  }
+  return least;
+}
+
+/** Removes the steps after the one that causes an uncaught error. */
+export async function trimUncaught(found: SystemMismatch | undefined, attempt: Attempt<UnnamedTestCase>) {
+  if (!found?.isUncaught) return found;
+  const { steps } = found.test;
+  const cutAt = (size: number) => attempt({ ...found.test, steps: steps.slice(0, size) });
+  return (await bisect([-1, steps.length], [steps.length - 1], cutAt)) ?? found;
+}
+
+/** Shortens a failing run until no shorter candidate fails, and then each of its waits, the last one first. */
 export async function shrinkMismatch(
   survey: ModelSurvey,
   found: SystemMismatch,
-  attempt: (path: ModelPath) => Promise<SystemMismatch | undefined>,
-  ids?: IdRenumberer,
+  attempt: Attempt<ModelPath>,
+  ids: IdRenumberer,
 ): Promise<SystemMismatch> {
-  const tried = new Set<string>();
-  const shorten = async ({ test }: SystemMismatch): Promise<SystemMismatch | undefined> => {
-    const start = survey.graph.start(test.input);
-    for (const path of start ? shorterRuns(survey, start, test.steps.map(stimulusOfStep), ids) : []) {
-      const key = canonical([path.input, stimuliOfPath(path)]);
-      if (path.edges.length >= test.steps.length || tried.has(key) || survey.mixer.hasDoubtfulFraction(path.edges))
-        continue;
-      if (tried.add(key).size > MAX_TRIES) break;
-      const mismatch = await attempt(path);
-      if (mismatch) return mismatch;
-    }
-    return undefined;
-  };
-  let best = found;
-  for (let next = await shorten(best); next; next = await shorten(best)) best = next;
-  return survey.graph.readsClock ? shrinkWaits(survey.graph, best, attempt) : best;
+  const { graph, mixer } = survey;
+  function* candidatesOf({ test }: SystemMismatch) {
+    for (const path of shorterRuns(survey, test.input, test.steps.map(stimulusOfStep), ids))
+      if (path.edges.length < test.steps.length && !mixer.hasDoubtfulFraction(path.edges))
+        yield [keyOfPath(path), path] as const;
+  }
+  let [best = found] = await descend(found, candidatesOf, attempt, (tries) => tries > MAX_TRIES);
+  let tries = 0;
+  for (let at = best.test.steps.length - 1; graph.readsClock && at >= 0; at--) {
+    const [{ input }, stimuli] = [best.test, best.test.steps.map(stimulusOfStep)];
+    const stimulus = stimuli[at];
+    if (!stimulus || !('wait' in stimulus)) continue;
+    const waitFor = async (wait: number) => {
+      const path = tries++ < MAX_WAIT_TRIES ? graph.run(input, stimuli.with(at, { ...stimulus, wait })) : undefined;
+      return path && attempt(path);
+    };
+    // Most waits end at a limit, or may have any length.
+    best = (await bisect([0, stimulus.wait], [stimulus.wait - 1, 1], waitFor)) ?? best;
+  }
+  return best;
 }
 
 /** Yields candidates, first those whose last step does the same in the model as the failing step, shortest first. */
 function* shorterRuns(
   survey: ModelSurvey,
-  start: ModelPath,
+  input: unknown,
   stimuli: readonly Stimulus[],
-  ids: IdRenumberer | undefined,
+  ids: IdRenumberer,
 ): Generator<ModelPath> {
   const { graph } = survey;
-  const { edges } = graph.follow(start, stimuli);
+  const start = graph.start(input);
+  const edges = start ? graph.follow(start, stimuli).edges : [];
   const last = edges.at(-1);
-  if (!last) return;
+  if (!start || !last) return;
   const sameValue = (value: unknown) => canonical(value) === canonical(last.from.value);
   const alike = (paths: readonly ModelPath[]) =>
     paths
@@ -69,7 +118,7 @@ function* shorterRuns(
     stimuli
       .slice(size)
       .flatMap((_, at) => [
-        ...(ids?.isNeeded ? [ids.without(start, edges, at, size)] : []),
+        ...(ids.isNeeded ? [ids.without(start, edges, at, size)] : []),
         graph.follow(start, stimuli.toSpliced(at, size)),
       ]);
   for (const size of [16, 8, 6, 5, 4, 3, 2]) yield* alike(without(size));

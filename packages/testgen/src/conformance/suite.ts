@@ -1,4 +1,3 @@
-import { canonical } from '@synod/protocol/internal';
 import type { PreviousTest } from '../previous/file.ts';
 import type { UncoveredTarget } from '../search/reasons.ts';
 import type { SearchStep } from '../search/run.ts';
@@ -12,7 +11,7 @@ import type { ConformanceKind, CoverageTarget } from '../targets/target.ts';
 import type { CoverageTracker } from '../targets/tracker.ts';
 import { stepOrErrorCode } from '../world/try-step.ts';
 import { CANDIDATE_RUNS_BY_COVERAGE, type CandidateRun, claimTargets, validRuns } from './candidate-runs.ts';
-import { stimuliOfPath } from './graph.ts';
+import { keyOfPath, stimuliOfPath } from './graph.ts';
 import type { ModelSurvey } from './survey.ts';
 
 /** Runs stimuli on a model, and returns them as a test. Skips the stimuli that are not possible or make the model throw. */
@@ -111,7 +110,7 @@ export class ConformanceSuite {
   }
 
   add(candidate: CandidateRun): void {
-    const key = canonical([candidate.path.input, stimuliOfPath(candidate.path)]);
+    const key = keyOfPath(candidate.path);
     const same = this.#candidates.get(key);
     this.#candidates.set(key, same ? { ...same, targets: [...same.targets, ...candidate.targets] } : candidate);
   }

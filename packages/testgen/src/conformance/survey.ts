@@ -5,6 +5,7 @@ import type { SearchNode } from '../search/run.ts';
 import { sendStepsOf } from '../steps/step.ts';
 import type { Payloads, SubjectState, TestSubject } from '../steps/subject.ts';
 import type { Stimulus } from '../steps/test-case.ts';
+import { entryOf } from '../values/memoize.ts';
 import { eventDescriptorsOf } from '../world/unhandled.ts';
 import { BoundarySearch } from './boundaries.ts';
 import { findDependencies, type StepDependency } from './dependencies.ts';
@@ -85,7 +86,9 @@ export class ModelSurvey {
     for (const run of known) this.#recordAll(run.origin.input, stepsTo(run));
     for (let round = 0; round < ROUNDS; round++) {
       for (const { world } of this.#search.nodes(Math.min(ROUND_STATES, this.#bounds.worlds))) {
-        yield this.#expand(this.states.get(world.key) as ModelPath);
+        const path = this.states.get(world.key) as ModelPath;
+        for (const stimulus of this.handledIn(path.world)) this.#record(path, stimulus);
+        yield;
         if (endsEarly && ++this.#idleStates > patienceFor(this.behaviours.size)) break;
       }
       yield* this.#exploreTime();
@@ -104,7 +107,7 @@ export class ModelSurvey {
       const edge = lastEdgeOf(path);
       if (edge.isRefused || labels.has(edge.label)) continue;
       labels.add(edge.label);
-      const steps = [...stepsWithNearValues(this.graph, this.given, edge), ...this.#validOnlyElsewhere(edge)];
+      const steps = [...stepsWithNearValues(this, edge), ...this.#validOnlyElsewhere(edge)];
       this.nearValues.push(...[...new Set(steps)].map((near) => extendPath(pathBefore(path), near)));
       yield;
     }
@@ -171,16 +174,15 @@ export class ModelSurvey {
     // The survey may not have expanded every combination of parallel states.
     if (!this.#targets.has(start))
       return world.status === 'active' && this.graph.subject.accepts(world).length > 0 ? this.behaviours.size : 0;
-    if (!this.#ahead.has(start)) {
+    return entryOf(this.#ahead, start, () => {
       const [values, labels] = [new Set([start]), new Set<string>()];
       for (const each of values)
         for (const [label, target] of this.#targets.get(each) ?? []) {
           labels.add(label);
           values.add(target);
         }
-      this.#ahead.set(start, labels.size);
-    }
-    return this.#ahead.get(start) as number;
+      return labels.size;
+    });
   }
 
   /** Returns refused steps with payloads that the model accepts in another state, such as another role's approval. */
@@ -190,10 +192,6 @@ export class ModelSurvey {
       .flatMap((each) => this.graph.step(from, each) ?? [])
       .filter(({ isRefused }) => isRefused)
       .slice(0, MAX_ELSEWHERE);
-  }
-
-  #expand(path: ModelPath): void {
-    for (const stimulus of this.handledIn(path.world)) this.#record(path, stimulus);
   }
 
   #recordAll(input: unknown, steps: readonly { readonly stimulus: Stimulus }[]): void {
@@ -209,8 +207,7 @@ export class ModelSurvey {
     const { behaviour, isRefused, from } = edge;
     const key = stimulusKey(stimulus);
     if ('send' in stimulus && !stimulus.to && !isRefused) {
-      const accepted = this.#accepted.get(stimulus.send.type) ?? new Map<string, Stimulus>();
-      this.#accepted.set(stimulus.send.type, accepted);
+      const accepted = entryOf(this.#accepted, stimulus.send.type, () => new Map<string, Stimulus>());
       if (accepted.size < MAX_ACCEPTED || !this.behaviours.has(behaviour)) accepted.set(key, stimulus);
     }
     if ('wait' in stimulus && !isRefused) this.longestDelayMs = Math.max(this.longestDelayMs, stimulus.wait);

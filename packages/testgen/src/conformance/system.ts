@@ -45,7 +45,8 @@ export async function findMismatch(
     controller.abort(new Error(`The step did not finish within ${ms} ms`)),
   );
   options.signal?.addEventListener('abort', abort);
-  const [outcome] = await Promise.allSettled([playTimed(adapter, test, options, controller.signal, timer)]);
+  const played = play(adapter, test, { ...options, signal: controller.signal, onPassed: timer.onPassed });
+  const [outcome] = await Promise.allSettled([unlessStuck(played, controller.signal)]);
   options.signal?.removeEventListener('abort', abort);
   timer.close();
   await guard.linger(lingerMs);
@@ -61,21 +62,15 @@ export async function findMismatch(
   return mismatchOf(timer.played, error, controller.signal.aborted);
 }
 
-/** Plays a run. After an abort, it waits only a short time for the system to stop. */
-function playTimed(
-  adapter: AnyAdapter,
-  test: UnnamedTestCase,
-  options: PlayOptions,
-  signal: AbortSignal,
-  timer: StepTimer,
-) {
+/** Rejects if the system has not stopped a short time after an abort. */
+function unlessStuck(played: Promise<void>, signal: AbortSignal): Promise<void> {
   let [cancel, onAbort] = [() => {}, () => {}];
-  return new Promise((resolve, reject) => {
+  return new Promise<void>((resolve, reject) => {
     onAbort = () => {
       cancel = realTime.after(STOP_TIMEOUT_MS, () => reject(signal.reason));
     };
     signal.addEventListener('abort', onAbort);
-    play(adapter, test, { ...options, signal, onPassed: timer.onPassed }).then(resolve, reject);
+    played.then(resolve, reject);
   }).finally(() => {
     signal.removeEventListener('abort', onAbort);
     cancel();
@@ -87,8 +82,11 @@ export function mismatchOf(test: UnnamedTestCase, error: unknown, hangs = false)
   const isUncaught = error instanceof UncaughtError;
   const prefix = hangs || isUncaught ? '' : 'The adapter threw: ';
   const text = error instanceof StepFailed ? differencesOf(error) : prefix + withCause(error);
-  const message = text.replaceAll(/\s+/g, ' ').trim();
-  return { test, broken: { property: 'Conformance to the model', kind: 'adapter', message }, hangs, isUncaught, error };
+  return { ...mismatchWith(test, text.replaceAll(/\s+/g, ' ').trim()), hangs, isUncaught, error };
+}
+
+export function mismatchWith(test: UnnamedTestCase, message: string): SystemMismatch {
+  return { test, broken: { property: 'Conformance to the model', kind: 'adapter', message }, hangs: false };
 }
 
 /** Returns the message without its first line, which names the step. */

@@ -1,6 +1,7 @@
 import type { RandomStream } from '@synod/protocol/internal';
 import { stimulusKey } from '../explore/stimuli.ts';
 import type { Stimulus } from '../steps/test-case.ts';
+import { entryOf } from '../values/memoize.ts';
 import { lastEdgeOf, type ModelEdge, type ModelGraph, type ModelPath, stimulusKind } from './graph.ts';
 import { type TimeLimit, TimeProbe } from './time-probe.ts';
 
@@ -53,8 +54,7 @@ export class TimeLimits {
     const { readsClock, comparisons, taken, decision } = lastEdgeOf(path);
     const reader = path.edges.findLast((edge) => edge.readsClock);
     if (!reader || 'wait' in reader.stimulus || !(readsClock || comparisons.length + taken.guards.length > 0)) return;
-    const known = this.#situations.get(decision) ?? new Set();
-    this.#situations.set(decision, known);
+    const known = entryOf(this.#situations, decision, () => new Set<string>());
     if (known.size >= (readsClock && this.#probes < MAX_PROBES ? MAX_PROBES_PER_DECISION : 1)) return;
     const previous = path.edges[path.edges.lastIndexOf(reader) - 1];
     // A probe would only find the rest of a known wait.
@@ -112,8 +112,7 @@ export class TimeLimits {
   #add(probe: TimeProbe, limit: TimeLimit, eventsAfter: (path: ModelPath) => readonly Stimulus[]): void {
     const name = nameOf(limit);
     const key = `${name} ${lastEdgeOf(limit.before).label} ${lastEdgeOf(limit.at).label}`;
-    const lengths = this.#lengths.get(key) ?? new Set();
-    this.#lengths.set(key, lengths);
+    const lengths = entryOf(this.#lengths, key, () => new Set<number>());
     // A very short limit leaves no room for other events.
     const isFirstLong = limit.ms >= 4 && Math.max(...lengths) < 4;
     if (lengths.has(limit.ms) || (lengths.size >= MAX_LENGTHS && !isFirstLong)) return;

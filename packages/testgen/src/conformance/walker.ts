@@ -237,8 +237,7 @@ export class BiasedWalker {
 
   /** Rates the steps from `from` on by the rarity of their features. */
   #score(edges: readonly ModelEdge[], from: number): number {
-    const features: StepFeatures = new Map();
-    for (let at = from; at < edges.length; at++) this.#addFeatures(features, edges, at);
+    const features = this.#featuresOf(edges, from, edges.length);
     let rarity = 10 * edges.slice(from).filter((edge) => this.#unseen.has(exactStep(edge))).length;
     for (const [key, weight] of features) rarity += weight / (1 + (this.#counts.get(key) ?? 0)) ** 2;
     // An event with a rich payload always has new features, so each use makes a step more expensive.
@@ -246,8 +245,11 @@ export class BiasedWalker {
     return rarity / cost ** 0.8;
   }
 
-  #addFeatures(features: StepFeatures, edges: readonly ModelEdge[], at: number): void {
-    addStepFeatures(features, edges, at, this.#survey.mixer.choicesOf(edges[at] as ModelEdge));
+  #featuresOf(edges: readonly ModelEdge[], from: number, to: number): StepFeatures {
+    const features: StepFeatures = new Map();
+    for (let at = from; at < to; at++)
+      addStepFeatures(features, edges, at, this.#survey.mixer.choicesOf(edges[at] as ModelEdge));
+    return features;
   }
 
   #count({ edges }: ModelPath, from: number): void {
@@ -255,10 +257,8 @@ export class BiasedWalker {
       if (this.#unseen.delete(exactStep(edge))) this.#seen.add(exactStep(edge));
       this.#uses.set(edge.label, (this.#uses.get(edge.label) ?? 0) + 1);
     }
-    for (let at = from; at < edges.length; at++) {
-      const features: StepFeatures = new Map();
-      this.#addFeatures(features, edges, at);
-      for (const key of features.keys()) this.#counts.set(key, (this.#counts.get(key) ?? 0) + 1);
-    }
+    for (let at = from; at < edges.length; at++)
+      for (const key of this.#featuresOf(edges, at, at + 1).keys())
+        this.#counts.set(key, (this.#counts.get(key) ?? 0) + 1);
   }
 }

@@ -14,7 +14,8 @@ const metaTestsOf = new WeakMap<AnyImplementation, readonly AnyStateNode[]>();
 /** The results of `forModel`, and whether each has given a test context. */
 const boundAdapters = new WeakMap<object, boolean>();
 
-const pathOf = ({ path }: AnyStateNode): string => path.map((key) => key.replaceAll(/[.\\]/g, '\\$&')).join('.');
+export const escapedPathOf = ({ path }: AnyStateNode): string =>
+  path.map((key) => key.replaceAll(/[.\\]/g, '\\$&')).join('.');
 const nameOf = (node: AnyStateNode): string => node.path.join('.') || node.id;
 const unescaped = (path: string): string => path.replaceAll(/\\(.)/g, '$1');
 
@@ -22,7 +23,7 @@ const unescaped = (path: string): string => path.replaceAll(/\\(.)/g, '$1');
 export const statePathsOf = ({ root }: AnyStateMachine): readonly string[] =>
   stateNodesOf(root)
     .filter(({ parent, type }) => parent && type !== 'history')
-    .map(pathOf);
+    .map(escapedPathOf);
 
 const statesWithMetaTest = ({ root }: AnyStateMachine): readonly AnyStateNode[] =>
   stateNodesOf(root).filter(({ meta }) => typeof meta?.test === 'function');
@@ -71,7 +72,7 @@ export const runsMetaTests = (adapter: AnyAdapter<never>): boolean => boundAdapt
 /** Does not read the member, which may be a getter for something that `start` creates. */
 export const hasTestContext = (system: AnyImplementation): boolean => 'testContext' in Object(system);
 
-const statesOf = (system: AnyImplementation | undefined) => (!system?.observe && system?.states) || {};
+export const statesOf = (system: AnyImplementation | undefined) => (!system?.observe && system?.states) || {};
 
 /** Lists the assertions to run in a state. */
 export function assertionsIn(state: StateValue, system: AnyImplementation): readonly NamedAssertion[] {

@@ -9,7 +9,12 @@ export interface FieldMismatch {
   readonly actual: unknown;
 }
 
+/** The parts of an observation that list what has happened since the last one. */
+export const EFFECTS = ['actions', 'emitted', 'told'] as const;
+
 type Fields = Readonly<Record<string, unknown>>;
+/** A field is compared if the system shows it. By default, that means that its value is defined. */
+type Comparison = readonly [field: string, expected: unknown, actual: unknown, isShown?: boolean];
 type Actors = NonNullable<Expectation['actors']>;
 
 /**
@@ -30,55 +35,26 @@ export class ExpectationChecker {
 
   /** Returns the mismatches of one step, most important first. */
   judge(expected: Expectation, observed: Expectation): readonly FieldMismatch[] {
-    this.compared += this.#count(expected, observed);
-    return [
-      ...this.#judgeState(expected, observed),
-      ...this.#judgeContext(expected, observed),
-      ...judgeLists(expected, observed),
-      ...this.#judgeActors(expected, observed),
-    ];
-  }
-
-  #count(
-    expected: Expectation,
-    { state, status, output, context, actions, emitted, told, actors }: Expectation,
-  ): number {
-    const fields = this.#context || expected.context ? Object.values(context ?? {}) : [];
-    const values = [
-      expected.state === undefined ? undefined : state,
-      status,
-      output,
-      actions,
-      emitted,
-      told,
-      actors,
-      ...fields,
-    ];
-    return values.filter((value) => value !== undefined).length;
-  }
-
-  #judgeState(expected: Expectation, observed: Expectation): FieldMismatch[] {
-    const found: FieldMismatch[] = [];
-    if (expected.state !== undefined && observed.state !== undefined)
-      found.push(...differs('state', sorted(expected.state), sorted(observed.state)));
-    if (observed.status !== undefined) found.push(...differs('status', expected.status ?? 'active', observed.status));
-    if ('output' in observed) found.push(...differs('output', expected.output, observed.output));
-    return found;
-  }
-
-  #judgeContext(expected: Expectation, observed: Expectation): FieldMismatch[] {
     if (expected.context) this.#context = { ...this.#context, ...expected.context };
+    if (expected.actors) this.#actors = expected.actors.map(({ path }) => path);
+    const { state, status, output, actors } = observed;
     const known = this.#context;
-    if (!known || !observed.context) return [];
-    return Object.entries(observed.context).flatMap(([key, value]) => differs(`context.${key}`, known[key], value));
-  }
-
-  #judgeActors({ actors }: Expectation, observed: Expectation): FieldMismatch[] {
-    if (actors) this.#actors = actors.map(({ path }) => path);
-    if (!observed.actors) return [];
-    const running = observed.actors.map(({ path }) => path);
-    const found = differs('actors', [...this.#actors].sort(), [...running].sort());
-    return found.length > 0 ? found : (actors ?? []).flatMap((actor) => differsInInput(actor, observed.actors ?? []));
+    const context = Object.entries((known && observed.context) ?? {});
+    const all: readonly Comparison[] = [
+      ['state', sorted(expected.state), expected.state === undefined ? undefined : sorted(state)],
+      ['status', expected.status ?? 'active', status],
+      ['output', expected.output, output, 'output' in observed],
+      ...context.map(([key, value]): Comparison => [`context.${key}`, known?.[key], value, true]),
+      // An omitted list is expected to be empty.
+      ...EFFECTS.map((field): Comparison => [field, expected[field] ?? [], observed[field]]),
+      ['actors', this.#actors.toSorted(), actors?.map(({ path }) => path).sort()],
+    ];
+    this.compared += all.filter(([, , actual]) => actual !== undefined).length;
+    const found = all.flatMap(([field, wanted, actual, isShown = actual !== undefined]) =>
+      isShown ? differs(field, wanted, actual) : [],
+    );
+    if (!actors || found.some(({ field }) => field === 'actors')) return found;
+    return [...found, ...(expected.actors ?? []).flatMap((actor) => differsInInput(actor, actors))];
   }
 }
 
@@ -86,13 +62,6 @@ function differsInInput(actor: Actors[number], observed: Actors): FieldMismatch[
   if (!('input' in actor)) return [];
   const same = observed.find(({ path }) => path === actor.path);
   return differs(`actors ${actor.path} input`, actor.input, same?.input);
-}
-
-/** Compares the actions and events of a step. An omitted list is expected to be empty. */
-function judgeLists(expected: Expectation, observed: Expectation): FieldMismatch[] {
-  return (['actions', 'emitted', 'told'] as const).flatMap((field) =>
-    observed[field] === undefined ? [] : differs(field, expected[field] ?? [], observed[field]),
-  );
 }
 
 function differs(field: string, expected: unknown, actual: unknown): FieldMismatch[] {

@@ -10,6 +10,12 @@ export type Id = string | number | bigint;
 /** The keys that lead to a value. The items of a list or Set have the path of their collection. */
 export type ValuePath = readonly string[];
 
+export interface KindedId {
+  readonly id: Id;
+  readonly kind: string;
+  readonly key: string;
+}
+
 export type IdReplacer = (id: Id, kind: string) => unknown;
 
 interface Replacers {
@@ -64,6 +70,22 @@ export class IdFields {
   /** Replaces each id in a value. Parts without a change are shared. */
   map<T>(value: T, path: ValuePath, id: IdReplacer, message = (error: Error) => error.message): T {
     return this.isEmpty ? value : (this.#map(value, path, { id, message }, []) as T);
+  }
+
+  /** Lists the ids in a value. */
+  list(value: unknown, path: ValuePath): readonly KindedId[] {
+    const found: KindedId[] = [];
+    this.map(value, path, (id, kind) => found.push({ id, kind, key: keyOfId(id, kind) }) && id);
+    return found;
+  }
+
+  inContext({ context }: { readonly context?: unknown }): readonly KindedId[] {
+    return this.list(context, ['context']);
+  }
+
+  inStimulus(stimulus: Stimulus): readonly KindedId[] {
+    const event = 'send' in stimulus ? stimulus.send : 'relay' in stimulus ? stimulus.event : undefined;
+    return 'wait' in stimulus ? [] : this.list(event ?? stimulus, event?.type.split('.') ?? []);
   }
 
   /** The path of an event's field begins with the event's type. */

@@ -260,16 +260,13 @@ export class MachineRun implements Implementation {
   }
 
   #actors(): { readonly path: ActorPath; readonly ref: AnyActor }[] {
-    const found: { readonly path: ActorPath; readonly ref: AnyActor }[] = [];
-    const visit = (parent: AnyActorRef): void => {
+    const below = (parent: AnyActorRef): AnyActor[] => {
       const { children = {} } = parent.getSnapshot() as { readonly children?: Record<string, AnyActor | undefined> };
-      for (const ref of Object.values(children)) {
-        if (ref === undefined || ref.getSnapshot().status !== 'active') continue;
-        found.push({ path: pathOf(ref), ref });
-        visit(ref);
-      }
+      return Object.values(children).flatMap((ref) =>
+        ref?.getSnapshot().status === 'active' ? [ref, ...below(ref)] : [],
+      );
     };
-    visit(this.#running);
+    const found = below(this.#running).map((ref) => ({ path: pathOf(ref), ref }));
     return found.sort((a, b) => (a.path < b.path ? -1 : 1));
   }
 

@@ -4,7 +4,7 @@ import type { Expectation } from '../steps/test-case.ts';
 import { displayCompared } from '../values/literal.ts';
 import { realTime } from '../values/real-time.ts';
 import { assertionsIn } from './assertions.ts';
-import { ExpectationChecker, type FieldMismatch } from './compare.ts';
+import { EFFECTS, ExpectationChecker, type FieldMismatch } from './compare.ts';
 import { StepFailed } from './failure.ts';
 import { IdBindings } from './ids.ts';
 import { Sightings } from './sightings.ts';
@@ -100,7 +100,7 @@ export class StepObserver {
 
 /** Joins two observations of one step. `observe` reports each action and event only once, and an omitted field keeps its value. */
 export function accumulate(earlier: Expectation, later: Expectation): Expectation {
-  const lists = (['actions', 'emitted', 'told'] as const).flatMap((field) =>
+  const lists = EFFECTS.flatMap((field) =>
     earlier[field] ? [[field, [...earlier[field], ...(later[field] ?? [])]]] : [],
   );
   const actors = later.actors?.map((actor) => ({

@@ -6,7 +6,6 @@ import type { Expectation, Stimulus, TestStep } from '../steps/test-case.ts';
 import { anything } from '../values/instance.ts';
 import { displayValueOnOneLine } from '../values/literal.ts';
 import { StepFailed } from './failure.ts';
-import { keyOfId } from './id-fields.ts';
 import type { StepObserver } from './observer.ts';
 import { expectedOutcome, hasResults, judgeOutcome, outcomeOf } from './results.ts';
 
@@ -68,14 +67,12 @@ export function assertIdsShown(
   stimulus: Stimulus,
   where: () => string,
 ): void {
-  const unbound = new Set<string>();
-  ids.fields.mapStimulus(stimulus, (id, kind) => ids.has(id, kind) || unbound.add(keyOfId(id, kind)));
-  if (unbound.size === 0) return;
-  ids.fields.map(context, ['context'], (id, kind) => {
-    if (!unbound.has(keyOfId(id, kind))) return id;
+  const unbound = ids.fields.inStimulus(stimulus).filter(({ id, kind }) => !ids.has(id, kind));
+  const held =
+    unbound.length > 0 && ids.fields.inContext({ context }).find(({ key }) => unbound.some((each) => each.key === key));
+  if (held)
     throw new SynodError(
       'ADAPTER_INCOMPLETE',
-      `${where()}: the model holds the id ${displayValueOnOneLine(id)}, but the system has not shown its own. Return it from "send" and "expectedResult", or from "observe", in a field that "idFields" names.`,
+      `${where()}: the model holds the id ${displayValueOnOneLine(held.id)}, but the system has not shown its own. Return it from "send" and "expectedResult", or from "observe", in a field that "idFields" names.`,
     );
-  });
 }

@@ -7,12 +7,11 @@ import { deepCopy } from '../values/deep-copy.ts';
 import { splitInput } from '../values/guarded-input.ts';
 import { describeCaller, displayValueOnOneLine } from '../values/literal.ts';
 import { memoizeWeak } from '../values/memoize.ts';
-import { hasTestContext } from './assertions.ts';
+import { hasTestContext, statesOf } from './assertions.ts';
 import type { ExpectationChecker } from './compare.ts';
 import { StepObserver, type SystemLag } from './observer.ts';
-import { skipsOptionalWait } from './optional-wait.ts';
 import { StepPerformer } from './performer.ts';
-import { isSkipped, refusalsOf, warnOfSkippedSteps } from './refusals.ts';
+import { isSkipped, NO_WAIT_METHOD, refusalNotes, refusalsOf, warnOnce } from './refusals.ts';
 import { hasResults } from './results.ts';
 
 /** A test case without its name. */
@@ -64,12 +63,12 @@ export async function play(
     const refusals = refusalsOf(implementation);
     // A caller that follows the steps makes its own report.
     if (!options.onPassed && testCase.steps.some((step) => isSkipped(refusals, step)))
-      warnOfSkippedSteps(adapter, refusals);
+      warnOnce(adapter, refusalNotes(refusals).join());
     signal?.throwIfAborted();
     await new Promise((resolve, reject) => {
       onAbort = () => reject(signal?.reason);
       signal?.addEventListener('abort', onAbort);
-      playSteps(implementation, testCase, options, lagOf(adapter)).then(resolve, reject);
+      playSteps(implementation, testCase, options, adapter).then(resolve, reject);
     });
   } catch (error) {
     // A system that has failed may also fail to stop. The first error is the one to report.
@@ -101,8 +100,9 @@ async function playSteps(
   implementation: AnyImplementation,
   { input, start = {}, steps }: UnnamedTestCase,
   { deadlineMs = implementation.deadlineMs ?? DEFAULT_DEADLINE_MS, signal, onPassed, afterSteps }: InternalPlayOptions,
-  lag: SystemLag,
+  adapter: AnyAdapter<never>,
 ): Promise<void> {
+  const lag = lagOf(adapter);
   const observer = new StepObserver(implementation, deadlineMs, lag);
   const { checker, observations, sightings } = observer;
   const performer = new StepPerformer(implementation, observer, start, applyStimulus);
@@ -114,7 +114,7 @@ async function playSteps(
   };
   await startImplementation(implementation, input);
   await check(start, 0, () => 'At the start');
-  if (skipsOptionalWait(lag, implementation, steps)) return;
+  if (!implementation.wait && steps.some(({ optional }) => optional)) return warnOnce(adapter, NO_WAIT_METHOD);
   const skipped = steps.filter((step) => isSkipped(implementation.refusals, step)).length;
   // Comparisons at the start do not count, because they check none of the steps.
   if (skipped < steps.length) checker.compared = 0;
@@ -156,9 +156,7 @@ function assertComplete(implementation: AnyImplementation | undefined): asserts 
       'ADAPTER_INCOMPLETE',
       'An adapter must be a function that returns an object with "start", and with "observe", "states", "expectedResult" or "testContext".',
     );
-  const id = implementation.observe
-    ? undefined
-    : Object.keys(implementation.states ?? {}).find((key) => key.startsWith('#'));
+  const id = Object.keys(statesOf(implementation)).find((key) => key.startsWith('#'));
   if (id !== undefined)
     throw new SynodError(
       'ADAPTER_INCOMPLETE',
@@ -181,17 +179,21 @@ function seesNothingError({ compared }: ExpectationChecker, last: unknown): Syno
 }
 
 /** A stimulus in a few words, for example `send SUBMIT` or `pay ends with { paid: true }`. */
-export const describeStimulus = (stimulus: Stimulus): string =>
-  describeAction(stimulus) + (stimulus.guards ? ` with the guards ${displayValueOnOneLine(stimulus.guards)}` : '');
+export const describeStimulus = (stimulus: Stimulus): string => describeWithTitles(stimulus, (path) => path);
 
-function describeAction(stimulus: Stimulus): string {
+/** Like `describeStimulus`, with a title in place of each actor's path. */
+export const describeWithTitles = (stimulus: Stimulus, titleOf: (path: string) => string): string =>
+  describeAction(stimulus, titleOf) +
+  (stimulus.guards ? ` with the guards ${displayValueOnOneLine(stimulus.guards)}` : '');
+
+function describeAction(stimulus: Stimulus, titleOf: (path: string) => string): string {
   if ('send' in stimulus)
-    return `send ${displayValueOnOneLine(stimulus.send)}${describeCaller(stimulus)}${stimulus.to ? ` to ${stimulus.to}` : ''}`;
+    return `send ${displayValueOnOneLine(stimulus.send)}${describeCaller(stimulus)}${stimulus.to ? ` to ${titleOf(stimulus.to)}` : ''}`;
   if ('wait' in stimulus) return `wait ${stimulus.wait} ms${stimulus.late ? `, ${stimulus.late} ms late` : ''}`;
-  if ('done' in stimulus) return `${stimulus.done} ends with ${displayValueOnOneLine(stimulus.output)}`;
-  if ('fail' in stimulus) return `${stimulus.fail} fails with ${displayValueOnOneLine(stimulus.error)}`;
-  if ('relay' in stimulus) return `${stimulus.relay} tells ${displayValueOnOneLine(stimulus.event)}`;
-  return `${stimulus.next} has the next value ${displayValueOnOneLine(stimulus.value)}`;
+  if ('done' in stimulus) return `${titleOf(stimulus.done)} ends with ${displayValueOnOneLine(stimulus.output)}`;
+  if ('fail' in stimulus) return `${titleOf(stimulus.fail)} fails with ${displayValueOnOneLine(stimulus.error)}`;
+  if ('relay' in stimulus) return `${titleOf(stimulus.relay)} tells ${displayValueOnOneLine(stimulus.event)}`;
+  return `${titleOf(stimulus.next)} has the next value ${displayValueOnOneLine(stimulus.value)}`;
 }
 
 /** Extracts a step's expectation. In a step, `output` belongs to the finishing actor and `result` to the machine. */
@@ -216,36 +218,28 @@ export function startImplementation(to: AnyImplementation, given: unknown): void
 }
 
 /** Sets the results of the provided guards, then acts. It is synchronous if the implementation is. */
-function afterGuards(
-  to: AnyImplementation,
-  guards: GuardResults | undefined,
-  act: () => void | Promise<void>,
-): void | Promise<void> {
-  if (guards) needed(to.setGuards, 'setGuards', `sets the guards ${displayValueOnOneLine(guards)}`);
+function afterGuards(to: AnyImplementation, guards: GuardResults | undefined, act: () => void | Promise<void>) {
+  if (guards) needed(to, 'setGuards', `sets the guards ${displayValueOnOneLine(guards)}`);
   const set = to.setGuards?.(guards ?? {});
   return set ? Promise.resolve(set).then(act) : act();
 }
 
 function applyAction(to: AnyImplementation, step: Stimulus): void | Promise<void> {
   if ('send' in step && step.to)
-    return needed(to.sendTo, 'sendTo', `sends an event to the actor "${step.to}"`).call(
-      to,
-      step.to,
-      eventWithCaller(step),
-    );
-  if ('send' in step)
-    return needed(to.send, 'send', 'sends events').call(to, eventWithCaller(step)) as void | Promise<void>;
-  if ('wait' in step && step.late)
-    return needed(to.waitLate, 'waitLate', 'fires a timer late').call(to, step.wait, step.late);
-  if ('wait' in step) return needed(to.wait, 'wait', 'lets time pass').call(to, step.wait);
-  if ('done' in step) return needed(to.done, 'done', `ends the actor "${step.done}"`).call(to, step.done, step.output);
-  if ('fail' in step) return needed(to.fail, 'fail', `fails the actor "${step.fail}"`).call(to, step.fail, step.error);
+    return needed(to, 'sendTo', `sends an event to the actor "${step.to}"`)(step.to, eventWithCaller(step));
+  if ('send' in step) return needed(to, 'send', 'sends events')(eventWithCaller(step)) as void | Promise<void>;
+  if ('wait' in step && step.late) return needed(to, 'waitLate', 'fires a timer late')(step.wait, step.late);
+  if ('wait' in step) return needed(to, 'wait', 'lets time pass')(step.wait);
+  if ('done' in step) return needed(to, 'done', `ends the actor "${step.done}"`)(step.done, step.output);
+  if ('fail' in step) return needed(to, 'fail', `fails the actor "${step.fail}"`)(step.fail, step.error);
   if ('relay' in step)
-    return needed(to.relay, 'relay', `sends an event from the actor "${step.relay}"`).call(to, step.relay, step.event);
-  return needed(to.next, 'next', `gives the actor "${step.next}" its next value`).call(to, step.next, step.value);
+    return needed(to, 'relay', `sends an event from the actor "${step.relay}"`)(step.relay, step.event);
+  return needed(to, 'next', `gives the actor "${step.next}" its next value`)(step.next, step.value);
 }
 
-function needed<M>(method: M | undefined, name: string, what: string): M {
-  if (method) return method;
+/** Returns a method, bound to its implementation. */
+function needed<Name extends keyof AnyImplementation>(to: AnyImplementation, name: Name, what: string) {
+  const method: unknown = to[name];
+  if (typeof method === 'function') return method.bind(to) as NonNullable<AnyImplementation[Name]>;
   throw new SynodError('ADAPTER_INCOMPLETE', `The test ${what}, but the adapter has no method "${name}"; add it.`);
 }

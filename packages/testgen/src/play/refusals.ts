@@ -2,6 +2,7 @@ import { SynodError } from '@synod/protocol';
 import type { AnyImplementation } from '../steps/implementation.ts';
 import type { TestStep } from '../steps/test-case.ts';
 import { displayValueOnOneLine } from '../values/literal.ts';
+import { memoizeWeak } from '../values/memoize.ts';
 
 export type Refusals = AnyImplementation['refusals'];
 
@@ -40,11 +41,14 @@ export const excludedRefusalError = (what: string): SynodError =>
     `The run cannot be replayed: the model refuses ${what}, and the adapter's "refusals" excludes that event. Allow it there, or test the system again.`,
   );
 
-const warned = new WeakSet<object>();
+export const NO_WAIT_METHOD =
+  'Time was not tested: the model reads the clock, but the adapter has no method "wait"; add it.';
 
-/** Warns once for each adapter, because a test of refusals passes although its steps are skipped. */
-export function warnOfSkippedSteps(adapter: object, refusals: Refusals): void {
-  // biome-ignore lint/suspicious/noConsole: test runners show the console beside the test
-  if (!warned.has(adapter)) console.warn(...refusalNotes(refusals));
-  warned.add(adapter);
+const warningsOf = memoizeWeak((_: object) => new Set<string>());
+
+/** Warns once for each adapter, because a test passes although some of its steps are skipped. */
+export function warnOnce(adapter: object, warning: string): void {
+  // biome-ignore lint/suspicious/noConsole: a passing test has no other report, and may run in a browser.
+  if (!warningsOf(adapter).has(warning)) console.warn(warning);
+  warningsOf(adapter).add(warning);
 }

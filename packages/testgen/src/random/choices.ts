@@ -5,7 +5,6 @@ import { childEventTypesOf } from '../payloads/sent-events.ts';
 import type { Payloads, SubjectState, TestSubject } from '../steps/subject.ts';
 import type { Stimulus } from '../steps/test-case.ts';
 import { unlessThrown } from '../values/unless-thrown.ts';
-import { toPureStepInput } from '../world/subject.ts';
 import { hasEventless, typesUnhandled } from '../world/unhandled.ts';
 import type { LazySubjectState } from '../world/world.ts';
 
@@ -51,9 +50,3 @@ export const unhandledEvents = (subject: TestSubject, payloads: Payloads, world:
 /** Whether an event leaves the state as it is, without an error. */
 export const isIgnored = (subject: TestSubject, world: SubjectState, stimulus: Stimulus): boolean =>
   unlessThrown(() => subject.step(world, stimulus).world.key) === world.key;
-
-/** Whether a stimulus is possible: the machine must be active, and the addressed actor must be running. */
-export function isStimulusPossible(world: SubjectState, stimulus: Stimulus): boolean {
-  const given = toPureStepInput(stimulus);
-  return world.status === 'active' && (!('path' in given) || world.actors.some(({ path }) => path === given.path));
-}

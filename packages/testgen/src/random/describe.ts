@@ -1,9 +1,13 @@
+import { withoutInternalIds } from '../app/describe.ts';
 import { describeRace, whyUndecided } from '../concurrent/describe.ts';
-import { describeStimulus } from '../play/play.ts';
+import { describeWithTitles } from '../play/play.ts';
 import { describePropertyExplanation } from '../properties/explain.ts';
+import { actorTitle } from '../targets/titles.ts';
 import { splitInput, withGuards } from '../values/guarded-input.ts';
 import { displayValue } from '../values/literal.ts';
 import type { ExploreResult, PropertyFailure } from './explored.ts';
+
+const titleOfPath = (path: string): string => path.split('/').map(actorTitle).join('/');
 
 function describeStart(given: unknown): string {
   const { from, input, guards } = splitInput(given);
@@ -18,25 +22,29 @@ export function describeSteps({ input, steps }: Pick<PropertyFailure, 'input' | 
     ...steps.map((step, index) => {
       const state = step.state === undefined ? '' : ` → ${displayValue(step.state)}`;
       const changed = step.context && Object.keys(step.context).length > 0 ? `, ${displayValue(step.context)}` : '';
-      return `${index + 1}. ${describeStimulus(step)}${state}${changed}`;
+      return `${index + 1}. ${describeWithTitles(step, titleOfPath)}${state}${changed}`;
     }),
   ];
 }
 
 /** Formats a failure: the violated property, the reason, and the steps. */
 export const describeFailure = (failure: PropertyFailure): readonly string[] => [
-  `${failure.kind === 'adapter' ? 'The system differs from its model' : `${failure.property} (${failure.kind}) is violated`} after ${failure.steps.length} step${failure.steps.length === 1 ? '' : 's'}${failure.race ? ` and ${failure.race.commands.length} concurrent commands` : ''}: ${failure.message}`,
+  `${failure.kind === 'adapter' ? 'The system differs from its model' : `${failure.property} (${failure.kind}) is violated`} after ${failure.steps.length} step${failure.steps.length === 1 ? '' : 's'}${failure.race ? ` and ${failure.race.commands.length} concurrent commands` : ''}: ${withoutInternalIds(failure.message)}`,
   ...describeSteps(failure).map((line) => `  ${line}`),
   ...(failure.race ? describeRace(failure.race) : []),
   ...describePropertyExplanation(failure.property, failure),
 ];
 
+export const describeWarnings = ({ warnings = [] }: ExploreResult): readonly string[] =>
+  warnings.map((each) => `Warning: ${withoutInternalIds(each)}`);
+
 /** Explains why an exploration without failures is inconclusive. Returns undefined if it passed. */
 export function whyUnknown(explored: ExploreResult): string | undefined {
-  const { steps, unchecked, complete, gaps, concurrency, transitions } = explored;
+  const { steps, unchecked, complete, gaps, warnings, concurrency, transitions } = explored;
   if (steps === 0 && !complete) return 'The runs were stopped before the first one had ended.';
   const undecided = concurrency && whyUndecided(concurrency);
   if (undecided) return undecided;
+  if (gaps && warnings) return gaps.join('\n');
   if (steps === 0) return 'No run took a step; check the events that the machine accepts, and the options.';
   if (transitions?.covered === 0 && transitions.total > 0)
     return 'No run took a transition of the model; check its guards, the payloads and the starting point.';

@@ -29,7 +29,7 @@ export function runWalkCommands(walk: PropertyWalk, { input, stimuli }: Stimulus
   walk.start(input);
   walk.tryIgnoredEvents();
   for (const stimulus of stimuli) {
-    if (!walk.isOpen || !walk.isOffered(stimulus)) continue;
+    if (!walk.isOffered(stimulus)) continue;
     walk.take(stimulus);
     walk.tryIgnoredEvents();
   }

@@ -98,6 +98,8 @@ export interface ExploreResult {
   readonly undecided: Readonly<Record<string, number>>;
   /** Timers that a restored machine would not have: XState leaves them out of persisted snapshots. */
   readonly lostTimers: readonly string[];
+  /** The violations that rest on a guessed value, such as an empty id. They are no failures. */
+  readonly warnings?: readonly string[];
   /** Notes on skipped nondeterministic steps and on inferred values, each with advice. */
   readonly notes: readonly string[];
   /** False if the exploration was aborted. */

@@ -1,6 +1,7 @@
 import { SynodError } from '@synod/protocol';
 import { snapshotOf } from '@synod/protocol/internal';
 import type { AnyMachineSnapshot, AnyStateMachine, EventObject } from 'xstate';
+import { escapedPathOf } from '../play/assertions.ts';
 import type { AnyAdapter, Implementation } from '../steps/implementation.ts';
 import type { SubjectStep, TestSubject } from '../steps/subject.ts';
 import { deepCopy } from '../values/deep-copy.ts';
@@ -92,12 +93,11 @@ function assertionsByPath(machine: AnyStateMachine, { states = {} }: GraphSuite)
 }
 
 function pathsOfId(machine: AnyStateMachine, id: string): readonly string[] {
-  const escaped = (key: string) => key.replaceAll(/[.\\]/g, '\\$&');
   try {
-    const { path, states } = machine.getStateNodeById(id);
-    if (path.length > 0) return [path.map(escaped).join('.')];
+    const node = machine.getStateNodeById(id);
     // The root has no path, but one of its children is always active.
-    return Object.keys(states).length > 0 ? Object.keys(states).map(escaped) : ['*'];
+    const nodes = node.parent ? [node] : Object.values(node.states);
+    return nodes.length > 0 ? nodes.map(escapedPathOf) : ['*'];
   } catch {
     throw new SynodError('ADAPTER_STATE_UNKNOWN', `An assertion can never run, because no state has the id "${id}".`);
   }

@@ -5,7 +5,7 @@ import { createImplementation } from '../play/play.ts';
 import type { AnyAdapter } from '../steps/implementation.ts';
 import type { TestSubject } from '../steps/subject.ts';
 import { toTestSubject } from '../world/subject.ts';
-import { describeFailure, whyUnknown } from './describe.ts';
+import { describeFailure, describeWarnings, whyUnknown } from './describe.ts';
 import { EXPLORE_OPTIONS, explore } from './explore.ts';
 import type { ExploreOptions, ExploreResult } from './explored.ts';
 import { type GraphSuite, graphAdapter } from './graph-suite.ts';
@@ -36,9 +36,11 @@ export async function propertyTest<TMachine extends AnyStateMachine, Fixtures = 
   const explored = await explore(machine, withAdapter(machine, options as unknown as UntypedOptions));
   const { failures, seed } = explored;
   if (failures.length === 0) {
-    const why = whyUnknown(explored);
+    const [why, warnings] = [whyUnknown(explored), describeWarnings(explored)];
     const causes = explored.transitions?.covered === 0 ? explored.notes : [];
-    if (why !== undefined) throw new SynodError('NOTHING_JUDGED', [why, ...causes].join('\n'));
+    if (why !== undefined) throw new SynodError('NOTHING_JUDGED', [why, ...causes, ...warnings].join('\n'));
+    // biome-ignore lint/suspicious/noConsole: a passing test has no other output
+    for (const warning of warnings) console.warn(`synod: ${warning}`);
     return explored;
   }
   const reports = failures.map((each) => [...describeFailure(each), `Seed ${seed}, path ${each.path}.`].join('\n'));

@@ -4,17 +4,12 @@ import type { RunInspector } from '../app/real-run.ts';
 import { replayRace } from '../concurrent/replay.ts';
 import { recordModelRun } from '../conformance/suite.ts';
 import { findMismatch } from '../conformance/system.ts';
+import { SystemPlayer } from '../conformance/system-player.ts';
 import { createPayloads } from '../payloads/create.ts';
 import { forModel } from '../play/assertions.ts';
 import { MachineRun } from '../play/machine-adapter.ts';
-import {
-  applyStimulus,
-  createImplementation,
-  describeStimulus,
-  type PlayOptions,
-  startImplementation,
-} from '../play/play.ts';
-import { excludedRefusalError, isSkipped, type Refusals } from '../play/refusals.ts';
+import { applyStimulus, describeStimulus, type PlayOptions, startImplementation } from '../play/play.ts';
+import { excludedRefusalError, isSkipped } from '../play/refusals.ts';
 import { validateProperties } from '../properties/monitor.ts';
 import type { MachineViolation, PropertyExplanation } from '../properties/property.ts';
 import type { AnyAdapter } from '../steps/implementation.ts';
@@ -23,8 +18,6 @@ import type { TestSubject } from '../steps/subject.ts';
 import type { TestStep } from '../steps/test-case.ts';
 import { modelOf, toAppSubject } from '../world/subject.ts';
 import type { ExploreOptions, PropertyFailure } from './explored.ts';
-import { XStateShadowRun } from './shadow-run.ts';
-import { replayStimuli } from './shrink.ts';
 import { PropertyWalk } from './walk.ts';
 
 /** The parts of a saved run that a replay needs. */
@@ -52,18 +45,16 @@ export interface PropertyReplayed extends PropertyExplanation, Pick<PropertyFail
  */
 export function walkAgain(machine: AnyStateMachine | TestSubject, file: PropertyRun, options: ReplayOptions) {
   const subject = toAppSubject(machine);
-  const roundTrip = file.broken.kind === 'roundTrip';
   const walk = new PropertyWalk({
     subject,
     payloads: createPayloads(subject.machine, { seed: file.seed, ...options.values }),
     properties: validateProperties(options.properties ?? []),
     errors: file.broken.kind === 'error',
     about: file.broken,
-    ...((file.real || roundTrip) && {
-      shadow: () => new XStateShadowRun(subject, { real: file.real, roundTrip, tried: new Set(), lost: new Set() }),
-    }),
+    real: file.real,
+    roundTrip: file.broken.kind === 'roundTrip',
   });
-  replayStimuli(walk, file.input, file.steps.map(stimulusOfStep));
+  walk.replay(file.input, file.steps.map(stimulusOfStep));
   return walk;
 }
 
@@ -85,30 +76,26 @@ export async function replayOnSystem(
   { input, steps, race }: Pick<PropertyRun, 'input' | 'steps' | 'race'>,
   options: PlayOptions = {},
 ): Promise<PropertyReplayed> {
-  const { test } = recordModelRun(subject, input, steps.map(stimulusOfStep));
-  let refusals: Refusals;
-  const system = async () => {
-    const created = await createImplementation(forModel(adapter, subject.machine), options.fixtures);
-    refusals = created?.refusals;
-    return created;
-  };
+  const prefix = steps.map(stimulusOfStep);
+  const { test } = recordModelRun(subject, input, prefix);
+  const system = new SystemPlayer(subject, forModel(adapter, subject.machine), options);
   const assertAllSent = () => {
     for (const [at, step] of test.steps.entries())
-      if (isSkipped(refusals, step)) throw excludedRefusalError(`step ${at + 1} (${describeStimulus(step)})`);
+      if (isSkipped(system.instance?.refusals, step))
+        throw excludedRefusalError(`step ${at + 1} (${describeStimulus(step)})`);
   };
   if (race) {
-    const saved = { input, prefix: steps.map(stimulusOfStep), commands: race.commands };
-    const { failure, ...counts } = await replayRace(subject, system, saved, options);
+    const { failure, ...counts } = await replayRace(system, { input, prefix, commands: race.commands });
     if (!failure) assertAllSent();
-    const sameFailure = failure !== undefined && failure.calls.length > 0;
+    const history = failure?.race?.history;
     return {
-      ...(failure?.mismatch && { broken: failure.mismatch.broken }),
+      ...(failure && { broken: failure.broken }),
       ...compare(steps, test.steps),
-      sameFailure,
-      race: { ...race, ...counts, ...(sameFailure && { history: failure.history }) },
+      sameFailure: history !== undefined,
+      race: { ...race, ...counts, ...(history && { history }) },
     };
   }
-  const mismatch = await findMismatch(system, test, options);
+  const mismatch = await findMismatch(system.adapter, test, options);
   if (!mismatch) assertAllSent();
   return { ...(mismatch && { broken: mismatch.broken }), ...compare(steps, test.steps, mismatch?.test) };
 }

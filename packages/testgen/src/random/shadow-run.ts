@@ -1,4 +1,5 @@
 import { canonical, describeError } from '@synod/protocol/internal';
+import { EFFECTS } from '../play/compare.ts';
 import { MachineRun } from '../play/machine-adapter.ts';
 import { applyStimulus, startImplementation } from '../play/play.ts';
 import type { MachineViolation } from '../properties/property.ts';
@@ -7,14 +8,13 @@ import type { Expectation, Stimulus } from '../steps/test-case.ts';
 import { findValueDifference } from '../values/difference.ts';
 import { modelOf } from '../world/subject.ts';
 
-export interface ShadowRunOptions {
-  /** Whether to check that XState reaches the same states as the random run. */
-  readonly real: boolean;
-  readonly roundTrip: boolean;
+type ShadowRunOptions = { readonly subject: TestSubject; readonly real?: boolean; readonly roundTrip?: boolean };
+
+export interface ShadowRecord {
   /** Keys of the states whose round trip has been checked, shared between runs. */
-  readonly tried: Set<string>;
+  readonly restored: Set<string>;
   /** Collects the timers that a restore would lose. */
-  readonly lost: Set<string>;
+  readonly lostTimers: Set<string>;
 }
 
 /**
@@ -22,15 +22,15 @@ export interface ShadowRunOptions {
  * and compares the next step of both.
  */
 export class XStateShadowRun {
-  readonly #subject: TestSubject;
+  readonly #record: ShadowRecord;
   readonly #options: ShadowRunOptions;
   readonly #run: MachineRun;
   #twin: MachineRun | undefined;
 
-  constructor(subject: TestSubject, options: ShadowRunOptions) {
-    this.#subject = subject;
+  constructor(options: ShadowRunOptions, record: ShadowRecord = { restored: new Set(), lostTimers: new Set() }) {
     this.#options = options;
-    this.#run = new MachineRun(subject.machine, undefined, modelOf(subject) ?? subject);
+    this.#record = record;
+    this.#run = runOf(options.subject);
   }
 
   start(input: unknown, world: SubjectState): MachineViolation | undefined {
@@ -43,12 +43,9 @@ export class XStateShadowRun {
     this.#twin = undefined;
     applyStimulus(this.#run, stimulus);
     const seen = this.#run.observe();
-    if (twin) {
-      const broken = this.#sameReaction(twin, stimulus, seen, before);
-      twin.stop();
-      if (broken) return broken;
-    }
-    return this.#look(seen, after);
+    const broken = twin && differenceInStep(twin, stimulus, seen, before);
+    twin?.stop();
+    return broken ?? this.#look(seen, after);
   }
 
   stop(): void {
@@ -64,51 +61,48 @@ export class XStateShadowRun {
   }
 
   #roundTrip(seen: Expectation, world: SubjectState): MachineViolation | undefined {
-    const { tried, lost } = this.#options;
-    if (tried.has(world.key) || world.status !== 'active') return undefined;
-    tried.add(world.key);
-    for (const { actor, id } of world.timers) lost.add(actor === '' ? id : `${actor}: ${id}`);
+    const { restored, lostTimers } = this.#record;
+    if (restored.has(world.key) || world.status !== 'active') return undefined;
+    restored.add(world.key);
+    for (const { actor, id } of world.timers) lostTimers.add(actor === '' ? id : `${actor}: ${id}`);
     const stored = persisted(this.#run);
     if ('property' in stored) return stored;
-    const twin = new MachineRun(this.#subject.machine, stored.snapshot, modelOf(this.#subject) ?? this.#subject);
+    const twin = runOf(this.#options.subject, stored.snapshot);
     twin.continue(this.#run);
     try {
       twin.start(undefined);
     } catch (error) {
       return lossOf(`it cannot be restored: ${describeError(error)}`);
     }
-    const broken = compare(seen, twin.observe(), ['state', 'status', 'output', 'context', 'actors']);
+    const broken = compare(seen, twin.observe(), STATE_FIELDS);
     const history = findValueDifference(historyOf(stored.snapshot), historyOf(persisted(twin)));
     if (broken ?? history) return broken ?? lossOf(`the history ${history?.path} is not restored`);
     this.#twin = twin;
     return undefined;
   }
-
-  /** Compares the restored twin's step with the original's. Waits are skipped, because persisted snapshots have no timers. */
-  #sameReaction(
-    twin: MachineRun,
-    stimulus: Stimulus,
-    seen: Expectation,
-    before: SubjectState,
-  ): MachineViolation | undefined {
-    if ('wait' in stimulus && before.timers.length > 0) return undefined;
-    try {
-      applyStimulus(twin, stimulus);
-    } catch (error) {
-      return lossOf(`the restored machine reacts differently: ${describeError(error)}`);
-    }
-    const fields = ['state', 'status', 'output', 'context', 'actors', 'emitted', 'told', 'actions'] as const;
-    const broken = compare(seen, twin.observe(), fields);
-    return (
-      broken && { ...broken, message: `${broken.message} The difference appears in the first step after restoring.` }
-    );
-  }
 }
 
-const ROUND_TRIP = 'Round-trips through its persisted snapshot';
+const runOf = (subject: TestSubject, snapshot?: unknown) =>
+  new MachineRun(subject.machine, snapshot, modelOf(subject) ?? subject);
+
+/** Compares the restored twin's step with the original's. Waits are skipped, because persisted snapshots have no timers. */
+function differenceInStep(twin: MachineRun, stimulus: Stimulus, seen: Expectation, before: SubjectState) {
+  if ('wait' in stimulus && before.timers.length > 0) return undefined;
+  try {
+    applyStimulus(twin, stimulus);
+  } catch (error) {
+    return lossOf(`the restored machine reacts differently: ${describeError(error)}`);
+  }
+  const broken = compare(seen, twin.observe(), [...STATE_FIELDS, ...EFFECTS]);
+  return (
+    broken && { ...broken, message: `${broken.message} The difference appears in the first step after restoring.` }
+  );
+}
+
+const STATE_FIELDS = ['state', 'status', 'output', 'context', 'actors'] as const;
 
 const lossOf = (what: string): MachineViolation => ({
-  property: ROUND_TRIP,
+  property: 'Round-trips through its persisted snapshot',
   kind: 'roundTrip',
   message: `After persisting as JSON and restoring, ${what}.`,
 });

@@ -1,17 +1,37 @@
 import fc from 'fast-check';
 import { minimiseSteps } from '../explore/minimise.ts';
 import type { MachineViolation } from '../properties/property.ts';
+import type { StimulusScript } from '../search/near-misses.ts';
 import { stimulusOfStep } from '../steps/step.ts';
 import type { Stimulus } from '../steps/test-case.ts';
 import { unlessThrown } from '../values/unless-thrown.ts';
 import { runWalkCommands, type WalkArbitrary } from './draw.ts';
 import type { PropertyFailure } from './explored.ts';
-import type { FirstViolation } from './runs.ts';
-import { XStateShadowRun } from './shadow-run.ts';
-import { PropertyWalk, type PropertyWalkOptions } from './walk.ts';
+import { guessIn } from './guesses.ts';
+import { PropertyWalk, type PropertyWalkOptions, type ViolatingRun } from './walk.ts';
 
 /** The step budget for shrinking. It keeps shrinking to a few seconds, however long the runs are. */
 const MAX_STEPS = 10_000;
+
+/** The first run that violated a property. */
+export interface FirstViolation extends ViolatingRun {
+  /** The number of the run. */
+  readonly run: number;
+  readonly opening: StimulusScript | undefined;
+}
+
+/** Takes a run that looks for one violation only, and ignores other errors. `sure` is set if it has the violation without a guess. */
+export function violationAfter(
+  settings: PropertyWalkOptions,
+  about: MachineViolation,
+  run: (walk: PropertyWalk) => void,
+) {
+  const properties = settings.properties.filter(({ name, kind }) => name === about.property && kind === about.kind);
+  const comparisons = { real: about.kind === 'real', roundTrip: about.kind === 'roundTrip' };
+  const walk = new PropertyWalk({ ...settings, ...comparisons, properties, about });
+  unlessThrown(() => run(walk));
+  return { walk, sure: walk.found && !guessIn(settings, walk.found) ? walk.found : undefined };
+}
 
 /** Shrinks a failing run: fast-check simplifies its values, then unnecessary steps are removed. Without `drawn`, the run stays as it is. */
 export function shrinkViolation(
@@ -19,56 +39,25 @@ export function shrinkViolation(
   settings: PropertyWalkOptions,
   drawn?: { readonly arbitrary: WalkArbitrary; readonly seed: number },
 ): PropertyFailure {
-  const about = optionsForViolation(settings, first.broken);
-  let { input, steps } = first;
-  let walk: PropertyWalk | undefined;
+  let best: ViolatingRun = first;
+  let bestWalk: PropertyWalk | undefined;
   let spent = 0;
-  const fails = <T>(run: (walk: PropertyWalk, input: unknown, moves: T) => void, given: unknown, moves: T) => {
-    const tried = new PropertyWalk(about);
-    // Ignore unrelated errors in a shrunk run.
-    unlessThrown(() => run(tried, given, moves));
-    spent += tried.steps.length;
-    if (tried.found) [walk, input, steps] = [tried, given, tried.steps];
-    return tried === walk;
+  const fails = (run: (walk: PropertyWalk) => void): boolean => {
+    const { walk, sure } = violationAfter(settings, first.broken, run);
+    spent += walk.steps.length;
+    if (sure) [best, bestWalk] = [sure, walk];
+    return sure !== undefined;
   };
+  const failsWith = (stimuli: readonly Stimulus[]) => fails((walk) => walk.replay(best.input, stimuli));
   if (drawn) {
-    const passes = fc.property(...drawn.arbitrary, (given, commands) => {
-      const opening = first.opening ?? { input: given, stimuli: [] };
-      return spent > MAX_STEPS || !fails((tried) => runWalkCommands(tried, opening, commands), opening.input, commands);
+    const passes = fc.property(...drawn.arbitrary, (input, commands) => {
+      const opening = first.opening ?? { input, stimuli: [] };
+      return spent > MAX_STEPS || !fails((walk) => runWalkCommands(walk, opening, commands));
     });
     fc.check(passes, { numRuns: 1, seed: drawn.seed, path: String(first.run) });
-    minimiseSteps(steps.map(stimulusOfStep), (fewer) => fails(replayStimuli, input, fewer));
+    minimiseSteps(best.steps.map(stimulusOfStep), failsWith);
   }
-  fails(replayStimuli, input, steps.map(stimulusOfStep));
-  return {
-    ...(walk?.found?.broken ?? first.broken),
-    ...walk?.explain(),
-    input,
-    steps,
-    foundIn: first.steps.length,
-    path: String(first.run),
-  };
-}
-
-/** Returns options for runs that look for one violation only. */
-export function optionsForViolation(settings: PropertyWalkOptions, about: MachineViolation): PropertyWalkOptions {
-  const options = { real: about.kind === 'real', roundTrip: about.kind === 'roundTrip' };
-  return {
-    ...settings,
-    properties: settings.properties.filter(({ name, kind }) => name === about.property && kind === about.kind),
-    about,
-    ...((options.real || options.roundTrip) && {
-      shadow: () => new XStateShadowRun(settings.subject, { ...options, tried: new Set(), lost: new Set() }),
-    }),
-  };
-}
-
-/** Replays stimuli, stopping at the first one that is not possible. */
-export function replayStimuli(walk: PropertyWalk, input: unknown, stimuli: readonly Stimulus[]): void {
-  walk.start(input);
-  for (const stimulus of stimuli) {
-    if (!walk.isOpen || !walk.canTake(stimulus)) break;
-    walk.take(stimulus);
-  }
-  walk.end();
+  failsWith(best.steps.map(stimulusOfStep));
+  const { broken, input, steps } = best;
+  return { ...broken, ...bestWalk?.explain(), input, steps, foundIn: first.steps.length, path: String(first.run) };
 }

@@ -16,13 +16,20 @@ import type { Payloads, SubjectState, SubjectStep, TestSubject } from '../steps/
 import type { Stimulus, TestStep } from '../steps/test-case.ts';
 import { actorTitle } from '../targets/titles.ts';
 import type { CoverageTracker } from '../targets/tracker.ts';
-import { modelOf } from '../world/subject.ts';
+import { modelOf, toPureStepInput } from '../world/subject.ts';
 import type { LazySubjectState } from '../world/world.ts';
-import { isIgnored, isStimulusPossible, stimulusChoices, unhandledEvents } from './choices.ts';
-import type { XStateShadowRun } from './shadow-run.ts';
+import { isIgnored, stimulusChoices, unhandledEvents } from './choices.ts';
+import { type ShadowRecord, XStateShadowRun } from './shadow-run.ts';
 
 /** A context whose serialised form has more characters than this is assumed to grow without bound. */
 const MAX_CONTEXT = 200_000;
+
+/** What all random runs of an exploration add to. */
+export interface WalkRecord extends ShadowRecord {
+  readonly coverage: CoverageTracker;
+  /** Why nondeterministic steps were skipped. */
+  readonly skipped: Set<string>;
+}
 
 /** Settings shared by all random runs. */
 export interface PropertyWalkOptions {
@@ -31,32 +38,35 @@ export interface PropertyWalkOptions {
   readonly properties: readonly MachineProperty[];
   /** Whether an error that the machine throws counts as a violation. */
   readonly errors: boolean;
-  /** Called when a step is skipped because it is nondeterministic. */
-  readonly refused?: (reason: string) => void;
-  /** Records the states that the run enters. */
-  readonly coverage?: CoverageTracker;
+  /** Whether XState must reach the same states. */
+  readonly real?: boolean;
+  /** Whether each state must survive persistence. */
+  readonly roundTrip?: boolean;
+  /** Absent in a replay. */
+  readonly record?: WalkRecord;
   /** The violation at which to stop. If omitted, the run continues after violations. */
   readonly about?: MachineViolation;
-  /** Creates the XState run to compare with, once for each random run. */
-  readonly shadow?: () => XStateShadowRun;
 }
 
-/** A violation and the steps that led to it. */
-export interface ViolationWithSteps {
+/** A run up to its violation. */
+export interface ViolatingRun {
   readonly broken: MachineViolation;
+  readonly input: unknown;
   readonly steps: readonly TestStep[];
 }
 
 /** One run of a machine, with properties checked after each step. */
 export class PropertyWalk {
   readonly steps: TestStep[] = [];
+  /** The violations so far, in order. */
+  readonly broken: ViolatingRun[] = [];
   /** Keys of the visited states. */
   readonly keys = new Set<string>();
   /** How many stimuli the run has tried. */
   moves = 0;
   readonly #settings: PropertyWalkOptions;
   readonly #monitor: MachinePropertyMonitor;
-  readonly #broken: ViolationWithSteps[] = [];
+  #input: unknown;
   #shadow: XStateShadowRun | undefined;
   #world: SubjectState | undefined;
   #end: RunEnd | undefined;
@@ -65,28 +75,34 @@ export class PropertyWalk {
   constructor(settings: PropertyWalkOptions) {
     this.#settings = settings;
     this.#monitor = new MachinePropertyMonitor(settings.properties);
-    this.#shadow = settings.shadow?.();
+    if (settings.real || settings.roundTrip) this.#shadow = new XStateShadowRun(settings, settings.record);
   }
 
   /** @throws SynodError if the machine throws when it starts. */
   start(input: unknown): void {
     const taken = this.#settings.subject.start(input);
     const { world } = taken;
+    this.#input = input;
     this.#enter(taken);
     this.#end = { after: this.#state(world) };
     this.#note(this.#monitor.judge(this.#end, 0));
     this.#compareWithShadow((shadow) => shadow.start(input, world));
   }
 
-  /** The violations so far, in order. */
-  get broken(): readonly ViolationWithSteps[] {
-    return this.#broken;
+  /** Takes a whole run, up to the first stimulus that is not possible. */
+  replay(input: unknown, stimuli: readonly Stimulus[]): void {
+    this.start(input);
+    for (const stimulus of stimuli) {
+      if (!this.#canTake(stimulus)) break;
+      this.take(stimulus);
+    }
+    this.end();
   }
 
   /** The violation that matches the option `about`, once it has occurred. */
-  get found(): ViolationWithSteps | undefined {
+  get found(): ViolatingRun | undefined {
     const { about } = this.#settings;
-    return about && this.#broken.find(({ broken }) => isSameViolation(broken, about));
+    return about && this.broken.find(({ broken }) => isSameViolation(broken, about));
   }
 
   /** Explains the violation `found`, at which the run has stopped. */
@@ -119,12 +135,16 @@ export class PropertyWalk {
     return stimuli.length > 0 ? stimuli[value % stimuli.length] : undefined;
   }
 
-  canTake = (stimulus: Stimulus): boolean => this.#world !== undefined && isStimulusPossible(this.#world, stimulus);
+  /** Whether the run is open, and the addressed actor is running. */
+  #canTake(stimulus: Stimulus): boolean {
+    const step = toPureStepInput(stimulus);
+    return this.isOpen && (!('path' in step) || this.#world?.actors.some(({ path }) => path === step.path) === true);
+  }
 
   /** Whether a random run could take such a step. It sends no unhandled event, and does not set a reducer's state. */
   isOffered(stimulus: Stimulus): boolean {
     const [{ subject }, world] = [this.#settings, this.#world];
-    if (!world || !this.canTake(stimulus)) return false;
+    if (!world || !this.#canTake(stimulus)) return false;
     if ('next' in stimulus)
       return world.actors.some(({ path, kind }) => path === stimulus.next && kind !== 'transition');
     return (
@@ -169,7 +189,7 @@ export class PropertyWalk {
     if (!world || !state || !this.isOpen) return;
     for (const property of properties) {
       const { name, kind } = property;
-      if (kind !== 'step' || this.#broken.some(({ broken }) => broken.property === name)) continue;
+      if (kind !== 'step' || this.broken.some(({ broken }) => broken.property === name)) continue;
       const stimulus = unhandledEvents(subject, payloads, world).find(
         (each) =>
           !evaluateProperty(name, () => property.holds(state, state, stimulusForProperties(each))) &&
@@ -191,15 +211,15 @@ export class PropertyWalk {
 
   #stepped(world: SubjectState, stimulus: Stimulus): SubjectStep | undefined {
     try {
-      const { subject, properties, refused } = this.#settings;
+      const { subject, properties, record } = this.#settings;
       const skipped = modelOf(subject)?.skippedEffects;
       const taken = subject.step(world, stimulus);
       // Without the effect of a skipped action, a random run could violate a property that the real app keeps.
-      return refused && properties.length > 0 && modelOf(subject)?.skippedEffects !== skipped ? undefined : taken;
+      return record && properties.length > 0 && modelOf(subject)?.skippedEffects !== skipped ? undefined : taken;
     } catch (error) {
       const code = isSynodError(error) ? error.code : '';
       if (code === 'NOT_DETERMINISTIC') {
-        this.#settings.refused?.((error as SynodError).message);
+        this.#settings.record?.skipped.add((error as SynodError).message);
         return undefined;
       }
       const loop = code === 'MACHINE_LOOPS';
@@ -221,7 +241,7 @@ export class PropertyWalk {
   }
 
   #note(broken: readonly MachineViolation[]): void {
-    for (const each of broken) this.#broken.push({ broken: each, steps: [...this.steps] });
+    for (const each of broken) this.broken.push({ broken: each, input: this.#input, steps: [...this.steps] });
   }
 
   /** Compares with the XState run, and stops that run at the first difference, since later steps would differ too. */
@@ -234,7 +254,7 @@ export class PropertyWalk {
   }
 
   #enter(taken: SubjectStep, stimulus?: Stimulus): void {
-    const [{ world }, { coverage }] = [taken, this.#settings];
+    const [{ world }, coverage] = [taken, this.#settings.record?.coverage];
     coverage?.cover(coverage.take(new Map(), stimulus, taken).covers);
     this.#world = world;
     if (this.keys.has(world.key)) return;

@@ -39,11 +39,7 @@ export function checkRun(machine: AnyStateMachine, run: RegressionRun, options: 
   });
   const found = walk.broken.find(({ broken }) => broken.property === property);
   if (found)
-    throw new Error(
-      describeFailure({ ...found.broken, ...walk.explain(), input, steps: found.steps, foundIn: 0, path: '' }).join(
-        '\n',
-      ),
-    );
+    throw new Error(describeFailure({ ...found.broken, ...walk.explain(), ...found, foundIn: 0, path: '' }).join('\n'));
   if (steps.length > 0 && walk.steps.length === 0)
     throw new SynodError('NOTHING_JUDGED', 'No step of the run is possible any more; check the machine again.');
 }

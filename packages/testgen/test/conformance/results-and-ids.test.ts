@@ -3,7 +3,6 @@
 import { describe, expect, it, vi } from 'vitest';
 import { assign, emit, setup } from 'xstate';
 import { type ModelPath, stimuliOfPath } from '../../src/conformance/graph.ts';
-import { withKnownIds } from '../../src/conformance/known-ids.ts';
 import { IdRenumberer } from '../../src/conformance/renumber.ts';
 import { shrinkMismatch } from '../../src/conformance/shrink.ts';
 import { ModelSurvey } from '../../src/conformance/survey.ts';
@@ -128,7 +127,7 @@ describe('an adapter with results and ids', () => {
   it('is sent known and unknown ids in a field that the model does not read', async () => {
     const { graph } = survey;
     const planned = graph.follow(graph.start(undefined) as ModelPath, [OPEN, OPEN, ...Array(30).fill(send('PEEK', 0))]);
-    const path = withKnownIds(survey, planned, new IdRenumberer(graph, await tickets()()), { seed: 1, run: 1 });
+    const path = new IdRenumberer(graph, await tickets()()).withKnownIds(survey.given, planned, { seed: 1, run: 1 });
     expect(stimuliOfPath(path)).toEqual(expect.arrayContaining([0, 101, 102].map((id) => send('PEEK', id))));
   });
 });

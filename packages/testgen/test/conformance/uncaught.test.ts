@@ -3,6 +3,7 @@
 import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { createMachine } from 'xstate';
 import { RunSeries } from '../../src/conformance/run-series.ts';
+import { findMismatch, mismatchOf } from '../../src/conformance/system.ts';
 import { explore, propertyTest } from '../../src/index.ts';
 import { replayOnSystem } from '../../src/random/replay.ts';
 import { toTestSubject } from '../../src/world/subject.ts';
@@ -52,8 +53,11 @@ describe('an uncaught error in the system', () => {
       observe: () => ({ state: 'off' }),
     });
     const found = await RunSeries.during(async (series) => {
-      const run = (input: string) =>
-        series.play(adapter, { input, start: { state: 'off' }, steps: [] }, {}, input === 'last');
+      const run = (input: string) => {
+        const test = { input, start: { state: 'off' }, steps: [] };
+        const play = () => findMismatch(adapter, test, {}, series.lingerMs);
+        return series.play(play, (error) => mismatchOf(test, error), input === 'last');
+      };
       return (await run('good')) ?? (await run('bad')) ?? (await run('good')) ?? run('last');
     });
     expect(found?.test.input).toBe('bad');

@@ -263,7 +263,7 @@ describe('the built-in properties', () => {
   it('detect an unhandled error of an actor', async () => {
     const bold = createMachine({
       initial: 'a',
-      states: { a: { invoke: { src: fromPromise(() => Promise.resolve()), onDone: 'b' } }, b: {} },
+      states: { a: { invoke: { src: fromPromise(() => Promise.reject(new Error('offline'))), onDone: 'b' } }, b: {} },
     });
     const { failure } = await explore(bold, QUICK);
     expect(failure).toMatchObject({ kind: 'error', message: expect.stringContaining('failed') });

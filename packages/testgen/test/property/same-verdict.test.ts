@@ -10,7 +10,6 @@ import {
   type MachineState,
   searchMachine,
 } from '../../src/index.ts';
-import { replayStimuli } from '../../src/random/shrink.ts';
 import { PropertyWalk } from '../../src/random/walk.ts';
 
 const door = (after = {}) =>
@@ -125,7 +124,7 @@ it('a saved wait beyond a deadline passes once the machine has its timeout', () 
     properties: [closes({ withinMs: 100 })],
     errors: true,
   });
-  replayStimuli(walk, undefined, [{ send: { type: 'OPEN' } }, { wait: 101 }]);
+  walk.replay(undefined, [{ send: { type: 'OPEN' } }, { wait: 101 }]);
   expect([walk.broken, [...walk.decided]]).toEqual([[], ['Closes']]);
 });
 

@@ -1,0 +1,103 @@
+// Applies the analysis of guesses in `synod check` to the runs of `synod property`.
+
+import { pathOf } from '@synod/statechart/internal';
+import { App } from '../app/app.ts';
+import { lastOf, stepsOf, type TakenRun } from '../app/confirm.ts';
+import { canFail } from '../app/failing-actors.ts';
+import { guessOf, hasUndescribedInput, undescribedValueOf } from '../app/guesses.ts';
+import { actorAt, titleOfActor, withoutEmptyIds } from '../app/invented.ts';
+import { tryAppStep } from '../app/search.ts';
+import { startApp } from '../app/transition.ts';
+import type { PayloadSource } from '../payloads/create.ts';
+import type { StimulusScript } from '../search/near-misses.ts';
+import type { AppStep } from '../steps/app-step.ts';
+import { stimulusOfStep } from '../steps/step.ts';
+import { splitInput } from '../values/guarded-input.ts';
+import { entryOf, memoizeWeak } from '../values/memoize.ts';
+import { unlessThrown } from '../values/unless-thrown.ts';
+import { modelOf } from '../world/subject.ts';
+import type { PropertyWalkOptions, ViolatingRun } from './walk.ts';
+
+/** A choice that a violation rests on, and that the real app may never make. */
+export interface RunGuess {
+  readonly text: string;
+  /** Whether the machine throws in a step that a real run may need. */
+  readonly mayBlock: boolean;
+}
+
+/** Undefined if the values are no guesses, because they come from a protocol or from the user's own subject or payloads. */
+const appOf = memoizeWeak(({ subject, payloads }: PropertyWalkOptions): App | undefined => {
+  const { options } = payloads as Partial<PayloadSource>;
+  if (!options || subject.hosted || !modelOf(subject)) return undefined;
+  const starts = payloads.inputs.map(splitInput);
+  // A starting point is the user's choice, like a case.
+  const cases = starts.some(({ from }) => from) ? { ...options, inputs: starts.map(({ input }) => input) } : options;
+  return unlessThrown(() => new App(subject.machine, { cases }));
+});
+
+/** Returns the guess of a run. A violation that the analysis cannot follow has none, and so it stands. */
+export function guessIn(settings: PropertyWalkOptions, { broken, input, steps }: ViolatingRun): RunGuess | undefined {
+  const app = ['loop', 'real', 'roundTrip'].includes(broken.kind) ? undefined : appOf(settings);
+  if (!app) return undefined;
+  return unlessThrown(() => {
+    const run = followInApp(app, { input, stimuli: steps.map(stimulusOfStep) });
+    const isError = broken.kind === 'error';
+    const violation = isError ? lastOf(run).violations.find(({ kind }) => kind === 'error') : broken;
+    if (!violation) return undefined;
+    const failure = isError && impossibleFailureIn(app, run);
+    if (failure) return { text: failure, mayBlock: false };
+    const guess = guessOf(app, { violation, input, steps: stepsOf(run) });
+    return guess && { text: guess.text, mayBlock: isError };
+  });
+}
+
+function impossibleFailureIn(app: App, run: TakenRun): string | undefined {
+  const [{ step }, state] = [lastOf(run), run.at(-2)?.state];
+  if (!state || !step || !('fail' in step)) return undefined;
+  const [actor, world] = [actorAt(state, app.main, step.fail), state.worlds.get(app.main)];
+  const invented = undescribedValueOf(app, state, step);
+  if (!actor || !world || !invented || canFail(actor, world)) return undefined;
+  return `a failure of ${titleOfActor(actor)}, which its code does not show; if it can fail, give the cases ${invented.cases}`;
+}
+
+/** Returns a run with a text in place of each empty id that was inferred. */
+export function withFilledIds(settings: PropertyWalkOptions, { input, stimuli }: StimulusScript): StimulusScript {
+  const app = appOf(settings);
+  const run = (app && unlessThrown(() => followInApp(app, { input, stimuli }))) ?? [];
+  const filled = stimuli.map((stimulus) => {
+    const before = run[run.findIndex(({ step }) => step === stimulus) - 1];
+    const invented = app && before && undescribedValueOf(app, before.state, stimulus);
+    return invented?.value ? { ...stimulus, [invented.field]: withoutEmptyIds(invented.value) } : stimulus;
+  });
+  return { input: app && hasUndescribedInput(app) ? withoutEmptyIds(input) : input, stimuli: filled };
+}
+
+/** Takes a run in an app. There, each timer that fires during a wait is a step of its own. */
+function followInApp(app: App, { input, stimuli }: StimulusScript): TakenRun {
+  const run = [startApp(app, input)];
+  const take = (step: AppStep): boolean => {
+    const taken = !lastOf(run).isFatal && tryAppStep(app, lastOf(run).state, step);
+    if (typeof taken === 'object') run.push(taken);
+    return typeof taken === 'object';
+  };
+  const ends = new Map<unknown, number>();
+  let nowMs = 0;
+  const nextTimer = () =>
+    (lastOf(run).state.worlds.get(app.main)?.open.timers ?? [])
+      .map((timer) => ({ ...timer, endMs: entryOf(ends, timer.token, () => nowMs + timer.dueMs) }))
+      .sort((a, b) => a.endMs - b.endMs)[0];
+  for (const stimulus of stimuli) {
+    let timer = nextTimer();
+    if (!('wait' in stimulus)) {
+      take(stimulus);
+      continue;
+    }
+    const [untilMs, { guards }] = [nowMs + stimulus.wait, stimulus];
+    for (; timer && timer.endMs <= untilMs; timer = nextTimer()) {
+      nowMs = timer.endMs;
+      if (!take({ fire: timer.event.type, of: pathOf(timer.source), ...(guards && { guards }) })) break;
+    }
+    nowMs = untilMs;
+  }
+  return run;
+}

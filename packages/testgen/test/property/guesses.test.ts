@@ -1,0 +1,136 @@
+/** @module-tag slow */
+
+import { describe, expect, it, vi } from 'vitest';
+import { type AnyStateMachine, assign, createMachine, fromPromise } from 'xstate';
+import { type ExploreOptions, explore, type MachineProperty, propertyTest } from '../../src/index.ts';
+
+const QUICK = { runs: 30, length: 8, roundTrip: false };
+const run = (machine: AnyStateMachine, options: ExploreOptions = {}) => explore(machine, { ...QUICK, ...options });
+
+const picker = (first: object = {}) =>
+  createMachine({
+    context: { isLost: false, picks: 0 },
+    initial: 'waiting',
+    states: {
+      waiting: { on: { OPEN: 'open' }, ...first },
+      open: {
+        on: {
+          PICK: [
+            { guard: ({ event }) => event.id === '', actions: assign({ isLost: true }) },
+            { actions: assign({ picks: ({ context }) => context.picks + 1 }) },
+          ],
+        },
+      },
+    },
+  });
+type Picker = { isLost: boolean; picks: number };
+const always = (holds: (context: Picker) => boolean): MachineProperty[] => [
+  { name: 'Finds', kind: 'always', holds: ({ context }) => holds(context as Picker) },
+];
+const properties = always(({ isLost }) => !isLost);
+
+describe('an empty id', () => {
+  it('is a warning that names the cases to give', async () => {
+    expect(await run(picker(), { properties })).toMatchObject({
+      failures: [],
+      warnings: [expect.stringContaining('"Finds" is violated with an empty id; give real values as the cases events')],
+    });
+  });
+
+  it('is found after a timer too', async () => {
+    const { failures, warnings } = await run(picker({ on: {}, after: { 100: 'open' } }), { properties });
+    expect([failures.length, warnings?.length]).toEqual([0, 1]);
+  });
+
+  it('is a violation if it is one of the cases', async () => {
+    const { failure, warnings } = await run(picker(), { properties, values: { events: { PICK: [{ id: '' }] } } });
+    expect([failure?.steps.length, warnings]).toEqual([2, undefined]);
+  });
+
+  it('is no guess in the context of a starting point', async () => {
+    const from = { state: 'open', context: { isLost: true, userId: '' } };
+    expect((await run(picker(), { properties, from })).failure?.steps).toEqual([]);
+  });
+
+  it('neither hides a run without it, nor returns when that run is shrunk', async () => {
+    const options = { properties: always(({ isLost, picks }) => !isLost && picks < 4), length: 20 };
+    const { failure, warnings } = await run(picker(), options);
+    expect([failure?.steps.at(-1)?.context, warnings]).toEqual([{ picks: 4 }, undefined]);
+    const again = await run(picker(), { ...options, runs: 1, path: failure?.path ?? '' });
+    expect(again.failure?.steps).toEqual(failure?.steps);
+  });
+
+  it('lets propertyTest pass, which prints the warning', async () => {
+    const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
+    await propertyTest(picker(), { ...QUICK, properties });
+    expect(warn.mock.calls).toEqual([[expect.stringMatching(/^synod: Warning: .* an empty id/)]]);
+    warn.mockRestore();
+  });
+});
+
+it('an empty registry is a warning, and no pass if the machine cannot go on', async () => {
+  const registry = new Map<string, { size: number }>();
+  const reader = createMachine({
+    context: { size: 0 },
+    on: { PING: {}, READ: { actions: assign({ size: () => (registry.get('a') as { size: number }).size }) } },
+  });
+  expect(await run(reader)).toMatchObject({ failures: [], warnings: [expect.stringContaining('still empty')] });
+  await expect(propertyTest(reader, QUICK)).rejects.toMatchObject({
+    code: 'NOTHING_JUDGED',
+    message: expect.stringContaining('The machine fails with "registry" still empty'),
+  });
+});
+
+it('an inferred value on which code throws is a warning', async () => {
+  const machine = createMachine({
+    context: { rows: [] as { id: string; size: number }[], size: 0, count: 0 },
+    on: {
+      COUNT: { actions: assign({ count: ({ context }) => context.count + 1 }) },
+      LOAD: {
+        actions: assign({
+          size: ({ context, event }) => (context.rows.find(({ id }) => id === event.id) as { size: number }).size,
+        }),
+      },
+    },
+  });
+  const { failures, warnings } = await run(machine);
+  expect([failures, warnings]).toEqual([[], [expect.stringContaining('events["LOAD"]')]]);
+});
+
+const loader = (load: () => Promise<unknown>) =>
+  createMachine({
+    initial: 'loading',
+    states: { loading: { invoke: { src: fromPromise(load), onDone: 'ready' } }, ready: {} },
+  });
+
+it('a rejection that the code cannot produce is a warning, unless it has cases', async () => {
+  const machine = loader(async () => 1);
+  const explored = await run(machine);
+  expect(explored).toMatchObject({
+    failures: [],
+    warnings: [expect.stringContaining('a failure of the actor of loading')],
+  });
+  expect(explored.gaps).toBeUndefined();
+  const values = { actors: { '0.(machine).loading': { fail: [new Error('no')] } } };
+  expect((await run(machine, { values })).failure?.kind).toBe('error');
+});
+
+describe('a report has no internal ids', () => {
+  const reportOf = (machine: AnyStateMachine) => propertyTest(machine, QUICK).then(String, String);
+
+  it('for an actor that fails', async () => {
+    const report = await reportOf(loader(() => Promise.reject(new Error('offline'))));
+    expect(report).toContain('1. the actor of loading fails with');
+    expect(report).not.toContain('(machine)');
+  });
+
+  it('for code that throws', async () => {
+    const fail = assign(() => {
+      throw new Error('no room');
+    });
+    const invoke = { src: fromPromise(async () => 1), onDone: { actions: fail }, onError: {} };
+    const report = await reportOf(createMachine({ initial: 'loading', states: { loading: { invoke } } }));
+    expect(report).toContain('no room');
+    expect(report).not.toMatch(/\(machine\)|xstate\.|\[0\]/);
+  });
+});
