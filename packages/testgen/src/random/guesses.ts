@@ -5,9 +5,10 @@ import { App } from '../app/app.ts';
 import { lastOf, stepsOf, type TakenRun } from '../app/confirm.ts';
 import { canFail } from '../app/failing-actors.ts';
 import { guessOf, hasUndescribedInput, undescribedValueOf } from '../app/guesses.ts';
-import { actorAt, titleOfActor, withoutEmptyIds } from '../app/invented.ts';
 import { tryAppStep } from '../app/search.ts';
+import { titleOfActor } from '../app/step-payload.ts';
 import { startApp } from '../app/transition.ts';
+import { withoutEmptyIds } from '../app/unfit-parts.ts';
 import type { PayloadSource } from '../payloads/create.ts';
 import type { StimulusScript } from '../search/near-misses.ts';
 import type { AppStep } from '../steps/app-step.ts';
@@ -54,10 +55,9 @@ export function guessIn(settings: PropertyWalkOptions, { broken, input, steps }:
 function impossibleFailureIn(app: App, run: TakenRun): string | undefined {
   const [{ step }, state] = [lastOf(run), run.at(-2)?.state];
   if (!state || !step || !('fail' in step)) return undefined;
-  const [actor, world] = [actorAt(state, app.main, step.fail), state.worlds.get(app.main)];
-  const invented = undescribedValueOf(app, state, step);
-  if (!actor || !world || !invented || canFail(actor, world)) return undefined;
-  return `a failure of ${titleOfActor(actor)}, which its code does not show; if it can fail, give the cases ${invented.cases}`;
+  const [invented, world] = [undescribedValueOf(app, state, step), state.worlds.get(app.main)];
+  if (!world || !invented || canFail(invented.actor, world)) return undefined;
+  return `a failure of ${titleOfActor(invented.actor)}, which its code does not show; if it can fail, give the cases ${invented.cases}`;
 }
 
 /** Returns a run with a text in place of each empty id that was inferred. */
