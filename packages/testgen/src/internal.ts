@@ -1,13 +1,7 @@
 // For Synod's other packages. This entry is not published.
 
 export { bundlerFeatures, loadExport, loadModule, type ModuleExports, referenceOf } from '@synod/simulator/internal';
-export {
-  describeAppFailure,
-  describeAssumption,
-  describeReach,
-  describeStory,
-  withoutInternalIds,
-} from './app/describe.ts';
+export { describeAppFailure, describeAssumption, describeReach, describeStory } from './app/describe.ts';
 export { effectNotesOf } from './app/effects.ts';
 export type { AppSnapshot } from './app/options.ts';
 export { DEFAULT_RUN_LENGTH } from './app/random-runs.ts';
@@ -25,6 +19,7 @@ export { mismatchOf } from './conformance/system.ts';
 export { startNotes } from './explore/starting-point.ts';
 export { stimulusOf } from './explore/stimuli.ts';
 export { type AppFindings, searchLoadedMachine } from './findings/findings.ts';
+export { inventedCasesOf } from './generate/invented.ts';
 export { type FoundMachine, findMachines, type ProjectMachines } from './load/project/find.ts';
 export { killedBy, recordTests } from './mutation/killed.ts';
 export { mutantsOf } from './mutation/mutants.ts';
@@ -57,7 +52,7 @@ export type { FailedRace } from './steps/race.ts';
 export { stimulusOfStep } from './steps/step.ts';
 export type { ActorView, Payloads, SubjectState, TestSubject } from './steps/subject.ts';
 export type { AnyEvent, Stimulus, TestCase } from './steps/test-case.ts';
-export { actorTitle } from './targets/titles.ts';
+export { actorTitle, withoutInternalIds } from './targets/titles.ts';
 export type { ReachabilityGoal } from './targets/tracker.ts';
 export { literal } from './values/literal.ts';
 export { realTime } from './values/real-time.ts';

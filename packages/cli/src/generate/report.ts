@@ -1,16 +1,23 @@
-import { withUserCause } from '@synod/files/internal/modules';
-import { describeError } from '@synod/protocol/internal';
 import { forTerminal } from '@synod/terminal/escape';
 import { countWithNoun, formatCount, formatTable, paint } from '@synod/terminal/output';
 import type { GeneratedSuite } from '@synod/testgen';
-import { DEFAULT_BOUNDS, type FailingTest, type UncoveredTarget, type WrittenFile } from '@synod/testgen/internal';
+import {
+  DEFAULT_BOUNDS,
+  type FailingTest,
+  type UncoveredTarget,
+  type WrittenFile,
+  withoutInternalIds,
+} from '@synod/testgen/internal';
+import { describeThrown, inventedIn } from './errors.ts';
 import type { GenerateCommandOptions } from './options.ts';
+import type { MachineSource } from './source.ts';
 
 /** Maximum number of uncovered targets in a summary. The generated file and --json list all of them. */
 const MOST_SHOWN = 15;
 
 export interface GenerateReport {
   readonly machine: string;
+  readonly source: MachineSource;
   readonly generated: GeneratedSuite;
   readonly written: WrittenFile;
   readonly failing: readonly FailingTest[];
@@ -21,7 +28,7 @@ export interface GenerateReport {
 
 /** The summary as text: coverage, uncovered targets with reasons, and whether the file was written. */
 export function formatGenerateReport(
-  { generated, written, failing, file, changed }: GenerateReport,
+  { source, generated, written, failing, file, changed }: GenerateReport,
   options: GenerateCommandOptions,
 ): string {
   const { tests, coverage, unreached, thrown, worlds, steps } = generated;
@@ -40,11 +47,12 @@ export function formatGenerateReport(
       // Unreachable targets come first: they do not depend on the bounds of the search.
       oncePerPlace(unreached)
         .toSorted((a, b) => Number(b.code === 'dead') - Number(a.code === 'dead'))
-        .map(({ kinds, title, code, reason }) => [code === 'dead', `${kinds.join(', ')}: ${title}: ${reason}`]),
+        .map(({ kinds, title, code, reason }) => [
+          code === 'dead',
+          withoutInternalIds(`${kinds.join(', ')}: ${title}: ${reason}`),
+        ]),
     ),
-    ...thrown.map(
-      ({ error }) => `${paint('red', 'throws', process.stdout)} ${forTerminal(describeError(withUserCause(error)))}`,
-    ),
+    ...describeThrown(source, thrown).map((text) => `${paint('red', 'throws', process.stdout)} ${forTerminal(text)}`),
     ...failingOf(failing),
     ...forTerminal(written.leftOut).map(
       ({ name, unwritable }) =>
@@ -123,7 +131,15 @@ export function uncoveredTargetLines(all: readonly (readonly [isDead: boolean, t
 }
 
 /** The result as JSON. */
-export function generateReportToJson({ machine, generated, written, failing, file, changed }: GenerateReport): unknown {
+export function generateReportToJson({
+  machine,
+  source,
+  generated,
+  written,
+  failing,
+  file,
+  changed,
+}: GenerateReport): unknown {
   const { tests, coverage, unreached, thrown, worlds, steps, ended } = generated;
   return {
     machine,
@@ -145,7 +161,11 @@ export function generateReportToJson({ machine, generated, written, failing, fil
       code,
       reason,
     })),
-    thrown: thrown.map(({ error }) => ({ code: error.code, message: error.message })),
+    thrown: thrown.map((each) => ({
+      code: each.error.code,
+      message: each.error.message,
+      invented: inventedIn(source, each),
+    })),
     failing,
     leftOut: written.leftOut,
     ...(file === undefined && { source: written.source }),

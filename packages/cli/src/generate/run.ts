@@ -24,6 +24,7 @@ import {
 } from '@synod/testgen/internal';
 import { CHART_COVERAGE, DEFAULT_COVERAGE } from '@synod/testgen/internal/coverage';
 import { warnOfEffects } from './effects.ts';
+import { adviceOnInvented, inventedIn, readableError } from './errors.ts';
 import { encodedLike, hasOnlyGeneratedTests, keepCopy, plainText, readExisting } from './existing-file.ts';
 import type { GenerateCommandOptions } from './options.ts';
 import { formatGenerateReport, generateReportToJson } from './report.ts';
@@ -65,6 +66,7 @@ export async function runGenerate(machine: string, given: GenerateCommandOptions
   const failing = source.isProtocol ? [] : await failingTests(source.subject, generated.tests);
   const report = {
     machine,
+    source,
     generated,
     written,
     failing,
@@ -139,8 +141,13 @@ async function loadAndGenerate(
       return { source, generated };
   } catch (error) {
     const advice = missingGlobalAdvice(error);
-    if (advice === undefined || !isSynodError(error)) throw error;
-    if (!(await hasNewDom([error]))) throw new SynodError(error.code, `${error.message} ${advice}`, { cause: error });
+    if (!isSynodError(error) || !(advice ?? error.code.endsWith('_THREW'))) throw error;
+    if (advice === undefined)
+      throw readableError(
+        error,
+        adviceOnInvented(inventedIn(source, { input: source.payloads.inputs[0], stimuli: [] })),
+      );
+    if (!(await hasNewDom([error]))) throw readableError(error, ` ${advice}`);
   }
   return loadAndGenerate(machine, options, output);
 }

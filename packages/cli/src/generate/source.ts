@@ -7,9 +7,11 @@ import {
   literal,
   type MachineImport,
   type ModuleExports,
+  type PayloadSource,
   type Payloads,
   type ReachabilityGoal,
   type TestSubject,
+  withoutInternalIds,
 } from '@synod/testgen/internal';
 import { isSpecificationName, loadNamedSpecification, locateSpecification } from '../specifications.ts';
 import { loadCases } from './cases.ts';
@@ -17,7 +19,7 @@ import { loadCases } from './cases.ts';
 /** A machine to generate tests for, with the values for its events. */
 export interface MachineSource {
   readonly subject: TestSubject;
-  readonly payloads: Payloads;
+  readonly payloads: Payloads & Pick<PayloadSource, 'options'>;
   readonly sometimes: readonly ReachabilityGoal[];
   readonly subjects: MachineImport;
   /** Whether the machine is a role of a protocol. Failures of its own assertions are then not reported. */
@@ -80,7 +82,10 @@ async function exportOf(text: string, { seed, cases }: MachineSourceOptions): Pr
     subjects: { module: file, name, ...loading },
     isProtocol: false,
     beside: exports,
-    notes: [...(text.endsWith(')') ? [] : argumentNotes(name, loading.recipe?.args)), ...payloads.notes],
+    notes: [
+      ...(text.endsWith(')') ? [] : argumentNotes(name, loading.recipe?.args)),
+      ...payloads.notes.map(withoutInternalIds),
+    ],
   };
 }
 

@@ -1,7 +1,7 @@
 import { forTerminal } from '@synod/terminal/escape';
 import { formatCount, formatTable, paint } from '@synod/terminal/output';
 import type { MutationReport } from '@synod/testgen';
-import { describeSteps, describeStimulus, type SurvivingMutant } from '@synod/testgen/internal';
+import { describeSteps, describeStimulus, type SurvivingMutant, withoutInternalIds } from '@synod/testgen/internal';
 
 /** Whether some kind of coverage has tests and mutants to score. */
 export const isScored = ({ scores }: MutationReport): boolean => scores.some(({ total }) => total > 0);
@@ -25,12 +25,10 @@ export function mutationSummary(report: MutationReport, isGood: (score: number) 
     isScored(report)
       ? formatTable(rows, ([, , score = '']) => (isGood(Number.parseFloat(score) / 100) ? 'green' : 'yellow'))
       : '? There is no score: no mutant counts, or the machine has no target of these kinds of coverage.',
-    ...survivors
-      .filter((each) => living.includes(each))
-      .map(
-        (each) =>
-          `${paint('yellow', 'survives', process.stdout)} ${forTerminal(each.mutant.description)}: ${forTerminal(reasonOf(each))}`,
-      ),
+    ...living.map(
+      (each) =>
+        `${paint('yellow', 'survives', process.stdout)} ${forTerminal(each.mutant.description)}: ${forTerminal(reasonOf(each))}`,
+    ),
     ...(passing > 0
       ? [
           `${formatCount(passing)} more mutants survive the tests of one kind of coverage but not of another; --json lists them`,
@@ -39,7 +37,9 @@ export function mutationSummary(report: MutationReport, isGood: (score: number) 
     ...equivalent.map(({ description }) => `${paint('dim', 'equivalent', process.stdout)} ${forTerminal(description)}`),
     ...idle.map(({ description }) => `${paint('dim', 'unreachable', process.stdout)} ${forTerminal(description)}`),
     ...(complete ? [] : ['Stopped by Ctrl-C; these are the results so far.']),
-  ].join('\n');
+  ]
+    .map(withoutInternalIds)
+    .join('\n');
 }
 
 /** Why a mutant survives. */

@@ -1,8 +1,9 @@
 import { SynodError } from '@synod/protocol';
 import type { AnyStateMachine, ContextFrom } from 'xstate';
 import { runPaced } from '../explore/pace.ts';
+import { withoutInternalIds } from '../targets/titles.ts';
 import { App } from './app.ts';
-import { counted, describeAppCoverage, describeAppFailure, withoutInternalIds } from './describe.ts';
+import { counted, describeAppCoverage, describeAppFailure } from './describe.ts';
 import { AFTER_VIOLATION, DEFAULT_MAX_STATES } from './limits.ts';
 import { Lookahead } from './lookahead.ts';
 import type { AppOptions } from './options.ts';

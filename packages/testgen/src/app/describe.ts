@@ -3,7 +3,7 @@ import { canonical, truncateText } from '@synod/protocol/internal';
 import type { EventObject, StateValue } from 'xstate';
 import { describePropertyExplanation } from '../properties/explain.ts';
 import type { AppStep } from '../steps/app-step.ts';
-import { actorTitle, eventTitle } from '../targets/titles.ts';
+import { actorTitle, eventTitle, withoutInternalIds } from '../targets/titles.ts';
 import { displayValueOnOneLine } from '../values/literal.ts';
 import { withActorPaths } from '../values/refs.ts';
 import { activeActorsOf } from './member.ts';
@@ -131,14 +131,6 @@ export const describeStory = (story: AppFailure['story']): readonly string[] =>
     `${String(index).padStart(3)}. ${step}`,
     ...consequences.map((line) => `       ${line}`),
   ]);
-
-/** Rewrites the ids that XState and the charts generate. A key of `cases` stays, because the user must write it. */
-export const withoutInternalIds = (text: string): string =>
-  text
-    .replaceAll(/([^\s"#]+)#([^\s"]+?)\[\d+\]/g, (_, state, event) => `the transition "${event}" of ${state}`)
-    .replaceAll(/(?<=")xstate\.(?:done|error|after|snapshot)\.[^"]+/g, eventTitle)
-    .replaceAll(/actor "xstate\.invoke\.(\d[^"]+)"/g, (_, id) => actorTitle(id))
-    .replaceAll(/(?<!\.)\(machine\)(\.(?=\w))?/g, (_, dot) => (dot ? '' : 'the machine'));
 
 /** Formats an assumption as a sentence with its first `most` places. */
 export function describeAssumption({ text, places }: AppAssumption, most = Infinity): string {

@@ -8,6 +8,7 @@ import type { Stimulus, TestCase } from '../steps/test-case.ts';
 import { candidateTestOf } from '../suite/candidates.ts';
 import { nameOfTest, uniqueTestNames } from '../suite/name.ts';
 import type { GeneratedTest } from '../suite/suite.ts';
+import { withoutInternalIds } from '../targets/titles.ts';
 import type { CoverageTracker } from '../targets/tracker.ts';
 import { structuralKey } from '../values/identity.ts';
 import { stepOrErrorCode } from '../world/try-step.ts';
@@ -74,7 +75,8 @@ function validTests(previous: readonly PreviousTest[], fresh: readonly Generated
     if (targets.length === 0 || !inputs.has(structuralKey(old.input))) return [];
     if (typeof stepOrErrorCode(() => subject.start(old.input)) === 'string') return [];
     const { start, steps, test, covers, name } = replay(old, generation);
-    const hasName = old.name.startsWith(name) && /^( \(.*\))?(, \d+)*$/s.test(old.name.slice(name.length));
+    const oldName = withoutInternalIds(old.name);
+    const hasName = oldName.startsWith(name) && /^( \(.*\))?(, \d+)*$/s.test(oldName.slice(name.length));
     const same = sameRuns.get(runOf(old, old.heading));
     if (same) return [hasName ? { ...same, name: old.name } : same];
     const target = targets.find(({ id }) => covers.has(id));

@@ -2,7 +2,7 @@ import type { StateValue } from 'xstate';
 import type { SearchStep } from '../search/run.ts';
 import type { SubjectState } from '../steps/subject.ts';
 import type { Stimulus } from '../steps/test-case.ts';
-import { actorTitle, triggerTitle } from '../targets/titles.ts';
+import { actorTitle, triggerTitle, withoutInternalIds } from '../targets/titles.ts';
 import type { CoverageTracker } from '../targets/tracker.ts';
 import { describeCaller, displayValue } from '../values/literal.ts';
 
@@ -45,7 +45,7 @@ export function nameOfTest(start: SubjectState, steps: readonly SearchStep[], co
   const parts: { text: string; times: number }[] = [];
   let before = start;
   for (const step of steps) {
-    const text = partOf(before, step, coverage);
+    const text = withoutInternalIds(partOf(before, step, coverage));
     const last = parts.at(-1);
     if (last?.text === text) last.times++;
     else parts.push({ text, times: 1 });

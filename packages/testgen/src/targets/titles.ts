@@ -27,6 +27,18 @@ export function actorTitle(id: string): string {
   return unnamed ? `the actor of ${unnamed[2]}` : id;
 }
 
+/** A generated actor id in prose, up to the key of its state: `0.checkout.open.` of `0.checkout.open.paying`. */
+const ACTOR_PREFIX = /(?<=^|[ /]|(?<!\[)")(\d\.[A-Za-z(][\w ()-]*\.([\w-]+\.)*(?=\w)|0\.(?=[A-Za-z(]))/g;
+
+/** Rewrites the ids that XState and the charts generate. A key of `cases` stays, because the user must write it. */
+export const withoutInternalIds = (text: string): string =>
+  text
+    .replaceAll(/([^\s"#]+)#([^\s"]+?)\[\d+\]/g, (_, state, event) => `the transition "${event}" of ${state}`)
+    .replaceAll(/(?<=")xstate\.(?:done|error|after|snapshot)\.[^"]+/g, eventTitle)
+    .replaceAll(/actor "(?:xstate\.invoke\.)?(\d+\.[^"]+)"/g, (_, id) => actorTitle(id))
+    .replaceAll(ACTOR_PREFIX, 'the actor of ')
+    .replaceAll(/(?<!\.)\(machine\)(\.(?=\w))?/g, (_, dot) => (dot ? '' : 'the machine'));
+
 /** Formats a transition: `follower → candidate on electionTimeout`, `cart stays on ADD when isInStock`. */
 export function transitionTitle(index: ChartIndex, { transition, source }: IndexedTransition): string {
   const trigger = triggerTitle(transition);

@@ -3,6 +3,7 @@ import { headingOf, readPreviousFile } from '../previous/file.ts';
 import { withoutMark } from '../steps/step.ts';
 import type { TestCase, TestStep } from '../steps/test-case.ts';
 import type { GeneratedTest } from '../suite/suite.ts';
+import { withoutInternalIds } from '../targets/titles.ts';
 import { type ConstantCandidate, FileConstants } from '../values/constants.ts';
 import type { UnwritableValue } from '../values/literal.ts';
 import type { FileContents, OmittedTest } from './contents.ts';
@@ -46,7 +47,7 @@ export function writeTests(contents: FileContents, options: FileOptions): Writte
       ? formatPendingTest(runner)
       : [preamble.format([runner.describe, runner.it], [...constants.types]), ...declarations, ...blocks].join('\n');
   const covered = coverageSummary(contents.coverage) || 'nothing, since the machine has none of what was asked for';
-  const notes = [...(preamble.note ? [preamble.note] : []), ...notesOnGaps(contents, source)];
+  const notes = [...(preamble.note ? [preamble.note] : []), ...notesOnGaps(contents, source).map(withoutInternalIds)];
   return { source: finishFile(withHeader(code, options.command, covered, notes), options), leftOut: source.leftOut };
 }
 

@@ -1,0 +1,74 @@
+/** @module-tag slow */
+
+import { readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { emptyDirectory, synod } from '@synod/test-support/command/synod';
+import { describe, expect, it } from 'vitest';
+
+const MODULE = fileURLToPath(new URL('./fixtures/unnamed.mjs', import.meta.url));
+const INTERNAL_ID = /\(machine\)|xstate\.|#\S+\[\d\]/;
+
+async function generate(name: string, ...flags: string[]) {
+  const file = join(await emptyDirectory(), 'machine.test.ts');
+  const args = ['generate', `${MODULE}#${name}`, '--out', file, ...flags];
+  const { out, err } = await synod(...args);
+  return { file, args, out, err, errors: out.split('\n').filter((line) => line.startsWith('throws ')) };
+}
+
+/** A key of `cases` has the id, because the user must write it. */
+const withoutKeys = (text: string) => text.replaceAll(/actors\["[^"]+"\]/g, '');
+
+describe('the ids that XState generates', () => {
+  it.each(['search', 'parent', 'broken'])('are not in the report, the titles or the notes of %s', async (name) => {
+    const { file, out, err } = await generate(name);
+    const prose = (await readFile(file, 'utf8')).match(/^ *(\/\/ |describe\(|it\().*/gm) ?? [];
+    expect(prose.length).toBeGreaterThan(4);
+    expect(withoutKeys([out, err, ...prose].join('\n'))).not.toMatch(INTERNAL_ID);
+  });
+
+  it('are not in the report of mutate', async () => {
+    const { out, err } = await synod('mutate', `${MODULE}#search`, '--coverage', 'transitions');
+    expect(out).toContain('the actor of loading fails with');
+    expect(withoutKeys(out + err)).not.toMatch(INTERNAL_ID);
+  });
+
+  it('do not make the file of an earlier release out of date, but another expectation does', async () => {
+    const { file, args } = await generate('parent');
+    const source = await readFile(file, 'utf8');
+    const earlier = source
+      .replace('transitions: the machine →', 'transitions: (machine) →')
+      .replace('transitions: the actor of running:', 'transitions: 0.(machine).running:')
+      .replaceAll('the actor of lost', '0.(machine).lost');
+    expect(earlier).toMatch(/transitions: \(machine\) →.*transitions: 0\.\(machine\)\.running:.*0\.\(machine\)\.lost/s);
+    await writeFile(file, earlier);
+    expect((await synod(...args, '--check')).code).toBe(0);
+    await writeFile(file, earlier.replace("state: 'listening'", "state: 'running'"));
+    expect((await synod(...args, '--check')).code).toBe(1);
+  });
+});
+
+describe('an error of the machine', () => {
+  it('is reported once, with the keys of the cases that replace its invented values', async () => {
+    const { errors } = await generate('search');
+    expect(errors).toEqual([
+      expect.stringMatching(/"PASTE".* rests on invented values; give real ones as the cases events\["PASTE"\]\.$/),
+      expect.stringMatching(/give real ones as the cases actors\["0\.\(machine\)\.loading"\]\.done\.$/),
+    ]);
+  });
+
+  it('names an invented input, also if the machine never starts', async () => {
+    const advice = 'rests on invented values; give real ones as the cases inputs.';
+    expect((await generate('counted')).errors).toEqual([expect.stringContaining(advice)]);
+    const { err } = await generate('unstarted');
+    expect(err).toContain(advice);
+    expect(err).not.toMatch(INTERNAL_ID);
+  });
+
+  it.each([['broken'], ['search', '--cases', `${MODULE}#cases`]])(
+    'is not blamed on invented values if the run of %s has none',
+    async (name, ...flags) => {
+      expect((await generate(name, ...flags)).errors).toEqual([expect.not.stringContaining('invented')]);
+    },
+  );
+});
