@@ -413,7 +413,7 @@ export type {
 export type {
   /** @deprecated Internal. */
   CoverageCount,
-} from './targets/count.ts';
+} from './targets/target.ts';
 export {
   /** @deprecated Internal. */
   COVERAGE_KINDS,

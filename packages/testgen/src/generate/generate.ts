@@ -16,8 +16,13 @@ import { type SearchEndReason, type SearchProgress, searchForCoverage } from '..
 import { runPhase } from '../search/slice.ts';
 import type { Payloads, TestSubject } from '../steps/subject.ts';
 import { buildTestSuite, type GeneratedTest } from '../suite/suite.ts';
-import type { CoverageCount } from '../targets/count.ts';
-import { CONFORMANCE_KINDS, COVERAGE_KINDS, type CoverageKind, DEFAULT_COVERAGE } from '../targets/target.ts';
+import {
+  CONFORMANCE_KINDS,
+  COVERAGE_KINDS,
+  type CoverageCount,
+  type CoverageKind,
+  DEFAULT_COVERAGE,
+} from '../targets/target.ts';
 import { CoverageTracker, type ReachabilityGoal } from '../targets/tracker.ts';
 import { toTestSubject } from '../world/subject.ts';
 import { keepPreviousTests } from './keep.ts';

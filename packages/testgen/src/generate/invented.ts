@@ -1,11 +1,11 @@
-import { follow } from '../explore/walk.ts';
+import { isSynodError } from '@synod/protocol';
 import type { PayloadSource } from '../payloads/create.ts';
 import { inferEventModel, inferInputModel } from '../payloads/infer/model.ts';
 import { ACTOR_RESULT_EVENTS, schemasOf } from '../payloads/options.ts';
 import type { ThrownError } from '../search/notes.ts';
 import type { TestSubject } from '../steps/subject.ts';
 import { toPureStepInput } from '../world/subject.ts';
-import { stepOrErrorCode } from '../world/try-step.ts';
+import { runOf } from '../world/try-step.ts';
 
 /** Returns the keys of `cases` for the values of a run that the machine reads, and that have neither cases nor a schema. */
 export function inventedCasesOf(
@@ -17,9 +17,9 @@ export function inventedCasesOf(
   const schemas = schemasOf(machine, options.schemas);
   const isRead = (type: string, at: readonly string[]) =>
     inferEventModel(machine, type, at, undefined).fields.length > 0;
-  const start = stepOrErrorCode(() => subject.start(input));
-  const run = typeof start === 'string' ? [] : [start, ...follow(subject, start.world, stimuli)];
-  const actors = run.flatMap((taken) => (typeof taken === 'string' ? [] : taken.world.actors));
+  const actors = [...runOf(subject, input, stimuli)].flatMap((taken) =>
+    isSynodError(taken) ? [] : taken.world.actors,
+  );
   const ofSteps = stimuli.map(toPureStepInput).flatMap((step) => {
     if (step.kind === 'wait') return [];
     const { kind, path = '' } = step;

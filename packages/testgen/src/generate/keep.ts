@@ -35,7 +35,7 @@ export function keepPreviousTests(
     const also = coverage.targets.filter(({ id }) => covers.has(id) && !checked.has(id) && id !== test.target.id);
     const before = checked.size;
     for (const id of [...covers, ...splits]) checked.add(id);
-    coverage.cover([...covers]);
+    coverage.cover(covers);
     return checked.size > before ? [{ ...test, also }] : [];
   };
   const kept = validTests(previous, fresh, generation).map((test) => credit(test)[0] ?? { ...test, also: [] });

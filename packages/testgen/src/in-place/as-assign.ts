@@ -4,7 +4,8 @@ import * as xstate from 'xstate';
 import { firstVariablesOf } from '../code/captured.ts';
 import { type Callable, isCallable } from '../code/source.ts';
 import { mayMutate, onlyMutatesContext } from '../influence/summary.ts';
-import { memoizeWeak } from '../values/memoize.ts';
+import { entryOf, memoizeWeak } from '../values/memoize.ts';
+import { ScopedValue } from '../values/scoped.ts';
 import { ContextCheckpoint } from './checkpoint.ts';
 import { isAssignmentInTests } from './direct.ts';
 import { callsOnlyHarmlessMethods } from './user-methods.ts';
@@ -13,26 +14,28 @@ import { callsOnlyHarmlessMethods } from './user-methods.ts';
  * Rewrites actions that mutate the context so that they assign a copy. XState tolerates such mutations, but the search shares one context
  * between many states. A custom action that only mutates the context becomes an `assign()`, so it runs, unlike other custom actions.
  */
-export const mutationsAsAssigns = (machine: AnyStateMachine, isApp = false, runsActions = false): AnyStateMachine =>
-  (isApp ? rewrittenForApps : runsActions ? rewrittenToRun : rewrittenForTests)(machine);
+export function mutationsAsAssigns(machine: AnyStateMachine, isApp = false, runsActions = false): AnyStateMachine {
+  const purpose = isApp ? 'app' : runsActions ? 'run' : 'test';
+  return entryOf(versionsOf(machine), purpose, () => rewritten(machine, purpose));
+}
 
 /** A checkpoint is always safe, and costs a test less than interpreting the helpers of a function. */
 const needsCheckpoint = (fn: Callable): boolean => [...firstVariablesOf(fn).values()].some(isCallable) || mayMutate(fn);
 
-const rewrittenForApps = memoizeWeak((machine: AnyStateMachine) => rewritten(machine, onlyMutatesContext));
-const rewrittenForTests = memoizeWeak((machine: AnyStateMachine) => rewritten(machine, isAssignmentInTests));
-const rewrittenToRun = memoizeWeak((machine: AnyStateMachine) => rewritten(machine, isAssignmentInTests, true));
+/** `run` treats the same actions as assignments as `test`, but runs them whatever methods they call. */
+type Purpose = 'app' | 'test' | 'run';
 
-function rewritten(
-  machine: AnyStateMachine,
-  isAssignment: typeof onlyMutatesContext,
-  alwaysRuns = false,
-): AnyStateMachine {
-  const replaced = (action: unknown) => replacementOf(action, isAssignment, alwaysRuns);
+const isAssignment = (action: Callable, purpose: Purpose): boolean =>
+  purpose === 'app' ? onlyMutatesContext(action) : isAssignmentInTests(action);
+
+const versionsOf = memoizeWeak((_machine: AnyStateMachine) => new Map<Purpose, AnyStateMachine>());
+
+function rewritten(machine: AnyStateMachine, purpose: Purpose): AnyStateMachine {
+  const replaced = (action: unknown) => replacementOf(action, purpose);
   const hasOne = functionsOf(machine).some(({ role, action, fn }) =>
     action === 'xstate.assign' || action === 'xstate.enqueueActions'
       ? needsCheckpoint(fn)
-      : role === 'action' && isAssignment(fn),
+      : role === 'action' && isAssignment(fn, purpose),
   );
   if (!hasOne) return machine;
   const inline = rebuildMachine(machine, {
@@ -71,10 +74,9 @@ type Custom = (args: { readonly context: object; readonly enqueue?: unknown }, p
 
 const isFunction = (value: unknown): value is Custom => typeof value === 'function';
 
-function replacementOf(action: unknown, isAssignment: typeof onlyMutatesContext, alwaysRuns: boolean): unknown {
+function replacementOf(action: unknown, purpose: Purpose): unknown {
   if (!isFunction(action)) return action;
-  if (!('resolve' in action))
-    return isAssignment(action) ? assigningCustom(action, alwaysRuns, isAssignment === isAssignmentInTests) : action;
+  if (!('resolve' in action)) return isAssignment(action, purpose) ? assigningCustom(action, purpose) : action;
   const collect = enqueueCallbackOf(action);
   if (isFunction(collect)) return needsCheckpoint(collect) ? enqueuing(collect) : action;
   const assignment = assignmentOf(action) ?? {};
@@ -83,24 +85,14 @@ function replacementOf(action: unknown, isAssignment: typeof onlyMutatesContext,
     : action;
 }
 
-let onSkip: ((action: Callable, args: readonly unknown[]) => void) | undefined;
-
-/** Takes a step, and tells `listener` of each rewritten custom action that does not run. */
-export function withSkipListener<T>(listener: typeof onSkip, step: () => T): T {
-  const outer = onSkip;
-  onSkip = listener;
-  try {
-    return step();
-  } finally {
-    onSkip = outer;
-  }
-}
+/** Receives each rewritten custom action that does not run. */
+export const skipListener = new ScopedValue<(action: Callable, args: readonly unknown[]) => void>();
 
 /** Only the real receiver shows whether `store.delete(id)` changes a Map or calls a service. */
-function assigningCustom(action: Custom, alwaysRuns: boolean, isTest: boolean) {
+function assigningCustom(action: Custom, purpose: Purpose) {
   return assigning((...args: Parameters<Custom>) => {
-    if (alwaysRuns || callsOnlyHarmlessMethods(action, args, isTest)) action(...args);
-    else onSkip?.(action, args);
+    if (purpose === 'run' || callsOnlyHarmlessMethods(action, args, purpose === 'test')) action(...args);
+    else skipListener.current?.(action, args);
   });
 }
 

@@ -158,20 +158,16 @@ function machinesOf(exports: ModuleExports): readonly string[] {
 /** Returns the export name of the module's only machine. Throws if there are none or several. */
 function onlyMachine(exports: ModuleExports, file: string): string {
   const found = machinesOf(exports);
-  const [only, ...others] = found;
-  if (only !== undefined && others.length === 0) return only;
-  if (only === undefined)
+  const [only] = found;
+  if (found.length > 1)
     throw new SynodError(
-      'NOT_A_MACHINE',
-      `${file} exports no XState v5 machine; export the result of createMachine or a config with "states", or name a function that returns one.${hint(exports)}`,
+      'EXPORT_NOT_FOUND',
+      `${file} exports several machines; name one: ${found.map((name) => `${file}#${name}`).join(', ')}.`,
     );
+  if (only !== undefined) return only;
+  const names = Object.keys(exports).join(', ');
   throw new SynodError(
-    'EXPORT_NOT_FOUND',
-    `${file} exports several machines; name one: ${found.map((name) => `${file}#${name}`).join(', ')}.`,
+    'NOT_A_MACHINE',
+    `${file} exports no XState v5 machine; export the result of createMachine or a config with "states", or name a function that returns one.${names && ` It exports ${names}.`}`,
   );
 }
-
-const hint = (exports: ModuleExports): string => {
-  const names = Object.keys(exports);
-  return names.length === 0 ? '' : ` It exports ${names.join(', ')}.`;
-};

@@ -3,8 +3,7 @@ import * as xstate from 'xstate';
 import { stateNodesOf } from '../code/machine-parts.ts';
 import { chartIndexOf, type IndexedState, selfAndAncestors } from '../targets/chart-index.ts';
 import { type Formula, formulaOf } from './formula.ts';
-import type { MachineMutant } from './mutants.ts';
-import { wrongTarget } from './operators.ts';
+import { type MachineMutant, wrongTarget } from './mutants.ts';
 
 /**
  * Proves that a wrong target is only a detour. If two states lead to each other by eventless transitions with opposite guards, the guards
@@ -14,7 +13,7 @@ export function isDetour(machine: AnyStateMachine, { operator, place }: MachineM
   if (operator !== 'retarget' || !('transition' in place)) return false;
   const index = chartIndexOf(machine);
   const mutated = index.transitions.get(place.transition);
-  const right = index.states.get(mutated?.transition.targets[0] ?? '');
+  const [right] = index.targetsOf(place.transition);
   const wrong = wrongTarget(right);
   if (!mutated || !right || !wrong) return false;
   const { source, transition } = mutated;

@@ -1,10 +1,10 @@
+import { isSynodError } from '@synod/protocol';
 import { canonical } from '@synod/protocol/internal';
 import type { AnyStateMachine } from 'xstate';
-import { follow } from '../explore/walk.ts';
-import type { SubjectStep, TestSubject } from '../steps/subject.ts';
+import type { TestSubject } from '../steps/subject.ts';
 import type { TestCase } from '../steps/test-case.ts';
 import { toTestSubject } from '../world/subject.ts';
-import { stepOrErrorCode } from '../world/try-step.ts';
+import { runOf } from '../world/try-step.ts';
 
 /** A test with the serialised observations of its start and of each step. */
 export interface TestRecording<T extends TestCase = TestCase> {
@@ -33,11 +33,6 @@ export function killedBy<T extends TestCase>(
   return undefined;
 }
 
-const observationOf = (taken: SubjectStep | string): string =>
-  typeof taken === 'string' ? taken : canonical(taken.seen);
-
 function* observationsOf(subject: TestSubject, { input, steps }: TestCase): Generator<string> {
-  const start = stepOrErrorCode(() => subject.start(input));
-  yield observationOf(start);
-  if (typeof start !== 'string') for (const taken of follow(subject, start.world, steps)) yield observationOf(taken);
+  for (const taken of runOf(subject, input, steps)) yield isSynodError(taken) ? taken.code : canonical(taken.seen);
 }

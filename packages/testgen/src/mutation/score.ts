@@ -88,13 +88,20 @@ interface Suite {
   readonly recordings: readonly TestRecording[];
 }
 
-interface Suites {
+/** What the mutants of one machine are judged by. */
+interface Trial extends Omit<DistinguishOptions, 'differing'> {
+  readonly subject: TestSubject;
   readonly suites: readonly Suite[];
-  /** Returns the root machine's unreached transitions and states. Computed on first use. */
-  readonly unreached: () => ReadonlyMap<string, UncoveredTarget>;
-  readonly leftOut: readonly string[];
+  /** Returns the reason why no run reaches a state or a transition of the root machine. */
+  unreached(place: string): UncoveredTarget | undefined;
 }
 
+/** A mutant with the kinds of coverage whose tests it passes. An `excluded` one does not count for the scores. */
+interface JudgedMutant extends SurvivingMutant {
+  readonly excluded?: 'equivalent' | 'idle';
+}
+
+const DEFAULT_PAIRS = 5_000;
 const OPTIONS = `${GENERATE_OPTIONS} operators pairs onProgress signal` as const;
 
 /**
@@ -106,139 +113,87 @@ export async function mutationScore(
   options: MutationOptions = {},
 ): Promise<MutationReport> {
   checkOptions('mutationScore', options, OPTIONS, { within: WITHIN_GENERATE });
+  const { coverage = COVERAGE_KINDS, operators: _, pairs = DEFAULT_PAIRS, onProgress, signal, ...rest } = options;
   const subject = toTestSubject(machine);
   const payloads = options.payloads ?? createPayloads(subject.machine, { seed: options.seed ?? 1 });
-  const tests = await suitesOf(subject, { ...options, payloads });
-  const mutants = mutantsOf(subject.machine, options);
-  const tally = new Tally(withLateTimers(subject), tests, {
+  const { suites, leftOut } = await suitesOf(subject, coverage, { ...rest, payloads, ...(signal && { signal }) });
+  let unreached: readonly UncoveredTarget[] | undefined;
+  const trial: Trial = {
+    subject: withLateTimers(subject),
+    suites,
     payloads,
     values: resolveSearchBounds(options.bounds).values,
-    limit: options.pairs ?? DEFAULT_PAIRS,
-    direct: childEventsSentIn(tests.suites.flatMap(({ recordings }) => recordings.map(({ test }) => test))),
-  });
-  let done = 0;
+    limit: pairs,
+    direct: childEventsSentIn(suites.flatMap(({ recordings }) => recordings.map(({ test }) => test))),
+    unreached: (place) => {
+      unreached ??= generateTests(subject, { ...rest, payloads, coverage: ['states', 'transitions'] }).unreached;
+      return unreached.find(({ target }) => target.id === `${target.kind}||${place}`);
+    },
+  };
+  const mutants = mutantsOf(subject.machine, options);
+  const judged: JudgedMutant[] = [];
   for (const mutant of mutants) {
-    if (options.signal?.aborted) break;
-    options.onProgress?.({ done, mutants: mutants.length });
+    if (signal?.aborted) break;
+    onProgress?.({ done: judged.length, mutants: mutants.length });
     // Yield to the event loop, so that Ctrl-C and progress output work.
     await realTime.nextTurn();
-    withPatchedGlobals(() => tally.judge(mutant));
-    done++;
+    judged.push(withPatchedGlobals(() => judge(mutant, trial)));
   }
-  return { ...tally.report(), complete: done === mutants.length };
+  return { ...reportOf(judged, suites), leftOut, complete: judged.length === mutants.length };
 }
 
-const DEFAULT_PAIRS = 5_000;
-
-async function suitesOf(
-  subject: TestSubject,
-  { coverage = COVERAGE_KINDS, ...options }: MutationOptions,
-): Promise<Suites> {
-  const { onProgress, operators, pairs, signal, ...rest } = options;
+async function suitesOf(subject: TestSubject, kinds: readonly CoverageKind[], options: GenerateOptions) {
   const suites: Suite[] = [];
   const leftOut = new Set<string>();
-  for (const kind of COVERAGE_KINDS) {
-    if (!coverage.includes(kind)) continue;
-    const generated = await generateTestsAsync(subject, { ...rest, ...(signal && { signal }), coverage: [kind] });
+  for (const kind of COVERAGE_KINDS.filter((each) => kinds.includes(each))) {
+    const generated = await generateTestsAsync(subject, { ...options, coverage: [kind] });
     if (generated.coverage.every((each) => each.total === 0 || (kind !== 'pairs' && each.kind !== kind))) continue;
     for (const { error } of generated.thrown) if (error.code === 'NOT_DETERMINISTIC') leftOut.add(error.message);
     await assertTestsPass(subject, generated.tests);
     suites.push({ kind, recordings: recordTests(subject, generated.tests) });
   }
-  let places: ReturnType<typeof byPlace> | undefined;
-  const unreached = () => {
-    places ??= byPlace(generateTests(subject, { ...rest, coverage: ['states', 'transitions'] }).unreached);
-    return places;
-  };
-  return { suites, unreached, leftOut: [...leftOut] };
+  return { suites, leftOut: [...leftOut] };
 }
 
-const byPlace = (unreached: readonly UncoveredTarget[]): ReadonlyMap<string, UncoveredTarget> =>
-  new Map(
-    unreached.flatMap((each): readonly (readonly [string, UncoveredTarget])[] => {
-      const { target } = each;
-      if (target.actor !== '') return [];
-      if (target.kind === 'transitions') return [[target.transition, each]];
-      return target.kind === 'states' ? [[target.state, each]] : [];
+/** Runs the tests on a mutant. If none kills it, determines why. */
+function judge(mutant: MachineMutant, trial: Trial): JudgedMutant {
+  const { subject, suites } = trial;
+  const { hosted, machine } = subject;
+  const mutated = createSubject(mutant.machine, { hosted, machine });
+  const killers = suites.map(({ recordings }) => killedBy(mutated, recordings)?.test);
+  const judged = { mutant, of: suites.filter((_, at) => !killers[at]).map(({ kind }) => kind) };
+  const killer = killers.find(Boolean);
+  if (killer) return { ...judged, seenBy: { test: killer.name } };
+  if (suites.length === 0) return judged;
+  const places = ('transition' in mutant.place ? [mutant.place.transition] : mutant.place.states).map(trial.unreached);
+  const unreached = places.every(Boolean) && places[0];
+  // A transition that is dead or throws has no behaviour to test.
+  if (unreached && ['dead', 'threw'].includes(unreached.code)) return { ...judged, excluded: 'idle' };
+  if (unreached) return { ...judged, unreached: unreached.reason };
+  // A dropped action affects only the fields derived from it. Other mutations can affect any field.
+  const differing = mutant.action === undefined || hosted ? 'all' : fieldsAffectedBy(machine, mutant.action);
+  const { verdict, run, pairs } = distinguishMutant(subject, mutated, { ...trial, differing });
+  if (run) return { ...judged, seenBy: run };
+  return verdict === 'equivalent' || isDetour(machine, mutant)
+    ? { ...judged, excluded: 'equivalent' }
+    : { ...judged, pairs };
+}
+
+function reportOf(judged: readonly JudgedMutant[], suites: readonly Suite[]) {
+  const counted = judged.filter(({ excluded }) => !excluded);
+  const scoreOf = (isKilled: (mutant: JudgedMutant) => boolean) => {
+    const [killed, total] = [counted.filter(isKilled).length, counted.length];
+    return { killed, total, score: total === 0 ? 0 : killed / total };
+  };
+  return {
+    mutants: judged.length,
+    equivalent: judged.filter(({ excluded }) => excluded === 'equivalent').map(({ mutant }) => mutant),
+    idle: judged.filter(({ excluded }) => excluded === 'idle').map(({ mutant }) => mutant),
+    together: scoreOf(({ of }) => of.length < suites.length),
+    survivors: counted.filter(({ of }) => of.length > 0),
+    scores: suites.map(({ kind, recordings }) => {
+      const steps = recordings.reduce((sum, { test }) => sum + test.steps.length, 0);
+      return { kind, tests: recordings.length, steps, ...scoreOf(({ of }) => !of.includes(kind)) };
     }),
-  );
-
-/** Runs the tests on each mutant and counts the results. */
-class Tally {
-  readonly #subject: TestSubject;
-  readonly #tests: Suites;
-  readonly #options: Omit<DistinguishOptions, 'differing'>;
-  readonly #killed = new Map<CoverageKind, number>();
-  readonly #equivalent: MachineMutant[] = [];
-  readonly #idle: MachineMutant[] = [];
-  readonly #survivors: SurvivingMutant[] = [];
-  #mutants = 0;
-  #killedByAny = 0;
-
-  constructor(subject: TestSubject, tests: Suites, options: Omit<DistinguishOptions, 'differing'>) {
-    this.#subject = subject;
-    this.#tests = tests;
-    this.#options = options;
-  }
-
-  judge(mutant: MachineMutant): void {
-    this.#mutants++;
-    const { hosted, machine } = this.#subject;
-    const mutated = createSubject(mutant.machine, { hosted, machine });
-    const missing: CoverageKind[] = [];
-    let test: string | undefined;
-    for (const { kind, recordings } of this.#tests.suites) {
-      const killer = killedBy(mutated, recordings)?.test.name;
-      if (killer === undefined) missing.push(kind);
-      else this.#killed.set(kind, (this.#killed.get(kind) ?? 0) + 1);
-      test ??= killer;
-    }
-    if (test !== undefined) this.#killedByAny++;
-    if (missing.length === 0) return;
-    if (test !== undefined) this.#survivors.push({ mutant, of: missing, seenBy: { test } });
-    else this.#explain(mutant, mutated, missing);
-  }
-
-  /** Determines why no test kills a mutant. */
-  #explain(mutant: MachineMutant, mutated: TestSubject, of: readonly CoverageKind[]): void {
-    const unreached = this.#unreachedPlace(mutant);
-    if (unreached) {
-      // A transition that is dead or throws has no behaviour to test.
-      if (unreached.code === 'dead' || unreached.code === 'threw') this.#idle.push(mutant);
-      else this.#survivors.push({ mutant, of, unreached: unreached.reason });
-      return;
-    }
-    // A dropped action affects only the fields derived from it. Other mutations can affect any field.
-    const differing =
-      mutant.action === undefined || this.#subject.hosted
-        ? 'all'
-        : fieldsAffectedBy(this.#subject.machine, mutant.action);
-    const { verdict, run, pairs } = distinguishMutant(this.#subject, mutated, { ...this.#options, differing });
-    if (verdict === 'equivalent' || (verdict === 'undecided' && isDetour(this.#subject.machine, mutant)))
-      this.#equivalent.push(mutant);
-    else this.#survivors.push({ mutant, of, ...(run ? { seenBy: run } : { pairs }) });
-  }
-
-  #unreachedPlace({ place }: MachineMutant): UncoveredTarget | undefined {
-    const places = 'transition' in place ? [place.transition] : place.states;
-    const unreached = this.#tests.unreached();
-    return places.every((each) => unreached.has(each)) ? unreached.get(places[0] ?? '') : undefined;
-  }
-
-  report(): Omit<MutationReport, 'complete'> {
-    const total = this.#mutants - this.#equivalent.length - this.#idle.length;
-    return {
-      mutants: this.#mutants,
-      equivalent: this.#equivalent,
-      idle: this.#idle,
-      leftOut: this.#tests.leftOut,
-      together: { killed: this.#killedByAny, total, score: total === 0 ? 0 : this.#killedByAny / total },
-      survivors: this.#survivors,
-      scores: this.#tests.suites.map(({ kind, recordings }) => {
-        const killed = this.#killed.get(kind) ?? 0;
-        const steps = recordings.reduce((sum, { test }) => sum + test.steps.length, 0);
-        return { kind, tests: recordings.length, steps, killed, total, score: total === 0 ? 0 : killed / total };
-      }),
-    };
-  }
+  };
 }

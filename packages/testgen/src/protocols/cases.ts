@@ -53,17 +53,14 @@ function payloadsOf(protocol: Protocol, recorded: RoleRecording, cases: Cases): 
   const asked = createPayloads(machine, { inputs });
   const drawn = new Map<string, Payloads | undefined>();
   const drawnFor = (type: string) => entryOf(drawn, type, () => ofSchema(protocol, inputs, type));
-  const madeUp = new Map<string, SynthesisedEvents[]>();
-  const madeUpFor = (type: string, world: SubjectState, limit: number): SynthesisedEvents => {
-    const key = `${type} ${limit} ${JSON.stringify(world.value)}`;
-    const known = madeUp.get(key) ?? [];
-    const last = known.at(-1);
-    if (last && known.length >= MAX_SYNTHESISED_CONTEXTS) return last;
-    const made = {
+  const madeUp = new Map<string, Record<'asked' | 'drawn', readonly EventObject[]>[]>();
+  const madeUpFor = (type: string, world: SubjectState, limit: number) => {
+    const known = entryOf(madeUp, `${type} ${limit} ${JSON.stringify(world.value)}`, () => []);
+    const made = known[MAX_SYNTHESISED_CONTEXTS - 1] ?? {
       asked: asked.events(type, world, limit),
       drawn: drawnFor(type)?.events(type, world, limit) ?? [],
     };
-    madeUp.set(key, [...known, made]);
+    if (!known.includes(made)) known.push(made);
     return made;
   };
   const pools = new Map<string, readonly CandidateEvent[]>();
@@ -88,12 +85,6 @@ function payloadsOf(protocol: Protocol, recorded: RoleRecording, cases: Cases): 
     },
     values: () => [],
   };
-}
-
-/** Synthesised events of one type: `asked` is inferred from guards, and `drawn` comes from the schema. */
-interface SynthesisedEvents {
-  readonly asked: readonly EventObject[];
-  readonly drawn: readonly EventObject[];
 }
 
 /** Returns payloads from a message's schema, or undefined if the schema cannot generate values. */

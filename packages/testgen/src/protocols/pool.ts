@@ -26,19 +26,9 @@ export function candidateEventsOf(
   const pool = new Map<string, CandidateEvent>();
   const others = [...events.keys()].filter((other) => other !== self);
   for (const member of self === undefined ? others : [self, ...others]) {
+    const names = self === undefined || member === self ? undefined : swapping(member, self);
     for (const recorded of events.get(member)?.get(type)?.values() ?? []) {
-      const event =
-        self === undefined || member === self
-          ? recorded.event
-          : (exchanged(
-              recorded.event,
-              new Map([
-                [member, self],
-                [self, member],
-                [nodeOf(member), nodeOf(self)],
-                [nodeOf(self), nodeOf(member)],
-              ]),
-            ) as EventObject);
+      const event = names ? (exchanged(recorded.event, names) as EventObject) : recorded.event;
       const key = canonical(event);
       if (!pool.has(key) && pool.size < MAX_RECORDED_EVENTS)
         pool.set(key, { event, shape: recorded.shape, contexts: recorded.contexts.map(serialiseFields) });
@@ -46,6 +36,9 @@ export function candidateEventsOf(
   }
   return [...pool.values()];
 }
+
+const swapping = (a: Address, b: Address): ReadonlyMap<string, string> =>
+  new Map<string, string>().set(a, b).set(b, a).set(nodeOf(a), nodeOf(b)).set(nodeOf(b), nodeOf(a));
 
 /** Replaces strings throughout a value according to `names`. */
 function exchanged(value: unknown, names: ReadonlyMap<string, string>): unknown {

@@ -11,6 +11,7 @@ import {
 import { simulate } from '@synod/simulator';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
 import { entryOf } from '../values/memoize.ts';
+import { unlessThrown } from '../values/unless-thrown.ts';
 
 /** Bounds for each model and simulation: enough for every message to occur, in about a second. */
 const STATES = 2_000;
@@ -73,7 +74,7 @@ export function recordRoleInputsAndEvents(specification: Specification, role: st
     for (const seed of SEEDS)
       simulate(specification, { simulation: simulation.name, seed, seconds: SECONDS, trace: traceReader(own, notes) });
   }
-  return { inputs: notes.inputs, events: notes.events, sometimes: notes.sometimes };
+  return notes;
 }
 
 /** Returns the `sometimes` properties of a role's protocol and of the models that include the role. */
@@ -90,15 +91,13 @@ function sometimesPropertiesOf({ roles, models }: Specification, role: string): 
 
 /** Whether one member satisfies a property without the other members and the network. */
 export function holdsAlone(property: StateProperty, member: NodeView): boolean {
-  try {
-    return evaluateWithoutNetwork(property.name, (network) => property.holds([member], network)) === true;
-  } catch {
-    // A property may rely on the presence of its model's other members.
-    return false;
-  }
+  // A property may rely on the presence of its model's other members, and then throws.
+  return (
+    unlessThrown(() => evaluateWithoutNetwork(property.name, (network) => property.holds([member], network))) === true
+  );
 }
 
-class RoleRecorder {
+class RoleRecorder implements RoleRecording {
   readonly #role: string;
   readonly #properties: readonly StateProperty[];
   readonly #shown = new Set<StateProperty>();

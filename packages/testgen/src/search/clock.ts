@@ -1,8 +1,9 @@
 import { VirtualEnvironment } from '@synod/statechart/internal';
 import { follow } from '../explore/walk.ts';
-import type { SubjectState, SubjectStep, TestSubject } from '../steps/subject.ts';
+import type { SubjectState } from '../steps/subject.ts';
 import type { Stimulus } from '../steps/test-case.ts';
 import { stepOrErrorCode } from '../world/try-step.ts';
+import { isNewStep, type SharedSearch } from './run.ts';
 
 const HOUR = 3_600_000;
 const DAY = 24 * HOUR;
@@ -26,13 +27,11 @@ const MAX_WORK = 200_000;
 
 /** Finds the waits that change the result of a guard. The search itself only waits for timers, and ignores the time when it compares states. */
 export class ClockProbe {
-  readonly #subject: TestSubject;
-  readonly #isNew: (taken: SubjectStep) => boolean;
+  readonly #search: SharedSearch;
   #work = 0;
 
-  constructor(subject: TestSubject, isNew: (taken: SubjectStep) => boolean) {
-    this.#subject = subject;
-    this.#isNew = isNew;
+  constructor(search: SharedSearch) {
+    this.#search = search;
   }
 
   /** Yields the run with one more wait, before a step that reads the clock, for each wait with which it adds coverage. */
@@ -43,11 +42,11 @@ export class ClockProbe {
 
   /** Returns the positions of the steps that read the clock, each with the state before it. */
   #readers(input: unknown, stimuli: readonly Stimulus[]): (readonly [number, SubjectState])[] {
-    let taken = stepOrErrorCode(() => this.#subject.start(input));
+    let taken = stepOrErrorCode(() => this.#search.subject.start(input));
     return stimuli.flatMap((stimulus, at) => {
       if (typeof taken === 'string') return [];
       const [{ world }, { clockReads }] = [taken, VirtualEnvironment];
-      taken = stepOrErrorCode(() => this.#subject.step(world, stimulus));
+      taken = stepOrErrorCode(() => this.#search.subject.step(world, stimulus));
       return VirtualEnvironment.clockReads > clockReads ? [[at, world] as const] : [];
     });
   }
@@ -74,11 +73,11 @@ export class ClockProbe {
 
   #adds(from: SubjectState, stimuli: readonly Stimulus[]): boolean {
     if (this.#work > MAX_WORK || from.status !== 'active') return false;
-    for (const taken of follow(this.#subject, from, stimuli)) {
+    for (const taken of follow(this.#search.subject, from, stimuli)) {
       this.#work +=
         1 + (typeof taken === 'string' ? (taken === 'MACHINE_LOOPS' ? MAX_TRANSITIONS : 0) : taken.transitions.length);
       if (typeof taken === 'string') break;
-      if (this.#isNew(taken)) return true;
+      if (isNewStep(this.#search, taken)) return true;
       if (taken.world.status !== 'active') break;
     }
     return false;

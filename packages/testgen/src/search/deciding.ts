@@ -2,20 +2,19 @@ import { isObject } from '@synod/protocol/internal';
 import type { AnyStateMachine } from 'xstate';
 import { type ContextFieldSet, type RelevantFieldOptions, relevantContextFields } from '../influence/fields.ts';
 import type { SubjectState, TestSubject } from '../steps/subject.ts';
+import { entryOf } from '../values/memoize.ts';
 import type { StateKeys } from '../world/key.ts';
 import type { LazySubjectState } from '../world/world.ts';
 
 /** Projects contexts onto the fields that can affect which transitions are taken. */
 export class RelevantContext {
-  readonly #machine: AnyStateMachine;
+  /** Whether the projection may omit any field. */
+  readonly isPart: boolean;
   readonly #fields: ReadonlyMap<AnyStateMachine, ContextFieldSet>;
   readonly #parts = new WeakMap<object, unknown>();
   #keys: StateKeys | undefined;
-  /** Whether the projection may omit any field. */
-  readonly isPart: boolean;
 
-  constructor({ machine, hosted }: TestSubject, options: RelevantFieldOptions = {}) {
-    this.#machine = machine;
+  constructor({ machine, hosted }: TestSubject, options: RelevantFieldOptions) {
     // Nearly all of a protocol's context decides, and its code takes long to analyse.
     this.#fields = hosted ? new Map() : relevantContextFields(machine, options);
     this.isPart = [...this.#fields.values()].some((fields) => fields !== 'all');
@@ -28,22 +27,14 @@ export class RelevantContext {
   likeness(world: SubjectState): string {
     if (!this.isPart) return world.key;
     const { keys, open } = world as LazySubjectState;
-    this.#keys ??= keys.restrictedTo((machine, context) => this.#partOf(machine, context));
+    this.#keys ??= keys.restrictedTo((machine, context) => this.of(machine, context));
     return this.#keys.of(open);
   }
 
-  /** Returns the relevant fields of the root machine's context. */
-  of({ context }: SubjectState): unknown {
-    return this.#partOf(this.#machine, context);
-  }
-
-  #partOf(machine: AnyStateMachine, context: unknown): unknown {
+  /** Returns the relevant fields of a machine's context. */
+  of(machine: AnyStateMachine, context: unknown): unknown {
     const fields = this.#fields.get(machine) ?? 'all';
     if (fields === 'all' || !isObject(context)) return context;
-    const known = this.#parts.get(context);
-    if (known) return known;
-    const part = Object.fromEntries([...fields].map((field) => [field, context[field]]));
-    this.#parts.set(context, part);
-    return part;
+    return entryOf(this.#parts, context, () => Object.fromEntries([...fields].map((field) => [field, context[field]])));
   }
 }

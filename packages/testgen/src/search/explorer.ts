@@ -3,18 +3,21 @@ import { EndlessDraws, VirtualEnvironment } from '@synod/statechart/internal';
 import { missingChildEvents, NO_CHILD_EVENTS } from '../explore/direct.ts';
 import { directStimuliOf, possibleInputs, possibleStimuli, stimulusKey } from '../explore/stimuli.ts';
 import { follow } from '../explore/walk.ts';
-import type { Payloads, SubjectState, TestSubject } from '../steps/subject.ts';
+import type { SubjectState } from '../steps/subject.ts';
 import type { Stimulus } from '../steps/test-case.ts';
-import type { CoverageTracker } from '../targets/tracker.ts';
 import { stepOrError } from '../world/try-step.ts';
-import type { SearchBounds } from './bounds.ts';
 import { classifyStateGrowth } from './growth.ts';
 import { NearMisses, type StimulusScript } from './near-misses.ts';
-import { SearchObservations } from './notes.ts';
 import { RandomPlayouts } from './playouts.ts';
 import { SearchQueue } from './queue.ts';
-import type { CoverageSearchResult, SearchEndReason, SearchProgress } from './result.ts';
-import { type SearchNode, scriptOf } from './run.ts';
+import {
+  type CoverageSearchResult,
+  type SearchEndReason,
+  type SearchNode,
+  type SearchProgress,
+  type SharedSearch,
+  scriptOf,
+} from './run.ts';
 import { VariedContexts, waysThroughGuards } from './varied-contexts.ts';
 
 /** Once all known targets are covered, the search for new effects ends after this many states without one. */
@@ -27,13 +30,9 @@ const STALLED = 200;
 
 /** The state of one search for coverage. */
 export class CoverageExplorer {
-  readonly #subject: TestSubject;
-  readonly #payloads: Payloads;
-  readonly #coverage: CoverageTracker;
-  readonly #bounds: SearchBounds;
+  readonly #search: SharedSearch;
   readonly #queue: SearchQueue;
   readonly #witnesses = new Map<string, SearchNode>();
-  readonly #notes = new SearchObservations();
   readonly #varied = new VariedContexts();
   readonly #misses: NearMisses;
   readonly #playouts: RandomPlayouts;
@@ -48,24 +47,16 @@ export class CoverageExplorer {
   /** Whether the purely breadth-first phase is over. */
   #isLate = false;
 
-  constructor(subject: TestSubject, payloads: Payloads, coverage: CoverageTracker, bounds: SearchBounds) {
-    this.#subject = subject;
-    this.#payloads = payloads;
-    this.#coverage = coverage;
-    this.#bounds = bounds;
-    this.#queue = new SearchQueue(subject);
-    this.#misses = new NearMisses(subject, payloads, coverage, this.#notes, bounds);
-    this.#playouts = new RandomPlayouts({
-      subject,
-      inputs: possibleInputs(subject, payloads),
-      depth: bounds.depth,
-      stimuliIn: (world) => this.#stimuliIn(world),
-      isNew: (taken) => this.#misses.isNew(taken),
-    });
+  constructor(search: SharedSearch) {
+    this.#search = search;
+    this.#queue = new SearchQueue(search.subject);
+    this.#misses = new NearMisses(search);
+    this.#playouts = new RandomPlayouts(search, (world) => this.#stimuliIn(world));
   }
 
-  get #worlds(): number {
-    return this.#queue.worlds;
+  /** The number of states since coverage last increased. */
+  get #idle(): number {
+    return this.#queue.worlds - this.#newest;
   }
 
   /** Yields after each unit of work. When one strategy stalls, the next may find a state from which to continue. */
@@ -78,13 +69,13 @@ export class CoverageExplorer {
   *#seekEffects(): Generator<void, boolean> {
     const known = new Set(this.#witnesses.values());
     for (const node of this.#varied.waiting) {
-      if (this.#worlds >= this.#bounds.worlds) break;
+      if (this.#queue.worlds >= this.#search.bounds.worlds) break;
       const singles = this.#stimuliIn(node.world).map((stimulus) => [stimulus]);
       const ways = waysThroughGuards(node, known).filter((way) =>
-        [...follow(this.#subject, node.world, way)].every((taken) => typeof taken !== 'string'),
+        [...follow(this.#search.subject, node.world, way)].every((taken) => typeof taken !== 'string'),
       );
       for (const way of [...singles, ...ways])
-        if (node.depth + way.length <= this.#bounds.depth) this.#extend(node, way);
+        if (node.depth + way.length <= this.#search.bounds.depth) this.#extend(node, way);
       yield;
     }
     this.#varied.waiting.length = 0;
@@ -93,8 +84,9 @@ export class CoverageExplorer {
 
   /** Performs random runs for another `patience` states. Returns whether one added coverage. */
   *#playOut(): Generator<void, boolean> {
-    if (this.ended !== 'patience' || this.#subject.hosted || this.#coverage.missed.length === 0) return false;
-    for (const end = this.#playouts.worlds + this.#bounds.patience; this.#playouts.worlds < end; yield) {
+    if (this.ended !== 'patience' || this.#search.subject.hosted || this.#search.coverage.missed.length === 0)
+      return false;
+    for (const end = this.#playouts.worlds + this.#search.bounds.patience; this.#playouts.worlds < end; yield) {
       const script = this.#playouts.next();
       if (script) this.#follow(script);
       if (this.ended !== 'patience') return true;
@@ -105,26 +97,26 @@ export class CoverageExplorer {
   /** Starts sending child machines the events that they never received. Returns whether the search continues. */
   #turnToChildren(): boolean {
     if (this.#direct !== NO_CHILD_EVENTS || this.ended === 'covered') return false;
-    this.#direct = missingChildEvents(this.#coverage);
+    this.#direct = missingChildEvents(this.#search.coverage);
     if (this.#direct.size === 0) return false;
     this.#queue.revisit();
-    this.#newest = this.#worlds;
+    this.#newest = this.#queue.worlds;
     this.#isLate = true;
     return this.ended === undefined;
   }
 
   /** @throws SynodError if the machine fails to start with every input. */
   start(): void {
-    for (const input of possibleInputs(this.#subject, this.#payloads)) this.#begin(input);
-    while (this.#worlds === 0 && this.#misses.areLeft) Array.from(this.#vary());
-    const [thrown] = this.#notes.thrown;
-    if (thrown && this.#worlds === 0) throw thrown.error;
+    for (const input of possibleInputs(this.#search.subject, this.#search.payloads)) this.#begin(input);
+    while (this.#queue.worlds === 0 && this.#misses.areLeft) Array.from(this.#vary());
+    const [thrown] = this.#search.notes.thrown;
+    if (thrown && this.#queue.worlds === 0) throw thrown.error;
   }
 
   #begin(input: unknown): SearchNode | undefined {
-    const taken = stepOrError(() => this.#subject.start(input));
+    const taken = stepOrError(() => this.#search.subject.start(input));
     if (isSynodError(taken)) return this.#noteError(taken, { input, stimuli: [] });
-    const { trail, covers } = this.#coverage.take(new Map(), undefined, taken);
+    const { trail, covers } = this.#search.coverage.take(new Map(), undefined, taken);
     return this.#reach({ world: taken.world, trail, depth: 0, origin: { input, taken, covers } });
   }
 
@@ -143,38 +135,33 @@ export class CoverageExplorer {
   }
 
   get ended(): SearchEndReason | undefined {
-    if (this.#coverage.complete && !this.#mayFindMore) return 'covered';
-    if (this.#queue.isEmpty && !this.#misses.areLeft)
-      return this.#coverage.complete
-        ? 'covered'
-        : this.#isCut
-          ? 'depth'
-          : this.#misses.dependsOnTime
-            ? 'clock'
-            : 'exhausted';
-    if (this.#worlds >= this.#bounds.worlds) return this.#coverage.complete ? 'covered' : 'worlds';
-    return this.#worlds - this.#newest >= this.#bounds.patience ? 'patience' : undefined;
+    const { coverage, bounds } = this.#search;
+    const isExplored = this.#queue.isEmpty && !this.#misses.areLeft;
+    const isFull = this.#queue.worlds >= bounds.worlds;
+    if (coverage.complete && (isExplored || isFull || !this.#mayFindMore)) return 'covered';
+    if (isExplored) return this.#isCut ? 'depth' : this.#misses.dependsOnTime ? 'clock' : 'exhausted';
+    return isFull ? 'worlds' : this.#idle >= bounds.patience ? 'patience' : undefined;
   }
 
   get #mayFindMore(): boolean {
-    if (!this.#coverage.isOpen || !this.#queue.hasUnlike) return false;
-    const patience = this.#subject.hosted || this.#coverage.missed.length > 0 ? OPEN_PATIENCE : SHORT_PATIENCE;
-    return this.#worlds - this.#newest < Math.min(this.#bounds.patience, patience);
+    const { subject, coverage, bounds } = this.#search;
+    if (!coverage.isOpen || !this.#queue.hasUnlike) return false;
+    return (
+      this.#idle <
+      Math.min(bounds.patience, subject.hosted || coverage.missed.length > 0 ? OPEN_PATIENCE : SHORT_PATIENCE)
+    );
   }
 
   get progress(): SearchProgress {
-    return {
-      worlds: this.#worlds,
-      covered: this.#coverage.coveredCount,
-      targets: this.#coverage.targets.length,
-    };
+    const { coveredCount, targets } = this.#search.coverage;
+    return { worlds: this.#queue.worlds, covered: coveredCount, targets: targets.length };
   }
 
   result(ended: SearchEndReason): CoverageSearchResult {
     return {
       witnesses: this.#witnesses,
-      notes: this.#notes,
-      worlds: this.#worlds,
+      notes: this.#search.notes,
+      worlds: this.#queue.worlds,
       steps: this.#steps,
       ended,
     };
@@ -183,24 +170,21 @@ export class CoverageExplorer {
   /** Expands the next state, or tries the variants of a near miss. */
   *#explore(): Generator<void> {
     // Breadth-first search finds shorter runs, so it gets the first half of the `patience` budget.
-    const stalled = Math.min(this.#bounds.patience / 2, this.#isLate ? STALLED : Infinity);
-    if (this.#misses.areLeft && (!this.#queue.hasUnlike || this.#worlds - this.#newest >= stalled))
-      return yield* this.#vary();
-    const node = this.#queue.next(this.#worlds - this.#newest >= this.#bounds.patience / 2);
-    if (!node) return;
-    if (node.depth >= this.#bounds.depth) {
-      this.#isCut = true;
-      return;
+    const stalled = Math.min(this.#search.bounds.patience / 2, this.#isLate ? STALLED : Infinity);
+    if (this.#misses.areLeft && (!this.#queue.hasUnlike || this.#idle >= stalled)) return yield* this.#vary();
+    const node = this.#queue.next(this.#idle >= this.#search.bounds.patience / 2);
+    if (node && node.depth >= this.#search.bounds.depth) this.#isCut = true;
+    else if (node) {
+      for (const stimulus of this.#stimuliIn(node.world)) this.#step(node, stimulus);
+      yield;
     }
-    for (const stimulus of this.#stimuliIn(node.world)) this.#step(node, stimulus);
-    yield;
   }
 
   #stimuliIn(world: SubjectState): readonly Stimulus[] {
-    const onCount = (key: string, values: number) => this.#notes.values(key, values);
+    const { subject, payloads, bounds, notes } = this.#search;
     const all = [
-      ...possibleStimuli(this.#subject, this.#payloads, world, this.#bounds.values, onCount),
-      ...directStimuliOf(this.#subject, this.#payloads, world, this.#bounds.values, this.#direct),
+      ...possibleStimuli(subject, payloads, world, bounds.values, notes.countValues),
+      ...directStimuliOf(subject, payloads, world, bounds.values, this.#direct),
     ];
     return this.#costly.size === 0 ? all : all.filter((stimulus) => !this.#costly.has(stepText(world, stimulus)));
   }
@@ -208,7 +192,7 @@ export class CoverageExplorer {
   #step(node: SearchNode, stimulus: Stimulus): SearchNode | undefined {
     this.#steps++;
     const { clockReads } = VirtualEnvironment;
-    const taken = stepOrError(() => this.#subject.step(node.world, stimulus));
+    const taken = stepOrError(() => this.#search.subject.step(node.world, stimulus));
     const isCostly = isSynodError(taken)
       ? taken.cause instanceof EndlessDraws
       : classifyStateGrowth(node.world, taken.world, stimulus) === 'flood';
@@ -217,7 +201,7 @@ export class CoverageExplorer {
     if (isCostly) return undefined;
     if (VirtualEnvironment.clockReads > clockReads && this.#misses.noteTimed(taken.guards))
       this.#misses.asked(scriptOf(node, stimulus), taken.guards, node.world);
-    const { trail, covers } = this.#coverage.take(node.trail, stimulus, taken, node.world);
+    const { trail, covers } = this.#search.coverage.take(node.trail, stimulus, taken, node.world);
     const step = { stimulus, taken, covers };
     return this.#reach({ world: taken.world, trail, parent: node, step, depth: node.depth + 1, origin: node.origin });
   }
@@ -226,17 +210,16 @@ export class CoverageExplorer {
   #reach(node: SearchNode): SearchNode {
     const { world, trail, parent, step } = node;
     const { taken, covers } = step ?? node.origin;
-    const isNewOutcome = this.#notes.guards(taken, step?.stimulus);
+    const isNewOutcome = this.#search.notes.guards(taken, step?.stimulus);
     const isNew = this.#cover(covers, node) || isNewOutcome;
-    if (isNew) this.#newest = this.#worlds;
+    if (isNew) this.#newest = this.#queue.worlds;
     const from = parent?.world ?? world;
     if ((this.#isLate && this.#misses.isNewPlace(taken.guards, from)) || isNewOutcome)
       this.#misses.asked(scriptOf(node), taken.guards, from);
     const news = !isNew ? 'none' : this.#isLate ? 'late' : 'new';
-    if (!this.#queue.add(node, this.#coverage.distinction(world, trail), news)) return node;
-    this.#notes.saw(world);
-    const index = this.#coverage.indexOf('');
-    if (index && this.#coverage.isOpen) this.#varied.add(node, index);
+    if (!this.#queue.add(node, this.#search.coverage.distinction(world, trail), news)) return node;
+    const index = this.#search.coverage.indexOf('');
+    if (index && this.#search.coverage.isOpen) this.#varied.add(node, index);
     return node;
   }
 
@@ -244,11 +227,11 @@ export class CoverageExplorer {
   #cover(covers: readonly string[], node: SearchNode): boolean {
     const shorter = covers.filter((id) => node.depth < (this.#witnesses.get(id)?.depth ?? Infinity));
     for (const id of shorter) this.#witnesses.set(id, node);
-    return shorter.length > 0 && this.#coverage.cover(covers).length > 0;
+    return shorter.length > 0 && this.#search.coverage.cover(covers);
   }
 
   #noteError(error: SynodError, script: StimulusScript): undefined {
-    this.#notes.threw(error, script.input, script.stimuli);
+    this.#search.notes.threw(error, script.input, script.stimuli);
     this.#misses.threw(script, error);
   }
 }

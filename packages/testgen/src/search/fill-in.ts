@@ -1,19 +1,15 @@
 import { possibleStimuli } from '../explore/stimuli.ts';
-import type { Payloads, SubjectState, TestSubject } from '../steps/subject.ts';
+import type { SubjectState } from '../steps/subject.ts';
 import type { Stimulus } from '../steps/test-case.ts';
 import { stepOrErrorCode } from '../world/try-step.ts';
+import type { SharedSearch } from './run.ts';
 
 /** Returns steps that each fill in more context fields, as in a form. Only the last step may change the state value. */
-export function formFillingSteps(
-  subject: TestSubject,
-  payloads: Payloads,
-  from: SubjectState,
-  values: number,
-): readonly Stimulus[] {
+export function formFillingSteps({ subject, payloads, bounds }: SharedSearch, from: SubjectState): readonly Stimulus[] {
   const steps: Stimulus[] = [];
   let leaving: readonly Stimulus[] = [];
   let world = from;
-  for (const stimulus of possibleStimuli(subject, payloads, from, values)) {
+  for (const stimulus of possibleStimuli(subject, payloads, from, bounds.values)) {
     const taken = stepOrErrorCode(() => subject.step(world, stimulus));
     if (typeof taken === 'string' || taken.world.status !== 'active') continue;
     if (filled(taken.world.context) <= filled(world.context)) continue;

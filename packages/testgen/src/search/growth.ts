@@ -1,5 +1,6 @@
-import { isObject, isPlain } from '@synod/protocol/internal';
+import { isObject } from '@synod/protocol/internal';
 import type { SubjectState } from '../steps/subject.ts';
+import { sizeOf } from '../values/size.ts';
 import type { LazySubjectState } from '../world/world.ts';
 
 /** A step that adds more values or characters than this to the contexts is too large for a test. */
@@ -19,8 +20,8 @@ export function classifyStateGrowth(
   stimulus?: object,
 ): 'little' | 'much' | 'flood' {
   const { were, are } = changedFields(before, after);
-  const { values, characters } = sizeOf(are);
-  const added = before && characters > MANY_CHARACTERS ? characters - sizeOf(were).characters : 0;
+  const { values, characters } = sizeOf(are, MAX_VALUES);
+  const added = before && characters > MANY_CHARACTERS ? characters - sizeOf(were, MAX_VALUES).characters : 0;
   if (values > MAX_VALUES || (added > MAX_VALUES && added - sizeOf([stimulus]).characters > MAX_VALUES)) return 'flood';
   const actors = (actorsIn(after)?.size ?? 0) - (actorsIn(before)?.size ?? 0);
   return values > MANY_VALUES || added > MANY_CHARACTERS || actors > MANY_ACTORS ? 'much' : 'little';
@@ -29,7 +30,7 @@ export function classifyStateGrowth(
 /** Counts the values that a step has added to the contexts, such as the items of lists. Removed values count as negative. */
 export function countAddedValues(before: SubjectState, after: SubjectState): number {
   const { were, are } = changedFields(before, after);
-  return sizeOf(are).values - sizeOf(were).values;
+  return sizeOf(are, MAX_VALUES).values - sizeOf(were, MAX_VALUES).values;
 }
 
 const actorsIn = (world: SubjectState | undefined) => (world as LazySubjectState | undefined)?.open.actors;
@@ -50,32 +51,4 @@ function changedFields(before: SubjectState | undefined, after: SubjectState) {
   for (const { ref, path, snapshot } of actorsIn(before)?.values() ?? [])
     if (path !== '') compare(snapshot.context, actorsIn(after)?.get(ref)?.snapshot.context);
   return { were, are };
-}
-
-/** Counts the nested values. Digits and bytes count as characters. */
-function sizeOf(roots: readonly unknown[]) {
-  const size = { values: 0, characters: 0 };
-  let seen: Set<object> | undefined;
-  const add = (value: unknown) => {
-    if (typeof value === 'string') size.characters += value.length;
-    else if (typeof value === 'bigint') size.characters += value.toString(16).length;
-    else if (ArrayBuffer.isView(value)) size.characters += value.byteLength;
-    else if (typeof value === 'object' && value !== null) seen = (seen ?? new Set()).add(value);
-  };
-  roots.forEach(add);
-  // Iterating a Set also visits the items added during the loop, each once.
-  for (const value of seen ?? []) {
-    const parts = partsOf(value);
-    size.values += parts.length;
-    if (size.values > MAX_VALUES) break;
-    parts.forEach(add);
-  }
-  return size;
-}
-
-/** The contents of actors and other class instances do not count. */
-function partsOf(value: object): readonly unknown[] {
-  if (value instanceof Map || value instanceof Set) return [...value.values()];
-  if (Array.isArray(value)) return value;
-  return isPlain(value) ? Object.values(value) : [];
 }

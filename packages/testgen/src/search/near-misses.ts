@@ -1,17 +1,15 @@
 import { isSynodError } from '@synod/protocol';
 import { EndlessDraws } from '@synod/statechart/internal';
 import { withoutType } from '../payloads/events.ts';
-import type { GuardOutcome, Payloads, SubjectState, SubjectStep, TestSubject } from '../steps/subject.ts';
+import type { GuardOutcome, SubjectState } from '../steps/subject.ts';
 import type { Stimulus } from '../steps/test-case.ts';
-import type { CoverageTracker } from '../targets/tracker.ts';
 import { splitInput, withGuards } from '../values/guarded-input.ts';
 import { recordStubCalls } from '../values/returns.ts';
-import { stepOrError } from '../world/try-step.ts';
-import type { SearchBounds } from './bounds.ts';
+import { runOf } from '../world/try-step.ts';
 import { ClockProbe } from './clock.ts';
 import { formFillingSteps } from './fill-in.ts';
 import { classifyStateGrowth } from './growth.ts';
-import type { SearchObservations } from './notes.ts';
+import { isNewStep, type SharedSearch } from './run.ts';
 
 /** The total step budget for retrying near misses (see `NearMisses`), followed by the limits for varying one run. */
 const MAX_STEPS = 60_000;
@@ -42,11 +40,7 @@ interface Miss extends StimulusScript {
  * in case the guard needs more steps.
  */
 export class NearMisses {
-  readonly #subject: TestSubject;
-  readonly #payloads: Payloads;
-  readonly #coverage: CoverageTracker;
-  readonly #notes: SearchObservations;
-  readonly #bounds: SearchBounds;
+  readonly #search: SharedSearch;
   readonly #waiting: Miss[] = [];
   readonly #errors = new Set<string>();
   readonly #places = new Set<string>();
@@ -55,19 +49,9 @@ export class NearMisses {
   readonly #timed = new Map<GuardOutcome, number>();
   #steps = 0;
 
-  constructor(
-    subject: TestSubject,
-    payloads: Payloads,
-    coverage: CoverageTracker,
-    notes: SearchObservations,
-    bounds: SearchBounds,
-  ) {
-    this.#bounds = bounds;
-    this.#subject = subject;
-    this.#payloads = payloads;
-    this.#coverage = coverage;
-    this.#notes = notes;
-    this.#clock = new ClockProbe(subject, (taken) => this.isNew(taken));
+  constructor(search: SharedSearch) {
+    this.#search = search;
+    this.#clock = new ClockProbe(search);
   }
 
   /**
@@ -75,7 +59,7 @@ export class NearMisses {
    * are recorded from runs of the whole protocol.
    */
   get areLeft(): boolean {
-    return this.#waiting.length > 0 && this.#steps < MAX_STEPS && !this.#subject.hosted;
+    return this.#waiting.length > 0 && this.#steps < MAX_STEPS && !this.#search.subject.hosted;
   }
 
   asked(script: StimulusScript, guards: readonly GuardOutcome[], from: SubjectState): void {
@@ -85,22 +69,21 @@ export class NearMisses {
   /** Whether a guard with only one outcome so far is evaluated in a new state value, where it may be easier to flip. */
   isNewPlace(guards: readonly GuardOutcome[], { value }: SubjectState): boolean {
     const { size } = this.#places;
-    for (const guard of guards)
-      if (!this.#notes.has(guard, !guard.outcome))
-        this.#places.add(JSON.stringify([guard.actor, guard.transition, value]));
+    for (const { actor, transition } of this.#search.notes.oneSided(guards))
+      this.#places.add(JSON.stringify([actor, transition, value]));
     return this.#places.size > size;
   }
 
   /** Notes the guards of a step that read the clock. Returns whether the step is worth retrying after a wait. */
   noteTimed(guards: readonly GuardOutcome[]): boolean {
-    const open = guards.filter((guard) => !this.#notes.has(guard, !guard.outcome));
+    const open = this.#search.notes.oneSided(guards);
     for (const guard of open) this.#timed.set(guard, (this.#timed.get(guard) ?? 0) + 1);
     return open.some((guard) => (this.#timed.get(guard) ?? 0) <= MAX_TIMED);
   }
 
   /** Whether a guard with only one outcome so far may have the other at a time that was not tried. */
   get dependsOnTime(): boolean {
-    return [...this.#timed.keys()].some((guard) => !this.#notes.has(guard, !guard.outcome));
+    return this.#search.notes.oneSided(this.#timed.keys()).length > 0;
   }
 
   /** Queues a run that threw. Errors are deduplicated by place and the first words of the cause, since the rest may quote a value. */
@@ -123,11 +106,10 @@ export class NearMisses {
 
   /** Whether a guard has been both true and false, and all candidate transitions for its event were taken. */
   #isSettled(guard: GuardOutcome): boolean {
-    const own = this.#coverage.indexOf(guard.actor)?.transitions.get(guard.transition);
+    const { coverage, notes } = this.#search;
+    const own = coverage.indexOf(guard.actor)?.transitions.get(guard.transition);
     const candidates = own?.source.state.transitions.filter(({ event }) => event === own.transition.event) ?? [];
-    return (
-      this.#notes.has(guard, !guard.outcome) && candidates.every(({ ref }) => this.#coverage.isTaken(guard.actor, ref))
-    );
+    return notes.has(guard, !guard.outcome) && candidates.every(({ ref }) => coverage.isTaken(guard.actor, ref));
   }
 
   *#othersOf(miss: Miss): Generator<StimulusScript> {
@@ -135,22 +117,20 @@ export class NearMisses {
     const { input, stimuli, from } = miss;
     if (!from) return;
     for (const later of this.#clock.withWaits(input, stimuli)) yield { input, stimuli: later };
-    const { depth, values } = this.#bounds;
+    const { depth } = this.#search.bounds;
     const last = stimuli.slice(-1);
     // Try repeating the last step, which completes a countdown. Then try filling in all context fields, which
     // completes a form.
-    yield {
-      input,
-      stimuli: [...stimuli, ...Array.from({ length: Math.min(depth, MAX_REPEATS) }, () => last).flat()].slice(0, depth),
-    };
-    const filling = formFillingSteps(this.#subject, this.#payloads, from, values);
+    const repeats = Array.from({ length: Math.min(depth, MAX_REPEATS) }, () => last).flat();
+    yield { input, stimuli: [...stimuli, ...repeats].slice(0, depth) };
+    const filling = formFillingSteps(this.#search, from);
     yield { input, stimuli: [...stimuli.slice(0, -1), ...filling, ...last].slice(0, depth) };
   }
 
   *#variantsOf({ input, stimuli }: StimulusScript): Generator<StimulusScript> {
     const calls = recordStubCalls(() => this.#stepsToNew({ input, stimuli }, false));
     const texts = [...new Set([input, ...stimuli.map(carriedBy)].flatMap((each) => textsIn(each)))].slice(-MAX_TEXTS);
-    const variants = this.#payloads.variants?.(calls, texts);
+    const variants = this.#search.payloads.variants?.(calls, texts);
     if (!variants) return;
     for (const [at, stimulus] of [...stimuli.entries()].reverse())
       for (const other of variants.ofStimulus(stimulus).slice(0, MAX_VARIANTS))
@@ -163,37 +143,26 @@ export class NearMisses {
   /** Returns the number of steps after which a run adds coverage. A run that now throws a different error becomes a new near miss. */
   #stepsToNew(script: StimulusScript, hasThrown: boolean): number | undefined {
     let world: SubjectState | undefined;
-    for (const [at, stimulus] of [undefined, ...script.stimuli].entries()) {
+    let at = 0;
+    for (const taken of runOf(this.#search.subject, script.input, script.stimuli)) {
       this.#steps++;
-      const taken = stepOrError(() =>
-        world && stimulus ? this.#subject.step(world, stimulus) : this.#subject.start(script.input),
-      );
       if (isSynodError(taken)) {
         if (taken.cause instanceof EndlessDraws) this.#steps += SLOW_STEP;
         // An in-place change of the context is detected only the first time, so it must be recorded here.
-        if (taken.code === 'CONTEXT_MUTATED') this.#notes.threw(taken, script.input, script.stimuli.slice(0, at));
+        if (taken.code === 'CONTEXT_MUTATED')
+          this.#search.notes.threw(taken, script.input, script.stimuli.slice(0, at));
         if (hasThrown && at === script.stimuli.length) this.threw(script, taken);
         break;
       }
-      if (this.isNew(taken)) return at;
-      const growth = classifyStateGrowth(world, taken.world, stimulus);
+      if (isNewStep(this.#search, taken)) return at;
+      const growth = classifyStateGrowth(world, taken.world, script.stimuli[at - 1]);
       if (growth !== 'little') this.#steps += SLOW_STEP;
       if (world && growth === 'flood') break;
       world = taken.world;
       if (world.status !== 'active') break;
+      at++;
     }
     return undefined;
-  }
-
-  /** Whether a step takes a new transition or has a new guard outcome. */
-  isNew({ guards, transitions }: SubjectStep): boolean {
-    return (
-      guards.some((guard) => !this.#notes.has(guard, guard.outcome)) ||
-      transitions.some(
-        ({ actor, transition }) =>
-          this.#coverage.indexOf(actor)?.transitions.has(transition) && !this.#coverage.isTaken(actor, transition),
-      )
-    );
   }
 }
 

@@ -30,8 +30,8 @@ export class SearchObservations {
   readonly #byOutcome = memoizeWeak(({ actor, transition, condition }: GuardOutcome) =>
     entryOf(this.#asked, `${actor}|${transition}|${condition}`, () => ({ true: 0, false: 0, samples: new Map() })),
   );
+  /** The number of values that were available for each event type or result of an actor. */
   readonly #sent = new Map<string, number>();
-  readonly #actors = new Set<ActorPath>();
   readonly #thrown = new Map<string, ThrownError>();
 
   /** Counts a step's guard outcomes. Returns whether any of them is new. */
@@ -48,7 +48,12 @@ export class SearchObservations {
 
   /** Whether a guard or condition ever had this outcome. */
   has({ actor, transition, condition }: GuardOutcome, outcome: boolean): boolean {
-    return (this.#asked.get(`${actor}|${transition}|${condition}`)?.[`${outcome}`] ?? 0) > 0;
+    return Boolean(this.asked(actor, transition, condition)?.[`${outcome}`]);
+  }
+
+  /** Returns the guards that have never had the other outcome. */
+  oneSided(guards: Iterable<GuardOutcome>): readonly GuardOutcome[] {
+    return [...guards].filter((guard) => !this.has(guard, !guard.outcome));
   }
 
   /** Returns a guard's statistics, or undefined if it was never evaluated. */
@@ -56,22 +61,11 @@ export class SearchObservations {
     return this.#asked.get(`${actor}|${transition}|${condition}`);
   }
 
-  /** Records how many values were available for an event type. */
-  values(type: string, count: number): void {
-    this.#sent.set(type, (this.#sent.get(type) ?? 0) + count);
-  }
+  readonly countValues = (key: string, count: number) => void this.#sent.set(key, (this.#sent.get(key) ?? 0) + count);
 
   /** Whether payloads were requested for this key, but none were available. */
   isValueless(key: string): boolean {
     return this.#sent.get(key) === 0;
-  }
-
-  saw(world: SubjectStep['world']): void {
-    for (const { path } of world.actors) this.#actors.add(path);
-  }
-
-  ran(actor: ActorPath): boolean {
-    return this.#actors.has(actor);
   }
 
   threw(error: SynodError, input: unknown, stimuli: readonly Stimulus[]): void {

@@ -1,21 +1,13 @@
 import { nextRandom } from '@synod/statechart/internal';
 import { minimiseSteps } from '../explore/minimise.ts';
-import { keyWithoutPayload } from '../explore/stimuli.ts';
+import { keyWithoutPayload, possibleInputs } from '../explore/stimuli.ts';
 import { follow, walk } from '../explore/walk.ts';
-import type { SubjectState, SubjectStep, TestSubject } from '../steps/subject.ts';
+import type { SubjectState, SubjectStep } from '../steps/subject.ts';
 import type { Stimulus } from '../steps/test-case.ts';
 import { stepOrErrorCode } from '../world/try-step.ts';
 import { classifyStateGrowth } from './growth.ts';
 import type { StimulusScript } from './near-misses.ts';
-
-export interface PlayoutOptions {
-  readonly subject: TestSubject;
-  readonly inputs: readonly unknown[];
-  /** Maximum steps per run. */
-  readonly depth: number;
-  stimuliIn(world: SubjectState): readonly Stimulus[];
-  isNew(taken: SubjectStep): boolean;
-}
+import { isNewStep, type SharedSearch } from './run.ts';
 
 type Move = { readonly stimulus?: Stimulus; readonly taken: SubjectStep };
 
@@ -24,28 +16,35 @@ type Move = { readonly stimulus?: Stimulus; readonly taken: SubjectStep };
  * each state; otherwise a RESET would always come first (Groce et al., "Swarm Testing", 2012).
  */
 export class RandomPlayouts {
-  readonly #options: PlayoutOptions;
+  readonly #search: SharedSearch;
+  readonly #stimuliIn: (world: SubjectState) => readonly Stimulus[];
+  readonly #inputs: readonly unknown[];
   #random = 1;
   /** The number of states that the runs have visited. */
   worlds = 0;
 
-  constructor(options: PlayoutOptions) {
-    this.#options = options;
+  constructor(search: SharedSearch, stimuliIn: (world: SubjectState) => readonly Stimulus[]) {
+    this.#search = search;
+    this.#stimuliIn = stimuliIn;
+    this.#inputs = possibleInputs(search.subject, search.payloads);
   }
 
   /** Performs one random run. If it adds coverage, returns it without unnecessary steps. */
   next(): StimulusScript | undefined {
-    const { subject, inputs, depth, isNew } = this.#options;
-    const input = inputs[Math.floor(this.#draw() * inputs.length)];
+    const { subject, bounds } = this.#search;
+    const input = this.#inputs[Math.floor(this.#draw() * this.#inputs.length)];
     const start = stepOrErrorCode(() => subject.start(input));
     this.worlds++;
     if (typeof start === 'string') return undefined;
     const stimuli: Stimulus[] = [];
     const [favours, passed] = [new Map<string, number>(), new Set<string>()];
     const first: Move = { taken: start };
-    for (const { stimulus, taken } of walk(first, depth, (last) => this.#moves(last.taken.world, favours, passed))) {
+    for (const { stimulus, taken } of walk(first, bounds.depth, (last) =>
+      this.#moves(last.taken.world, favours, passed),
+    )) {
       stimuli.push(stimulus as Stimulus);
-      if (isNew(taken)) return { input, stimuli: minimiseSteps(stimuli, (fewer) => this.#shows(start.world, fewer)) };
+      if (isNewStep(this.#search, taken))
+        return { input, stimuli: minimiseSteps(stimuli, (fewer) => this.#shows(start.world, fewer)) };
       this.worlds++;
     }
     return undefined;
@@ -53,26 +52,25 @@ export class RandomPlayouts {
 
   /** Yields the steps that add coverage or lead to a state that this run has not visited. */
   *#moves(world: SubjectState, favours: Map<string, number>, passed: Set<string>): Generator<Move> {
-    const { subject, stimuliIn, isNew } = this.#options;
     if (world.status !== 'active') return;
     passed.add(world.key);
     const states = JSON.stringify(world.value);
-    const ranked = stimuliIn(world).map((stimulus) => {
+    const ranked = this.#stimuliIn(world).map((stimulus) => {
       const kind = `${states} ${keyWithoutPayload(stimulus)}`;
       const favour = favours.get(kind) ?? Math.round(this.#draw());
       favours.set(kind, favour);
       return { stimulus, rank: favour + this.#draw() };
     });
     for (const { stimulus } of ranked.sort((a, b) => b.rank - a.rank)) {
-      const taken = stepOrErrorCode(() => subject.step(world, stimulus));
+      const taken = stepOrErrorCode(() => this.#search.subject.step(world, stimulus));
       if (typeof taken === 'string' || classifyStateGrowth(world, taken.world) !== 'little') continue;
-      if (isNew(taken) || !passed.has(taken.world.key)) yield { stimulus, taken };
+      if (isNewStep(this.#search, taken) || !passed.has(taken.world.key)) yield { stimulus, taken };
     }
   }
 
   #shows(start: SubjectState, stimuli: readonly Stimulus[]): boolean {
-    for (const taken of follow(this.#options.subject, start, stimuli))
-      if (typeof taken !== 'string' && this.#options.isNew(taken)) return true;
+    for (const taken of follow(this.#search.subject, start, stimuli))
+      if (typeof taken !== 'string' && isNewStep(this.#search, taken)) return true;
     return false;
   }
 

@@ -24,6 +24,7 @@ export class SearchQueue {
    * are still explored last, in case the analysis is wrong.
    */
   readonly #alike = new BucketQueue<SearchNode>();
+  readonly #subject: TestSubject;
   readonly #deciding: RelevantContext;
   readonly #records = new ContextExtremes();
   readonly #likenesses = new Set<string>();
@@ -35,15 +36,12 @@ export class SearchQueue {
   /** The unexplored states that were the first with their state values, or the first of their input that a wait led to. */
   readonly #firsts = new Set<SearchNode>();
   readonly #valuesOf = memoizeWeak((_origin: object) => new Set<string>());
-  #worlds = 0;
+  /** The number of distinct states added, excluding near-duplicates that are still queued. */
+  worlds = 0;
 
   constructor(subject: TestSubject) {
+    this.#subject = subject;
     this.#deciding = new RelevantContext(subject, { isGuess: true });
-  }
-
-  /** The number of distinct states added, excluding near-duplicates that are still queued. */
-  get worlds(): number {
-    return this.#worlds;
   }
 
   get isEmpty(): boolean {
@@ -63,7 +61,7 @@ export class SearchQueue {
 
   #admit(node: SearchNode, distinction: string, news: CoverageNovelty): number | undefined {
     const isAlike = this.#isAlike(node.world, distinction) && news === 'none';
-    if (!isAlike) this.#worlds++;
+    if (!isAlike) this.worlds++;
     if (node.world.status !== 'active') return undefined;
     const before = node.parent;
     if ((before && this.#large.has(before)) || classifyStateGrowth(before?.world, node.world) !== 'little')
@@ -87,7 +85,7 @@ export class SearchQueue {
 
   #pop(): SearchNode | undefined {
     const alike = this.hasUnlike ? undefined : this.#alike.pop();
-    if (alike) this.#worlds++;
+    if (alike) this.worlds++;
     const node = alike ?? this.#search.queue.pop();
     if (node && this.#costs.has(node)) this.#explored.push(node);
     return node;
@@ -118,7 +116,7 @@ export class SearchQueue {
     const signature = `${waited}\n${distinction}${values}`;
     const crowd = this.#crowds.get(signature) ?? 0;
     this.#crowds.set(signature, crowd + 1);
-    const record = this.#records.set(node, parent, signature, this.#deciding.of(world));
+    const record = this.#records.set(node, parent, signature, this.#deciding.of(this.#subject.machine, world.context));
     if (news === 'late') return 0;
     // Initial states get no penalty, so that every input is explored.
     if (news === 'new' || !parent || record === 'ever') return node.depth;

@@ -1,4 +1,5 @@
 import { isPlainObject } from '@synod/protocol/internal';
+import { entryOf } from '../values/memoize.ts';
 
 /** Maximum nesting depth to scan. */
 const MAX_DEPTH = 3;
@@ -40,8 +41,7 @@ export class ContextExtremes {
   }
 
   #widen(place: string, numbers: readonly NamedNumber[]): boolean {
-    const ranges = this.#ranges.get(place) ?? new Map<string, Range>();
-    this.#ranges.set(place, ranges);
+    const ranges = entryOf(this.#ranges, place, () => new Map<string, Range>());
     let isWider = false;
     for (const { name, value } of numbers) {
       const range = ranges.get(name);

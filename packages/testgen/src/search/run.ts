@@ -1,7 +1,26 @@
 import { type RunNode, stepsTo } from '../explore/search.ts';
-import type { SubjectState, SubjectStep } from '../steps/subject.ts';
+import type { Payloads, SubjectState, SubjectStep, TestSubject } from '../steps/subject.ts';
 import type { Stimulus } from '../steps/test-case.ts';
-import type { TransitionPredecessors } from '../targets/tracker.ts';
+import type { CoverageTracker, TransitionPredecessors } from '../targets/tracker.ts';
+import type { SearchBounds } from './bounds.ts';
+import type { SearchObservations } from './notes.ts';
+
+/** What the strategies of one search share. */
+export interface SharedSearch {
+  readonly subject: TestSubject;
+  readonly payloads: Payloads;
+  readonly coverage: CoverageTracker;
+  readonly bounds: SearchBounds;
+  readonly notes: SearchObservations;
+}
+
+/** Whether a step takes a new transition or has a new guard outcome. */
+export const isNewStep = ({ coverage, notes }: SharedSearch, { guards, transitions }: SubjectStep): boolean =>
+  guards.some((guard) => !notes.has(guard, guard.outcome)) ||
+  transitions.some(
+    ({ actor, transition }) =>
+      coverage.indexOf(actor)?.transitions.has(transition) && !coverage.isTaken(actor, transition),
+  );
 
 /** One step of a run, and the targets that it covers. */
 export interface SearchStep {
@@ -31,3 +50,36 @@ export const scriptOf = (node: SearchNode, ...more: readonly Stimulus[]) => ({
   input: node.origin.input,
   stimuli: [...stepsTo(node).map(({ stimulus }) => stimulus), ...more],
 });
+
+export interface SearchProgress {
+  readonly worlds: number;
+  readonly covered: number;
+  readonly targets: number;
+}
+
+/**
+ * Why a search ended: everything is covered, nothing is left to explore, the named bound was reached, or it was aborted.
+ * `clock` is like `exhausted`, except that a guard may have another result at a time that was not tried. `slow` means
+ * that states were skipped, because their steps took too long.
+ */
+export type SearchEndReason =
+  | 'covered'
+  | 'exhausted'
+  | 'clock'
+  | 'worlds'
+  | 'depth'
+  | 'patience'
+  | 'work'
+  | 'time'
+  | 'slow'
+  | 'aborted';
+
+export interface CoverageSearchResult {
+  /** The shortest run found for each target. */
+  readonly witnesses: ReadonlyMap<string, SearchNode>;
+  readonly notes: SearchObservations;
+  readonly worlds: number;
+  /** The number of steps taken, including steps to already visited states. */
+  readonly steps: number;
+  readonly ended: SearchEndReason;
+}

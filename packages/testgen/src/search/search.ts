@@ -3,10 +3,11 @@ import type { CoverageTracker } from '../targets/tracker.ts';
 import { Budget } from '../world/work.ts';
 import type { SearchBounds } from './bounds.ts';
 import { CoverageExplorer } from './explorer.ts';
-import type { CoverageSearchResult, SearchProgress } from './result.ts';
+import { SearchObservations } from './notes.ts';
+import type { CoverageSearchResult, SearchProgress } from './run.ts';
 import { runPhase } from './slice.ts';
 
-export type { CoverageSearchResult, SearchEndReason, SearchProgress } from './result.ts';
+export type { CoverageSearchResult, SearchEndReason, SearchProgress } from './run.ts';
 
 /**
  * Explores a machine until all targets are covered or a bound is reached. The order is breadth-first, but repeats of a state value get
@@ -24,7 +25,7 @@ export function* searchForCoverage(
     budget = new Budget(bounds),
   }: { readonly sendToChildren?: boolean; readonly signal?: AbortSignal | undefined; readonly budget?: Budget } = {},
 ): Generator<SearchProgress, CoverageSearchResult> {
-  const explorer = new CoverageExplorer(subject, payloads, coverage, bounds);
+  const explorer = new CoverageExplorer({ subject, payloads, coverage, bounds, notes: new SearchObservations() });
   explorer.start();
   const run = () => runPhase(explorer.turns(sendToChildren), bounds, () => explorer.progress, signal, budget);
   const first = yield* run();

@@ -2,6 +2,7 @@ import { stepsTo } from '../explore/search.ts';
 import type { Stimulus } from '../steps/test-case.ts';
 import type { ChartIndex } from '../targets/chart-index.ts';
 import { fieldsOf, isFilled } from '../values/filled.ts';
+import { entryOf } from '../values/memoize.ts';
 import type { SearchNode } from './run.ts';
 
 /** The limit for one state. A context that is a dictionary always has new fields. */
@@ -24,8 +25,7 @@ export class VariedContexts {
     );
     let isNew = false;
     for (const state of index.active(node.world.value)) {
-      const seen = this.#seen.get(state) ?? new Set();
-      this.#seen.set(state, seen);
+      const seen = entryOf(this.#seen, state, () => new Set());
       for (const fact of facts) if (seen.size < MAX_FACTS && seen.size < seen.add(fact).size) isNew = true;
     }
     if (isNew) this.waiting.push(node);

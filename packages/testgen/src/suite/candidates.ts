@@ -1,6 +1,6 @@
 import { stepsTo } from '../explore/search.ts';
 import type { SearchNode, SearchOrigin, SearchStep } from '../search/run.ts';
-import type { CoverageTracker, TransitionPredecessors } from '../targets/tracker.ts';
+import type { CoverageTracker } from '../targets/tracker.ts';
 
 /** A candidate test: its start, its steps, and the targets that it covers. */
 export interface CandidateTest {
@@ -17,7 +17,7 @@ export function candidateTestOf(
 ): CandidateTest {
   const start = coverage.take(new Map(), undefined, origin.taken);
   const covers = new Set(start.covers);
-  let trail: TransitionPredecessors = start.trail;
+  let { trail } = start;
   const judged = steps.map((step, at) => {
     const next = coverage.take(trail, step.stimulus, step.taken, (steps[at - 1] ?? origin).taken.world);
     trail = next.trail;

@@ -9,21 +9,26 @@ export interface SelectedTest {
 
 /**
  * Selects few tests that cover all targets, by greedy set cover. Ties go to the shorter test, then to the earlier one. Redundant tests are
- * then removed. `order` gives the position of each target.
+ * then removed, and each target is credited to the shortest test that covers it. `order` gives the position of each target.
  */
 export function selectTests(
   plans: readonly CandidateTest[],
   order: ReadonlyMap<string, number>,
 ): readonly SelectedTest[] {
   const shortestFirst = [...plans].sort((a, b) => a.steps.length - b.steps.length);
-  const chosen = greedyCover(shortestFirst.map(({ covers }) => covers)).map(
-    (index) => shortestFirst[index] as CandidateTest,
-  );
-  return credited(needed(chosen), order);
+  const chosen = greedyCover(shortestFirst.map(({ covers }) => covers)).flatMap((index) => shortestFirst[index] ?? []);
+  const credited = new Set<string>();
+  return needed(chosen)
+    .sort((a, b) => a.steps.length - b.steps.length)
+    .map((plan) => {
+      const fresh = [...plan.covers].filter((id) => !credited.has(id));
+      for (const id of fresh) credited.add(id);
+      return { plan, fresh: fresh.sort((a, b) => (order.get(a) ?? 0) - (order.get(b) ?? 0)) };
+    });
 }
 
 /** Removes tests whose targets are all covered by others, longest first. */
-function needed(plans: readonly CandidateTest[]): readonly CandidateTest[] {
+function needed(plans: readonly CandidateTest[]): CandidateTest[] {
   const times = new Map<string, number>();
   for (const { covers } of plans) for (const id of covers) times.set(id, (times.get(id) ?? 0) + 1);
   const kept = new Set(plans);
@@ -33,20 +38,4 @@ function needed(plans: readonly CandidateTest[]): readonly CandidateTest[] {
     for (const id of plan.covers) times.set(id, (times.get(id) ?? 1) - 1);
   }
   return plans.filter((plan) => kept.has(plan));
-}
-
-/**
- * Credits each target to the shortest test that covers it. A test left without any is credited with the last target
- * that it covers.
- */
-function credited(plans: readonly CandidateTest[], order: ReadonlyMap<string, number>): readonly SelectedTest[] {
-  const seen = new Set<string>();
-  const place = (id: string) => order.get(id) ?? order.size;
-  return plans
-    .toSorted((a, b) => a.steps.length - b.steps.length)
-    .map((plan) => {
-      const fresh = [...plan.covers].filter((id) => !seen.has(id)).sort((a, b) => place(a) - place(b));
-      for (const id of fresh) seen.add(id);
-      return { plan, fresh: fresh.length > 0 ? fresh : [...plan.covers].slice(-1) };
-    });
 }

@@ -12,12 +12,14 @@ const MAX_PARTS = 5;
 /** Formats a state value: `leader.idle`, `lights.red + pedestrians.walk`. */
 export function stateValueTitle(value: StateValue): string {
   if (typeof value === 'string') return value;
-  const parts = Object.entries(value).map(([key, inner]) => {
-    const deeper = inner === undefined ? '' : stateValueTitle(inner);
-    return deeper === '' ? key : deeper.includes(' + ') ? `${key}(${deeper})` : `${key}.${deeper}`;
+  const parts = Object.entries(value).map(([key, inner = '']) => {
+    const deeper = stateValueTitle(inner);
+    return deeper.includes(' + ') ? `${key}(${deeper})` : dotted(key, deeper);
   });
   return parts.join(' + ');
 }
+
+const dotted = (key: string, deeper: string): string => (deeper === '' ? key : `${key}.${deeper}`);
 
 /** Formats a state value, omitting the parallel regions that did not change. */
 function changeTitle(before: StateValue | undefined, after: StateValue): string {
@@ -29,13 +31,7 @@ function changeTitle(before: StateValue | undefined, after: StateValue): string 
     return inner === undefined || old === undefined ? stateValueTitle(after) : `${key}.${changeTitle(old, inner)}`;
   }
   const changed = keys.filter((key) => JSON.stringify(after[key]) !== JSON.stringify(before[key]));
-  return changed
-    .map((key) => {
-      const inner = after[key];
-      const deeper = inner === undefined ? '' : changeTitle(before[key], inner);
-      return deeper === '' ? key : `${key}.${deeper}`;
-    })
-    .join(' + ');
+  return changed.map((key) => dotted(key, changeTitle(before[key], after[key] ?? ''))).join(' + ');
 }
 
 /** Names a test after its steps: `follower → candidate on electionTimeout, then leader on a majority`. */
@@ -104,13 +100,11 @@ export function uniqueTestNames(
 ): readonly string[] {
   const plain = new Map<string, number>();
   for (const { name } of names) plain.set(name, (plain.get(name) ?? 0) + 1);
-  const detailed = names.map(({ name, detail }) =>
-    (plain.get(name) ?? 0) > 1 && detail !== '' ? `${name} (${detail})` : name,
-  );
   const used = new Set<string>();
-  return detailed.map((name) => {
-    let unique = name;
-    for (let times = 2; used.has(unique); times++) unique = `${name}, ${times}`;
+  return names.map(({ name, detail }) => {
+    const detailed = plain.get(name) === 1 || detail === '' ? name : `${name} (${detail})`;
+    let unique = detailed;
+    for (let times = 2; used.has(unique); times++) unique = `${detailed}, ${times}`;
     used.add(unique);
     return unique;
   });

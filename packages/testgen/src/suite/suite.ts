@@ -38,14 +38,13 @@ export function buildTestSuite(
 ): readonly GeneratedTest[] {
   const { targets } = coverage;
   const order = new Map(targets.map(({ id }, at) => [id, at]));
-  const byId = new Map(targets.map((target) => [target.id, target]));
   const split = waitSplitter(subject);
   const drafts = selectTests(candidateTests(coverage, witnesses), order)
-    .map(({ plan, fresh }) => {
-      const own = fresh.flatMap((id) => byId.get(id) ?? []);
-      return { plan, own, target: leading(own, plan.steps) };
+    .flatMap(({ plan, fresh }) => {
+      const own = fresh.flatMap((id) => targets[order.get(id) ?? -1] ?? []);
+      const target = leading(own, plan.steps);
+      return target ? { plan, own, target } : [];
     })
-    .flatMap(({ plan, own, target }) => (target ? [{ plan, own, target }] : []))
     .sort((a, b) => (order.get(a.target.id) ?? 0) - (order.get(b.target.id) ?? 0));
   const names = uniqueTestNames(
     drafts.map(({ plan: { origin, steps } }) => ({

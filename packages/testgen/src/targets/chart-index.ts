@@ -2,7 +2,7 @@ import type { Chart } from '@synod/protocol';
 import { chartOf } from '@synod/protocol';
 import type { ChartState, ChartTransition, TransitionRef } from '@synod/protocol/internal';
 import type { AnyStateMachine, StateValue } from 'xstate';
-import { memoizeWeak } from '../values/memoize.ts';
+import { entryOf, memoizeWeak } from '../values/memoize.ts';
 
 /** A state with links to its parent and children. */
 export interface IndexedState {
@@ -28,12 +28,12 @@ export const flattenStates = (state: ChartState): readonly ChartState[] => [
 /** Indexes the states and transitions of a chart for fast lookup. */
 export class ChartIndex {
   readonly root: IndexedState;
-  readonly states: ReadonlyMap<string, IndexedState>;
-  readonly transitions: ReadonlyMap<TransitionRef, IndexedTransition>;
+  readonly states = new Map<string, IndexedState>();
+  readonly transitions = new Map<TransitionRef, IndexedTransition>();
+  readonly #entered = new Map<TransitionRef, ReadonlySet<string>>();
 
   constructor(chart: Chart) {
-    const states = new Map<string, IndexedState>();
-    const transitions = new Map<TransitionRef, IndexedTransition>();
+    const { states, transitions } = this;
     const add = (state: ChartState, parent: IndexedState | undefined): IndexedState => {
       const children: IndexedState[] = [];
       const indexed: IndexedState = { state, parent, children, order: states.size };
@@ -43,8 +43,6 @@ export class ChartIndex {
       return indexed;
     };
     this.root = add(chart.root, undefined);
-    this.states = states;
-    this.transitions = transitions;
   }
 
   /** The ids of all states that are active in a state value. */
@@ -67,42 +65,38 @@ export class ChartIndex {
    * Returns the states that are certainly active after a transition. For a targetless one, these are its source and the source's ancestors.
    */
   entered(ref: TransitionRef): ReadonlySet<string> {
-    const known = this.#entered.get(ref);
-    if (known) return known;
-    const found = new Set<string>();
-    const indexed = this.transitions.get(ref);
-    if (indexed) {
-      const targets = indexed.transition.targets.flatMap((id) => this.states.get(id) ?? []);
-      for (const at of targets.length > 0 ? targets : [indexed.source]) {
-        for (const ancestor of selfAndAncestors(at)) found.add(ancestor.state.id);
-        if (targets.length > 0) for (const inner of defaultEntryStates(at)) found.add(inner.state.id);
-      }
-    }
-    this.#entered.set(ref, found);
-    return found;
-  }
-
-  /** Returns the states that a transition may enter through history: everything under the parent of a history target. */
-  remembered(ref: TransitionRef): ReadonlySet<string> {
-    const targets = this.transitions.get(ref)?.transition.targets ?? [];
-    const parents = targets.flatMap((id) => {
-      const target = this.states.get(id);
-      return target?.state.kind === 'history' && target.parent ? [target.parent] : [];
+    return entryOf(this.#entered, ref, () => {
+      const indexed = this.transitions.get(ref);
+      const states = this.targetsOf(ref).flatMap((at) => [...selfAndAncestors(at), ...defaultEntryStates(at)]);
+      return new Set(idsOf(states.length === 0 && indexed ? selfAndAncestors(indexed.source) : states));
     });
-    return new Set(parents.flatMap((parent) => selfAndDescendants(parent).map(({ state }) => state.id)));
   }
 
-  readonly #entered = new Map<TransitionRef, ReadonlySet<string>>();
+  targetsOf(ref: TransitionRef): readonly IndexedState[] {
+    return this.transitions.get(ref)?.transition.targets.flatMap((id) => this.states.get(id) ?? []) ?? [];
+  }
+
+  /** Whether the machine is done in a state. */
+  endsIn({ state, parent }: IndexedState): boolean {
+    return state.kind === 'final' && parent === this.root && parent.state.kind === 'compound';
+  }
 }
 
 export const chartIndexOf = memoizeWeak((machine: AnyStateMachine) => new ChartIndex(chartOf(machine)));
 
+export const idsOf = (states: readonly IndexedState[]): readonly string[] => states.map(({ state }) => state.id);
+
+/** Returns the children of a state that can be active. */
+export const substatesOf = ({ children }: IndexedState): readonly IndexedState[] =>
+  children.filter(({ state }) => state.kind !== 'history');
+
+/** Returns the states that a history state may lead to: everything under its parent. Other states have none. */
+export const rememberedBy = ({ state, parent }: IndexedState): readonly IndexedState[] =>
+  state.kind === 'history' && parent ? selfAndDescendants(parent) : [];
+
 /** Returns a state and its ancestors, innermost first. */
-export function selfAndAncestors(state: IndexedState): readonly IndexedState[] {
-  const found: IndexedState[] = [];
-  for (let at: IndexedState | undefined = state; at; at = at.parent) found.push(at);
-  return found;
-}
+export const selfAndAncestors = (state: IndexedState): readonly IndexedState[] =>
+  state.parent ? [state, ...selfAndAncestors(state.parent)] : [state];
 
 /** Returns a state and its descendants in document order. */
 export const selfAndDescendants = (state: IndexedState): readonly IndexedState[] => [
@@ -113,17 +107,11 @@ export const selfAndDescendants = (state: IndexedState): readonly IndexedState[]
 /** Returns a state and the descendants entered by default: initial children and all regions. For a history state, returns its parent. */
 export function defaultEntryStates(at: IndexedState): readonly IndexedState[] {
   if (at.state.kind === 'history') return at.parent ? [at.parent] : [];
-  if (at.state.kind === 'parallel')
-    return [at, ...at.children.filter(({ state }) => state.kind !== 'history').flatMap(defaultEntryStates)];
+  if (at.state.kind === 'parallel') return [at, ...substatesOf(at).flatMap(defaultEntryStates)];
   const initial = at.children.find(({ state }) => state.id === at.state.initial);
   return initial ? [at, ...defaultEntryStates(initial)] : [at];
 }
 
 /** Returns a state's path without the root: `leader.idle` for `raft.leader.idle`. The root has the chart's name. */
-export function relativeStateName(state: IndexedState): string {
-  const keys = selfAndAncestors(state)
-    .slice(0, -1)
-    .map((each) => each.state.key)
-    .reverse();
-  return keys.length > 0 ? keys.join('.') : state.state.key;
-}
+export const relativeStateName = ({ parent, state }: IndexedState): string =>
+  parent?.parent ? `${relativeStateName(parent)}.${state.key}` : state.key;

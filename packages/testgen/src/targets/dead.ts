@@ -1,12 +1,15 @@
-import type { TransitionRef } from '@synod/protocol/internal';
+import type { ChartTransition, TransitionRef } from '@synod/protocol/internal';
 import {
   type ChartIndex,
   defaultEntryStates,
   type IndexedState,
   type IndexedTransition,
+  idsOf,
   relativeStateName,
+  rememberedBy,
   selfAndAncestors,
   selfAndDescendants,
+  substatesOf,
 } from './chart-index.ts';
 import type { CoverageTarget } from './target.ts';
 import { triggerTitle } from './titles.ts';
@@ -26,7 +29,13 @@ export function findDeadChartParts(index: ChartIndex, known: readonly string[] =
     const reason = shadowed(index, indexed);
     if (reason !== undefined) dead.set(ref, reason);
   }
-  const reachable = reachableStates(index, dead, known);
+  const reachable = new Set([...idsOf(defaultEntryStates(index.root)), ...known]);
+  for (let before = -1; before < reachable.size; ) {
+    before = reachable.size;
+    for (const [ref, { transition, source }] of index.transitions)
+      if (!dead.has(ref) && reachable.has(source.state.id) && canFinish(index, transition.event, reachable))
+        for (const id of idsOf(index.targetsOf(ref).flatMap(enteredWith))) reachable.add(id);
+  }
   for (const [ref, { source, transition }] of index.transitions) {
     if (dead.has(ref)) continue;
     if (!reachable.has(source.state.id)) dead.set(ref, `no path of the chart leads to ${relativeStateName(source)}`);
@@ -55,66 +64,36 @@ export function isDeadTarget(target: CoverageTarget, { states, transitions }: De
   }
 }
 
-function reachableStates(
-  index: ChartIndex,
-  dead: ReadonlyMap<TransitionRef, string>,
-  known: readonly string[],
-): ReadonlySet<string> {
-  const reached = new Set([...defaultEntryStates(index.root).map(({ state }) => state.id), ...known]);
-  for (let before = -1; before < reached.size; ) {
-    before = reached.size;
-    for (const [ref, { transition, source }] of index.transitions) {
-      if (dead.has(ref) || !reached.has(source.state.id) || !canFinish(index, transition.event, reached)) continue;
-      for (const id of transition.targets) for (const state of enteredBy(index, id)) reached.add(state.state.id);
-    }
-  }
-  return reached;
-}
-
-/** Returns all states that may be entered along with a target. History may enter any descendant of its parent. */
-function enteredBy(index: ChartIndex, id: string): readonly IndexedState[] {
-  const target = index.states.get(id);
-  if (!target) return [];
-  const inner =
-    target.state.kind === 'history' && target.parent ? selfAndDescendants(target.parent) : defaultEntryStates(target);
+/** Returns all states that may be entered along with a target. */
+function enteredWith(target: IndexedState): readonly IndexedState[] {
   const above = selfAndAncestors(target);
   // Entering one region of a parallel state enters the others.
-  const beside = above
-    .filter(({ state }) => state.kind === 'parallel')
-    .flatMap((parallel) => defaultEntryStates(parallel));
-  return [...above, ...inner, ...beside];
+  const parallel = above.filter(({ state }) => state.kind === 'parallel');
+  return [...above, ...rememberedBy(target), ...[target, ...parallel].flatMap(defaultEntryStates)];
 }
 
 /** For a `done.state` event, whether that state can finish. True for all other events. */
 function canFinish(index: ChartIndex, event: string, reached: ReadonlySet<string>): boolean {
-  const of = event.startsWith('xstate.done.state.')
-    ? index.states.get(event.slice('xstate.done.state.'.length))
-    : undefined;
+  const of = index.states.get(/^xstate\.done\.state\.(.*)/s.exec(event)?.[1] ?? '');
   return of === undefined || finishes(of, reached);
 }
 
-function finishes({ state, children }: IndexedState, reached: ReadonlySet<string>): boolean {
-  const real = children.filter((child) => child.state.kind !== 'history');
-  if (state.kind === 'parallel') return real.every((region) => finishes(region, reached));
-  if (state.kind === 'compound')
-    return real.some((child) => child.state.kind === 'final' && reached.has(child.state.id));
-  return state.kind === 'final';
+function finishes(at: IndexedState, reached: ReadonlySet<string>): boolean {
+  if (at.state.kind === 'parallel') return substatesOf(at).every((region) => finishes(region, reached));
+  return at.state.kind === 'final' || at.children.some(({ state }) => state.kind === 'final' && reached.has(state.id));
 }
 
 /** Explains why a transition is never selected: the machine has ended, or another transition always wins. */
 function shadowed(index: ChartIndex, { transition, source }: IndexedTransition): string | undefined {
-  if (source.state.kind === 'final' && source.parent === index.root && index.root.state.kind === 'compound')
-    return `the machine ends in ${relativeStateName(source)}, and takes no more events`;
-  const earlier = source.state.transitions.slice(0, source.state.transitions.indexOf(transition));
-  if (
-    earlier.some(
-      ({ kind, event, guard }) => kind === transition.kind && event === transition.event && guard === undefined,
-    )
-  )
+  if (index.endsIn(source)) return `the machine ends in ${relativeStateName(source)}, and takes no more events`;
+  const unguarded = source.state.transitions.find(
+    (each) => each === transition || (isRival(each, transition) && each.guard === undefined),
+  );
+  if (unguarded !== transition)
     return `an earlier candidate without a guard ${transition.kind === 'always' ? 'is always taken' : `always takes ${triggerTitle(transition)}`} in ${relativeStateName(source)}`;
   const leaver = transition.kind === 'always' ? undefined : transientAncestor(index, source);
   if (leaver) return `${relativeStateName(leaver)} is left at once, by an always without a guard`;
-  if (transition.kind === 'event' && !transition.event.includes('*') && childrenTake(index, source, transition.event))
+  if (transition.kind === 'event' && !transition.event.includes('*') && childrenTake(source, transition.event))
     return `inside ${relativeStateName(source)}, ${triggerTitle(transition)} is always taken without a guard`;
   return undefined;
 }
@@ -125,26 +104,21 @@ export function transientAncestor(index: ChartIndex, source: IndexedState): Inde
     const inside = new Set(selfAndDescendants(state));
     if ([...inside].some((each) => each !== state && (each.state.kind === 'parallel' || hasAlways(each)))) return false;
     const first = state.state.transitions.find(({ kind, guard }) => kind === 'always' && guard === undefined);
-    return (
-      first !== undefined &&
-      first.targets.length > 0 &&
-      first.targets.every((id) => {
-        const target = index.states.get(id);
-        return target !== undefined && !inside.has(target);
-      })
-    );
+    const targets = first ? index.targetsOf(first.ref) : [];
+    return targets.length > 0 && !targets.some((target) => inside.has(target));
   });
 }
 
 const hasAlways = ({ state }: IndexedState): boolean => state.transitions.some(({ kind }) => kind === 'always');
 
 /** Whether a descendant always handles the event, whichever descendants are active. */
-function childrenTake(index: ChartIndex, { state, children }: IndexedState, event: string): boolean {
-  const real = children.filter((child) => child.state.kind !== 'history');
-  if (real.length === 0) return false;
+function childrenTake(parent: IndexedState, event: string): boolean {
+  const children = substatesOf(parent);
   const takes = (child: IndexedState): boolean =>
-    child.state.transitions.some(
-      ({ kind, event: own, guard }) => kind === 'event' && guard === undefined && own === event,
-    ) || childrenTake(index, child, event);
-  return state.kind === 'parallel' ? real.some(takes) : real.every(takes);
+    child.state.transitions.some((each) => each.kind === 'event' && each.event === event && each.guard === undefined) ||
+    childrenTake(child, event);
+  return parent.state.kind === 'parallel' ? children.some(takes) : children.length > 0 && children.every(takes);
 }
+
+/** Whether two transitions of a state are candidates for the same trigger. */
+export const isRival = (a: ChartTransition, b: ChartTransition): boolean => a.kind === b.kind && a.event === b.event;

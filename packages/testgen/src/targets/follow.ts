@@ -1,5 +1,5 @@
 import type { TransitionRef } from '@synod/protocol/internal';
-import { type ChartIndex, type IndexedTransition, selfAndDescendants } from './chart-index.ts';
+import { type ChartIndex, type IndexedTransition, idsOf, rememberedBy, selfAndDescendants } from './chart-index.ts';
 
 /**
  * Maps each transition to those that can follow it for transition-pair coverage. These are the transitions of the
@@ -15,12 +15,8 @@ export function successorTransitions(index: ChartIndex): ReadonlyMap<TransitionR
 
 function sourcesAfter(index: ChartIndex, ref: TransitionRef, { transition, source }: IndexedTransition): Set<string> {
   const entered = index.entered(ref);
-  // A machine that is done takes no further transition.
-  const isOver = [...entered].some((id) => {
-    const at = index.states.get(id);
-    return at?.state.kind === 'final' && at.parent === index.root && index.root.state.kind === 'compound';
-  });
-  if (isOver) return new Set();
-  const inner = transition.targets.length === 0 ? selfAndDescendants(source).map(({ state }) => state.id) : [];
-  return new Set([...entered, ...index.remembered(ref), ...inner]);
+  if (index.root.children.some((at) => index.endsIn(at) && entered.has(at.state.id))) return new Set();
+  const inner =
+    transition.targets.length === 0 ? selfAndDescendants(source) : index.targetsOf(ref).flatMap(rememberedBy);
+  return new Set([...entered, ...idsOf(inner)]);
 }

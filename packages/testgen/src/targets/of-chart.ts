@@ -1,6 +1,7 @@
-import type { TransitionRef } from '@synod/protocol/internal';
+import { guardConditions, invocationsOf, isMachine, type TransitionRef } from '@synod/protocol/internal';
+import type { AnyStateMachine } from 'xstate';
 import type { ActorPath } from '../steps/test-case.ts';
-import { type ChartIndex, type IndexedState, relativeStateName } from './chart-index.ts';
+import { type ChartIndex, type IndexedState, idsOf, relativeStateName, substatesOf } from './chart-index.ts';
 import { transientAncestor } from './dead.ts';
 import { successorTransitions } from './follow.ts';
 import type { CoverageKind, CoverageTarget } from './target.ts';
@@ -9,15 +10,18 @@ import { titleOfRef, transitionTitle } from './titles.ts';
 /** If a parallel state has more combinations than this, its regions are covered pairwise. */
 const MAX_COMBINATIONS = 256;
 
+type GuardConditions = ReadonlyMap<TransitionRef, readonly string[]>;
+
+const ofActor = (actor: ActorPath, title: string): string => (actor === '' ? title : `${actor}: ${title}`);
+
 /** Returns a chart's targets of one kind, in document order. */
 export function chartTargets(
   kind: CoverageKind,
   actor: ActorPath,
   index: ChartIndex,
-  conditions: ReadonlyMap<TransitionRef, readonly string[]> = new Map(),
+  conditions: GuardConditions = new Map(),
 ): readonly CoverageTarget[] {
-  const named = (title: string) => (actor === '' ? title : `${actor}: ${title}`);
-  const common = (id: string, title: string) => ({ id: `${kind}|${actor}|${id}`, title: named(title), actor });
+  const common = (id: string, title: string) => ({ id: `${kind}|${actor}|${id}`, title: ofActor(actor, title), actor });
   switch (kind) {
     case 'states':
       return [...index.states.values()]
@@ -49,14 +53,22 @@ export function chartTargets(
         .filter(({ state }) => state.kind === 'parallel')
         .flatMap((parallel) =>
           combinations(index, parallel).map((states) => ({
-            ...common(states.map(({ state }) => state.id).join('+'), states.map(relativeStateName).join(' with ')),
+            ...common(idsOf(states).join('+'), states.map(relativeStateName).join(' with ')),
             kind,
-            states: states.map(({ state }) => state.id),
+            states: idsOf(states),
           })),
         );
     default:
       return [];
   }
+}
+
+/** Returns the conditions of each composed guard of the machine at `path`, if a machine is invoked there. */
+export function guardConditionsAt(machine: AnyStateMachine, path: ActorPath): GuardConditions | undefined {
+  if (path === '') return guardConditions(machine);
+  // The id of an actor may hold a slash.
+  const child = invocationsOf(machine).find(({ id }) => path === id || path.startsWith(`${id}/`));
+  return child && isMachine(child.logic) ? guardConditionsAt(child.logic, path.slice(child.id.length + 1)) : undefined;
 }
 
 /** Returns the two targets, true and false, of a guard or condition. */
@@ -69,7 +81,7 @@ export function guardTargets(
   const title = titleOfRef(index, transition);
   return [true, false].map((outcome) => ({
     id: `guards|${actor}|${transition}|${condition}|${outcome}`,
-    title: `${actor === '' ? '' : `${actor}: `}${condition === '' ? 'guard' : `condition ${condition}`} ${outcome} of ${title}`,
+    title: ofActor(actor, `${condition === '' ? 'guard' : `condition ${condition}`} ${outcome} of ${title}`),
     actor,
     kind: 'guards',
     transition,
@@ -80,9 +92,9 @@ export function guardTargets(
 
 /** Returns all combinations of one state per region, or pairwise combinations if there are too many. */
 function combinations(index: ChartIndex, parallel: IndexedState): readonly (readonly IndexedState[])[] {
-  const regions = parallel.children
-    .filter(({ state }) => state.kind !== 'history')
-    .map((region) => leaves(region).filter((state) => !transientAncestor(index, state)));
+  const regions = substatesOf(parallel).map((region) =>
+    leaves(region).filter((state) => !transientAncestor(index, state)),
+  );
   const all = regions.reduce((product, region) => product * region.length, 1);
   if (regions.length < 2) return [];
   if (all <= MAX_COMBINATIONS) return product(regions);
@@ -96,7 +108,5 @@ const product = (regions: readonly (readonly IndexedState[])[]): readonly (reado
   );
 
 /** Returns the leaf states of a region. A nested parallel state counts as one leaf. */
-function leaves(region: IndexedState): readonly IndexedState[] {
-  if (region.state.kind === 'history') return [];
-  return region.state.kind === 'compound' ? region.children.flatMap(leaves) : [region];
-}
+const leaves = (region: IndexedState): readonly IndexedState[] =>
+  region.state.kind === 'compound' ? substatesOf(region).flatMap(leaves) : [region];

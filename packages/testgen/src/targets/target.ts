@@ -67,3 +67,10 @@ export type CoverageTarget =
   | (Common & { readonly kind: 'regions'; readonly states: readonly string[] })
   | (Common & { readonly kind: ConformanceKind })
   | (Common & { readonly kind: 'sometimes'; readonly name: string });
+
+/** The total and covered number of targets for one kind of coverage. */
+export interface CoverageCount {
+  readonly kind: CoverageKind;
+  readonly covered: number;
+  readonly total: number;
+}

@@ -1,5 +1,5 @@
 import type { ChartTransition } from '@synod/protocol/internal';
-import { type ChartIndex, type IndexedTransition, relativeStateName } from './chart-index.ts';
+import { type ChartIndex, type IndexedState, type IndexedTransition, relativeStateName } from './chart-index.ts';
 
 /** Formats a transition's trigger: `SUBMIT`, `pay done`, `after 1000 ms`. */
 export function triggerTitle({ kind, event }: ChartTransition): string {
@@ -43,7 +43,7 @@ export const withoutInternalIds = (text: string): string =>
 export function transitionTitle(index: ChartIndex, { transition, source }: IndexedTransition): string {
   const trigger = triggerTitle(transition);
   const cause = `${transition.kind === 'event' ? 'on ' : ''}${trigger}${transition.guard === undefined ? '' : ` when ${transition.guard}`}`;
-  const targets = transition.targets.flatMap((id) => index.states.get(id) ?? []);
+  const targets = index.targetsOf(transition.ref);
   const change = targets.length === 0 ? ' stays' : ` → ${targets.map(targetTitle).join(' + ')}`;
   return `${relativeStateName(source)}${change} ${cause}`;
 }
@@ -53,7 +53,7 @@ export function titleOfRef(index: ChartIndex, ref: string): string {
   return indexed ? transitionTitle(index, indexed) : ref;
 }
 
-function targetTitle(target: Parameters<typeof relativeStateName>[0]): string {
+function targetTitle(target: IndexedState): string {
   return target.state.kind === 'history' && target.parent
     ? `${relativeStateName(target.parent)} as it was`
     : relativeStateName(target);

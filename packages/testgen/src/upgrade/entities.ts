@@ -14,7 +14,7 @@ import type { AnyStateMachine } from 'xstate';
 import type { PayloadOptions } from '../payloads/options.ts';
 import { judgeStep } from './judge.ts';
 import type { Release } from './repeat.ts';
-import { reasonOfFailure, restorerOf } from './restore.ts';
+import { reasonOfFailure, restorerOf, started } from './restore.ts';
 import { STORED_ENTITIES, type StoredEntity, type StoredMessage, type StoredSender } from './stored.ts';
 
 /** Options of `checkUpgrade` for stored entities. */
@@ -120,7 +120,7 @@ class EntityCheck {
       record = entity.actor();
       if (!record) return;
       for (const id of childIdsOf(record.snapshot)) this.#storedNames.add(id);
-      const { added, unconverted } = this.#start(record);
+      const { added, unconverted } = started(this.#restore(record)).restored;
       for (const each of added) this.#added.add(each);
       for (const each of unconverted) this.#found.unconverted.add(each, entity.id);
     } catch (error) {
@@ -160,20 +160,12 @@ class EntityCheck {
     }
   }
 
-  /** Restores and starts an actor. */
-  #start(record: ActorRecord) {
-    const restored = this.#restore(record);
-    const { failure } = restored.start();
-    if (failure) throw failure.error;
-    return restored;
-  }
-
   /** An error may quote any part of a secret in any encoding, so its text comes from a restore without the secrets. */
   #causeWithoutSecrets(error: unknown, record: ActorRecord, redacted: ActorRecord): string {
     const reason = reasonOfFailure(error);
     if (canonical(record) === canonical(redacted)) return redactValue(reason);
     try {
-      this.#start(redacted);
+      started(this.#restore(redacted));
       return WITHHELD;
     } catch (other) {
       const shown = reasonOfFailure(other);

@@ -15,7 +15,8 @@ import {
 } from '@synod/statechart/internal/host';
 import type { AnyEventObject, AnyMachineSnapshot, AnyStateMachine, InspectionEvent } from 'xstate';
 import { deepCopy } from '../values/deep-copy.ts';
-import { IDLE_HOST } from './restore.ts';
+import { unlessThrown } from '../values/unless-thrown.ts';
+import { IDLE_HOST, type Restored, started } from './restore.ts';
 import type { StoredEvent, StoredStep } from './stored.ts';
 
 export interface Release extends Versions {
@@ -41,8 +42,6 @@ export interface RepeatedStep {
   readonly snapshotsBefore: readonly AnyMachineSnapshot[];
 }
 
-type Restored = ReturnType<typeof restoreActor>;
-
 const DECADE_MS = 315_360_000_000;
 
 /** Runs `work` in virtual time. Each `variant` has another time and other random numbers. */
@@ -53,21 +52,15 @@ function inEnvironment<T>(variant: number, work: () => T): readonly [result: T, 
   return [result, VirtualEnvironment.clockReads > clockReads || environment.drawn > variant];
 }
 
-function restore({ machine, ...versions }: Release, record: ActorRecord, host = IDLE_HOST) {
-  const restored = restoreActor(machine.id, machine, record, versions, host);
-  const { failure, stopped } = restored.start();
-  if (failure) throw failure.error;
-  return { restored, stopped };
-}
+const restore = ({ machine, ...versions }: Release, record: ActorRecord, host = IDLE_HOST) =>
+  started(restoreActor(machine.id, machine, record, versions, host));
 
 /** Returns a stored actor as a release would load it. Undefined if it does not restore. */
 export function migrated(release: Release, record: ActorRecord, variant: number): ActorRecord | undefined {
-  try {
+  return unlessThrown(() => {
     const [{ restored, stopped }] = inEnvironment(variant, () => restore(release, record));
     return saveActor(release.machine.id, restored.actor, release.version, stopped);
-  } catch {
-    return undefined;
-  }
+  });
 }
 
 /** Takes a recorded step without its effects. Returns undefined if the actor before it does not restore. */
@@ -76,12 +69,9 @@ export function repeatStep(release: Release, given: StepToRepeat, variant: numbe
   const { before } = given;
   const seen: InspectionEvent[] = [];
   const host = { ...IDLE_HOST, inspect: (event: InspectionEvent) => void seen.push(event) };
-  let [restored, restoresAmbient]: readonly [Restored | undefined, boolean] = [undefined, false];
-  try {
-    if (before) [{ restored }, restoresAmbient] = inEnvironment(variant, () => restore(release, before, host));
-  } catch {
-    return undefined;
-  }
+  const loaded = before && unlessThrown(() => inEnvironment(variant, () => restore(release, before, host).restored));
+  if (before && !loaded) return undefined;
+  const [restored, restoresAmbient = false] = loaded ?? [];
   seen.length = 0;
   const snapshotsBefore = [...(restored?.actor.living ?? [])].map((each) => each.getSnapshot() as AnyMachineSnapshot);
   const [result, isAmbient] = inEnvironment(variant, () => {

@@ -1,10 +1,11 @@
 import { isSynodError } from '@synod/protocol';
-import { describeError } from '@synod/protocol/internal';
+import { describeError, isObject } from '@synod/protocol/internal';
 import {
   type ActorHost,
   type ActorRecord,
   dropFinishedChildren,
   restoreActor,
+  type StepTransaction,
   saveActor,
   type Versions,
 } from '@synod/statechart/internal/host';
@@ -15,6 +16,8 @@ import type { SubjectState, SubjectStep } from '../steps/subject.ts';
 import { memoizeWeak } from '../values/memoize.ts';
 import { createSubject } from '../world/subject.ts';
 import { stepOrError } from '../world/try-step.ts';
+
+export type Restored = ReturnType<typeof restoreActor>;
 
 /** A host that runs no effect and fires no timer. */
 export const IDLE_HOST: ActorHost = {
@@ -32,7 +35,7 @@ export const IDLE_HOST: ActorHost = {
 export function restorerOf(
   machine: AnyStateMachine,
   options: Versions & PayloadOptions,
-): (record: ActorRecord) => ReturnType<typeof restoreActor> {
+): (record: ActorRecord) => Restored {
   const fieldsOf = memoizeWeak((each: AnyStateMachine) => initialFields(each, options));
   return (record) => {
     const restored = restoreActor(machine.id, machine, record, options, IDLE_HOST);
@@ -40,6 +43,13 @@ export function restorerOf(
     checkFields(restored.actor.snapshot, 'its context', fieldsOf);
     return restored;
   };
+}
+
+/** Starts a restored actor. Throws the error with which it fails. */
+export function started(restored: Restored): Pick<StepTransaction, 'stopped'> & { readonly restored: Restored } {
+  const { failure, stopped } = restored.start();
+  if (failure) throw failure.error;
+  return { restored, stopped };
 }
 
 export const reasonOfFailure = (error: unknown): string =>
@@ -57,10 +67,7 @@ export function unlessRefused(take: () => SubjectStep): SubjectState | undefined
 function initialFields(machine: AnyStateMachine, { inputs }: PayloadOptions): readonly string[] {
   const subject = createSubject(machine);
   const tried = [...(Array.isArray(inputs) ? inputs : []), ...createPayloads(machine).inputs];
-  const contexts = tried.flatMap((input) => unlessRefused(() => subject.start(input))?.context ?? []) as Record<
-    string,
-    unknown
-  >[];
+  const contexts = tried.map((input) => unlessRefused(() => subject.start(input))?.context).filter(isObject);
   return Object.keys(contexts[0] ?? {}).filter(
     (field) => contexts.every((each) => field in each) && contexts.some((each) => each[field] !== undefined),
   );

@@ -17,6 +17,7 @@ import {
   type Versions,
 } from '@synod/statechart/internal/host';
 import type { AnyStateMachine } from 'xstate';
+import { stateNodesOf } from '../code/machine-parts.ts';
 import { type RunNode, StateSearch, stepsTo } from '../explore/search.ts';
 import { possibleStimuli } from '../explore/stimuli.ts';
 import { createPayloads } from '../payloads/create.ts';
@@ -167,11 +168,7 @@ function* reachable(machine: AnyStateMachine, options: PayloadOptions): Generato
 
 /** Describes the keys of `states` that match no state of the old machine. A restore ignores such keys. */
 function* unknownStates(machine: AnyStateMachine, { states = {}, actors = {} }: Migration): Generator<string> {
-  const pathsOf = (state: AnyStateMachine['root']): string[] => [
-    state.path.join('.'),
-    ...Object.values(state.states).flatMap(pathsOf),
-  ];
-  const paths = pathsOf(machine.root);
+  const paths = stateNodesOf(machine.root).map(({ path }) => path.join('.'));
   for (const path of Object.keys(states))
     if (!paths.includes(path)) yield `The migration names the state "${path}", which "${machine.id}" does not have`;
   for (const [name, migration] of Object.entries(actors)) {

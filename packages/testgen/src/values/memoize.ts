@@ -10,8 +10,10 @@ export function memoizeWeak<K extends object, V>(make: (key: K) => V): (key: K) 
   };
 }
 
+type Table<K, V> = Pick<Map<K, V>, 'get' | 'has'> & { set(key: K, value: V): unknown };
+
 /** Returns the entry of a map, after adding it if it is missing. */
-export function entryOf<K, V>(map: Map<K, V>, key: K, create: () => V): V {
+export function entryOf<K, V>(map: Table<K, V>, key: K, create: () => V): V {
   const known = map.get(key);
   if (known !== undefined || map.has(key)) return known as V;
   const created = create();

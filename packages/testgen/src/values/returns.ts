@@ -1,5 +1,7 @@
 import { canonical } from '@synod/protocol/internal';
 import { deepCopy } from './deep-copy.ts';
+import { entryOf } from './memoize.ts';
+import { ScopedValue } from './scoped.ts';
 
 /** A stub for a function that is passed to a machine. */
 export interface FunctionStub {
@@ -13,14 +15,14 @@ export type StubCalls = ReadonlyMap<FunctionStub, ReadonlySet<string>>;
 
 const byResult = new Map<string, FunctionStub>();
 const stubs = new Set<unknown>();
-let calls: Map<FunctionStub, Set<string>> | undefined;
+const recording = new ScopedValue<Map<FunctionStub, Set<string>>>();
 
 /** Creates a stub function that returns `result`, or the entry of `except` for its first argument. Equal arguments give the same stub. */
 export function returns(result?: unknown, except?: FunctionStub['except']): FunctionStub {
   const key = canonical([result, except]);
   const answer = (first?: unknown): unknown => {
     if (typeof first !== 'string') return deepCopy(result);
-    calls?.set(stub, (calls.get(stub) ?? new Set<string>()).add(first));
+    if (recording.current) entryOf(recording.current, stub, () => new Set()).add(first);
     return deepCopy(except && Object.hasOwn(except, first) ? except[first] : result);
   };
   const stub: FunctionStub = byResult.get(key) ?? Object.assign(answer, { result, except });
@@ -33,11 +35,7 @@ export const isStub = (value: unknown): value is FunctionStub => stubs.has(value
 
 /** Records the calls of stubs while the synchronous `work` runs. */
 export function recordStubCalls(work: () => void): StubCalls {
-  calls = new Map();
-  try {
-    work();
-    return calls;
-  } finally {
-    calls = undefined;
-  }
+  const calls = new Map<FunctionStub, Set<string>>();
+  recording.during(calls, work);
+  return calls;
 }

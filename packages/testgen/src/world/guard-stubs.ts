@@ -4,13 +4,14 @@ import type { AnyStateMachine } from 'xstate';
 import { parseFunction } from '../code/source.ts';
 import type { GuardResults } from '../steps/test-case.ts';
 import { memoizeWeak } from '../values/memoize.ts';
+import { ScopedValue } from '../values/scoped.ts';
 
 type Guard = (...args: unknown[]) => boolean;
 
 /** Chooses the result of a stub. `usual` is the constant that its placeholder returns. Undefined leaves the guard as the machine has it. */
 type Chooser = (name: string, usual: boolean | undefined) => boolean | undefined;
 
-let choose: Chooser | undefined;
+const choose = new ScopedValue<Chooser>();
 
 /** Recognises a guard that is missing, only throws, or only returns the constant `usual`. */
 function placeholderOf(guard: unknown): { readonly usual?: boolean } | undefined {
@@ -29,7 +30,7 @@ export const withGuardStubs = memoizeWeak((machine: AnyStateMachine): AnyStateMa
     const own = machine.implementations.guards[name] as Guard | undefined;
     const placeholder = placeholderOf(own);
     const stub: Guard = (...args) => {
-      const result = choose?.(name, placeholder?.usual) ?? own?.(...args);
+      const result = choose.current?.(name, placeholder?.usual) ?? own?.(...args);
       if (result === undefined) throw new MissingImplementation('guard', name);
       return result;
     };
@@ -38,19 +39,9 @@ export const withGuardStubs = memoizeWeak((machine: AnyStateMachine): AnyStateMa
   return stubs.length === 0 ? machine : machine.provide({ guards: Object.fromEntries(stubs) });
 });
 
-function withChooser<T>(chooser: Chooser, work: () => T): T {
-  const outer = choose;
-  choose = chooser;
-  try {
-    return work();
-  } finally {
-    choose = outer;
-  }
-}
-
 /** Runs a synchronous step in which the stubs give `results`. */
 export const withGuardResults = <T>(results: GuardResults | undefined, step: () => T): T =>
-  results ? withChooser((name) => (Object.hasOwn(results, name) ? results[name] : undefined), step) : step();
+  results ? choose.during((name) => (Object.hasOwn(results, name) ? results[name] : undefined), step) : step();
 
 /** Maximum combinations of results for one step. */
 const MAX_COMBINATIONS = 64;
@@ -71,7 +62,7 @@ export function guardResultsOf(step: () => unknown): readonly (GuardResults | un
       if (result !== usual) listed[name] = result;
       return result;
     };
-    if (loops(() => withChooser(chooser, step))) looping.push(listed);
+    if (loops(() => choose.during(chooser, step))) looping.push(listed);
     else found.push(Object.keys(listed).length > 0 ? listed : undefined);
   }
   return found.length > 0 ? found : looping.slice(0, 1);

@@ -14,7 +14,7 @@ import {
 import type { AnyStateMachine } from 'xstate';
 import { type Callable, isCallable } from '../code/source.ts';
 import { tryReadProperty } from '../code/term.ts';
-import { mutationsAsAssigns, withSkipListener } from '../in-place/as-assign.ts';
+import { mutationsAsAssigns, skipListener } from '../in-place/as-assign.ts';
 import { actionTitle, fieldsChangedIn, fieldsEscapingFrom, sendingOf } from '../influence/actions.ts';
 import { withErrorClasses } from '../influence/error-classes.ts';
 import { outerStateOf } from '../influence/outer-state.ts';
@@ -238,7 +238,7 @@ export class MachineModel<TInput extends ModelInput = ModelInput> {
 
   #compute(before: LazySubjectState | undefined, input: TInput): PureStepResult {
     try {
-      const result = withSkipListener(this.#onSkip, () => this.#run(before, input));
+      const result = skipListener.during(this.#onSkip, () => this.#run(before, input));
       if (this.wholeApp) this.#noteActors(result);
       addWorkOfStep(before?.open, result);
       return result;

@@ -1,6 +1,7 @@
 import { isSynodError, SynodError } from '@synod/protocol';
 import { AssertionError } from '@synod/protocol/internal';
-import type { SubjectStep } from '../steps/subject.ts';
+import type { SubjectStep, TestSubject } from '../steps/subject.ts';
+import type { Stimulus } from '../steps/test-case.ts';
 
 /** Takes a step. If the machine throws, returns the error. */
 export function stepOrError(take: () => SubjectStep): SubjectStep | SynodError {
@@ -16,4 +17,20 @@ export function stepOrError(take: () => SubjectStep): SubjectStep | SynodError {
 export function stepOrErrorCode(take: () => SubjectStep): SubjectStep | string {
   const taken = stepOrError(take);
   return isSynodError(taken) ? taken.code : taken;
+}
+
+/** Yields the start of a run and then each step. If the machine throws, the last result is the error. */
+export function* runOf(
+  subject: TestSubject,
+  input: unknown,
+  stimuli: readonly Stimulus[],
+): Generator<SubjectStep | SynodError> {
+  let taken = stepOrError(() => subject.start(input));
+  yield taken;
+  for (const stimulus of stimuli) {
+    if (isSynodError(taken)) return;
+    const { world } = taken;
+    taken = stepOrError(() => subject.step(world, stimulus));
+    yield taken;
+  }
 }

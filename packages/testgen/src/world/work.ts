@@ -1,6 +1,7 @@
-import { type ActorTreeState, isObject, isPlain, type PureStepResult } from '@synod/protocol/internal';
+import { type ActorTreeState, isObject, type PureStepResult } from '@synod/protocol/internal';
 import { memoizeWeak } from '../values/memoize.ts';
 import { realTime } from '../values/real-time.ts';
+import { sizeOf } from '../values/size.ts';
 
 /** The costs of the parts of a step, in units of work. One unit is about one step of a small machine. */
 export const WORK = {
@@ -68,7 +69,7 @@ export function addWorkOfStep(
     const was = Object(before?.actors.get(ref)?.snapshot.context);
     for (const [field, value] of Object.entries(snapshot.context ?? {}))
       if (isObject(value))
-        addWork(SAMPLING * sizeOf(value) * (value === was[field] ? WORK.keptValue : WORK.changedValue));
+        addWork(SAMPLING * valuesIn(value) * (value === was[field] ? WORK.keptValue : WORK.changedValue));
   }
 }
 
@@ -77,20 +78,8 @@ export function addWorkOfValues(count: number, context: unknown): void {
   if (!current) return;
   const sizes = Object.values(context ?? {})
     .filter(isObject)
-    .map(sizeOf);
+    .map(valuesIn);
   addWork(count * sizes.reduce((sum, size) => sum + size * WORK.keptValue, WORK.triedValue));
 }
 
-/** Counts the values within an object. It does not enter class instances, such as actors. */
-const sizeOf = memoizeWeak((value: object): number => {
-  let size = 0;
-  const objects = new Set([value]);
-  for (const each of objects) {
-    const isCollection = each instanceof Map || each instanceof Set;
-    for (const part of isCollection ? each.values() : isPlain(each) ? Object.values(each) : []) {
-      size++;
-      if (isObject(part)) objects.add(part);
-    }
-  }
-  return size;
-});
+const valuesIn = memoizeWeak((value: object): number => sizeOf([value]).values);

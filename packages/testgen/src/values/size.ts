@@ -1,0 +1,29 @@
+import { isPlain } from '@synod/protocol/internal';
+
+/** Counts the nested values, and stops beyond `most`. Digits and bytes count as characters. */
+export function sizeOf(roots: readonly unknown[], most = Infinity) {
+  const size = { values: 0, characters: 0 };
+  let seen: Set<object> | undefined;
+  const add = (value: unknown) => {
+    if (typeof value === 'string') size.characters += value.length;
+    else if (typeof value === 'bigint') size.characters += value.toString(16).length;
+    else if (ArrayBuffer.isView(value)) size.characters += value.byteLength;
+    else if (typeof value === 'object' && value !== null) seen = (seen ?? new Set()).add(value);
+  };
+  roots.forEach(add);
+  // Iterating a Set also visits the items added during the loop, each once.
+  for (const value of seen ?? []) {
+    const parts = partsOf(value);
+    size.values += parts.length;
+    if (size.values > most) break;
+    parts.forEach(add);
+  }
+  return size;
+}
+
+/** The contents of actors and other class instances do not count. */
+function partsOf(value: object): readonly unknown[] {
+  if (value instanceof Map || value instanceof Set) return [...value.values()];
+  if (Array.isArray(value)) return value;
+  return isPlain(value) ? Object.values(value) : [];
+}
