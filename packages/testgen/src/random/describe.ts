@@ -1,8 +1,7 @@
-import { withoutInternalIds } from '../app/describe.ts';
 import { describeRace, whyUndecided } from '../concurrent/describe.ts';
 import { describeWithTitles } from '../play/play.ts';
 import { describePropertyExplanation } from '../properties/explain.ts';
-import { actorTitle } from '../targets/titles.ts';
+import { actorTitle, withoutInternalIds } from '../targets/titles.ts';
 import { splitInput, withGuards } from '../values/guarded-input.ts';
 import { displayValue } from '../values/literal.ts';
 import type { ExploreResult, PropertyFailure } from './explored.ts';
