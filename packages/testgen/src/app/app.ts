@@ -12,10 +12,9 @@ import { ValueKeys } from '../values/value-keys.ts';
 import { eventDescriptorsOf } from '../world/unhandled.ts';
 import type { Budget } from '../world/work.ts';
 import { Assumptions } from './assumptions.ts';
-import { senderIndexOf } from './callbacks.ts';
 import { AppCoverage } from './coverage.ts';
 import { budgetOf } from './limits.ts';
-import { AppMember, activeActorsOf } from './member.ts';
+import { AppMember, indexOfActor } from './member.ts';
 import {
   type AppOptions,
   type AppProperty,
@@ -26,8 +25,6 @@ import {
 import { OutsideEvents } from './outside.ts';
 import { Relevance } from './relevance.ts';
 import type { AppState } from './state.ts';
-
-export const DEFAULT_VALUES = 3;
 
 /** The machines and settings of a check, and what its steps have revealed about them. */
 export class App {
@@ -40,6 +37,7 @@ export class App {
   /** The checked machine, or those of `deploy`. */
   readonly roots: readonly AnyStateMachine[];
   readonly budget: Budget;
+  readonly maxValues: number;
   readonly main: AppMember;
   readonly limits: AppState['left'];
   readonly relevance: Relevance;
@@ -48,8 +46,6 @@ export class App {
   readonly undecided = new Map<string, string>();
   gaps = new Set<string>();
   readonly assumptions = new Assumptions();
-  /** The properties and fakes that some run has put to use. */
-  used = new Set<unknown>();
   /** Set when the app sends an event that was already sent from outside, or when a value is added, so that the search must start again. */
   isStale = false;
   /** Is told of each state that the search expands. */
@@ -61,12 +57,10 @@ export class App {
   readonly #descriptors: readonly string[];
   readonly #values = new ValueInterner();
   readonly #keys = new ValueKeys(this.#values, [], hiddenPartsOf);
-  readonly #outsideOf = memoizeWeak((root: AnyStateMachine) => {
-    const { deploy = [], outside } = this.options;
-    const machines = deploy.map((place) => place.machine ?? this.machine);
-    const own = machines.indexOf(root);
-    return new OutsideEvents(root, machines.toSpliced(own, 1), outside);
-  });
+  readonly #outsideOf = memoizeWeak(
+    (root: AnyStateMachine) =>
+      new OutsideEvents(root, this.roots.toSpliced(this.roots.indexOf(root), 1), this.options.outside),
+  );
 
   /** @throws SynodError `CHECK_OPTIONS`, `PROPERTY_INVALID`, or an error of `createPayloads`. */
   constructor(machine: AnyStateMachine, options: AppOptions, budget?: Budget) {
@@ -77,6 +71,7 @@ export class App {
     this.options = options;
     this.properties = validateProperties(options.properties ?? []);
     this.budget = budget ?? budgetOf(options);
+    this.maxValues = options.maxValues ?? 3;
     this.limits = { events: maxEvents, crashes, drops };
     this.roots = deploy?.map((place) => place.machine ?? machine) ?? [machine];
     const places = deploy?.filter((place) => !('entity' in place) || place.id !== undefined) ?? [undefined];
@@ -123,18 +118,17 @@ export class App {
     this.coverage = new AppCoverage();
     this.undecided.clear();
     this.gaps.clear();
-    this.used.clear();
     this.visited?.clear();
   }
 
-  /** Takes steps that lie beyond the bounds, and so stay out of the report. */
-  offRecord<T>(takeSteps: () => T): { readonly result: T; readonly coverage: AppCoverage } {
-    const { coverage, gaps, used, visited } = this;
-    Object.assign(this, { coverage: new AppCoverage(), gaps: new Set(), used: new Set(), visited: undefined });
+  /** Takes steps that lie beyond the bounds, and so stay out of the report. Their coverage goes to `own`. */
+  offRecord<T>(takeSteps: () => T, own = new AppCoverage()): T {
+    const { coverage, gaps, visited } = this;
+    Object.assign(this, { coverage: own, gaps: new Set(), visited: undefined });
     try {
-      return { result: takeSteps(), coverage: this.coverage };
+      return takeSteps();
     } finally {
-      Object.assign(this, { coverage, gaps, used, visited });
+      Object.assign(this, { coverage, gaps, visited });
     }
   }
 
@@ -154,15 +148,15 @@ export class App {
     for (const [{ name }, steps] of awaited) parts.push(`p${id(name)},${steps}`);
     for (const { from, to, event, create, isOptional, isAtRisk } of messages)
       parts.push(`m${[from.name, to.name, event, create, isOptional, isAtRisk].map(id)}`);
-    if (sends.length > 0)
-      parts.push(sends.map((each) => `s${[each.member.name, senderIndexOf(worlds, each), each.type].map(id)}`).sort());
-    if (calls.length === 0) return parts.join('|');
-    const callKeys = calls.map(({ member, path, input, ref, outcome }) => {
-      const world = worlds.get(member);
-      const index = world && activeActorsOf(world).findIndex((actor) => actor.ref === ref);
-      return `c${[member.name, path, input, index, outcome && Object.entries(outcome)].map(id)}`;
-    });
-    return [...parts, ...callKeys.sort()].join('|');
+    if (sends.length + calls.length === 0) return parts.join('|');
+    const sendKeys = sends.map(
+      ({ member, ref, type }) => `s${[member.name, indexOfActor(worlds.get(member), ref), type].map(id)}`,
+    );
+    const callKeys = calls.map(
+      ({ member, path, input, ref, outcome }) =>
+        `c${[member.name, path, input, indexOfActor(worlds.get(member), ref), outcome && Object.entries(outcome)].map(id)}`,
+    );
+    return [...parts, ...sendKeys.sort(), ...callKeys.sort()].join('|');
   }
 
   #add(place: DeployedMachine | undefined): AppMember {
@@ -180,7 +174,7 @@ export class App {
       place,
       constantsComparedIn(predicatesOf(this.properties)),
     );
-    member.onDecision = (call) => this.coverage.decisions.add(call);
+    member.onDecision = (call) => this.coverage.addDecision(call);
     member.decides = (owner, field) => this.relevance.decides(owner, field);
     member.onEvent = (ref, event) => this.relevance.noteEvent(ref, event);
     this.members.set(member.name, member);

@@ -1,7 +1,11 @@
+import { functionsOf, invocationsOf, machineAndDescendants } from '@synod/protocol/internal';
+import { parentOf, usedGuardNamesOf } from '@synod/statechart/internal';
+import { distance } from 'fastest-levenshtein';
+import type { AnyStateMachine } from 'xstate';
 import { actionTitle } from '../influence/actions.ts';
 import { actorTitle } from '../targets/titles.ts';
 import type { App } from './app.ts';
-import { appChoices } from './choices.ts';
+import { allChoices } from './choices.ts';
 import { counted } from './describe.ts';
 import { runningFunctionsOf } from './effects.ts';
 import { activeActorsOf } from './member.ts';
@@ -14,6 +18,7 @@ export function noteAssumptions(app: App): void {
   noteValues(app);
   noteCode(app);
   noteBounds(app);
+  noteMissingImplementations(app);
 }
 
 function noteEvents({ members, assumptions }: App): void {
@@ -30,7 +35,7 @@ function noteValues(app: App): void {
   const addSampled = (name: string) => assumptions.add('values', 'Only samples were tried for', name);
   if (!main.payloads.options?.inputs && inputs.get(main)?.some((each) => each !== undefined)) addSampled('the input');
   for (const state of coverage.landmarks)
-    for (const step of [...app.offRecord(() => appChoices(app, state)).result.values()].flat()) {
+    for (const step of app.offRecord(() => allChoices(app, state))) {
       const invented = inventedPayloadOf(app, state, step);
       if (invented && !invented.slot.isEvent) addSampled('the results and errors of actors');
       else if (invented && Object.keys(invented.value as object).length > 1) addSampled(invented.type);
@@ -77,4 +82,42 @@ function noteBounds({ options, limits, coverage, assumptions, relevance }: App):
   else if (coverage.hasTimers) add('Timers fire on time; "lateMs" lets them be late.');
   for (const part of relevance.leftOut)
     assumptions.add('bounds', 'Context that decides nothing, and was left out', part);
+}
+
+/** Whether two names differ only by case, and by one letter or a swap of two. */
+function isMisspelling(one: string, other: string): boolean {
+  const [a, b] = [one.toLowerCase(), other.toLowerCase()];
+  return distance(a, b) <= ([...a].sort().join() === [...b].sort().join() ? 2 : 1);
+}
+
+/** Lists the named actors that a machine invokes, or has spawned in some run. */
+function usedActorNamesOf({ coverage }: App, machine: AnyStateMachine): ReadonlySet<string> {
+  const spawned = coverage.sampleActors.filter(({ ref }) => Object(parentOf(ref)).logic?.config === machine.config);
+  const sources: unknown[] = [...invocationsOf(machine), ...spawned.map(({ ref }) => ref)].map(({ src }) => src);
+  return new Set(sources.filter((src): src is string => typeof src === 'string' && !src.startsWith('xstate.')));
+}
+
+/** Records the actors and guards without an implementation as assumptions, and as gaps if their names seem misspelt. */
+function noteMissingImplementations(app: App): void {
+  for (const machine of new Set(app.roots.flatMap(machineAndDescendants)))
+    for (const kind of ['actor', 'guard'] as const) {
+      const given = machine.implementations[`${kind}s`];
+      const used = kind === 'actor' ? usedActorNamesOf(app, machine) : usedGuardNamesOf(machine);
+      const missing = [...used].filter((name) => !given[name]).sort();
+      if (missing.length === 0) continue;
+      app.assumptions.add(
+        'code',
+        `The check assumes that the app provides these ${kind}s later: ${missing.join(', ')}.`,
+      );
+      // Code can name an implementation too, as in `spawn('load')` or `check('isOk')`.
+      const quoted = functionsOf(machine).flatMap(({ fn }) => String(fn).split(/['"`]/));
+      const unused = Object.keys(given).filter((name) => !used.has(name) && !quoted.includes(name));
+      for (const name of missing) {
+        const meant = unused.find((each) => isMisspelling(name, each));
+        if (meant)
+          app.gaps.add(
+            `The ${kind} "${name}" has no implementation, and "${meant}" is never used; correct the name, or provide the ${kind}.`,
+          );
+      }
+    }
 }

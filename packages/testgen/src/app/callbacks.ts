@@ -8,8 +8,8 @@ import { allowsValue } from '../payloads/space.ts';
 import { actorTitle } from '../targets/titles.ts';
 import { distinctByValue, structuralKey } from '../values/identity.ts';
 import { memoizeWeak } from '../values/memoize.ts';
-import { type AppMember, activeActorsOf } from './member.ts';
-import type { AppState, CallbackSend, MemberStep } from './state.ts';
+import { type AppMember, indexOfActor } from './member.ts';
+import type { AppState, MemberStep } from './state.ts';
 
 export const hasCases = (member: AppMember, { path, ref, src }: PureActorState, kind: 'relay' | 'fail'): boolean =>
   [path, ref.id, src].some((name) => member.payloads.options?.actors?.[name]?.[kind]);
@@ -45,20 +45,11 @@ export function advancesCallback(state: AppState, member: AppMember, actor: Pure
   );
 }
 
-/** Records an event if it advances its callback. */
-export const withSend = (state: AppState, member: AppMember, actor: PureActorState, type: string): AppState['sends'] =>
-  advancesCallback(state, member, actor, type) ? [...state.sends, { member, ref: actor.ref, type }] : state.sends;
-
-/** Returns the position of a sender among the active actors of its machine, or -1. */
-export function senderIndexOf(worlds: AppState['worlds'], { member, ref }: CallbackSend): number {
-  const world = worlds.get(member);
-  return world ? activeActorsOf(world).findIndex((actor) => actor.ref === ref) : -1;
-}
-
 /** Forgets the sends of the callbacks that a step has stopped or started. */
 export const sendsAfter = ({ sends, worlds }: AppState, members: readonly MemberStep[]): AppState['sends'] =>
   sends.filter(
-    (send) => senderIndexOf(worlds, send) >= 0 && !members.some(({ result }) => result?.born.includes(send.ref)),
+    ({ member, ref }) =>
+      indexOfActor(worlds.get(member), ref) >= 0 && !members.some(({ result }) => result?.born.includes(ref)),
   );
 
 /** States how often a callback is taken to send an event type. */

@@ -5,12 +5,12 @@ import { withoutInternalIds } from '../targets/titles.ts';
 import { App } from './app.ts';
 import { counted, describeAppCoverage, describeAppFailure } from './describe.ts';
 import { AFTER_VIOLATION, DEFAULT_MAX_STATES } from './limits.ts';
-import { Lookahead } from './lookahead.ts';
+import { lookaheadOf } from './lookahead.ts';
 import type { AppOptions } from './options.ts';
 import { withDecidingStep } from './passing.ts';
 import { RandomAppRuns } from './random-runs.ts';
 import type { AppResult } from './result.ts';
-import { AppSearch, type SearchOutcome, type Suspect } from './search.ts';
+import { AppSearch, type SearchOutcome } from './search.ts';
 import { summarise } from './summary.ts';
 import { startApp } from './transition.ts';
 import { noteUncontrolled } from './uncontrolled.ts';
@@ -82,10 +82,8 @@ async function takeAllRuns(app: App): Promise<SearchOutcome> {
   const { maxStates = DEFAULT_MAX_STATES, maxDepth = Infinity } = app.options;
   const { states, work } = AFTER_VIOLATION;
   const hasOwnLimit = app.options.maxStates !== undefined || app.options.maxSeconds !== undefined;
-  const search = new AppSearch(
-    app,
-    (app.inputs.get(app.main) ?? []).map((input) => startApp(app, input)),
-  );
+  const starts = (app.inputs.get(app.main) ?? []).map((input) => startApp(app, input));
+  const search = new AppSearch(app, starts);
   let nextAnalysis = 1_000;
   // New keys restart the search, which costs least at its beginning.
   let nextKeys = 16;
@@ -113,7 +111,7 @@ async function takeAllRuns(app: App): Promise<SearchOutcome> {
   }
   if (search.depth !== undefined) app.gaps.add(describeCutOff(app, search, search.depth));
   else await settleDoubts(app, search);
-  await settleValues(app, search.suspects, search.depth === undefined);
+  await runPaced(tryOtherValues(app, search.suspects, search.depth === undefined));
   return search;
 }
 
@@ -126,8 +124,7 @@ function describeCutOff(app: App, { suspects, growth }: AppSearch, depth: number
 }
 
 async function settleDoubts(app: App, search: AppSearch): Promise<void> {
-  const lookahead = new Lookahead(app, search.suspects);
-  const doubts = search.settleDoubts((state, goal, steps) => lookahead.decide(state, goal, steps));
+  const doubts = search.settleDoubts(lookaheadOf(app, search.suspects));
   let { done } = doubts.next();
   await repeat(app, search, () => {
     ({ done } = doubts.next());
@@ -144,15 +141,6 @@ async function takeRandomRuns(app: App, { from, to }: NonNullable<AppOptions['se
     return true;
   });
   if (from + random.runs <= to) app.gaps.add(`The runs were cut off before seed ${from + random.runs}.`);
-  await settleValues(app, random.suspects, false);
+  await runPaced(tryOtherValues(app, random.suspects, false));
   return random;
-}
-
-/** How often a search starts again with added values. */
-const MAX_VALUE_ROUNDS = 6;
-
-async function settleValues(app: App, suspects: Map<string, Suspect>, isComplete: boolean): Promise<void> {
-  if (app.isStale || app.updateKeys()) return;
-  const mayRestart = ++app.valueRounds <= MAX_VALUE_ROUNDS && !app.budget.exceeded && !app.options.signal?.aborted;
-  await runPaced(tryOtherValues(app, suspects, isComplete, mayRestart));
 }

@@ -17,35 +17,45 @@ export type TakenRun = readonly AppTransition[];
 export const lastOf = (run: TakenRun): AppTransition => run.at(-1) as AppTransition;
 export const stepsOf = (run: TakenRun): readonly AppStep[] => run.flatMap(({ step }) => step ?? []);
 
+/** Adds a step to a run. Returns false if the step is not possible. */
+export function extendRun(app: App, run: AppTransition[], step: AppStep): boolean {
+  const taken = lastOf(run).isFatal ? undefined : tryAppStep(app, lastOf(run).state, step).taken;
+  if (taken) run.push(taken);
+  return taken !== undefined;
+}
+
 /** Takes those of the steps that are possible. */
 export function followSteps(app: App, input: unknown, steps: readonly AppStep[]): TakenRun {
   const run = [startApp(app, input)];
-  for (const step of steps) {
-    const taken = !lastOf(run).isFatal && tryAppStep(app, lastOf(run).state, step);
-    if (typeof taken === 'object') run.push(taken);
-  }
+  for (const step of steps) extendRun(app, run, step);
   return run;
 }
 
-/** Gives each step of a run its earliest time. */
-export function timedStepsOf(untimed: TakenRun): readonly AppStep[] {
+/** Takes a run again, with each step at its earliest time. */
+export function withTimes(app: App, untimed: TakenRun): TakenRun {
   const times = earliestTimes(
     untimed.slice(1).map(({ timing }, index) => ({ timing, zone: (untimed[index] as AppTransition).state.zone })),
   );
-  return stepsOf(untimed).map((step, index) => ({ ...step, atMs: times[index] as number }));
+  const steps = stepsOf(untimed).map((step, index) => ({ ...step, atMs: times[index] as number }));
+  return followSteps(app, lastOf(untimed).state.input, steps);
 }
+
+/** Returns a run as a finding shows it. */
+export const reportOf = (run: TakenRun) => ({
+  input: lastOf(run).state.input,
+  steps: stepsOf(run),
+  story: tellRun(run),
+});
 
 const skippedEffectsOf = ({ members }: App): number =>
   [...members.values()].reduce((sum, { skippedEffects }) => sum + skippedEffects, 0);
 
 /** Gives each step of a suspect a time, and repeats the run under XState. If the violation does not occur again, records a gap. */
-export function confirmSuspect(app: App, suspect: Suspect): AppFailure | undefined {
-  const { violation, input, isStuck, seed } = suspect;
-  const untimed = followSteps(app, input, suspect.steps);
-  const steps = timedStepsOf(untimed);
+export function confirmSuspect(app: App, { violation, input, steps, isStuck, seed }: Suspect): AppFailure | undefined {
+  const untimed = followSteps(app, input, steps);
   // A run can be stuck for lack of an event that any later step would send.
   const skippedBefore = isStuck ? 0 : skippedEffectsOf(app);
-  const run = followSteps(app, input, steps);
+  const run = withTimes(app, untimed);
   if (skippedEffectsOf(app) > skippedBefore) {
     const story = tellRun(run).map(([title]) => title);
     app.gaps.add(
@@ -61,9 +71,7 @@ export function confirmSuspect(app: App, suspect: Suspect): AppFailure | undefin
     return {
       ...found,
       ...explainProperty(app.properties, found, () => runEndOf(app, lastOf(run), run.at(-2)?.state)),
-      input,
-      steps,
-      story: tellRun(run),
+      ...reportOf(run),
       ...(seed !== undefined && { seed }),
     };
   app.gaps.add(`A run seemed to violate "${violation.property}", but XState did not repeat it.`);

@@ -1,11 +1,19 @@
 import { functionsOn, isMachine, machineAndDescendants } from '@synod/protocol/internal';
-import { activeStates, type PureActorState, transitionRefs } from '@synod/statechart/internal';
+import {
+  activeStates,
+  type Decision,
+  type DecisionCall,
+  type PureActorState,
+  transitionRefs,
+} from '@synod/statechart/internal';
 import type { AnyStateMachine, AnyStateNode } from 'xstate';
 import { isCallable } from '../code/source.ts';
 import { actionTitle } from '../influence/actions.ts';
-import { DecisionCoverage } from '../payloads/decisions/coverage.ts';
+import { traceDecision } from '../payloads/decisions/trace.ts';
 import type { UnlistedLogic } from '../payloads/origins.ts';
-import type { AppState, MemberStep } from './state.ts';
+import { entryOf } from '../values/memoize.ts';
+import { type DecisionRecord, recordCondition } from './decisions.ts';
+import { type AppState, actorsIn, type MemberStep } from './state.ts';
 
 /** An action that creates its child's logic makes a new one in every step. */
 const MAX_LOGICS = 200;
@@ -19,7 +27,10 @@ export class AppCoverage {
   hasTimers = false;
   longestDelayMs = 0;
   readonly skippedActions = new Set<string>();
-  readonly decisions = new DecisionCoverage<AppState>();
+  /** The properties and fakes that some run has put to use. */
+  readonly used = new Set<unknown>();
+  /** The outcomes of guards, and of the conditions in `enqueueActions`. */
+  readonly decisions = new Map<Decision, DecisionRecord>();
   /** For each state node and actor, the first expanded state in which it is active. */
   readonly landmarks = new Set<AppState>();
   /** The delays of the timers and time limits that have run beside another, by event type or property. Undefined if a delay varies. */
@@ -30,11 +41,26 @@ export class AppCoverage {
   readonly #entered = new Set<string>();
   readonly #taken = new Set<string>();
   readonly #counted = new WeakSet<object>();
+  #state: AppState | undefined;
+
+  get sampleActors(): readonly PureActorState[] {
+    return [...this.landmarks].flatMap(actorsIn);
+  }
+
+  addDecision(call: DecisionCall): void {
+    const record = entryOf(this.decisions, call.decision, () => ({
+      first: call,
+      outcomes: new Set<boolean>(),
+      conditions: new Map(),
+    }));
+    if (call.outcome !== undefined && record.outcomes.add(call.outcome).size === 2) return;
+    for (const traced of traceDecision(call).conditions) recordCondition(record, traced, call, this.#state);
+  }
 
   /** Records the state whose steps come next. */
   visit(state: AppState): void {
     const { size } = this.#marked;
-    this.decisions.state = state;
+    this.#state = state;
     for (const [{ name, node }, { open }] of state.worlds) {
       if (state.down.includes(node)) continue;
       for (const { path, src, snapshot } of open.actors.values()) {

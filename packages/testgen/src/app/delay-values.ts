@@ -1,8 +1,9 @@
 import { functionsOf, machineAndDescendants } from '@synod/protocol/internal';
+import type { PureActorState } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import { membersUsedBy } from '../influence/used.ts';
 import { atStart } from '../payloads/contexts.ts';
-import { DELAYS, PayloadOrigins } from '../payloads/origins.ts';
+import { DELAYS, originsOf } from '../payloads/origins.ts';
 import { leavesOf } from '../payloads/vary.ts';
 import { memoizeWeak } from '../values/memoize.ts';
 import { unlessThrown } from '../values/unless-thrown.ts';
@@ -16,17 +17,17 @@ const delayFunctionsOf = memoizeWeak((machine: AnyStateMachine) =>
 
 /** Adds values that put a computed delay below, at and above each fixed delay that competes with another. Returns whether any was missing. */
 export function addDelayValues(app: App, mayAdd: boolean): boolean {
+  const { roots } = app;
   const { competingDelays, landmarks } = app.coverage;
   const fixed = [...new Set(competingDelays.values())].filter((each) => each !== undefined);
-  if (fixed.length === 0) return false;
-  if (app.roots.flatMap(machineAndDescendants).flatMap(delayFunctionsOf).length === 0) return false;
+  if (fixed.length === 0 || roots.flatMap(machineAndDescendants).flatMap(delayFunctionsOf).length === 0) return false;
   // A payload may have another unit than milliseconds.
   const numbers = [...fixed.flatMap((ms) => [ms + 1, ms, ms - 1]), ...fixed.flatMap((ms) => [ms / 1000, ms * 1001]), 0];
   let isMissing = false;
   app.offRecord(() => {
     const payloads = [chosenInput(app), ...[...landmarks].flatMap((state) => chosenPayloads(app, state))];
-    const types = new Set(payloads.map(({ type }) => type));
-    const sources = new PayloadOrigins(app.roots, types, app.coverage.unlistedIn(app.roots)).of(new Set([DELAYS]));
+    const chosen = new Set(payloads.map(({ type }) => type));
+    const sources = originsOf({ roots, chosen, unlisted: app.coverage.unlistedIn(roots) }, new Set([DELAYS]));
     for (const payload of payloads.filter(({ space, type }) => space && sources.has(type))) {
       const seen = new Set(payload.tried.flatMap((value) => sidesOf(payload, value, fixed)));
       for (const value of candidatesOf(payload, numbers)) {
@@ -57,16 +58,12 @@ function sidesOf({ member, state, inputWith }: ChosenPayload, value: unknown, fi
   const open = unlessThrown(() => member.take(state?.worlds.get(member), inputWith(value)).world.open);
   if (!open) return [];
   const side = (name: string, ms: unknown) =>
-    typeof ms === 'number' && ms >= 0 ? `${name} ${fixed.map((each) => Math.sign(effectiveDelay(ms) - each))}` : [];
-  const later = atStart(() =>
-    [...open.actors.values()].flatMap(({ snapshot: { machine, context } }) =>
-      (machine ? delayFunctionsOf(machine) : []).flatMap((fn, at) =>
-        side(
-          `${machine?.id} ${at}`,
-          unlessThrown(() => fn({ context, event: {} } as never)),
-        ),
-      ),
-    ),
-  );
+    typeof ms === 'number' && ms >= 0 ? [`${name} ${fixed.map((each) => Math.sign(effectiveDelay(ms) - each))}`] : [];
+  const computed = ({ snapshot: { machine, context } }: PureActorState) =>
+    (machine ? delayFunctionsOf(machine) : []).flatMap((fn, at) => {
+      const ms = unlessThrown(() => fn({ context, event: {} } as never));
+      return side(`${machine?.id} ${at}`, ms);
+    });
+  const later = atStart(() => [...open.actors.values()].flatMap(computed));
   return [...open.timers.flatMap(({ event, dueMs }) => side(event.type, dueMs)), ...later];
 }

@@ -1,7 +1,8 @@
 import { basename } from 'node:path';
 import { canonical, truncateText } from '@synod/protocol/internal';
-import type { EventObject, StateValue } from 'xstate';
+import type { EventObject } from 'xstate';
 import { describePropertyExplanation } from '../properties/explain.ts';
+import { statesIn } from '../properties/state-names.ts';
 import type { AppStep } from '../steps/app-step.ts';
 import { actorTitle, eventTitle, withoutInternalIds } from '../targets/titles.ts';
 import { displayValueOnOneLine } from '../values/literal.ts';
@@ -18,13 +19,6 @@ const nodeTitle = (node: string): string => `${node.includes('/') ? 'the owner o
 
 export const counted = (count: number, noun: string, plural = `${noun}s`): string =>
   `${count.toLocaleString('en')} ${count === 1 ? noun : plural}`;
-
-const statesIn = (value: StateValue = {}): readonly string[] =>
-  typeof value === 'string'
-    ? [value]
-    : Object.entries(value).flatMap(([key, inner]) =>
-        statesIn(inner).length > 0 ? statesIn(inner).map((each) => `${key}.${each}`) : key,
-      );
 
 type PathTitle = (path: string) => string;
 
@@ -120,9 +114,16 @@ function tellChanges(
   return [...events, ...changes];
 }
 
+export const isSameValue = (a: unknown, b: unknown): boolean =>
+  a === b || canonical(withActorPaths(a)) === canonical(withActorPaths(b));
+
+/** Returns the fields in which two objects differ. */
+export const differingFields = (a: unknown, b: unknown): readonly string[] =>
+  Object.keys({ ...Object(a), ...Object(b) }).filter((key) => !isSameValue(Object(a)[key], Object(b)[key]));
+
 const changedFields = (before: unknown, after: unknown): readonly string[] =>
   Object.entries(Object(after))
-    .filter(([field, value]) => canonical(withActorPaths(value)) !== canonical(withActorPaths(Object(before)[field])))
+    .filter(([field, value]) => !isSameValue(value, Object(before)[field]))
     .map(([field, value]) => `${field} = ${show(value)}`);
 
 /** Formats the numbered steps of a run. */
@@ -142,29 +143,22 @@ export function describeAssumption({ text, places }: AppAssumption, most = Infin
 }
 
 /** Formats a failure: the violated property, the reason, the run, and its explanation. */
-export const describeAppFailure = ({
-  property,
-  message,
-  steps,
-  story,
-  seed,
-  deciding,
-  ...explanation
-}: AppFailure): readonly string[] => [
-  `"${property}" is violated after ${counted(steps.length, 'step')}${seed === undefined ? '' : ` (seed ${seed})`}: ${withoutInternalIds(message)}`,
-  ...describeStory(story),
-  ...describePropertyExplanation(property, explanation),
-  ...(deciding ? describeDecidingStep(deciding, story) : []),
-];
-
-const describeDecidingStep = (
-  { step, instead }: NonNullable<AppFailure['deciding']>,
-  story: AppFailure['story'],
-): readonly string[] => [
-  `  It goes wrong at step ${step}: ${story[step]?.[0]}.`,
-  `  The nearest passing run ${instead.length > 0 ? 'continues instead with:' : 'ends before this step.'}`,
-  ...instead.map((text, at) => `${String(step + at).padStart(5)}. ${text}`),
-];
+export function describeAppFailure(failure: AppFailure): readonly string[] {
+  const { property, message, steps, story, seed, deciding } = failure;
+  const lines = [
+    `"${property}" is violated after ${counted(steps.length, 'step')}${seed === undefined ? '' : ` (seed ${seed})`}: ${withoutInternalIds(message)}`,
+    ...describeStory(story),
+    ...describePropertyExplanation(property, failure),
+  ];
+  if (!deciding) return lines;
+  const { step, instead } = deciding;
+  return [
+    ...lines,
+    `  It goes wrong at step ${step}: ${story[step]?.[0]}.`,
+    `  The nearest passing run ${instead.length > 0 ? 'continues instead with:' : 'ends before this step.'}`,
+    ...instead.map((text, at) => `${String(step + at).padStart(5)}. ${text}`),
+  ];
+}
 
 export const CLOCK_GAP =
   'The app reads the clock, and only the earliest time of each step was tried; give pauses as "waits", or [] if the time decides nothing.';

@@ -2,6 +2,7 @@ import { canonical, describeError, ENTITY_OUTBOX } from '@synod/protocol/interna
 import {
   logicKindOf,
   type PureActorRef,
+  type PureActorState,
   type PureStepResult,
   pathOf,
   toEmitEffect,
@@ -91,13 +92,14 @@ export class AppDraft {
     );
   }
 
-  remove(message: MessageInFlight): void {
+  lose(message: MessageInFlight): void {
+    if (!message.isAtRisk) this.spend('drops');
     this.state.messages = this.state.messages.filter((each) => each !== message);
   }
 
   deliver(message: MessageInFlight, input: Input): void {
     const { from, to, event, create, isOptional } = message;
-    this.remove(message);
+    this.state.messages = this.state.messages.filter((each) => each !== message);
     const creates = create && !this.state.worlds.has(to);
     if (creates) this.run(to, { action: { kind: 'start', input: create.input } });
     const status = this.state.worlds.get(to)?.status;
@@ -116,6 +118,7 @@ export class AppDraft {
 
   /** Crashes a node. Its messages may not have left yet, and those for it may be in its mailboxes. */
   crash(node: string): void {
+    this.spend('crashes');
     this.state.messages = this.state.messages.flatMap((message) => {
       const ends = [message.from, message.to].filter((member) => member.node === node).length;
       if (ends === 0 || message.to.isEntity) return message;
@@ -157,11 +160,7 @@ export class AppDraft {
     if (failure || !world || !result) return failure;
     this.state.worlds = new Map(this.state.worlds).set(member, world);
     for (const ref of result.born) this.#beginCall(member, ref);
-    if (this.state.calls.length > 0)
-      this.#abandonCalls(
-        member,
-        activeActorsOf(world).map(({ ref }) => ref),
-      );
+    if (this.state.calls.length > 0) this.#abandonCalls(member, activeActorsOf(world));
     this.#route(member, result, input.action.kind === 'send' ? input.action.event.type : undefined);
     return undefined;
   }
@@ -182,25 +181,17 @@ export class AppDraft {
   #send(from: AppMember, address: string, message: EventObject, received: string | undefined): void {
     const forEntity = address === ENTITY_OUTBOX ? Object(message) : undefined;
     const to = forEntity ? this.#app.entity(forEntity.name, forEntity.id) : this.#app.members.get(address);
-    if (!to) {
-      this.#app.assumptions.add(
-        'outer',
-        `Messages to ${forEntity?.name ?? address} are discarded, because it is not in "deploy".`,
-      );
-      return;
-    }
+    const name = forEntity?.name ?? address;
+    if (!to)
+      return this.#app.assumptions.add('outer', `Messages to ${name} are discarded, because it is not in "deploy".`);
     if (forEntity && !from.isEntity) throw appOptionsError(`${from.name} uses sendToEntity, so deploy it as an entity`);
     const event = withoutCaller(forEntity?.event ?? message);
     if (event.type !== received || to.machine !== from.machine) this.#app.noteSent(to, event.type, '');
     const isAtRisk = !forEntity && this.state.down.includes(to.node);
     const isCopy = (each: MessageInFlight) =>
       each.from === from && each.to === to && canonical(each.event) === canonical(event);
-    if (
-      !forEntity &&
-      from.node !== to.node &&
-      (isAtRisk || this.#app.limits.drops > 0) &&
-      this.state.messages.filter(isCopy).length >= MAX_COPIES
-    )
+    const canBeLost = !forEntity && from.node !== to.node && (isAtRisk || this.#app.limits.drops > 0);
+    if (canBeLost && this.state.messages.filter(isCopy).length >= MAX_COPIES)
       this.#app.assumptions.add('bounds', `At most ${MAX_COPIES} equal messages are in flight; further ones are lost.`);
     else
       this.#post({
@@ -228,14 +219,14 @@ export class AppDraft {
     const name = [path, ref.id, ref.src].find((each) => typeof each === 'string' && Object.hasOwn(fakes, each));
     const fake = fakes[name as string];
     if (!fake) return;
-    this.#app.used.add(name);
+    this.#app.coverage.used.add(name);
     const call = { member, path, input: ref.options.input, fake, ref };
     // Without shared state, it does not matter when a fake runs.
     this.state.calls = [...this.state.calls, shared ? call : { ...call, outcome: this.#runFake(call, shared) }];
   }
 
   /** Detaches the calls whose actors are gone. Stopping an actor does not undo its request, so they can still have their effect. */
-  #abandonCalls(member: AppMember, active: readonly PureActorRef[]): void {
+  #abandonCalls(member: AppMember, active: readonly PureActorState[]): void {
     const kept: FakeCall[] = [];
     for (const call of this.state.calls) {
       const isCopy = (each: FakeCall) =>
@@ -243,7 +234,7 @@ export class AppDraft {
         each.member === member &&
         each.path === call.path &&
         canonical(each.input) === canonical(call.input);
-      if (call.member !== member || (call.ref && active.includes(call.ref))) kept.push(call);
+      if (call.member !== member || active.some(({ ref }) => ref === call.ref)) kept.push(call);
       else if (call.outcome) continue;
       else if (kept.filter(isCopy).length < MAX_COPIES) kept.push({ ...call, ref: undefined });
       else this.#app.assumptions.add('bounds', `At most ${MAX_COPIES} equal calls of stopped promises are pending.`);

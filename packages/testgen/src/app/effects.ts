@@ -6,35 +6,28 @@ import type { App } from './app.ts';
 import type { AppWarning } from './result.ts';
 
 /** Lists the functions that a check always runs: all but custom actions and the code of actors. */
-export const runningFunctionsOf = ({ roots }: App): readonly Callable[] =>
+export const runningFunctionsOf = ({ roots }: Pick<App, 'roots'>): readonly Callable[] =>
   roots.map(functionsByUse).flatMap(({ run, starts }) => [...run, ...starts]);
-
-/** Lists the actors in the states that the search has kept as examples. */
-export const sampleActorsOf = ({ coverage }: App) =>
-  [...coverage.landmarks]
-    .flatMap(({ worlds }) => [...worlds.values()])
-    .flatMap(({ open }) => [...open.actors.values()]);
 
 /** Lists the calls that may act outside the machine, each with its function. */
 export function effectsOf(app: App): readonly { readonly fn: Callable; readonly call: string }[] {
-  const contexts = [...new Set(sampleActorsOf(app).map(({ snapshot }) => snapshot.context))];
+  const contexts = [...new Set(app.coverage.sampleActors.map(({ snapshot }) => snapshot.context))];
   const skipped = [...app.members.values()].flatMap(({ assignmentsSkipped }) => [...assignmentsSkipped]);
   const running = runningFunctionsOf(app).filter((fn) => !skipped.includes(fn));
   return running.flatMap((fn) => outsideCallsOf(fn, contexts).map((call) => ({ fn, call })));
 }
 
 export function warningsOfEffects(app: App): readonly AppWarning[] {
-  const calls = [...new Set(effectsOf(app).map(({ call }) => call))];
+  const calls = effectsOf(app).map(({ call }) => call);
   if (calls.length === 0 || app.options.ignore?.includes('effect')) return [];
   return [{ kind: 'effect', message: describeEffects(calls), steps: [], story: [] }];
 }
 
 /** Warns of the effects that the code of a machine shows without a search. */
 export function effectNotesOf(machine: AnyStateMachine): readonly string[] {
-  const { run, starts } = functionsByUse(machine);
-  const calls = [...new Set([...run, ...starts].flatMap((fn) => outsideCallsOf(fn)))];
+  const calls = runningFunctionsOf({ roots: [machine] }).flatMap((fn) => outsideCallsOf(fn));
   return calls.length > 0 ? [`Warning: ${describeEffects(calls)}`] : [];
 }
 
 const describeEffects = (calls: readonly string[]): string =>
-  `A guard or assignment calls ${calls.join(', ')}. Such code really runs, many times and with invented values. Move each effect into a custom action.`;
+  `A guard or assignment calls ${[...new Set(calls)].join(', ')}. Such code really runs, many times and with invented values. Move each effect into a custom action.`;

@@ -1,9 +1,10 @@
 import { fitsDescriptor } from '@synod/protocol/internal';
-import { activeStates, type PureActorState, parentOf } from '@synod/statechart/internal';
+import { activeStates, type PureActorState } from '@synod/statechart/internal';
 import { isCallable } from '../code/source.ts';
 import { tryReadProperty } from '../code/term.ts';
 import { canReject } from '../influence/summary.ts';
 import type { LazySubjectState } from '../world/world.ts';
+import { parentIn } from './member.ts';
 
 /**
  * Whether an actor without cases can fail. Most observables, such as timers and DOM events, never do. A handler for
@@ -16,7 +17,7 @@ export function canFail(actor: PureActorState, world: LazySubjectState): boolean
 }
 
 function hasErrorHandler({ ref, kind }: PureActorState, world: LazySubjectState): boolean {
-  const parent = world.open.actors.get(parentOf(ref) as typeof ref);
+  const parent = parentIn(world, ref);
   if (!parent) return false;
   const descriptors = activeStates(parent.snapshot).flatMap(({ transitions }) => [...transitions.keys()]);
   if (descriptors.some((each) => fitsDescriptor(`xstate.error.actor.${ref.id}`, each))) return true;

@@ -6,7 +6,7 @@ import type { StepCause } from '../steps/app-step.ts';
 import { actorTitle, eventTitle } from '../targets/titles.ts';
 import type { App } from './app.ts';
 import { type AppMember, activeActorsOf } from './member.ts';
-import type { AppState, AppTransition } from './state.ts';
+import type { AppState, AppTransition, MemberStep } from './state.ts';
 
 export const NO_DEADLOCK = 'No deadlock';
 export const NO_LOOPS = 'No endless loops';
@@ -74,20 +74,11 @@ function deadlockOf({ worlds }: AppState): Goal | undefined {
     const type = cycle.map((other) => awaitedFrom(one, other)).find(Boolean) as string;
     return `${titleOf(one)} waits for "${eventTitle(type)}"`;
   });
-  return {
-    violation: {
-      property: NO_DEADLOCK,
-      kind: 'deadlock',
-      message: `${waits.join(', ')}, and nothing else can move them.`,
-    },
-    helpful: AIDED,
-    isProgress: ({ members }) =>
-      members.some(({ member, result }) =>
-        result?.transitions.some(({ actor }) =>
-          cycle.some((each) => each.member === member && each.actor.path === actor),
-        ),
-      ),
-  };
+  const message = `${waits.join(', ')}, and nothing else can move them.`;
+  const hasMoved = ({ member, result }: MemberStep) =>
+    cycle.some((each) => each.member === member && result?.transitions.some(({ actor }) => actor === each.actor.path));
+  const violation = { property: NO_DEADLOCK, kind: 'deadlock', message } as const;
+  return { violation, helpful: AIDED, isProgress: ({ members }) => members.some(hasMoved) };
 }
 
 /** Returns an event type that one machine waits for and the other can send. */

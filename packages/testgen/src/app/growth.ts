@@ -1,7 +1,8 @@
 import { isMachine } from '@synod/statechart/internal';
 import { structuralKey } from '../values/identity.ts';
+import { entryOf } from '../values/memoize.ts';
 import type { App } from './app.ts';
-import type { AppState } from './state.ts';
+import { type AppState, actorsIn } from './state.ts';
 
 const MAX_SAMPLES = 256;
 /** A field with fewer values does not explain a large search. */
@@ -26,8 +27,7 @@ export class ContextGrowth {
     const growing = new Map<string, number>();
     for (const [index, state] of this.#samples.entries())
       for (const [name, value] of decidingFieldsOf(app, state)) {
-        const known = values.get(name) ?? new Set();
-        values.set(name, known);
+        const known = entryOf(values, name, () => new Set<string>());
         const isNew = known.size < known.add(structuralKey(value)).size;
         if (isNew && known.size >= MIN_VALUES && index >= 0.75 * this.#samples.length) growing.set(name, known.size);
       }
@@ -38,8 +38,8 @@ export class ContextGrowth {
   }
 }
 
-function* decidingFieldsOf({ main, relevance }: App, { worlds }: AppState): Generator<readonly [string, unknown]> {
-  for (const { ref, snapshot } of [...worlds.values()].flatMap(({ open }) => [...open.actors.values()])) {
+function* decidingFieldsOf({ main, relevance }: App, state: AppState): Generator<readonly [string, unknown]> {
+  for (const { ref, snapshot } of actorsIn(state)) {
     const { logic } = ref;
     if (!isMachine(logic)) continue;
     for (const [name, value] of Object.entries(Object(relevance.keptPartOf(logic, snapshot.context))))

@@ -9,12 +9,12 @@ import { constrainsValues, isUnknownAt, type TypeShape } from '../payloads/types
 import { type AppStep, causeOf, type StepCause, withoutTime } from '../steps/app-step.ts';
 import { deepCopy } from '../values/deep-copy.ts';
 import type { App } from './app.ts';
-import { appChoices } from './choices.ts';
+import { allChoices } from './choices.ts';
 import { followSteps, lastOf, stepsOf, type TakenRun } from './confirm.ts';
 import { runningFunctionsOf } from './effects.ts';
 import type { AppFailure } from './result.ts';
 import type { Guess, Suspect } from './search.ts';
-import type { AppState } from './state.ts';
+import type { AppState, AppTransition } from './state.ts';
 import { casesKeyOf, casesKeyOfActor, inventedPayloadOf, type StepPayload } from './step-payload.ts';
 import {
   hasOpenPart,
@@ -46,12 +46,15 @@ export function undescribedValueOf(app: App, state: AppState, step: AppStep): In
 export const hasUndescribedInput = ({ main: { machine, payloads } }: App): boolean =>
   !payloads.options?.inputs && !schemasOf(machine, payloads.options?.schemas).input;
 
-/** Lists the steps of a run whose values have no cases or schema. */
+/** Lists the values of a run's steps that have no cases or schema. `runWith` takes the run with another value. */
 const undescribedStepsOf = (app: App, run: TakenRun) =>
-  run.slice(0, -1).flatMap(({ state }, index) => {
-    const step = run[index + 1]?.step as AppStep;
+  stepsOf(run).flatMap((step, index, steps) => {
+    const { state } = run[index] as AppTransition;
     const invented = undescribedValueOf(app, state, step);
-    return invented ? { index, state, step, invented } : [];
+    if (!invented) return [];
+    const runWith = (value: unknown) =>
+      followSteps(app, state.input, steps.with(index, { ...step, [invented.field]: value }));
+    return { ...invented, index, state, step, runWith };
   });
 
 export function guessOf(app: App, suspect: Suspect): Guess | undefined {
@@ -61,7 +64,7 @@ export function guessOf(app: App, suspect: Suspect): Guess | undefined {
 
 function emptyIdIn(app: App, run: TakenRun): Guess | undefined {
   const inputs = hasUndescribedInput(app) ? [{ cases: 'inputs', value: lastOf(run).state.input }] : [];
-  const empty = [...inputs, ...undescribedStepsOf(app, run).map(({ invented }) => invented)].find(
+  const empty = [...inputs, ...undescribedStepsOf(app, run)].find(
     ({ value }) => !Object.is(withoutEmptyIds(value), value),
   );
   return empty && { text: `an empty id; give real values as the cases ${empty.cases}` };
@@ -78,10 +81,12 @@ function guessOfError(app: App, { violation: { message }, input, steps }: Suspec
       ? { text: 'an inferred input; give real ones as the cases "inputs"', choice: { input } }
       : undefined;
   if (ofInput && steps.length === 0) return ofInput;
-  for (const { index, state, step, invented } of undescribedStepsOf(app, run)) {
+  const undescribed = undescribedStepsOf(app, run);
+  for (const invented of undescribed) {
+    const { index, state, step, runWith } = invented;
     if (message.includes(' of null') && !canonical(step).includes('null')) continue;
     const avoidsError = (mayThrowAnother: boolean) => (value: unknown) => {
-      const again = followSteps(app, input, steps.with(index, { ...step, [invented.field]: value }));
+      const again = runWith(value);
       const errors = lastOf(again).violations.filter(({ kind }) => kind === 'error');
       return again.length === run.length && errors.every((each) => mayThrowAnother && each.message !== message);
     };
@@ -92,9 +97,9 @@ function guessOfError(app: App, { violation: { message }, input, steps }: Suspec
   const unfit = unfitPartIn(app, run, message);
   if (unfit) return unfit;
   const isRefused = lastOf(run).members.some(({ thrown }) => isRefusal(thrown));
-  const open = undescribedStepsOf(app, run).findLast(({ invented }) => hasOpenPart(invented));
+  const open = undescribed.findLast(hasOpenPart);
   if (isRefused && open)
-    return { text: `an invented value; give real ones as the cases ${open.invented.cases}`, choice: open.step };
+    return { text: `an invented value; give real ones as the cases ${open.cases}`, choice: open.step };
   if (ofInput && (isWrongKind || isRefused)) return ofInput;
   const last = steps.at(-1);
   const guards = Object.keys(last?.guards ?? {}).join(', ');
@@ -111,12 +116,10 @@ function unfitPartIn(app: App, run: TakenRun, message: string): Guess | undefine
     lastOf(other).members.every(
       ({ failure, result }) => failure?.message !== message && result?.transitions.length !== 0,
     );
-  const sources = undescribedStepsOf(app, run).map(({ index, state, step, invented }) => ({
-    ...invented,
-    type: invented.slot.type,
-    state,
-    samples: samplesOf(app, state, invented.cases),
-    runWith: (value: unknown) => followSteps(app, input, steps.with(index, { ...step, [invented.field]: value })),
+  const sources = undescribedStepsOf(app, run).map((each) => ({
+    ...each,
+    type: each.slot.type,
+    samples: samplesOf(app, each.state, each.cases),
   }));
   const start = {
     cases: 'inputs',
@@ -155,17 +158,12 @@ function unfitPartIn(app: App, run: TakenRun, message: string): Guess | undefine
 }
 
 const samplesOf = (app: App, state: AppState, cases: string): readonly unknown[] =>
-  [...appChoices(app, state).values()]
-    .flat()
+  allChoices(app, state)
     .map((step) => undescribedValueOf(app, state, step))
     .flatMap((each) => (each?.cases === cases ? [each.value] : []));
 
 /** Returns the empty collection on the path of a read, or the unset variable that the error concerns. */
-function unsetPartOf(
-  read: Reference | undefined,
-  error: unknown,
-  keys: readonly unknown[] = [],
-): Reference | undefined {
+function unsetPartOf(read: Reference | undefined, error: unknown, keys: unknown[] = []): Reference | undefined {
   if (!read) return undefined;
   const isEmpty = (value: unknown) => (value instanceof Map || isPlain(value)) && partsOf(value).length === 0;
   const isUnset = (value: unknown) => value === null || (value === undefined && !read.parent);
@@ -235,12 +233,12 @@ export function withInventedEventNote(app: App, failure: AppFailure): AppFailure
   const { input, steps, story } = failure;
   if (!steps.some((step) => 'relay' in step)) return failure;
   const callbackTypes = app.roots.flatMap(machineAndDescendants).flatMap(callbackEventTypesOf);
-  for (const { index, step, invented } of undescribedStepsOf(app, followSteps(app, input, steps)).reverse()) {
+  for (const { index, step, actor, cases } of undescribedStepsOf(app, followSteps(app, input, steps)).reverse()) {
     if (!('relay' in step) || Object.keys(step.event).length === 1) continue;
     // An event that comes only once would repeat as a `relay` case.
     const isKnown = callbackTypes.includes(step.event.type);
-    const cases = isKnown ? invented.cases : casesKeyOfActor(invented.actor, 'relay');
-    const note = `The sender's code is not run, so the event's fields are invented; give real ones as the cases ${cases}.`;
+    const key = isKnown ? cases : casesKeyOfActor(actor, 'relay');
+    const note = `The sender's code is not run, so the event's fields are invented; give real ones as the cases ${key}.`;
     return { ...failure, story: story.map((lines, at) => (at === index + 1 ? [...lines, note] : lines)) };
   }
   return failure;

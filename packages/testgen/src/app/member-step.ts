@@ -21,22 +21,13 @@ export function takeMemberStep(member: AppMember, before: MemberStep['world'], i
     const advice = place && ` of ${isUnnamed ? src : actorTitle(place)}; add onError`;
     const error = isPlainObject(world.error) ? displayValueOnOneLine(world.error) : `"${describeError(world.error)}"`;
     const message = `Nobody handles the error ${error}${advice}.`;
-    return {
-      member,
-      input,
-      failure: { property: NO_ERRORS, kind: 'error', message, place: place.replaceAll(/#\d+/g, '') },
-      isUnhandled: place !== '',
-      thrown: place ? undefined : world.error,
-    };
+    const failure = { property: NO_ERRORS, kind: 'error', message, place: place.replaceAll(/#\d+/g, '') } as const;
+    return place ? { member, input, failure, isUnhandled: true } : { member, input, failure, thrown: world.error };
   } catch (thrown) {
     const error = isSynodError(thrown) ? thrown : new SynodError('ACTION_THREW', describeError(thrown));
     if (!MACHINE_ERRORS.test(error.code) || missingGlobalAdvice(error) !== undefined) throw error;
-    return {
-      member,
-      input,
-      failure: { place: error.code, ...violationOfError(error, error.code === 'MACHINE_LOOPS') },
-      // The other errors come from XState.
-      thrown: error.code.endsWith('_THREW') ? thrown : undefined,
-    };
+    const failure = { place: error.code, ...violationOfError(error, error.code === 'MACHINE_LOOPS') };
+    // The other errors come from XState.
+    return { member, input, failure, thrown: error.code.endsWith('_THREW') ? thrown : undefined };
   }
 }

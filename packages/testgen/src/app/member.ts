@@ -2,8 +2,10 @@ import { type Address, actorOf, nodeOf } from '@synod/protocol';
 import { isPlainObject } from '@synod/protocol/internal';
 import {
   inputFromTrace,
+  type PureActorRef,
   type PureActorState,
   type PureStepResult,
+  parentOf,
   seedFrom,
   withSender,
 } from '@synod/statechart/internal';
@@ -30,6 +32,13 @@ export const activeActorsOf = memoizeWeak(({ open, status }: LazySubjectState): 
     ({ started, snapshot }) => status === 'active' && started && snapshot.status === 'active',
   ),
 );
+
+/** Returns the position of an actor among the active ones, or -1. */
+export const indexOfActor = (world: LazySubjectState | undefined, ref: PureActorRef | undefined): number =>
+  world ? activeActorsOf(world).findIndex((actor) => actor.ref === ref) : -1;
+
+export const parentIn = ({ open }: LazySubjectState, ref: PureActorRef): PureActorState | undefined =>
+  open.actors.get(parentOf(ref) as PureActorRef);
 
 /** One root machine of an app, with its place in the deployment. */
 export class AppMember extends MachineModel<MemberInput> {

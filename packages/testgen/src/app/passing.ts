@@ -1,14 +1,13 @@
 import { isSynodError } from '@synod/protocol';
-import { canonical, withPatchedGlobals } from '@synod/protocol/internal';
+import { withPatchedGlobals } from '@synod/protocol/internal';
 import type { AnyStateMachine } from 'xstate';
 import { walk } from '../explore/walk.ts';
 import { type AppStep, causeOf, withoutTime } from '../steps/app-step.ts';
-import { withActorPaths } from '../values/refs.ts';
 import { App } from './app.ts';
-import { appChoices } from './choices.ts';
-import { followSteps, lastOf, stepsOf, type TakenRun, timedStepsOf } from './confirm.ts';
-import { tellRun } from './describe.ts';
-import { goalsOf } from './goals.ts';
+import { allChoices } from './choices.ts';
+import { followSteps, lastOf, stepsOf, type TakenRun, withTimes } from './confirm.ts';
+import { isSameValue, tellRun } from './describe.ts';
+import { goalOf } from './goals.ts';
 import { searchOn } from './lookahead.ts';
 import type { AppOptions } from './options.ts';
 import { repeatsUnderXState } from './real-run.ts';
@@ -25,7 +24,6 @@ const SHOWN_STEPS = 3;
 /** Lists replacements for the rest of a run, which is `step` and then `later`. `pending` are the steps that the app can take by itself. */
 type Variation = (step: AppStep, later: readonly AppStep[], pending: readonly AppStep[]) => (readonly AppStep[])[];
 
-const isSameStep = (a: AppStep, b: AppStep): boolean => canonical(withActorPaths(a)) === canonical(withActorPaths(b));
 const isOtherOutcome = (other: AppStep, step: AppStep): boolean =>
   'fail' in other || 'fire' in other || ('done' in other && 'done' in step && other.done === step.done);
 
@@ -68,11 +66,11 @@ function findDecidingStep(app: App, failure: AppFailure, onTry?: () => void): Ap
       for (const rest of vary(step, steps.slice(at + 1), pendingSteps(app, state))) {
         if (app.coverage.steps > limit) break;
         onTry?.();
-        if (vary !== withoutStep && !tryAppStep(app, state, rest[0] as AppStep)) continue;
+        if (vary !== withoutStep && !tryAppStep(app, state, rest[0] as AppStep).taken) continue;
         const run = finishPending(app, followSteps(app, failure.input, [...steps.slice(0, at), ...rest]));
         const other = run[at + 1]?.step;
-        if ((other && isSameStep(other, step)) || !passes(app, run, failure)) continue;
-        const timed = followSteps(app, failure.input, timedStepsOf(run));
+        if ((other && isSameValue(other, step)) || !passes(app, run, failure)) continue;
+        const timed = withTimes(app, run);
         if (timed.length < run.length || !passes(app, timed, failure) || !repeatsUnderXState(timed)) continue;
         // The change may need another time for an earlier step. The runs then part there.
         const moved = stepsOf(timed).findIndex(({ atMs }, index) => atMs !== failure.steps[index]?.atMs);
@@ -99,8 +97,7 @@ const losesEvent = ({ step, members }: AppTransition): boolean =>
 /** Lists the steps that need no outside event or fault: results and messages, then timers, then rejections. */
 function pendingSteps(app: App, state: AppState): readonly AppStep[] {
   const rank = (step: AppStep) => ['fire', 'fail', 'overdue'].findIndex((key) => key in step);
-  return [...appChoices(app, state).values()]
-    .flat()
+  return allChoices(app, state)
     .filter((step) => ['app', 'abandoned'].includes(causeOf(step)))
     .sort((a, b) => rank(a) - rank(b));
 }
@@ -109,8 +106,8 @@ function pendingSteps(app: App, state: AppState): readonly AppStep[] {
 function finishPending(app: App, begun: TakenRun): TakenRun {
   function* movesAfter({ state, isFatal }: AppTransition) {
     for (const step of isFatal ? [] : pendingSteps(app, state)) {
-      const taken = tryAppStep(app, state, step);
-      if (typeof taken === 'object') yield taken;
+      const { taken } = tryAppStep(app, state, step);
+      if (taken) yield taken;
     }
   }
   return [...begun, ...walk(lastOf(begun), MAX_FINISHING_STEPS, movesAfter)];
@@ -119,6 +116,5 @@ function finishPending(app: App, begun: TakenRun): TakenRun {
 function passes(app: App, run: TakenRun, { property }: AppFailure): boolean {
   if (run.some(({ isFatal, violations }) => isFatal || violations.some((each) => each.property === property)))
     return false;
-  const isOpen = goalsOf(app, lastOf(run).state).some(({ violation }) => violation.property === property);
-  return !isOpen || !searchOn(app, lastOf(run), property, LOOKAHEAD);
+  return !goalOf(app, lastOf(run).state, property) || !searchOn(app, run, property, LOOKAHEAD);
 }

@@ -70,6 +70,6 @@ export function judgeStep(app: App, before: AppState, after: AppState, step: App
     awaited: before.awaited,
     isIdle: overdue !== undefined || (before.awaited.size > 0 && isIgnoredEvent(app, before, step)),
     isOverdue: ({ name }) => name === overdue,
-    onSatisfied: (property) => app.used.add(property),
+    onSatisfied: (property) => app.coverage.used.add(property),
   });
 }

@@ -7,7 +7,7 @@ import type { App } from './app.ts';
 import { appChoices } from './choices.ts';
 import { followSteps, lastOf, stepsOf, type TakenRun } from './confirm.ts';
 import { goalsOf } from './goals.ts';
-import { Lookahead, searchOn } from './lookahead.ts';
+import { lookaheadOf, searchOn } from './lookahead.ts';
 import { type Suspect, tryAppStep, violatingIgnoredEvents, violationKey } from './search.ts';
 import type { AppTransition } from './state.ts';
 import { startApp } from './transition.ts';
@@ -25,14 +25,14 @@ export class RandomAppRuns {
   readonly suspects = new Map<string, Suspect>();
   runs = 0;
   readonly #app: App;
-  readonly #lookahead: Lookahead;
+  readonly #decide: ReturnType<typeof lookaheadOf>;
   readonly #keys = new Set<string>();
   /** The states that have been sent the events which they ignore. */
   readonly #probed = new Set<string>();
 
   constructor(app: App) {
     this.#app = app;
-    this.#lookahead = new Lookahead(app, this.suspects);
+    this.#decide = lookaheadOf(app, this.suspects);
   }
 
   get states(): number {
@@ -92,7 +92,7 @@ export class RandomAppRuns {
       const next = run[index + 1];
       for (const goal of isFatal ? [] : goalsOf(this.#app, state))
         if (!next?.step || next.isFatal || !goal.helpful.includes(causeOf(next.step)))
-          this.#lookahead.decide(state, goal, () => stepsOf(run).slice(0, index), seed);
+          this.#decide(state, goal, () => stepsOf(run).slice(0, index), seed);
     }
   }
 
@@ -110,8 +110,8 @@ export class RandomAppRuns {
       // Most races need several promises that succeed.
       if (random.chance(0.7)) shuffled.sort((a, b) => Number('fail' in a) - Number('fail' in b));
       for (const step of shuffled) {
-        const taken = tryAppStep(this.#app, state, step);
-        if (typeof taken === 'object') yield { name, taken };
+        const { taken } = tryAppStep(this.#app, state, step);
+        if (taken) yield { name, taken };
       }
     }
   }
@@ -123,7 +123,6 @@ export class RandomAppRuns {
       if (violation) return { violation, input: last.state.input, steps: stepsOf(run).slice(0, index) };
     }
     const goal = goalsOf(this.#app, last.state).find(({ violation }) => violationKey(violation) === key);
-    const stuck = goal && searchOn(this.#app, last, goal.violation.property, LOOKAHEAD);
-    return stuck && { ...stuck, steps: [...stepsOf(run), ...stuck.steps] };
+    return goal && searchOn(this.#app, run, goal.violation.property, LOOKAHEAD);
   }
 }

@@ -24,7 +24,7 @@ import {
 } from '../influence/value.ts';
 import { predicatesOf } from '../payloads/callers/analyse.ts';
 import { orderedKey } from '../values/identity.ts';
-import { memoizeWeak } from '../values/memoize.ts';
+import { entryOf, memoizeWeak } from '../values/memoize.ts';
 import type { StateKeys } from '../world/key.ts';
 import type { LazySubjectState } from '../world/world.ts';
 import type { AppOptions, AppSnapshot } from './options.ts';
@@ -51,7 +51,8 @@ export class Relevance {
   readonly #eventKeys = new Map<ReceivedEvents | undefined, (event: EventObject) => string | undefined>();
   /** The event types of which samples were left out. */
   readonly #merged = new Set<Place>();
-  #keyOf = (world: LazySubjectState) => world.key;
+  /** Returns the key of a state without the parts that are left out. */
+  keyOf = (world: LazySubjectState) => world.key;
   #analysed = { changes: -1, kept: -1 };
 
   constructor(main: AnyStateMachine, roots: readonly AnyStateMachine[], options: AppOptions) {
@@ -92,10 +93,6 @@ export class Relevance {
     return [...root.children].some(([key, place]) => fits(key) && this.#kept.has(place));
   }
 
-  keyOf(world: LazySubjectState): string {
-    return this.#keyOf(world);
-  }
-
   /** Whether two events of one type differ only in parts that decide nothing for a machine. */
   areAlike(machine: AnyStateMachine, a: EventObject, b: EventObject): boolean {
     const received = this.#flows.get(machine)?.received.get(a.type);
@@ -110,8 +107,7 @@ export class Relevance {
     const { logic, options } = ref;
     if (options.syncSnapshot || this.#flows.size > MAX_MACHINES) this.#kept.add(EVERYTHING);
     if (this.#kept.has(EVERYTHING) || !isMachine(logic)) return;
-    const flow = this.#flows.get(logic) ?? new MachineFlow(logic);
-    this.#flows.set(logic, flow);
+    const flow = entryOf(this.#flows, logic, () => new MachineFlow(logic));
     if (parentOf(ref) && !this.#children.has(logic)) {
       this.#children.add(logic);
       Cell.changes++;
@@ -143,7 +139,7 @@ export class Relevance {
     );
     const partOf = (machine: AnyStateMachine, context: unknown) => parts.get(machine)?.(Object(context)) ?? context;
     const restricted = memoizeWeak((keys: StateKeys) => keys.restrictedTo(partOf, this.#needs(INPUTS)));
-    this.#keyOf = flows.length > 0 ? (world) => world.keyBy(restricted(world.keys)) : ({ key }) => key;
+    this.keyOf = flows.length > 0 ? (world) => world.keyBy(restricted(world.keys)) : ({ key }) => key;
     return true;
   }
 
@@ -214,14 +210,8 @@ function viewOf(main: Value, contexts: Value): Value {
   const object = (fields: Readonly<Record<string, Value>>) => valueOfForm(new Created('object', fields));
   const machines = new Created('object');
   const input = derived(data, dependingOn(INPUTS));
-  const actor = object({
-    path: string,
-    kind: string,
-    src: string,
-    input,
-    value: data,
-    context: either(contexts, FORMS.undefined),
-  });
+  const context = either(contexts, FORMS.undefined);
+  const actor = object({ path: string, kind: string, src: string, input, value: data, context });
   const common: Record<Exclude<keyof AppSnapshot, 'context'>, Value> = {
     value: data,
     status: string,

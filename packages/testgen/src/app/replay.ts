@@ -46,9 +46,7 @@ export function replayRun(machine: AnyStateMachine, run: AppRun, options: AppOpt
 function suspectOf(app: App, { property, input, steps }: AppRun): Suspect | undefined {
   const whole = followSteps(app, input, steps);
   const end = whole.findIndex(({ violations }) => violations.some((each) => each.property === property));
-  const run = end < 0 ? whole : whole.slice(0, end + 1);
-  const found = searchOn(app, lastOf(run), property, end < 0 ? LOOKAHEAD : 0);
-  return found && { ...found, steps: [...stepsOf(run), ...found.steps] };
+  return end < 0 ? searchOn(app, whole, property, LOOKAHEAD) : searchOn(app, whole.slice(0, end + 1), property, 0);
 }
 
 /** Takes a run under XState, and passes on its inspection events. */

@@ -7,11 +7,11 @@ import { structuralKey } from '../values/identity.ts';
 import { entryOf } from '../values/memoize.ts';
 import type { App } from './app.ts';
 import { literalSendsOf } from './callbacks.ts';
-import { appChoices } from './choices.ts';
+import { allChoices } from './choices.ts';
 import type { AppMember, MemberInput } from './member.ts';
 import type { AppState } from './state.ts';
 import { casesKeyOf, payloadOfStep } from './step-payload.ts';
-import { planStep } from './transition.ts';
+import { inputOfStep } from './transition.ts';
 
 /** A payload for which the search chooses values in one state: an event, an actor's result, or the input. */
 export interface ChosenPayload {
@@ -53,9 +53,9 @@ export function chosenInput(app: App): ChosenPayload {
 /** Lists the payloads of a state's steps. With `causes`, it lists only steps that have one of them. */
 export function chosenPayloads(app: App, state: AppState, causes?: readonly StepCause[]): readonly ChosenPayload[] {
   const found = new Map<string, ChosenPayload>();
-  for (const step of [...appChoices(app, state).values()].flat()) {
+  for (const step of allChoices(app, state)) {
     const payload = causes?.includes(causeOf(step)) !== false && payloadOfStep(app, state, step);
-    if (!payload || !planStep(app, state, step)?.input) continue;
+    if (!payload || !inputOfStep(app, state, step)) continue;
     const { member, kind, field, value, type, actor, receiver, slot } = payload;
     const key = `${member.name} ${actor.path} ${type} ${structuralKey(Reflect.get(step, 'by'))}`;
     const create = (): ChosenPayload => ({
@@ -67,8 +67,7 @@ export function chosenPayloads(app: App, state: AppState, causes?: readonly Step
       context: receiver?.snapshot.context,
       space: narrowSpace(spaceOfSlot(slot), kind === 'relay' ? literalSendsOf(member, actor, type) : undefined),
       tried: [],
-      inputWith: (other) =>
-        ({ ...planStep(app, state, { ...step, [field]: other })?.input, atMs: state.zone.nowMs }) as MemberInput,
+      inputWith: (other) => inputOfStep(app, state, { ...step, [field]: other }) as MemberInput,
       add: (other) => slot.found.push(other),
     });
     entryOf(found, key, create).tried.push(value);

@@ -7,10 +7,10 @@ import { classifyStateGrowth } from '../search/growth.ts';
 import { type AppStep, causeOf, isEventStep, type StepCause } from '../steps/app-step.ts';
 import type { App } from './app.ts';
 import { appChoices, ignoredEvents } from './choices.ts';
-import { distinctSamples } from './distinct-samples.ts';
 import { type Goal, goalsOf } from './goals.ts';
 import { ContextGrowth } from './growth.ts';
 import type { AppState, AppTransition } from './state.ts';
+import { distinctSamples } from './step-payload.ts';
 import { takeAppStep } from './transition.ts';
 
 /** A violation that XState has not repeated yet. */
@@ -66,17 +66,26 @@ interface OpenGoal {
 
 export const violationKey = ({ property, place = '' }: MachineViolation): string => `${property}\n${place}`;
 
-/** Takes a step. If the machine cannot be run that way, records the reason as a gap and returns `unknown`. */
-export function tryAppStep(app: App, state: AppState, step: AppStep): AppTransition | undefined | 'unknown' {
+/** Takes a step. The result is not certain if the step was left out as a gap, or may depend on the clock or a random number. */
+export function tryAppStep(
+  app: App,
+  state: AppState,
+  step: AppStep,
+): { readonly taken?: AppTransition; readonly isCertain: boolean } {
+  const { clockReads } = VirtualEnvironment;
   try {
     const taken = takeAppStep(app, state, step);
-    const floods = taken?.members.some(({ member, world }) => {
+    if (!taken) return { isCertain: true };
+    let [floods, hasDrawn] = [false, false];
+    for (const { member, world } of taken.members) {
       const before = state.worlds.get(member);
-      return before && world && classifyStateGrowth(before, world, step) === 'flood';
-    });
-    if (!floods || taken?.violations.length) return taken;
+      floods ||= !!before && !!world && classifyStateGrowth(before, world, step) === 'flood';
+      hasDrawn ||= !!world && world.open.drawn !== (before?.open.drawn ?? 0);
+    }
+    const { needsClock, needsRandom } = app.relevance;
+    const isCertain = !(needsClock && VirtualEnvironment.clockReads > clockReads) && !(needsRandom && hasDrawn);
+    if (!floods || taken.violations.length > 0) return { taken, isCertain };
     app.gaps.add('A step was left out: it adds more than 100,000 items or characters to a context; limit the size.');
-    return 'unknown';
   } catch (error) {
     if (!isSynodError(error) || /^(PROPERTY_|CHECK_OPTIONS|CONTEXT_MUTATED)/.test(error.code)) throw error;
     const advice = missingGlobalAdvice(error);
@@ -84,37 +93,17 @@ export function tryAppStep(app: App, state: AppState, step: AppStep): AppTransit
     if (!advice) app.gaps.add(gap);
     // The advice names the global, so each global gets one gap.
     else if (![...app.gaps].some((each) => each.endsWith(advice))) app.gaps.add(`${gap} ${advice}`);
-    return 'unknown';
   }
+  return { isCertain: false };
 }
 
 /** Sends each event that a state ignores, and returns the steps that violate a `step` property. Each ends its run. */
 export function violatingIgnoredEvents(app: App, state: AppState): readonly AppTransition[] {
   return ignoredEvents(app, state).flatMap((step) => {
-    const taken = tryAppStep(app, state, step);
-    if (typeof taken !== 'object') return [];
-    const violations = taken.violations.filter(({ kind }) => kind === 'step');
-    return violations.length > 0 ? { ...taken, violations, isFatal: true } : [];
+    const { taken } = tryAppStep(app, state, step);
+    const violations = taken?.violations.filter(({ kind }) => kind === 'step');
+    return taken && violations?.length ? { ...taken, violations, isFatal: true } : [];
   });
-}
-
-/** Takes a step. The result is not certain if the step was left out, or may depend on the clock or a random number. */
-export function tryWithCertainty(
-  app: App,
-  state: AppState,
-  step: AppStep,
-): { readonly taken?: AppTransition; readonly isCertain: boolean } {
-  const { clockReads } = VirtualEnvironment;
-  const taken = tryAppStep(app, state, step);
-  if (typeof taken !== 'object') return { isCertain: taken === undefined };
-  const hasDrawn = taken.members.some(
-    ({ member, world }) => world && world.open.drawn !== (state.worlds.get(member)?.open.drawn ?? 0),
-  );
-  const { needsClock, needsRandom } = app.relevance;
-  return {
-    taken,
-    isCertain: !(needsClock && VirtualEnvironment.clockReads > clockReads) && !(needsRandom && hasDrawn),
-  };
 }
 
 /** A breadth-first search of an app's states. */
@@ -161,7 +150,7 @@ export class AppSearch {
       for (const open of helped) open.doubtful = state;
       return;
     }
-    const { taken, isCertain } = tryWithCertainty(this.#app, state, step);
+    const { taken, isCertain } = tryAppStep(this.#app, state, step);
     if (!isCertain) for (const open of helped) open.doubtful = state;
     if (!taken) return;
     const next = this.#add(taken, node);
@@ -209,9 +198,8 @@ export class AppSearch {
       if (this.suspects.has(violationKey(violation))) continue;
       const steps = stepsTo(open.node);
       const visited = new Set(open.goal.isProgress ? [] : [open]);
-      for (const {
-        next: [first],
-      } of visited) {
+      for (const { next } of visited) {
+        const [first] = next;
         if (!first) break;
         steps.push(first.step);
         visited.add(first.to);

@@ -1,4 +1,4 @@
-import type { PureActorRef, PureStepResult } from '@synod/statechart/internal';
+import type { PureActorRef, PureActorState, PureStepResult } from '@synod/statechart/internal';
 import type { EventObject } from 'xstate';
 import type { AwaitedProperties } from '../properties/monitor.ts';
 import type { MachineViolation } from '../properties/property.ts';
@@ -23,7 +23,7 @@ export interface FakeCall {
 }
 
 /** An event type that a running callback has sent, and that decides what it can send next. */
-export interface CallbackSend {
+interface CallbackSend {
   readonly member: AppMember;
   readonly ref: PureActorRef;
   readonly type: string;
@@ -87,3 +87,6 @@ export interface AppTransition {
 /** Returns the tokens of a machine's timers that ended while its node was down. */
 export const expiredTimersOf = ({ expired, worlds }: AppState, member: AppMember): readonly object[] =>
   expired.filter((token) => worlds.get(member)?.open.timers.some((timer) => timer.token === token));
+
+export const actorsIn = ({ worlds }: AppState): readonly PureActorState[] =>
+  [...worlds.values()].flatMap(({ open }) => [...open.actors.values()]);

@@ -1,11 +1,12 @@
-import { type PureActorState, parentOf } from '@synod/statechart/internal';
+import { isMachine, type PureActorState } from '@synod/statechart/internal';
+import type { EventObject } from 'xstate';
 import { ACTOR_RESULT_EVENTS } from '../payloads/options.ts';
 import type { PayloadSlot } from '../payloads/slot.ts';
 import type { AppStep } from '../steps/app-step.ts';
 import { actorTitle } from '../targets/titles.ts';
 import type { App } from './app.ts';
 import { isLiteralSend } from './callbacks.ts';
-import { type AppMember, activeActorsOf } from './member.ts';
+import { type AppMember, activeActorsOf, parentIn } from './member.ts';
 import type { AppState } from './state.ts';
 
 /** For each kind of step with a payload, the field that has it. */
@@ -38,7 +39,7 @@ export function payloadOfStep({ members, main }: App, state: AppState, step: App
   const { slots } = member.payloads;
   const value = Reflect.get(step, FIELDS[kind]);
   const type = kind === 'send' || kind === 'relay' ? value.type : ACTOR_RESULT_EVENTS[kind].event + actor.ref.id;
-  const receiver = kind === 'send' ? actor : world.open.actors.get(parentOf(actor.ref) as typeof actor.ref);
+  const receiver = kind === 'send' ? actor : parentIn(world, actor.ref);
   const slot = (kind !== 'send' && slots.actor(kind, actor)) || slots.event(type);
   return { member, kind, field: FIELDS[kind], value, type, actor, receiver, slot };
 }
@@ -63,3 +64,25 @@ export function casesKeyOfActor(actor: PureActorState, kind: string): string {
 /** Names the key of `cases` for a payload, as in `actors["pay"].done`. */
 export const casesKeyOf = ({ slot, type, actor, kind }: StepPayload): string =>
   slot.type === undefined ? casesKeyOfActor(actor, kind) : `events["${type}"]`;
+
+/** Leaves out each step whose sample differs from an earlier one only in parts that decide nothing. */
+export function distinctSamples(app: App, state: AppState, steps: readonly AppStep[]): readonly AppStep[] {
+  // A `step` property can read any part of a sample.
+  if (steps.length < 2 || app.properties.some(({ kind }) => kind === 'step')) return steps;
+  const taken: { readonly slot: unknown; readonly by: unknown; readonly event: EventObject }[] = [];
+  return steps.filter((step) => {
+    const isPlain = !(step.nth || step.guards || step.draw || 'fail' in step || 'next' in step);
+    const payload = isPlain ? payloadOfStep(app, state, step) : undefined;
+    const machine = payload?.receiver?.ref.logic;
+    if (!payload || payload.slot.cases || !isMachine(machine)) return true;
+    const own = { slot: payload.slot, by: 'by' in step ? step.by : undefined, event: eventOf(payload) };
+    const isRepeated = taken.some(
+      ({ slot, by, event }) => slot === own.slot && by === own.by && app.relevance.areAlike(machine, event, own.event),
+    );
+    if (!isRepeated) taken.push(own);
+    return !isRepeated;
+  });
+}
+
+const eventOf = ({ kind, type, value, actor }: StepPayload) =>
+  (kind === 'done' ? { type, output: value, actorId: actor.ref.id } : value) as EventObject;

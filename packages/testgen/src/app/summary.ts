@@ -5,13 +5,12 @@ import { NO_ERRORS } from '../properties/errors.ts';
 import { distinctByValue } from '../values/identity.ts';
 import type { App } from './app.ts';
 import { noteAssumptions } from './assumed.ts';
-import { confirmSuspect, followSteps, lastOf, stepsOf, timedStepsOf } from './confirm.ts';
-import { CHANCE_GAP, CLOCK_GAP, describeAssumption, tellRun } from './describe.ts';
+import { confirmSuspect, followSteps, lastOf, reportOf, withTimes } from './confirm.ts';
+import { CHANCE_GAP, CLOCK_GAP, describeAssumption } from './describe.ts';
 import { NO_STOPPED_RECEIVERS } from './draft.ts';
 import { warningsOfEffects } from './effects.ts';
 import { NO_DEADLOCK, NO_LOOPS } from './goals.ts';
 import { withInventedEventNote } from './guesses.ts';
-import { noteMissingImplementations } from './implementations.ts';
 import type { AppResult, AppWarning } from './result.ts';
 import { type SearchOutcome, type Suspect, violationKey } from './search.ts';
 
@@ -28,18 +27,17 @@ export function summarise(app: App, { suspects, states, runs, depth }: SearchOut
   const { steps } = app.coverage;
   const names = propertyNamesOf(app);
   const distinct = distinctCauses(app, [...suspects.values()]);
-  const warnings = distinct.flatMap((suspect) => warningOfGuess(app, suspect) ?? []);
+  const warnings = warningsOfGuesses(app, distinct);
   const failures = distinct
     .flatMap((suspect) => (suspect.guess ? [] : (confirmSuspect(app, suspect) ?? [])))
     .map((failure) => withInventedEventNote(app, failure))
     .sort((a, b) => names.indexOf(a.property) - names.indexOf(b.property));
   const isViolated = (name: string) => failures.some(({ property }) => property === name);
   const unused = app.properties
-    .filter((each) => !app.used.has(each))
+    .filter((each) => !app.coverage.used.has(each))
     .map(({ name }) => [name, `No run satisfied or violated "${name}"; give cases that lead there.`] as const);
   const undecided = new Map([...unused, ...app.undecided].filter(([name]) => !isViolated(name)));
   noteAssumptions(app);
-  noteMissingImplementations(app);
   const assumptions = app.assumptions.list();
   const general = [...app.gaps, ...gapsOf(app)];
   const gaps = [...general, ...undecided.values()];
@@ -49,10 +47,7 @@ export function summarise(app: App, { suspects, states, runs, depth }: SearchOut
   return {
     verdict: failures.length > 0 ? 'violated' : gaps.length > 0 ? 'unknown' : 'holds',
     failures,
-    warnings: [
-      ...warningsOfEffects(app),
-      ...distinctByValue(warnings, ({ guess }) => guess).map(({ warning }) => warning),
-    ],
+    warnings: [...warningsOfEffects(app), ...warnings],
     properties: names.map((name) => ({
       name,
       verdict: isViolated(name) ? 'violated' : general.length > 0 || undecided.has(name) ? 'unknown' : 'holds',
@@ -83,17 +78,19 @@ const distinctCauses = (app: App, suspects: readonly Suspect[]): readonly Suspec
     },
   );
 
-function warningOfGuess(app: App, suspect: Suspect): { guess: string; warning: AppWarning } | undefined {
-  const guess = suspect.guess?.text;
-  if (guess === undefined) return undefined;
-  const { violation, input, steps } = suspect;
-  const run = followSteps(app, input, timedStepsOf(followSteps(app, input, steps)));
-  const message = `"${violation.property}" is violated with ${guess}. ${violation.message}`;
-  const warning = { kind: 'guess', message, input, steps: stepsOf(run), story: tellRun(run) } as const;
-  return { guess: violation.property + (suspect.guess?.repair ? guess.split(';')[0] : guess), warning };
+/** Returns one warning for each property and guess. A repair counts once, whichever cases it concerns. */
+function warningsOfGuesses(app: App, suspects: readonly Suspect[]): readonly AppWarning[] {
+  const keyOf = ({ violation, guess }: Suspect) =>
+    violation.property + (guess?.repair ? guess.text.split(';')[0] : guess?.text);
+  const guessed = suspects.filter(({ guess }) => guess);
+  return distinctByValue(guessed, keyOf).map(({ violation, guess, input, steps }) => ({
+    kind: 'guess',
+    message: `"${violation.property}" is violated with ${guess?.text}. ${violation.message}`,
+    ...reportOf(withTimes(app, followSteps(app, input, steps))),
+  }));
 }
 
-function* gapsOf({ coverage, options, members, used, relevance }: App): Generator<string> {
+function* gapsOf({ coverage, options, members, relevance }: App): Generator<string> {
   if (coverage.steps === 0) yield 'No step was possible; list the events that come from outside in "outside".';
   if (coverage.readsClock && relevance.needsClock && !options.waits) yield CLOCK_GAP;
   if (coverage.drawsRandom && relevance.needsRandom && !options.draws) yield CHANCE_GAP;
@@ -103,5 +100,5 @@ function* gapsOf({ coverage, options, members, used, relevance }: App): Generato
     yield 'A context depends on something outside its machine, such as a counter of its module; keep that in the context.';
   yield* new Set([...members.values()].flatMap(({ gaps, callers }) => [...gaps, ...(callers?.gaps ?? [])]));
   for (const name of Object.keys(options.fakes ?? {}))
-    if (!used.has(name)) yield `No run started a promise "${name}", which has a fake; check its name.`;
+    if (!coverage.used.has(name)) yield `No run started a promise "${name}", which has a fake; check its name.`;
 }

@@ -8,7 +8,7 @@ import { withActorPaths } from '../values/refs.ts';
 import { toPureStepInput } from '../world/subject.ts';
 import { addWork, WORK } from '../world/work.ts';
 import type { App } from './app.ts';
-import { sendsAfter, withSend } from './callbacks.ts';
+import { advancesCallback, sendsAfter } from './callbacks.ts';
 import { AppDraft } from './draft.ts';
 import { type AppMember, activeActorsOf, type MemberInput } from './member.ts';
 import { judgeStep } from './properties.ts';
@@ -24,21 +24,12 @@ interface StepPlan {
   readonly step?: AppStep;
   readonly timing?: StepTiming;
   readonly input?: Omit<MemberInput, 'atMs'>;
-  apply(draft: AppDraft): void;
+  apply?(draft: AppDraft): void;
 }
 
 export function startApp(app: App, input: unknown): AppTransition {
-  const empty = {
-    worlds: new Map(),
-    calls: [],
-    sends: [],
-    messages: [],
-    down: [],
-    expired: [],
-    awaited: new Map(),
-    zone: TimeZone.initial,
-  };
-  const state = { ...empty, input, shared: app.options.shared, left: app.limits };
+  const empty = { worlds: new Map(), calls: [], sends: [], messages: [], down: [], expired: [], awaited: new Map() };
+  const state = { ...empty, zone: TimeZone.initial, input, shared: app.options.shared, left: app.limits };
   const draft = new AppDraft(app, state);
   try {
     for (const member of app.inputs.keys()) draft.start(member);
@@ -61,7 +52,7 @@ export function takeAppStep(app: App, state: AppState, step: AppStep): AppTransi
   if (!plan || !zone) return undefined;
   const draft = new AppDraft(app, { ...state, zone });
   if (isEventStep(step)) draft.spend('events');
-  plan.apply(draft);
+  plan.apply?.(draft);
   return finish(app, state, draft, plan.step ?? step, timing);
 }
 
@@ -106,20 +97,23 @@ function deadlinesOf({ worlds, awaited, down, expired }: AppState, lateMs = 0): 
   return deadlines;
 }
 
+/** Returns what a step gives to its machine, without letting time pass. */
+export function inputOfStep(app: App, state: AppState, step: AppStep): MemberInput | undefined {
+  const input = planStep(app, state, step)?.input;
+  return input && { atMs: state.zone.nowMs, ...input };
+}
+
 /** Finds the actor, timer, call or message that a step names. Returns undefined if there is none. */
-export function planStep(app: App, state: AppState, step: AppStep): StepPlan | undefined {
-  if ('wait' in step) return { timing: { afterMs: step.wait }, apply: () => {} };
+function planStep(app: App, state: AppState, step: AppStep): StepPlan | undefined {
+  if ('wait' in step) return { timing: { afterMs: step.wait } };
   if ('overdue' in step) {
     const fires = state.zone.indexOf(app.properties.find(({ name }) => name === step.overdue));
-    return fires < 0 ? undefined : { timing: { fires }, apply: () => {} };
+    return fires < 0 ? undefined : { timing: { fires } };
   }
-  if ('crash' in step) {
-    const apply = (draft: AppDraft) => {
-      draft.spend('crashes');
-      draft.crash(step.crash);
-    };
-    return state.left.crashes > 0 && !state.down.includes(step.crash) ? { apply } : undefined;
-  }
+  if ('crash' in step)
+    return state.left.crashes > 0 && !state.down.includes(step.crash)
+      ? { apply: (draft) => draft.crash(step.crash) }
+      : undefined;
   if ('restart' in step)
     return state.down.includes(step.restart) ? { apply: (draft) => draft.restartNode(step.restart) } : undefined;
   const member = app.members.get(step.on ?? app.main.name);
@@ -149,22 +143,11 @@ function planMessage(
   if (nth > 0 && (isReliable || !app.options.reorder)) return undefined;
   if ('deliver' in step) {
     if (state.down.includes(to.node)) return undefined;
-    const input = {
-      action: { kind: 'send', event: message.event },
-      guards,
-      draw,
-      sender: step.from,
-    } as const;
+    const input = { action: { kind: 'send', event: message.event }, guards, draw, sender: step.from } as const;
     return { step: { ...step, deliver: message.event }, input, apply: (draft) => draft.deliver(message, input) };
   }
   if (isReliable || (!message.isAtRisk && state.left.drops <= 0)) return undefined;
-  return {
-    step: { ...step, lose: message.event },
-    apply: (draft) => {
-      if (!message.isAtRisk) draft.spend('drops');
-      draft.remove(message);
-    },
-  };
+  return { step: { ...step, lose: message.event }, apply: (draft) => draft.lose(message) };
 }
 
 function planTimer(state: AppState, member: AppMember, step: Extract<AppStep, { fire: string }>): StepPlan | undefined {
@@ -200,7 +183,8 @@ function planMachineStep(state: AppState, member: AppMember, step: Extract<AppSt
   }
   const input = { action: { nth, ...action }, guards, draw, sender: CLIENT };
   const apply = (draft: AppDraft) => {
-    if ('relay' in step) draft.state.sends = withSend(state, member, actor, step.event.type);
+    if ('relay' in step && advancesCallback(state, member, actor, step.event.type))
+      draft.state.sends = [...state.sends, { member, ref: actor.ref, type: step.event.type }];
     draft.run(member, input);
   };
   return { input, apply };

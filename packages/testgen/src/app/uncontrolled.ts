@@ -13,12 +13,11 @@ import { isErrorClass } from '../influence/used.ts';
 import { ownOf } from '../influence/value.ts';
 import { predicatesOf } from '../payloads/callers/analyse.ts';
 import type { App } from './app.ts';
-import { sampleActorsOf } from './effects.ts';
 
 /** Records the gaps and assumptions that come from code and state outside the search. */
 export function noteUncontrolled(app: App): void {
   const { assumptions, coverage, members, roots } = app;
-  const actors = sampleActorsOf(app);
+  const actors = coverage.sampleActors;
   const contexts = [...new Set(actors.map(({ snapshot }) => snapshot.context))];
   for (const { run, starts } of roots.map(functionsByUse)) {
     for (const fn of [...run, ...starts]) noteOuterReads(app, fn);

@@ -2,16 +2,16 @@ import { isSynodError } from '@synod/protocol';
 import { functionsOn, isPlainObject, machineAndDescendants } from '@synod/protocol/internal';
 import { Reference } from '../influence/reference.ts';
 import { summaryOf } from '../influence/summary.ts';
-import { type TypeShape, UNKNOWN_SHAPE } from '../payloads/types/shape.ts';
 import { ID_PATH } from '../payloads/names.ts';
+import { type TypeShape, UNKNOWN_SHAPE } from '../payloads/types/shape.ts';
 import { namedPartsOf } from '../payloads/vary.ts';
 import type { App } from './app.ts';
-import type { AppState } from './state.ts';
+import { type AppState, actorsIn } from './state.ts';
 
 type Part = ReturnType<typeof namedPartsOf>[number];
 
 /** A part of a value that its type allows, but that the code which sends the value usually rules out. */
-export interface UnfitKind {
+interface UnfitKind {
   readonly name: string;
   /** The errors that such a part causes. JavaScript's errors have no codes. */
   readonly error: RegExp;
@@ -27,18 +27,15 @@ const valuesAt = (path: string, samples: readonly unknown[]): readonly unknown[]
   samples.flatMap(partsIn).flatMap((part) => (part.path === path ? [part.value] : []));
 
 /** Lists the ids in the contexts of a state, the keys of their records, and the ids of actors. */
-function idsIn({ worlds }: AppState): readonly unknown[] {
-  const actors = [...worlds.values()].flatMap(({ open }) => [...open.actors.values()]);
+function idsIn(state: AppState): readonly unknown[] {
+  const actors = actorsIn(state);
   const ids = actors
     .flatMap(({ snapshot }) => partsIn(snapshot.context))
     .flatMap(({ path, value }) => {
       if (value instanceof Map) return [...value.keys()];
-      return ID_PATH.test(path)
-        ? (value ?? [])
-        : path
-            .split('.')
-            .slice(2, 3)
-            .filter((key) => !/^\d$/.test(key));
+      if (ID_PATH.test(path)) return value ?? [];
+      const [, , key] = path.split('.');
+      return key === undefined || /^\d$/.test(key) ? [] : key;
     });
   return [...new Set([...ids, ...actors.slice(1).map(({ ref }) => ref.id)])];
 }

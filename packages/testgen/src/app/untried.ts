@@ -1,19 +1,18 @@
 import { truncateText } from '@synod/protocol/internal';
 import type { Decision } from '@synod/statechart/internal';
-import type { ConditionRecord, DecisionRecord } from '../payloads/decisions/coverage.ts';
-import { PayloadOrigins } from '../payloads/origins.ts';
+import { originsOf } from '../payloads/origins.ts';
 import type { StepCause } from '../steps/app-step.ts';
 import { structuralKey } from '../values/identity.ts';
 import type { App } from './app.ts';
 import { followSteps, lastOf } from './confirm.ts';
-import type { AppCoverage } from './coverage.ts';
+import { AppCoverage } from './coverage.ts';
+import type { ConditionRecord } from './decisions.ts';
 import { addDelayValues } from './delay-values.ts';
 import { goalOf } from './goals.ts';
 import { gapOfErrorAfter } from './guesses.ts';
 import { searchOn } from './lookahead.ts';
 import { type ChosenPayload, chosenInput, chosenPayloads } from './sampled.ts';
 import type { Suspect } from './search.ts';
-import type { AppState } from './state.ts';
 import { ValueSearch } from './value-search.ts';
 
 /** The most variations to try for one payload in one state. A simple condition needs only the first ones. */
@@ -24,7 +23,8 @@ const MAX_ALL_TRIALS = 40_000;
 const STATES = 3;
 /** How many states after a stuck one are searched for guards. */
 const MAX_STUCK_STATES = 2_000;
-
+/** How often a search starts again with added values. */
+const MAX_ROUNDS = 6;
 /** The most keys of `cases` to suggest for one condition. */
 const MAX_KEYS = 2;
 
@@ -33,13 +33,10 @@ const MAX_KEYS = 2;
  * Otherwise it records the missing outcomes as assumptions, and withdraws the stuck runs that another value might
  * continue.
  */
-export function* tryOtherValues(
-  app: App,
-  suspects: Map<string, Suspect>,
-  isComplete: boolean,
-  mayAdd: boolean,
-): Generator<void> {
-  const missing = isComplete ? yield* new UntriedOutcomes(app, app.coverage, mayAdd).settle() : [];
+export function* tryOtherValues(app: App, suspects: Map<string, Suspect>, isComplete: boolean): Generator<void> {
+  if (app.isStale || app.updateKeys()) return;
+  const mayAdd = ++app.valueRounds <= MAX_ROUNDS && !app.budget.exceeded && !app.options.signal?.aborted;
+  const missing = isComplete ? yield* settleOutcomes(app, app.coverage, mayAdd) : [];
   const needsDelays = isComplete || [...suspects.values()].some(({ isStuck }) => isStuck);
   if (needsDelays && !app.isStale && addDelayValues(app, mayAdd)) {
     if (mayAdd) app.isStale = true;
@@ -50,13 +47,14 @@ export function* tryOtherValues(
     const { property } = violation;
     const last = lastOf(followSteps(app, input, steps));
     const state = { ...last.state, left: { ...last.state.left, events: Infinity } };
-    const { coverage } = app.offRecord(() => searchOn(app, { ...last, state }, property, MAX_STUCK_STATES));
+    const coverage = new AppCoverage();
+    app.offRecord(() => searchOn(app, [{ ...last, state }], property, MAX_STUCK_STATES), coverage);
     const helpful = goalOf(app, state, property)?.helpful ?? [];
-    const outcomes = yield* new UntriedOutcomes(app, coverage, mayAdd, helpful).settle();
+    const outcomes = yield* settleOutcomes(app, coverage, mayAdd, helpful);
     const untried = outcomes.find(({ isRuledOut }) => !isRuledOut);
     const gap = untried
       ? `No sample makes ${untried.text}.`
-      : app.offRecord(() => gapOfErrorAfter(app, { input, steps }, suspects.values(), helpful)).result;
+      : app.offRecord(() => gapOfErrorAfter(app, { input, steps }, suspects.values(), helpful));
     if (!gap) continue;
     suspects.delete(key);
     app.undecided.set(
@@ -82,7 +80,7 @@ interface MissingOutcome {
   readonly isCutOff?: boolean;
 }
 
-const isOpen = ({ outcomes, fields, types }: ConditionRecord<AppState>): boolean =>
+const isOpen = ({ outcomes, fields, types }: ConditionRecord): boolean =>
   outcomes.size === 1 && fields.size + types.size > 0;
 
 /** Whether an event has no fields, because none of its handlers reads one. It may still be passed on whole. */
@@ -91,7 +89,7 @@ const isBare = ({ isEvent, tried }: ChosenPayload): boolean =>
 
 const isTyped = ({ member, type }: ChosenPayload): boolean => member.payloads.options?.types?.events.has(type) === true;
 
-const lacksField = ({ payload, examples }: ConditionRecord<AppState>): boolean =>
+const lacksField = ({ payload, examples }: ConditionRecord): boolean =>
   examples.some(({ call }) => [...payload].some((field) => Object(call.args.event)[field] === undefined));
 
 const placeOf = ({ member, cases, type }: ChosenPayload): string => `${member.name} ${cases} ${type}`;
@@ -103,109 +101,85 @@ function foreignTypesOf({ members }: App): readonly string[] {
   return all.flatMap((each) => each.arriving).filter((type) => !internal.has(type));
 }
 
-/** The conditions that have had only one outcome in a search, although they depend on samples. */
-class UntriedOutcomes {
-  readonly #app: App;
-  readonly #mayAdd: boolean;
-  readonly #decisions: readonly DecisionRecord<AppState>[];
-  readonly #open: readonly DecisionRecord<AppState>[];
-  readonly #payloads: ChosenPayload[] = [];
-  readonly #foreignTypes: readonly string[];
-  #trials = 0;
-
-  /** `causes` are those of the steps of a search that did not begin at the start. */
-  constructor(app: App, { decisions, landmarks }: AppCoverage, mayAdd: boolean, causes?: readonly StepCause[]) {
-    this.#app = app;
-    this.#mayAdd = mayAdd;
-    this.#foreignTypes = causes ? foreignTypesOf(app) : [];
-    this.#decisions = [...decisions.records.values()];
-    this.#open = this.#decisions.filter(
-      ({ outcomes, conditions }) => outcomes.size < 2 && [...conditions.values()].some(isOpen),
-    );
-    if (this.#open.length === 0) return;
-    const examples = this.#open.flatMap(({ conditions }) => [...conditions.values()].flatMap((each) => each.examples));
-    const states = new Set([...landmarks, ...examples.flatMap(({ state }) => state ?? [])]);
-    app.offRecord(() => {
-      for (const state of states) this.#payloads.push(...chosenPayloads(app, state, causes));
-    });
-    if (!causes) this.#payloads.push(chosenInput(app));
-  }
-
-  /** The limit on work does not apply, because the trials have their own. */
-  get #mustStop(): boolean {
-    return this.#app.budget.exceeded === 'time' || this.#app.options.signal?.aborted === true;
-  }
-
-  /** Searches for values, and returns the outcomes that are still missing. */
-  *settle(): Generator<void, readonly MissingOutcome[]> {
-    if (!this.#payloads.some(({ space }) => space)) return [];
-    const types = new Set([...this.#payloads.map(({ type }) => type), ...this.#foreignTypes]);
-    const { roots, coverage } = this.#app;
-    const unlisted = coverage.unlistedIn(roots);
-    const origins = new PayloadOrigins(roots, types, unlisted);
-    const readUnlisted = new Set([...types].filter((type) => unlisted.readersOf(type).length > 0));
-    const missing: MissingOutcome[] = [];
-    for (const decision of this.#open) {
-      let isSimple = true;
-      // The search for one condition adds those that follow it.
-      for (const record of decision.conditions.values()) {
-        const sources = origins.of(record.fields, record.types);
-        const sampled = this.#payloads
-          .filter(({ type, space }) => space && sources.has(type))
-          .filter(
-            (each) =>
-              !isBare(each) ||
-              sources.get(each.type) ||
-              lacksField(record) ||
-              (readUnlisted.has(each.type) && !isTyped(each)),
-          );
-        const isCopied = sampled.every(({ type }) => sources.get(type));
-        isSimple &&= isCopied && sampled.every(({ space }) => record.condition.isSimple && !space?.isOpaque);
-        const doubt =
-          isOpen(record) && (yield* this.#settleCondition(decision, record, sampled, { isSimple, isCopied }));
-        if (doubt)
-          missing.push({ ...doubt, decision: decision.first.decision, text: describeOutcome(record, sampled) });
-      }
-    }
-    return missing;
-  }
-
-  /** Returns undefined if the condition has a new value, or needs none. */
-  *#settleCondition(
-    decision: DecisionRecord<AppState>,
-    record: ConditionRecord<AppState>,
-    sampled: readonly ChosenPayload[],
-    { isSimple, isCopied }: { readonly isSimple: boolean; readonly isCopied: boolean },
-  ): Generator<void, Pick<MissingOutcome, 'isRuledOut' | 'isCutOff'> | undefined> {
-    const { machine } = decision.first.decision;
-    const guards = this.#decisions
-      .map(({ first }) => first)
-      .filter((each) => each.decision.machine === machine && each.snapshot);
-    const search = new ValueSearch(decision, record, guards);
-    const endless = sampled.filter(({ space }) => !space?.all);
-    if (endless.length > 0 && this.#mustStop) return { isCutOff: true };
-    for (const payload of promisingOf(endless, search, record)) {
-      const trials = search.run(payload, MAX_TRIALS[isSimple ? 'simple' : 'other']);
-      let next = trials.next();
-      for (; !next.done && !this.#mustStop && this.#trials++ < MAX_ALL_TRIALS; next = trials.next()) yield;
-      if (!next.done && (search.found.length === 0 || this.#mustStop)) return { isCutOff: this.#mustStop };
+/**
+ * Searches for values for the conditions that have had only one outcome, although they depend on samples. Returns the outcomes
+ * that are still missing. `causes` are those of the steps of a search that did not begin at the start.
+ */
+function* settleOutcomes(app: App, coverage: AppCoverage, mayAdd: boolean, causes?: readonly StepCause[]) {
+  const decisions = [...coverage.decisions.values()];
+  const open = decisions.filter(
+    ({ outcomes, conditions }) => outcomes.size < 2 && [...conditions.values()].some(isOpen),
+  );
+  if (open.length === 0) return [];
+  const foreignTypes = causes ? foreignTypesOf(app) : [];
+  const examples = open.flatMap(({ conditions }) => [...conditions.values()].flatMap((each) => each.examples));
+  const states = new Set([...coverage.landmarks, ...examples.flatMap(({ state }) => state ?? [])]);
+  const payloads = app.offRecord(() => [...states].flatMap((state) => chosenPayloads(app, state, causes)));
+  if (!causes) payloads.push(chosenInput(app));
+  if (!payloads.some(({ space }) => space)) return [];
+  const chosen = new Set([...payloads.map(({ type }) => type), ...foreignTypes]);
+  const unlisted = app.coverage.unlistedIn(app.roots);
+  const readUnlisted = new Set([...chosen].filter((type) => unlisted.readersOf(type).length > 0));
+  const calls = decisions.map(({ first }) => first);
+  const missing: MissingOutcome[] = [];
+  let trials = 0;
+  // The limit on work does not apply, because the trials have their own.
+  const mustStop = () => app.budget.exceeded === 'time' || app.options.signal?.aborted === true;
+  /** Returns false if the search was cut off without a usable value. */
+  function* tryPayloads(search: ValueSearch, promising: readonly ChosenPayload[], most: number) {
+    for (const payload of promising) {
+      const values = search.run(payload, most);
+      let next = values.next();
+      for (; !next.done && !mustStop() && trials++ < MAX_ALL_TRIALS; next = values.next()) yield;
+      if (!next.done && (search.found.length === 0 || mustStop())) return false;
       if (next.value || search.found.length > 0) break;
     }
-    const listed = sampled.flatMap((payload) => (payload.space?.all ?? []).map((value) => [payload, value] as const));
-    const added = [...search.found, ...listed].filter(([payload, value]) => this.#add(payload, value));
-    if (added.length > 0) return this.#mayAdd ? undefined : { isCutOff: true };
-    if (endless.length === 0 || search.isPreempted) return undefined;
-    return { isRuledOut: search.isRuledOut(isSimple, isCopied) };
-  }
-
-  /** Adds a value to a payload in all states. Returns whether it is new. */
-  #add(payload: ChosenPayload, value: unknown): boolean {
-    if (payload.tried.some((each) => structuralKey(each) === structuralKey(value))) return false;
-    if (!this.#mayAdd) return true;
-    payload.add(value);
-    for (const each of this.#payloads) if (placeOf(each) === placeOf(payload)) each.tried.unshift(value);
-    this.#app.isStale = true;
     return true;
+  }
+  for (const decision of open) {
+    let isSimple = true;
+    // The search for one condition adds those that follow it.
+    for (const record of decision.conditions.values()) {
+      const sources = originsOf({ roots: app.roots, chosen, unlisted }, record.fields, record.types);
+      const mayMatter = (each: ChosenPayload) =>
+        !isBare(each) ||
+        sources.get(each.type) ||
+        lacksField(record) ||
+        (readUnlisted.has(each.type) && !isTyped(each));
+      const sampled = payloads.filter((each) => each.space && sources.has(each.type) && mayMatter(each));
+      const isCopied = sampled.every(({ type }) => sources.get(type));
+      isSimple &&= isCopied && sampled.every(({ space }) => record.condition.isSimple && !space?.isOpaque);
+      if (!isOpen(record)) continue;
+      const miss = (why: Partial<MissingOutcome>) =>
+        missing.push({ ...why, decision: decision.first.decision, text: describeOutcome(record, sampled) });
+      const search = new ValueSearch(decision, record, calls);
+      const endless = sampled.filter(({ space }) => !space?.all);
+      const listed = sampled.flatMap((each) => (each.space?.all ?? []).map((value) => [each, value] as const));
+      const most = MAX_TRIALS[isSimple ? 'simple' : 'other'];
+      if (
+        endless.length > 0 &&
+        (mustStop() || !(yield* tryPayloads(search, promisingOf(endless, search, record), most)))
+      )
+        miss({ isCutOff: mustStop() });
+      else if ([...search.found, ...listed].some(isUntried)) {
+        if (mayAdd) addValues(app, payloads, [...search.found, ...listed]);
+        else miss({ isCutOff: true });
+      } else if (endless.length > 0 && !search.isPreempted) miss({ isRuledOut: search.isRuledOut(isSimple, isCopied) });
+    }
+  }
+  return missing;
+}
+
+const isUntried = ([{ tried }, value]: ValueSearch['found'][number]): boolean =>
+  !tried.some((each) => structuralKey(each) === structuralKey(value));
+
+/** Adds each new value to its payload in all states. */
+function addValues(app: App, payloads: readonly ChosenPayload[], found: ValueSearch['found']): void {
+  for (const [payload, value] of found) {
+    if (!isUntried([payload, value])) continue;
+    payload.add(value);
+    for (const each of payloads) if (placeOf(each) === placeOf(payload)) each.tried.unshift(value);
+    app.isStale = true;
   }
 }
 
@@ -213,7 +187,7 @@ class UntriedOutcomes {
 function promisingOf(
   payloads: readonly ChosenPayload[],
   search: ValueSearch,
-  { examples }: ConditionRecord<AppState>,
+  { examples }: ConditionRecord,
 ): readonly ChosenPayload[] {
   const affecting = new Set(payloads.filter((each) => search.isAffectedBy(each)));
   const rankOf = (each: ChosenPayload) =>
@@ -225,10 +199,7 @@ function promisingOf(
 const pathOfCases = ({ cases, member }: ChosenPayload): string =>
   `cases.${cases.replace(/\["([\w$]+)"\]/, '.$1')}${member.name && ` of ${member.name}`}`;
 
-function describeOutcome(
-  { condition, outcomes }: ConditionRecord<AppState>,
-  sampled: readonly ChosenPayload[],
-): string {
+function describeOutcome({ condition, outcomes }: ConditionRecord, sampled: readonly ChosenPayload[]): string {
   const keys = [...new Set(sampled.map(pathOfCases))].slice(0, MAX_KEYS);
   return `"${truncateText(condition.text, 60)}" ${outcomes.has(false)} (give ${keys.join(' or ')})`;
 }

@@ -3,15 +3,20 @@ import type { DecisionCall } from '@synod/statechart/internal';
 import { ANY_FIELD } from '../code/source.ts';
 import { tryReadProperty } from '../code/term.ts';
 import { constantsUsedBy, membersUsedBy } from '../influence/used.ts';
-import { type ConditionRecord, type DecisionRecord, recordCondition } from '../payloads/decisions/coverage.ts';
-import { isPreempted, RelatedConditions } from '../payloads/decisions/related.ts';
 import { type DecisionTrace, traceDecision } from '../payloads/decisions/trace.ts';
 import { ordersOf } from '../payloads/orders.ts';
 import { INIT } from '../payloads/origins.ts';
 import { hintsIn, leavesOf, substitutionsOf, variationsOf } from '../payloads/vary.ts';
 import { distinctByValue, structuralKey } from '../values/identity.ts';
+import { unlessThrown } from '../values/unless-thrown.ts';
+import {
+  type ConditionRecord,
+  type DecisionRecord,
+  isPreempted,
+  RelatedConditions,
+  recordCondition,
+} from './decisions.ts';
 import type { ChosenPayload } from './sampled.ts';
-import type { AppState } from './state.ts';
 
 /** The most values to add for one condition and payload. */
 const MAX_ADDED = 4;
@@ -20,20 +25,15 @@ const BASES = 3;
 /** The most orders of related fields to try for one payload. */
 const MAX_ORDERS = 2_000;
 
-/** A call of the decision that a value has led to. */
-interface Evaluation extends DecisionTrace {
-  readonly call: DecisionCall;
-}
-
 /** The effect of one value on the decision. */
 interface Trial {
   /** Whether the step evaluates the condition, or changes a field that it reads. */
   readonly isRelevant: boolean;
   readonly hasFailed: boolean;
   /** An evaluation in the step itself that has the wanted outcome. */
-  readonly real: Evaluation | undefined;
+  readonly real: DecisionTrace | undefined;
   /** An earlier evaluation that would have the wanted outcome with the step's event, or with its changes to the context. */
-  readonly supposed: Evaluation | undefined;
+  readonly supposed: DecisionTrace | undefined;
 }
 
 /** Searches for values that give a condition the outcome that it has never had. */
@@ -46,16 +46,17 @@ export class ValueSearch {
   #storesCopies: boolean | undefined;
   readonly #related: RelatedConditions;
   readonly found: (readonly [ChosenPayload, unknown])[] = [];
-  readonly #decision: DecisionRecord<AppState>;
-  readonly #record: ConditionRecord<AppState>;
+  readonly #decision: DecisionRecord;
+  readonly #record: ConditionRecord;
   /** A call of each guard of the same machine. */
   readonly #guards: readonly DecisionCall[];
   readonly #signatures = new Set<string>();
 
-  constructor(decision: DecisionRecord<AppState>, record: ConditionRecord<AppState>, guards: readonly DecisionCall[]) {
+  /** `calls` has one call of each decision of the app. */
+  constructor(decision: DecisionRecord, record: ConditionRecord, calls: readonly DecisionCall[]) {
     this.#decision = decision;
     this.#record = record;
-    this.#guards = guards;
+    this.#guards = calls.filter((each) => each.decision.machine === decision.first.decision.machine && each.snapshot);
     this.#related = new RelatedConditions(record);
     for (const { condition, fields, payload } of decision.conditions.values())
       this.#related.add(condition, fields, payload);
@@ -105,9 +106,10 @@ export class ValueSearch {
   }
 
   /** Records the conditions that follow the wanted outcome. Returns whether the machine's guards give a new combination of outcomes. */
-  #note({ call, conditions, outcome }: Evaluation, { state }: ChosenPayload): boolean {
+  #note(trace: DecisionTrace, { state }: ChosenPayload): boolean {
+    const { call, conditions, outcome } = trace;
     this.#isPossible = true;
-    this.#isPreempted &&= isPreempted(call, conditions, this.#guards);
+    this.#isPreempted &&= isPreempted(trace, this.#guards);
     const decision = this.#decision;
     if (outcome === undefined || decision.outcomes.has(outcome))
       for (const each of conditions)
@@ -132,13 +134,9 @@ export class ValueSearch {
       ...[...new Set([...fields, ...names])].map((field) => Object(examples.at(-1)?.call.args.context)[field]),
     ].flatMap((each) => hintsIn(each));
     const areRelated = related.some(({ isRelation }) => isRelation);
-    let left = MAX_ORDERS;
     // Untyped samples can mix numbers and texts.
-    for (const each of distinctByValue([base, ...chosen.tried], typesOf))
-      for (const value of ordersOf(each, constants, names, areRelated)) {
-        if (left-- === 0) return;
-        if (isPossibleValue(chosen, value)) yield value;
-      }
+    const bases = distinctByValue([base, ...chosen.tried], typesOf);
+    yield* possibleAmong(ordersOf(bases, constants, names, areRelated), chosen, MAX_ORDERS);
   }
 
   *#candidates(chosen: ChosenPayload, most: number): Generator<unknown> {
@@ -167,16 +165,8 @@ export class ValueSearch {
     const missing = isEvent ? [...payload].filter((field) => field !== ANY_FIELD && !(field in Object(tried[0]))) : [];
     const extended = missing.map((field) => ({ ...Object(bases[0]), [field]: undefined }));
     const names = new Set([...membersUsedBy(member.machine), ...payload]);
-    for (const values of [
-      substitutionsOf(bases, constants, names),
-      variationsOf([...bases, ...extended], hints, names),
-    ]) {
-      let left = most;
-      for (const value of values) {
-        if (left-- === 0) break;
-        if (isPossibleValue(chosen, value)) yield value;
-      }
-    }
+    yield* possibleAmong(substitutionsOf(bases, constants, names), chosen, most);
+    yield* possibleAmong(variationsOf([...bases, ...extended], hints, names), chosen, most);
   }
 
   #try(payload: ChosenPayload, value: unknown): Trial {
@@ -191,26 +181,22 @@ export class ValueSearch {
           this.#storesCopies !== false && isMadeOf(part, isPlain(part) ? [value, payload.context] : [value]);
     const supposed = stored.flatMap((each) =>
       examples.map(({ call }) =>
-        evaluate({ ...call, args: { ...call.args, context: { ...Object(call.args.context), ...each } } }),
+        traceDecision({ ...call, args: { ...call.args, context: { ...Object(call.args.context), ...each } } }),
       ),
     );
     // An earlier transition may have taken the event.
-    for (const { args } of evaluations.length === 0 ? others.filter(({ outcome }) => outcome) : [])
-      supposed.push(
-        ...examples
-          .filter(({ call }) => call.args.event.type === args.event.type)
-          .slice(0, 1)
-          .map(({ call }) => evaluate({ ...call, args: { ...call.args, ...args } })),
-      );
-    const isWanted = ({ conditions }: Evaluation) =>
+    for (const { args } of evaluations.length === 0 ? others.filter(({ outcome }) => outcome) : []) {
+      const call = examples.find((each) => each.call.args.event.type === args.event.type)?.call;
+      if (call) supposed.push(traceDecision({ ...call, args: { ...call.args, ...args } }));
+    }
+    const isEvaluated = ({ conditions }: DecisionTrace) => conditions.some((each) => each.condition === condition);
+    const isWanted = ({ conditions }: DecisionTrace) =>
       conditions.some((each) => each.condition === condition && !outcomes.has(each.outcome));
     if (supposed.some(isWanted) || (stored.length + evaluations.length > 0 && payload.tried.includes(value)))
       for (const each of others.flatMap((call) => traceDecision(call).conditions))
         this.#related.add(each.condition, each.fields, each.payload);
     return {
-      isRelevant: [...evaluations, ...supposed].some(({ conditions }) =>
-        conditions.some((each) => each.condition === condition),
-      ),
+      isRelevant: [...evaluations, ...supposed].some(isEvaluated),
       hasFailed: !changes,
       real: evaluations.find(isWanted),
       supposed: supposed.find(isWanted),
@@ -218,10 +204,14 @@ export class ValueSearch {
   }
 }
 
-const isPossibleValue = ({ isEvent, type, space }: ChosenPayload, value: unknown) =>
-  (!isEvent || tryReadProperty(value, 'type') === type) && space?.allows(value);
-
-const evaluate = (call: DecisionCall): Evaluation => ({ call, ...traceDecision(call) });
+/** Yields those of the first `most` values that a payload can have. */
+function* possibleAmong(values: Iterable<unknown>, { isEvent, type, space }: ChosenPayload, most: number) {
+  let left = most;
+  for (const value of values) {
+    if (left-- === 0) return;
+    if ((!isEvent || tryReadProperty(value, 'type') === type) && space?.allows(value)) yield value;
+  }
+}
 
 function isMadeOf(part: unknown, sources: readonly unknown[]): boolean {
   const primitivesIn = (whole: unknown) => leavesOf(whole, new Set()).map(({ value }) => value);
@@ -238,29 +228,23 @@ const typesOf = (value: unknown): string =>
  * `changes` has the changed context fields of each actor with that decision.
  */
 function takeTrialStep({ member, state, inputWith }: ChosenPayload, value: unknown, { decision }: DecisionCall) {
-  const evaluations: Evaluation[] = [];
+  const evaluations: DecisionTrace[] = [];
   const others: DecisionCall[] = [];
   const before = state?.worlds.get(member);
   const { onDecision, onEvent } = member;
   member.onEvent = undefined;
   member.onDecision = (call) => {
-    if (call.decision === decision) evaluations.push(evaluate(call));
+    if (call.decision === decision) evaluations.push(traceDecision(call));
     else if (call.snapshot && call.decision.machine === decision.machine) others.push(call);
   };
-  try {
-    const { world } = member.take(before, inputWith(value));
-    if (world.status === 'error') return { evaluations, others };
-    const changes = [...world.open.actors.values()].flatMap<object>(({ ref, snapshot }) => {
-      if (snapshot.machine?.id !== decision.machine.id) return [];
-      const old = Object(before?.open.actors.get(ref)?.snapshot.context);
-      return Object.fromEntries<unknown>(
-        Object.entries(Object(snapshot.context)).filter(([field, part]) => part !== old[field]),
-      );
-    });
-    return { evaluations, others, changes };
-  } catch {
-    return { evaluations, others };
-  } finally {
-    Object.assign(member, { onDecision, onEvent });
-  }
+  const world = unlessThrown(() => member.take(before, inputWith(value)).world);
+  Object.assign(member, { onDecision, onEvent });
+  if (!world || world.status === 'error') return { evaluations, others };
+  const changes = [...world.open.actors.values()].flatMap<object>(({ ref, snapshot }) => {
+    if (snapshot.machine?.id !== decision.machine.id) return [];
+    const old = Object(before?.open.actors.get(ref)?.snapshot.context);
+    const changed = Object.entries(Object(snapshot.context)).filter(([field, part]) => part !== old[field]);
+    return Object.fromEntries<unknown>(changed);
+  });
+  return { evaluations, others, changes };
 }

@@ -33,7 +33,7 @@ export async function settleGuesses(
       const known = suspects.get(key);
       // A run can be stuck only because a value was left out.
       if (known ? !known.guess : from !== app && suspect.isStuck) return [];
-      const guess = from.offRecord(() => guessOf(from, suspect)).result;
+      const guess = from.offRecord(() => guessOf(from, suspect));
       if (!known || !guess) suspects.set(key, { ...suspect, guess });
       return guess ?? [];
     });

@@ -2,10 +2,11 @@ import { fitsDescriptor } from '@synod/protocol/internal';
 import { activeStates } from '@synod/statechart/internal';
 import type { EventObject } from 'xstate';
 import type { TakenRun } from '../app/confirm.ts';
+import { isSameValue } from '../app/describe.ts';
 import { wordsOf } from '../payloads/names.ts';
 import type { AppStep } from '../steps/app-step.ts';
 import { typesTaken } from '../world/subject.ts';
-import { isSameValue, listNames, type PromiseProbe, type Suspicion, transitionsOf } from './probe.ts';
+import { listNames, type PromiseProbe, type Suspicion, transitionsOf } from './probe.ts';
 
 /** The names of events that come while a user types or picks. A page usually disables its commands, but not its inputs. */
 const INPUT = /\b(typ|input|chang|edit|search|query|filter|sort|select|set|toggl)(e|t?ed|t?ing)?\b/;

@@ -3,8 +3,7 @@ import { withPatchedGlobals } from '@synod/protocol/internal';
 import type { AnyStateMachine } from 'xstate';
 import { App } from '../app/app.ts';
 import { searchApp } from '../app/check.ts';
-import { followSteps, lastOf, stepsOf } from '../app/confirm.ts';
-import { tellRun } from '../app/describe.ts';
+import { followSteps, reportOf } from '../app/confirm.ts';
 import { effectsOf } from '../app/effects.ts';
 import type { AppOptions } from '../app/options.ts';
 import { withDecidingStep } from '../app/passing.ts';
@@ -57,9 +56,7 @@ export async function searchLoadedMachine(
     kind,
     message,
     ...locate(part ?? placeOfRun(run)),
-    input: lastOf(run).state.input,
-    steps: stepsOf(run),
-    story: tellRun(run),
+    ...reportOf(run),
   }));
   return { ...result, assumptions, failures, warnings: [...guesses, ...races] };
 }

@@ -1,4 +1,3 @@
-import { canonical } from '@synod/protocol/internal';
 import {
   activeStates,
   type PureActorRef,
@@ -7,7 +6,7 @@ import {
   parentOf,
 } from '@synod/statechart/internal';
 import type { App } from '../app/app.ts';
-import { appChoices } from '../app/choices.ts';
+import { allChoices } from '../app/choices.ts';
 import { lastOf, type TakenRun } from '../app/confirm.ts';
 import { type AppMember, activeActorsOf } from '../app/member.ts';
 import { tryAppStep } from '../app/search.ts';
@@ -16,7 +15,6 @@ import type { ChartPart } from '../load/chart-source.ts';
 import type { AppStep } from '../steps/app-step.ts';
 import { actorTitle } from '../targets/titles.ts';
 import { memoizeWeak } from '../values/memoize.ts';
-import { withActorPaths } from '../values/refs.ts';
 
 /** A warning that XState has not repeated yet. */
 export interface Suspicion {
@@ -35,13 +33,6 @@ const MAX_NAMES = 6;
 /** Lists the first names, and counts the others. */
 export const listNames = (names: readonly string[]): string =>
   names.slice(0, MAX_NAMES).join(', ') + (names.length > MAX_NAMES ? ` and ${names.length - MAX_NAMES} more` : '');
-
-export const isSameValue = (a: unknown, b: unknown): boolean =>
-  a === b || canonical(withActorPaths(a)) === canonical(withActorPaths(b));
-
-/** Returns the fields in which two objects differ. */
-export const differingFields = (a: unknown, b: unknown): readonly string[] =>
-  Object.keys({ ...Object(a), ...Object(b) }).filter((key) => !isSameValue(Object(a)[key], Object(b)[key]));
 
 interface Invocation extends ChartPart {
   readonly definition: { readonly input?: unknown } | undefined;
@@ -67,7 +58,7 @@ export class PromiseProbe {
   readonly startedAt: number;
   readonly #app: App;
   readonly #member: AppMember;
-  readonly #choices = memoizeWeak((state: AppState) => [...appChoices(this.#app, state).values()].flat());
+  readonly #choices = memoizeWeak((state: AppState) => allChoices(this.#app, state));
   #steps = 0;
 
   constructor(app: App, run: TakenRun, member: AppMember, promise: PureActorState) {
@@ -116,8 +107,8 @@ export class PromiseProbe {
 
   /** Adds a step to a run. Undefined if the step is impossible or throws. */
   take(run: TakenRun, step: AppStep): TakenRun | undefined {
-    const taken = this.#steps++ < MAX_STEPS && tryAppStep(this.#app, lastOf(run).state, step);
-    return typeof taken === 'object' && taken.members.every(({ world }) => world) ? [...run, taken] : undefined;
+    const taken = this.#steps++ < MAX_STEPS ? tryAppStep(this.#app, lastOf(run).state, step).taken : undefined;
+    return taken?.members.every(({ world }) => world) ? [...run, taken] : undefined;
   }
 
   /** Returns a run for each value with which a promise can resolve next. A fake takes effect first. */

@@ -1,9 +1,11 @@
 import { isPlainObject } from '@synod/protocol/internal';
-import { VirtualEnvironment, withVirtualEnvironment } from '@synod/statechart/internal';
 import { lastOf, stepsOf, type TakenRun } from '../app/confirm.ts';
+import { differingFields, isSameValue } from '../app/describe.ts';
 import { isCallable } from '../code/source.ts';
 import { summaryOf } from '../influence/summary.ts';
-import { differingFields, isSameValue, type PromiseProbe, type Suspicion, transitionsOf } from './probe.ts';
+import { atStart } from '../payloads/contexts.ts';
+import { unlessThrown } from '../values/unless-thrown.ts';
+import { type PromiseProbe, type Suspicion, transitionsOf } from './probe.ts';
 
 /** Finds a run in which a promise's input changes, and the result for the old input is applied. */
 export function findStaleResult(probe: PromiseProbe): Suspicion | undefined {
@@ -83,11 +85,7 @@ function inputFor(probe: PromiseProbe, context: unknown): unknown {
   const action = Object(probe.run[probe.startedAt]?.members[0]?.input.action);
   const args = { context, event: action.event ?? { type: '', ...action }, self: probe.ownerAfter(probe.run)?.ref };
   const compute = probe.invocation?.definition?.input as (args: object) => unknown;
-  try {
-    return withVirtualEnvironment(new VirtualEnvironment({ now: 0 }, 0), () => compute(args));
-  } catch {
-    return undefined;
-  }
+  return unlessThrown(() => atStart(() => compute(args)));
 }
 
 /** The last step of `both` has spawned the promise again with another input. The older result then replaces the newer one. */

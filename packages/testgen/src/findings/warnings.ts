@@ -1,8 +1,7 @@
 import { isSynodError } from '@synod/protocol';
-import { type PureActorRef, parentOf } from '@synod/statechart/internal';
 import type { App } from '../app/app.ts';
-import { followSteps, lastOf, timedStepsOf } from '../app/confirm.ts';
-import { type AppMember, activeActorsOf } from '../app/member.ts';
+import { followSteps, lastOf, withTimes } from '../app/confirm.ts';
+import { type AppMember, activeActorsOf, parentIn } from '../app/member.ts';
 import { repeatsUnderXState } from '../app/real-run.ts';
 import type { AppState } from '../app/state.ts';
 import type { ChartPart } from '../load/chart-source.ts';
@@ -45,7 +44,7 @@ export class PromiseSamples {
     for (const [member, world] of worlds)
       for (const [index, { kind, ref }] of activeActorsOf(world).entries()) {
         if (kind !== 'promise') continue;
-        const owner = world.open.actors.get(parentOf(ref) as PureActorRef);
+        const owner = parentIn(world, ref);
         const key = invocationOf(owner, ref)?.definition ?? ref.logic;
         const samples = this.#byPromise.get(key) ?? [];
         if (samples.length >= MAX_SAMPLES) continue;
@@ -63,17 +62,16 @@ export class PromiseSamples {
   /** Returns at most one warning of each kind for each promise. Calls `onTry` for each state that it probes. */
   warnings(app: App, onTry?: () => void): readonly Warning[] {
     const kinds = (Object.keys(FINDERS) as WarningKind[]).filter((kind) => !app.options.ignore?.includes(kind));
+    const firstOf = (kind: WarningKind, samples: readonly Sample[]) => {
+      for (const sample of samples) {
+        onTry?.();
+        const found = probeSample(app, kind, sample);
+        if (found) return found;
+      }
+      return [];
+    };
     return kinds.flatMap((kind) =>
-      mergeRepetitions(
-        [...this.#byPromise.values()].flatMap((samples) => {
-          for (const sample of samples) {
-            onTry?.();
-            const found = probeSample(app, kind, sample);
-            if (found) return found;
-          }
-          return [];
-        }),
-      ),
+      mergeRepetitions([...this.#byPromise.values()].flatMap((each) => firstOf(kind, each))),
     );
   }
 }
@@ -100,7 +98,7 @@ function probeSample(app: App, kind: WarningKind, { input, steps, member, index 
     const probe = promise && new PromiseProbe(app, start, member, promise);
     const found = probe && FINDERS[kind](probe);
     if (!found) return undefined;
-    const run = followSteps(app, input, timedStepsOf(found.run));
+    const run = withTimes(app, found.run);
     const repeats = run.length === found.run.length && repeatsUnderXState(run);
     return repeats ? { ...found, run, kind, promise: probe.title, part: probe.invocation } : undefined;
   } catch (error) {

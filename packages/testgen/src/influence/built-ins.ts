@@ -118,8 +118,7 @@ const BUILT_INS = modelsOf({
     (call) => callNative(call, valueOfForm(NEW_INSTANCE)),
   'JSON.stringify encodeURIComponent decodeURIComponent': (call) =>
     callNative(call, either(FORMS.string, FORMS.undefined)),
-  'Object.is Object.hasOwn': (call) => callNative(call, FORMS.boolean),
-  'view.matches': (call) => callNative(call, FORMS.boolean),
+  'Object.is Object.hasOwn view.matches': (call) => callNative(call, FORMS.boolean),
   spawn: (call) => derived(FORMS.actor, acting(call)),
   check: using('guards'),
   enqueue: using('actions'),

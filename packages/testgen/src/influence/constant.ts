@@ -1,6 +1,6 @@
 import { isPlainObject } from '@synod/protocol/internal';
 import { tryReadProperty } from '../code/term.ts';
-import { memoizeWeak } from '../values/memoize.ts';
+import { entryOf, memoizeWeak } from '../values/memoize.ts';
 import { isActorRef } from '../values/refs.ts';
 import { EACH, type Key } from './place.ts';
 import { Container, either, FORMS, type Form, type Kind, NOTHING, type Value, valueOfForm } from './value.ts';
@@ -32,9 +32,7 @@ export class Constant extends Container {
   }
 
   own(key: Key): Value {
-    const field = this.#fields.get(key) ?? this.#read(key);
-    this.#fields.set(key, field);
-    return field;
+    return entryOf(this.#fields, key, () => this.#read(key));
   }
 
   #read(key: Key): Value {

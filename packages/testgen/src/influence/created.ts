@@ -1,17 +1,6 @@
+import { entryOf } from '../values/memoize.ts';
 import { EACH, type Key } from './place.ts';
-import {
-  Cell,
-  Container,
-  derived,
-  either,
-  entryOf,
-  FORMS,
-  mayBe,
-  NOTHING,
-  ownOf,
-  type Value,
-  without,
-} from './value.ts';
+import { Cell, Container, derived, either, FORMS, mayBe, NOTHING, ownOf, type Value, without } from './value.ts';
 
 export const SPREAD = Symbol('spread');
 

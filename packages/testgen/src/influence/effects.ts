@@ -234,11 +234,8 @@ export function callUnseen(call: Call): Value {
   const { effects, receiver, args } = call;
   const all = handOver(call, FORMS.code);
   effects.risk(effects.ambient);
-  if (
-    mayBe(all, 'actor') ||
-    [...all.forms].some((form) => form instanceof BuiltIn && /^(enqueue|check)/.test(form.name))
-  )
-    effects.giveUp();
+  const canEnqueue = [...all.forms].some((form) => form instanceof BuiltIn && /^(enqueue|check)/.test(form.name));
+  if (canEnqueue || mayBe(all, 'actor')) effects.giveUp();
   for (const each of [receiver, ...args])
     effects.write(without(deep(each), ...PRIMITIVE, 'function'), EACH, FORMS.code, all);
   return derived(FORMS.code, all, effects.ambient);
@@ -260,15 +257,11 @@ function handOver({ effects, receiver, args, invoke }: Call, passed: Value): Val
   const given = deep(receiver, ...args.map((each) => without(each, 'function')));
   const functions = [...callbacks, ...given.forms].filter(({ kind }) => kind === 'function');
   const argument = derived(passed, given);
-  const results = effects.under(given, () =>
-    functions.map((form) =>
-      form instanceof Container
-        ? invoke(valueOfForm(form), Array(6).fill(argument))
-        : form instanceof BuiltIn
-          ? valueOfForm(form)
-          : FORMS.code,
-    ),
-  );
+  const resultOf = (form: Form) => {
+    if (form instanceof Container) return invoke(valueOfForm(form), Array(6).fill(argument));
+    return form instanceof BuiltIn ? valueOfForm(form) : FORMS.code;
+  };
+  const results = effects.under(given, () => functions.map(resultOf));
   const all = deep(given, ...results);
   effects.risk(all, mayBe(all, 'function') ? effects.ambient : NOTHING);
   return all;

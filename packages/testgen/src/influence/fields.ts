@@ -5,7 +5,7 @@ import { Created } from './created.ts';
 import { addWithOrigins, MachineFlow, partOfUpdate, type UsedFunction } from './machine-flow.ts';
 import { EVERYTHING, type Place, WHOLE } from './place.ts';
 import { OTHER_NAME } from './shape.ts';
-import { deep, dependingOn, derived, NOTHING, untilStable, type Value } from './value.ts';
+import { deep, dependingOn, derived, FORMS, NOTHING, untilStable, type Value } from './value.ts';
 
 /** A set of context fields, or `all` if the analysis cannot narrow them down. */
 export type ContextFieldSet = ReadonlySet<string> | 'all';
@@ -19,14 +19,14 @@ export interface RelevantFieldOptions {
 
 /** Analyses a machine without running it, so any field and any event can hold any data. */
 const flowOfUnknownData = memoizeWeak((machine: AnyStateMachine): MachineFlow => {
-  const flow = new MachineFlow(machine, true);
+  const flow = new MachineFlow(machine, FORMS.data);
   untilStable(() => flow.evaluate());
   return flow;
 });
 
 /** A cheaper analysis. If nothing changes in place, functions do not affect each other, and those whose results no machine gets do not matter. */
 const guessedFlowOf = memoizeWeak((machine: AnyStateMachine): MachineFlow => {
-  const flow = new MachineFlow(machine, true);
+  const flow = new MachineFlow(machine, FORMS.data);
   for (const each of flow.functions)
     if (!['none', 'input', 'emit'].includes(each.use)) untilStable(() => flow.evaluate([each]));
   return flow;

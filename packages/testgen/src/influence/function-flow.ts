@@ -34,17 +34,12 @@ export class FunctionFlow {
     this.#interpreter = new Interpreter(this.effects);
   }
 
-  /** Calls the function as XState does, with `{ context, event, self, … }`. */
-  resultFor(fields: Readonly<Record<string, Value>>): Value {
-    Object.keys(fields).forEach((name, at) => {
-      this.#args.define(TOOL_COUNT + at, name, fields[name] as Value);
-    });
+  /** Calls the function as XState does, with `{ context, event, self, … }`. The result for one `field` is wrapped in an object. */
+  resultFor(fields: Readonly<Record<string, Value>>, field: string | undefined): Value {
+    for (const [at, [name, value]] of Object.entries(fields).entries()) this.#args.define(TOOL_COUNT + at, name, value);
     const { args } = this.effects;
-    return this.call([args, this.#hasDynamicParams ? this.call([args], this.#params) : this.#params]);
-  }
-
-  /** Wraps the result of a function that computes one field. */
-  updateOf(field: string, result: Value): Value {
+    const result = this.call([args, this.#hasDynamicParams ? this.call([args], this.#params) : this.#params]);
+    if (field === undefined) return result;
     const update = this.#site.create('object');
     update.define(0, field, result);
     return valueOfForm(update);

@@ -1,6 +1,7 @@
 import { isCallerOf } from '../code/caller.ts';
 import { isMock } from '../code/captured.ts';
 import { type Callable, type FunctionNode, isCallable, isNative, parseFunction } from '../code/source.ts';
+import { entryOf } from '../values/memoize.ts';
 import { internFunction } from '../values/refs.ts';
 import { builtInNameOf } from './built-ins.ts';
 import type { Call } from './effects.ts';
@@ -12,7 +13,6 @@ import { callByName, callEach, callForeign, callGlobal, isMethodName, mayReject 
 import {
   Cell,
   either,
-  entryOf,
   FORMS,
   type Form,
   itemsOf,
@@ -43,7 +43,7 @@ export abstract class FunctionTracer extends Interpreter {
   protected readonly site = new Site();
   readonly #caller = new Reference('argument', 'caller', () => undefined);
   /** The calls in progress, by their function. */
-  readonly #active = new Map<unknown, Site>();
+  protected readonly active = new Map<unknown, Site>();
   /** For each closure, whether it has been called. */
   protected readonly closures = new Map<Closure, boolean>();
   protected expressions = 0;
@@ -133,11 +133,11 @@ export abstract class FunctionTracer extends Interpreter {
 
   /** A recursive call adds its arguments to those of the call in progress, and shares its result. */
   protected callFunction(node: FunctionNode, outer: Scope | Callable, callee: Form, call: Call): Value | undefined {
-    const site = this.#active.get(callee) ?? call.site.at(node);
+    const site = this.active.get(callee) ?? call.site.at(node);
     const cells = site.keep('arguments', () => new Map<number, Cell>());
     const result = site.keep('result', () => new Cell());
     for (const [at, value] of [call.receiver, ...call.args].entries()) entryOf(cells, at, () => new Cell()).add(value);
-    if (this.#active.has(callee)) return result.value;
+    if (this.active.has(callee)) return result.value;
     const [receiver, ...args] = [...cells.values()].map(({ value }) => value);
     let returned: Value | undefined;
     const work = () => {
@@ -145,9 +145,9 @@ export abstract class FunctionTracer extends Interpreter {
       return returned ?? NOTHING;
     };
     if (node.async) this.effects.traits.add('isAsync');
-    this.#active.set(callee, site);
+    this.active.set(callee, site);
     result.add(node.async ? this.effects.promising(work) : work());
-    this.#active.delete(callee);
+    this.active.delete(callee);
     if (!returned) this.effects.risk();
     return returned && result.value;
   }

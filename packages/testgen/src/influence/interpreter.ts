@@ -246,20 +246,12 @@ export class Interpreter extends ExpressionInterpreter {
 
   #switch(node: NodeOf<'SwitchStatement'>, value: Value, scope: Scope): boolean {
     const { cases } = node;
-    this.#hoist(
-      cases.flatMap(({ consequent }) => consequent),
-      scope,
-    );
+    for (const { consequent } of cases) this.#hoist(consequent, scope);
     let choice = value;
-    for (const { test } of cases)
-      if (test)
-        choice = derived(
-          choice,
-          this.effects.compare(
-            value,
-            this.effects.under(choice, () => this.evaluate(test, scope)),
-          ),
-        );
+    for (const test of cases.flatMap((each) => each.test ?? [])) {
+      const label = this.effects.under(choice, () => this.evaluate(test, scope));
+      choice = derived(choice, this.effects.compare(value, label));
+    }
     const runCase = ({ consequent }: NodeOf<'SwitchCase'>) =>
       this.effects.maybe(() => this.#sequence(consequent, scope));
     const goesOn = this.effects.under(choice, () => cases.map(runCase));

@@ -9,6 +9,7 @@ import {
 } from '@synod/statechart/internal';
 import type { AnyStateMachine, AnyStateNode, EventObject } from 'xstate';
 import { ANY_FIELD } from '../code/source.ts';
+import { entryOf } from '../values/memoize.ts';
 import { mayRun } from './actions.ts';
 import { outlineOf, valueOfConstant } from './constant.ts';
 import { ANY_PARAMS, FunctionFlow } from './function-flow.ts';
@@ -21,7 +22,6 @@ import {
   deep,
   derived,
   either,
-  entryOf,
   FORMS,
   isOnly,
   keysOf,
@@ -68,15 +68,13 @@ export class MachineFlow {
   readonly root = new Place();
   readonly shape = new Shape();
   readonly functions: UsedFunction[] = [];
-  /** The event that each function gets if shapes are ignored. */
-  anyEvent = FORMS.data;
-  readonly #ignoresShapes: boolean;
+  readonly #anyEvent: Value | undefined;
   readonly received = new Map<string, ReceivedEvents>();
   #lastEvent: EventObject | undefined;
 
-  /** With `ignoresShapes`, each field and each event counts as opaque data. */
-  constructor(machine: AnyStateMachine, ignoresShapes = false) {
-    this.#ignoresShapes = ignoresShapes;
+  /** With `anyEvent`, each function gets that event, and each field counts as opaque data. */
+  constructor(machine: AnyStateMachine, anyEvent?: Value) {
+    this.#anyEvent = anyEvent;
     this.machine = machine;
     const factory = contextFactoryOf(machine);
     this.#grow(factory ? NOTHING : valueOfConstant(machine.config.context), []);
@@ -123,13 +121,11 @@ export class MachineFlow {
       const received = [...this.received].flatMap(([type, known]) => (fits(type) ? known : []));
       // The output of a machine gets an event that no step processes.
       const unseen = use === 'output' ? FORMS.code : NOTHING;
-      const event = this.#ignoresShapes
-        ? this.anyEvent
-        : either(unseen, ...received.map(({ shape, root }) => shape.at(root)));
+      const event = this.#anyEvent ?? either(unseen, ...received.map(({ shape, root }) => shape.at(root)));
       flow.effects.ambient = either(...received.map(({ ambient }) => ambient.value));
       const input = use === 'context' ? flow.effects.read(event, 'input') : FORMS.undefined;
-      const result = flow.resultFor({ context: use === 'context' ? FORMS.undefined : this.context, event, input });
-      each.result = given.field === undefined ? result : flow.updateOf(given.field, result);
+      const context = use === 'context' ? FORMS.undefined : this.context;
+      each.result = flow.resultFor({ context, event, input }, given.field);
       if (use === 'update' || use === 'context') this.#grow(each.result, use === 'update' ? ['absent'] : []);
       this.#grow(flow.effects.updates.value, ['absent']);
       for (const descriptor of events) this.#addEnqueued(flow.effects.uses, descriptor);
@@ -154,9 +150,7 @@ export class MachineFlow {
   #grow(update: Value, ignored: readonly 'absent'[]): void {
     if (update.forms.size === 0 && this.shape.fields.size > 0) return;
     const names = [...update.forms].flatMap((form) => (form instanceof Container ? form.names() : []));
-    this.shape.addFields(names, (name) =>
-      this.#ignoresShapes ? FORMS.data : without(ownOf(update, name), ...ignored),
-    );
+    this.shape.addFields(names, (name) => (this.#anyEvent ? FORMS.data : without(ownOf(update, name), ...ignored)));
   }
 
   #addState(node: AnyStateNode): void {
@@ -212,7 +206,7 @@ export class MachineFlow {
   #growField(field: string, value: Value): void {
     const isAny = field === ANY_FIELD;
     this.shape.addFields(isAny ? [] : [field], (name) =>
-      this.#ignoresShapes ? FORMS.data : isAny || name === field ? value : NOTHING,
+      this.#anyEvent ? FORMS.data : isAny || name === field ? value : NOTHING,
     );
   }
 

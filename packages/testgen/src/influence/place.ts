@@ -1,3 +1,5 @@
+import { entryOf } from '../values/memoize.ts';
+
 /** Every item of a list, or every field of an object. */
 export const EACH = Symbol('each');
 /** The length of a list, or the names and order of an object's fields. */
@@ -25,9 +27,7 @@ export class Place {
   }
 
   at(key: PlaceKey): Place {
-    const child = this.children.get(key) ?? new Place(this, [...this.path, key]);
-    this.children.set(key, child);
-    return child;
+    return entryOf(this.children, key, () => new Place(this, [...this.path, key]));
   }
 }
 
@@ -40,5 +40,3 @@ export const RANDOM = new Place();
 export const INPUTS = new Place();
 /** Every other place. Code that the analysis cannot follow depends on it. */
 export const EVERYTHING = new Place();
-
-export type Sources = ReadonlySet<Place>;

@@ -1,7 +1,7 @@
 import { isPlainObject } from '@synod/protocol/internal';
+import { entryOf } from '../values/memoize.ts';
 import { EACH, KEYS, type Place, type PlaceKey, WHOLE } from './place.ts';
 import { OTHER_NAME, type Shape } from './shape.ts';
-import { entryOf } from './value.ts';
 
 /** Selects the kept parts of the values at one position of a context. */
 export class Projection {
@@ -42,13 +42,10 @@ export class Projection {
   leftOutOf({ fields, items }: Shape, path = ''): readonly string[] {
     if (this.#at(WHOLE)) return [];
     const within = (key: PlaceKey, shape: Shape, name: string) => this.#at(key)?.leftOutOf(shape, name) ?? [name];
-    const named = [...fields].flatMap(([name, shape]) =>
-      name === OTHER_NAME
-        ? shape.fields.size > 0
-          ? within(EACH, shape, `${path}[]`)
-          : []
-        : within(name, shape, path ? `${path}.${name}` : name),
-    );
+    const named = [...fields].flatMap(([name, shape]) => {
+      if (name !== OTHER_NAME) return within(name, shape, path ? `${path}.${name}` : name);
+      return shape.fields.size > 0 ? within(EACH, shape, `${path}[]`) : [];
+    });
     const all = [...named, ...(items ? within(EACH, items, `${path}[]`) : [])];
     const hasKeptPart = this.#places.some(({ children }) =>
       [...children.values()].some((each) => this.#kept.has(each)),

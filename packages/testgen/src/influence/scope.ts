@@ -1,10 +1,10 @@
 import type { AnyNode } from 'acorn';
 import { closureBindings } from '../code/called.ts';
 import { astChildren, type Callable, type FunctionNode, nodesIn } from '../code/source.ts';
-import { memoizeWeak } from '../values/memoize.ts';
+import { entryOf, memoizeWeak } from '../values/memoize.ts';
 import { valueOfConstant } from './constant.ts';
 import { Created } from './created.ts';
-import { Cell, Container, either, entryOf, FORMS, type Form, NOTHING, type Value, valueOfForm } from './value.ts';
+import { Cell, Container, either, FORMS, type Form, NOTHING, type Value, valueOfForm } from './value.ts';
 
 export class Variable extends Cell {
   static #count = 0;

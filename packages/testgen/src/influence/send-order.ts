@@ -45,7 +45,8 @@ class SendTracer extends Tracer {
   declare readonly effects: SendTrace;
   /** The calls whose promise must settle before the code goes on. */
   readonly #awaited = new Set<AnyNode | undefined>([undefined]);
-  readonly #active = new Map<Form, { isRecursive: boolean }>();
+  /** The functions in progress that have called themselves. */
+  readonly #recursive = new Set<Form>();
   /** The call that is being evaluated. Undefined if the callee's promise is awaited without one. */
   #call: Extract<AnyNode, { type: 'CallExpression' }> | undefined;
 
@@ -134,15 +135,13 @@ class SendTracer extends Tracer {
   protected override callFunction(node: FunctionNode, outer: Scope | Callable, callee: Form, call: Call) {
     const trace = this.effects;
     const work = () => trace.inFunction(() => super.callFunction(node, outer, callee, call));
-    const running = this.#active.get(callee);
-    if (running) running.isRecursive = true;
-    if (running) return work();
-    const own = { isRecursive: false };
-    this.#active.set(callee, own);
+    if (this.active.has(callee)) {
+      this.#recursive.add(callee);
+      return work();
+    }
     const isLater = node.async && !this.#awaited.has(this.#call);
     const [result, types] = trace.sendsOf(() => (isLater ? trace.later(work) : work()));
-    this.#active.delete(callee);
-    if (own.isRecursive || node.generator) trace.setFree(types);
+    if (this.#recursive.delete(callee) || node.generator) trace.setFree(types);
     return result;
   }
 }

@@ -1,9 +1,10 @@
 import type { AnyNode } from 'acorn';
+import { entryOf } from '../values/memoize.ts';
 import type { Exit } from './effects.ts';
 import type { Key } from './place.ts';
 import type { Reference } from './reference.ts';
 import { Trace } from './trace.ts';
-import { entryOf, type Value } from './value.ts';
+import type { Value } from './value.ts';
 
 /** When a callback may send one event type. */
 export class SendOrder {

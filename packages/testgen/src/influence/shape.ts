@@ -1,3 +1,4 @@
+import { entryOf } from '../values/memoize.ts';
 import { EACH, KEYS, type Key, type Place, WHOLE } from './place.ts';
 import {
   Cell,
@@ -5,7 +6,6 @@ import {
   deep,
   dependingOn,
   either,
-  entryOf,
   FORMS,
   type Form,
   isOnly,

@@ -2,36 +2,13 @@ import { ANY_FIELD, type Callable, isCallable, parseFunction } from '../code/sou
 import { tryReadProperty } from '../code/term.ts';
 import { memoizeWeak } from '../values/memoize.ts';
 import { isActorOrSystem, Reference } from './reference.ts';
-import { type Comparison, type Position, Trace, type TracedCall, type Trait } from './trace.ts';
+import { Trace, type TracedCall } from './trace.ts';
 import { mayReject, PURE_GLOBALS } from './traced-calls.ts';
 import { Tracer } from './tracer.ts';
 import { NOTHING, untilStableAlone, type Value } from './value.ts';
 
 /** The possible effects of a function and its helpers. Code that was not followed is a `foreign` call. */
-export interface FunctionSummary {
-  /** The parts of its arguments, the outer variables and the globals that it evaluates. */
-  readonly reads: ReadonlyMap<Reference, Position>;
-  /** The fields and outer variables that it changes in place, each with the functions that do so. */
-  readonly changes: ReadonlyMap<Reference, ReadonlySet<Callable>>;
-  /** The changes whose result it uses, as in `id = next++`. */
-  readonly counters: ReadonlySet<Reference>;
-  /** The pairs of values that it compares. */
-  readonly comparisons: readonly Comparison[];
-  /** The values that it tests for truth. */
-  readonly tested: ReadonlySet<Reference>;
-  /** The values that it computes with, or passes to XState. */
-  readonly converted: ReadonlySet<Reference>;
-  /** The event types for each way to send, such as `raise` or `self.send`. Undefined stands for a computed type. */
-  readonly sends: ReadonlyMap<string, ReadonlySet<string | undefined>>;
-  readonly result: Value;
-  readonly calls: readonly TracedCall[];
-  /** The values that it stores in outer variables, or leaves to a library. */
-  readonly escapes: ReadonlySet<Reference>;
-  readonly traits: ReadonlySet<Trait>;
-  readonly functions: ReadonlySet<Callable>;
-  /** Whether it may throw, or return a promise that rejects. */
-  readonly mayFail: boolean;
-}
+type FunctionSummary = ReturnType<typeof summarize>;
 
 export const summaryOf = memoizeWeak((fn: Callable) => summarize(fn, NOTHING));
 
@@ -42,7 +19,7 @@ export const methodSummaryOf = memoizeWeak((fn: Callable) =>
     : summarize(fn, new Reference('argument', 'this', (given) => given[3]).value),
 );
 
-function summarize(fn: Callable, receiver: Value): FunctionSummary {
+function summarize(fn: Callable, receiver: Value) {
   const length = Math.max(3, parseFunction(fn)?.params.length ?? 0);
   const args = Array.from({ length }, (_, at) => new Reference('argument', `${at}`, (given) => given[at]).value);
   const trace = new Trace(fn, args[0] ?? NOTHING);
@@ -52,7 +29,7 @@ function summarize(fn: Callable, receiver: Value): FunctionSummary {
     result = tracer.run(fn, args, receiver);
   });
   trace.settleDoubts();
-  return { ...trace, result, functions: tracer.functions, mayFail: trace.mayThrow || mayReject(result) };
+  return { ...trace, result, functions: tracer.functions };
 }
 
 /** Returns the context fields that a function changes in place, as far as its code alone shows. */
@@ -97,7 +74,8 @@ export const staysInProgram = ({ reads, changes, calls, traits }: FunctionSummar
   [...reads.keys(), ...changes.keys()].every(({ origin, name }) => origin !== 'global' || PURE_GLOBALS.test(name));
 
 /** False only if the code of a `fromPromise` cannot reject, given that it has an input. */
-export const canReject = (promiseCreator: Callable): boolean => summaryOf(promiseCreator).mayFail;
+export const canReject = (creator: Callable): boolean =>
+  summaryOf(creator).mayThrow || mayReject(summaryOf(creator).result);
 
 const ACTING_GLOBALS =
   /\b(fetch|set(Timeout|Interval|Immediate)|WebSocket|EventSource|Worker|sendBeacon|(set|remove)Item)$/;

@@ -1,4 +1,5 @@
 import type { Callable } from '../code/source.ts';
+import { entryOf } from '../values/memoize.ts';
 import { Created } from './created.ts';
 import { Effects, NEW_INSTANCE } from './effects.ts';
 import { EACH, type Key } from './place.ts';
@@ -7,7 +8,6 @@ import {
   Cell,
   Container,
   either,
-  entryOf,
   FORMS,
   type Form,
   mapForms,
@@ -39,10 +39,8 @@ export interface TracedCall extends Position {
   readonly passed: readonly Reference[];
 }
 
-export type Comparison = readonly [own: Value, other: Value, isOrdered: boolean];
-
 /** `computes` stands for a call of a built-in function that has no model. */
-export type Trait = 'logs' | 'throws' | 'computes' | 'isAsync' | 'awaits' | 'entersMethod';
+type Trait = 'logs' | 'throws' | 'computes' | 'isAsync' | 'awaits' | 'entersMethod';
 
 /** The result of a built-in function without a model, such as a Map. It may hold its contents at any depth. */
 export class Collection extends Container {
@@ -67,16 +65,23 @@ export const referencesIn = (value: Value): readonly Reference[] =>
 
 /** Records what a function does with the values that it has not created. */
 export class Trace extends Effects {
+  /** The parts of its arguments, the outer variables and the globals that it evaluates. */
   readonly reads = new Map<Reference, Position>();
+  /** The fields and outer variables that it changes in place, each with the functions that do so. */
   readonly changes = new Map<Reference, Set<Callable>>();
+  /** The changes whose result it uses, as in `id = next++`. */
   readonly counters = new Set<Reference>();
+  /** The values that it stores in outer variables, or leaves to a library. */
   readonly escapes = new Set<Reference>();
+  /** The values that it tests for truth. */
   readonly tested = new Set<Reference>();
+  /** The values that it computes with, or passes to XState. */
   readonly converted = new Set<Reference>();
+  /** The event types for each way to send, such as `raise` or `self.send`. Undefined stands for a computed type. */
   readonly sends = new Map<string, Set<string | undefined>>();
   readonly traits = new Set<Trait>();
   calls: TracedCall[] = [];
-  comparisons: Comparison[] = [];
+  comparisons: (readonly [own: Value, other: Value, isOrdered: boolean])[] = [];
   position: Position;
   mayThrow = false;
   /** Counts the ways in which the executors of promises may reject. */

@@ -1,3 +1,4 @@
+import { entryOf } from '../values/memoize.ts';
 import { callBuiltIn } from './built-ins.ts';
 import type { Call } from './effects.ts';
 import { METHODS } from './methods.ts';
@@ -7,7 +8,6 @@ import { BuiltIn, Closure } from './scope.ts';
 import { Collection, formsWithin, isOuter, referencesIn, type Trace } from './trace.ts';
 import {
   either,
-  entryOf,
   FORMS,
   type Form,
   isOnly,

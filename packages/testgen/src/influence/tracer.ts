@@ -85,13 +85,8 @@ export class Tracer extends FunctionTracer {
     const names = nodesIn(node).filter(
       (each) => /^(Identifier|ThisExpression)$/.test(each.type) && this.#outer(each, scope)?.origin !== 'global',
     );
-    return callForeign(
-      this.effects,
-      this.callAt(
-        scope.at(node),
-        names.map((each) => this.evaluate(each, scope)),
-      ),
-    );
+    const args = names.map((each) => this.evaluate(each, scope));
+    return callForeign(this.effects, this.callAt(scope.at(node), args));
   }
 
   #outer(node: AnyNode, scope: Scope): Reference | undefined {
@@ -166,17 +161,14 @@ export class Tracer extends FunctionTracer {
     trace.noteRead(method);
     if (key === EACH || mayBe(call.receiver, ...NULLISH)) return this.apply(method, call);
     if (form instanceof Created && form.names().includes(key)) return this.apply(method, call);
-    const isFunction = form instanceof Closure || (form instanceof Reference && form.resolve().some(isCallable));
-    if (
-      isFunction &&
-      key === 'call' &&
-      !(form instanceof Reference && form.resolve().filter(isCallable).some(isNative))
-    )
+    const functions = form instanceof Reference ? form.resolve().filter(isCallable) : [];
+    const isFunction = form instanceof Closure || functions.length > 0;
+    if (isFunction && key === 'call' && !functions.some(isNative))
       return this.apply(call.receiver, { ...call, receiver: first, args: rest });
     if (isFunction && /^(apply|bind)$/.test(key))
       return callForeign(trace, { ...call, args: [call.receiver, ...call.args] });
-    if (form instanceof Reference) return this.apply(method, call);
-    if (form.kind === 'object' && !(key in Object.prototype)) return this.apply(method, call);
+    if (form instanceof Reference || (form.kind === 'object' && !(key in Object.prototype)))
+      return this.apply(method, call);
     // The object may only stand for its contents, which get the call too.
     if (key === 'send' && form instanceof Collection) return NOTHING;
     return form.kind !== 'code' && isMethodName(key) ? callByName(trace, call, key) : callForeign(trace, call);

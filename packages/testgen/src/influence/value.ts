@@ -1,4 +1,4 @@
-import { EACH, type Key, type Place, type Sources } from './place.ts';
+import { EACH, type Key, type Place } from './place.ts';
 
 /**
  * - `absent` is a missing field.
@@ -18,7 +18,7 @@ export interface Form {
 /** What an expression can evaluate to in any run, and what the result depends on. The parts of an object have their own sources. */
 export interface Value {
   readonly forms: ReadonlySet<Form>;
-  readonly sources: Sources;
+  readonly sources: ReadonlySet<Place>;
 }
 
 /** A form that refers to other values. */
@@ -175,5 +175,3 @@ export function untilStableAlone(work: () => void): void {
   untilStable(work);
   Cell.changes = before;
 }
-
-export { entryOf } from '../values/memoize.ts';

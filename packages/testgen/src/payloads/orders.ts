@@ -6,11 +6,11 @@ type Point = number | string;
 const MAX_FIELDS = 6;
 
 /**
- * Yields copies of `base` whose numbers, or texts, are in each order relative to `constants`. With `areRelated`, they are also in each order
+ * Yields copies of `bases` whose numbers, or texts, are in each order relative to `constants`. With `areRelated`, they are also in each order
  * relative to each other. Only the fields in `names` change, unless an object has none of them.
  */
 export function* ordersOf(
-  base: unknown,
+  bases: readonly unknown[],
   constants: readonly unknown[],
   names: ReadonlySet<string>,
   areRelated: boolean,
@@ -20,13 +20,14 @@ export function* ordersOf(
     const leaf = leavesOf(value, names)[at];
     for (const point of placesAmong(points)) yield* place(leaf?.replace(point), rest, [...points, point]);
   }
-  for (const usual of [0, 'a']) {
-    const fits = (value: unknown): value is Point => typeof value === typeof usual;
-    const fields = leavesOf(base, names).flatMap(({ value }, at) => (fits(value) ? at : []));
-    const points = constants.filter(fits).filter((each) => typeof each === 'string' || Number.isFinite(each));
-    for (const group of areRelated ? [fields.slice(0, MAX_FIELDS)] : fields.map((at) => [at]))
-      yield* place(base, group, points.length > 0 ? points : [usual]);
-  }
+  for (const base of bases)
+    for (const usual of [0, 'a']) {
+      const fits = (value: unknown): value is Point => typeof value === typeof usual;
+      const fields = leavesOf(base, names).flatMap(({ value }, at) => (fits(value) ? at : []));
+      const points = constants.filter(fits).filter((each) => typeof each === 'string' || Number.isFinite(each));
+      for (const group of areRelated ? [fields.slice(0, MAX_FIELDS)] : fields.map((at) => [at]))
+        yield* place(base, group, points.length > 0 ? points : [usual]);
+    }
 }
 
 /** Returns a value above, between and below the points, and then the points. */

@@ -29,8 +29,7 @@ export interface UnlistedLogic {
 const flowOf = memoizeWeak((machine: AnyStateMachine): MachineFlow => {
   const event = new Shape();
   event.addFields([], () => either(FORMS.data, FORMS.absent));
-  const flow = new MachineFlow(machine, true);
-  flow.anyEvent = event.at(PAYLOAD);
+  const flow = new MachineFlow(machine, event.at(PAYLOAD));
   untilStable(() => flow.evaluate());
   return flow;
 });
@@ -62,59 +61,56 @@ function mayBeCopy(value: Value, fn: Callable): boolean {
   return isOnly(value, 'data', 'absent', 'undefined', 'null', ...(hasCall ? [] : (['object', 'array'] as const)));
 }
 
-/** Finds the payloads that can influence context fields. Fields of different machines are not told apart. */
-export class PayloadOrigins {
-  readonly #roots: readonly AnyStateMachine[];
-  readonly #chosen: ReadonlySet<string>;
-  readonly #unlisted: UnlistedLogic;
+interface OriginScope {
+  readonly roots: readonly AnyStateMachine[];
+  /** The types of the events whose payloads the search chooses. The app itself makes all others. */
+  readonly chosen: ReadonlySet<string>;
+  readonly unlisted: UnlistedLogic;
+}
 
-  /** `chosen` has the types of the events whose payloads the search chooses. The app itself makes all others. */
-  constructor(roots: readonly AnyStateMachine[], chosen: ReadonlySet<string>, unlisted: UnlistedLogic) {
-    this.#roots = roots;
-    this.#chosen = chosen;
-    this.#unlisted = unlisted;
+/**
+ * Returns the chosen types whose payloads can influence some fields and events. True means that no operator or other field is between.
+ * Fields of different machines are not told apart.
+ */
+export function originsOf(scope: OriginScope, fields: ReadonlySet<string>, types: Iterable<string> = []) {
+  const { roots, chosen, unlisted } = scope;
+  const found = new Map<string, boolean>();
+  const pending = new Set(fields);
+  const addType = (type: string, isDirect: boolean) => {
+    if (chosen.has(type)) found.set(type, isDirect && found.get(type) !== false);
+    else if (type !== INIT) pending.add(type.startsWith('xstate.snapshot.') ? ANY_FIELD : PASSED_ON);
+  };
+  for (const type of types) addType(type, true);
+  // A child's first event has the input that its parent has passed on.
+  if ([...types].includes(INIT)) pending.add(PASSED_ON);
+  const machines = [...roots.flatMap(machineAndDescendants), ...unlisted.machines];
+  for (const field of pending) {
+    if (field === ANY_FIELD && unlisted.reducers.length > 0) pending.add(PASSED_ON);
+    for (const flow of machines.map(flowOf))
+      for (const used of flow.functions) {
+        const value = valueInto(field, used, flow);
+        const isUnknown =
+          value.forms.size + value.sources.size > 0 && used.flow.effects.deciding.value.sources.has(EVERYTHING);
+        const places = [...value.sources];
+        for (const place of places) if (place.root === flow.root) pending.add(fieldOf(place));
+        if (isUnknown) pending.add(ANY_FIELD);
+        if (!isUnknown && !places.some((place) => place.root === PAYLOAD && fieldOf(place) !== 'type')) continue;
+        const isDirect = fields.has(field) && mayBeCopy(value, used.given.fn);
+        for (const type of typesOf(used, flow.machine, scope)) addType(type, isDirect);
+      }
   }
+  return found;
+}
 
-  /** Returns the chosen types behind some fields and events. True means that no operator or other field is between. */
-  of(fields: ReadonlySet<string>, types: Iterable<string> = []): ReadonlyMap<string, boolean> {
-    const found = new Map<string, boolean>();
-    const pending = new Set(fields);
-    const addType = (type: string, isDirect: boolean) => {
-      if (this.#chosen.has(type)) found.set(type, isDirect && found.get(type) !== false);
-      else if (type !== INIT) pending.add(type.startsWith('xstate.snapshot.') ? ANY_FIELD : PASSED_ON);
-    };
-    for (const type of types) addType(type, true);
-    // A child's first event has the input that its parent has passed on.
-    if ([...types].includes(INIT)) pending.add(PASSED_ON);
-    const machines = [...this.#roots.flatMap(machineAndDescendants), ...this.#unlisted.machines];
-    for (const field of pending) {
-      if (field === ANY_FIELD && this.#unlisted.reducers.length > 0) pending.add(PASSED_ON);
-      for (const flow of machines.map(flowOf))
-        for (const used of flow.functions) {
-          const value = valueInto(field, used, flow);
-          const isUnknown =
-            value.forms.size + value.sources.size > 0 && used.flow.effects.deciding.value.sources.has(EVERYTHING);
-          const places = [...value.sources];
-          for (const place of places) if (place.root === flow.root) pending.add(fieldOf(place));
-          if (isUnknown) pending.add(ANY_FIELD);
-          if (!isUnknown && !places.some((place) => place.root === PAYLOAD && fieldOf(place) !== 'type')) continue;
-          const isDirect = fields.has(field) && mayBeCopy(value, used.given.fn);
-          for (const type of this.#typesOf(used, flow.machine)) addType(type, isDirect);
-        }
-    }
-    return found;
-  }
-
-  /** Returns the types of the events that a function can get. */
-  #typesOf({ use, given, events }: UsedFunction, machine: AnyStateMachine): readonly string[] {
-    if (use === 'context') return [this.#roots.includes(machine) ? INIT : PASSED_ON];
-    const isIn = (functions: ReturnType<typeof functionsOf>) => functions.some(({ fn }) => fn === given.fn);
-    const isListed = isIn(functionsOf(machine));
-    const handled = stateNodesOf(machine.root).flatMap(({ transitions }) => [...transitions.keys()]);
-    return [...new Set([...this.#chosen, ...handled.filter((type) => !type.startsWith('xstate.after.'))])].filter(
-      (type) =>
-        events.has(type) ||
-        ([...events].some((each) => fitsDescriptor(type, each)) && (!isListed || isIn(functionsOn(machine, type)))),
-    );
-  }
+/** Returns the types of the events that a function can get. */
+function typesOf({ use, given, events }: UsedFunction, machine: AnyStateMachine, { roots, chosen }: OriginScope) {
+  if (use === 'context') return [roots.includes(machine) ? INIT : PASSED_ON];
+  const isIn = (functions: ReturnType<typeof functionsOf>) => functions.some(({ fn }) => fn === given.fn);
+  const isListed = isIn(functionsOf(machine));
+  const handled = stateNodesOf(machine.root).flatMap(({ transitions }) => [...transitions.keys()]);
+  return [...new Set([...chosen, ...handled.filter((type) => !type.startsWith('xstate.after.'))])].filter(
+    (type) =>
+      events.has(type) ||
+      ([...events].some((each) => fitsDescriptor(type, each)) && (!isListed || isIn(functionsOn(machine, type)))),
+  );
 }

@@ -156,16 +156,8 @@ export function validateProperties(value: unknown): readonly MachineProperty[] {
   const names = new Set<string>();
   for (const [index, each] of value.entries()) {
     checkOptions('A property', each as MachineProperty, 'name kind holds when about evidence withinMs withinSteps');
-    const {
-      name,
-      kind,
-      holds,
-      when,
-      about,
-      evidence,
-      withinMs = 0,
-      withinSteps = 0,
-    } = (each ?? {}) as Record<string, unknown>;
+    const fields: Record<string, unknown> = each ?? {};
+    const { name, kind, holds, when, about, evidence, withinMs = 0, withinSteps = 0 } = fields;
     if (typeof name !== 'string' || name === '') throw invalid(`Property ${index + 1} has no name`);
     if (!KINDS.has(String(kind))) throw invalid(`Property "${name}" has the unknown kind "${String(kind)}"`);
     if (typeof holds !== 'function') throw invalid(`Property "${name}" has no function "holds"`);

@@ -12,11 +12,11 @@ const statesOf = memoizeWeak(
 );
 const tagsOf = memoizeWeak(({ root }: AnyStateMachine) => [root, ...nodesBelow(root)].flatMap(({ tags }) => tags));
 
-/** Lists the innermost states of a state value as dotted paths, without XState's escapes. */
-function namesIn(value: StateValue | undefined): readonly string[] {
-  if (typeof value === 'string') return [value.replaceAll(/\\(.)/g, '$1')];
+/** Lists the innermost states of a state value as dotted paths. `nameOf` converts a name that is given as a text. */
+export function statesIn(value: StateValue | undefined, nameOf = (text: string) => text): readonly string[] {
+  if (typeof value === 'string') return [nameOf(value)];
   return Object.entries(value ?? {}).flatMap(([key, inner]) => {
-    const names = namesIn(inner);
+    const names = statesIn(inner, nameOf);
     return names.length > 0 ? names.map((name) => `${key}.${name}`) : key;
   });
 }
@@ -27,7 +27,8 @@ export function assertKnownState(
   machines: readonly AnyStateMachine[],
   use = 'calls matches()',
 ): void {
-  const unknown = namesIn(value).find((name) => !machines.some((machine) => statesOf(machine).has(name)));
+  const unescaped = statesIn(value, (text) => text.replaceAll(/\\(.)/g, '$1'));
+  const unknown = unescaped.find((name) => !machines.some((machine) => statesOf(machine).has(name)));
   if (unknown === undefined) return;
   const known = machines.flatMap((each) => [...statesOf(each).keys()]);
   throw new UnknownStateError(`${use}, but ${describeUnknown('state', unknown, known)}`);

@@ -2,16 +2,14 @@
 
 import { pathOf } from '@synod/statechart/internal';
 import { App } from '../app/app.ts';
-import { lastOf, stepsOf, type TakenRun } from '../app/confirm.ts';
+import { extendRun, lastOf, stepsOf, type TakenRun } from '../app/confirm.ts';
 import { canFail } from '../app/failing-actors.ts';
 import { guessOf, hasUndescribedInput, undescribedValueOf } from '../app/guesses.ts';
-import { tryAppStep } from '../app/search.ts';
 import { titleOfActor } from '../app/step-payload.ts';
 import { startApp } from '../app/transition.ts';
 import { withoutEmptyIds } from '../app/unfit-parts.ts';
 import type { PayloadSource } from '../payloads/create.ts';
 import type { StimulusScript } from '../search/near-misses.ts';
-import type { AppStep } from '../steps/app-step.ts';
 import { stimulusOfStep } from '../steps/step.ts';
 import { splitInput } from '../values/guarded-input.ts';
 import { entryOf, memoizeWeak } from '../values/memoize.ts';
@@ -75,11 +73,6 @@ export function withFilledIds(settings: PropertyWalkOptions, { input, stimuli }:
 /** Takes a run in an app. There, each timer that fires during a wait is a step of its own. */
 function followInApp(app: App, { input, stimuli }: StimulusScript): TakenRun {
   const run = [startApp(app, input)];
-  const take = (step: AppStep): boolean => {
-    const taken = !lastOf(run).isFatal && tryAppStep(app, lastOf(run).state, step);
-    if (typeof taken === 'object') run.push(taken);
-    return typeof taken === 'object';
-  };
   const ends = new Map<unknown, number>();
   let nowMs = 0;
   const nextTimer = () =>
@@ -89,13 +82,13 @@ function followInApp(app: App, { input, stimuli }: StimulusScript): TakenRun {
   for (const stimulus of stimuli) {
     let timer = nextTimer();
     if (!('wait' in stimulus)) {
-      take(stimulus);
+      extendRun(app, run, stimulus);
       continue;
     }
     const [untilMs, { guards }] = [nowMs + stimulus.wait, stimulus];
     for (; timer && timer.endMs <= untilMs; timer = nextTimer()) {
       nowMs = timer.endMs;
-      if (!take({ fire: timer.event.type, of: pathOf(timer.source), ...(guards && { guards }) })) break;
+      if (!extendRun(app, run, { fire: timer.event.type, of: pathOf(timer.source), ...(guards && { guards }) })) break;
     }
     nowMs = untilMs;
   }

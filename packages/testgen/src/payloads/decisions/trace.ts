@@ -20,78 +20,68 @@ export interface TracedCondition {
 
 /** The conditions of one call, in order. `outcome` is that of a guard that did not throw. */
 export interface DecisionTrace {
+  readonly call: DecisionCall;
   readonly conditions: readonly TracedCondition[];
   readonly outcome: boolean | undefined;
 }
 
 /** Evaluates a decision again, without effects on the machine. */
-export const traceDecision = (call: DecisionCall): DecisionTrace => tracerOf(call.decision).trace(call);
-
-const tracerOf = memoizeWeak((decision: Decision) => new Tracer(decision));
+export const traceDecision = (call: DecisionCall): DecisionTrace => tracerOf(call.decision)(call);
 
 const readsSnapshots = memoizeWeak((fn: DecisionCode) => membersUsedByFunction(fn).has('getSnapshot'));
 
 const ignore = () => {};
 const NO_ENQUEUE = new Proxy(ignore, { get: () => ignore });
 
-class Tracer {
-  readonly #evaluate: (call: DecisionCall, args: object) => boolean | undefined;
-  #conditions: TracedCondition[] = [];
-  readonly #fields: string[] = [];
-  readonly #payload: string[] = [];
-  readonly #contextHandler = recorderOf(this.#fields);
-  readonly #eventHandler = recorderOf(this.#payload, 'type');
-
-  constructor({ machine, guard, collect }: Decision) {
-    if (!collect) {
-      const copy = Object(mapGuardConditions(machine, guard, (fn) => tapConditions(fn, true, this.#tap) as typeof fn));
-      this.#evaluate = ({ snapshot }, args) => Boolean(copy.check ? copy.check(snapshot, args, copy) : copy(args));
-      return;
-    }
-    const written = (writtenCallbacks.get(collect) ?? collect) as DecisionCode;
-    const copy = tapConditions(written, false, this.#tap);
-    this.#evaluate = (call, args) => {
-      const check = (each: unknown) => {
-        const mapped = Object(mapGuardConditions(machine, each, (fn) => (_, params) => fn(args, params)));
-        return typeof mapped === 'function' && !mapped.check ? mapped(args) : Object(call.args).check(mapped);
-      };
-      const checkpoint = mayMutate(written) ? new ContextCheckpoint(call.args.context as object) : undefined;
-      try {
-        return void copy({ ...args, check, enqueue: NO_ENQUEUE } as never, call.params);
-      } finally {
-        checkpoint?.undo({});
-      }
-    };
-  }
-
-  readonly #tap: ConditionTap = (condition, evaluate) => {
-    const [fields, payload] = condition.usesEarlierReads ? [0, 0] : [this.#fields.length, this.#payload.length];
+const tracerOf = memoizeWeak((decision: Decision) => {
+  let conditions: TracedCondition[] = [];
+  const fields: string[] = [];
+  const payload: string[] = [];
+  const [contextHandler, eventHandler] = [recorderOf(fields), recorderOf(payload, 'type')];
+  const copy = tappedCopyOf(decision, (condition, evaluate) => {
+    const [field, part] = condition.usesEarlierReads ? [0, 0] : [fields.length, payload.length];
     const value = evaluate();
-    if (!condition.isSimple && readsSnapshots(condition.fn)) this.#fields.push(ANY_FIELD);
-    this.#conditions.push({
-      condition,
-      outcome: Boolean(value),
-      fields: this.#fields.slice(fields),
-      payload: this.#payload.slice(payload),
-    });
+    if (!condition.isSimple && readsSnapshots(condition.fn)) fields.push(ANY_FIELD);
+    conditions.push({ condition, outcome: Boolean(value), fields: fields.slice(field), payload: payload.slice(part) });
     return value;
-  };
-
-  trace(call: DecisionCall): DecisionTrace {
+  });
+  return (call: DecisionCall): DecisionTrace => {
     const { context, event } = call.args;
     const args = {
       ...call.args,
-      context: isObject(context) ? new Proxy(context, this.#contextHandler) : context,
-      event: new Proxy(event, this.#eventHandler),
+      context: isObject(context) ? new Proxy(context, contextHandler) : context,
+      event: new Proxy(event, eventHandler),
     };
-    this.#conditions = [];
-    this.#fields.length = 0;
-    this.#payload.length = 0;
+    conditions = [];
+    fields.length = 0;
+    payload.length = 0;
     // An action's parameters were computed before the call, from unknown fields.
-    if (call.params !== undefined) for (const reads of [this.#fields, this.#payload]) reads.push(ANY_FIELD);
-    const outcome = unlessThrown(() => atStart(() => this.#evaluate(call, args)));
-    return { conditions: this.#conditions, outcome };
+    if (call.params !== undefined) for (const reads of [fields, payload]) reads.push(ANY_FIELD);
+    const outcome = unlessThrown(() => atStart(() => copy(call, args)));
+    return { call, conditions, outcome };
+  };
+});
+
+function tappedCopyOf({ machine, guard, collect }: Decision, tap: ConditionTap) {
+  if (!collect) {
+    const copy = Object(mapGuardConditions(machine, guard, (fn) => tapConditions(fn, true, tap) as typeof fn));
+    return ({ snapshot }: DecisionCall, args: object) =>
+      Boolean(copy.check ? copy.check(snapshot, args, copy) : copy(args));
   }
+  const written = (writtenCallbacks.get(collect) ?? collect) as DecisionCode;
+  const copy = tapConditions(written, false, tap);
+  return (call: DecisionCall, args: object) => {
+    const check = (each: unknown) => {
+      const mapped = Object(mapGuardConditions(machine, each, (fn) => (_, params) => fn(args, params)));
+      return typeof mapped === 'function' && !mapped.check ? mapped(args) : Object(call.args).check(mapped);
+    };
+    const checkpoint = mayMutate(written) ? new ContextCheckpoint(call.args.context as object) : undefined;
+    try {
+      return void copy({ ...args, check, enqueue: NO_ENQUEUE } as never, call.params);
+    } finally {
+      checkpoint?.undo({});
+    }
+  };
 }
 
 function recorderOf(reads: string[], except?: string): ProxyHandler<object> {

@@ -1,14 +1,52 @@
 import type { DecisionCall } from '@synod/statechart/internal';
-import { hiddenPartsOf } from '../../code/captured.ts';
-import { ANY_FIELD } from '../../code/source.ts';
-import { memoizeWeak } from '../../values/memoize.ts';
-import type { Condition } from './conditions.ts';
-import type { ConditionRecord } from './coverage.ts';
-import { type TracedCondition, traceDecision } from './trace.ts';
+import { hiddenPartsOf } from '../code/captured.ts';
+import { ANY_FIELD } from '../code/source.ts';
+import type { Condition } from '../payloads/decisions/conditions.ts';
+import { type DecisionTrace, type TracedCondition, traceDecision } from '../payloads/decisions/trace.ts';
+import { entryOf, memoizeWeak } from '../values/memoize.ts';
+import type { AppState } from './state.ts';
 
-interface Reads {
-  readonly fields: Set<string>;
-  readonly payload: Set<string>;
+/** The fields of the context and of events that a condition has read. */
+type Reads = Readonly<Record<'fields' | 'payload', Set<string>>>;
+
+const noReads = (): Reads => ({ fields: new Set(), payload: new Set() });
+
+/** What the evaluations of one condition gave and read. */
+export interface ConditionRecord extends Reads {
+  readonly condition: Condition;
+  readonly outcomes: Set<boolean>;
+  /** The types of the events whose payloads it has read. */
+  readonly types: Set<string>;
+  /** A few evaluations from all over the search, each with the state before its step. */
+  readonly examples: { readonly call: DecisionCall; readonly state: AppState | undefined }[];
+  calls: number;
+}
+
+export interface DecisionRecord {
+  readonly first: DecisionCall;
+  /** The outcomes of a guard. Once it has both, its conditions are no longer recorded. */
+  readonly outcomes: Set<boolean>;
+  readonly conditions: Map<Condition, ConditionRecord>;
+}
+
+/** The evaluations of a condition that become its examples. */
+const EXAMPLES = new Set([1, 5, 40, 400]);
+
+export function recordCondition(
+  decision: DecisionRecord,
+  traced: TracedCondition,
+  call: DecisionCall,
+  state?: AppState,
+) {
+  const { condition, outcome, fields, payload } = traced;
+  const record = entryOf(decision.conditions, condition, (): ConditionRecord => {
+    return { condition, outcomes: new Set(), ...noReads(), types: new Set(), examples: [], calls: 0 };
+  });
+  record.outcomes.add(outcome);
+  for (const field of fields) record.fields.add(field);
+  for (const field of payload) record.payload.add(field);
+  if (payload.length > 0) record.types.add(call.args.event.type);
+  if (EXAMPLES.has(++record.calls)) record.examples.push({ call, state });
 }
 
 const overlap = (a: ReadonlySet<string>, b: ReadonlySet<string>): boolean =>
@@ -16,16 +54,15 @@ const overlap = (a: ReadonlySet<string>, b: ReadonlySet<string>): boolean =>
 
 /** Finds the conditions that test the same values as a given one, and so can keep a value from it. */
 export class RelatedConditions {
-  readonly #own: ConditionRecord<unknown>;
+  readonly #own: ConditionRecord;
   readonly #seen = new Map<Condition, Reads>();
 
-  constructor(own: ConditionRecord<unknown>) {
+  constructor(own: ConditionRecord) {
     this.#own = own;
   }
 
   add(condition: Condition, fields: Iterable<string>, payload: Iterable<string>): void {
-    const reads = this.#seen.get(condition) ?? { fields: new Set(), payload: new Set() };
-    this.#seen.set(condition, reads);
+    const reads = entryOf(this.#seen, condition, noReads);
     for (const each of fields) reads.fields.add(each);
     for (const each of payload) reads.payload.add(each);
   }
@@ -65,17 +102,13 @@ function areAlike(a: Condition, b: Condition, normalise: (text: string) => strin
 }
 
 /** Whether these outcomes of a guard's conditions suffice to make an earlier transition of its list take the event. */
-export function isPreempted(
-  { decision, args }: DecisionCall,
-  conditions: readonly TracedCondition[],
-  guards: readonly DecisionCall[],
-): boolean {
+export function isPreempted({ call, conditions }: DecisionTrace, guards: readonly DecisionCall[]): boolean {
   const positionOf = (place: string) => /^(.*)\[(\d+)\]$/.exec(place) ?? [];
-  const [, list, index] = positionOf(decision.place);
+  const [, list, index] = positionOf(call.decision.place);
   return guards.some((guard) => {
     const [, otherList, otherIndex] = positionOf(guard.decision.place);
     if (otherList !== list || !(Number(otherIndex) < Number(index))) return false;
-    const earlier = traceDecision({ ...guard, args });
+    const earlier = traceDecision({ ...guard, args: call.args });
     return (
       earlier.outcome &&
       earlier.conditions.every((a) => conditions.some((b) => areAlike(a.condition, b.condition, withoutNegation)))
