@@ -36,10 +36,10 @@ export async function searchApp(app: App): Promise<AppResult> {
 }
 
 async function searchUntilStable(app: App): Promise<SearchOutcome> {
-  const { options } = app;
+  const { seeds } = app.options;
   app.relevance.update();
   for (;;) {
-    const outcome = await (options.seeds ? takeRandomRuns(app, options.seeds) : takeAllRuns(app));
+    const outcome = await (seeds ? takeRandomRuns(app, seeds) : takeAllRuns(app));
     app.updateKeys();
     if (!app.isStale) noteUncontrolled(app);
     if (!app.isStale) return outcome;

@@ -10,7 +10,6 @@ import type { AnyStateMachine, AnyStateNode } from 'xstate';
 import { isCallable } from '../code/source.ts';
 import { actionTitle } from '../influence/actions.ts';
 import { traceDecision } from '../payloads/decisions/trace.ts';
-import type { UnlistedLogic } from '../payloads/origins.ts';
 import { entryOf } from '../values/memoize.ts';
 import { type DecisionRecord, recordCondition } from './decisions.ts';
 import { type AppState, actorsIn, type MemberStep } from './state.ts';
@@ -103,7 +102,8 @@ export class AppCoverage {
     }
   }
 
-  unlistedIn(roots: readonly AnyStateMachine[]): UnlistedLogic {
+  /** Finds the code from which no samples are inferred: reducers, and spawned machines that no `actors` lists. */
+  unlistedIn(roots: readonly AnyStateMachine[]) {
     const listed = new Set<unknown>(roots.flatMap(machineAndDescendants));
     const actors = [...this.#actors.values()].filter(({ path, ref }) => path !== '' && !listed.has(ref.logic));
     const machines = actors.map(({ ref }): unknown => ref.logic).filter(isMachine);

@@ -7,9 +7,14 @@ import { entryOf, memoizeWeak } from '../values/memoize.ts';
 import type { AppState } from './state.ts';
 
 /** The fields of the context and of events that a condition has read. */
-type Reads = Readonly<Record<'fields' | 'payload', Set<string>>>;
+export type Reads = Readonly<Record<'fields' | 'payload', Set<string>>>;
 
-const noReads = (): Reads => ({ fields: new Set(), payload: new Set() });
+export const noReads = (): Reads => ({ fields: new Set(), payload: new Set() });
+
+export function addReads(reads: Reads, fields: Iterable<string>, payload: Iterable<string>): void {
+  for (const each of fields) reads.fields.add(each);
+  for (const each of payload) reads.payload.add(each);
+}
 
 /** What the evaluations of one condition gave and read. */
 export interface ConditionRecord extends Reads {
@@ -43,8 +48,7 @@ export function recordCondition(
     return { condition, outcomes: new Set(), ...noReads(), types: new Set(), examples: [], calls: 0 };
   });
   record.outcomes.add(outcome);
-  for (const field of fields) record.fields.add(field);
-  for (const field of payload) record.payload.add(field);
+  addReads(record, fields, payload);
   if (payload.length > 0) record.types.add(call.args.event.type);
   if (EXAMPLES.has(++record.calls)) record.examples.push({ call, state });
 }
@@ -52,43 +56,19 @@ export function recordCondition(
 const overlap = (a: ReadonlySet<string>, b: ReadonlySet<string>): boolean =>
   (a.has(ANY_FIELD) && b.size > 0) || [...a].some((each) => b.has(each) || b.has(ANY_FIELD));
 
-/** Finds the conditions that test the same values as a given one, and so can keep a value from it. */
-export class RelatedConditions {
-  readonly #own: ConditionRecord;
-  readonly #seen = new Map<Condition, Reads>();
-
-  constructor(own: ConditionRecord) {
-    this.#own = own;
-  }
-
-  add(condition: Condition, fields: Iterable<string>, payload: Iterable<string>): void {
-    const reads = entryOf(this.#seen, condition, noReads);
-    for (const each of fields) reads.fields.add(each);
-    for (const each of payload) reads.payload.add(each);
-  }
-
-  /** The given condition, and those that share a field with it, directly or through others. */
-  get all(): readonly Condition[] {
-    const { condition, fields, payload } = this.#own;
-    // A stored value may come from any field of its event.
-    const found = new Map([[condition, { fields, payload: payload.size > 0 ? payload : new Set([ANY_FIELD]) }]]);
-    for (const known of found.values())
-      for (const [other, reads] of this.#seen)
-        if (!found.has(other) && (overlap(known.fields, reads.fields) || overlap(known.payload, reads.payload)))
-          found.set(other, reads);
-    return [...found.keys()];
-  }
-
-  /** Whether all compare one field with a constant. One value then stands for all between two constants. */
-  get areBounds(): boolean {
-    return this.all.every(({ isSimple, isRelation }) => isSimple && !isRelation);
-  }
-
-  /** Whether all test the same operands. One value then stands for all with its outcomes. */
-  get areOneTest(): boolean {
-    return this.all.every((each) => areAlike(each, this.#own.condition, withoutComparison));
-  }
+/** Returns a condition and those that share a field with it, directly or through others. They can keep a value from it. */
+export function relatedTo({ condition, fields, payload }: ConditionRecord, seen: ReadonlyMap<Condition, Reads>) {
+  // A stored value may come from any field of its event.
+  const found = new Map([[condition, { fields, payload: payload.size > 0 ? payload : new Set([ANY_FIELD]) }]]);
+  for (const known of found.values())
+    for (const [other, reads] of seen)
+      if (!found.has(other) && (overlap(known.fields, reads.fields) || overlap(known.payload, reads.payload)))
+        found.set(other, reads);
+  return [...found.keys()];
 }
+
+/** Whether two conditions test the same operands. One value then stands for all with its outcomes. */
+export const isOneTest = (a: Condition, b: Condition): boolean => areAlike(a, b, withoutComparison);
 
 const withoutComparison = (text: string) => text.replace(/ ([!=]==?|[<>]=?) /, ' ');
 const withoutNegation = (text: string) => text.replace('<=', '>').replace('>=', '<').replace('!=', '==');

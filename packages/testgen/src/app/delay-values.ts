@@ -3,11 +3,11 @@ import type { PureActorState } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import { membersUsedBy } from '../influence/used.ts';
 import { atStart } from '../payloads/contexts.ts';
-import { DELAYS, originsOf } from '../payloads/origins.ts';
 import { leavesOf } from '../payloads/vary.ts';
 import { memoizeWeak } from '../values/memoize.ts';
 import { unlessThrown } from '../values/unless-thrown.ts';
 import type { App } from './app.ts';
+import { DELAYS, originsOf } from './origins.ts';
 import { type ChosenPayload, chosenInput, chosenPayloads } from './sampled.ts';
 import { effectiveDelay } from './zone.ts';
 
@@ -17,17 +17,17 @@ const delayFunctionsOf = memoizeWeak((machine: AnyStateMachine) =>
 
 /** Adds values that put a computed delay below, at and above each fixed delay that competes with another. Returns whether any was missing. */
 export function addDelayValues(app: App, mayAdd: boolean): boolean {
-  const { roots } = app;
   const { competingDelays, landmarks } = app.coverage;
   const fixed = [...new Set(competingDelays.values())].filter((each) => each !== undefined);
-  if (fixed.length === 0 || roots.flatMap(machineAndDescendants).flatMap(delayFunctionsOf).length === 0) return false;
+  if (fixed.length === 0 || app.roots.flatMap(machineAndDescendants).flatMap(delayFunctionsOf).length === 0)
+    return false;
   // A payload may have another unit than milliseconds.
   const numbers = [...fixed.flatMap((ms) => [ms + 1, ms, ms - 1]), ...fixed.flatMap((ms) => [ms / 1000, ms * 1001]), 0];
   let isMissing = false;
   app.offRecord(() => {
     const payloads = [chosenInput(app), ...[...landmarks].flatMap((state) => chosenPayloads(app, state))];
     const chosen = new Set(payloads.map(({ type }) => type));
-    const sources = originsOf({ roots, chosen, unlisted: app.coverage.unlistedIn(roots) }, new Set([DELAYS]));
+    const sources = originsOf(app, chosen, new Set([DELAYS]));
     for (const payload of payloads.filter(({ space, type }) => space && sources.has(type))) {
       const seen = new Set(payload.tried.flatMap((value) => sidesOf(payload, value, fixed)));
       for (const value of candidatesOf(payload, numbers)) {

@@ -1,5 +1,4 @@
 import { spaceOfSlot } from '../payloads/create.ts';
-import { INIT } from '../payloads/origins.ts';
 import { narrowSpace, type SampleSpace } from '../payloads/space.ts';
 import { causeOf, type StepCause } from '../steps/app-step.ts';
 import { splitGuardedInput } from '../values/guarded-input.ts';
@@ -9,6 +8,7 @@ import type { App } from './app.ts';
 import { literalSendsOf } from './callbacks.ts';
 import { allChoices } from './choices.ts';
 import type { AppMember, MemberInput } from './member.ts';
+import { INIT } from './origins.ts';
 import type { AppState } from './state.ts';
 import { casesKeyOf, payloadOfStep } from './step-payload.ts';
 import { inputOfStep } from './transition.ts';

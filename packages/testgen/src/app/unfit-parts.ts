@@ -5,6 +5,7 @@ import { summaryOf } from '../influence/summary.ts';
 import { ID_PATH } from '../payloads/names.ts';
 import { type TypeShape, UNKNOWN_SHAPE } from '../payloads/types/shape.ts';
 import { namedPartsOf } from '../payloads/vary.ts';
+import { mapFields } from '../values/map-fields.ts';
 import type { App } from './app.ts';
 import { type AppState, actorsIn } from './state.ts';
 
@@ -136,10 +137,7 @@ const ID_NAME = /(^|_)(id|uuid|key|token|slug|hash)s?$|[a-z](Id|ID|Uuid|Key|Toke
 /** Returns a copy with a text in place of each empty id, or the value itself if it has none. */
 export function withoutEmptyIds(value: unknown, name = ''): unknown {
   if (value === '') return ID_NAME.test(name) ? 'id' : value;
-  if (Array.isArray(value)) {
-    const items = value.map((item) => withoutEmptyIds(item, name));
-    return items.every((item, at) => Object.is(item, value[at])) ? value : items;
-  }
+  if (Array.isArray(value)) return mapFields(value, (item) => withoutEmptyIds(item, name));
   if (!isPlainObject(value)) return value;
   const fields = Object.entries(value).map(([key, part]) => [key, withoutEmptyIds(part, key)] as const);
   return fields.every(([key, part]) => Object.is(part, value[key])) ? value : Object.fromEntries(fields);

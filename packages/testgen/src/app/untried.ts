@@ -1,6 +1,5 @@
 import { truncateText } from '@synod/protocol/internal';
 import type { Decision } from '@synod/statechart/internal';
-import { originsOf } from '../payloads/origins.ts';
 import type { StepCause } from '../steps/app-step.ts';
 import { structuralKey } from '../values/identity.ts';
 import type { App } from './app.ts';
@@ -11,6 +10,7 @@ import { addDelayValues } from './delay-values.ts';
 import { goalOf } from './goals.ts';
 import { gapOfErrorAfter } from './guesses.ts';
 import { searchOn } from './lookahead.ts';
+import { originsOf } from './origins.ts';
 import { type ChosenPayload, chosenInput, chosenPayloads } from './sampled.ts';
 import type { Suspect } from './search.ts';
 import { ValueSearch } from './value-search.ts';
@@ -140,7 +140,7 @@ function* settleOutcomes(app: App, coverage: AppCoverage, mayAdd: boolean, cause
     let isSimple = true;
     // The search for one condition adds those that follow it.
     for (const record of decision.conditions.values()) {
-      const sources = originsOf({ roots: app.roots, chosen, unlisted }, record.fields, record.types);
+      const sources = originsOf(app, chosen, record.fields, record.types);
       const mayMatter = (each: ChosenPayload) =>
         !isBare(each) ||
         sources.get(each.type) ||

@@ -3,19 +3,25 @@ import type { DecisionCall } from '@synod/statechart/internal';
 import { ANY_FIELD } from '../code/source.ts';
 import { tryReadProperty } from '../code/term.ts';
 import { constantsUsedBy, membersUsedBy } from '../influence/used.ts';
+import type { Condition } from '../payloads/decisions/conditions.ts';
 import { type DecisionTrace, traceDecision } from '../payloads/decisions/trace.ts';
 import { ordersOf } from '../payloads/orders.ts';
-import { INIT } from '../payloads/origins.ts';
 import { hintsIn, leavesOf, substitutionsOf, variationsOf } from '../payloads/vary.ts';
 import { distinctByValue, structuralKey } from '../values/identity.ts';
+import { entryOf } from '../values/memoize.ts';
 import { unlessThrown } from '../values/unless-thrown.ts';
 import {
+  addReads,
   type ConditionRecord,
   type DecisionRecord,
+  isOneTest,
   isPreempted,
-  RelatedConditions,
+  noReads,
+  type Reads,
   recordCondition,
+  relatedTo,
 } from './decisions.ts';
+import { INIT } from './origins.ts';
 import type { ChosenPayload } from './sampled.ts';
 
 /** The most values to add for one condition and payload. */
@@ -44,7 +50,8 @@ export class ValueSearch {
   #isPreempted = true;
   /** Whether the steps store only parts of their payloads in the condition's fields. Undefined until one stores. */
   #storesCopies: boolean | undefined;
-  readonly #related: RelatedConditions;
+  /** What the conditions of the machine have read in the trials. */
+  readonly #reads = new Map<Condition, Reads>();
   readonly found: (readonly [ChosenPayload, unknown])[] = [];
   readonly #decision: DecisionRecord;
   readonly #record: ConditionRecord;
@@ -57,9 +64,8 @@ export class ValueSearch {
     this.#decision = decision;
     this.#record = record;
     this.#guards = calls.filter((each) => each.decision.machine === decision.first.decision.machine && each.snapshot);
-    this.#related = new RelatedConditions(record);
     for (const { condition, fields, payload } of decision.conditions.values())
-      this.#related.add(condition, fields, payload);
+      addReads(entryOf(this.#reads, condition, noReads), fields, payload);
   }
 
   /** Whether values have the outcome, but an earlier transition takes the event for each of them. */
@@ -72,7 +78,10 @@ export class ValueSearch {
    * operator. `isSimple` adds that the decision only compares them.
    */
   isRuledOut(isSimple: boolean, isDirect: boolean): boolean {
-    const { areBounds, areOneTest } = this.#related;
+    const related = relatedTo(this.#record, this.#reads);
+    // If all compare one field with a constant, one value stands for all between two constants.
+    const areBounds = related.every((each) => each.isSimple && !each.isRelation);
+    const areOneTest = related.every((each) => isOneTest(each, this.#record.condition));
     const isCopied = isDirect && (this.#storesCopies ?? this.#record.payload.size > 0);
     return isCopied && (this.#isPossible ? areBounds || areOneTest : isSimple && areBounds);
   }
@@ -116,7 +125,7 @@ export class ValueSearch {
         if (!decision.conditions.has(each.condition)) recordCondition(decision, each, call, state);
     const traces = this.#guards.map((each) => traceDecision({ ...each, args: call.args }));
     for (const { condition, fields } of traces.flatMap((each) => each.conditions))
-      this.#related.add(condition, fields, []);
+      addReads(entryOf(this.#reads, condition, noReads), fields, []);
     const signature = traces.map((each) => each.outcome).join();
     return this.#signatures.size < this.#signatures.add(signature).size;
   }
@@ -127,7 +136,7 @@ export class ValueSearch {
     const base = chosen.tried.find((value) => this.#try(chosen, value).isRelevant);
     if (base === undefined) return;
     const { examples, fields } = this.#record;
-    const related = this.#related.all;
+    const related = relatedTo(this.#record, this.#reads);
     const names = new Set(related.flatMap(({ text }) => text.match(/[\w$]+/g) ?? []));
     const constants = [
       ...constantsUsedBy(related.map(({ fn }) => fn)),
@@ -194,7 +203,7 @@ export class ValueSearch {
       conditions.some((each) => each.condition === condition && !outcomes.has(each.outcome));
     if (supposed.some(isWanted) || (stored.length + evaluations.length > 0 && payload.tried.includes(value)))
       for (const each of others.flatMap((call) => traceDecision(call).conditions))
-        this.#related.add(each.condition, each.fields, each.payload);
+        addReads(entryOf(this.#reads, each.condition, noReads), each.fields, each.payload);
     return {
       isRelevant: [...evaluations, ...supposed].some(isEvaluated),
       hasFailed: !changes,

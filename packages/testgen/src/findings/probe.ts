@@ -56,6 +56,8 @@ export class PromiseProbe {
   readonly promise: PureActorState;
   /** The index of the step that started the promise. */
   readonly startedAt: number;
+  readonly title: string;
+  readonly invocation: Invocation | undefined;
   readonly #app: App;
   readonly #member: AppMember;
   readonly #choices = memoizeWeak((state: AppState) => allChoices(this.#app, state));
@@ -67,20 +69,13 @@ export class PromiseProbe {
     this.run = run;
     this.promise = promise;
     this.startedAt = run.findIndex(({ state }) => state.worlds.get(member)?.open.actors.has(promise.ref));
+    this.title = /^(xstate\.|\(|$)/.test(promise.src) ? actorTitle(promise.ref.id) : promise.src;
+    this.invocation = invocationOf(this.ownerAfter(run), promise.ref);
   }
 
   /** Whether the probe takes no further steps. */
   get isExhausted(): boolean {
     return this.#steps >= MAX_STEPS;
-  }
-
-  get title(): string {
-    const { src, ref } = this.promise;
-    return /^(xstate\.|\(|$)/.test(src) ? actorTitle(ref.id) : src;
-  }
-
-  get invocation(): Invocation | undefined {
-    return invocationOf(this.ownerAfter(this.run), this.promise.ref);
   }
 
   /** Returns the machine that started the promise. */

@@ -7,6 +7,7 @@ import { EVERYTHING, Place, WHOLE } from '../influence/place.ts';
 import { Shape } from '../influence/shape.ts';
 import { deep, either, FORMS, isOnly, NOTHING, untilStable, type Value } from '../influence/value.ts';
 import { memoizeWeak } from '../values/memoize.ts';
+import type { App } from './app.ts';
 
 /** The type of the event that carries a machine's input. */
 export const INIT = 'xstate.init';
@@ -15,15 +16,9 @@ export const INIT = 'xstate.init';
 export const DELAYS = '#delays';
 const PASSED_ON = '#passed';
 
-const PAYLOAD = new Place();
+type Names = ReadonlySet<string>;
 
-/** The code from which no samples are inferred: reducers, and spawned machines that no `actors` lists. */
-export interface UnlistedLogic {
-  readonly machines: readonly AnyStateMachine[];
-  readonly reducers: readonly Callable[];
-  /** Returns the functions that may get events of a type. */
-  readersOf(type: string): readonly Callable[];
-}
+const PAYLOAD = new Place();
 
 /** Interprets a machine's functions for contexts and payloads of any shape. */
 const flowOf = memoizeWeak((machine: AnyStateMachine): MachineFlow => {
@@ -61,19 +56,12 @@ function mayBeCopy(value: Value, fn: Callable): boolean {
   return isOnly(value, 'data', 'absent', 'undefined', 'null', ...(hasCall ? [] : (['object', 'array'] as const)));
 }
 
-interface OriginScope {
-  readonly roots: readonly AnyStateMachine[];
-  /** The types of the events whose payloads the search chooses. The app itself makes all others. */
-  readonly chosen: ReadonlySet<string>;
-  readonly unlisted: UnlistedLogic;
-}
-
 /**
  * Returns the chosen types whose payloads can influence some fields and events. True means that no operator or other field is between.
- * Fields of different machines are not told apart.
+ * `chosen` has the types whose payloads the search chooses; the app makes all others. Fields of different machines are not told apart.
  */
-export function originsOf(scope: OriginScope, fields: ReadonlySet<string>, types: Iterable<string> = []) {
-  const { roots, chosen, unlisted } = scope;
+export function originsOf({ roots, coverage }: App, chosen: Names, fields: Names, types: Names = new Set()) {
+  const unlisted = coverage.unlistedIn(roots);
   const found = new Map<string, boolean>();
   const pending = new Set(fields);
   const addType = (type: string, isDirect: boolean) => {
@@ -82,7 +70,7 @@ export function originsOf(scope: OriginScope, fields: ReadonlySet<string>, types
   };
   for (const type of types) addType(type, true);
   // A child's first event has the input that its parent has passed on.
-  if ([...types].includes(INIT)) pending.add(PASSED_ON);
+  if (types.has(INIT)) pending.add(PASSED_ON);
   const machines = [...roots.flatMap(machineAndDescendants), ...unlisted.machines];
   for (const field of pending) {
     if (field === ANY_FIELD && unlisted.reducers.length > 0) pending.add(PASSED_ON);
@@ -96,15 +84,16 @@ export function originsOf(scope: OriginScope, fields: ReadonlySet<string>, types
         if (isUnknown) pending.add(ANY_FIELD);
         if (!isUnknown && !places.some((place) => place.root === PAYLOAD && fieldOf(place) !== 'type')) continue;
         const isDirect = fields.has(field) && mayBeCopy(value, used.given.fn);
-        for (const type of typesOf(used, flow.machine, scope)) addType(type, isDirect);
+        const start = roots.includes(flow.machine) ? INIT : PASSED_ON;
+        for (const type of used.use === 'context' ? [start] : typesOf(used, flow.machine, chosen))
+          addType(type, isDirect);
       }
   }
   return found;
 }
 
 /** Returns the types of the events that a function can get. */
-function typesOf({ use, given, events }: UsedFunction, machine: AnyStateMachine, { roots, chosen }: OriginScope) {
-  if (use === 'context') return [roots.includes(machine) ? INIT : PASSED_ON];
+function typesOf({ given, events }: UsedFunction, machine: AnyStateMachine, chosen: Names): readonly string[] {
   const isIn = (functions: ReturnType<typeof functionsOf>) => functions.some(({ fn }) => fn === given.fn);
   const isListed = isIn(functionsOf(machine));
   const handled = stateNodesOf(machine.root).flatMap(({ transitions }) => [...transitions.keys()]);
