@@ -1,19 +1,16 @@
-import type { AnyNode, Pattern } from 'acorn';
-import type { FunctionNode } from './source.ts';
+import type { AnyNode } from 'acorn';
 import { propertyKeyName } from './source.ts';
 import {
-  type CompositeTerm,
   compositeTerm,
   constantTerm,
   fieldTerm,
   memberTerm,
   type SymbolicTerm,
-  tryReadProperty,
   type VariableBindings,
 } from './term.ts';
 
 /** Binds the names in a destructuring pattern, such as `{ event: { value = 1 } }`, to the parts of a term. */
-export function bindPattern(pattern: Pattern | AnyNode, term: SymbolicTerm, names: Map<string, SymbolicTerm>): void {
+export function bindPattern(pattern: AnyNode, term: SymbolicTerm, names: Map<string, SymbolicTerm>): void {
   switch (pattern.type) {
     case 'Identifier':
       names.set(pattern.name, term);
@@ -22,37 +19,29 @@ export function bindPattern(pattern: Pattern | AnyNode, term: SymbolicTerm, name
       return bindPattern(pattern.left, term, names);
     case 'ArrayPattern':
       for (const [index, item] of pattern.elements.entries())
-        if (item) bindPattern(item, item.type === 'RestElement' ? term : inside(term, String(index), true), names);
+        if (item) bindPattern(item, item.type === 'RestElement' ? term : memberTerm(term, String(index)), names);
       return;
     case 'ObjectPattern':
       for (const property of pattern.properties) {
         if (property.type === 'RestElement') bindPattern(property.argument, term, names);
         else if (!property.computed)
-          bindPattern(property.value, inside(term, propertyKeyName(property.key) ?? '', false), names);
+          bindPattern(property.value, memberTerm(term, propertyKeyName(property.key) ?? ''), names);
       }
       return;
     case 'RestElement':
       return bindPattern(pattern.argument, undefined, names);
-    default:
-      return;
   }
 }
 
-function inside(term: SymbolicTerm, key: string, list: boolean): SymbolicTerm {
-  if (term?.kind === 'shape') return term.fields.get(key);
-  if (term?.kind === 'known') return constantTerm(tryReadProperty(term.value, key));
-  return term?.kind === 'field' ? memberTerm(term, list ? '*' : key) : undefined;
-}
-
 /** The term for the first argument that XState passes to a function. `type` is the event's type, if known. */
-export const argumentsTerm = (type?: string): CompositeTerm =>
+export const argumentsTerm = (type?: string) =>
   compositeTerm([
     ['context', fieldTerm('context')],
     ['event', { ...fieldTerm('event'), ...(type !== undefined && { type }) }],
     ['input', fieldTerm('input')],
   ]);
 
-export const ARGUMENTS_TERM: CompositeTerm = argumentsTerm();
+export const ARGUMENTS_TERM = argumentsTerm();
 
 /** Converts a concrete value to a term. */
 export const termFromValue = (value: unknown): SymbolicTerm => {
@@ -60,16 +49,13 @@ export const termFromValue = (value: unknown): SymbolicTerm => {
   return compositeTerm(Object.entries(value).map(([key, part]) => [key, termFromValue(part)]));
 };
 
-export const withBindings = (
+/** Returns the bindings with those of some patterns added. A pattern without a term only shadows outer variables. */
+export function withBindings(
   names: VariableBindings,
-  pattern: AnyNode | undefined,
-  term: SymbolicTerm,
-): VariableBindings => {
+  patterns: readonly AnyNode[],
+  terms: readonly SymbolicTerm[] = [],
+) {
   const inner = new Map(names);
-  if (pattern) bindPattern(pattern, term, inner);
+  for (const [index, pattern] of patterns.entries()) bindPattern(pattern, terms[index], inner);
   return inner;
-};
-
-/** Binds the parameters of a function. One without an argument only shadows an outer variable. */
-export const withArguments = (names: VariableBindings, { params }: FunctionNode, args: readonly SymbolicTerm[] = []) =>
-  params.reduce((before, pattern, index) => withBindings(before, pattern, args[index]), names);
+}

@@ -1,8 +1,8 @@
-import type { AnyNode, CallExpression, Super } from 'acorn';
+import type { AnyNode, CallExpression } from 'acorn';
 import { memoizeWeak } from '../values/memoize.ts';
-import { withArguments } from './bind.ts';
+import { withBindings } from './bind.ts';
 import { isCallerOf } from './caller.ts';
-import { firstVariablesOf } from './captured.ts';
+import { firstVariablesOf, pathOf } from './captured.ts';
 import { type Callable, type FunctionNode, isFunctionNode, parseFunction, propertyKeyName } from './source.ts';
 import { constantTerm, type SymbolicTerm, tryReadProperty, type VariableBindings } from './term.ts';
 
@@ -26,18 +26,20 @@ export const closureBindings = memoizeWeak(
     new Map([...firstVariablesOf(fn)].map(([name, value]) => [name, constantTerm(value)])),
 );
 
+/** Binds the closure and the parameters of a function. Returns undefined if it has no readable source. */
+export function calledWith(fn: Callable, args: readonly SymbolicTerm[]): ResolvedCallee | undefined {
+  const syntax = parseFunction(fn);
+  return syntax && { syntax, names: withBindings(closureBindings(fn), syntax.params, args) };
+}
+
 const active: FunctionNode[] = [];
 let followed = 0;
 
 /** Whether a call is one of `callerOf`. */
 export function isCallerCall({ callee }: CallExpression, names: VariableBindings): boolean {
-  const node = callee.type === 'SequenceExpression' ? (callee.expressions.at(-1) as AnyNode) : callee;
-  const root = node.type === 'MemberExpression' ? node.object : node;
-  const term = root.type === 'Identifier' ? names.get(root.name) : undefined;
-  if (term?.kind !== 'known') return false;
-  return isCallerOf(
-    node.type === 'MemberExpression' ? tryReadProperty(term.value, propertyKeyName(node.property) ?? '') : term.value,
-  );
+  const [name = '', ...keys] = pathOf(callee) ?? [];
+  const term = names.get(name);
+  return term?.kind === 'known' && isCallerOf(keys.reduce(tryReadProperty, term.value));
 }
 
 /** Calls `work` with the callee of a call. Returns undefined if the callee is unknown or recursive, or a limit is reached. */
@@ -49,37 +51,30 @@ export function followCall<T>(
 ): T | undefined {
   if (active.length === 0) followed = 0;
   if (active.length >= MAX_DEPTH || followed >= MAX_CALLS) return undefined;
-  const called = calledBy(node, names, resolve);
-  if (!called || active.includes(called.syntax)) return undefined;
+  const found = functionOf(node.callee, names, resolve);
+  if (!found) return undefined;
+  const { syntax } = found;
+  const args = node.arguments.map((each) => resolve(each, names));
+  if (active.includes(syntax)) return undefined;
   followed += 1;
-  active.push(called.syntax);
+  active.push(syntax);
   try {
-    return work(called);
+    return work({ syntax, names: withBindings(found.names, syntax.params, args) });
   } finally {
     active.pop();
   }
 }
 
-function calledBy(node: CallExpression, names: VariableBindings, resolve: Resolve): ResolvedCallee | undefined {
-  const found = functionOf(node.callee, names, resolve);
-  if (!found) return undefined;
-  const args = node.arguments.map((each) => resolve(each, names));
-  return { syntax: found.syntax, names: withArguments(found.names, found.syntax, args) };
-}
-
-function functionOf(callee: AnyNode | Super, names: VariableBindings, resolve: Resolve): ResolvedCallee | undefined {
+function functionOf(callee: AnyNode, names: VariableBindings, resolve: Resolve): ResolvedCallee | undefined {
   if (callee.type === 'ChainExpression') return functionOf(callee.expression, names, resolve);
   // Compilers emit calls of imported functions as `(0, module.check)(…)`.
-  if (callee.type === 'SequenceExpression') {
-    const last = callee.expressions.at(-1);
-    return last && functionOf(last, names, resolve);
-  }
+  if (callee.type === 'SequenceExpression') return functionOf(callee.expressions.at(-1) as AnyNode, names, resolve);
   if (callee.type === 'Identifier') {
     const term = names.get(callee.name);
     if (term?.kind === 'named' && isFunctionNode(term.node)) return { syntax: term.node, names: term.names };
     return term?.kind === 'known' ? written(term.value) : undefined;
   }
-  if (callee.type !== 'MemberExpression' || callee.object.type === 'Super') return undefined;
+  if (callee.type !== 'MemberExpression') return undefined;
   const owner = resolve(callee.object, names);
   const key = callee.computed ? undefined : propertyKeyName(callee.property);
   if (owner?.kind !== 'known' || key === undefined) return undefined;

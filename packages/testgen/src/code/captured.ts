@@ -1,7 +1,7 @@
 import type { AnyNode } from 'acorn';
 import { memoizeWeak } from '../values/memoize.ts';
 import { internFunction } from '../values/refs.ts';
-import { bindPattern } from './bind.ts';
+import { withBindings } from './bind.ts';
 import { closureOf, internalsOf } from './closure.ts';
 import { astChildren, type Callable, isFunctionNode, parseFunction, propertyKeyName } from './source.ts';
 import { tryReadProperty, type VariableBindings } from './term.ts';
@@ -36,8 +36,7 @@ function patternsDeclaredIn(node: AnyNode): readonly AnyNode[] {
 function outerNamesIn(node: AnyNode, outer: VariableBindings, isCalled = false): OuterName[] {
   const path = pathOf(node);
   if (path) return outer.has(path[0] as string) ? [] : [{ path, isCalled }];
-  const locals = new Map(outer);
-  for (const pattern of patternsDeclaredIn(node)) bindPattern(pattern, undefined, locals);
+  const locals = withBindings(outer, patternsDeclaredIn(node));
   const { computed, object, value } = Object(node);
   const children: readonly AnyNode[] = computed === false ? [object ?? value].filter(Boolean) : astChildren(node);
   return children.flatMap((child) =>

@@ -29,17 +29,16 @@ export const isFunctionNode = (node: AnyNode | undefined): node is FunctionNode 
  */
 export const parseFunction = memoizeWeak((fn: Callable): FunctionNode | undefined => {
   const text = Function.prototype.toString.call(fn);
-  return asFunction(parse(`(${text})`)) ?? method(parse(`({${text}})`));
+  const node = parse(`(${text})`) ?? methodOf(parse(`({${text}})`));
+  return isFunctionNode(node) ? node : undefined;
 });
 
 const parse = (text: string): AnyNode | undefined =>
   unlessThrown(() => parseExpressionAt(text, 0, { ecmaVersion: 'latest' }));
 
-const asFunction = (node: AnyNode | undefined): FunctionNode | undefined => (isFunctionNode(node) ? node : undefined);
-
-function method(node: AnyNode | undefined): FunctionNode | undefined {
+function methodOf(node: AnyNode | undefined): AnyNode | undefined {
   const [property] = node?.type === 'ObjectExpression' ? node.properties : [];
-  return property?.type === 'Property' ? asFunction(property.value) : undefined;
+  return property?.type === 'Property' ? property.value : undefined;
 }
 
 /** Returns the direct children of an AST node, in source order. */

@@ -66,9 +66,14 @@ export function elementTerm(term: SymbolicTerm): SymbolicTerm {
   return items.find((item) => item?.kind === 'field' && item.root !== 'context') ?? items[0];
 }
 
-/** Evaluates a member access. An event's `type` becomes a constant if it is known. */
-export const memberTerm = (field: FieldTerm, key: string): SymbolicTerm =>
-  key === 'type' && field.type !== undefined ? constantTerm(field.type) : nestedField(field, key);
+/** Evaluates a member access. An event's `type` becomes a constant if it is known, and an index of a field becomes `*`. */
+export function memberTerm(term: SymbolicTerm, key: string): SymbolicTerm {
+  if (term?.kind === 'shape') return term.fields.get(key);
+  if (term?.kind === 'known') return constantTerm(tryReadProperty(term.value, key));
+  if (term?.kind !== 'field') return undefined;
+  if (key === 'type' && term.type !== undefined) return constantTerm(term.type);
+  return nestedField(term, /^\d+$/.test(key) ? '*' : key);
+}
 
 export const withLens = (field: FieldTerm, lens: FieldLens): FieldTerm => ({
   ...field,

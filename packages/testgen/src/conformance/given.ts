@@ -1,9 +1,9 @@
 import type { PayloadSource } from '../payloads/create.ts';
 import { withoutType } from '../payloads/events.ts';
 import { classifyValueSource, schemasOf } from '../payloads/options.ts';
+import { payloadValidatorOf } from '../payloads/schema/standard.ts';
 import { matchesType } from '../payloads/types/fits.ts';
 import type { TypeShape } from '../payloads/types/shape.ts';
-import { payloadValidatorOf } from '../payloads/values.ts';
 import type { Payloads, SubjectState, TestSubject } from '../steps/subject.ts';
 import type { Stimulus } from '../steps/test-case.ts';
 import { splitInput } from '../values/guarded-input.ts';

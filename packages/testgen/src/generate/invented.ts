@@ -1,7 +1,7 @@
 import { isSynodError } from '@synod/protocol';
 import type { PayloadSource } from '../payloads/create.ts';
 import { inferEventModel, inferInputModel } from '../payloads/infer/model.ts';
-import { ACTOR_RESULT_EVENTS, schemasOf } from '../payloads/options.ts';
+import { ACTOR_RESULT_EVENTS, entryForActor, schemasOf } from '../payloads/options.ts';
 import type { ThrownError } from '../search/notes.ts';
 import type { TestSubject } from '../steps/subject.ts';
 import { toPureStepInput } from '../world/subject.ts';
@@ -25,9 +25,7 @@ export function inventedCasesOf(
     const { kind, path = '' } = step;
     const id = path.split('/').at(-1) ?? path;
     const src = actors.find((actor) => actor.path === path)?.src ?? id;
-    const isGiven = (name: string) =>
-      kind !== 'send' && (options.actors?.[name]?.[kind] ?? schemas.actors?.[name]?.[kind]);
-    if ([path, id, src].some(isGiven)) return [];
+    if ([options, schemas].some((given) => entryForActor(given.actors, [path, id, src], kind))) return [];
     if ('event' in step) {
       const { type } = step.event;
       return (options.events?.[type] ?? schemas.events?.[type]) || !isRead(type, []) ? [] : `events["${type}"]`;

@@ -3,16 +3,23 @@ import { encodeFieldPath } from '../code/term.ts';
 import type { ValueInterner } from '../values/interner.ts';
 import type { Ranking } from './choose.ts';
 
-/** The cache is cleared when it reaches this many contexts. */
-const MAX_CONTEXTS = 4_096;
+const MAX_ENTRIES = 4_096;
+
+/** A map for a cache. It is cleared when it is full. */
+export class BoundedMap<K, V> extends Map<K, V> {
+  override set(key: K, value: V): this {
+    if (this.size >= MAX_ENTRIES) this.clear();
+    return super.set(key, value);
+  }
+}
 
 /** Caches payloads by the value of the context. */
 export class PayloadCache {
   readonly #contexts: ValueInterner;
-  readonly #byValue = new Map<number, Ranking>();
+  readonly #byValue = new BoundedMap<number, Ranking>();
   /** The paths of the context fields that `make` has read in `ofParts`. */
   readonly #parts = new Map<string, readonly string[]>();
-  readonly #byParts = new Map<number, readonly unknown[]>();
+  readonly #byParts = new BoundedMap<number, readonly unknown[]>();
 
   /** `contexts` assigns ids to contexts and is shared between caches. */
   constructor(contexts: ValueInterner) {
@@ -24,7 +31,6 @@ export class PayloadCache {
     const known = this.#byValue.get(this.#keyOf(context, fields));
     if (known) return known;
     const ranking = make();
-    if (this.#byValue.size >= MAX_CONTEXTS) this.#byValue.clear();
     this.#byValue.set(this.#keyOf(context, fields), ranking);
     return ranking;
   }
@@ -52,7 +58,6 @@ export class PayloadCache {
       this.#parts.set(encodeFieldPath(path), path);
       return look(path);
     });
-    if (this.#byParts.size >= MAX_CONTEXTS) this.#byParts.clear();
     this.#byParts.set(key(), values);
     return values;
   }

@@ -7,15 +7,14 @@ import { type Ranking, rankPayloads } from './choose.ts';
 import type { FieldValues } from './compose.ts';
 import { atStart } from './contexts.ts';
 import { withoutType } from './events.ts';
-import { limitPayloads } from './first.ts';
 import type { FieldConstraint } from './infer/constraints.ts';
 import { contextLookup } from './lookup.ts';
 import { ID_PATH } from './names.ts';
-import { hintsIn, leavesOf } from './vary.ts';
 import { boundariesOf, Partition } from './partition.ts';
-import { proposalsOf, rankingOf } from './samples.ts';
+import { limitPayloads, proposalsOf, rankingOf } from './samples.ts';
 import type { PayloadSlot } from './slot.ts';
-import { hasGuessedPart } from './types/fits.ts';
+import { matchesType } from './types/fits.ts';
+import { hintsIn, leavesOf } from './vary.ts';
 
 /** The most outcomes of an event's guards that are each combined with all members of the partition. */
 const MAX_BASES = 4;
@@ -107,22 +106,21 @@ export class CheckSamples {
       return this.#partition?.withFields(fields, ranked).map(slot.shape) ?? [];
     });
     const guesses = values.filter((value) => !isDeclared(slot, value));
-    const { throwing = [] } = rankPayloads(
-      [ranked[0], ...guesses],
-      slot.eventOf,
-      { ...slot.evaluators, later: [] },
-      context,
-    );
+    const { throwing = [] } = rankWithoutLookAhead(slot, [ranked[0], ...guesses], context);
     for (const value of throwing.flat()) slot.leftOut.add(structuralKey(value));
     return values.filter((value) => !throwing.some((group) => group.includes(value)));
   }
 }
 
+const rankWithoutLookAhead = ({ eventOf, evaluators }: PayloadSlot, values: readonly unknown[], context: unknown) =>
+  rankPayloads(values, eventOf, { ...evaluators, later: [] }, context);
+
 /** Guessed errors have every field that the code reads. Records a plain error as left out if the code throws without these fields. */
-function notePlainError({ model, leftOut, eventOf, evaluators }: PayloadSlot, sample: unknown, context: unknown): void {
+function notePlainError(slot: PayloadSlot, sample: unknown, context: unknown): void {
+  const { model, leftOut } = slot;
   if (leftOut.size > 0 || model.fields.every(({ path: [field = 'message'] }) => field === 'message')) return;
   const plain = new Error('a');
-  const { values } = atStart(() => rankPayloads([sample, plain], eventOf, { ...evaluators, later: [] }, context));
+  const { values } = atStart(() => rankWithoutLookAhead(slot, [sample, plain], context));
   if (!values.includes(plain)) leftOut.add(structuralKey(plain));
 }
 
@@ -134,4 +132,4 @@ function declaredSampleOf(slot: PayloadSlot, group: readonly unknown[]): readonl
 }
 
 const isDeclared = ({ typed, drawn, isEvent }: PayloadSlot, value: unknown): boolean =>
-  typed ? !hasGuessedPart(isEvent ? withoutType(value) : value, typed.shape) : drawn !== undefined;
+  typed ? matchesType(isEvent ? withoutType(value) : value, typed.shape, 'declared') : drawn !== undefined;

@@ -1,9 +1,16 @@
-import { canonical, evaluatorsOn, type MachineEvaluator, machineAndDescendants } from '@synod/protocol/internal';
+import {
+  canonical,
+  evaluatorsOn,
+  isObject,
+  isPlainObject,
+  type MachineEvaluator,
+  machineAndDescendants,
+} from '@synod/protocol/internal';
 import type { AnyStateMachine } from 'xstate';
 import { mutationsAsAssigns, withContextRollback } from '../in-place/as-assign.ts';
 import { distinctByValue } from '../values/identity.ts';
-import { memoizeWeak } from '../values/memoize.ts';
-import { changedContextPaths } from './changed-paths.ts';
+import { entryOf, memoizeWeak } from '../values/memoize.ts';
+import { unlessThrown } from '../values/unless-thrown.ts';
 
 /** Sorted values. The first `needed` ones each give a guard a new outcome, now or later. */
 export interface Ranking {
@@ -37,11 +44,11 @@ export function rankPayloads<T>(
 }
 
 function ordered<T>(values: readonly T[], events: unknown[], evaluators: EventEvaluators, context: unknown): Ranking {
-  const guards = evaluators.guards.map((ask) => answers(ask, context, events));
+  const guards = evaluators.guards.map((ask) => events.map((event) => answerOf(ask, context, event)));
   const updates = evaluators.assigns.map((assign) => events.map((event) => updateOf(assign, context, event)));
   const askable = [...guards, ...updates].filter((each) => each.some((answer) => answer !== THREW));
-  const kept = values.map((_, index) => index).filter((index) => askable.every((each) => each[index] !== THREW));
-  const shown = kept.length > 0 ? kept : values.map((_, index) => index);
+  const kept = [...values.keys()].filter((index) => askable.every((each) => each[index] !== THREW));
+  const shown = kept.length > 0 ? kept : [...values.keys()];
   const outcomeOf = (index: number): string => guards.map((each) => each[index]).join();
   const fresh = new Set(distinctByValue(shown, outcomeOf));
   const outcomes = fresh.size;
@@ -55,11 +62,9 @@ function ordered<T>(values: readonly T[], events: unknown[], evaluators: EventEv
   const needed = fresh.size;
   for (const index of byPlaces(shown, usable.updates, context)) fresh.add(index);
   const throwing = new Map<string, T[]>();
-  for (const [index, value] of values.entries()) {
-    if (fresh.has(index)) continue;
-    const key = `${outcomeOf(index)} ${updates.map((each) => each[index] === THREW)}`;
-    throwing.set(key, [...(throwing.get(key) ?? []), value]);
-  }
+  for (const [index, value] of values.entries())
+    if (!fresh.has(index))
+      entryOf(throwing, `${outcomeOf(index)} ${updates.map((each) => each[index] === THREW)}`, () => []).push(value);
   return { values: [...fresh].map((index) => values[index]), needed, outcomes, throwing: [...throwing.values()] };
 }
 
@@ -114,10 +119,10 @@ function lookAhead(
   outcomeOf: (index: number) => string,
 ): readonly number[] {
   const { later, assigns, updates } = evaluators;
-  if (later.length === 0 || typeof context !== 'object' || context === null) return [];
+  if (later.length === 0 || !isObject(context)) return [];
   // Also apply all assignments together: most set one field, and a guard may need two.
   const together = (event: unknown): Update => {
-    let next = context as Fields;
+    let next: Fields = context;
     for (const assign of assigns) {
       const update = updateOf(assign, next, event);
       if (typeof update === 'object') next = { ...next, ...update };
@@ -142,7 +147,7 @@ function lookAhead(
       guards.forEach((guard, place) => {
         const thrown = throws[place] ?? 0;
         if (thrown >= MAX_THROWS * lists.length) return;
-        const answer = guard(context as Fields, update);
+        const answer = guard(context, update);
         throws[place] = answer === THREW ? thrown + 1 : -Infinity;
         const before = bits[place] ?? 0;
         bits[place] = before | (answer === THREW ? 4 : answer === 'yes' ? 2 : 1);
@@ -178,34 +183,43 @@ const laterAnswerOf = memoizeWeak((guard: MachineEvaluator) => {
     },
   };
   return (before: Fields, update: Fields): string | undefined => {
-    if (
-      answer !== undefined &&
-      isCacheable &&
-      read.every(([field, value]) => (field in update ? update : before)[field] === value)
-    )
-      return answer;
+    const isSame = ([field, value]: (typeof read)[number]) => (field in update ? update : before)[field] === value;
+    if (answer !== undefined && isCacheable && read.every(isSame)) return answer;
     const context = { ...before, ...update };
     read = [];
-    [answer] = answers(guard, isCacheable ? new Proxy(context, recorder) : context, [NOTHING]);
+    answer = answerOf(guard, isCacheable ? new Proxy(context, recorder) : context, NO_EVENT);
     return answer;
   };
 });
 
 /** Ranks values: first those that change a new part of the context, then those that change any part, then the rest. */
 function byPlaces(shown: readonly number[], updates: Updates, context: unknown): readonly number[] {
-  if (updates.length === 0 || typeof context !== 'object' || context === null) return shown;
+  if (updates.length === 0 || !isObject(context)) return shown;
   const seen = new Set<string>();
   const ranks: readonly [number[], number[], number[]] = [[], [], []];
   for (const index of shown) {
     const places: string[] = [];
-    for (const list of updates) changedContextPaths(context, list[index], places);
+    for (const list of updates) addChangedPaths(context, list[index], places, '', COMPARED_DEPTH);
     ranks[places.length === 0 ? 2 : places.every((place) => seen.has(place)) ? 1 : 0].push(index);
     for (const place of places) seen.add(place);
   }
   return ranks.flat();
 }
 
-const NOTHING = { type: '' };
+const COMPARED_DEPTH = 2;
+
+/** Adds the changed paths of a context to `paths`, such as each field of a form. The path of an array has its new length. */
+function addChangedPaths(before: unknown, after: unknown, paths: string[], name: string, depth: number): void {
+  if (Object.is(before, after)) return;
+  if (Array.isArray(after)) paths.push(`${name}:${after.length}`);
+  else if (depth === 0 || !isPlainObject(before) || !isPlainObject(after)) paths.push(name);
+  else
+    for (const key in after)
+      if (before[key] !== after[key]) addChangedPaths(before[key], after[key], paths, `${name}.${key}`, depth - 1);
+}
+
+/** The event for guards that are evaluated ahead of their own. */
+export const NO_EVENT = { type: '' };
 
 function updateOf(assign: MachineEvaluator, context: unknown, event: unknown): Update {
   try {
@@ -219,11 +233,6 @@ function updateOf(assign: MachineEvaluator, context: unknown, event: unknown): U
 
 const THREW = 'threw';
 
-const answers = (ask: MachineEvaluator, context: unknown, events: readonly unknown[]): readonly string[] =>
-  events.map((event) => {
-    try {
-      return ask(context, event) ? 'yes' : 'no';
-    } catch {
-      return THREW;
-    }
-  });
+function answerOf(guard: MachineEvaluator, context: unknown, event: unknown): string {
+  return unlessThrown(() => (guard(context, event) ? 'yes' : 'no')) ?? THREW;
+}

@@ -1,11 +1,11 @@
-import { isPlain } from '@synod/protocol/internal';
-import { decodeFieldPath, encodeFieldPath } from '../code/term.ts';
+import { isObject, isPlain } from '@synod/protocol/internal';
+import { decodeFieldPath, encodeFieldPath, tryReadProperty } from '../code/term.ts';
 import { varyIdByIndex } from './names.ts';
 
 /** Values by the path of their field. `undefined` stands for a field that is absent. */
 export type FieldValues = ReadonlyMap<string, unknown>;
 
-type Container = Record<string, unknown> | unknown[];
+type Container = Record<string, unknown>;
 
 /**
  * Builds a value from the defaults in `plain` and the overrides in `chosen`. Defaults are not added inside an
@@ -37,6 +37,24 @@ export function composePayload(plain: FieldValues, chosen: FieldValues): unknown
 export const withFieldValues = (base: unknown, fields: FieldValues): unknown =>
   composePayload(new Map(), new Map([['', base], ...fields]));
 
+/**
+ * Like `withFieldValues`, but replaces placeholder array elements with copies of the element in `base`. A guard that needs
+ * `questions.length === 2` then gets two valid questions.
+ */
+export const withFilledFields = (base: unknown, fields: FieldValues): unknown =>
+  withFieldValues(base, new Map([...fields].map(([key, value]) => [key, filled(value, base, key)])));
+
+function filled(value: unknown, base: unknown, key: string): unknown {
+  if (!Array.isArray(value) || !value.every((item) => item === PLACEHOLDER_ELEMENT)) return value;
+  const element = [...decodeFieldPath(key), '*']
+    .map((name) => (name === '*' ? '0' : name))
+    .reduce(tryReadProperty, base);
+  if (!isObject(element) || Array.isArray(element)) return value;
+  return value.map((_, index) =>
+    Object.fromEntries(Object.entries(element).map(([name, part]) => [name, varyIdByIndex(name, part, index)])),
+  );
+}
+
 /** Detects the common case of an event without nested fields. */
 function isFlat(assignment: FieldValues): boolean {
   for (const key of assignment.keys()) if (key === '' || key === '*' || key.includes('\u0000')) return false;
@@ -52,26 +70,15 @@ function flat(plain: FieldValues, chosen: FieldValues): unknown {
 }
 
 function descend(container: Container, [key = '', ...rest]: readonly string[], value: unknown, within: boolean): void {
-  if (Array.isArray(container)) {
-    // Set the field on every element. An empty array first gets one element, except when defaults are added inside an
-    // override (`within`).
-    if (container.length === 0 && !within) container.push(undefined);
-    for (const index of container.keys()) {
-      const own = within ? varyIdByIndex(rest.at(-1) ?? '', value, index) : value;
-      set(container as unknown as Record<string, unknown>, String(index), rest, own, within);
-    }
-    return;
-  }
-  set(container, key, rest, value, within);
+  if (!Array.isArray(container)) return set(container, key, rest, value, within);
+  // Set the field on every element. An empty array first gets one element, except when defaults are added inside an
+  // override (`within`).
+  if (container.length === 0 && !within) container.push(undefined);
+  for (const index of container.keys())
+    set(container, String(index), rest, within ? varyIdByIndex(rest.at(-1) ?? '', value, index) : value, within);
 }
 
-function set(
-  owner: Record<string, unknown>,
-  key: string,
-  rest: readonly string[],
-  value: unknown,
-  within: boolean,
-): void {
+function set(owner: Container, key: string, rest: readonly string[], value: unknown, within: boolean): void {
   if (rest.length === 0) {
     if (value === undefined) delete owner[key];
     else owner[key] = value;
@@ -88,7 +95,7 @@ function set(
 }
 
 /** The placeholder element of arrays that only need a certain length. */
-export const PLACEHOLDER_ELEMENT = 'a';
+const PLACEHOLDER_ELEMENT = 'a';
 
 /** Copies arrays and plain objects for each event. Dates and class instances are shared. */
 function copy(value: unknown): unknown {

@@ -11,7 +11,6 @@ export function tryInitialContext(machine: AnyStateMachine, input: unknown): unk
 
 /** Returns the context of an actor's parent machine. */
 export function parentContextOf({ path }: ActorView, world: SubjectState): unknown {
-  if (!path.includes('/')) return world.context;
   const parent = path.split('/').slice(0, -1).join('/');
   const found = parent === '' ? undefined : world.actors.find((actor) => actor.path === parent);
   return found?.context ?? world.context;

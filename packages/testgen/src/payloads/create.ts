@@ -7,18 +7,16 @@ import { type Predicates, predicatesOf } from './callers/analyse.ts';
 import { createCallers } from './callers/callers.ts';
 import { CheckSamples } from './check-samples.ts';
 import { atStart, parentContextOf } from './contexts.ts';
-import { inputsOf } from './inputs.ts';
 import { contextLookup } from './lookup.ts';
 import { inferenceNotes } from './notes.ts';
 import { checkPayloadFields, type PayloadOptions, rejectUnknownPayloads, schemasOf } from './options.ts';
-import { eventTypesSentToParent } from './relay.ts';
 import { proposalsOf, samplesForTests } from './samples.ts';
+import { eventTypesSentToParent, writtenEventsOf } from './sent-events.ts';
 import type { PayloadSlot } from './slot.ts';
-import { PayloadSlots } from './slots.ts';
+import { PayloadSlots, type SlotUse } from './slots.ts';
 import { type SampleSpace, sampleSpaceOf } from './space.ts';
 import { createPayloadVariants } from './variants.ts';
 import { wildcardTypesOf } from './wildcard.ts';
-import { writtenEventsOf } from './written.ts';
 
 export interface PayloadSource extends Payloads {
   /** Notes on values that had to be inferred, each with advice on how to supply them. */
@@ -56,8 +54,8 @@ export function createCheckPayloads(
   const written = writtenEventsOf(machine);
   const samplesOf = memoizeWeak((slot: PayloadSlot) => new CheckSamples(slot, names, written));
   const samples: typeof samplesForTests = (slot, context, limit) => samplesOf(slot).in(context, limit);
-  const { source, ...rest } = atStart(() => buildPayloads(machine, options, samples, { isBounded, properties, names }));
-  return { ...source, ...rest };
+  const { source, slots } = atStart(() => buildPayloads(machine, options, samples, properties, { isBounded, names }));
+  return { ...source, slots, inputSpace: slots.start.space };
 }
 
 export const spaceOfSlot = (slot: PayloadSlot): SampleSpace | undefined =>
@@ -67,20 +65,16 @@ function buildPayloads(
   machine: AnyStateMachine,
   options: PayloadOptions,
   samplesOf = samplesForTests,
-  check?: { isBounded: boolean; properties: readonly Predicates[]; names: ReadonlySet<string> },
+  properties: readonly Predicates[] = [],
+  use: Pick<SlotUse, 'isBounded' | 'names'> = { isBounded: false },
 ) {
   rejectUnknownPayloads(machine, options);
   const schemas = schemasOf(machine, options.schemas);
-  const callers = createCallers(machine, options.callers, check?.properties);
+  const callers = createCallers(machine, options.callers, properties);
   const infersCallers = callers?.isGiven === false;
   checkPayloadFields(options, infersCallers);
-  const predicates = predicatesOf(check?.properties ?? []);
-  const { inputs, space } = inputsOf(machine, options, schemas.input, check?.names, predicates);
-  const slots = new PayloadSlots(machine, options, inputs[0], {
-    isBounded: check?.isBounded ?? false,
-    callers: callers?.known ?? [],
-    predicates,
-  });
+  const predicates = predicatesOf(properties);
+  const slots = new PayloadSlots(machine, options, { ...use, callers: callers?.known ?? [], predicates });
   // Report invalid cases and schemas before anything runs.
   for (const type of Object.keys({ ...options.events, ...schemas.events })) slots.event(type);
   const ofCallers = infersCallers ? ['Callers were inferred from the code; give cases as "callers".'] : [];
@@ -90,7 +84,7 @@ function buildPayloads(
   const shareOf = (limit: number, types: readonly string[]) => Math.max(1, Math.floor(limit / types.length));
 
   const source: PayloadSource = {
-    inputs,
+    inputs: slots.start.inputs,
     notes: [...inferenceNotes(machine, options, schemas), ...ofCallers],
     ...(callers && { callers }),
     options,
@@ -116,5 +110,5 @@ function buildPayloads(
       return createPayloadVariants(machine, input, (key) => slots.known(key)?.typed?.shape, { calls, texts });
     },
   };
-  return { source, slots, inputSpace: space };
+  return { source, slots };
 }

@@ -1,7 +1,7 @@
 import { ActorStandIn } from '@synod/statechart/internal';
 import { memoizeWeak } from '../values/memoize.ts';
 import { SAMPLE_NUMBERS } from './infer/candidate.ts';
-import type { InferredType } from './infer/facts.ts';
+import { type InferredType, kindOf } from './infer/facts.ts';
 import type { PayloadModel } from './infer/model.ts';
 import { lastFieldName, numbersForName, stringsForName } from './names.ts';
 
@@ -45,8 +45,6 @@ function valuesOf(kind: InferredType, name: string): readonly unknown[] {
       return [1n, 0n, 2n, -1n, 1_000n];
     case 'list':
       return [[text], [], [text, other]];
-    case 'object':
-      return [{}];
     case 'date':
       return DATES;
     case 'actor':
@@ -73,20 +71,10 @@ function ofUnknownType(name: string): readonly unknown[] {
   return [text, '', 1, 0, true, false, other, 1_000, ...FORMATS];
 }
 
-/** Whether a value matches one of the field's inferred types. */
+/** Whether a value matches one of the field's inferred types. Absent values, stubs and `USE_DEFAULT_VALUE` match any. */
 export function matchesInferredType(value: unknown, { kinds }: Field): boolean {
-  if (kinds.size === 0 || value === undefined || value === null) return true;
-  switch (typeof value) {
-    case 'string':
-    case 'number':
-      return kinds.has('digits') || kinds.has(typeof value as InferredType);
-    case 'boolean':
-    case 'bigint':
-      return kinds.has(typeof value as InferredType);
-    case 'object':
-      if (Array.isArray(value)) return kinds.has('list');
-      return value instanceof Date ? kinds.has('date') : ![...kinds].some((kind) => kind !== 'object');
-    default:
-      return true;
-  }
+  const kind = kindOf(value);
+  if (kinds.size === 0) return true;
+  if (!kind) return typeof value !== 'object' || value === null;
+  return kinds.has(kind) || (kinds.has('digits') && (kind === 'string' || kind === 'number'));
 }

@@ -24,8 +24,7 @@ export function withFiniteValues(model: PayloadModel, machine: AnyStateMachine, 
   const limit = (constraint: FieldConstraint): FieldConstraint => {
     const { path } = constraint;
     if (!model.stored.some((each) => pathStartsWith(path, each) || pathStartsWith(each, path))) return constraint;
-    const pool = pools.get(encodeFieldPath(path)) ?? new Map<string, unknown>();
-    pools.set(encodeFieldPath(path), pool);
+    const pool = entryOf(pools, encodeFieldPath(path), () => new Map<string, unknown>());
     return { ...constraint, draw: (look) => drawFromPool(constraint, look, fields, pool) };
   };
   // Many solutions have the same constraint.

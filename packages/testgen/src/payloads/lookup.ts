@@ -16,7 +16,7 @@ export function contextLookup(context: unknown): ContextLookup {
 }
 
 function partsOf(value: unknown, key: string): readonly unknown[] {
-  if (typeof value === 'string' || typeof value !== 'object' || value === null) return [];
+  if (typeof value !== 'object' || value === null) return [];
   // The objects within an actor are XState's own, and have cycles.
   if (isActorRef(value) && (key === '*' || typeof Reflect.get(value, key) === 'object')) return [];
   if (key === '*') return collectionValues(value).slice(0, MAX_ELEMENTS);

@@ -2,15 +2,11 @@ import { invocationsOf, machineAndDescendants } from '@synod/protocol/internal';
 import type { AnyStateMachine } from 'xstate';
 import { eventDescriptorsOf } from '../world/unhandled.ts';
 import { inferEventModel, inferInputModel, type PayloadModel } from './infer/model.ts';
-import { ACTOR_RESULT_EVENTS, type MachineSchemas, type PayloadOptions } from './options.ts';
+import { ACTOR_RESULT_EVENTS, entryForActor, type MachineSchemas, type PayloadOptions } from './options.ts';
 import { ERROR_SHAPE, isUnknownAt, type TypeShape } from './types/shape.ts';
 
 /** Describes the values that had to be inferred, each with advice on how to supply them. */
-export function inferenceNotes(
-  machine: AnyStateMachine,
-  options: PayloadOptions,
-  schemas: MachineSchemas,
-): readonly string[] {
+export function inferenceNotes(machine: AnyStateMachine, options: PayloadOptions, schemas: MachineSchemas): string[] {
   const notes: string[] = [];
   const { types } = options;
   const add = (what: string, model: PayloadModel, remedy: string, type: TypeShape | undefined): void => {
@@ -31,10 +27,7 @@ export function inferenceNotes(
   }
   for (const { id, src } of family.flatMap(invocationsOf))
     for (const kind of ['done', 'fail'] as const) {
-      const isGiven = [options.actors, schemas.actors].some(
-        (each) => each?.[id]?.[kind] !== undefined || each?.[src]?.[kind] !== undefined,
-      );
-      if (isGiven) continue;
+      if ([options, schemas].some(({ actors }) => entryForActor(actors, [id, src], kind))) continue;
       const { event, at } = ACTOR_RESULT_EVENTS[kind];
       const model = inferEventModel(machine, `${event}${id}`, at, undefined);
       const type = kind === 'done' ? (types?.actors.get(id) ?? types?.actors.get(src))?.done : types && ERROR_SHAPE;

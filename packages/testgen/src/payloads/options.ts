@@ -11,6 +11,7 @@ import {
 } from '@synod/protocol/internal';
 import type fc from 'fast-check';
 import type { AnyStateMachine } from 'xstate';
+import { tryReadProperty } from '../code/term.ts';
 import { flattenStates } from '../targets/chart-index.ts';
 import { eventDescriptorsOf } from '../world/unhandled.ts';
 import { isStandardSchema, type PayloadSchema } from './schema/standard.ts';
@@ -75,13 +76,15 @@ export interface MachineSchemas {
 }
 
 /** For each kind of actor result, the prefix of XState's event type and the path of the value in that event. */
-export const ACTOR_RESULT_EVENTS: Readonly<
-  Record<'done' | 'fail' | 'next', { readonly event: string; readonly at: readonly string[] }>
-> = {
+export const ACTOR_RESULT_EVENTS = {
   done: { event: 'xstate.done.actor.', at: ['output'] },
   fail: { event: 'xstate.error.actor.', at: ['error'] },
   next: { event: 'xstate.snapshot.', at: ['snapshot', 'context'] },
 };
+
+/** Returns the values or the schema that `actors` has for an actor, under the first of its names that has any. */
+export const entryForActor = (actors: object | undefined, names: readonly string[], kind: string): unknown =>
+  names.map((name) => [name, kind].reduce(tryReadProperty, actors)).find((each) => each !== undefined);
 
 /** The values that the user supplied for one payload. */
 export interface SuppliedValues {
@@ -116,9 +119,8 @@ function schemaOf(value: unknown, what: string): PayloadSchema {
 /** Merges the machine's schemas with the given ones, which take precedence. XState does not validate `schemas`, so it may hold anything. */
 export function schemasOf(machine: AnyStateMachine, given: MachineSchemas = {}): MachineSchemas {
   const own = (machine.schemas ?? {}) as MachineSchemas;
-  const input = given.input ?? (isStandardSchema(own.input) ? own.input : undefined);
   return {
-    ...(input !== undefined && { input }),
+    input: given.input ?? (isStandardSchema(own.input) ? own.input : undefined),
     events: { ...onlySchemas(own.events), ...given.events },
     actors: { ...own.actors, ...given.actors },
   };
@@ -138,13 +140,9 @@ export function rejectUnknownPayloads(
 ): void {
   const family = machineAndDescendants(machine);
   const descriptors = family.flatMap((member) => eventDescriptorsOf(member));
-  for (const type of Object.keys(events)) {
-    if (descriptors.some((descriptor) => fitsDescriptor(type, descriptor))) continue;
-    throw unknown(
-      `event "${type}"`,
-      descriptors.filter((each) => !each.startsWith('xstate.')),
-    );
-  }
+  const handled = descriptors.filter((each) => !each.startsWith('xstate.'));
+  for (const type of Object.keys(events))
+    if (!descriptors.some((descriptor) => fitsDescriptor(type, descriptor))) throw unknown(`event "${type}"`, handled);
   const names = family.flatMap((member) => [
     ...invocationsOf(member).flatMap(({ id, src }) => [id, src]),
     ...Object.keys(member.implementations.actors),
@@ -153,8 +151,7 @@ export function rejectUnknownPayloads(
   warnOfMisspeltKeys('cases.schemas.actors', schemas?.actors, names);
   if (family.some(spawns)) {
     const ids = Object.entries(actors).filter(([id]) => !/\d$/.test(id));
-    warnOfMisspeltKeys('cases.actors', Object.fromEntries(ids), names);
-    return;
+    return warnOfMisspeltKeys('cases.actors', Object.fromEntries(ids), names);
   }
   for (const name of Object.keys(actors))
     if (!names.includes(name.split('/').at(-1) ?? name)) throw unknown(`actor "${name}"`, names);

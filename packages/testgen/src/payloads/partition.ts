@@ -2,17 +2,17 @@ import { isPlain } from '@synod/protocol/internal';
 import type { ContextLookup } from '../code/lens.ts';
 import { encodeFieldPath } from '../code/term.ts';
 import { distinctByValue, structuralKey } from '../values/identity.ts';
-import { memoizeWeak } from '../values/memoize.ts';
+import { entryOf, memoizeWeak } from '../values/memoize.ts';
 import { unlessThrown } from '../values/unless-thrown.ts';
-import { type FieldValues, withFieldValues } from './compose.ts';
-import { matchesInferredType } from './defaults.ts';
+import { type FieldValues, withFilledFields } from './compose.ts';
 import { USE_DEFAULT_VALUE } from './infer/candidate.ts';
+import type { FieldConstraint } from './infer/constraints.ts';
 import type { PayloadModel } from './infer/model.ts';
+import { fieldAt, suitedValues } from './propose.ts';
 import { literalsOfSchema } from './schema/standard.ts';
 import type { PayloadSlot } from './slot.ts';
-import { allowsValue, type DescribedPayload } from './space.ts';
+import { allowsValue } from './space.ts';
 import { literalsOfType } from './types/enumerate.ts';
-import { fillPlaceholderElements } from './types/placeholders.ts';
 import { drawValues } from './values.ts';
 import { namedPartsOf } from './vary.ts';
 
@@ -28,13 +28,13 @@ interface Member {
 
 /** Divides the values of a payload into classes, and gives a value of each. Only fields that code names are divided. */
 export class Partition {
-  readonly #payload: DescribedPayload;
+  readonly #payload: PayloadSlot;
   readonly #names: ReadonlySet<string>;
   readonly #literals: ReadonlySet<unknown>;
   readonly #members = new Map<string, Member>();
   readonly #byBase = new Map<string, readonly unknown[]>();
 
-  constructor(payload: DescribedPayload & Pick<PayloadSlot, 'schema'>, names: ReadonlySet<string>) {
+  constructor(payload: PayloadSlot, names: ReadonlySet<string>) {
     const { typed, schema, shape, isEvent } = payload;
     this.#payload = payload;
     this.#names = isEvent ? new Set([...names, 'type']) : names;
@@ -53,19 +53,17 @@ export class Partition {
 
   /** Returns copies of `base` with each member of a union, each optional field absent, and each list empty. */
   membersAround(base: unknown): readonly unknown[] {
-    const known = this.#byBase.get(structuralKey(base));
-    if (known) return known;
-    const parts = namedPartsOf(base, this.#names);
-    const covered = new Set(this.#classesIn(base));
-    const values = [...this.#members].flatMap(([key, { path, value, example }]) => {
-      if (covered.has(key)) return [];
-      const copies = parts.filter((each) => each.path === path).map(({ replace }) => replace(value));
-      const [chosen] = [...copies.filter(this.#allows), example];
-      for (const each of this.#classesIn(chosen)) covered.add(each);
-      return [chosen];
+    return entryOf(this.#byBase, structuralKey(base), () => {
+      const parts = namedPartsOf(base, this.#names);
+      const covered = new Set(this.#classesIn(base));
+      return [...this.#members].flatMap(([key, { path, value, example }]) => {
+        if (covered.has(key)) return [];
+        const copies = parts.filter((each) => each.path === path).map(({ replace }) => replace(value));
+        const [chosen] = [...copies.filter(this.#allows), example];
+        for (const each of this.#classesIn(chosen)) covered.add(each);
+        return [chosen];
+      });
     });
-    this.#byBase.set(structuralKey(base), values);
-    return values;
   }
 
   /** Puts each set of fields into the first of `bases` that allows them. */
@@ -73,7 +71,7 @@ export class Partition {
     const forms = sets.length > 0 ? distinctByValue(bases, (base) => this.#classesIn(base).join()) : [];
     return sets.flatMap((fields) => {
       for (const base of forms) {
-        const value = withFieldValues(base, fillPlaceholderElements(fields, base));
+        const value = withFilledFields(base, fields);
         if (this.#allows(value)) return [value];
       }
       return [];
@@ -111,23 +109,19 @@ const isMeasure = (value: unknown): boolean =>
     : typeof value === 'number' || typeof value === 'bigint' || value instanceof Date || Array.isArray(value);
 
 /** Picks the value at the boundary, which the solver puts first. For a length, it gives a text and then a list. */
-function nearestOf(path: readonly string[], drawn: readonly unknown[], fields: PayloadModel['fields']) {
-  const key = encodeFieldPath(path);
-  const field = fields.find((each) => encodeFieldPath(each.path) === key);
-  const values = drawn.filter((value) => value === USE_DEFAULT_VALUE || !field || matchesInferredType(value, field));
+function nearestOf({ path, draw }: FieldConstraint, model: PayloadModel, look: ContextLookup) {
+  const values = suitedValues(draw(look), fieldAt(model, path));
   const count = values[0] === USE_DEFAULT_VALUE ? 0 : typeof values[0] === 'string' && Array.isArray(values[1]) ? 2 : 1;
-  return values
-    .slice(0, count)
-    .map((value) => [key, value] as const)
-    .reverse();
+  const nearest = values.slice(0, count).reverse();
+  return nearest.map((value) => [encodeFieldPath(path), value] as const);
 }
 
 /** Returns both sides of each boundary, each with the other fields that its condition needs. */
-export function boundariesOf({ ways, fields }: PayloadModel, look: ContextLookup): readonly FieldValues[] {
-  const lists = fields.filter(({ kinds }) => kinds.has('list')).map(({ path }) => encodeFieldPath(path));
+export function boundariesOf(model: PayloadModel, look: ContextLookup): readonly FieldValues[] {
+  const lists = model.fields.filter(({ kinds }) => kinds.has('list')).map(({ path }) => encodeFieldPath(path));
   const found = new Map<string, FieldValues>(lists.map((path) => [path, new Map([[path, []]])]));
-  for (const solution of ways.flat()) {
-    const nearest = solution.flatMap(({ path, draw }) => nearestOf(path, draw(look), fields));
+  for (const solution of model.ways.flat()) {
+    const nearest = solution.flatMap((constraint) => nearestOf(constraint, model, look));
     const others = nearest.filter(([, value]) => !isMeasure(value));
     for (const entry of nearest.filter(([, value]) => isMeasure(value))) {
       const key = structuralKey([entry, others]);

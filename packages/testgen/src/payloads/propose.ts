@@ -8,7 +8,7 @@ import { composePayload, type FieldValues } from './compose.ts';
 import { combineContextIds } from './context-ids.ts';
 import { defaultFieldValues, matchesInferredType } from './defaults.ts';
 import { USE_DEFAULT_VALUE } from './infer/candidate.ts';
-import type { ConstraintSet, FieldConstraint } from './infer/constraints.ts';
+import type { ConstraintSet } from './infer/constraints.ts';
 import type { PayloadModel } from './infer/model.ts';
 
 /** A proposed value, and the fields in which it overrides the defaults. */
@@ -47,14 +47,14 @@ export function proposePayloads(
 }
 
 function* candidates(model: PayloadModel, look: ContextLookup, seed: number): Generator<FieldValues> {
-  const { fields, leaves } = partsOf(model);
+  const { leaves } = partsOf(model);
   yield new Map();
   const seen = new Set<string>();
   const isNew = (way: FieldValues): boolean => seen.size < seen.add(structuralKey(way)).size;
   // Many guards ask for the same values, whose combinations need to be built only once.
   const asked = new Set<string>();
   const ways = model.ways
-    .map((solutions) => solutions.flatMap((solution) => assignments(solution, fields, look, asked)).filter(isNew))
+    .map((solutions) => solutions.flatMap((solution) => assignments(solution, model, look, asked)).filter(isNew))
     .filter((way) => way.length > 0);
   // Yield one solution per condition first, because the list may be truncated.
   for (const way of ways) if (way[0]) yield way[0];
@@ -71,21 +71,14 @@ function* candidates(model: PayloadModel, look: ContextLookup, seed: number): Ge
       const key = encodeFieldPath(field.path);
       if (!beside.has(key)) for (const value of defaultFieldValues(field)) yield new Map([...beside, [key, value]]);
     }
-  yield* drawn(leaves, ways, seed);
+  yield* drawn(leaves, ways.flat(), seed);
 }
 
 /** Returns combinations of field values for a set of constraints, or none if the same values are in `asked`. */
-function assignments(
-  solution: ConstraintSet,
-  fields: ReadonlyMap<string, FieldOf>,
-  look: ContextLookup,
-  asked: Set<string>,
-): readonly FieldValues[] {
+function assignments(solution: ConstraintSet, model: PayloadModel, look: ContextLookup, asked: Set<string>) {
   const valuesByField = new Map<string, unknown[]>();
-  for (const constraint of solution) {
-    const key = encodeFieldPath(constraint.path);
-    valuesByField.set(key, [...(valuesByField.get(key) ?? []), ...satisfyingValues(constraint, fields.get(key), look)]);
-  }
+  for (const { path, draw } of solution)
+    entryOf(valuesByField, encodeFieldPath(path), () => []).push(...satisfyingValues(draw(look), fieldAt(model, path)));
   const question = canonical([...valuesByField]);
   if (asked.has(question)) return [];
   asked.add(question);
@@ -93,11 +86,7 @@ function assignments(
   for (const [key, values] of valuesByField)
     ways = [...values, ...fused(values)]
       .slice(0, PER_FIELD)
-      .flatMap((value) =>
-        ways.map((way) =>
-          value === USE_DEFAULT_VALUE && !isLeaf(key, fields) ? way : new Map([...way, [key, value]]),
-        ),
-      )
+      .flatMap((value) => ways.map((way) => new Map([...way, [key, value]])))
       .slice(0, PER_PLAN);
   return ways;
 }
@@ -114,33 +103,24 @@ function fused(values: readonly unknown[]): readonly unknown[] {
   );
 }
 
-const isLeaf = (key: string, fields: ReadonlyMap<string, FieldOf>): boolean =>
-  ![...fields.keys()].some((other) => other.startsWith(`${key}\u0000`));
+/** Returns the field that a constraint of the model concerns. A model has a field for each of its constraints. */
+export const fieldAt = (model: PayloadModel, path: readonly string[]): FieldOf =>
+  partsOf(model).fields.get(encodeFieldPath(path)) as FieldOf;
 
-function satisfyingValues(
-  constraint: FieldConstraint,
-  field: FieldOf | undefined,
-  look: ContextLookup,
-): readonly unknown[] {
-  const values = constraint.draw(look);
-  const suited = field
-    ? values.filter((value) => value === USE_DEFAULT_VALUE || matchesInferredType(value, field))
-    : values;
-  const chosen = suited.length > 0 ? suited : values;
-  return chosen.map((value) => (value === USE_DEFAULT_VALUE && field ? (defaultFieldValues(field)[0] ?? 'a') : value));
+export const suitedValues = (values: readonly unknown[], field: FieldOf): readonly unknown[] =>
+  values.filter((value) => matchesInferredType(value, field));
+
+function satisfyingValues(values: readonly unknown[], field: FieldOf): readonly unknown[] {
+  const suited = suitedValues(values, field);
+  const [usual] = defaultFieldValues(field);
+  return (suited.length > 0 ? suited : values).map((value) => (value === USE_DEFAULT_VALUE ? usual : value));
 }
-
-const leavesOf = (model: PayloadModel): readonly FieldOf[] => {
-  const keys = model.fields.map(({ path }) => encodeFieldPath(path));
-  return model.fields.filter(
-    ({ path }) =>
-      !keys.some((key) => (path.length === 0 ? key !== '' : key.startsWith(`${encodeFieldPath(path)}\u0000`))),
-  );
-};
 
 /** Caches the parts of a model that do not depend on the context. */
 const partsOf = memoizeWeak((model: PayloadModel) => {
-  const leaves = leavesOf(model);
+  const isInside = ({ path }: FieldOf, outer: readonly string[]) =>
+    path.length > outer.length && outer.every((key, at) => key === path[at]);
+  const leaves = model.fields.filter(({ path }) => !model.fields.some((other) => isInside(other, path)));
   return {
     fields: new Map(model.fields.map((field) => [encodeFieldPath(field.path), field])),
     leaves,
@@ -149,16 +129,9 @@ const partsOf = memoizeWeak((model: PayloadModel) => {
 });
 
 /** Returns random combinations of the solved and the default values of each field. */
-function drawn(
-  leaves: readonly FieldOf[],
-  ways: readonly (readonly FieldValues[])[],
-  seed: number,
-): readonly FieldValues[] {
-  const values = new Map<string, unknown[]>(
-    leaves.map((field) => [encodeFieldPath(field.path), [...defaultFieldValues(field)]]),
-  );
-  for (const [key, value] of ways.flat().flatMap((way) => [...way]))
-    values.set(key, [...(values.get(key) ?? []), value]);
+function drawn(leaves: readonly FieldOf[], solved: readonly FieldValues[], seed: number): readonly FieldValues[] {
+  const values = new Map(leaves.map((field) => [encodeFieldPath(field.path), [...defaultFieldValues(field)]]));
+  for (const [key, value] of solved.flatMap((way) => [...way])) entryOf(values, key, () => []).push(value);
   if (values.size < 2) return [];
   const arbitrary = fc.tuple(
     ...[...values].map(([key, each]) => fc.constantFrom(...each).map((value) => [key, value] as const)),

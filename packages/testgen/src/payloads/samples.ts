@@ -1,20 +1,28 @@
 import { isObject } from '@synod/protocol/internal';
 import type { ContextLookup } from '../code/lens.ts';
 import { errorOfClass } from '../influence/error-classes.ts';
-import { distinctByValue } from '../values/identity.ts';
-import { memoizeWeak } from '../values/memoize.ts';
+import { distinctByValue, structuralKey } from '../values/identity.ts';
+import { entryOf, memoizeWeak } from '../values/memoize.ts';
 import { type Ranking, rankPayloads } from './choose.ts';
 import { atStart } from './contexts.ts';
-import { limitPayloads } from './first.ts';
 import { contextLookup } from './lookup.ts';
 import { proposePayloads } from './propose.ts';
 import type { PayloadSlot } from './slot.ts';
 import { payloadsFromType } from './types/values.ts';
-import { type PayloadValidator, payloadsFromSchema } from './values.ts';
+import { payloadsFromSchema } from './values.ts';
 
 /** Maximum proposed values per payload. The lower limit applies if they must be recomputed for each context. */
-export const MAX_PROPOSALS = 240;
+const MAX_PROPOSALS = 240;
 const MAX_IN_CONTEXT = 48;
+
+const beginningsOf = memoizeWeak((_: readonly unknown[]) => new Map<number, readonly unknown[]>());
+
+/** Returns the first `count` values plus those in `always`. Repeated calls return the same array. */
+export function limitPayloads(values: readonly unknown[], count: number, always?: ReadonlySet<string>) {
+  if (values.length <= count) return values;
+  const isKept = (value: unknown, index: number) => index < count || always?.has(structuralKey(value));
+  return entryOf(beginningsOf(values), count, () => values.filter(isKept));
+}
 
 /** Returns the values for tests in a context: all cases, and samples up to the limit. */
 export function samplesForTests(slot: PayloadSlot, context: unknown, limit: number): readonly unknown[] {
@@ -47,17 +55,10 @@ export function proposalsOf(slot: PayloadSlot, look: ContextLookup): readonly un
   const { model, drawn, validate, what, seed, shape, typed, errorClasses = [] } = slot;
   const most = model.usesContext && !model.names ? MAX_IN_CONTEXT : MAX_PROPOSALS;
   if (drawn && !validate) return drawn;
-  if (drawn && validate) {
-    const validateShaped: PayloadValidator = (value) =>
-      isObject(value) || !slot.isEvent ? validate(shape(value)) : 'no event';
-    return payloadsFromSchema(drawn, model, look, validateShaped, { seed, most, what }).map(shape);
-  }
+  const proposals = proposePayloads(model, look, seed, most);
+  const accepts = (value: unknown) => (isObject(value) || !slot.isEvent) && validate?.(shape(value)) === undefined;
+  if (drawn) return payloadsFromSchema(drawn, proposals, accepts, what).map(shape);
   if (typed)
-    return payloadsFromType(typed, model, look, { seed, most }).map((value) =>
-      isObject(value) ? shaperOf(slot)(value) : shape(value),
-    );
-  return proposePayloads(model, look, seed, most).flatMap(({ value }) => [
-    shape(value),
-    ...errorClasses.map((name) => errorOfClass(name, value)),
-  ]);
+    return payloadsFromType(typed, proposals).map((each) => (isObject(each) ? shaperOf(slot)(each) : shape(each)));
+  return proposals.flatMap(({ value }) => [shape(value), ...errorClasses.map((name) => errorOfClass(name, value))]);
 }

@@ -1,10 +1,22 @@
-import { logicKindOf, machineAndDescendants, PARENT } from '@synod/statechart/internal';
+import {
+  fitsDescriptor,
+  functionsOf,
+  invocationsOf,
+  isPlainObject,
+  machineAndDescendants,
+} from '@synod/protocol/internal';
+import { logicKindOf, PARENT } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import { typesWrittenIn } from '../code/event-types.ts';
-import { actorLogicsOf, allActionsOf } from '../code/machine-parts.ts';
+import { type LiteralFields, literalFieldsOf } from '../code/literal-fields.ts';
+import { actorCodeOf, actorLogicsOf, allActionsOf } from '../code/machine-parts.ts';
+import { nodesIn, parseFunction } from '../code/source.ts';
+import { tryReadProperty } from '../code/term.ts';
 import { sendOrdersOf } from '../influence/send-order.ts';
 import { summaryOf } from '../influence/summary.ts';
+import type { ActorView } from '../steps/subject.ts';
 import { memoizeWeak } from '../values/memoize.ts';
+import { eventDescriptorsOf } from '../world/unhandled.ts';
 
 /** The event types that the source code of one machine sends, by receiver. An unknown receiver counts as both `up` and `down`. */
 export type SentEventTypes = Readonly<Record<'self' | 'up' | 'down' | 'remote', readonly string[]>>;
@@ -42,6 +54,35 @@ export const childEventTypesOf = memoizeWeak(
         .flatMap((child) => sentEventTypesOf(child).up),
     ),
 );
+
+/**
+ * Returns the event types that an actor may send to its parent: the types in its source code that the machine handles. If there are none,
+ * returns all types that the machine handles.
+ */
+export function eventTypesSentToParent(machine: AnyStateMachine, { path, src }: ActorView): readonly string[] {
+  const family = machineAndDescendants(machine);
+  const id = path.split('/').at(-1);
+  const logics = family.flatMap((member) => [
+    ...invocationsOf(member).flatMap((each) => (each.id === id || each.src === src ? [each.logic] : [])),
+    member.implementations.actors[src],
+  ]);
+  const taken = family.flatMap(eventDescriptorsOf).filter((type) => !type.startsWith('xstate.'));
+  const written = logics.flatMap((logic) => typesWrittenIn(tryReadProperty(logic, 'config')));
+  const both = [...new Set(written)].filter((type) => taken.some((descriptor) => fitsDescriptor(type, descriptor)));
+  return both.length > 0 ? both : [...new Set(taken)].filter((type) => !type.includes('*'));
+}
+
+/** Returns the literal fields of the events that a machine, its children and their actors write, each with its type. */
+export const writtenEventsOf = (root: AnyStateMachine): readonly LiteralFields[] =>
+  machineAndDescendants(root).flatMap((machine) => {
+    const constants = allActionsOf(machine).map((each) => tryReadProperty(each, 'event'));
+    const code = [...functionsOf(machine).map(({ fn }) => fn), ...actorCodeOf(machine)];
+    const nodes = code.flatMap((fn) => parseFunction(fn) ?? []).flatMap(nodesIn);
+    return [
+      ...constants.filter(isPlainObject).map((event) => new Map(Object.entries(event))),
+      ...nodes.flatMap((node) => (node.type === 'ObjectExpression' ? literalFieldsOf(node) : [])),
+    ].filter((fields) => fields.has('type') && fields.size > 1);
+  });
 
 function* sendsOf(action: object): Generator<readonly [keyof SentEventTypes, unknown]> {
   const { type, to, event, collect, expressions, messages } = Object(action);

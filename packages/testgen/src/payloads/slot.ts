@@ -1,28 +1,24 @@
-import type { AnyStateMachine } from 'xstate';
-import { structuralKey } from '../values/identity.ts';
 import type { PayloadCache } from './cache.ts';
 import type { EventEvaluators } from './choose.ts';
 import type { PayloadModel } from './infer/model.ts';
-import type { PayloadSchema } from './schema/standard.ts';
-import type { TypeShape } from './types/shape.ts';
-import { type PayloadSamples, payloadSamplesOfType } from './types/values.ts';
-import type { PayloadValidator } from './values.ts';
+import type { PayloadSchema, PayloadValidator } from './schema/standard.ts';
+import type { PayloadSamples } from './types/values.ts';
 
-/** Everything known about one payload: an event type or an actor's result. */
+/** Everything known about one payload: the input, an event type or an actor's result. */
 export interface PayloadSlot {
   readonly what: string;
   /** Set for an event type. */
   readonly type?: string;
   readonly model: PayloadModel;
   readonly evaluators: EventEvaluators;
-  readonly cases?: readonly unknown[];
-  readonly drawn?: readonly unknown[];
-  readonly schema?: PayloadSchema;
-  readonly validate?: PayloadValidator;
+  readonly cases?: readonly unknown[] | undefined;
+  readonly drawn?: readonly unknown[] | undefined;
+  readonly schema?: PayloadSchema | undefined;
+  readonly validate?: PayloadValidator | undefined;
   /** Samples of the TypeScript type, if the user gave no values. */
-  readonly typed?: PayloadSamples;
+  readonly typed?: PayloadSamples | undefined;
   /** Keys of the values that are tried regardless of the limit. */
-  readonly named?: ReadonlySet<string>;
+  readonly named?: ReadonlySet<string> | undefined;
   /** The names of the classes to try each inferred error with. */
   readonly errorClasses?: readonly string[];
   /** The values that a check has found for untried outcomes of guards, or keeps from an earlier state. */
@@ -36,16 +32,4 @@ export interface PayloadSlot {
   shape(value: unknown): unknown;
   /** Wraps the value in the event that delivers it. */
   eventOf(value: unknown): unknown;
-}
-
-/** Adds samples of the TypeScript type, unless cases or a schema take precedence. */
-export function withTypeSamples(
-  machine: AnyStateMachine,
-  place: PayloadSlot,
-  type: TypeShape | undefined,
-): PayloadSlot {
-  const typed =
-    type && !place.cases && !place.drawn && !place.validate && payloadSamplesOfType(type, place.model, machine);
-  if (!typed) return place;
-  return { ...place, typed, named: new Set(typed.named.map((value) => structuralKey(place.shape(value)))) };
 }

@@ -6,36 +6,45 @@ import type { ActorView } from '../steps/subject.ts';
 import { deepCopy } from '../values/deep-copy.ts';
 import { structuralKey } from '../values/identity.ts';
 import { ValueInterner } from '../values/interner.ts';
+import { entryOf } from '../values/memoize.ts';
 import { PayloadCache } from './cache.ts';
 import { evaluatorsWithCallers, modelWithCallers } from './callers/slot.ts';
-import { type EventEvaluators, eventEvaluatorsOf } from './choose.ts';
+import { eventEvaluatorsOf } from './choose.ts';
 import { atStart, tryInitialContext } from './contexts.ts';
 import { eventFromCase, toActorError, withoutType } from './events.ts';
 import { withFiniteValues } from './finite.ts';
-import { inferEventModel, type PayloadModel } from './infer/model.ts';
+import { EMPTY_MODEL, inferEventModel, inferInputModel, type PayloadModel } from './infer/model.ts';
+import { type ChosenInputs, inputsOf } from './inputs.ts';
 import {
   ACTOR_RESULT_EVENTS,
   classifyValueSource,
+  entryForActor,
   type MachineSchemas,
   type PayloadOptions,
   type SuppliedValues,
   schemasOf,
 } from './options.ts';
-import { type PayloadSlot, withTypeSamples } from './slot.ts';
-import { drawValues, type PayloadValidator, payloadValidatorOf, validateCases } from './values.ts';
+import { payloadValidatorOf } from './schema/standard.ts';
+import type { PayloadSlot } from './slot.ts';
+import type { TypeShape } from './types/shape.ts';
+import { payloadSamplesOfType } from './types/values.ts';
+import { drawValues, validateCases } from './values.ts';
 
-export type ActorValueKind = 'done' | 'fail' | 'relay' | 'next';
+type ActorValueKind = 'done' | 'fail' | 'relay' | 'next';
 
-interface SlotUse {
+export interface SlotUse {
   /** Whether only a few values are derived from earlier ones. */
   readonly isBounded: boolean;
   readonly callers: readonly unknown[];
   /** The functions of the properties. */
   readonly predicates: readonly Callable[];
+  /** The fields that code reads. Only a check has them. */
+  readonly names?: ReadonlySet<string>;
 }
 
-/** Builds the slot of each event type and actor result on first use. */
+/** Chooses the inputs, and builds the slot of each event type and actor result on first use. */
 export class PayloadSlots {
+  readonly start: ChosenInputs;
   readonly #machine: AnyStateMachine;
   readonly #options: PayloadOptions;
   readonly #schemas: MachineSchemas;
@@ -45,12 +54,13 @@ export class PayloadSlots {
   readonly #places = new Map<string, PayloadSlot>();
   readonly #contexts = new ValueInterner();
 
-  constructor(machine: AnyStateMachine, options: PayloadOptions, input: unknown, use: SlotUse) {
+  constructor(machine: AnyStateMachine, options: PayloadOptions, use: SlotUse) {
     this.#machine = machine;
     this.#options = options;
     this.#schemas = schemasOf(machine, options.schemas);
-    this.#context = deepCopy(tryInitialContext(machine, input));
     this.#use = use;
+    this.start = this.#inputs();
+    this.#context = deepCopy(tryInitialContext(machine, this.start.inputs[0]));
   }
 
   /** Returns a slot that was already built, by its event type, or by its kind and actor path. */
@@ -69,95 +79,85 @@ export class PayloadSlots {
   /** Returns undefined for relayed events without cases or a schema, which use the slots of their types. */
   actor(kind: ActorValueKind, actor: ActorView): PayloadSlot | undefined {
     const key = `${kind} ${actor.path}`;
-    const known = this.#places.get(key);
-    if (known) return known;
-    const id = actor.path.split('/').at(-1) ?? actor.path;
-    const names = [actor.path, id, actor.src];
-    const { actors = {} } = this.#options;
-    const source = names.map((name) => actors[name]?.[kind]).find((each) => each !== undefined);
-    const schema = names.map((name) => this.#schemas.actors?.[name]?.[kind]).find((each) => each !== undefined);
-    const what = `${{ done: 'the output', fail: 'the error', relay: 'events', next: 'values' }[kind]} of actor "${id}"`;
-    if (kind === 'relay' && source === undefined && schema === undefined) return undefined;
-    const given = classifyValueSource(source, schema, what);
-    const types = names.map((name) => this.#options.types?.actors.get(name)).find((each) => each !== undefined);
-    const place = withTypeSamples(this.#machine, this.#actor(kind, id, given, what), types?.[kind as 'done' | 'next']);
-    this.#places.set(key, place);
-    return place;
+    const slot = this.#places.get(key) ?? this.#actor(kind, actor);
+    if (slot) this.#places.set(key, slot);
+    return slot;
   }
 
   event(type: string): PayloadSlot {
-    return this.#places.get(type) ?? atStart(() => this.#event(type));
+    return entryOf(this.#places, type, () => atStart(() => this.#event(type)));
+  }
+
+  #inputs(): ChosenInputs {
+    const what = 'the input';
+    const given = classifyValueSource(this.#options.inputs, this.#schemas.input, what);
+    if (given.cases) return { inputs: validateCases(given.cases, payloadValidatorOf(given.schema, what), what) };
+    const model = inferInputModel(this.#machine, this.#use.predicates);
+    return inputsOf(this.#machine, this.#slot(what, given, this.#options.types?.input, { model }), this.#use.names);
   }
 
   #event(type: string): PayloadSlot {
     const what = `event "${type}"`;
     const given = classifyValueSource(this.#options.events?.[type], this.#schemas.events?.[type], what);
     const validate = payloadValidatorOf(given.schema, what);
-    // A schema may describe the event with or without its `type`.
-    const validateEvent: PayloadValidator | undefined =
-      validate && ((event) => (validate(event) === undefined ? undefined : validate(withoutType(event))));
-    const place: PayloadSlot = {
-      ...this.#given(given, validateEvent, what, (value) => eventFromCase(type, value, what)),
+    return this.#slot(what, given, this.#options.types?.events.get(type), {
       type,
       model: this.#model(type, []),
       evaluators: evaluatorsWithCallers(eventEvaluatorsOf(this.#machine, type), this.#use.callers),
       isEvent: true,
+      // A schema may describe the event with or without its `type`.
+      validate: validate && ((event) => (validate(event) === undefined ? undefined : validate(withoutType(event)))),
+      shape: (value) => eventFromCase(type, value, what),
       eventOf: errorClassesUsedBy(this.#machine).size === 0 ? same : (event) => withErrorClasses(this.#machine, event),
-    };
-    const whole = withTypeSamples(this.#machine, place, this.#options.types?.events.get(type));
-    this.#places.set(type, whole);
-    return whole;
+    });
   }
 
-  #actor(kind: ActorValueKind, id: string, given: SuppliedValues, what: string): PayloadSlot {
-    const validate = payloadValidatorOf(given.schema, what);
-    if (kind === 'relay')
-      return {
-        ...this.#given(given, validate, what, same),
-        model: EMPTY,
-        evaluators: NO_EVALUATORS,
-        isEvent: true,
-        eventOf: same,
-      };
+  #actor(kind: ActorValueKind, { path, src }: ActorView): PayloadSlot | undefined {
+    const id = path.split('/').at(-1) ?? path;
+    const names = [path, id, src];
+    const what = `${{ done: 'the output', fail: 'the error', relay: 'events', next: 'values' }[kind]} of actor "${id}"`;
+    const [source, schema] = [this.#options, this.#schemas].map(({ actors }) => entryForActor(actors, names, kind));
+    const given = classifyValueSource(source, schema, what);
+    const isGiven = source !== undefined || schema !== undefined;
+    if (kind === 'relay') return isGiven ? this.#slot(what, given, undefined, { isEvent: true }) : undefined;
+    const types = names.map((name) => this.#options.types?.actors.get(name)).find((each) => each !== undefined);
     const { event, at } = ACTOR_RESULT_EVENTS[kind];
     const type = `${event}${id}`;
-    const inferred = !given.cases && !given.schema && !given.arbitrary;
-    return {
-      ...this.#given(given, validate, what, kind === 'fail' && inferred ? toActorError : same),
+    const nested = (value: unknown) => at.reduceRight((inner, key) => ({ [key]: inner }), value) as object;
+    return this.#slot(what, given, kind === 'fail' ? undefined : types?.[kind], {
       model: this.#model(type, at),
       evaluators: eventEvaluatorsOf(this.#machine, type),
       ...(kind === 'fail' && { errorClasses: [...errorClassesUsedBy(this.#machine).keys()] }),
-      isEvent: false,
-      eventOf: (value) => ({
-        type,
-        ...(at.reduceRight<unknown>(
-          (inner, key) => ({ [key]: inner }),
-          withErrorClasses(this.#machine, value),
-        ) as object),
-      }),
-    };
+      shape: kind === 'fail' && !isGiven ? toActorError : same,
+      eventOf: (value) => ({ type, ...nested(withErrorClasses(this.#machine, value)) }),
+    });
   }
 
-  #given(
-    given: SuppliedValues,
-    validate: PayloadValidator | undefined,
-    what: string,
-    shape: (value: unknown) => unknown,
-  ) {
+  /** Completes the parts of a slot with the given values, or else with samples of the `declared` type. */
+  #slot(what: string, given: SuppliedValues, declared: TypeShape | undefined, own: Partial<PayloadSlot>): PayloadSlot {
     const { cases, schema, arbitrary } = given;
+    const { model = EMPTY_MODEL, shape = same, validate = payloadValidatorOf(schema, what) } = own;
+    const { seed = 0 } = this.#options;
+    const source = schema ?? arbitrary;
+    const typed = declared && !cases && !source ? payloadSamplesOfType(declared, model, this.#machine) : undefined;
     return {
+      evaluators: { guards: [], assigns: [], later: [] },
+      isEvent: false,
+      eventOf: same,
+      ...own,
       what,
+      model,
       shape,
+      validate,
+      seed,
+      cases: cases && validateCases(cases.map(shape), validate, what),
+      drawn: source && drawValues(given, seed, validate && ((value) => validate(shape(value)))).map(shape),
+      schema: arbitrary ? undefined : schema,
+      typed,
+      named: typed && new Set(typed.named.map((value) => structuralKey(shape(value)))),
       found: [],
-      leftOut: new Set<string>(),
-      seed: this.#options.seed ?? 0,
+      leftOut: new Set(),
       cached: new PayloadCache(this.#contexts),
-      ...(cases && { cases: validateCases(cases.map(shape), validate, what) }),
-      ...((schema || arbitrary) && {
-        drawn: drawValues(given, this.#options.seed ?? 0, validate && ((value) => validate(shape(value)))).map(shape),
-      }),
-      ...(validate && { validate }),
-      ...(schema && !arbitrary && { schema }),
     };
   }
 
@@ -178,6 +178,3 @@ const withTextMessage = (model: PayloadModel): PayloadModel => ({
 });
 
 const same = (value: unknown): unknown => value;
-
-const NO_EVALUATORS: EventEvaluators = { guards: [], assigns: [], later: [] };
-const EMPTY: PayloadModel = { fields: [], ways: [], stored: [], usesContext: false, names: false };

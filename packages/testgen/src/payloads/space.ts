@@ -16,14 +16,12 @@ export interface SampleSpace {
   allows(value: unknown): boolean;
 }
 
-export type DescribedPayload = Pick<PayloadSlot, 'typed' | 'drawn' | 'validate' | 'isEvent' | 'shape'>;
-
-export function allowsValue({ typed, drawn, validate, isEvent }: DescribedPayload, value: unknown): boolean {
+export function allowsValue({ typed, drawn, validate, isEvent }: PayloadSlot, value: unknown): boolean {
   if (typed) return matchesType(isEvent ? withoutType(value) : value, typed.shape);
   return validate ? validate(value) === undefined : !drawn;
 }
 
-export const sampleSpaceOf = (payload: DescribedPayload, proposals: SampleSpace['proposals']): SampleSpace => ({
+export const sampleSpaceOf = (payload: PayloadSlot, proposals: SampleSpace['proposals']): SampleSpace => ({
   all: payload.typed && allValuesOf(payload.typed.shape)?.map(payload.shape),
   isOpaque: payload.drawn !== undefined,
   proposals,

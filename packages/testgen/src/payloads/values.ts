@@ -2,24 +2,19 @@ import { SynodError } from '@synod/protocol';
 import { isObject } from '@synod/protocol/internal';
 import fc from 'fast-check';
 import { hiddenPartsOf } from '../code/captured.ts';
-import type { ContextLookup } from '../code/lens.ts';
 import { distinctByValue, simplestFirst, structuralKey } from '../values/identity.ts';
 import { ValueInterner } from '../values/interner.ts';
 import { ValueKeys } from '../values/value-keys.ts';
 import { withFieldValues } from './compose.ts';
-import type { PayloadModel } from './infer/model.ts';
 import type { SuppliedValues } from './options.ts';
-import { proposePayloads } from './propose.ts';
-import { type PayloadSchema, schemaArbitrary, validationIssues } from './schema/standard.ts';
+import type { ProposedPayload } from './propose.ts';
+import { type PayloadValidator, schemaArbitrary } from './schema/standard.ts';
 
 /** How many values are drawn from a schema, and how many valid ones are kept. */
 const DRAWS = 300;
 const KEPT = 40;
 /** The number of drawn values that serve as base values for the solver's field overrides. */
 const BASES = 3;
-
-/** Returns why a value is invalid, or undefined if it is valid. */
-export type PayloadValidator = (value: unknown) => string | undefined;
 
 /**
  * Validates the user's cases and removes duplicates.
@@ -61,18 +56,15 @@ export function drawValues(
  */
 export function payloadsFromSchema(
   drawn: readonly unknown[],
-  model: PayloadModel,
-  look: ContextLookup,
-  validate: PayloadValidator,
-  { seed, most, what }: { readonly seed: number; readonly most: number; readonly what: string },
+  proposals: readonly ProposedPayload[],
+  accepts: (value: unknown) => boolean,
+  what: string,
 ): readonly unknown[] {
-  const proposals = proposePayloads(model, look, seed, most);
-  const plain = [proposals[0]?.value, undefined, 'a', 1, true, {}].filter((value) => validate(value) === undefined);
-  const bases = drawn.length > 0 ? drawn : plain;
+  const bases = drawn.length > 0 ? drawn : [proposals[0]?.value, undefined, 'a', 1, true, {}].filter(accepts);
   const sought = proposals.flatMap(({ chosen, value }) => {
     if (chosen.size === 0) return [];
     const changed = bases.slice(0, BASES).map((base) => (isObject(base) ? withFieldValues(base, chosen) : value));
-    return [...changed, value].filter((each) => validate(each) === undefined);
+    return [...changed, value].filter(accepts);
   });
   const values = distinctByValue([...bases.slice(0, 1), ...sought, ...bases.slice(1)]);
   if (values.length > 0) return values;
@@ -81,6 +73,3 @@ export function payloadsFromSchema(
     `Cannot generate values for ${what}, because its schema has no JSON Schema; give cases or a fast-check arbitrary.`,
   );
 }
-
-export const payloadValidatorOf = (schema: PayloadSchema | undefined, what: string): PayloadValidator | undefined =>
-  schema && ((value) => validationIssues(schema, value, what));

@@ -6,20 +6,15 @@ import { eventDescriptorsOf } from '../world/unhandled.ts';
 import { analyseWildcardHandlers } from './infer/model.ts';
 import type { PayloadOptions } from './options.ts';
 
-/** Returns the event types for `*` or `key.*`: the user's, if any match, otherwise inferred ones. */
-export function wildcardTypesOf(machine: AnyStateMachine, { events, types }: PayloadOptions, descriptor: string) {
-  const given = Object.keys(events ?? {}).filter((type) => fitsDescriptor(type, descriptor));
-  if (given.includes(descriptor)) return [descriptor];
-  return given.length > 0 ? given : inferredTypes(machine, descriptor, [...(types?.events.keys() ?? [])]);
-}
-
 /**
- * Infers event types for a wildcard: types that the code tests for, types that children handle if the event is forwarded, declared
- * TypeScript types, and one made-up type.
+ * Returns the event types for `*` or `key.*`: the user's, if any match. Otherwise it infers them: types that the code tests for, types
+ * that children handle if the event is forwarded, declared TypeScript types, and one made-up type.
  */
-function inferredTypes(machine: AnyStateMachine, descriptor: string, typed: readonly string[]): readonly string[] {
+export function wildcardTypesOf(machine: AnyStateMachine, options: PayloadOptions, descriptor: string): string[] {
+  const given = Object.keys(options.events ?? {}).filter((type) => fitsDescriptor(type, descriptor));
+  if (given.length > 0) return given.includes(descriptor) ? [descriptor] : given;
   const { types, forwards } = analyseWildcardHandlers(machine, descriptor);
-  const found = [...types, ...(forwards ? takenByChildren(machine) : []), ...typed];
+  const found = [...types, ...(forwards ? takenByChildren(machine) : []), ...(options.types?.events.keys() ?? [])];
   const fitting = found.filter(
     (type) => type !== '' && !type.endsWith('*') && !type.startsWith('xstate.') && fitsDescriptor(type, descriptor),
   );

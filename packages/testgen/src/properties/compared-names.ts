@@ -1,16 +1,9 @@
 import type { AnyNode } from 'acorn';
 import { bindPattern } from '../code/bind.ts';
-import { closureBindings, followCall } from '../code/called.ts';
+import { calledWith, followCall } from '../code/called.ts';
 import { unbound } from '../code/captured.ts';
-import { astChildren, isFunctionNode, parseFunction, propertyKeyName } from '../code/source.ts';
-import {
-  constantTerm,
-  fieldTerm,
-  nestedField,
-  type SymbolicTerm,
-  tryReadProperty,
-  type VariableBindings,
-} from '../code/term.ts';
+import { astChildren, isFunctionNode, nodesIn, propertyKeyName } from '../code/source.ts';
+import { constantTerm, fieldTerm, memberTerm, type SymbolicTerm, type VariableBindings } from '../code/term.ts';
 import { memoizeWeak } from '../values/memoize.ts';
 
 /** A text with which a property compares a state's `status`, its `value`, or a region of that. */
@@ -24,13 +17,9 @@ export interface ComparedName {
 
 /** Finds comparisons such as `state.value === 'open'` in a function of a property, and in its helpers. */
 export const namesComparedBy = memoizeWeak((given: (...args: never[]) => unknown): readonly ComparedName[] => {
-  const fn = unbound(given);
-  const syntax = parseFunction(fn);
-  if (!syntax) return [];
-  const names = new Map(closureBindings(fn));
   // The third argument of a `step` property is no state.
-  for (const [at, param] of syntax.params.entries()) bindPattern(param, at < 2 ? fieldTerm('input') : undefined, names);
-  return comparedIn(syntax.body, names);
+  const called = calledWith(unbound(given), [fieldTerm('input'), fieldTerm('input')]);
+  return called ? comparedIn(called.syntax.body, new Map(called.names)) : [];
 });
 
 function comparedIn(node: AnyNode, outer: Map<string, SymbolicTerm>): readonly ComparedName[] {
@@ -53,7 +42,7 @@ function comparedIn(node: AnyNode, outer: Map<string, SymbolicTerm>): readonly C
 }
 
 const hasTypeTest = (node: AnyNode): boolean =>
-  (node.type === 'UnaryExpression' && node.operator === 'typeof') || astChildren(node).some(hasTypeTest);
+  nodesIn(node).some((each) => each.type === 'UnaryExpression' && each.operator === 'typeof');
 
 type Operand = AnyNode | null | undefined;
 
@@ -72,12 +61,13 @@ function namesOf(state: SymbolicTerm, name: SymbolicTerm): readonly ComparedName
   if (state?.kind !== 'field' || name?.kind !== 'known') return [];
   const isDeployed = state.path[0] === 'machines';
   const [field, ...regions] = state.path.slice(isDeployed ? 2 : 0);
-  if ((field !== 'value' && field !== 'status') || regions.some((key) => /^(\*|\d+)$/.test(key))) return [];
+  if ((field !== 'value' && field !== 'status') || regions.includes('*')) return [];
   return (name.value instanceof Set ? [...name.value] : [name.value].flat())
     .filter((text) => typeof text === 'string')
     .map((text) => ({ field, path: [...regions, text], isDeployed }));
 }
 
+/** Resolves only expressions whose value is certain. The guesses of `resolveTerm` would refuse valid properties. */
 function termOf(node: Operand, names: VariableBindings): SymbolicTerm {
   const constantOf = (part: Operand): unknown => Object(termOf(part, names)).value;
   switch (node?.type) {
@@ -92,10 +82,8 @@ function termOf(node: Operand, names: VariableBindings): SymbolicTerm {
     case 'CallExpression':
       return /^(String|Object)$/.test(Object(node.callee).name) ? termOf(node.arguments[0], names) : undefined;
     case 'MemberExpression': {
-      const owner = termOf(node.object, names);
-      const key = String((node.computed ? constantOf(node.property) : propertyKeyName(node.property)) ?? '*');
-      if (owner?.kind === 'known') return constantTerm(tryReadProperty(owner.value, key));
-      return owner?.kind === 'field' ? nestedField(owner, key) : undefined;
+      const key = node.computed ? constantOf(node.property) : propertyKeyName(node.property);
+      return memberTerm(termOf(node.object, names), String(key ?? '*'));
     }
     default:
       return undefined;

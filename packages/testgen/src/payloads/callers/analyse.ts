@@ -1,10 +1,9 @@
 import { functionsOf, type MachineFunction, machineAndDescendants } from '@synod/protocol/internal';
 import type { AnyStateMachine } from 'xstate';
 import { ARGUMENTS_TERM, termFromValue } from '../../code/bind.ts';
-import { closureBindings } from '../../code/called.ts';
 import { CALLER_TERM, CALLERS_FIELD } from '../../code/caller.ts';
 import { unbound } from '../../code/captured.ts';
-import { type Callable, isCallable, parseFunction } from '../../code/source.ts';
+import { type Callable, isCallable } from '../../code/source.ts';
 import { compositeTerm, fieldTerm, type SymbolicTerm } from '../../code/term.ts';
 import { onlyMutatesContext, summaryOf } from '../../influence/summary.ts';
 import { callerReadersBy, callerReadersIn, membersUsedByFunction } from '../../influence/used.ts';
@@ -72,9 +71,7 @@ function codeOf({ fn, params, role, action, field }: MachineFunction): readonly 
 
 /** Adds the values that inference proposes for other conditions, such as `email.endsWith('@example.com')`. */
 function addGuesses(uses: CallerUses, { fn, args }: Code): void {
-  const syntax = parseFunction(fn);
-  const constraints = syntax ? analyseFunction(syntax, args, undefined, closureBindings(fn)).ways.flat(2) : [];
-  for (const { path, draw } of constraints) {
+  for (const { path, draw } of analyseFunction(fn, args).ways.flat(2)) {
     if (path[0] !== CALLERS_FIELD) continue;
     const [value] = draw(() => []).filter((each) => each && each !== USE_DEFAULT_VALUE);
     if (value) uses.field(path.slice(CALLER_TERM.path.length)).constants.add(value);

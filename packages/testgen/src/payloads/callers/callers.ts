@@ -5,6 +5,8 @@ import type { FieldTerm } from '../../code/term.ts';
 import type { CallerSource, Payloads } from '../../steps/subject.ts';
 import { distinctByValue, structuralKey } from '../../values/identity.ts';
 import { displayValueOnOneLine } from '../../values/literal.ts';
+import { entryOf } from '../../values/memoize.ts';
+import { BoundedMap } from '../cache.ts';
 import { pathStartsWith } from '../infer/facts.ts';
 import { contextLookup } from '../lookup.ts';
 import { analyseCallers, type Predicates } from './analyse.ts';
@@ -93,13 +95,11 @@ class GivenCallers implements CallerSource {
   }
 }
 
-const MAX_CACHED = 1_000;
-
 class InferredCallers implements CallerSource {
   readonly known: readonly unknown[];
   readonly isGiven = false;
   readonly #leaves: readonly CallerField[];
-  readonly #byHeld = new Map<string, readonly unknown[]>();
+  readonly #byHeld = new BoundedMap<string, readonly unknown[]>();
   #isComplete: boolean;
 
   constructor({ fields, isUnderstood }: CallerUses) {
@@ -118,18 +118,11 @@ class InferredCallers implements CallerSource {
     const held = this.#leaves.map(({ related }) =>
       [...related.values()].flatMap((term) => heldIn(term, context, event)),
     );
-    const key = structuralKey(held);
-    const cached = this.#byHeld.get(key);
-    if (cached) return cached;
-    const inferred = inferCallers(this.#leaves, held);
-    const ordersOthers = this.#leaves.some(
-      ({ isOrdered }, at) => isOrdered && held[at]?.some((each) => typeof each !== 'number'),
-    );
-    this.#isComplete &&= inferred.isComplete && !ordersOthers;
-    const callers = distinctCallers(inferred.callers);
-    if (this.#byHeld.size >= MAX_CACHED) this.#byHeld.clear();
-    this.#byHeld.set(key, callers);
-    return callers;
+    return entryOf(this.#byHeld, structuralKey(held), () => {
+      const { callers, isComplete } = inferCallers(this.#leaves, held);
+      this.#isComplete &&= isComplete;
+      return distinctCallers(callers);
+    });
   }
 
   get gaps(): readonly string[] {

@@ -25,6 +25,8 @@ export function inferCallers(
   for (const [at, field] of fields.entries()) {
     const { path } = field;
     const compared = [...new Set([...field.constants, ...(held[at] ?? [])])];
+    // Only numbers have known values between them.
+    if (field.isOrdered && held[at]?.some((each) => typeof each !== 'number')) isComplete = false;
     const isList = path.at(-1) === '*';
     const key = encodeFieldPath(isList ? path.slice(0, -1) : path);
     const values = isList ? subsetsOf(compared) : [...new Set(valuesOf(field, compared))];

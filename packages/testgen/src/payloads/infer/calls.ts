@@ -11,6 +11,8 @@ import {
   type SymbolicTerm,
   type VariableBindings,
 } from '../../code/term.ts';
+import { entryOf } from '../../values/memoize.ts';
+import { BoundedMap } from '../cache.ts';
 import { collectionKeys } from '../lookup.ts';
 import { nearbyValues, USE_DEFAULT_VALUE } from './candidate.ts';
 import { type ConditionSolutions, constrainField, orSolutions, UNCONSTRAINED, UNSATISFIABLE } from './constraints.ts';
@@ -35,7 +37,7 @@ export function solveCall(
   if (first?.type === 'SpreadElement' || second?.type === 'SpreadElement') return undefined;
   const argument = first && resolveTerm(first, names);
   if (callee.type === 'Identifier') return ofFunction(callee.name, argument, want);
-  if (callee.type !== 'MemberExpression' || callee.object.type === 'Super') return undefined;
+  if (callee.type !== 'MemberExpression') return undefined;
   const method = propertyKeyName(callee.property) ?? '';
   if (callee.object.type === 'Identifier' && !names.has(callee.object.name)) {
     const { name } = callee.object;
@@ -44,7 +46,13 @@ export function solveCall(
     return name === 'Array' || name === 'Number' ? ofFunction(`${name}.${method}`, argument, want) : undefined;
   }
   const object = resolveTerm(callee.object, names);
-  if (method === 'every' || method === 'some') return quantified(object, method, first, names, want, solve);
+  if ((method === 'every' || method === 'some') && isFunctionNode(first)) {
+    const inner = withBindings(names, first.params.slice(0, 1), [elementTerm(object)]);
+    const within = solveCallback(first, inner, want, solve);
+    // An empty array makes `every` true and `some` false.
+    if (want !== (method === 'every') || object?.kind !== 'field') return within;
+    return orSolutions(within, [[constrainField(object, () => [[]])]]);
+  }
   if ((method === 'test' || method === 'exec') && object?.kind === 'known')
     return matches(argument, object.value, want);
   if (method === 'match' && argument?.kind === 'known') return matches(object, argument.value, want);
@@ -84,11 +92,7 @@ const among = (field: FieldTerm, members: Values, want: boolean): ConditionSolut
 ];
 
 /** Returns the contents of a collection that is a constant or a context field. */
-function contents(
-  owner: SymbolicTerm,
-  look: ContextLookup,
-  of: (value: unknown) => readonly unknown[],
-): readonly unknown[] {
+function contents(owner: SymbolicTerm, look: ContextLookup, of: typeof collectionKeys): readonly unknown[] {
   const listed = constantElements(owner);
   if (owner?.kind === 'known' && !listed) return of(owner.value);
   if (listed) return listed.map((item) => (of === collectionKeys && Array.isArray(item) ? item[0] : item));
@@ -115,12 +119,7 @@ export function solveKeyExists(owner: SymbolicTerm, key: SymbolicTerm): Conditio
 const itemsOf = (value: unknown): readonly unknown[] =>
   Array.isArray(value) ? value : typeof value === 'string' ? [value] : [];
 
-function ofMethod(
-  object: SymbolicTerm,
-  method: string,
-  argument: SymbolicTerm,
-  want: boolean,
-): ConditionSolutions | undefined {
+function ofMethod(object: SymbolicTerm, method: string, argument: SymbolicTerm, want: boolean) {
   const ours = object?.kind === 'field' && object.root !== 'context' ? object : undefined;
   const theirs = argument?.kind === 'field' ? argument : undefined;
   if (method === 'includes' || method === 'indexOf' || method === 'has') {
@@ -143,21 +142,6 @@ function ofMethod(
   return [[constrainField(object, want ? fitting : () => ['', '~'])]];
 }
 
-/** Solves `every` and `some`. An empty array makes `every` true and `some` false. */
-function quantified(
-  object: SymbolicTerm,
-  method: 'every' | 'some',
-  callback: AnyNode | undefined,
-  names: VariableBindings,
-  want: boolean,
-  solve: Solve,
-): ConditionSolutions | undefined {
-  if (!isFunctionNode(callback)) return undefined;
-  const within = solveCallback(callback, withBindings(names, callback.params[0], elementTerm(object)), want, solve);
-  const empty: ConditionSolutions = object?.kind === 'field' ? [[constrainField(object, () => [[]])]] : UNSATISFIABLE;
-  return want === (method === 'every') ? orSolutions(within, empty) : within;
-}
-
 /** Solves a callback's expression body or its final `return`. */
 export function solveCallback(callback: FunctionNode, names: VariableBindings, want: boolean, solve: Solve) {
   const result = finalResultOf(callback);
@@ -169,23 +153,15 @@ function matches(term: SymbolicTerm, pattern: unknown, want: boolean): Condition
   const expression =
     pattern instanceof RegExp ? pattern : typeof pattern === 'string' ? new RegExp(pattern) : undefined;
   if (!expression) return undefined;
-  const texts = stringsMatching(expression);
+  const texts = entryOf(samples, String(expression), () => stringsMatching(expression));
   return [[constrainField(term, () => (want ? texts : ['', '~', 'a', '1', ...texts.map((text) => `${text}~`)]))]];
 }
 
 /** Sampling a pattern with a Unicode class such as `\p{L}` is slow, and the analysis meets the same pattern many times. */
-const samples = new Map<string, readonly string[]>();
-const MAX_SAMPLED_PATTERNS = 1_000;
+const samples = new BoundedMap<string, readonly string[]>();
 
 /** Returns strings that match a pattern, shortest first, or none if fast-check does not support the pattern. */
-export function stringsMatching(pattern: RegExp): readonly string[] {
-  const texts = samples.get(String(pattern)) ?? sampleStrings(pattern);
-  if (samples.size >= MAX_SAMPLED_PATTERNS) samples.clear();
-  samples.set(String(pattern), texts);
-  return texts;
-}
-
-function sampleStrings(pattern: RegExp): readonly string[] {
+function stringsMatching(pattern: RegExp): readonly string[] {
   const flags = pattern.flags.replace(/[gyi]/g, '');
   try {
     const texts = fc.sample(fc.stringMatching(new RegExp(pattern.source, flags)), { seed: SEED, numRuns: 30 });

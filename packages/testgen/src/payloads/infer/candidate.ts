@@ -51,21 +51,6 @@ export function compareConstants(operator: string, a: unknown, b: unknown): bool
 export const mirrorOperator = (operator: string): string =>
   ({ '<': '>', '>': '<', '<=': '>=', '>=': '<=' })[operator] ?? operator;
 
-export const TRUTHY_SAMPLES: readonly unknown[] = [USE_DEFAULT_VALUE];
-export const FALSY_SAMPLES: readonly unknown[] = ['', 0, false, undefined, null];
-
-/** Sample values for each result of `typeof`. */
-export const SAMPLES_BY_TYPEOF: Readonly<Record<string, readonly unknown[]>> = {
-  string: ['a'],
-  number: [1],
-  boolean: [true],
-  bigint: [1n],
-  object: [{}],
-  undefined: [undefined],
-  function: [],
-  symbol: [],
-};
-
 /** Sample instances of built-in classes. */
 export const SAMPLE_INSTANCES: Readonly<Record<string, () => unknown>> = {
   Date: () => new Date(0),

@@ -1,8 +1,15 @@
 import { encodeFieldPath, type FieldRoot, type FieldTerm, type SymbolicTerm } from '../../code/term.ts';
+import { entryOf } from '../../values/memoize.ts';
 import type { ConditionSolutions } from './constraints.ts';
 
 /** The inferred type of a field. `digits` is a string that the code parses as a number. */
-export type InferredType = 'string' | 'number' | 'boolean' | 'bigint' | 'list' | 'object' | 'date' | 'actor' | 'digits';
+export type InferredType = 'string' | 'number' | 'boolean' | 'bigint' | 'list' | 'date' | 'actor' | 'digits';
+
+export function kindOf(value: unknown): InferredType | undefined {
+  const type = typeof value;
+  if (type === 'string' || type === 'number' || type === 'boolean' || type === 'bigint') return type;
+  return value instanceof Date ? 'date' : Array.isArray(value) ? 'list' : undefined;
+}
 
 export interface FieldFacts {
   readonly root: FieldRoot;
@@ -47,9 +54,9 @@ export class SourceFacts {
     return [...this.#fields.values()];
   }
 
-  read({ root, path }: Pick<FieldTerm, 'root' | 'path'>, ...kinds: readonly InferredType[]): void {
+  read({ root, path }: Pick<FieldTerm, 'root' | 'path'>, ...kinds: readonly (InferredType | undefined)[]): void {
     const field = this.#field(root, path);
-    for (const kind of kinds) field.kinds.add(kind);
+    for (const kind of kinds) if (kind) field.kinds.add(kind);
   }
 
   /** Marks the target of a send as an actor, unless the field's name suggests an id or a name. */
@@ -66,16 +73,22 @@ export class SourceFacts {
 
   #field(root: FieldRoot, path: readonly string[]): FieldFacts {
     const key = `${root}\u0000${encodeFieldPath(path)}`;
-    const field = this.#fields.get(key) ?? { root, path, kinds: new Set<InferredType>(), shown: new Set() };
-    this.#fields.set(key, field);
-    return field;
+    return entryOf(this.#fields, key, () => ({ root, path, kinds: new Set(), shown: new Set() }));
+  }
+
+  addField(field: FieldFacts): void {
+    this.read(field, ...field.kinds);
+    this.show(field, field.shown);
+  }
+
+  /** Adds the ways to one outcome of a condition, without those that constrain no field. */
+  addWays(solutions: ConditionSolutions): void {
+    const useful = solutions.filter((solution) => solution.length > 0);
+    if (useful.length > 0) this.ways.push(useful);
   }
 
   add(other: SourceFacts): void {
-    for (const { kinds, shown, ...field } of other.fields) {
-      this.read(field, ...kinds);
-      this.show(field, shown);
-    }
+    for (const field of other.#fields.values()) this.addField(field);
     this.ways.push(...other.ways);
     this.flows.push(...other.flows);
     this.keyings.push(...other.keyings);

@@ -1,7 +1,7 @@
-import type { AnyNode, Property } from 'acorn';
+import type { AnyNode, CallExpression, Property } from 'acorn';
 import { ARGUMENTS_TERM, withBindings } from '../../code/bind.ts';
 import { followCall } from '../../code/called.ts';
-import { astChildren, type FunctionNode, isFunctionNode, propertyKeyName } from '../../code/source.ts';
+import { type FunctionNode, isFunctionNode, nodesIn, propertyKeyName } from '../../code/source.ts';
 import type { VariableBindings } from '../../code/term.ts';
 import { reachableAstChildren } from './branches.ts';
 import type { DataFlow } from './facts.ts';
@@ -20,27 +20,23 @@ function returned(node: AnyNode, names: VariableBindings): readonly AnyNode[] {
   return isFunctionNode(node) ? [] : reachableAstChildren(node, names).flatMap((part) => returned(part, names));
 }
 
-/** Returns the data flows of direct mutations, such as `context.name = event.name`. */
-export function mutationFlows(node: AnyNode, names: VariableBindings): readonly DataFlow[] {
-  const target = node.type === 'AssignmentExpression' ? resolveTerm(node.left, names) : undefined;
-  const own =
-    node.type === 'AssignmentExpression' && target?.kind === 'field' && target.root === 'context'
-      ? into(node.right, names, target.path)
-      : [];
-  return [...own, ...astChildren(node).flatMap((child) => mutationFlows(child, names))];
+/** Returns the data flows of an action: those of `enqueue.assign`, and of mutations such as `context.name = event.name`. */
+export function actionFlowsOf({ body }: FunctionNode, names: VariableBindings): readonly DataFlow[] {
+  const calls = nodesIn(body).filter((node) => node.type === 'CallExpression');
+  const enqueued = calls
+    .filter(isEnqueuedAssign)
+    .flatMap((call) => call.arguments.flatMap((each) => into(each, names, [])));
+  const mutated = nodesIn(body).flatMap((node) => {
+    if (node.type !== 'AssignmentExpression') return [];
+    const target = resolveTerm(node.left, names);
+    return target?.kind === 'field' && target.root === 'context' ? into(node.right, names, target.path) : [];
+  });
+  return [...enqueued, ...mutated];
 }
 
-/** Returns the data flows of `enqueue.assign` calls. */
-export function enqueuedAssignFlows(node: AnyNode, names: VariableBindings): readonly DataFlow[] {
-  const own =
-    node.type === 'CallExpression' &&
-    node.callee.type === 'MemberExpression' &&
-    propertyKeyName(node.callee.property) === 'assign' &&
-    node.callee.object.type === 'Identifier' &&
-    node.callee.object.name !== 'Object'
-      ? node.arguments.flatMap((argument) => into(argument, names, []))
-      : [];
-  return [...own, ...astChildren(node).flatMap((child) => enqueuedAssignFlows(child, names))];
+function isEnqueuedAssign({ callee }: CallExpression): boolean {
+  if (callee.type !== 'MemberExpression' || callee.object.type !== 'Identifier') return false;
+  return callee.object.name !== 'Object' && propertyKeyName(callee.property) === 'assign';
 }
 
 function into(node: AnyNode, names: VariableBindings, to: readonly string[]): readonly DataFlow[] {
@@ -58,7 +54,8 @@ function into(node: AnyNode, names: VariableBindings, to: readonly string[]): re
     case 'SequenceExpression':
       return node.expressions.slice(-1).flatMap((last) => into(last, names, to));
   }
-  if (isFunctionNode(node)) return dataFlowsOf(node, withBindings(names, node.params[0], ARGUMENTS_TERM), to);
+  if (isFunctionNode(node))
+    return dataFlowsOf(node, withBindings(names, node.params.slice(0, 1), [ARGUMENTS_TERM]), to);
   const term = resolveTerm(node, names);
   if (term?.kind === 'field') return term.root === 'context' ? [] : [{ from: term, to }];
   if (term?.kind === 'shape')
@@ -70,8 +67,7 @@ function into(node: AnyNode, names: VariableBindings, to: readonly string[]): re
   // event.item)`.
   if (node.type !== 'CallExpression') return [];
   const followed = followCall(node, names, resolveTerm, (called) => dataFlowsOf(called.syntax, called.names, to));
-  if (followed) return followed;
-  return intoItems(node.arguments, names, to);
+  return followed ?? intoItems(node.arguments, names, to);
 }
 
 const ofProperty = (property: Property, names: VariableBindings, to: readonly string[]): readonly DataFlow[] => {

@@ -6,11 +6,10 @@ import {
   machineAndDescendants,
 } from '@synod/protocol/internal';
 import type { AnyStateMachine } from 'xstate';
-import { ARGUMENTS_TERM, argumentsTerm, termFromValue, withArguments, withBindings } from '../../code/bind.ts';
-import { closureBindings } from '../../code/called.ts';
-import type { ContextLookup } from '../../code/lens.ts';
-import { IDENTITY_LENS } from '../../code/lens.ts';
-import { type Callable, finalResultOf, parseFunction } from '../../code/source.ts';
+import { ARGUMENTS_TERM, argumentsTerm, termFromValue } from '../../code/bind.ts';
+import { calledWith } from '../../code/called.ts';
+import { type ContextLookup, IDENTITY_LENS } from '../../code/lens.ts';
+import { type Callable, finalResultOf, isCallable, parseFunction } from '../../code/source.ts';
 import {
   encodeFieldPath,
   evaluateField,
@@ -22,7 +21,7 @@ import {
 import { entryOf, memoizeWeak } from '../../values/memoize.ts';
 import { collectionKeys, contextLookup } from '../lookup.ts';
 import type { ConditionSolutions, FieldConstraint } from './constraints.ts';
-import { type DataFlow, type FieldFacts, type InferredType, pathStartsWith, SourceFacts } from './facts.ts';
+import { type DataFlow, type FieldFacts, kindOf, pathStartsWith, SourceFacts } from './facts.ts';
 import { recordReads } from './record.ts';
 import { resolveTerm } from './resolve.ts';
 import { solveBody } from './solve.ts';
@@ -42,6 +41,8 @@ export interface PayloadModel {
   readonly names: boolean;
 }
 
+export const EMPTY_MODEL: PayloadModel = { fields: [], ways: [], stored: [], usesContext: false, names: false };
+
 /**
  * Infers the model of the value at path `at` in an event: `[]` for the event itself, `['output']` for an actor's output.
  * `predicates` are the functions of properties. Their conditions on the context count like those of guards.
@@ -57,23 +58,14 @@ export function inferEventModel(
   for (const member of machineAndDescendants(machine)) {
     const own = new SourceFacts();
     for (const each of functionsOn(member, type)) own.add(read(each, context, type));
-    facts.add(
-      propagateConstraints(
-        own,
-        withPredicates(contextFacts(member), member === machine ? predicates : []),
-        'event',
-        context,
-      ),
-    );
+    propagateConstraints(own, member, member === machine ? predicates : [], 'event', context);
+    facts.add(own);
   }
   return modelOf(facts, 'event', at);
 }
 
 /** Returns the event types that a wildcard's guards and actions test for, and whether they forward the event. */
-export function analyseWildcardHandlers(
-  machine: AnyStateMachine,
-  descriptor: string,
-): Pick<SourceFacts, 'types' | 'forwards'> {
+export function analyseWildcardHandlers(machine: AnyStateMachine, descriptor: string) {
   const facts = new SourceFacts();
   for (const each of functionsOn(machine, descriptor)) facts.add(read(each, undefined));
   return { types: facts.types, forwards: facts.forwards || facts.flows.some(isWhole) };
@@ -85,12 +77,11 @@ const isWhole = ({ from, to }: DataFlow): boolean => from.root === 'event' && fr
 /** Infers the fields and constraints of a machine's input from its context factory. */
 export function inferInputModel(machine: AnyStateMachine, predicates: readonly Callable[] = []): PayloadModel {
   const factory = contextFactoryOf(machine);
-  if (!factory) return { fields: [], ways: [], stored: [], usesContext: false, names: false };
-  const syntax = parseFunction(factory);
-  const own = syntax ? analyseFunction(syntax, [ARGUMENTS_TERM], [], closureBindings(factory)) : new SourceFacts();
+  if (!factory) return EMPTY_MODEL;
+  const own = analyseFunction(factory, [ARGUMENTS_TERM], []);
   own.add(recordReads('input', (input) => factory({ input })));
-  const all = withPredicates(contextFacts(machine), predicates);
-  return modelOf(propagateConstraints(own, all, 'input', undefined), 'input', []);
+  propagateConstraints(own, machine, predicates, 'input', undefined);
+  return modelOf(own, 'input', []);
 }
 
 const texts = memoizeWeak((_: MachineFunction['fn']) => new Map<string | undefined, Map<unknown, SourceFacts>>());
@@ -105,10 +96,9 @@ function read({ fn, params, field, role, isTarget }: MachineFunction, context: u
   const to = role === 'assign' ? (field === undefined ? [] : [field]) : undefined;
   const syntax = parseFunction(fn);
   if (syntax) {
-    const names = closureBindings(fn);
     const args = [argumentsTerm(type), resultOf(params, facts, type)];
     if (role === 'guard') facts.ways.push(...waysToBothResults(fn, args));
-    facts.add(analyseFunction(syntax, args, to, names));
+    facts.add(analyseFunction(fn, args, to));
     if (isTarget) facts.sentTo(resultOf(fn, facts, type));
   }
   // If static analysis fails, run the function on a recording proxy to find the fields that it reads. Custom actions are never run.
@@ -121,30 +111,17 @@ function read({ fn, params, field, role, isTarget }: MachineFunction, context: u
 }
 
 function waysToBothResults(fn: Callable, args: readonly SymbolicTerm[]): readonly ConditionSolutions[] {
-  const syntax = parseFunction(fn);
-  if (!syntax) return [];
-  const names = withArguments(closureBindings(fn), syntax, args);
-  return [true, false].map((want) => solveBody(syntax, names, want).filter((solution) => solution.length > 0));
-}
-
-function withPredicates(known: SourceFacts, predicates: readonly Callable[]): SourceFacts {
-  if (predicates.length === 0) return known;
-  const facts = new SourceFacts();
-  facts.add(known);
-  facts.ways.push(...predicates.flatMap((fn) => waysToBothResults(fn, [ARGUMENTS_TERM, ARGUMENTS_TERM])));
-  return facts;
+  const called = calledWith(fn, args);
+  return called ? [true, false].map((want) => solveBody(called, want).filter((solution) => solution.length > 0)) : [];
 }
 
 /** Returns the term for a constant, or for the result of a function of `{ context, event }`. */
 function resultOf(given: unknown, facts: SourceFacts, type: string | undefined): SymbolicTerm {
-  if (typeof given !== 'function') return termFromValue(given);
-  const syntax = parseFunction(given as MachineFunction['fn']);
-  if (!syntax) return undefined;
-  const around = closureBindings(given as MachineFunction['fn']);
-  facts.add(analyseFunction(syntax, [argumentsTerm(type)], undefined, around));
-  const names = withBindings(around, syntax.params[0], argumentsTerm(type));
-  const value = finalResultOf(syntax);
-  return value ? resolveTerm(value, names) : undefined;
+  if (!isCallable(given)) return termFromValue(given);
+  facts.add(analyseFunction(given, [argumentsTerm(type)]));
+  const called = calledWith(given, [argumentsTerm(type)]);
+  const value = called && finalResultOf(called.syntax);
+  return value ? resolveTerm(value, called.names) : undefined;
 }
 
 /** Analyses how all functions of a machine use its context. */
@@ -158,37 +135,38 @@ const contextFacts = memoizeWeak((machine: AnyStateMachine): SourceFacts => {
 export const fieldsWithPayloads = (machine: AnyStateMachine): ReadonlySet<string> =>
   new Set(machineAndDescendants(machine).flatMap((each) => contextFacts(each).flows.map(({ to }) => to[0] ?? '*')));
 
-/** Propagates constraints on context fields back to the event or input fields that are assigned to them. */
-function propagateConstraints(own: SourceFacts, all: SourceFacts, root: FieldRoot, context: unknown): SourceFacts {
-  const facts = new SourceFacts();
-  facts.add(own);
+/** Adds the constraints on context fields to the `facts` of the event or input fields that are assigned to them. */
+function propagateConstraints(
+  facts: SourceFacts,
+  machine: AnyStateMachine,
+  predicates: readonly Callable[],
+  root: FieldRoot,
+  context: unknown,
+): void {
+  const all = contextFacts(machine);
+  const ways = [...all.ways, ...predicates.flatMap((fn) => waysToBothResults(fn, [ARGUMENTS_TERM, ARGUMENTS_TERM]))];
   const look = contextLookup(context);
-  for (const flow of own.flows.filter((each) => each.from.root === root && !isWhole(each))) {
+  for (const flow of facts.flows.filter((each) => each.from.root === root && !isWhole(each))) {
     const plain = flow.from.through.every((lens) => lens === IDENTITY_LENS);
     const { from, to } = flow;
-    facts.read(from, ...(plain ? look(to).flatMap(kindsOf) : []));
-    if (plain && to.length > 0) facts.show(from, look(to));
-    for (const field of all.fields) {
-      if (!plain || field.root !== 'context' || !pathStartsWith(field.path, to) || to.length === 0) continue;
-      const part = { root, path: [...from.path, ...field.path.slice(to.length)] };
-      facts.read(part, ...field.kinds);
-      facts.show(part, field.shown);
+    facts.read(from, ...(plain ? look(to).map(kindOf) : []));
+    if (plain && to.length > 0) {
+      facts.show(from, look(to));
+      for (const field of all.fields)
+        if (field.root === 'context' && pathStartsWith(field.path, to))
+          facts.addField({ ...field, root, path: [...from.path, ...field.path.slice(to.length)] });
     }
     if (flow.key) {
       facts.read(flow.key, 'string');
-      facts.ways.push(named(flow.key, to));
+      // A field that is used as a key of the context gets the existing keys.
+      facts.addWays([[{ ...flow.key, draw: (look) => look(to.slice(0, -1)).flatMap(collectionKeys) }]]);
       for (const { owner, key } of all.keyings)
         if (encodeFieldPath(owner) === encodeFieldPath(to.slice(0, -1)))
-          facts.ways.push([[{ ...flow.key, draw: (look) => evaluateField(key, look) }]]);
+          facts.addWays([[{ ...flow.key, draw: (look) => evaluateField(key, look) }]]);
     }
-    for (const solutions of all.ways) {
-      const carried = solutions
-        .map((solution) => solution.flatMap((constraint) => carry(constraint, flow, plain)))
-        .filter((solution) => solution.length > 0);
-      if (carried.length > 0) facts.ways.push(carried);
-    }
+    for (const solutions of ways)
+      facts.addWays(solutions.map((solution) => solution.flatMap((constraint) => carry(constraint, flow, plain))));
   }
-  return facts;
 }
 
 function carry(constraint: FieldConstraint, { from, to, key }: DataFlow, plain: boolean): readonly FieldConstraint[] {
@@ -204,33 +182,15 @@ function carry(constraint: FieldConstraint, { from, to, key }: DataFlow, plain: 
   return key && name !== undefined && name !== '*' ? [{ ...key, draw: () => [name] }, carried] : [carried];
 }
 
-/** Constrains a field that is used as a context key to the existing keys. */
-const named = (key: FieldTerm, to: readonly string[]): ConditionSolutions => [
-  [{ ...key, draw: (look) => look(to.slice(0, -1)).flatMap(collectionKeys) }],
-];
-
-function kindsOf(value: unknown): readonly InferredType[] {
-  const type = typeof value;
-  if (type === 'string' || type === 'number' || type === 'boolean' || type === 'bigint') return [type];
-  if (value instanceof Date) return ['date'];
-  return Array.isArray(value) ? ['list'] : [];
-}
-
 /** Extracts the facts about one payload. */
 function modelOf(facts: SourceFacts, root: FieldRoot, at: readonly string[]): PayloadModel {
   const here = (each: { readonly root: FieldRoot; readonly path: readonly string[] }) =>
     each.root === root && at.every((key, index) => each.path[index] === key) && !isEnvelope(root, each.path, at);
   const own = new SourceFacts();
   const relative = <T extends Pick<FieldTerm, 'path'>>(each: T): T => ({ ...each, path: each.path.slice(at.length) });
-  for (const field of facts.fields.filter(here).map(relative)) {
-    own.read(field, ...field.kinds);
-    own.show(field, field.shown);
-  }
-  const ways = facts.ways.flatMap((solutions) => {
-    const relevant = solutions.map((each) => each.filter(here).map(relative)).filter((each) => each.length > 0);
-    for (const constraint of relevant.flat()) own.read(constraint);
-    return relevant.length > 0 ? [relevant] : [];
-  });
+  for (const field of facts.fields.filter(here)) own.addField(relative(field));
+  for (const solutions of facts.ways) own.addWays(solutions.map((each) => each.filter(here).map(relative)));
+  for (const constraint of own.ways.flat(2)) own.read(constraint);
   const read = new Set(facts.fields.flatMap(({ root, path }) => (root === 'context' ? (path[0] ?? '*') : [])));
   const names = facts.flows.some(({ key }) => key !== undefined);
   const stored = facts.flows
@@ -238,7 +198,7 @@ function modelOf(facts: SourceFacts, root: FieldRoot, at: readonly string[]): Pa
     .map(({ path }) => path.slice(at.length));
   return {
     fields: own.fields,
-    ways,
+    ways: own.ways,
     stored,
     usesContext: read.size > 0,
     contextFields: read.has('*') ? undefined : [...read],

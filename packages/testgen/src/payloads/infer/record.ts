@@ -5,18 +5,9 @@ import { type InferredType, SourceFacts } from './facts.ts';
 /** Stops functions that would loop forever over the proxy. */
 const MAX_READS = 500;
 
-const TEXT = new Set([
-  'trim',
-  'toLowerCase',
-  'toUpperCase',
-  'startsWith',
-  'endsWith',
-  'split',
-  'charAt',
-  'replace',
-  'match',
-]);
-const LIST = new Set(['map', 'filter', 'some', 'every', 'find', 'forEach', 'reduce', 'join', 'flatMap', 'findIndex']);
+const TEXT_METHOD = /^(trim|toLowerCase|toUpperCase|startsWith|endsWith|split|charAt|replace|match)$/;
+const LIST_METHOD = /^(map|filter|some|every|find|forEach|reduce|join|flatMap|findIndex)$/;
+const OTHER_METHOD = /^(toString|valueOf|toJSON|getTime|toISOString|test|includes)$/;
 
 /**
  * Runs `read` on a recording proxy and returns the fields that it accessed. `type` is the event's type, if
@@ -27,7 +18,7 @@ export function recordReads(root: FieldRoot, read: (value: unknown) => unknown, 
   let reads = 0;
   const note = (path: readonly string[], kind?: InferredType): void => {
     if (++reads > MAX_READS) throw new Error('it reads without end');
-    if (!path.includes('()') && !isMethod(path.at(-1) ?? '')) facts.read({ root, path }, ...(kind ? [kind] : []));
+    if (!path.includes('()') && !isMethod(path.at(-1) ?? '')) facts.read({ root, path }, kind);
   };
   const value = (path: readonly string[]): unknown =>
     new Proxy(() => {}, {
@@ -43,8 +34,9 @@ export function recordReads(root: FieldRoot, read: (value: unknown) => unknown, 
         }
         if (typeof key === 'symbol') return undefined;
         if (key === 'type' && path.length === 0 && type !== undefined) return type;
-        if (path.length > 0 && (TEXT.has(key) || LIST.has(key) || key === 'length')) {
-          note(path, TEXT.has(key) ? 'string' : LIST.has(key) ? 'list' : undefined);
+        const kind = TEXT_METHOD.test(key) ? 'string' : LIST_METHOD.test(key) ? 'list' : undefined;
+        if (path.length > 0 && (kind || key === 'length')) {
+          note(path, kind);
           return key === 'length' ? 1 : value([...path, key]);
         }
         const inner = [...path, /^\d+$/.test(key) ? '*' : key];
@@ -62,5 +54,4 @@ export function recordReads(root: FieldRoot, read: (value: unknown) => unknown, 
 }
 
 /** Method names are not recorded as fields. */
-const isMethod = (name: string): boolean =>
-  TEXT.has(name) || LIST.has(name) || /^(toString|valueOf|toJSON|getTime|toISOString|test|includes)$/.test(name);
+const isMethod = (name: string): boolean => [TEXT_METHOD, LIST_METHOD, OTHER_METHOD].some((each) => each.test(name));

@@ -3,10 +3,10 @@ import { bindPattern } from '../../code/bind.ts';
 import { followCall, isCallerCall } from '../../code/called.ts';
 import { CALLER_TERM } from '../../code/caller.ts';
 import { pathOf } from '../../code/captured.ts';
-import type { ContextLookup } from '../../code/lens.ts';
 import {
   applyArithmetic,
   arithmeticLens,
+  type ContextLookup,
   DATE_LENS,
   type FieldLens,
   IDENTITY_LENS,
@@ -18,7 +18,7 @@ import {
   splitLens,
   TIME_LENS,
 } from '../../code/lens.ts';
-import { astChildren, type FunctionNode, finalResultOf, isFunctionNode, propertyKeyName } from '../../code/source.ts';
+import { astChildren, finalResultOf, isFunctionNode, propertyKeyName } from '../../code/source.ts';
 import {
   type ConstantTerm,
   compositeTerm,
@@ -28,7 +28,6 @@ import {
   memberTerm,
   nestedField,
   type SymbolicTerm,
-  tryReadProperty,
   type VariableBindings,
   withLens,
 } from '../../code/term.ts';
@@ -92,11 +91,9 @@ export function resolveTerm(node: AnyNode, names: VariableBindings): SymbolicTer
     case 'CallExpression':
       return isNow(node.callee) ? constantTerm(Date.now()) : call(node, names);
     case 'NewExpression': {
-      const [first] = node.arguments;
-      if (!first && node.callee.type === 'Identifier' && node.callee.name === 'Date') return constantTerm(new Date());
-      if (node.callee.type !== 'Identifier' || !first || first.type === 'SpreadElement') return undefined;
-      if (node.callee.name === 'Date') return through(resolveTerm(first, names), DATE_LENS);
-      return ['Set', 'Map'].includes(node.callee.name) ? resolveTerm(first, names) : undefined;
+      const [name, first] = [propertyKeyName(node.callee), node.arguments[0]];
+      if (name === 'Date') return first ? through(resolveTerm(first, names), DATE_LENS) : constantTerm(new Date());
+      return first && (name === 'Set' || name === 'Map') ? resolveTerm(first, names) : undefined;
     }
     default:
       return undefined;
@@ -135,16 +132,14 @@ const through = (term: SymbolicTerm, lens: FieldLens): SymbolicTerm =>
   term?.kind === 'field' ? withLens(term, lens) : term;
 
 function member(node: MemberExpression, names: VariableBindings): SymbolicTerm {
-  if (node.object.type === 'Super' || node.property.type === 'PrivateIdentifier') return undefined;
+  if (node.property.type === 'PrivateIdentifier') return undefined;
   const object = resolveTerm(node.object, names);
   const key = node.computed ? computedKey(node.property, names) : propertyKeyName(node.property);
-  if (object?.kind === 'shape') return key === undefined ? undefined : object.fields.get(key);
-  if (object?.kind === 'known') return key === undefined ? undefined : constantTerm(tryReadProperty(object.value, key));
-  if (object?.kind !== 'field') return undefined;
+  if (object?.kind !== 'field') return key === undefined ? undefined : memberTerm(object, key);
   // At the root, `length` and `size` are ordinary field names, because an event is never a collection.
   if (key === 'length' && (object.path.length > 0 || object.through.length > 0)) return withLens(object, LENGTH_LENS);
   if (key === 'size' && object.root === 'context' && object.path.length > 0) return withLens(object, SIZE_LENS);
-  return memberTerm(object, key === undefined || /^\d+$/.test(key) ? '*' : key);
+  return memberTerm(object, key ?? '*');
 }
 
 function computedKey(node: AnyNode, names: VariableBindings): string | undefined {
@@ -167,15 +162,14 @@ const ARITHMETIC = new Set(['+', '-', '*', '/', '%', '**']);
 
 function binary(operator: string, left: SymbolicTerm, right: SymbolicTerm): SymbolicTerm {
   if (left?.kind === 'known' && right?.kind === 'known') {
-    const holds = compareConstants(operator, left.value, right.value);
-    if (holds !== undefined) return constantTerm(holds);
-  }
-  if (!ARITHMETIC.has(operator)) return undefined;
-  if (left?.kind === 'known' && right?.kind === 'known') {
     const [a, b] = [left.value, right.value];
-    if (typeof a === 'number' && typeof b === 'number') return constantTerm(applyArithmetic(operator, a, b));
+    const holds = compareConstants(operator, a, b);
+    if (holds !== undefined) return constantTerm(holds);
+    if (typeof a === 'number' && typeof b === 'number' && ARITHMETIC.has(operator))
+      return constantTerm(applyArithmetic(operator, a, b));
     return operator === '+' && typeof a === 'string' ? constantTerm(`${a}${String(b)}`) : undefined;
   }
+  if (!ARITHMETIC.has(operator)) return undefined;
   const leftField = left?.kind === 'field' ? left : undefined;
   const rightField = right?.kind === 'field' ? right : undefined;
   // Solve for the field that a test can choose. Context fields are fixed.
@@ -189,12 +183,6 @@ function binary(operator: string, left: SymbolicTerm, right: SymbolicTerm): Symb
 export function operandValues(term: SymbolicTerm, look: ContextLookup): readonly unknown[] {
   if (term?.kind === 'known') return [term.value];
   return term?.kind === 'field' && term.root === 'context' ? evaluateField(term, look) : [];
-}
-
-/** Evaluates a function's expression body or its final `return`. */
-function resultOf(syntax: FunctionNode, names: VariableBindings): SymbolicTerm {
-  const result = finalResultOf(syntax);
-  return result ? resolveTerm(result, withLocalVariables(syntax.body, names)) : undefined;
 }
 
 /** Adds the variables declared in a function body to the bindings. */
@@ -216,15 +204,17 @@ export const initialiserTerm = (node: AnyNode, names: VariableBindings): Symboli
 
 function call(node: CallExpression, names: VariableBindings): SymbolicTerm {
   if (isCallerCall(node, names)) return CALLER_TERM;
-  return (
-    followCall(node, names, resolveTerm, ({ syntax, names: inner }) => resultOf(syntax, inner)) ?? builtIn(node, names)
-  );
+  const returned = followCall(node, names, resolveTerm, (called) => {
+    const result = finalResultOf(called.syntax);
+    return result ? resolveTerm(result, withLocalVariables(called.syntax.body, called.names)) : undefined;
+  });
+  return returned ?? builtIn(node, names);
 }
 
 /** Evaluates a call of a built-in function on a field. */
 function builtIn(node: CallExpression, names: VariableBindings): SymbolicTerm {
   const [first] = node.arguments;
-  const argument = first && first.type !== 'SpreadElement' ? resolveTerm(first, names) : undefined;
+  const argument = first && resolveTerm(first, names);
   if (node.callee.type === 'Identifier') {
     const { name } = node.callee;
     if (name === 'Number' || name === 'parseInt' || name === 'parseFloat') return through(argument, NUMBER_LENS);
@@ -233,7 +223,7 @@ function builtIn(node: CallExpression, names: VariableBindings): SymbolicTerm {
     if (name === 'String') return through(argument, STRING_LENS);
     return SAME_FUNCTIONS.has(name) ? argument : undefined;
   }
-  if (node.callee.type !== 'MemberExpression' || node.callee.object.type === 'Super') return undefined;
+  if (node.callee.type !== 'MemberExpression') return undefined;
   const method = propertyKeyName(node.callee.property) ?? '';
   if (node.callee.object.type === 'Identifier' && !names.has(node.callee.object.name))
     return ofGlobal(node.callee.object.name, method, argument);

@@ -1,8 +1,7 @@
-import type { AnyNode, BinaryExpression, CallExpression, LogicalExpression, Statement, SwitchStatement } from 'acorn';
+import type { AnyNode, BinaryExpression, CallExpression, Statement, SwitchStatement, UnaryExpression } from 'acorn';
 import { withBindings } from '../../code/bind.ts';
-import { followCall } from '../../code/called.ts';
+import { followCall, type ResolvedCallee } from '../../code/called.ts';
 import type { ContextLookup } from '../../code/lens.ts';
-import type { FunctionNode } from '../../code/source.ts';
 import { constantTerm, type FieldTerm, type SymbolicTerm, type VariableBindings } from '../../code/term.ts';
 import { errorOfClass } from '../../influence/error-classes.ts';
 import { isErrorClass } from '../../influence/used.ts';
@@ -11,19 +10,15 @@ import { solveCall, solveHasKey } from './calls.ts';
 import {
   boundaryValues,
   compareConstants,
-  FALSY_SAMPLES,
   mirrorOperator,
   nearbyValues,
   SAMPLE_INSTANCES,
   SAMPLE_NUMBERS,
-  SAMPLES_BY_TYPEOF,
-  TRUTHY_SAMPLES,
   USE_DEFAULT_VALUE,
 } from './candidate.ts';
 import {
   andSolutions,
   type ConditionSolutions,
-  type ConstraintSet,
   constrainField,
   orSolutions,
   UNCONSTRAINED,
@@ -40,9 +35,13 @@ export function solveCondition(node: AnyNode, names: VariableBindings, want: boo
       return node.operator === '!'
         ? solveCondition(node.argument, names, !want)
         : truth(resolveTerm(node, names), want);
-    case 'LogicalExpression':
+    case 'LogicalExpression': {
       if (node.operator === '??') return solveCondition(node.left, names, want);
-      return logical(node, names, want);
+      // `a && b` is true if both are true. It is false if `a` is false, or if `a` is true and `b` is false. `a || b` is the dual.
+      const and = node.operator === '&&';
+      const onward = andSolutions(solveCondition(node.left, names, and), solveCondition(node.right, names, want));
+      return want === and ? onward : orSolutions(solveCondition(node.left, names, want), onward);
+    }
     case 'ConditionalExpression':
       return orSolutions(
         andSolutions(solveCondition(node.test, names, true), solveCondition(node.consequent, names, want)),
@@ -70,23 +69,12 @@ export function solveCondition(node: AnyNode, names: VariableBindings, want: boo
 
 /** Solves a call by analysing the callee. The analysis is incomplete, so finding no solution gives undefined, not "unsatisfiable". */
 function solveFollowed(node: CallExpression, names: VariableBindings, want: boolean): ConditionSolutions | undefined {
-  const solutions = followCall(node, names, resolveTerm, ({ syntax, names: inner }) => solveBody(syntax, inner, want));
+  const solutions = followCall(node, names, resolveTerm, (called) => solveBody(called, want));
   return solutions && solutions.length > 0 ? solutions : undefined;
 }
 
-/** `a && b` is true if both are true. It is false if `a` is false, or if `a` is true and `b` is false. `a || b` is the dual. */
-function logical({ left, right, operator }: LogicalExpression, names: VariableBindings, want: boolean) {
-  const and = operator === '&&';
-  const onward = andSolutions(solveCondition(left, names, and), solveCondition(right, names, want));
-  return want === and ? onward : orSolutions(solveCondition(left, names, want), onward);
-}
-
 /** Solves a call such as `event.snapshot.matches('open')` with a stub for the method. */
-function solvePredicate(
-  { callee }: CallExpression,
-  names: VariableBindings,
-  want: boolean,
-): ConditionSolutions | undefined {
+function solvePredicate({ callee }: CallExpression, names: VariableBindings, want: boolean) {
   const method = resolveTerm(callee, names);
   if (method?.kind !== 'field' || !/^(matches$|can$|(is|has|can)(?!Own)[A-Z])/.test(method.path.at(-1) ?? ''))
     return undefined;
@@ -96,10 +84,10 @@ function solvePredicate(
 function truth(term: SymbolicTerm, want: boolean): ConditionSolutions {
   if (term?.kind === 'known') return Boolean(term.value) === want ? UNCONSTRAINED : UNSATISFIABLE;
   if (term?.kind === 'shape') return want ? UNCONSTRAINED : UNSATISFIABLE;
-  if (term?.kind !== 'field') return UNCONSTRAINED;
-  if (isEventType(term)) return UNCONSTRAINED;
-  if (term.through.length === 0) return [[constrainField(term, () => (want ? TRUTHY_SAMPLES : FALSY_SAMPLES))]];
-  return [[constrainField(term, () => (want ? [1, 'a', true, USE_DEFAULT_VALUE] : [0, '', false]))]];
+  if (term?.kind !== 'field' || isEventType(term)) return UNCONSTRAINED;
+  if (term.through.length > 0)
+    return [[constrainField(term, () => (want ? [1, 'a', true, USE_DEFAULT_VALUE] : [0, '', false]))]];
+  return [[constrainField(term, () => (want ? [USE_DEFAULT_VALUE] : ['', 0, false, undefined, null]))]];
 }
 
 /** An event's type is fixed, so it is never solved for. */
@@ -108,33 +96,23 @@ export const isEventType = ({ root, path }: FieldTerm): boolean =>
 
 function binary(node: BinaryExpression, names: VariableBindings, want: boolean): ConditionSolutions {
   const { operator } = node;
-  if (node.left.type === 'PrivateIdentifier') return UNCONSTRAINED;
   if (operator === 'instanceof') return instance(resolveTerm(node.left, names), node.right, names, want);
   if (operator === 'in')
     return solveHasKey(resolveTerm(node.right, names), resolveTerm(node.left, names), want) ?? UNCONSTRAINED;
-  for (const [asked, other] of [
-    [node.left, node.right],
-    [node.right, node.left],
-  ] as const) {
-    if (asked.type === 'UnaryExpression' && asked.operator === 'typeof')
-      return typed(
-        resolveTerm(asked.argument, names),
-        resolveTerm(other, names),
-        operator.startsWith('!') ? !want : want,
-      );
-  }
+  const [asked, other] = isTypeof(node.left) ? [node.left, node.right] : [node.right, node.left];
+  if (isTypeof(asked))
+    return typed(resolveTerm(asked.argument, names), resolveTerm(other, names), operator.startsWith('!') !== want);
   const whole = resolveTerm(node, names);
   if (whole?.kind === 'known') return truth(whole, want);
   const found = search(node, names, want);
   return found ?? compare(operator, resolveTerm(node.left, names), resolveTerm(node.right, names), want);
 }
 
+const isTypeof = (node: AnyNode): node is UnaryExpression =>
+  node.type === 'UnaryExpression' && node.operator === 'typeof';
+
 /** Solves comparisons of search results: `text.match(…) !== null`, `list.indexOf(…) >= 0`. */
-function search(
-  { operator, left, right }: BinaryExpression,
-  names: VariableBindings,
-  want: boolean,
-): ConditionSolutions | undefined {
+function search({ operator, left, right }: BinaryExpression, names: VariableBindings, want: boolean) {
   const named = left.type === 'Identifier' ? names.get(left.name) : undefined;
   const [call, inside] = named?.kind === 'named' ? [named.node, named.names] : [left, names];
   const nothing = resolveTerm(right, names);
@@ -173,7 +151,7 @@ function choose(seen: string, field: FieldTerm | undefined, other: SymbolicTerm,
 
 /** Solves a comparison between two fields of one event. */
 function between(operator: string, a: FieldTerm, b: FieldTerm, want: boolean): ConditionSolutions {
-  const pairs = (ours: unknown, theirs: unknown): ConstraintSet => [
+  const pairs = (ours: unknown, theirs: unknown) => [
     constrainField(a, () => [ours]),
     constrainField(b, () => [theirs]),
   ];
@@ -190,9 +168,8 @@ function between(operator: string, a: FieldTerm, b: FieldTerm, want: boolean): C
 
 function typed(term: SymbolicTerm, name: SymbolicTerm, want: boolean): ConditionSolutions {
   if (term?.kind !== 'field' || name?.kind !== 'known') return UNCONSTRAINED;
-  const wanted = String(name.value);
-  const others = Object.entries(SAMPLES_BY_TYPEOF).flatMap(([type, values]) => (type === wanted ? [] : values));
-  return [[constrainField(term, () => (want ? [...(SAMPLES_BY_TYPEOF[wanted] ?? [])] : others))]];
+  const values = ['a', 1, true, 1n, {}, undefined].filter((value) => (typeof value === name.value) === want);
+  return [[constrainField(term, () => values)]];
 }
 
 function instance(term: SymbolicTerm, type: AnyNode, names: VariableBindings, want: boolean): ConditionSolutions {
@@ -205,8 +182,8 @@ function instance(term: SymbolicTerm, type: AnyNode, names: VariableBindings, wa
   return [[constrainField(term, () => (want ? (make ? [make()] : []) : ['a', {}]))]];
 }
 
-/** Returns the ways to make a function return `want`. `names` includes its parameters. */
-export const solveBody = ({ body }: FunctionNode, names: VariableBindings, want: boolean): ConditionSolutions =>
+/** Returns the ways to make a function return `want`. */
+export const solveBody = ({ syntax: { body }, names }: ResolvedCallee, want: boolean): ConditionSolutions =>
   body.type === 'BlockStatement' ? statements(body.body, names, want) : solveCondition(body, names, want);
 
 function statements(list: readonly Statement[], names: VariableBindings, want: boolean): ConditionSolutions {
@@ -232,11 +209,9 @@ function statements(list: readonly Statement[], names: VariableBindings, want: b
     case 'SwitchStatement':
       return cases(first, rest, names, want);
     case 'VariableDeclaration': {
-      const inner = first.declarations.reduce(
-        (before, { id, init }) =>
-          withBindings(before, id, init ? initialiserTerm(init, before) : constantTerm(undefined)),
-        names,
-      );
+      let inner = names;
+      for (const { id, init } of first.declarations)
+        inner = withBindings(inner, [id], [init ? initialiserTerm(init, inner) : constantTerm(undefined)]);
       return statements(rest, inner, want);
     }
     default:
@@ -244,21 +219,12 @@ function statements(list: readonly Statement[], names: VariableBindings, want: b
   }
 }
 
-function cases(
-  { discriminant, cases }: SwitchStatement,
-  rest: readonly Statement[],
-  names: VariableBindings,
-  want: boolean,
-): ConditionSolutions {
+function cases({ discriminant, cases }: SwitchStatement, rest: Statement[], names: VariableBindings, want: boolean) {
   const term = resolveTerm(discriminant, names);
   const literals = cases.flatMap(({ test }) => (test ? [resolveTerm(test, names)] : []));
-  return cases.reduce<ConditionSolutions>((found, { test, consequent }, index) => {
-    const after = cases.slice(index + 1).flatMap((each) => each.consequent);
-    const body = statements(
-      [...consequent, ...after, ...rest].filter(({ type }) => type !== 'BreakStatement'),
-      names,
-      want,
-    );
+  return cases.reduce<ConditionSolutions>((found, { test }, index) => {
+    const following = cases.slice(index).flatMap((each) => each.consequent);
+    const body = statements([...following, ...rest], names, want);
     const others = () => literals.flatMap((each) => (each?.kind === 'known' ? nearbyValues(each.value) : []));
     const chosen = test
       ? compare('===', term, resolveTerm(test, names), true)

@@ -1,15 +1,14 @@
-import type { AnyNode, CallExpression } from 'acorn';
-import { bindPattern, withArguments } from '../../code/bind.ts';
-import { followCall, isCallerCall } from '../../code/called.ts';
+import type { AnyNode, CallExpression, MemberExpression } from 'acorn';
+import { bindPattern, withBindings } from '../../code/bind.ts';
+import { calledWith, followCall, isCallerCall } from '../../code/called.ts';
 import { IDENTITY_LENS, NUMBER_LENS } from '../../code/lens.ts';
-import { type FunctionNode, isFunctionNode, propertyKeyName } from '../../code/source.ts';
-import { elementTerm, type FieldTerm, nestedField, type SymbolicTerm, type VariableBindings } from '../../code/term.ts';
+import { type Callable, type FunctionNode, isFunctionNode, propertyKeyName } from '../../code/source.ts';
+import { elementTerm, type SymbolicTerm, type VariableBindings } from '../../code/term.ts';
 import { alwaysExits, reachableAstChildren } from './branches.ts';
 import { solveCallback, solveKeyExists } from './calls.ts';
-import type { ConditionSolutions } from './constraints.ts';
-import { testedEventTypes } from './event-types.ts';
-import { type InferredType, SourceFacts } from './facts.ts';
-import { dataFlowsOf, enqueuedAssignFlows, mutationFlows } from './flow.ts';
+import { recordEventUse } from './event-types.ts';
+import { type InferredType, kindOf, SourceFacts } from './facts.ts';
+import { actionFlowsOf, dataFlowsOf } from './flow.ts';
 import { initialiserTerm, resolveTerm } from './resolve.ts';
 import { solveCondition } from './solve.ts';
 
@@ -31,20 +30,13 @@ const NUMERIC = words('- * / % **');
 const TESTED = words('IfStatement ConditionalExpression WhileStatement DoWhileStatement ForStatement');
 
 /** Analyses a function that is called with `args`. `to` is the context path that receives its result; `[]` is the whole context. */
-export function analyseFunction(
-  node: FunctionNode,
-  args: readonly SymbolicTerm[],
-  to?: readonly string[],
-  around: VariableBindings = new Map(),
-): SourceFacts {
+export function analyseFunction(fn: Callable, args: readonly SymbolicTerm[], to?: readonly string[]): SourceFacts {
   const walk = new FactCollector();
-  const names = withArguments(around, node, args);
-  walk.visit(node.body, new Map(names));
-  walk.facts.flows.push(
-    ...(to
-      ? dataFlowsOf(node, names, to)
-      : [...enqueuedAssignFlows(node.body, names), ...mutationFlows(node.body, names)]),
-  );
+  const called = calledWith(fn, args);
+  if (!called) return walk.facts;
+  const { syntax, names } = called;
+  walk.visit(syntax.body, new Map(names));
+  walk.facts.flows.push(...(to ? dataFlowsOf(syntax, names, to) : actionFlowsOf(syntax, names)));
   return walk.facts;
 }
 
@@ -75,7 +67,7 @@ class FactCollector {
         if (node.computed) this.visit(node.key, names);
         return this.visit(node.value, names);
       default:
-        if (isFunctionNode(node)) return this.visit(node.body, new Map(withArguments(names, node)));
+        if (isFunctionNode(node)) return this.visit(node.body, withBindings(names, node.params));
         if (node.type === 'BinaryExpression') this.#operands(node, names);
         if (node.type === 'ArrayExpression')
           for (const item of node.elements)
@@ -100,69 +92,51 @@ class FactCollector {
   }
 
   #ask(test: AnyNode, names: VariableBindings): void {
-    this.#types(test, names);
-    this.#askBothWays((want) => solveCondition(test, names, want));
-  }
-
-  #types(node: AnyNode, names: VariableBindings): void {
-    const { types, forwards } = testedEventTypes(node, names);
-    for (const type of types) this.facts.types.add(type);
-    this.facts.forwards ||= forwards;
-  }
-
-  #askBothWays(solved: (want: boolean) => ConditionSolutions): void {
-    for (const want of [true, false]) {
-      const solutions = solved(want).filter((solution) => solution.length > 0);
-      if (solutions.length > 0) this.facts.ways.push(solutions);
-    }
+    recordEventUse(this.facts, test, names);
+    for (const want of [true, false]) this.facts.addWays(solveCondition(test, names, want));
   }
 
   /** Finds computed keys, such as `items[event.index]`, anywhere in a chain of member accesses. */
-  #keys(node: AnyNode, names: VariableBindings): void {
-    if (node.type === 'ChainExpression') return this.#keys(node.expression, names);
-    if (node.type !== 'MemberExpression' || node.object.type === 'Super') return;
-    if (node.computed && node.property.type !== 'PrivateIdentifier') {
-      this.#keyed(resolveTerm(node.object, names), resolveTerm(node.property, names));
-      this.visit(node.property, new Map(names));
-    }
-    this.#keys(node.object, names);
+  #chain(node: AnyNode, names: VariableBindings): void {
+    if (node.type === 'ChainExpression') return this.#chain(node.expression, names);
+    // In `items.find(item => …).stock`, the callback must be analysed as well.
+    if (node.type === 'CallExpression') return this.visit(node, new Map(names));
+    if (node.type !== 'MemberExpression') return;
+    this.#computedKey(node, names);
+    this.#chain(node.object, names);
+  }
+
+  #computedKey({ computed, object, property }: MemberExpression, names: VariableBindings): void {
+    if (!computed) return;
+    this.#keyed(resolveTerm(object, names), resolveTerm(property, names));
+    this.visit(property, new Map(names));
   }
 
   #keyed(owner: SymbolicTerm, key: SymbolicTerm): void {
     if (owner?.kind === 'field' && key?.kind === 'field' && owner.root === 'context' && key.root === 'context')
       this.facts.keyings.push({ owner: owner.path, key });
-    const solutions = solveKeyExists(owner, key);
-    if (solutions.length > 0) this.facts.ways.push(solutions);
+    this.facts.addWays(solveKeyExists(owner, key));
   }
 
   #read(node: AnyNode, names: VariableBindings): void {
     const term = resolveTerm(node, names);
     if (term?.kind === 'field') {
       this.facts.read(term);
-      this.#keys(node, names);
-      // In `items.find(item => …).stock`, the callback must be analysed as well.
-      let inner = node;
-      while (inner.type === 'MemberExpression' || inner.type === 'ChainExpression')
-        inner = inner.type === 'ChainExpression' ? inner.expression : inner.object;
-      if (inner.type === 'CallExpression') this.visit(inner, new Map(names));
-      return;
+      this.#chain(node, names);
+    } else if (node.type === 'MemberExpression') {
+      this.visit(node.object, new Map(names));
+      this.#computedKey(node, names);
     }
-    if (node.type !== 'MemberExpression' || node.object.type === 'Super') return;
-    this.visit(node.object, new Map(names));
-    if (!node.computed || node.property.type === 'PrivateIdentifier') return;
-    this.#keyed(resolveTerm(node.object, names), resolveTerm(node.property, names));
-    this.visit(node.property, new Map(names));
   }
 
   #operands({ operator, left, right }: Extract<AnyNode, { type: 'BinaryExpression' }>, names: VariableBindings): void {
-    if (left.type === 'PrivateIdentifier') return;
     const terms = [resolveTerm(left, names), resolveTerm(right, names)];
     for (const [index, term] of terms.entries()) {
       const other = terms[1 - index];
       if (NUMERIC.has(operator)) this.#kind(term, 'number');
       else if (other?.kind === 'known' && (operator === '+' || COMPARED.has(operator))) {
         const kind = kindOf(other.value);
-        if (kind) this.#kind(term, kind);
+        if (kind && typeof other.value !== 'object') this.#kind(term, kind);
         if (kind === 'string' && /^===?$/.test(operator) && term?.kind === 'field' && term.through.length === 0)
           this.facts.show(term, [other.value]);
       }
@@ -179,18 +153,16 @@ class FactCollector {
     const { callee } = node;
     const method = callee.type === 'MemberExpression' ? (propertyKeyName(callee.property) ?? '') : '';
     const object = callee.type === 'MemberExpression' ? resolveTerm(callee.object, names) : undefined;
-    if (object?.kind === 'field') {
-      if (OF_TEXT.has(method)) this.#kind(object, 'string');
-      if (OF_LIST.has(method)) this.#kind(object, 'list');
-      if (method === 'getTime' || method === 'toISOString') this.#kind(object, 'date');
-      if (method === 'getSnapshot') this.#kind(object, 'actor');
-    }
+    if (OF_TEXT.has(method)) this.#kind(object, 'string');
+    if (OF_LIST.has(method)) this.#kind(object, 'list');
+    if (method === 'getTime' || method === 'toISOString') this.#kind(object, 'date');
+    if (method === 'getSnapshot') this.#kind(object, 'actor');
     const [first] = node.arguments;
     if ((method === 'get' || method === 'at') && first) this.#keyed(object, resolveTerm(first, names));
     if (method === 'sendTo' && first) this.facts.sentTo(resolveTerm(first, names));
     if (PREDICATES.has(method)) this.#ask(node, names);
     this.visit(callee.type === 'MemberExpression' ? callee.object : callee, names);
-    this.#types(node, names);
+    recordEventUse(this.facts, node, names);
     // Analyse the callee as if it were inlined.
     const isRead = followCall(node, names, resolveTerm, (called) => {
       this.visit(called.syntax.body, new Map(called.names));
@@ -217,12 +189,12 @@ class FactCollector {
 
   #callback(callback: FunctionNode, method: string, object: SymbolicTerm, names: VariableBindings): void {
     const item = OF_ITEMS.has(method) ? elementTerm(object) : undefined;
-    const inner = new Map(withArguments(names, callback));
+    const inner = withBindings(names, callback.params);
     const pattern = callback.params[method === 'reduce' ? 1 : 0];
     if (pattern && item) bindPattern(pattern, item, inner);
     if (item?.kind === 'field') this.facts.read(item);
     if (/^(find|filter|some|every)/.test(method))
-      this.#askBothWays((want) => solveCallback(callback, inner, want, solveCondition));
+      for (const want of [true, false]) this.facts.addWays(solveCallback(callback, inner, want, solveCondition));
     this.visit(callback.body, inner);
   }
 
@@ -231,16 +203,9 @@ class FactCollector {
     const list = resolveTerm(node.right, names);
     const [declaration] = node.left.type === 'VariableDeclaration' ? node.left.declarations : [];
     const inner = new Map(names);
-    if (list?.kind === 'field') {
-      this.#kind(list, 'list');
-      const item: FieldTerm | undefined = nestedField(list, '*');
-      if (declaration && item) bindPattern(declaration.id, item, inner);
-    }
+    const item = list?.kind === 'field' ? elementTerm(list) : undefined;
+    this.#kind(list, 'list');
+    if (declaration && item) bindPattern(declaration.id, item, inner);
     this.visit(node.body, inner);
   }
 }
-
-const kindOf = (value: unknown): InferredType | undefined => {
-  const type = typeof value;
-  return type === 'string' || type === 'number' || type === 'boolean' || type === 'bigint' ? type : undefined;
-};

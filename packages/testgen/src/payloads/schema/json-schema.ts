@@ -1,6 +1,6 @@
 import { isObject } from '@synod/protocol/internal';
 import fc from 'fast-check';
-import { formatArbitrary } from './formats.ts';
+import { unlessThrown } from '../../values/unless-thrown.ts';
 
 /** A JSON Schema of draft 2020-12, draft 7 or OpenAPI 3.0. */
 export type JsonSchema = Readonly<Record<string, unknown>> | boolean;
@@ -52,13 +52,9 @@ class Generator {
     if (typeof schema.$ref === 'string') return this.of(this.#find(schema.$ref), depth + 1);
     if ('const' in schema) return fc.constant(schema.const);
     if (Array.isArray(schema.enum)) return fc.constantFrom(...(schema.enum as unknown[]));
-    const all = list(schema.allOf);
-    const { allOf: _, ...rest } = schema;
-    if (all)
-      return this.of(
-        all.reduce<Keywords>((whole, part) => this.#merge(whole, part), rest),
-        depth,
-      );
+    const { allOf, ...rest } = schema;
+    const merged = list(allOf)?.reduce<Keywords>((whole, part) => this.#merge(whole, part), rest);
+    if (merged) return this.of(merged, depth);
     const some = list(schema.anyOf) ?? list(schema.oneOf);
     if (some) return this.#choice(some, schema, depth);
     const plain = this.#typed(schema, depth);
@@ -66,14 +62,11 @@ class Generator {
   }
 
   #find(ref: string): JsonSchema | undefined {
-    const steps = ref
-      .replace(/^#\/?/, '')
-      .split('/')
-      .filter((step) => step !== '');
-    return steps.reduce<unknown>(
-      (at, step) => (isObject(at) ? at[step.replaceAll('~1', '/').replaceAll('~0', '~')] : undefined),
-      this.#root,
-    ) as JsonSchema | undefined;
+    const steps = ref.replace(/^#/, '').match(/[^/]+/g) ?? [];
+    const keys = steps.map((step) => step.replaceAll('~1', '/').replaceAll('~0', '~'));
+    return keys.reduce<unknown>((at, key) => (isObject(at) ? at[key] : undefined), this.#root) as
+      | JsonSchema
+      | undefined;
   }
 
   /** Approximates the intersection of two schemas. */
@@ -103,7 +96,8 @@ class Generator {
   #typed(schema: Keywords, depth: number): Arbitrary {
     const { type } = schema;
     if (Array.isArray(type)) return fc.oneof(...type.map((each) => this.#typed({ ...schema, type: each }, depth)));
-    if (typeof schema[CUSTOM_TYPE_KEYWORD] === 'string') return ownType(schema[CUSTOM_TYPE_KEYWORD]);
+    const custom = CUSTOM_TYPES[String(schema[CUSTOM_TYPE_KEYWORD] ?? '')];
+    if (custom) return custom();
     switch (type ?? guess(schema)) {
       case 'null':
         return fc.constant(null);
@@ -129,9 +123,9 @@ class Generator {
     const tuple = list(schema.prefixItems) ?? list(schema.items);
     const minLength = number(schema.minItems) ?? 0;
     const most = depth > MAX_DEPTH ? minLength : Math.max(minLength, MAX_ITEMS);
-    const maxLength = Math.min(number(schema.maxItems) ?? most, Math.max(most, minLength));
+    const maxLength = Math.min(number(schema.maxItems) ?? most, most);
     if (tuple) return fc.tuple(...tuple.map((each) => this.of(each, depth + 1)));
-    const item = this.of(Array.isArray(schema.items) ? undefined : (schema.items as JsonSchema | undefined), depth + 1);
+    const item = this.of(schema.items as JsonSchema | undefined, depth + 1);
     if (schema.uniqueItems === true)
       return fc.uniqueArray(item, { minLength, maxLength, selector: (value) => JSON.stringify(value) });
     return fc.array(item, { minLength, maxLength });
@@ -167,20 +161,33 @@ function guess(schema: Keywords): string | undefined {
   return 'minimum' in schema || 'maximum' in schema || 'multipleOf' in schema ? 'number' : undefined;
 }
 
-function ownType(type: string): Arbitrary {
-  switch (type) {
-    case 'date':
-      return fc.oneof(fc.constant(new Date(0)), fc.date({ noInvalidDate: true })).map((date) => new Date(date));
-    case 'bigint':
-      return fc.bigInt({ min: -1_000n, max: 1_000n });
-    case 'map':
-      return fc.array(fc.tuple(KEY, fc.nat()), { maxLength: MAX_ITEMS }).map((pairs) => new Map(pairs));
-    case 'set':
-      return fc.array(KEY, { maxLength: MAX_ITEMS }).map((items) => new Set(items));
-    default:
-      return fc.constant(undefined);
-  }
-}
+/** Arbitraries for the values of `CUSTOM_TYPE_KEYWORD`. */
+const CUSTOM_TYPES: Readonly<Record<string, () => Arbitrary>> = {
+  date: () => fc.oneof(fc.constant(new Date(0)), fc.date({ noInvalidDate: true })).map((date) => new Date(date)),
+  bigint: () => fc.bigInt({ min: -1_000n, max: 1_000n }),
+  map: () => fc.array(fc.tuple(KEY, fc.nat()), { maxLength: MAX_ITEMS }).map((pairs) => new Map(pairs)),
+  set: () => fc.array(KEY, { maxLength: MAX_ITEMS }).map((items) => new Set(items)),
+  undefined: () => fc.constant(undefined),
+};
+
+const DATE_TIME = fc
+  .date({ min: new Date('1970-01-01T00:00:00Z'), max: new Date('2099-12-31T00:00:00Z'), noInvalidDate: true })
+  .map((date) => date.toISOString());
+
+/** Arbitraries for string formats, by a pattern of their names. */
+const FORMATS: readonly (readonly [names: RegExp, arbitrary: () => Arbitrary])[] = [
+  [/^(idn-)?email$/, () => fc.oneof(fc.constant('a@example.com'), fc.constant('b@example.com'))],
+  [/^(uri|url|iri|uri-reference)$/, () => fc.oneof(fc.constant('https://example.com'), fc.webUrl())],
+  [/^uuid$/, () => fc.uuid({ version: 4 })],
+  [/^date$/, () => DATE_TIME.map((text) => text.slice(0, 10))],
+  [/^time$/, () => DATE_TIME.map((text) => text.slice(11))],
+  [/^date-time$/, () => DATE_TIME],
+  [/^ipv4$/, () => fc.ipV4()],
+  [/^ipv6$/, () => fc.ipV6()],
+  [/^(idn-)?hostname$/, () => fc.domain()],
+  [/^duration$/, () => fc.constantFrom('PT1S', 'P1D', 'PT0S')],
+  [/^(byte|base64)$/, () => fc.base64String()],
+];
 
 /** Generates numbers at and near the schema's bounds, or near 0 if it has none. */
 function numeric(schema: Keywords, whole: boolean): Arbitrary {
@@ -191,12 +198,8 @@ function numeric(schema: Keywords, whole: boolean): Arbitrary {
   const highest = bound(schema.maximum, schema.exclusiveMaximum, -unit);
   const from = Math.ceil((lowest ?? Math.min(-1_000, (highest ?? 0) - 1_000)) / unit);
   const to = Math.floor((highest ?? Math.max(1_000, (lowest ?? 0) + 1_000)) / unit);
-  if (from > to)
-    return fc.double({
-      min: Math.min(lowest ?? 0, highest ?? 0),
-      max: Math.max(lowest ?? 0, highest ?? 0),
-      noNaN: true,
-    });
+  const ends = [lowest ?? 0, highest ?? 0];
+  if (from > to) return fc.double({ min: Math.min(...ends), max: Math.max(...ends), noNaN: true });
   const near = [0, 1, from, from + 1, to, to - 1].filter((value) => from <= value && value <= to);
   const max = Math.min(to, Number.MAX_SAFE_INTEGER);
   const min = Math.max(from, Number.MIN_SAFE_INTEGER);
@@ -215,15 +218,12 @@ function text(schema: Keywords): Arbitrary {
   const maxLength = number(schema.maxLength) ?? Math.max(minLength, MAX_CHARACTERS);
   const fits = (value: string) =>
     value.length >= minLength && value.length <= (number(schema.maxLength) ?? value.length);
-  const format = typeof schema.format === 'string' ? formatArbitrary(schema.format) : undefined;
-  if (format) return format;
-  if (typeof schema.pattern === 'string') {
-    try {
-      return fc.stringMatching(new RegExp(schema.pattern, 'u')).filter(fits);
-    } catch {
-      // fast-check does not support this pattern. Validation filters the strings later.
-    }
-  }
+  const { format, pattern } = schema;
+  const [, ofFormat] = FORMATS.find(([names]) => names.test(String(format))) ?? [];
+  if (ofFormat) return ofFormat();
+  // If fast-check does not support the pattern, validation filters the strings later.
+  const matching = typeof pattern === 'string' && unlessThrown(() => fc.stringMatching(new RegExp(pattern, 'u')));
+  if (matching) return matching.filter(fits);
   return fc.oneof(
     fc.string({ minLength, maxLength, unit: fc.constantFrom(...'abc1 ') }),
     fc.string({ minLength, maxLength }),

@@ -3,23 +3,24 @@ import { SynodError } from '@synod/protocol';
 import { describeError, describeIssues, isPlain } from '@synod/protocol/internal';
 import { toJsonSchema } from '@valibot/to-json-schema';
 import type fc from 'fast-check';
+import { unlessThrown } from '../../values/unless-thrown.ts';
 import { CUSTOM_TYPE_KEYWORD, type JsonSchema, jsonSchemaArbitrary } from './json-schema.ts';
 
 /** A schema of any library that has the Standard Schema interface: zod, valibot, arktype and others. */
 export type PayloadSchema = StandardSchemaV1;
 
 /** Whether a value implements Standard Schema. In some libraries, schemas are functions. */
-export const isStandardSchema = (value: unknown): value is PayloadSchema => {
-  if ((typeof value !== 'object' && typeof value !== 'function') || value === null) return false;
-  const { '~standard': standard } = value as { readonly '~standard'?: { readonly validate?: unknown } };
-  return typeof standard?.validate === 'function';
-};
+export const isStandardSchema = (value: unknown): value is PayloadSchema =>
+  typeof (value as Partial<PayloadSchema> | null | undefined)?.['~standard']?.validate === 'function';
 
-/**
- * Returns the validation issues of a value as text, or undefined if it is valid.
- * @throws SynodError `SCHEMA_ASYNC`, `SCHEMA_FAILED`.
- */
-export function validationIssues(schema: PayloadSchema, value: unknown, what: string): string | undefined {
+/** Returns why a value is invalid, or undefined if it is valid. */
+export type PayloadValidator = (value: unknown) => string | undefined;
+
+export const payloadValidatorOf = (schema: PayloadSchema | undefined, what: string): PayloadValidator | undefined =>
+  schema && ((value) => validationIssues(schema, value, what));
+
+/** @throws SynodError `SCHEMA_ASYNC`, `SCHEMA_FAILED`. */
+function validationIssues(schema: PayloadSchema, value: unknown, what: string): string | undefined {
   let result: ReturnType<PayloadSchema['~standard']['validate']>;
   try {
     result = schema['~standard'].validate(value);
@@ -59,17 +60,9 @@ export function literalsOfSchema(schema: PayloadSchema): readonly unknown[] {
 function jsonSchemaOf(schema: PayloadSchema): JsonSchema | undefined {
   const standard = schema['~standard'];
   const { jsonSchema } = standard as Partial<StandardJSONSchemaV1.Props>;
-  try {
-    if (jsonSchema)
-      return jsonSchema.input({
-        target: 'draft-2020-12',
-        ...(standard.vendor === 'zod' && { libraryOptions: ZOD }),
-      });
-    if (standard.vendor === 'valibot') return valibotSchema(schema);
-  } catch {
-    // The schema cannot be expressed as JSON Schema.
-  }
-  return undefined;
+  const options = { target: 'draft-2020-12', ...(standard.vendor === 'zod' && { libraryOptions: ZOD }) };
+  if (jsonSchema) return unlessThrown(() => jsonSchema.input(options));
+  return standard.vendor === 'valibot' ? unlessThrown(() => valibotSchema(schema)) : undefined;
 }
 
 /** Types that JSON lacks. Zod and valibot use the same names for them. */

@@ -30,8 +30,6 @@ export function literalsOfType(shape: TypeShape): readonly unknown[] {
   if (shape.kind === 'tuple') return shape.items.flatMap(literalsOfType);
   if (shape.kind === 'list') return literalsOfType(shape.item);
   if (shape.kind !== 'object') return shape.kind === 'literal' ? [shape.value] : [];
-  return [...shape.fields.values()]
-    .map((field) => field.shape)
-    .concat(shape.others ?? [])
-    .flatMap(literalsOfType);
+  const fields = [...shape.fields.values()].map((field) => field.shape);
+  return fields.concat(shape.others ?? []).flatMap(literalsOfType);
 }

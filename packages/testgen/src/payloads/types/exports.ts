@@ -27,7 +27,7 @@ export async function readExportTypes(
   programs: TypeScriptPrograms,
   { of, file, name, used }: TypeRequest,
 ): Promise<TypeAnswer> {
-  const types = new Found();
+  const types: FoundTypes = { events: new Map(), actors: new Map(), notes: [] };
   try {
     // The compiler is large, so it is loaded on demand.
     const compiler = await import('typescript/sync');
@@ -39,29 +39,24 @@ export async function readExportTypes(
       const all = named.flatMap(signaturesOf)[0]?.getParameters();
       return { types, parameters: all?.map((each) => [each.name, shapes.shapeOfUsed(checker.getTypeOfSymbol(each))]) };
     }
-    const reader = new MachineReader(types, checker, shapes);
+    const { readMachine, readActor } = readersInto(types, checker, shapes);
     const type = machineType(checker, named);
     if (type && isOfXState6(checker, type)) return { types, isXState6: true };
-    if (type) reader.machine(type);
+    if (type) readMachine(type);
     const source = program.getSourceFile(file);
     for (const { id, logic } of source ? inlineInvocationsIn(await import('typescript/ast'), source) : [])
-      reader.actor(id, checker.getTypeAtLocation(logic));
+      readActor(id, checker.getTypeAtLocation(logic));
     return { types };
   } catch (error) {
     return { types, error };
   }
 }
 
-class Found implements MachineTypes {
+/** The types that have been read so far. */
+interface FoundTypes extends MachineTypes {
   input?: TypeShape;
-  readonly events = new Map<string, TypeShape>();
-  readonly actors = new Map<string, { readonly done?: TypeShape; readonly next?: TypeShape }>();
-  readonly notes: string[] = [];
-
-  event(type: string, shape: TypeShape): void {
-    const known = this.events.get(type);
-    this.events.set(type, known ? unionShape([known, shape]) : shape);
-  }
+  readonly events: Map<string, TypeShape>;
+  readonly actors: Map<string, { readonly done?: TypeShape; readonly next?: TypeShape }>;
 }
 
 /** Returns the types of all exports, or that of one export, top-level variable or field. */
@@ -104,74 +99,53 @@ const isMachine = (type: Type): boolean => type.getSymbol()?.name === 'StateMach
 const isOfXState6 = (checker: Checker, type: Type): boolean =>
   ['initialTransition', 'resolveState'].every((name) => checker.getTypeOfPropertyOfType(type, name));
 
-/** Reads the type arguments of `StateMachine<TContext, TEvent, …>`. */
-class MachineReader {
-  readonly #found: Found;
-  readonly #checker: Checker;
-  readonly #reader: TypeReader;
-  readonly #seen = new Set<number>();
+/** Returns functions that add the types of a machine, or those of an actor's output and yielded values, to `found`. */
+function readersInto(found: FoundTypes, checker: Checker, shapes: TypeReader) {
+  const seen = new Set<number>();
+  const property = (type: Type | undefined, key: string) => type && checker.getTypeOfPropertyOfType(type, key);
+  const usefulShapeOf = (type: Type | undefined): TypeShape | undefined => {
+    const shape = type && shapes.shapeOf(type);
+    return shape && constrainsValues(shape) ? shape : undefined;
+  };
 
-  constructor(found: Found, checker: Checker, reader: TypeReader) {
-    this.#found = found;
-    this.#checker = checker;
-    this.#reader = reader;
+  /** Reads the type arguments of `StateMachine<TContext, TEvent, …>`. */
+  function readMachine(type: Type, isChild = false): void {
+    if (seen.has(type.id) || !type.isTypeReference()) return;
+    seen.add(type.id);
+    const [values, parameters] = [checker.getTypeArguments(type), type.getTarget().getTypeParameters()];
+    const of = (name: string) => values[parameters.findIndex((each) => each.getSymbol()?.name === name)];
+    const input = !isChild && usefulShapeOf(of('TInput'));
+    if (input) found.input = input;
+    for (const event of membersOf(of('TEvent'))) readEvent(event);
+    for (const actor of membersOf(of('TActor'))) {
+      const [src, logic] = [textOf(property(actor, 'src')), property(actor, 'logic')];
+      if (src !== undefined && logic) readActor(src, logic);
+    }
   }
 
-  machine(type: Type, isChild = false): void {
-    if (this.#seen.has(type.id) || !type.isTypeReference()) return;
-    this.#seen.add(type.id);
-    const values = this.#checker.getTypeArguments(type);
-    const names = type
-      .getTarget()
-      .getTypeParameters()
-      .map((parameter) => parameter.getSymbol()?.name);
-    const of = (name: string): Type | undefined => values[names.indexOf(name)];
-    const input = of('TInput');
-    if (input && !isChild) this.#input(this.#reader.shapeOf(input));
-    for (const event of membersOf(of('TEvent'))) this.#event(event);
-    for (const actor of membersOf(of('TActor'))) this.#named(actor);
-  }
-
-  #input(shape: TypeShape): void {
-    if (constrainsValues(shape)) this.#found.input = shape;
-  }
-
-  #event(type: Type): void {
-    const tag = this.#checker.getTypeOfPropertyOfType(type, 'type');
-    const names = membersOf(tag).flatMap((each) => (each.isStringLiteralType() ? [each.value] : []));
-    if (names.length === 0) return;
-    const shape = this.#reader.shapeOf(type);
-    if (shape.kind !== 'object') return;
+  function readEvent(type: Type): void {
+    const names = membersOf(property(type, 'type')).flatMap((each) => textOf(each) ?? []);
+    const shape = names.length > 0 ? shapes.shapeOf(type) : undefined;
+    if (shape?.kind !== 'object') return;
     const payload = { ...shape, fields: new Map([...shape.fields].filter(([key]) => key !== 'type')) };
-    for (const name of names) if (!name.startsWith('xstate.')) this.#found.event(name, payload);
+    for (const name of names.filter((each) => !each.startsWith('xstate.')))
+      found.events.set(name, unionShape([found.events.get(name) ?? [], payload].flat()));
   }
 
-  #named(type: Type): void {
-    const src = this.#checker.getTypeOfPropertyOfType(type, 'src');
-    const logic = this.#checker.getTypeOfPropertyOfType(type, 'logic');
-    if (src?.isStringLiteralType() && logic) this.actor(src.value, logic);
-  }
-
-  /** Reads the types of an actor's output and yielded values. */
-  actor(name: string, logic: Type): void {
-    const property = (of: Type, key: string) => this.#checker.getTypeOfPropertyOfType(of, key);
-    if (isMachine(logic)) return this.machine(logic, true);
+  function readActor(name: string, logic: Type): void {
+    if (isMachine(logic)) return readMachine(logic, true);
     const snapshot = property(logic, 'transition')?.getCallSignatures()[0]?.getReturnType();
-    const ended = membersOf(snapshot).find((each) => {
-      const status = property(each, 'status');
-      return status?.isStringLiteralType() && status.value === 'done';
-    });
-    const shapeOfField = (whole: Type | undefined, name: string): TypeShape | undefined => {
-      const value = whole && property(whole, name);
-      const shape = value && this.#reader.shapeOf(value);
-      return shape && constrainsValues(shape) ? shape : undefined;
-    };
-    const done = shapeOfField(ended, 'output');
+    const ended = membersOf(snapshot).find((each) => textOf(property(each, 'status')) === 'done');
+    const done = usefulShapeOf(property(ended, 'output'));
     // An observable has no value yet when it starts.
-    const next = withoutUndefined(shapeOfField(snapshot, 'context'));
-    if (done || next) this.#found.actors.set(name, { ...(done && { done }), ...(next && { next }) });
+    const next = withoutUndefined(usefulShapeOf(property(snapshot, 'context')));
+    if (done || next) found.actors.set(name, { ...(done && { done }), ...(next && { next }) });
   }
+
+  return { readMachine, readActor };
 }
+
+const textOf = (type: Type | undefined): string | undefined => (type?.isStringLiteralType() ? type.value : undefined);
 
 const membersOf = (type: Type | undefined): readonly Type[] =>
   type === undefined ? [] : type.isUnionType() ? type.getTypes() : [type];

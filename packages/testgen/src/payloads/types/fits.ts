@@ -1,8 +1,14 @@
+import { isObject } from '@synod/protocol/internal';
 import { ActorStandIn } from '@synod/statechart/internal';
 import { constrainsValues, type TypeShape } from './shape.ts';
 
-/** Whether a value matches a type. Extra fields are rejected. */
-export function matchesType(value: unknown, shape: TypeShape): boolean {
+/**
+ * Whether a value matches a type. Extra fields are rejected. With `parts` set to `declared`, so is a part that the type does not
+ * describe, such as a field of type `any`.
+ */
+export function matchesType(value: unknown, shape: TypeShape, parts: 'any' | 'declared' = 'any'): boolean {
+  if (parts === 'declared' && (shape.kind === 'actor' || !constrainsValues(shape))) return false;
+  const fits = (part: unknown, type: TypeShape | undefined) => type !== undefined && matchesType(part, type, parts);
   switch (shape.kind) {
     case 'unknown':
     case 'cut':
@@ -23,66 +29,22 @@ export function matchesType(value: unknown, shape: TypeShape): boolean {
     case 'template':
       return typeof value === 'string' && patternOf(shape).test(value);
     case 'union':
-      return shape.members.some((member) => matchesType(value, member));
+      return shape.members.some((member) => fits(value, member));
     case 'list':
-      return Array.isArray(value) && value.every((item) => matchesType(item, shape.item));
+      return Array.isArray(value) && value.every((item) => fits(item, shape.item));
     case 'set':
-      return value instanceof Set && [...value].every((item) => matchesType(item, shape.item));
+      return value instanceof Set && [...value].every((item) => fits(item, shape.item));
     case 'map':
-      return (
-        value instanceof Map &&
-        [...value].every(([key, item]) => matchesType(key, shape.key) && matchesType(item, shape.value))
-      );
+      return value instanceof Map && [...value].every(([key, item]) => fits(key, shape.key) && fits(item, shape.value));
     case 'tuple':
-      return Array.isArray(value) && fitsTuple(value, shape);
+      if (!Array.isArray(value) || value.length < shape.required) return false;
+      return value.every((item, index) => fits(item, shape.items[index] ?? shape.rest));
     case 'object':
-      return typeof value === 'object' && value !== null && !Array.isArray(value) && fitsFields(value, shape);
+      if (!isObject(value) || Array.isArray(value)) return false;
+      for (const [key, field] of shape.fields)
+        if (!(field.optional && value[key] === undefined) && !fits(value[key], field.shape)) return false;
+      return Object.keys(value).every((key) => shape.fields.has(key) || fits(value[key], shape.others));
   }
-}
-
-/** Whether a sample has a part that its type does not describe, such as a field of type `any`. */
-export function hasGuessedPart(value: unknown, shape: TypeShape | undefined): boolean {
-  if (!shape || !matchesType(value, shape)) return true;
-  const parts = Object(value);
-  switch (shape.kind) {
-    case 'union':
-      return shape.members.every((member) => hasGuessedPart(value, member)) || !constrainsValues(shape);
-    case 'list':
-    case 'set':
-      return [...parts].some((item) => hasGuessedPart(item, shape.item));
-    case 'map':
-      return [...parts].some(([key, item]) => hasGuessedPart(key, shape.key) || hasGuessedPart(item, shape.value));
-    case 'tuple':
-      return [...parts].some((item, index) => hasGuessedPart(item, shape.items[index] ?? shape.rest));
-    case 'object':
-      return [...new Set([...shape.fields.keys(), ...Object.keys(parts)])].some((key) => {
-        const field = shape.fields.get(key);
-        return (
-          !(field?.optional && parts[key] === undefined) && hasGuessedPart(parts[key], field?.shape ?? shape.others)
-        );
-      });
-    default:
-      return shape.kind === 'actor' || !constrainsValues(shape);
-  }
-}
-
-function fitsTuple(
-  list: readonly unknown[],
-  { items, required, rest }: TypeShape & { readonly kind: 'tuple' },
-): boolean {
-  if (list.length < required || (list.length > items.length && !rest)) return false;
-  return list.every((item, index) => matchesType(item, items[index] ?? (rest as TypeShape)));
-}
-
-function fitsFields(value: object, { fields, others }: TypeShape & { readonly kind: 'object' }): boolean {
-  const record = value as Readonly<Record<string, unknown>>;
-  const known = [...fields].every(([key, { shape, optional }]) =>
-    record[key] === undefined && optional ? true : matchesType(record[key], shape),
-  );
-  return (
-    known &&
-    Object.keys(record).every((key) => fields.has(key) || (others !== undefined && matchesType(record[key], others)))
-  );
 }
 
 const escaped = (text: string): string => text.replaceAll(/[\\^$.*+?()[\]{}|]/g, '\\$&');

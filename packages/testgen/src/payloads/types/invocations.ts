@@ -1,10 +1,9 @@
 import type { Expression, Node, SourceFile } from 'typescript/ast';
 
 type Syntax = typeof import('typescript/ast');
-type Fields = ReadonlyMap<string, Expression>;
 
 /** An actor that is invoked inline, as in `invoke: { src: fromPromise(…) }`. */
-export interface InlineInvocation {
+interface InlineInvocation {
   readonly id: string;
   readonly logic: Expression;
 }
@@ -14,10 +13,7 @@ export function inlineInvocationsIn(syntax: Syntax, file: SourceFile): readonly 
   const found: InlineInvocation[] = [];
   const visit = (node: Node): void => {
     const config = syntax.isCallExpression(node) && isCreateMachine(syntax, node.expression) && node.arguments[0];
-    if (config) {
-      const fields = fieldsOf(syntax, config);
-      found.push(...ofState(syntax, fields, textOf(syntax, fields.get('id')) ?? '(machine)'));
-    }
+    if (config) found.push(...ofState(syntax, config, '(machine)'));
     node.forEachChild((child) => visit(child));
   };
   visit(file);
@@ -25,7 +21,9 @@ export function inlineInvocationsIn(syntax: Syntax, file: SourceFile): readonly 
 }
 
 /** Returns the invocations of a state and its descendants. Like XState, it derives a missing actor id from the state's id. */
-function ofState(syntax: Syntax, fields: Fields, id: string): readonly InlineInvocation[] {
+function ofState(syntax: Syntax, state: Expression, defaultId: string): readonly InlineInvocation[] {
+  const fields = fieldsOf(syntax, state);
+  const id = textOf(syntax, fields.get('id')) ?? defaultId;
   const invoke = fields.get('invoke');
   const each = invoke && syntax.isArrayLiteralExpression(invoke) ? [...invoke.elements] : invoke ? [invoke] : [];
   const own = each.flatMap((one, index): readonly InlineInvocation[] => {
@@ -33,11 +31,8 @@ function ofState(syntax: Syntax, fields: Fields, id: string): readonly InlineInv
     const logic = parts.get('src');
     return logic ? [{ id: textOf(syntax, parts.get('id')) ?? `${index}.${id}`, logic }] : [];
   });
-  const inner = [...fieldsOf(syntax, fields.get('states'))].flatMap(([key, state]) => {
-    const parts = fieldsOf(syntax, state);
-    return ofState(syntax, parts, textOf(syntax, parts.get('id')) ?? `${id}.${key}`);
-  });
-  return [...own, ...inner];
+  const children = [...fieldsOf(syntax, fields.get('states'))];
+  return [...own, ...children.flatMap(([key, child]) => ofState(syntax, child, `${id}.${key}`))];
 }
 
 /** Matches `createMachine` and `setup(…).createMachine`. */
@@ -45,21 +40,18 @@ const isCreateMachine = (syntax: Syntax, called: Expression): boolean =>
   textOfName(syntax, syntax.isPropertyAccessExpression(called) ? called.name : called) === 'createMachine';
 
 /** Returns the properties of an object literal, or none for any other expression. */
-function fieldsOf(syntax: Syntax, node: Expression | undefined): Fields {
+function fieldsOf(syntax: Syntax, node: Expression | undefined): ReadonlyMap<string, Expression> {
   if (!node) return new Map();
   if (syntax.isAsExpression(node) || syntax.isSatisfiesExpression(node) || syntax.isParenthesizedExpression(node))
     return fieldsOf(syntax, node.expression);
-  if (!syntax.isObjectLiteralExpression(node)) return new Map();
-  return new Map(
-    node.properties.flatMap((property) => {
-      const isShort = syntax.isShorthandPropertyAssignment(property);
-      if (!isShort && !syntax.isPropertyAssignment(property)) return [];
-      const name = textOfName(syntax, property.name);
-      return name === undefined
-        ? []
-        : [[name, isShort ? (property.name as Expression) : property.initializer] as const];
-    }),
-  );
+  const fields = new Map<string, Expression>();
+  for (const property of syntax.isObjectLiteralExpression(node) ? node.properties : []) {
+    const isShort = syntax.isShorthandPropertyAssignment(property);
+    if (!isShort && !syntax.isPropertyAssignment(property)) continue;
+    const name = textOfName(syntax, property.name);
+    if (name !== undefined) fields.set(name, isShort ? (property.name as Expression) : property.initializer);
+  }
+  return fields;
 }
 
 const textOf = (syntax: Syntax, node: Node | undefined): string | undefined =>

@@ -1,5 +1,5 @@
 import type { Checker, Symbol as Member, TupleTypeReference, Type } from 'typescript/sync';
-import { type BuiltInClassName, type FieldShape, type TypeShape, UNKNOWN_SHAPE, unionShape } from './shape.ts';
+import { BUILT_IN_SAMPLES, type BuiltInClassName, type TypeShape, UNKNOWN_SHAPE, unionShape } from './shape.ts';
 
 type Compiler = typeof import('typescript/sync');
 
@@ -15,13 +15,6 @@ const RESERVED_TYPES = 200;
 const DEEPEST_IN_SERVICE = 4;
 const FUNCTIONS_OF_SERVICE = 4;
 
-const INSTANCES: readonly string[] = [
-  'Date',
-  'Error',
-  'Uint8Array',
-  'RegExp',
-  'URL',
-] satisfies readonly BuiltInClassName[];
 /** The members that identify an XState actor. */
 const ACTOR = ['sessionId', 'getSnapshot', 'send'];
 const cut: TypeShape = { kind: 'cut' };
@@ -67,7 +60,7 @@ export class TypeReader {
   }
 
   /** Returns the members of a type with their types, fetched in one compiler request. */
-  fieldsOf(type: Type): readonly (readonly [member: Member, type: Type])[] {
+  #fieldsOf(type: Type): readonly (readonly [member: Member, type: Type])[] {
     const members = this.#checker.getPropertiesOfType(type).filter(({ name }) => !name.startsWith('__@'));
     if (members.length === 0) return [];
     const types = this.#checker.getTypeOfSymbol(members);
@@ -121,7 +114,7 @@ export class TypeReader {
     if (!isOfLibrary(type) || name === '__type') return undefined;
     if (/^(Readonly)?Set$/.test(name)) return { kind: 'set', item: part(0) };
     if (/^(Readonly)?Map$/.test(name)) return { kind: 'map', key: part(0), value: part(1) };
-    if (INSTANCES.includes(name)) return { kind: 'instance', of: name as BuiltInClassName };
+    if (Object.hasOwn(BUILT_IN_SAMPLES, name)) return { kind: 'instance', of: name as BuiltInClassName };
     if (!this.#used) return UNKNOWN_SHAPE;
     return /^(Iterable|IterableIterator|Generator)$/.test(name) ? { kind: 'list', item: part(0) } : this.#service(type);
   }
@@ -142,7 +135,7 @@ export class TypeReader {
 
   #object(type: Type): TypeShape {
     const { SymbolFlags: Flag } = this.#compiler;
-    const members = this.fieldsOf(type);
+    const members = this.#fieldsOf(type);
     if (ACTOR.every((name) => members.some((member) => member[0].name === name))) return this.#actor(type);
     if (members.some(([{ flags }]) => (flags & Flag.Method) !== 0)) return this.#service(type);
     if (members.length > 0 && this.#inService > 0) return this.#service(type);
@@ -154,7 +147,7 @@ export class TypeReader {
     return type.getCallSignatures().length > 0 ? { kind: 'function' } : UNKNOWN_SHAPE;
   }
 
-  #field({ name, flags }: Member, type: Type): FieldShape {
+  #field({ name, flags }: Member, type: Type) {
     const optional = (flags & this.#compiler.SymbolFlags.Optional) !== 0;
     return { shape: this.#used?.has(name) ? this.shapeOfUsed(type) : this.shapeOf(type), optional };
   }
@@ -173,7 +166,7 @@ export class TypeReader {
     const used = this.#used;
     if (!used) return UNKNOWN_SHAPE;
     const members =
-      this.#inService < DEEPEST_IN_SERVICE ? this.fieldsOf(type).filter(([{ name }]) => used.has(name)) : [];
+      this.#inService < DEEPEST_IN_SERVICE ? this.#fieldsOf(type).filter(([{ name }]) => used.has(name)) : [];
     this.#inService++;
     const fields = members.map(([member, field]) => [member.name, this.#field(member, field)] as const);
     this.#inService--;

@@ -3,7 +3,7 @@ import { ActorStandIn } from '@synod/statechart/internal';
 import { returns } from '../../values/returns.ts';
 import { defaultFieldValues } from '../defaults.ts';
 import { lastFieldName } from '../names.ts';
-import type { BuiltInClassName, TypeShape } from './shape.ts';
+import { BUILT_IN_SAMPLES, type TypeShape } from './shape.ts';
 
 /** A placeholder for a value of unknown type. */
 const OPEN: unique symbol = Symbol('open');
@@ -35,6 +35,7 @@ export function samplesOfType(
   path: readonly string[] = [],
 ): TypeSamples | undefined {
   const of = (inner: TypeShape, ...keys: readonly string[]) => samplesOfType(inner, read, [...path, ...keys]);
+  const isRead = () => read(path) !== undefined;
   switch (shape.kind) {
     case 'cut':
       return undefined;
@@ -58,7 +59,7 @@ export function samplesOfType(
       return { plain, named: [], others: field ? others : [] };
     }
     case 'instance':
-      return only(INSTANCES[shape.of]());
+      return only(BUILT_IN_SAMPLES[shape.of]());
     case 'template':
       return together(
         shape.parts.map((part) => of(part)),
@@ -67,15 +68,14 @@ export function samplesOfType(
     case 'union':
       return unionSamples(
         shape.members.flatMap((member) => of(member) ?? []),
-        read(path) !== undefined,
+        isRead(),
       );
     case 'list':
-      return listSamples(of(shape.item, '*'), read(path) !== undefined, (items) => items);
     case 'set':
-      return listSamples(of(shape.item, '*'), read(path) !== undefined, (items) => new Set(items));
+      return listSamples(of(shape.item, '*'), isRead(), (items) => (shape.kind === 'set' ? new Set(items) : items));
     case 'map': {
       const entry = together([of(shape.key, '*'), of(shape.value, '*')], (pair) => pair);
-      return listSamples(entry, read(path) !== undefined, (items) => new Map(items as [unknown, unknown][]));
+      return listSamples(entry, isRead(), (items) => new Map(items as [unknown, unknown][]));
     }
     case 'tuple':
       return together(
@@ -86,14 +86,6 @@ export function samplesOfType(
       return objectSamples(shape, read, path);
   }
 }
-
-const INSTANCES: Readonly<Record<BuiltInClassName, () => unknown>> = {
-  Date: () => new Date('2030-01-01T00:00:00Z'),
-  Error: () => new Error('failed'),
-  Uint8Array: () => new Uint8Array([1]),
-  RegExp: () => /a/,
-  URL: () => new URL('https://example.com/'),
-};
 
 const only = (plain: unknown): TypeSamples => ({ plain, named: [], others: [] });
 
@@ -110,12 +102,9 @@ function together(
 ): TypeSamples | undefined {
   if (!parts.every((part) => part !== undefined)) return undefined;
   const plain = parts.map((part) => part.plain);
-  const changed = (kind: 'named' | 'others') =>
-    interleaveLists(parts.map((part, index) => part[kind].map((value) => whole(plain.with(index, value))))).slice(
-      0,
-      kind === 'named' ? MAX_NAMED : MAX_SAMPLES,
-    );
-  return { plain: whole(plain), named: changed('named'), others: changed('others') };
+  const changed = (kind: 'named' | 'others', most: number) =>
+    interleaveLists(parts.map((part, at) => part[kind].map((value) => whole(plain.with(at, value))))).slice(0, most);
+  return { plain: whole(plain), named: changed('named', MAX_NAMED), others: changed('others', MAX_SAMPLES) };
 }
 
 /** `null` or `undefined` is the default only if the union has no other member. */
@@ -123,15 +112,10 @@ function unionSamples(members: readonly TypeSamples[], isRead: boolean): TypeSam
   const [first, ...rest] = members.toSorted((a, b) => Number(a.plain == null) - Number(b.plain == null));
   if (!first) return undefined;
   const absent = rest.filter(({ plain }) => plain == null).map(({ plain }) => plain);
-  const present = rest.filter(({ plain }) => plain != null);
-  return {
-    plain: first.plain,
-    named: [...present.map(({ plain }) => plain), ...interleaveLists(members.map(({ named }) => named))].slice(
-      0,
-      MAX_NAMED,
-    ),
-    others: [...(isRead ? absent : []), ...interleaveLists(members.map(({ others }) => others))].slice(0, MAX_SAMPLES),
-  };
+  const present = rest.filter(({ plain }) => plain != null).map(({ plain }) => plain);
+  const named = [...present, ...interleaveLists(members.map((each) => each.named))];
+  const others = [...(isRead ? absent : []), ...interleaveLists(members.map((each) => each.others))];
+  return { plain: first.plain, named: named.slice(0, MAX_NAMED), others: others.slice(0, MAX_SAMPLES) };
 }
 
 function listSamples(

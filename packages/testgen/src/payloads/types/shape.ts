@@ -33,6 +33,14 @@ export interface FieldShape {
 /** Built-in classes whose instances can be written in generated tests. */
 export type BuiltInClassName = 'Date' | 'Error' | 'Uint8Array' | 'RegExp' | 'URL';
 
+export const BUILT_IN_SAMPLES: Readonly<Record<BuiltInClassName, () => unknown>> = {
+  Date: () => new Date('2030-01-01T00:00:00Z'),
+  Error: () => new Error('failed'),
+  Uint8Array: () => new Uint8Array([1]),
+  RegExp: () => /a/,
+  URL: () => new URL('https://example.com/'),
+};
+
 /** The types of a machine's input, events and actors. */
 export interface MachineTypes {
   readonly input?: TypeShape;
@@ -74,9 +82,9 @@ export const constrainsValues = (shape: TypeShape): boolean =>
     : shape.kind !== 'unknown' && shape.kind !== 'cut' && shape.kind !== 'function';
 
 /** Whether the type at a path is unknown. */
-export function isUnknownAt(shape: TypeShape, [key, ...rest]: readonly string[]): boolean {
-  if (shape.kind === 'union')
-    return shape.members.some((member) => isUnknownAt(member, key === undefined ? [] : [key, ...rest]));
+export function isUnknownAt(shape: TypeShape, path: readonly string[]): boolean {
+  const [key, ...rest] = path;
+  if (shape.kind === 'union') return shape.members.some((member) => isUnknownAt(member, path));
   if (shape.kind === 'unknown') return true;
   if (key === undefined) return false;
   if (shape.kind === 'list') return key === '*' && isUnknownAt(shape.item, rest);

@@ -1,15 +1,15 @@
-import { isPlainObject } from '@synod/protocol/internal';
+import { isObject, isPlainObject } from '@synod/protocol/internal';
 import type { AnyStateMachine } from 'xstate';
-import type { ContextLookup } from '../../code/lens.ts';
 import { membersUsedBy } from '../../influence/used.ts';
 import { distinctByValue, structuralKey } from '../../values/identity.ts';
-import { withFieldValues } from '../compose.ts';
+import { entryOf } from '../../values/memoize.ts';
+import { BoundedMap } from '../cache.ts';
+import { withFilledFields } from '../compose.ts';
 import { pathStartsWith } from '../infer/facts.ts';
 import type { PayloadModel } from '../infer/model.ts';
-import { proposePayloads } from '../propose.ts';
+import { type ProposedPayload, proposePayloads } from '../propose.ts';
 import { coerceToType } from './coerce.ts';
 import { matchesType } from './fits.ts';
-import { fillPlaceholderElements } from './placeholders.ts';
 import { type FieldUsageLookup, fillUnknownParts, MAX_SAMPLES, samplesOfType } from './samples.ts';
 import { type TypeShape, withoutOptionalFields } from './shape.ts';
 
@@ -19,7 +19,6 @@ const BASES = 3;
 const NAMED = 16;
 /** The number of literals that are combined in pairs. */
 const PAIRED = 6;
-const MAX_CACHED = 4_096;
 
 /** Samples of one payload, derived from its type. */
 export interface PayloadSamples {
@@ -62,31 +61,22 @@ export function payloadSamplesOfType(
     plain,
     named,
     members: () => [samples, whole].flatMap((each) => [each.plain, ...each.named]).map(filled),
-    overridden: new Map(),
+    overridden: new BoundedMap(),
     others: [...pairsOf(plain, named).filter((value) => matchesType(value, shape)), ...others],
   };
 }
 
 /** Returns the samples of a type, plus well-typed variations that satisfy or fail the machine's conditions. */
-export function payloadsFromType(
-  { shape, plain, named, others, overridden }: PayloadSamples,
-  model: PayloadModel,
-  look: ContextLookup,
-  { seed, most }: { readonly seed: number; readonly most: number },
-): readonly unknown[] {
+export function payloadsFromType(samples: PayloadSamples, proposals: readonly ProposedPayload[]): readonly unknown[] {
+  const { shape, plain, named, others, overridden } = samples;
   const bases = [plain, ...named, ...others].slice(0, BASES);
-  const sought = proposePayloads(model, look, seed, most).flatMap(({ chosen, value }) => {
-    if (chosen.size === 0) return [];
-    const key = structuralKey([...chosen]);
-    const known = overridden.get(key);
-    if (known) return known;
-    const changed = bases.map((base) =>
-      typeof base === 'object' && base !== null ? withFieldValues(base, fillPlaceholderElements(chosen, base)) : value,
-    );
-    const values = changed.map((each) => coerceToType(each, shape)).filter((each) => matchesType(each, shape));
-    if (overridden.size < MAX_CACHED) overridden.set(key, values);
-    return values;
-  });
+  const wellTyped = ({ chosen, value }: ProposedPayload) =>
+    bases
+      .map((base) => coerceToType(isObject(base) ? withFilledFields(base, chosen) : value, shape))
+      .filter((each) => matchesType(each, shape));
+  const sought = proposals.flatMap((each) =>
+    each.chosen.size === 0 ? [] : entryOf(overridden, structuralKey([...each.chosen]), () => wellTyped(each)),
+  );
   return distinctByValue([plain, ...named, ...sought, ...others]);
 }
 
