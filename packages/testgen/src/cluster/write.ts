@@ -1,13 +1,12 @@
 import { syntaxOfFile } from '@synod/files/internal/modules';
 import { checkOptions, layOutItems, stringLiteral } from '@synod/protocol/internal';
-import type { UnwritableValue } from '../values/literal.ts';
 import { entryOf } from '../values/memoize.ts';
 import type { OmittedTest } from '../write/contents.ts';
 import { finishFile } from '../write/finish.ts';
 import { coverageSummary, formatUncovered, formatUnwritable, lineComment, withHeader } from '../write/header.ts';
 import { formatImports } from '../write/imports.ts';
 import type { FileOptions } from '../write/options.ts';
-import { stepLiteral, TestSourceWriter } from '../write/steps.ts';
+import { TestSourceWriter } from '../write/steps.ts';
 import type { GeneratedClusterTest } from './case.ts';
 import type { GeneratedCluster } from './generated.ts';
 import { withRoutes } from './name.ts';
@@ -34,10 +33,7 @@ export function writeClusterTests(generated: GeneratedCluster, options: ClusterF
   const source = new TestSourceWriter();
   const groups = new Map<string, GeneratedClusterTest[]>();
   for (const test of generated.tests) entryOf(groups, `${test.model} ${test.nodes}`, () => []).push(test);
-  const blocks = [...groups.values()].map((tests) => {
-    const written = tests.flatMap((test) => source.test(test.name, (unwritable) => testText(test, source, unwritable)));
-    return groupText(tests[0] as GeneratedClusterTest, written, source, options);
-  });
+  const blocks = [...groups.values()].map((tests) => groupText(tests, source, options));
   const imports = formatImports(
     'play-cluster',
     options.language === 'javascript' ? [] : ['ClusterStart'],
@@ -79,27 +75,24 @@ function notesOf(generated: GeneratedCluster, leftOut: readonly OmittedTest[]): 
   ];
 }
 
-function groupText(
-  first: GeneratedClusterTest,
-  tests: readonly string[],
-  source: TestSourceWriter,
-  { title, language }: ClusterFileOptions,
-): string {
-  const { model, nodes, start } = first;
+function groupText(tests: readonly GeneratedClusterTest[], source: TestSourceWriter, options: ClusterFileOptions) {
+  const { model, nodes, start } = tests[0] as GeneratedClusterTest;
+  const written = tests.flatMap((test) => source.test(test.name, testText(test, source)));
+  const starts = start.map((each) => source.step(each, 4, 4, true));
   return [
-    `describe(${stringLiteral(`${title}, ${model} of ${nodes}`)}, () => {\n`,
+    `describe(${stringLiteral(`${options.title}, ${model} of ${nodes}`)}, () => {\n`,
     `  const cluster = clusterOf(specification, ${stringLiteral(model)}, ${nodes});\n`,
-    `  const start${language === 'javascript' ? '' : ': readonly ClusterStart[]'} = ${listOf(start.map((each) => stepLiteral(each, source, 4, 4)))};\n\n`,
-    tests.join('\n'),
+    `  const start${options.language === 'javascript' ? '' : ': readonly ClusterStart[]'} = ${layOutItems('[', starts, ']', 2, 43)};\n\n`,
+    written.join('\n'),
     '});\n',
   ].join('');
 }
 
-function testText(test: GeneratedClusterTest, source: TestSourceWriter, unwritable: UnwritableValue[]): string {
+function testText(test: GeneratedClusterTest, source: TestSourceWriter): string {
   const steps = withRoutes(test.start, test.steps).map(({ step, route }) => {
     const verb = 'drop' in step ? 'Loses' : 'Delivers';
     const remark = route ? `        ${lineComment(`${verb} ${route.type}: ${route.from} → ${route.to}`)}` : '';
-    return `${remark}        ${stepLiteral(step, source, 8, 8, unwritable)},\n`;
+    return `${remark}        ${source.step(step, 8, 8)},\n`;
   });
   return [
     ...coversOf(test).map((text) => `  ${lineComment(text)}`),
@@ -116,5 +109,3 @@ function coversOf({ covers }: GeneratedClusterTest): readonly string[] {
     return ids.length > 0 ? [`Covers ${kind}: ${ids.join(', ')}.`] : [];
   });
 }
-
-const listOf = (items: readonly string[]): string => layOutItems('[', items, ']', 2, 43);

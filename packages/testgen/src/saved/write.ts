@@ -5,7 +5,6 @@ import { recordModelRun } from '../conformance/suite.ts';
 import type { PropertyRun } from '../random/replay.ts';
 import { stimulusOfStep } from '../steps/step.ts';
 import type { TestSubject } from '../steps/subject.ts';
-import type { UnwritableValue } from '../values/literal.ts';
 import { dataOf } from '../write/file.ts';
 import { finishFile } from '../write/finish.ts';
 import { formatUnwritable } from '../write/header.ts';
@@ -32,7 +31,8 @@ export function writeRegressionTest(given: RegressionRun, options: RegressionTes
   const { property, input, steps, ...rest } = given;
   const data = { property, ...('command' in rest && rest), ...(input !== undefined && { input }), steps };
   const source = new TestSourceWriter();
-  const run = written((unwritable) => source.handed(data, 'run', 2, 14, unwritable));
+  const run = source.value(data, 'run', 2, 14);
+  assertWritten(source);
   const preamble = new FilePreamble(options, source, 'checkedMachine');
   const { imports, statements } = preamble;
   const fields = Object.entries(options.exported).map(([local, { module, name }]) => {
@@ -50,7 +50,7 @@ export function writeRegressionTest(given: RegressionRun, options: RegressionTes
     return local === 'check' ? '...check' : local;
   });
   for (const [name, value] of Object.entries(options.settings ?? {}))
-    fields.push(`${name}: ${source.handed(value, name, 2, 0, [])}`);
+    fields.push(`${name}: ${source.value(value, name, 2, 0)}`);
   const isTyped = options.language !== 'javascript';
   for (const name of [isTyped && 'type AppOptions', 'checkRun', options.readsTypes && 'loadTypes'])
     if (name) imports.push({ from: '@synod/testgen', text: `{ ${name} }` });
@@ -75,22 +75,16 @@ export function writeRegressionTest(given: RegressionRun, options: RegressionTes
 export function writeSystemTest(model: TestSubject, { input, steps }: PropertyRun, options: FileOptions): string {
   const { test } = recordModelRun(model, input, steps.map(stimulusOfStep));
   const [runner, source] = [RUNNER_SYNTAX[options.runner ?? 'vitest'], new TestSourceWriter()];
-  const data = written((unwritable) => dataOf(test, source, unwritable));
+  const data = dataOf(test, source);
+  assertWritten(source);
   const preamble = new FilePreamble({ ...options, model: 'import' }, source);
-  const body = formatTest(
-    runner,
-    "'behaves like its model'",
-    `${preamble.use('adapter')}, ${data}`,
-    timeoutOfTest(test),
-  );
-  const head = preamble.format([runner.describe, runner.it]);
-  return finishFile(`${head}\n${runner.describe}(${stringLiteral(model.machine.id)}, () => {\n${body}});\n`, options);
+  const args = `${preamble.use('adapter')}, ${data}`;
+  const body = formatTest(runner, model.machine.id, 'behaves like its model', args, timeoutOfTest(test));
+  return finishFile(`${preamble.format([runner.describe, runner.it])}\n${body}`, options);
 }
 
-function written(write: (unwritable: UnwritableValue[]) => string): string {
-  const lost: UnwritableValue[] = [];
-  const text = write(lost);
-  if (lost.length === 0) return text;
+function assertWritten({ unwritable: lost }: TestSourceWriter): void {
+  if (lost.length === 0) return;
   throw new SynodError(
     'VALUE_UNWRITABLE',
     `A test cannot contain ${formatUnwritable(lost)}; give plain data as cases.`,

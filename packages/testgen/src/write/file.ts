@@ -1,18 +1,16 @@
-import { checkOptions, layOutItems, stringLiteral } from '@synod/protocol/internal';
+import { checkOptions, layOutItems } from '@synod/protocol/internal';
 import { headingOf, readPreviousFile } from '../previous/file.ts';
 import { withoutMark } from '../steps/step.ts';
 import type { TestCase, TestStep } from '../steps/test-case.ts';
-import type { GeneratedTest } from '../suite/suite.ts';
 import { withoutInternalIds } from '../targets/titles.ts';
-import { type ConstantCandidate, FileConstants } from '../values/constants.ts';
-import type { UnwritableValue } from '../values/literal.ts';
+import { FileConstants } from '../values/constants.ts';
 import type { FileContents, OmittedTest } from './contents.ts';
 import { finishFile } from './finish.ts';
 import { coverageSummary, notesOnGaps, withHeader } from './header.ts';
 import type { FileOptions } from './options.ts';
 import { FilePreamble } from './preamble.ts';
-import { formatPendingTest, formatTest, RUNNER_SYNTAX, type RunnerSyntax, timeoutOfTest } from './runners.ts';
-import { stepLiteral, TestSourceWriter } from './steps.ts';
+import { formatPendingTest, formatTest, RUNNER_SYNTAX, timeoutOfTest } from './runners.ts';
+import { TestSourceWriter } from './steps.ts';
 
 export interface WrittenFile {
   readonly source: string;
@@ -29,19 +27,22 @@ export function writeTests(contents: FileContents, options: FileOptions): Writte
   const source = new TestSourceWriter();
   const tests = contents.tests
     .map((test) => (options.adapter ? test : { ...test, steps: test.steps.map(withoutMark) }))
-    .filter((test) => source.test(test.name, (into) => dataOf(test, source, into)).length > 0);
+    .filter((test) => source.test(test.name, dataOf(test, source)).length > 0);
   const constants = new FileConstants(options.language !== 'javascript');
   const sharing = new TestSourceWriter(constants);
-  for (const test of tests) dataOf(test, sharing, []);
+  for (const test of tests) dataOf(test, sharing);
   constants.assignNames(readPreviousFile(options.previous).names);
-  const data = tests.map((test) => dataOf(test, sharing, []));
+  const data = tests.map((test) => dataOf(test, sharing));
   const declarations = [...constants.declarations.values()].map((text) => `${text}\n`);
   // Assets need mocks only if a test may expect their empty text.
   const hasEmpty = [...declarations, ...data].some((text) => text.includes("''"));
   // The helpers of omitted tests would be unused imports.
   for (const helper of source.helpers) if (!sharing.helpers.has(helper)) source.helpers.delete(helper);
   const preamble = new FilePreamble(hasEmpty ? options : { ...options, empty: [] }, source);
-  const blocks = tests.map((test, at) => blockOf(test, `${preamble.use('adapter')}, ${data[at]}`, runner, options));
+  const blocks = tests.map((test, at) => {
+    const args = `${preamble.use('adapter')}, ${data[at]}`;
+    return formatTest(runner, headingOf(test.target), test.name, args, options.adapter && timeoutOfTest(test));
+  });
   const code =
     tests.length === 0
       ? formatPendingTest(runner)
@@ -51,28 +52,14 @@ export function writeTests(contents: FileContents, options: FileOptions): Writte
   return { source: finishFile(withHeader(code, options.command, covered, notes), options), leftOut: source.leftOut };
 }
 
-function blockOf(test: GeneratedTest, args: string, runner: RunnerSyntax, { adapter }: FileOptions): string {
-  return [
-    `${runner.describe}(${stringLiteral(headingOf(test.target))}, () => {\n`,
-    formatTest(runner, stringLiteral(test.name), args, adapter && timeoutOfTest(test)),
-    '});\n',
-  ].join('');
-}
-
 /** Formats the second argument of `play`. */
-export function dataOf(
-  { input, start = {}, steps }: Omit<TestCase, 'name'>,
-  source: TestSourceWriter,
-  into: UnwritableValue[],
-): string {
-  const given = input === undefined ? '' : field('input', source.handed(input, 'input', 6, 13, into));
-  const first = candidateOf(source, (writer, indent, before) => stepLiteral(start, writer, indent, before));
+export function dataOf({ input, start = {}, steps }: Omit<TestCase, 'name'>, source: TestSourceWriter): string {
+  const given = input === undefined ? '' : field('input', source.value(input, 'input', 6, 13));
+  const first = candidateOf(start, source, true);
   const expected =
     source.constants?.use({ ...first, word: 'start', type: 'Expectation' }, 6, 13) ?? first.format(6, 13);
   const items = steps.map((step) => {
-    const each = candidateOf(source, (writer, indent, before) =>
-      stepLiteral(step, writer, indent, before, writer === source ? into : []),
-    );
+    const each = candidateOf(step, source, false);
     // A step of one line reads better in its place.
     if (!source.constants || !each.text.includes('\n')) return each.format(8, 8);
     return source.constants.use({ ...each, word: `${wordOf(step)} step`, type: 'TestStep' }, 8, 8);
@@ -83,12 +70,9 @@ export function dataOf(
   return `{\n${given}${field('start', expected)}${field('steps', list)}    }`;
 }
 
-const candidateOf = (
-  source: TestSourceWriter,
-  format: (writer: TestSourceWriter, indent: number, before: number) => string,
-): Pick<ConstantCandidate, 'text' | 'format'> => ({
-  text: format(new TestSourceWriter(), 0, 8),
-  format: (indent, before) => format(source, indent, before),
+const candidateOf = (step: object, source: TestSourceWriter, isStart: boolean) => ({
+  text: new TestSourceWriter().step(step, 0, 8, isStart),
+  format: (indent: number, before: number) => source.step(step, indent, before, isStart),
 });
 
 function wordOf(step: TestStep): string {

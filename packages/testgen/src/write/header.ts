@@ -8,7 +8,8 @@ import type { TestSourceWriter } from './steps.ts';
 /** Formats a line comment. It is not wrapped, because a user's text at the beginning of a line could be a pragma. */
 export const lineComment = (text: string): string => `// ${escapeLine(text.replaceAll(/\s+/g, ' '))}\n`;
 
-const item = (text: string): string => `- ${text}`;
+const section = (title: string, items: readonly string[]): readonly string[] =>
+  items.length === 0 ? [] : [title, ...items.map((text) => `- ${text}`)];
 
 /** Puts a header above the code of a generated file, and the lines of `notes` below it. */
 export const withHeader = (
@@ -43,14 +44,9 @@ export const formatUncovered = <T extends { readonly target: { readonly kind: st
 ): readonly string[] =>
   kinds.flatMap((kind) => {
     const missing = unreached.filter(({ target }) => target.kind === kind);
-    if (missing.length === 0) return [];
-    const shown = missing.slice(0, most).map((each) => item(textOf(each)));
-    const more = missing.length - shown.length;
-    return [`Not covered, ${kind}:`, ...shown, ...(more > 0 ? [item(`and ${more} more, which ${report} lists.`)] : [])];
+    const more = missing.length > most ? [`and ${missing.length - most} more, which ${report} lists.`] : [];
+    return section(`Not covered, ${kind}:`, [...missing.slice(0, most).map(textOf), ...more]);
   });
-
-const section = (title: string, items: readonly string[]): readonly string[] =>
-  items.length === 0 ? [] : [title, ...items.map(item)];
 
 /** Lists what the tests of a file leave out, with the reasons. */
 export const notesOnGaps = (

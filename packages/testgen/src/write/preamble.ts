@@ -34,9 +34,9 @@ export class FilePreamble {
     this.#source = source;
     this.#syntax = syntaxOfFile(options.file);
     if (!machineName) this.fromPlay.push('play');
-    if (machineName) this.statements.push(`const ${machineName} = ${this.#machine(source)};`);
+    if (machineName) this.statements.push(`const ${machineName} = ${this.#machine()};`);
     else if (options.adapter) this.#customAdapter(options.adapter);
-    else this.#adapt(this.#machine(source) + (options.role === undefined ? '' : ', { hosted: true }'));
+    else this.#adapt(this.#machine() + (options.role === undefined ? '' : ', { hosted: true }'));
   }
 
   /** Formats the imports and statements. `names` are the functions of the runner that the tests call. */
@@ -88,7 +88,7 @@ export class FilePreamble {
       );
     else this.#import(module, name, local);
     if (!model) return;
-    const tied = model === 'import' ? this.#machine(this.#source) : this.#source.handed(model, 'states', 0, 35, []);
+    const tied = model === 'import' ? this.#machine() : this.#source.value(model, 'states', 0, 35);
     this.statements.push(`const adapter = ${this.#call('forModel', `system, ${tied}`)};\n`);
   }
 
@@ -110,7 +110,7 @@ export class FilePreamble {
   }
 
   /** Adds the code that loads the machine's module. Returns the expression for the machine. */
-  #machine(source: TestSourceWriter): string {
+  #machine(): string {
     const { module, name, recipe, needsDom, role } = this.#options;
     if (role !== undefined) {
       this.#import(module, 'specification', 'specification');
@@ -123,7 +123,7 @@ export class FilePreamble {
       this.setup = undefined;
     }
     const args = recipe?.args && (recipe.args.length === 0 ? '[]' : 'args');
-    if (args === 'args') this.statements.push(`const args = ${source.handed(recipe?.args, args, 0, 12, [])};\n`);
+    if (args === 'args') this.statements.push(`const args = ${this.#source.value(recipe?.args, args, 0, 12)};\n`);
     if (needsLoader(this.#options)) {
       const given = `${this.url(`${module}#${name}`)}${args ? `, ${args}` : ''}`;
       this.statements.push(`const { machine } = await ${this.#call('loadMachine', given, this.fromLoad)};\n`);

@@ -1,3 +1,4 @@
+import { stringLiteral } from '@synod/protocol/internal';
 import type { TestCase } from '../steps/test-case.ts';
 
 /** The test runners for which a file can be written. */
@@ -43,15 +44,17 @@ export const timeoutOfTest = ({ steps }: Pick<TestCase, 'steps'>): number =>
     steps.reduce((sum, step) => sum + STEP_MS + ('wait' in step ? Math.ceil(step.wait) : 0), START_MS),
   );
 
-/** Formats a test that calls `play` with `args`. A test has a timeout, and gets fixtures, only if it uses a custom adapter. */
-export function formatTest({ it, fixtures, timeout }: RunnerSyntax, title: string, args: string, ms?: number): string {
+/** Formats a group with one test, which calls `play` with `args`. It has a timeout, and gets fixtures, only with a custom adapter. */
+export function formatTest(runner: RunnerSyntax, heading: string, title: string, args: string, ms?: number): string {
+  const { describe, it, fixtures, timeout } = runner;
   const where = ms === undefined ? undefined : timeout;
   const taken = (where && fixtures) ?? '';
   return [
-    `  ${it}(${title}, ${where === 'options' ? `{ timeout: ${ms} }, ` : ''}async (${taken}) => {\n`,
+    `${describe}(${stringLiteral(heading)}, () => {\n`,
+    `  ${it}(${stringLiteral(title)}, ${where === 'options' ? `{ timeout: ${ms} }, ` : ''}async (${taken}) => {\n`,
     where === 'call' ? `    test.setTimeout(${ms});\n` : '',
     `    await play(${args}${taken && `, { fixtures: ${taken} }`});\n`,
-    `  }${where === 'last' ? `, ${ms}` : ''});\n`,
+    `  }${where === 'last' ? `, ${ms}` : ''});\n});\n`,
   ].join('');
 }
 

@@ -1,6 +1,6 @@
 import { layOutItems } from '@synod/protocol/internal';
 import type { FileConstants } from '../values/constants.ts';
-import { literal, type SourceLiteral, type TestHelperName, type UnwritableValue } from '../values/literal.ts';
+import { literal, type TestHelperName, type UnwritableValue } from '../values/literal.ts';
 import type { OmittedTest } from './contents.ts';
 
 /** The fields of a step whose values are passed to the machine. They need real values, not matchers. */
@@ -11,6 +11,8 @@ export class TestSourceWriter {
   readonly helpers = new Set<TestHelperName>();
   /** Expected values that cannot be written and are therefore not checked. */
   readonly overlooked: UnwritableValue[] = [];
+  /** Values for the machine that cannot be written, since the last call of `test`. */
+  readonly unwritable: UnwritableValue[] = [];
   readonly leftOut: OmittedTest[] = [];
   readonly constants: FileConstants | undefined;
 
@@ -18,49 +20,28 @@ export class TestSourceWriter {
     this.constants = constants;
   }
 
-  /** Returns a test's source code, or nothing if the test must pass an unwritable value to the machine. */
-  test(name: string, write: (unwritable: UnwritableValue[]) => string): readonly string[] {
-    const unwritable: UnwritableValue[] = [];
-    const text = write(unwritable);
+  /** Returns the source code that was just formatted for a test, or nothing if the test must pass an unwritable value to the machine. */
+  test(name: string, text: string): readonly string[] {
+    const unwritable = this.unwritable.splice(0);
     if (unwritable.length === 0) return [text];
     this.leftOut.push({ name, unwritable });
     return [];
   }
 
-  /** Formats a value that is passed to the machine. Adds its unwritable parts to `into`. */
-  handed(value: unknown, place: string, indent: number, before: number, into: UnwritableValue[]): string {
-    return this.#note(literal(value, { place, indent, before, constants: this.constants }), into);
+  /** Formats a value. Unless it is `expected`, it is passed to the machine. */
+  value(value: unknown, place: string, indent: number, before: number, expected = false): string {
+    const written = literal(value, { place, indent, before, expected, constants: this.constants });
+    for (const helper of written.helpers) this.helpers.add(helper);
+    (expected ? this.overlooked : this.unwritable).push(...written.unwritable);
+    return written.text;
   }
 
-  expected(value: unknown, place: string, indent: number, before: number): string {
-    return this.#note(
-      literal(value, { place, indent, before, expected: true, constants: this.constants }),
-      this.overlooked,
-    );
+  /** Formats a step as an object literal. The expectation of a start has no payloads. */
+  step(step: object, indent: number, column: number, isStart = false): string {
+    const items = Object.entries(step).map(([key, value]) => {
+      const expected = isStart || !PAYLOAD_FIELDS.has(key);
+      return `${key}: ${this.value(value, key, indent + 2, indent + 4 + key.length, expected)}`;
+    });
+    return layOutItems('{', items, '}', indent, column);
   }
-
-  #note({ text, unwritable, helpers }: SourceLiteral, into: UnwritableValue[]): string {
-    for (const helper of helpers) this.helpers.add(helper);
-    into.push(...unwritable);
-    return text;
-  }
-}
-
-/** Formats a step as an object literal. Without `into`, it formats an expectation, which has no payloads. */
-export function stepLiteral(
-  step: object,
-  source: TestSourceWriter,
-  indent: number,
-  column: number,
-  into?: UnwritableValue[],
-): string {
-  const items = Object.entries(step).map(([key, value]) => {
-    const before = indent + 4 + key.length;
-    const text =
-      into && PAYLOAD_FIELDS.has(key)
-        ? source.handed(value, key, indent + 2, before, into)
-        : source.expected(value, key, indent + 2, before);
-    return `${key}: ${text}`;
-  });
-  return layOutItems('{', items, '}', indent, column);
 }
