@@ -1,9 +1,8 @@
 import type { Member, Protocol } from '@synod/protocol';
 import { canonical, durableState, type HostStep, Stepper, type TransitionRef, viewOf } from '@synod/protocol/internal';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
+import type { Fields } from '../values/filled.ts';
 import { targetsCoveredBy } from './targets.ts';
-
-export type Fields = Readonly<Record<string, unknown>>;
 
 /** The result of one step in a dry run. */
 export interface DryRunStep extends Pick<HostStep, 'outputs'> {

@@ -2,9 +2,10 @@ import type { RunStep } from '@synod/checker/internal';
 import { type Address, type Message, nodeOf } from '@synod/protocol';
 import { canonical, toReceivedEvent, viewOf } from '@synod/protocol/internal';
 import type { EventObject } from 'xstate';
+import type { Fields } from '../values/filled.ts';
 import type { ClusterAction, ClusterExpectation, ClusterStart, ClusterStep, ExpectedMessage } from './case.ts';
 import { type ClusterUnderTest, nameOfTimer, propertiesThatHold, protocolOfMember } from './cluster.ts';
-import { changedContextFields, DryRunActor, type DryRunStep, type Fields } from './dry-run-actor.ts';
+import { changedContextFields, DryRunActor, type DryRunStep } from './dry-run-actor.ts';
 import { sometimesTargetId } from './targets.ts';
 
 /** The reproducible prefix of a checker run, as a test script. */

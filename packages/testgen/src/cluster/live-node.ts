@@ -30,7 +30,6 @@ export class RunningTestNode {
   hasEnded = false;
   readonly #protocol: Protocol;
   readonly #proxy: ScriptingProxy;
-  readonly #deadlineMs: number;
   readonly #storage = createMemoryStorage();
   #system: System | undefined;
   #actor: Actor | undefined;
@@ -38,13 +37,12 @@ export class RunningTestNode {
   #endStep = () => {};
   #failure: string | undefined;
 
-  constructor(member: Member, protocol: Protocol, proxy: ScriptingProxy, deadlineMs: number) {
+  constructor(member: Member, protocol: Protocol, proxy: ScriptingProxy) {
     this.member = member;
     this.address = member.address;
     this.name = nodeOf(member.address);
     this.#protocol = protocol;
     this.#proxy = proxy;
-    this.#deadlineMs = deadlineMs;
   }
 
   get actor(): Actor {
@@ -94,17 +92,13 @@ export class RunningTestNode {
     this.#storage.crash();
   }
 
-  async stop(): Promise<void> {
-    await this.#system?.kill();
-  }
-
   /** Calls `act`, then waits until the actor has finished its step and released its messages. */
   async step(what: string, act: () => void): Promise<void> {
     const over = new Promise<void>((resolve) => {
       this.#endStep = resolve;
     });
     act();
-    await awaitWithDeadline(this.#deadlineMs, over, `${what} came to nothing`);
+    await awaitWithDeadline(this.#proxy.deadlineMs, over, `${what} came to nothing`);
     await this.#settle();
   }
 

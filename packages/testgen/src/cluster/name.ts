@@ -1,6 +1,7 @@
 import { type Address, nodeOf } from '@synod/protocol';
 import type { StateValue } from 'xstate';
 import type { ClusterExpectation, ClusterStart, ClusterStep } from './case.ts';
+import type { DryRunScript } from './dry-run.ts';
 
 /** Returns each step of a test with the member that takes it, and with the message that it delivers or drops. */
 export function withRoutes(start: readonly ClusterStart[], steps: readonly ClusterStep[]) {
@@ -28,12 +29,7 @@ const MAX_PARTS = 4;
  * Names a test after its steps: `n1 becomes candidate, follower on n2 takes RequestVote, n1 becomes leader`. Prefers steps that cover a
  * target or change a state.
  */
-export function clusterTestName(
-  start: readonly ClusterStart[],
-  steps: readonly ClusterStep[],
-  covers: readonly (readonly string[])[],
-  wanted: ReadonlySet<string>,
-): string {
+export function clusterTestName({ start, steps, covers }: DryRunScript, wanted: ReadonlySet<string>): string {
   const states = new Map(start.map(({ at, state }) => [nodeOf(at), formatState(state)]));
   const parts = withRoutes(start, steps).flatMap((routed, at) => {
     const counts = routed.step.state !== undefined || covers[at + 1]?.some((target) => wanted.has(target));

@@ -1,10 +1,11 @@
 import { type Address, nodeOf } from '@synod/protocol';
 import { canonical, checkOptions } from '@synod/protocol/internal';
 import type { EventObject } from 'xstate';
+import type { Fields } from '../values/filled.ts';
 import { maskIgnoredValues } from '../values/instance.ts';
 import type { ClusterCase, ClusterExpectation, ClusterStep, ExpectedMessage } from './case.ts';
 import { type ClusterUnderTest, findArmedTimer, propertiesThatHold, protocolOfMember } from './cluster.ts';
-import { changedContextFields, type Fields } from './dry-run-actor.ts';
+import { changedContextFields } from './dry-run-actor.ts';
 import { ClusterStepFailed, impossibleStepError } from './failure.ts';
 import { RunningTestNode } from './live-node.ts';
 import { ScriptingProxy } from './proxy.ts';
@@ -43,15 +44,9 @@ export async function playCluster(
   }
 }
 
-interface NumberedMessage {
-  /** The envelope's id. */
-  readonly id: string;
-  readonly to: Address;
-  readonly type: string;
-}
-
 class ClusterPlayer {
-  readonly sent = new Map<number, NumberedMessage>();
+  /** The sent messages, by their numbers in the test. */
+  readonly sent = new Map<number, RunningTestNode['sends'][number]>();
   readonly #cluster: ClusterUnderTest;
   readonly #proxy: ScriptingProxy;
   readonly #nodes: readonly RunningTestNode[];
@@ -62,7 +57,7 @@ class ClusterPlayer {
     this.#cluster = cluster;
     this.#proxy = new ScriptingProxy(deadlineMs);
     this.#nodes = cluster.configuration.members.map(
-      (member) => new RunningTestNode(member, protocolOfMember(cluster, member), this.#proxy, deadlineMs),
+      (member) => new RunningTestNode(member, protocolOfMember(cluster, member), this.#proxy),
     );
   }
 
@@ -94,15 +89,15 @@ class ClusterPlayer {
   }
 
   async stop(): Promise<void> {
-    await Promise.all(this.#nodes.map((node) => node.stop()));
+    await Promise.all(this.#nodes.map((node) => node.crash()));
     await this.#proxy.stop();
   }
 
   #stimulus(number: number, step: ClusterStep): { node: RunningTestNode; what: string; act: () => void } {
     if ('deliver' in step) {
-      const { id, to, type } = this.#message(number, step.deliver);
+      const { id, to, message } = this.#message(number, step.deliver);
       const node = this.#node(number, nodeOf(to), true);
-      return { node, what: `deliver ${type} to ${to}`, act: () => this.#proxy.release(id) };
+      return { node, what: `deliver ${message.type} to ${to}`, act: () => this.#proxy.release(id) };
     }
     if ('fire' in step) {
       const node = this.#node(number, nodeOf(step.at), true);
@@ -123,7 +118,7 @@ class ClusterPlayer {
     this.#proxy.send({ id, from, to, message, clock: { [nodeOf(from)]: this.#clientMessages } });
   }
 
-  #message(step: number, number: number): NumberedMessage {
+  #message(step: number, number: number) {
     const found = this.sent.get(number);
     if (!found) throw impossibleStepError(step, `no message has the number ${number}`);
     return found;
@@ -153,9 +148,12 @@ class ClusterPlayer {
     const withoutId = ({ to, message }: Pick<ExpectedMessage, 'to' | 'message'>) => ({ to, message });
     same('what is sent', wanted.map(withoutId), sends.map(withoutId));
     same('what is emitted', expected.emits ?? [], emits);
-    for (const [place, { id, to, message }] of wanted.entries())
-      if (id !== undefined) this.sent.set(id, { id: sends[place]?.id as string, to, type: message.type });
-    await Promise.all(wanted.map(({ id }) => id !== undefined && this.#proxy.arrival(this.#message(step, id).id)));
+    for (const [place, sent] of sends.entries()) {
+      const number = wanted[place]?.id;
+      if (number === undefined) continue;
+      this.sent.set(number, sent);
+      await this.#proxy.arrival(sent.id);
+    }
     const names = expected.holds ?? [];
     const views = this.#nodes.map(({ view }) => view);
     const holding = propertiesThatHold(this.#cluster, views, ({ name }) => names.includes(name));

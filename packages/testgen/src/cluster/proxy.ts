@@ -26,10 +26,10 @@ export class ScriptingProxy {
   readonly #urls = new Map<string, string>();
   readonly #held = new Map<string, Envelope>();
   readonly #waiting = new Map<string, () => void>();
-  readonly #deadlineMs: number;
+  readonly deadlineMs: number;
 
   constructor(deadlineMs: number) {
-    this.#deadlineMs = deadlineMs;
+    this.deadlineMs = deadlineMs;
   }
 
   /** Opens one socket for each node and each of its peers. `strangers` are clients outside the cluster. */
@@ -54,7 +54,7 @@ export class ScriptingProxy {
   async arrival(id: string): Promise<void> {
     if (this.#held.has(id)) return;
     const arrived = new Promise<void>((resolve) => this.#waiting.set(id, resolve));
-    await awaitWithDeadline(this.#deadlineMs, arrived, `Message ${id} did not come out of its node's transport`);
+    await awaitWithDeadline(this.deadlineMs, arrived, `Message ${id} did not come out of its node's transport`);
   }
 
   /** Forwards a held message to its receiver. The proxy keeps it, so that it can be duplicated. */

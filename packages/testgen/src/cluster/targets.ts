@@ -1,8 +1,7 @@
 import type { ActorStep } from '@synod/checker/internal';
-import { chartOf, type Protocol } from '@synod/protocol';
-import type { ChartState } from '@synod/protocol/internal';
+import type { Protocol } from '@synod/protocol';
 import { leafPathsOf } from '@synod/statechart/internal/host';
-import { flattenStates } from '../targets/chart-index.ts';
+import { chartIndexOf, relativeStateName, restingLeaves } from '../targets/chart-index.ts';
 import type { ClusterUnderTest } from './cluster.ts';
 
 /** The kinds of coverage for cluster tests. */
@@ -49,11 +48,13 @@ export function clusterTargets({ configuration, roles }: ClusterUnderTest): read
 
 /** Returns a role's targets: its transitions, its pairs of message and state, and its durable fields. */
 function roleTargets(role: string, { machine, messages, durable }: Protocol): readonly ClusterTarget[] {
-  const chart = chartOf(machine);
-  const transitions = flattenStates(chart.root).flatMap((state) => state.transitions);
-  const leaves = leavesOf(chart.root);
+  const { root, transitions } = chartIndexOf(machine);
+  // No message arrives in a top-level final state. States of parallel regions count individually.
+  const leaves = restingLeaves(root)
+    .filter(({ state, parent }) => state.kind !== 'final' || parent !== root)
+    .map((at) => (at === root ? root.state.id : `${root.state.id}.${relativeStateName(at)}`));
   return [
-    ...transitions.map(({ ref, kind, event }): ClusterTarget => {
+    ...[...transitions.values()].map(({ transition: { ref, kind, event } }): ClusterTarget => {
       const target = { id: transitionId(role, ref), kind: 'transitions', role } as const;
       return kind === 'event' && !event.includes('*') ? { ...target, event } : target;
     }),
@@ -75,19 +76,3 @@ export function targetsCoveredBy(step: ActorStep, protocol: Protocol): readonly 
   for (const leaf of leaves.length > 0 ? leaves : [protocol.machine.id]) ids.push(messageId(role, type, leaf));
   return [...new Set(ids)];
 }
-
-/**
- * Returns the dotted paths of the leaf states in which a message can arrive, which excludes top-level final states and transient states.
- * States of parallel regions count individually.
- */
-function leavesOf(root: ChartState): readonly string[] {
-  const visit = (state: ChartState, path: string, isEnd: boolean): string[] => {
-    if (state.kind === 'history' || (state.kind === 'final' && isEnd) || isLeftAtOnce(state)) return [];
-    if (state.states.length === 0) return [path];
-    return state.states.flatMap((child) => visit(child, `${path}.${child.key}`, state === root));
-  };
-  return visit(root, root.id, false);
-}
-
-const isLeftAtOnce = ({ transitions }: ChartState): boolean =>
-  transitions.some(({ kind, guard, targets }) => kind === 'always' && guard === undefined && targets.length > 0);

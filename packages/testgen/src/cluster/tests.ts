@@ -24,8 +24,8 @@ export function testsFromTraces(
   return cut.map((trace) => {
     const own = new Set([...trace.covers].filter((target) => !seen.has(target)));
     for (const target of own) seen.add(target);
-    const { start, steps, covers } = trace.script;
-    const name = clusterTestName(start, steps, covers, own);
+    const { start, steps } = trace.script;
+    const name = clusterTestName(trace.script, own);
     const count = (names.get(name) ?? 0) + 1;
     names.set(name, count);
     return {

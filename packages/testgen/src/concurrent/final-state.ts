@@ -1,7 +1,7 @@
 import { canonical } from '@synod/protocol/internal';
 import { EFFECTS } from '../play/compare.ts';
 import { StepFailed } from '../play/failure.ts';
-import { accumulate, StepObserver } from '../play/observer.ts';
+import { accumulate, MAX_POLL_INTERVAL_MS, StepObserver } from '../play/observer.ts';
 import type { PlayedSteps } from '../play/play.ts';
 import type { AnyImplementation } from '../steps/implementation.ts';
 import type { Expectation } from '../steps/test-case.ts';
@@ -9,7 +9,6 @@ import { realTime } from '../values/real-time.ts';
 import { withActorPaths } from '../values/refs.ts';
 import type { Order } from './orders.ts';
 
-const MAX_POLL_INTERVAL_MS = 50;
 const NO_RECORD = { state: undefined, context: undefined };
 
 /** The order that the system's state fits, or else the nearest one with its `error`. */
@@ -33,13 +32,13 @@ export class FinalObserver {
   }
 
   /** Observes until an order fits or the deadline passes. `orders` must not be empty. */
-  async settle(orders: readonly Order[], deadlineMs: number): Promise<StateAfterRun> {
+  async settle(orders: readonly Order[]): Promise<StateAfterRun> {
     const begun = realTime.now();
     for (let interval = 1; ; interval = Math.min(2 * interval, MAX_POLL_INTERVAL_MS)) {
       const elapsed = realTime.now() - begun;
       const found = await this.#compareAll(orders);
       if (found.fits) return interval === 1 ? found : { ...found, lagMs: elapsed };
-      if (elapsed >= deadlineMs) return found;
+      if (elapsed >= this.#played.deadlineMs) return found;
       await realTime.sleep(interval);
     }
   }
@@ -66,7 +65,7 @@ export class FinalObserver {
       const { ids } = order.ids.matchObservation(expected, { context: this.observed?.context ?? {} });
       return withEffectsAsIn(ids.forSystem(expected), this.observed ?? {});
     };
-    const observer = new StepObserver(system, 0, { ms: 0 });
+    const observer = new StepObserver(system, 0);
     if (system.observe) observer.source = { observe };
     observer.ids = order.ids;
     observer.sightings = sightings;

@@ -4,7 +4,7 @@ import type { SystemPlayer } from '../conformance/system-player.ts';
 import { excludedRefusalError } from '../play/refusals.ts';
 import { findObstacle } from './allowed.ts';
 import { whyUndecided } from './describe.ts';
-import { type Race, RacePlayer } from './player.ts';
+import { playRace, type Race } from './player.ts';
 import { REPEATS, repeatRace } from './shrink.ts';
 import { RaceTally } from './tally.ts';
 
@@ -12,14 +12,13 @@ import { RaceTally } from './tally.ts';
 const MAX_REPEATS = 100;
 
 /** Repeats a saved race with the current model. @throws SynodError `NOTHING_JUDGED` if the repeats say nothing. */
-export async function replayRace(system: SystemPlayer, race: Race) {
-  const player = new RacePlayer(system);
-  const graph = new ModelGraph(system.subject);
+export async function replayRace(player: SystemPlayer, race: Race) {
+  const graph = new ModelGraph(player.subject);
   const world = graph.run(race.input, race.prefix)?.world;
   if (!world || findObstacle({ graph }, world, race.commands, {}))
     throw new SynodError('NOTHING_JUDGED', 'The model cannot take the saved commands any more; test the system again.');
   // Only an instance of the system can tell which commands it takes.
-  await player.play({ input: race.input, prefix: [], commands: [] });
+  await playRace(player, { input: race.input, prefix: [], commands: [] });
   if (findObstacle({ graph }, world, race.commands, { refusals: player.rules.refusals ?? true }))
     throw excludedRefusalError('one of the saved commands in some order');
   const tally = new RaceTally();

@@ -4,12 +4,13 @@ import { type ModelPath, stimuliOfPath } from '../conformance/graph.ts';
 import { sendablePath } from '../conformance/preconditions.ts';
 import type { ModelSurvey } from '../conformance/survey.ts';
 import { mismatchOf, type SystemMismatch } from '../conformance/system.ts';
+import type { SystemPlayer } from '../conformance/system-player.ts';
 import { type ClientCoverage, MAX_CLIENTS } from '../steps/race.ts';
 import { sendStepOf } from '../steps/step.ts';
 import { displayValueOnOneLine } from '../values/literal.ts';
 import { findObstacle, type Obstacle } from './allowed.ts';
 import { ConflictChooser } from './conflicts.ts';
-import type { Race, RacePlayer, RaceResult } from './player.ts';
+import { playRace, type Race, type RaceResult } from './player.ts';
 import { shrinkRace } from './shrink.ts';
 import { RaceTally } from './tally.ts';
 
@@ -33,13 +34,13 @@ export function validateClients({ clients, adapter }: { readonly clients?: numbe
 /** Turns planned runs into races, plays them, and keeps what they have covered. */
 export class ClientRuns {
   readonly #survey: ModelSurvey;
-  readonly #player: RacePlayer;
+  readonly #player: SystemPlayer;
   readonly #clients: number;
   readonly #chooser: ConflictChooser;
   readonly #tally = new RaceTally();
   readonly #notes = new Set<string>();
 
-  constructor(survey: ModelSurvey, player: RacePlayer, seed: number, clients: number) {
+  constructor(survey: ModelSurvey, player: SystemPlayer, seed: number, clients: number) {
     this.#survey = survey;
     this.#player = player;
     this.#clients = clients;
@@ -69,12 +70,12 @@ export class ClientRuns {
     // The series may repeat the race to trace an error. Only the first result counts.
     const results: RaceResult[] = [];
     const run = async () => {
-      results.push(await this.#player.play(race));
+      results.push(await playRace(this.#player, race));
       return results.at(-1)?.mismatch;
     };
     const blame = (error: Error) =>
       results[0]?.mismatch ?? { ...mismatchOf({ steps: [] }, error), ...results[0]?.played };
-    const found = await this.#player.system.series.play(run, blame, isLast);
+    const found = await this.#player.series.play(run, blame, isLast);
     const [result] = results;
     if (result) this.#tally.add(result);
     const commands = result?.order?.calls.map(({ command }) => sendStepOf(command)) ?? [];

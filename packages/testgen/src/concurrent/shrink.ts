@@ -5,11 +5,12 @@ import { IdRenumberer } from '../conformance/renumber.ts';
 import { descend } from '../conformance/shrink.ts';
 import type { ModelSurvey } from '../conformance/survey.ts';
 import type { SystemMismatch } from '../conformance/system.ts';
+import type { SystemPlayer } from '../conformance/system-player.ts';
 import { sendStepOf, stimulusOfStep } from '../steps/step.ts';
 import type { AnyEvent } from '../steps/test-case.ts';
 import { realTime } from '../values/real-time.ts';
 import { findObstacle } from './allowed.ts';
-import type { Race, RacePlayer, RaceResult } from './player.ts';
+import { playRace, type Race, type RaceResult } from './player.ts';
 
 /** How often a failing run is repeated to measure how often it fails. */
 export const REPEATS = 20;
@@ -19,13 +20,13 @@ const [MAX_RUNS, MAX_MS] = [600, 20_000];
 const MAX_REPEAT_MS = 10_000;
 
 /** Repeats a race, and counts its failures. `failure` is the first, for which the system had its whole deadline. */
-export async function repeatRace(player: RacePlayer, race: Race, times: number, maxMs = Infinity) {
+export async function repeatRace(player: SystemPlayer, race: Race, times: number, maxMs = Infinity) {
   const results: RaceResult[] = [];
   const end = realTime.now() + maxMs;
   let failure: SystemMismatch | undefined;
   while (results.length < times && !results.at(-1)?.mismatch?.hangs && realTime.now() < end) {
-    const result = await player.play(race, failure !== undefined);
-    if (player.isAborted) break;
+    const result = await playRace(player, race, failure !== undefined);
+    if (player.options.signal?.aborted) break;
     results.push(result);
     failure ??= result.mismatch;
   }
@@ -33,17 +34,17 @@ export async function repeatRace(player: RacePlayer, race: Race, times: number, 
 }
 
 /** Shrinks a failing race, and repeats the result. A race fails only sometimes, so each candidate gets several runs. */
-export async function shrinkRace(survey: ModelSurvey, player: RacePlayer, found: SystemMismatch) {
+export async function shrinkRace(survey: ModelSurvey, player: SystemPlayer, found: SystemMismatch) {
   const original = await repeatRace(player, raceOf(found), REPEATS / 2, MAX_REPEAT_MS);
   // A candidate that fails as often as the original is then missed about once in 20 times.
   const tries = Math.min(REPEATS, Math.ceil((3 * original.repeats) / Math.max(1, original.failed)));
   const end = realTime.now() + MAX_MS;
   let runs = 0;
-  const isOver = () => runs >= MAX_RUNS || realTime.now() > end || player.isAborted;
+  const isOver = () => runs >= MAX_RUNS || realTime.now() > end || player.options.signal?.aborted === true;
   const attempt = async (race: Race) => {
     for (let left = race.commands.length > 0 ? tries : 1; left > 0 && !isOver(); left--) {
       runs++;
-      const { mismatch } = await player.play(race, true);
+      const { mismatch } = await playRace(player, race, true);
       if (mismatch) return mismatch;
     }
     return undefined;
@@ -72,7 +73,7 @@ function raceOf({ test, race }: SystemMismatch): Race {
 }
 
 /** Lists smaller races. Those in which the model decides the commands as before come first. */
-function smallerRaces(survey: ModelSurvey, { rules }: RacePlayer, race: Race): readonly Race[] {
+function smallerRaces(survey: ModelSurvey, { rules }: SystemPlayer, race: Race): readonly Race[] {
   const { graph, mixer, states } = survey;
   const { input, prefix, commands } = race;
   const start = graph.start(input);

@@ -3,16 +3,7 @@ import { isPlainObject, type RandomStream } from '@synod/protocol/internal';
 import type { Stimulus } from '../steps/test-case.ts';
 import { type GuardComparison, offsetFromBoundary } from './comparisons.ts';
 import type { GivenValues } from './given.ts';
-import {
-  extendPath,
-  lastResultOf,
-  type ModelEdge,
-  type ModelGraph,
-  type ModelPath,
-  pathBefore,
-  stimuliOfPath,
-  stimulusKind,
-} from './graph.ts';
+import { extendPath, type ModelEdge, type ModelGraph, type ModelPath, pathBefore, stimuliOfPath } from './graph.ts';
 import { PAYLOAD_KEYS } from './parts.ts';
 
 /** A run whose last step evaluates a comparison, and how far the result is from one side of the boundary. */
@@ -33,6 +24,10 @@ export interface BoundarySide {
   /** The nearest run, even if other conditions hide the result. The search continues from it too. */
   masked?: Approach;
 }
+
+/** The last result of a comparison in the last step of a run. */
+export const lastResultOf = (path: ModelPath | undefined, wanted: GuardComparison) =>
+  path?.edges.at(-1)?.comparisons.findLast(({ comparison }) => comparison === wanted);
 
 /** Maximum runs to try for one side. */
 const MAX_TRIES = 1_500;
@@ -86,7 +81,7 @@ export class BoundarySearch {
   /** Improves the runs to one side until it is reached, or no change helps. `alternatives` lists stimuli to try in place of a last step. */
   climb(
     side: BoundarySide,
-    alternatives: (before: ModelPath, last: Stimulus, random: RandomStream) => readonly Stimulus[],
+    alternatives: (before: ModelPath, last: ModelEdge, random: RandomStream) => readonly Stimulus[],
   ): void {
     this.#climbFrom('nearest', side);
     if (side.witness?.offset === 0 && side.witness.decides) return;
@@ -97,9 +92,7 @@ export class BoundarySearch {
     // The context is now near the boundary. Look for a last step in which the comparison decides.
     const before = pathBefore(path);
     const random = streamOf(0, side.comparison.id);
-    for (const first of alternatives(before, last.stimulus, random).filter(
-      (each) => stimulusKind(each, last.from) === stimulusKind(last.stimulus, last.from),
-    )) {
+    for (const first of alternatives(before, last, random)) {
       let edge = this.#graph.step(last.from, first);
       for (let left = NUDGES; edge && left > 0; left--) {
         this.record(extendPath(before, edge));

@@ -11,18 +11,10 @@ import { greedyCover } from '../targets/greedy-cover.ts';
 import type { ConformanceKind, CoverageTarget } from '../targets/target.ts';
 import { structuralKey } from '../values/identity.ts';
 import { describeCaller, displayValueOnOneLine } from '../values/literal.ts';
+import { memoizeWeak } from '../values/memoize.ts';
 import { BoundarySearch, type BoundarySide } from './boundaries.ts';
 import { effectOfEdge, outlastedTimers } from './features.ts';
-import {
-  extendPath,
-  isUnhandled,
-  lastEdgeOf,
-  type ModelEdge,
-  type ModelPath,
-  pathBefore,
-  stimuliOfPath,
-  stimulusKind,
-} from './graph.ts';
+import { extendPath, lastEdgeOf, type ModelEdge, type ModelPath, pathBefore, stimuliOfPath } from './graph.ts';
 import { keepShortest, type ModelSurvey } from './survey.ts';
 import { BiasedWalker } from './walker.ts';
 
@@ -42,10 +34,12 @@ export interface CandidateRun {
 /** Yields the tests of one kind of coverage, the targets that it missed, and `undefined` between units of work. */
 type CandidateSearch = Generator<CandidateRun | UncoveredTarget | undefined>;
 
-/** The tests of the file that is being replaced, and the runs that have become tests so far. */
-interface KnownRuns {
+/** What the tests are made from. `previous` has those of the file that is being replaced. */
+export interface SuiteRequest {
+  readonly survey: ModelSurvey;
+  readonly kinds: readonly ConformanceKind[];
+  readonly seed: number;
   readonly previous: readonly PreviousTest[];
-  readonly chosen: ReadonlyMap<string, CandidateRun>;
 }
 
 const targetOf = (kind: ConformanceKind, id: string, title: string): CoverageTarget => ({
@@ -56,20 +50,20 @@ const targetOf = (kind: ConformanceKind, id: string, title: string): CoverageTar
 });
 
 /** In each state, sends every event that the state does not handle or that a guard refuses. */
-function* refusals(survey: ModelSurvey): CandidateSearch {
+function* refusals({ survey }: SuiteRequest): CandidateSearch {
   const { graph } = survey;
   const index = chartIndexOf(graph.subject.machine);
   const places = new Map<string, ModelPath>();
   for (const path of survey.states.values()) keepShortest(places, JSON.stringify(path.world.value), path);
   const covered = new Set<string>();
-  const newTargets = ({ from, stimulus, taken }: ModelEdge): CoverageTarget[] =>
+  const newTargets = ({ from, kind, taken }: ModelEdge): CoverageTarget[] =>
     [...index.active(from.value)].flatMap((state) => {
-      const [leaf, type] = [index.states.get(state), stimulusKind(stimulus, from)];
-      const id = `${state} ${type} ${taken.guards.map(({ outcome }) => outcome)}`;
+      const leaf = index.states.get(state);
+      const id = `${state} ${kind} ${taken.guards.map(({ outcome }) => outcome)}`;
       if (leaf?.children.length !== 0 || covered.has(id)) return [];
       covered.add(id);
       const verb = taken.guards.length > 0 ? 'refuses' : 'ignores';
-      return targetOf('refusals', id, `${relativeStateName(leaf)} ${verb} ${type}`);
+      return targetOf('refusals', id, `${relativeStateName(leaf)} ${verb} ${kind}`);
     });
   for (let path of places.values()) {
     const { world } = path;
@@ -101,8 +95,8 @@ function* accessRules(survey: ModelSurvey): CandidateSearch {
     const all = survey.byEachCaller(lastEdgeOf(path));
     const accepted = all.find(({ isRefused }) => !isRefused);
     if (!accepted) continue;
-    const target = ({ from, stimulus, isRefused, label }: ModelEdge) => {
-      const event = stimulusKind(stimulus, from) + (describeCaller(stimulus) || ' without a caller');
+    const target = ({ from, stimulus, isRefused, kind, label }: ModelEdge) => {
+      const event = kind + (describeCaller(stimulus) || ' without a caller');
       const title = `${stateValueTitle(from.value) || 'the machine'} ${isRefused ? 'refuses' : 'accepts'} ${event}`;
       return targetOf('refusals', `${isRefused ? accepted.label : label} ${isRefused} ${event}`, title);
     };
@@ -147,7 +141,7 @@ export function* untestedSides({ graph, given, boundaries }: ModelSurvey, tests:
 }
 
 /** Tests both sides of each comparison, values near valid ones, and each of the user's cases. */
-function* boundaries(survey: ModelSurvey): CandidateSearch {
+function* boundaries({ survey }: SuiteRequest): CandidateSearch {
   for (const side of survey.boundaries.sides) {
     const { comparison, outcome, witness, nearest, masked } = side;
     const target = targetOfSide(side);
@@ -182,66 +176,66 @@ function* boundaries(survey: ModelSurvey): CandidateSearch {
   }
 }
 
-const titleOf = ({ stimulus, from }: ModelEdge) => `${stimulusKind(stimulus, from)} in ${stateValueTitle(from.value)}`;
+const titleOf = ({ kind, from }: ModelEdge) => `${kind} in ${stateValueTitle(from.value)}`;
 
 const HISTORY_RUNS = 100;
 const HISTORY_LENGTH = 40;
 const HISTORY_REPETITIONS = 4;
 
 /** Takes each step after different earlier transitions, and several times in one run. The targets are those that biased runs reach. */
-function* history(survey: ModelSurvey, seed: number, { previous, chosen }: KnownRuns): CandidateSearch {
+function* history({ survey, seed, previous }: SuiteRequest, chosen: Iterable<CandidateRun>): CandidateSearch {
   for (const [at, { path, cause, isTimed }] of survey.dependencies.entries()) {
     const title = `${titleOf(path.edges.at(-1) as ModelEdge)}, ${isTimed ? 'after a wait and' : 'with data from'} ${titleOf(cause)}`;
     yield { path, targets: [targetOf('history', `dependency ${at}`, title)] };
   }
   const walker = new BiasedWalker(survey, seed);
-  const runs: HistoryRun[] = [];
-  for (; runs.length < HISTORY_RUNS; yield) runs.push(historyRunOf(walker.next(HISTORY_LENGTH)));
-  const fresh = coveringRuns(runs, new Set(runs.flatMap(idsOf)));
+  const runs: ModelPath[] = [];
+  const reached = new Set<string>();
+  for (; runs.length < HISTORY_RUNS; yield) {
+    const path = walker.next(HISTORY_LENGTH);
+    runs.push(path);
+    for (const id of idsOf(path)) reached.add(id);
+  }
+  const fresh = coveringRuns(runs, reached);
   if (previous.length === 0) return yield* fresh;
   // Any change of the model changes all random runs, so the previous ones stay, and new ones cover only the rest.
   const open = new Map(fresh.flatMap(({ targets }) => targets).map((target) => [target.id, target]));
-  const others = [...chosen.values()];
-  for (const run of [...validRuns(survey, previous, runs), ...others]) yield claimTargets(run, open);
+  for (const run of [...validRuns(survey, previous, runs), ...chosen]) yield claimTargets(run, open);
   for (const run of coveringRuns(runs, new Set(open.keys()))) yield claimTargets(run, open);
 }
 
 /** Selects few runs that cover the targets `open`. Each ends at its last new target. */
-const coveringRuns = (runs: readonly HistoryRun[], open: Set<string>): readonly CandidateRun[] =>
+const coveringRuns = (runs: readonly ModelPath[], open: Set<string>): readonly CandidateRun[] =>
   greedyCover(runs.map((run) => new Set(idsOf(run).filter((id) => open.has(id))))).map((at) => {
-    const { path, bySteps } = runs[at] as HistoryRun;
-    const fresh = bySteps.map((targets) => targets.filter(({ id }) => open.delete(id)));
+    const path = runs[at] as ModelPath;
+    const fresh = targetsBySteps(path).map((targets) => targets.filter(({ id }) => open.delete(id)));
     const edges = path.edges.slice(0, fresh.findLastIndex((targets) => targets.length > 0) + 1);
     return { path: { ...path, edges }, targets: fresh.flat().reverse(), isRandom: true };
   });
 
 /** Credits a run with the targets of history in `open` that it covers, and removes them from `open`. */
 export function claimTargets(run: CandidateRun, open: Map<string, CoverageTarget>): CandidateRun {
-  const targets = [...new Set(idsOf(historyRunOf(run.path)))].flatMap((id) => open.get(id) ?? []);
+  const targets = [...new Set(idsOf(run.path))].flatMap((id) => open.get(id) ?? []);
   for (const { id } of targets) open.delete(id);
   return { ...run, target: run.targets[0] as CoverageTarget, targets };
 }
 
-const idsOf = ({ bySteps }: HistoryRun): readonly string[] => bySteps.flat().map(({ id }) => id);
+/** The targets of history that each step of a run covers. */
+const targetsBySteps = memoizeWeak(({ edges }: ModelPath) =>
+  edges.map((edge, at) => historyTargets(edge, edges.slice(0, at))),
+);
 
-interface HistoryRun {
-  readonly path: ModelPath;
-  readonly bySteps: readonly (readonly CoverageTarget[])[];
-}
-
-const historyRunOf = (path: ModelPath): HistoryRun => ({
-  path,
-  bySteps: path.edges.map((edge, at) => historyTargets(edge, path.edges.slice(0, at))),
-});
+const idsOf = (path: ModelPath): readonly string[] =>
+  targetsBySteps(path).flatMap((targets) => targets.map(({ id }) => id));
 
 /** Yields the previous runs that still reach their target, and whose values the cases, schemas and types allow. */
 export function* validRuns(
   { graph, given, eventTypes }: ModelSurvey,
   previous: readonly PreviousTest[],
-  fresh: readonly Pick<CandidateRun, 'path'>[],
+  fresh: readonly ModelPath[],
 ): Generator<CandidateRun> {
-  const inputs = new Set(fresh.map(({ path }) => structuralKey(path.input)));
-  const used = new Set(fresh.flatMap(({ path }) => path.edges.map(({ stimulus }) => stimulusKey(stimulus))));
+  const inputs = new Set(fresh.map(({ input }) => structuralKey(input)));
+  const used = new Set(fresh.flatMap(stimuliOfPath).map(stimulusKey));
   const isAllowed = ({ stimulus, from, isRefused }: ModelEdge) => {
     const isUnknown = isRefused && 'send' in stimulus && !eventTypes.includes(stimulus.send.type);
     return used.has(stimulusKey(stimulus)) || (!isUnknown && given.allows(stimulus, from));
@@ -249,14 +243,14 @@ export function* validRuns(
   for (const { heading, input, stimuli } of previous) {
     const path = heading.startsWith('history: ') && inputs.has(structuralKey(input)) && graph.run(input, stimuli);
     if (!path || path.edges.length < stimuli.length || !path.edges.every(isAllowed)) continue;
-    const { bySteps } = historyRunOf(path);
-    const target = bySteps.flat().find((each) => headingOf(each) === heading);
+    const targets = targetsBySteps(path).flat();
+    const target = targets.find((each) => headingOf(each) === heading);
     if (target) yield { path, targets: [target] };
   }
 }
 
 function historyTargets(edge: ModelEdge, before: readonly ModelEdge[]): readonly CoverageTarget[] {
-  if (isUnhandled(edge)) return [];
+  if (edge.isUnhandled) return [];
   const step = edge.isRefused ? titleOf(edge) : edge.label;
   const target = (id: string, title: string) => targetOf('history', `${step} ${id}`, `${titleOf(edge)}, ${title}`);
   const moves = before.filter(({ isRefused }) => !isRefused);
@@ -273,4 +267,4 @@ function historyTargets(edge: ModelEdge, before: readonly ModelEdge[]): readonly
   ];
 }
 
-export const CANDIDATE_RUNS_BY_COVERAGE = { refusals, boundaries, history };
+export const RUNS_BY_KIND = { refusals, boundaries, history };

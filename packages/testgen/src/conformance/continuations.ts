@@ -1,8 +1,9 @@
 import type { RandomStream } from '@synod/protocol/internal';
+import { stimulusKind } from '../explore/stimuli.ts';
 import type { SubjectState } from '../steps/subject.ts';
 import type { Stimulus } from '../steps/test-case.ts';
 import { effectOfEdge } from './features.ts';
-import { extendPath, type ModelEdge, type ModelPath, pathBefore, stimulusKind } from './graph.ts';
+import { extendPath, type ModelEdge, type ModelPath, pathBefore } from './graph.ts';
 import type { ModelSurvey } from './survey.ts';
 
 /** How many other payloads are tried to give a repeated step its earlier effect. */
@@ -49,15 +50,13 @@ export class ContinuationSource {
         return (edge?.comparisons.length && boundaries.nudge(edge, this.#random)) || [];
       });
     const unhandled = this.#random.shuffle(this.#survey.eventTypes.filter((type) => !types.includes(type)));
-    const recent = withoutRefusals(path);
+    const recent = withoutRefusals(path.edges);
     const steps = [
       ...[likely, validEvent, varied, atBoundary].flatMap((draw) => [draw(), draw(), draw()]),
       anyHandled(),
       anyHandled(),
       // Send the last event twice, or retry an earlier one.
-      ...[...path.edges.slice(-1), ...this.oneOf(path.edges), ...this.oneOf(recent.edges)].map(({ stimulus }) => [
-        stimulus,
-      ]),
+      ...[...path.edges.slice(-1), ...this.oneOf(path.edges), ...this.oneOf(recent)].map(({ stimulus }) => [stimulus]),
       [...validEvent(), ...likely()],
       unhandled.slice(0, MAX_UNHANDLED).flatMap((type) => validEvent([type])),
     ];
@@ -82,7 +81,7 @@ export class ContinuationSource {
   }
 
   /** Continues like another run, from a point at which that had the same state value. */
-  along(path: ModelPath, { edges }: Pick<ModelPath, 'edges'>): ModelPath {
+  along(path: ModelPath, edges: readonly ModelEdge[]): ModelPath {
     const value = `${JSON.stringify(path.world.value)} `;
     const points = edges.flatMap(({ behaviour }, at) => (behaviour.startsWith(value) ? [at] : []));
     const [at = edges.length] = this.#random.chance(0.4) ? points : this.oneOf(points);
@@ -157,7 +156,7 @@ export class ContinuationSource {
       partly,
       untilDue(graph.follow(partly, between)),
       // Return to this state while its first timer may still be running.
-      untilDue(this.along(graph.follow(partly, exit), withoutRefusals(path))),
+      untilDue(this.along(graph.follow(partly, exit), withoutRefusals(path.edges))),
       // A system that checks its deadlines only on a request must catch up with several.
       wait(path, due + Math.ceil(dueIn(wait(path, due).world) / this.#random.integer(1, 2))),
     ];
@@ -165,6 +164,5 @@ export class ContinuationSource {
 }
 
 /** Returns the last steps of a run, without its refused events. */
-export const withoutRefusals = ({ edges }: Pick<ModelPath, 'edges'>): Pick<ModelPath, 'edges'> => ({
-  edges: edges.filter(({ isRefused, stimulus }) => !isRefused || 'wait' in stimulus).slice(-MAX_CYCLE),
-});
+export const withoutRefusals = (edges: readonly ModelEdge[]): readonly ModelEdge[] =>
+  edges.filter(({ isRefused, stimulus }) => !isRefused || 'wait' in stimulus).slice(-MAX_CYCLE);

@@ -1,13 +1,5 @@
 import { effectOfEdge } from './features.ts';
-import {
-  extendPath,
-  isUnhandled,
-  lastEdgeOf,
-  type ModelEdge,
-  type ModelGraph,
-  type ModelPath,
-  pathBefore,
-} from './graph.ts';
+import { extendPath, lastEdgeOf, type ModelEdge, type ModelGraph, type ModelPath, pathBefore } from './graph.ts';
 
 /** A run whose last step has another result than it would have without the earlier step `cause`. */
 export interface StepDependency {
@@ -73,7 +65,7 @@ function withSameTransitions(graph: ModelGraph, from: ModelPath, edges: readonly
   let path = from;
   for (const [at, { stimulus, label }] of edges.entries()) {
     const edge = graph.step(path.world, stimulus);
-    if (!edge || isUnhandled(edge) || (edge.label !== label && at < edges.length - 1)) return undefined;
+    if (!edge || edge.isUnhandled || (edge.label !== label && at < edges.length - 1)) return undefined;
     path = extendPath(path, edge);
   }
   return path;

@@ -2,7 +2,7 @@ import { isPlainObject } from '@synod/protocol/internal';
 import { leafPathsOf } from '@synod/statechart/internal/host';
 import type { ArmedTimer, SubjectState } from '../steps/subject.ts';
 import { memoizeWeak } from '../values/memoize.ts';
-import { isUnhandled, type ModelEdge, waitOf } from './graph.ts';
+import { type ModelEdge, waitOf } from './graph.ts';
 import { partsOfPayload, partsOfValue, type ValuePart } from './parts.ts';
 
 /** The weights of features by their hashes. A feature is a kind of step in a situation that a system may get wrong. */
@@ -125,7 +125,7 @@ export function addStepFeatures(
   add(0.5, kind, AFTER, traits[lastMove]?.label);
   add(1, kind, together(leaves));
   // Most steps are events that a state does not handle. More features would make the runs consist of them.
-  if (isUnhandled(edge)) return;
+  if (edge.isUnhandled) return;
   const share = edge.isNearMiss || !edge.isRefused ? 1 : 0.2;
   add(30 * share, behaviour, 0);
   add(share, behaviour, AFTER, traits[lastMove]?.label);
@@ -150,7 +150,7 @@ export function addStepFeatures(
     }
     // A refused event may have an effect that shows only in a later step.
     if (other.isRefused && !edge.isRefused)
-      add(index > lastMove || !isUnhandled(other) ? 0.5 : 0.1, label, DESPITE, earlier.label);
+      add(index > lastMove || !other.isUnhandled ? 0.5 : 0.1, label, DESPITE, earlier.label);
     if (earlier.ids.some((id) => ids.includes(id))) add(share, effect, REUSES, earlier.effect);
   }
   if ('wait' in edge.stimulus)

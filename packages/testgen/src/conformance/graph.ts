@@ -1,13 +1,13 @@
 import { isSynodError } from '@synod/protocol';
 import { canonical } from '@synod/protocol/internal';
 import { VirtualEnvironment } from '@synod/statechart/internal';
-import { stimulusKey } from '../explore/stimuli.ts';
+import { stimulusKey, stimulusKind } from '../explore/stimuli.ts';
 import { classifyStateGrowth } from '../search/growth.ts';
 import type { SubjectState, SubjectStep, TestSubject } from '../steps/subject.ts';
 import type { Stimulus } from '../steps/test-case.ts';
 import { orderedKey } from '../values/identity.ts';
 import { entryOf } from '../values/memoize.ts';
-import { createSubject, toPureStepInput } from '../world/subject.ts';
+import { createSubject } from '../world/subject.ts';
 import { stepOrError, stepOrErrorCode } from '../world/try-step.ts';
 import {
   type ComparisonResult,
@@ -28,7 +28,11 @@ export interface ModelEdge {
   readonly isRefused: boolean;
   /** Whether the step is refused by the last condition alone, so that a system without that check would accept it. */
   readonly isNearMiss: boolean;
-  /** The kind of stimulus and the transitions taken. */
+  /** Whether the step sends an event for which the state has no transition, not even a guarded one. */
+  readonly isUnhandled: boolean;
+  /** The result of `stimulusKind`. */
+  readonly kind: string;
+  /** The kind and the transitions taken. */
   readonly label: string;
   /** The label, the result of each condition, which comparisons are at their boundary, and `isNearMiss`. */
   readonly decision: string;
@@ -50,10 +54,6 @@ export const extendPath = ({ input, edges }: ModelPath, edge: ModelEdge): ModelP
   world: edge.taken.world,
 });
 
-/** Whether a step sends an event for which the state has no transition, not even a guarded one. */
-export const isUnhandled = ({ isRefused, taken, stimulus }: ModelEdge): boolean =>
-  isRefused && taken.guards.length === 0 && 'send' in stimulus;
-
 /** The part of a run that precedes one of its steps, by default the last. */
 export const pathBefore = ({ input, edges }: ModelPath, at = -1): ModelPath => ({
   input,
@@ -69,10 +69,6 @@ export const lastEdgeOf = ({ edges }: ModelPath): ModelEdge => edges.at(-1) as M
 export const stimuliOfPath = ({ edges }: Pick<ModelPath, 'edges'>): Stimulus[] => edges.map(({ stimulus }) => stimulus);
 
 export const keyOfPath = (path: ModelPath): string => canonical([path.input, stimuliOfPath(path)]);
-
-/** The last result of a comparison in the last step of a run. */
-export const lastResultOf = (path: ModelPath | undefined, wanted: GuardComparison): ComparisonResult | undefined =>
-  path?.edges.at(-1)?.comparisons.findLast(({ comparison }) => comparison === wanted);
 
 /** Maximum distinct results of comparisons to record in one step, which may run a long loop. */
 const MAX_RESULTS = 100;
@@ -167,7 +163,8 @@ export class ModelGraph {
     }
     if (classifyStateGrowth(from, taken.world, stimulus) === 'flood') return undefined;
     const comparisons = [...this.#results];
-    const label = `${stimulusKind(stimulus, from)} ${transitionsOf(taken)}`;
+    const kind = stimulusKind(stimulus, from);
+    const label = `${kind} ${transitionsOf(taken)}`;
     const conditions = new Set([
       ...taken.guards.map(({ transition, condition, outcome }) => `${transition}.${condition}=${outcome}`),
       ...comparisons.map(
@@ -177,8 +174,9 @@ export class ModelGraph {
     const [isRefused, last] = [taken.transitions.length === 0, comparisons.at(-1)];
     const isNearMiss = isRefused && (last ? this.decides({ from, stimulus, taken }, last) : taken.guards.length > 0);
     const decision = `${label} ${[...conditions].sort().join()} ${isNearMiss}`;
-    const behaviour = `${JSON.stringify(from.value)} ${decision}`;
-    return { from, stimulus, taken, comparisons, readsClock, isRefused, isNearMiss, label, decision, behaviour };
+    const isUnhandled = isRefused && taken.guards.length === 0 && 'send' in stimulus;
+    const names = { kind, label, decision, behaviour: `${JSON.stringify(from.value)} ${decision}` };
+    return { from, stimulus, taken, comparisons, readsClock, isRefused, isNearMiss, isUnhandled, ...names };
   }
 }
 
@@ -187,10 +185,3 @@ const isSameResult = (a: ComparisonResult, b: ComparisonResult): boolean =>
 
 const transitionsOf = ({ transitions }: SubjectStep): string =>
   [...new Set(transitions.map(({ transition }) => transition))].join();
-
-/** Names a stimulus without its payload. */
-export function stimulusKind(stimulus: Stimulus, { timers: [next] }: SubjectState): string {
-  if ('send' in stimulus) return stimulus.send.type;
-  if ('wait' in stimulus) return stimulus.wait + 1 === next?.dueMs ? 'wait until just before a timer' : 'wait';
-  return toPureStepInput(stimulus).kind;
-}

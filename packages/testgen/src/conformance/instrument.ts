@@ -3,6 +3,7 @@ import type { AnyNode } from 'acorn';
 import { closureOf } from '../code/closure.ts';
 import { astChildren, type Callable, type FunctionNode, parseFunction } from '../code/source.ts';
 import { memoizeWeak } from '../values/memoize.ts';
+import { unlessThrown } from '../values/unless-thrown.ts';
 
 /** A comparison in the source code of a guard, or another operand of `&&` or `||`. */
 export interface SourceCondition {
@@ -90,12 +91,9 @@ const templateOf = memoizeWeak((fn: Callable) => {
   if (!syntax) return undefined;
   const { code, conditions, members, laterCalls } = rewrite(sourceOf(fn), syntax);
   const closure = closureOf(fn, [...members.keys()]);
-  try {
-    const create = new Function('$report', '$forCall', ...closure.keys(), `'use strict'; return ${code}`);
-    return { conditions, members, laterCalls, closure, create: create as (...values: unknown[]) => Callable };
-  } catch {
-    return undefined;
-  }
+  const compile = () => new Function('$report', '$forCall', ...closure.keys(), `'use strict'; return ${code}`);
+  const create = unlessThrown(compile) as ((...values: unknown[]) => Callable) | undefined;
+  return create && { conditions, members, laterCalls, closure, create };
 });
 
 function rewrite(source: string, syntax: FunctionNode) {

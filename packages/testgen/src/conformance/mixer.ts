@@ -1,5 +1,6 @@
 import type { RandomStream } from '@synod/protocol/internal';
 import type { Stimulus } from '../steps/test-case.ts';
+import { entryOf } from '../values/memoize.ts';
 import type { GivenValues } from './given.ts';
 import type { ModelEdge, ModelGraph, ModelPath } from './graph.ts';
 import { partsOfPayload, type ValuePart, withPart } from './parts.ts';
@@ -45,9 +46,7 @@ export class PayloadMixer {
   choicesOf({ stimulus, from }: ModelEdge): readonly ValuePart[] {
     return partsOfPayload(stimulus).filter(({ field, keys, value }) => {
       if (typeof value !== 'string') return typeof value === 'boolean';
-      if (!this.#isChoice.has(field))
-        this.#isChoice.set(field, !this.#given.allows(withPart(stimulus, keys, `${value}x`), from));
-      return this.#isChoice.get(field);
+      return entryOf(this.#isChoice, field, () => !this.#given.allows(withPart(stimulus, keys, `${value}x`), from));
     });
   }
 

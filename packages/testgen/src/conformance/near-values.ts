@@ -1,6 +1,6 @@
-import type { BoundarySide } from './boundaries.ts';
+import { type BoundarySide, lastResultOf } from './boundaries.ts';
 import { BOUNDARY_DISTANCES, offsetFromBoundary } from './comparisons.ts';
-import { lastEdgeOf, lastResultOf, type ModelEdge, type ModelPath, pathBefore, stimuliOfPath } from './graph.ts';
+import { lastEdgeOf, type ModelEdge, type ModelPath, pathBefore, stimuliOfPath } from './graph.ts';
 import { partsOfPayload, type ValuePart, withPart } from './parts.ts';
 import type { ModelSurvey } from './survey.ts';
 

@@ -2,7 +2,7 @@ import { canonical } from '@synod/protocol/internal';
 import type { UnnamedTestCase } from '../play/play.ts';
 import { stimulusOfStep } from '../steps/step.ts';
 import type { Stimulus } from '../steps/test-case.ts';
-import { keyOfPath, type ModelPath, stimuliOfPath, stimulusKind } from './graph.ts';
+import { keyOfPath, type ModelPath, stimuliOfPath } from './graph.ts';
 import type { IdRenumberer } from './renumber.ts';
 import type { ModelSurvey } from './survey.ts';
 import type { SystemMismatch } from './system.ts';
@@ -63,7 +63,7 @@ export async function shrinkMismatch(
 ): Promise<SystemMismatch> {
   const { graph, mixer } = survey;
   function* candidatesOf({ test }: SystemMismatch) {
-    for (const path of shorterRuns(survey, test.input, test.steps.map(stimulusOfStep), ids))
+    for (const path of shorterRuns(survey, test, ids))
       if (path.edges.length < test.steps.length && !mixer.hasDoubtfulFraction(path.edges))
         yield [keyOfPath(path), path] as const;
   }
@@ -84,14 +84,9 @@ export async function shrinkMismatch(
 }
 
 /** Yields candidates, first those whose last step does the same in the model as the failing step, shortest first. */
-function* shorterRuns(
-  survey: ModelSurvey,
-  input: unknown,
-  stimuli: readonly Stimulus[],
-  ids: IdRenumberer,
-): Generator<ModelPath> {
+function* shorterRuns(survey: ModelSurvey, test: UnnamedTestCase, ids: IdRenumberer): Generator<ModelPath> {
   const { graph } = survey;
-  const start = graph.start(input);
+  const [start, stimuli] = [graph.start(test.input), test.steps.map(stimulusOfStep)];
   const edges = start ? graph.follow(start, stimuli).edges : [];
   const last = edges.at(-1);
   if (!start || !last) return;
@@ -124,12 +119,9 @@ function* shorterRuns(
   for (const size of [16, 8, 6, 5, 4, 3, 2]) yield* alike(without(size));
   yield* without(1);
   // Replace two steps by one.
-  for (const [at, { from, stimulus }] of edges.slice(0, -1).entries()) {
-    const next = stimuli[at + 1] as Stimulus;
-    const merged = [
-      ...sums(stimulus, next).filter((each) => survey.given.allows(each, from)),
-      ...survey.handledIn(from).filter((each) => stimulusKind(each, from) === stimulusKind(stimulus, from)),
-    ];
+  for (const [at, edge] of edges.slice(0, -1).entries()) {
+    const added = sums(edge.stimulus, stimuli[at + 1] as Stimulus);
+    const merged = [...added.filter((each) => survey.given.allows(each, edge.from)), ...survey.alternativesTo(edge)];
     yield* alike(merged.map((each) => graph.follow(start, stimuli.toSpliced(at, 2, each))));
   }
 }

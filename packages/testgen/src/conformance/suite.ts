@@ -7,12 +7,11 @@ import type { Stimulus } from '../steps/test-case.ts';
 import { candidateTestOf } from '../suite/candidates.ts';
 import { lastPayloadText, nameOfTest, uniqueTestNames } from '../suite/name.ts';
 import type { GeneratedTest } from '../suite/suite.ts';
-import type { ConformanceKind, CoverageTarget } from '../targets/target.ts';
+import type { CoverageTarget } from '../targets/target.ts';
 import type { CoverageTracker } from '../targets/tracker.ts';
 import { stepOrErrorCode } from '../world/try-step.ts';
-import { CANDIDATE_RUNS_BY_COVERAGE, type CandidateRun, claimTargets, validRuns } from './candidate-runs.ts';
+import { type CandidateRun, claimTargets, RUNS_BY_KIND, type SuiteRequest, validRuns } from './candidate-runs.ts';
 import { keyOfPath, stimuliOfPath } from './graph.ts';
-import type { ModelSurvey } from './survey.ts';
 
 /** Runs stimuli on a model, and returns them as a test. Skips the stimuli that are not possible or make the model throw. */
 export function recordModelRun(subject: TestSubject, input: unknown, stimuli: readonly Stimulus[], mayFail = false) {
@@ -39,15 +38,10 @@ export class ConformanceSuite {
   readonly #candidates = new Map<string, CandidateRun>();
 
   /** Yields after each unit of work. */
-  *collect(
-    survey: ModelSurvey,
-    kinds: readonly ConformanceKind[],
-    seed: number,
-    previous: readonly PreviousTest[] = [],
-  ): Generator<void> {
-    const known = { previous: previous.filter((test) => !isTimed(test)), chosen: this.#candidates };
-    for (const kind of kinds)
-      for (const found of CANDIDATE_RUNS_BY_COVERAGE[kind](survey, seed, known)) {
+  *collect(request: SuiteRequest): Generator<void> {
+    const untimed = { ...request, previous: request.previous.filter((test) => !isTimed(test)) };
+    for (const kind of request.kinds)
+      for (const found of RUNS_BY_KIND[kind](untimed, this.#candidates.values())) {
         if (found && 'path' in found) this.add(found);
         else if (found) this.unreached.push(found);
         yield;
@@ -55,19 +49,15 @@ export class ConformanceSuite {
   }
 
   /** Adds tests with waits if the model reads the clock. They are separate, so that an adapter without `wait` keeps all the others. */
-  *collectTimed(
-    survey: ModelSurvey,
-    kinds: readonly ConformanceKind[],
-    seed: number,
-    previous: readonly PreviousTest[] = [],
-  ): Generator<void> {
+  *collectTimed(request: SuiteRequest): Generator<void> {
+    const { survey, kinds, previous } = request;
     const { graph, clock } = survey;
     if (!graph.readsClock || !kinds.includes('boundaries')) return;
     yield* survey.exploreWithWaits();
     const known = new Set(this.covered.map(({ id, title }) => id + title));
     const random: CandidateRun[] = [];
     for (const kind of clock.hasLimits ? kinds : (['boundaries'] as const))
-      for (const found of CANDIDATE_RUNS_BY_COVERAGE[kind](survey, seed, { previous: [], chosen: this.#candidates })) {
+      for (const found of RUNS_BY_KIND[kind]({ ...request, previous: [] }, [])) {
         yield;
         if (!found || !('path' in found) || !found.path.edges.some(({ stimulus }) => 'wait' in stimulus)) continue;
         const targets = found.targets.filter(({ id, title }) => !known.has(id + title));
@@ -77,8 +67,9 @@ export class ConformanceSuite {
         this.unreached = this.unreached.filter(({ target }) => !targets.some(({ id }) => id === target.id));
       }
     const open = new Map(random.flatMap(({ targets }) => targets).map((target) => [target.id, target]));
+    const paths = random.map(({ path }) => path);
     const add = (run: CandidateRun) => this.add({ ...claimTargets(run, open), isOptional: true });
-    for (const run of validRuns(survey, previous.filter(isTimed), random)) add(run);
+    for (const run of validRuns(survey, previous.filter(isTimed), paths)) add(run);
     for (const run of random) if (run.targets.some(({ id }) => open.has(id))) add(run);
   }
 

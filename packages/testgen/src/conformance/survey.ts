@@ -1,5 +1,5 @@
 import { StateSearch, stepsTo } from '../explore/search.ts';
-import { possibleInputs, possibleStimuli, stimuliFor, stimulusKey } from '../explore/stimuli.ts';
+import { possibleInputs, possibleStimuli, stimuliFor, stimulusKey, stimulusKind } from '../explore/stimuli.ts';
 import type { SearchBounds } from '../search/bounds.ts';
 import type { SearchNode } from '../search/run.ts';
 import { sendStepsOf } from '../steps/step.ts';
@@ -94,8 +94,8 @@ export class ModelSurvey {
       yield* this.#exploreTime();
       for (const side of this.boundaries.sides) {
         yield this.boundaries.climb(side, (before, last, random) => [
-          ...this.handledIn(before.world),
-          ...new Set(Array.from({ length: MIXED_PAYLOADS }, () => this.mixer.vary(last, before, random))),
+          ...this.alternativesTo(last),
+          ...new Set(Array.from({ length: MIXED_PAYLOADS }, () => this.mixer.vary(last.stimulus, before, random))),
         ]);
         for (const each of [side.witness, side.nearest, side.masked])
           if (each) this.#recordAll(each.path.input, each.path.edges);
@@ -123,7 +123,7 @@ export class ModelSurvey {
   /** Looks only for the sides of comparisons, and only near the runs of a coverage search. */
   *findBoundaries(known: Iterable<SearchNode>): Generator<void> {
     for (const run of known) yield this.#recordAll(run.origin.input, stepsTo(run));
-    for (const side of this.boundaries.sides) yield this.boundaries.climb(side, ({ world }) => this.handledIn(world));
+    for (const side of this.boundaries.sides) yield this.boundaries.climb(side, (_, last) => this.alternativesTo(last));
   }
 
   /** Adds waits to what `explore` has found, and explores the states behind the time limits. */
@@ -146,6 +146,11 @@ export class ModelSurvey {
   /** Returns the stimuli for which a state has a transition, a timer or an actor. */
   handledIn(world: SubjectState): readonly Stimulus[] {
     return possibleStimuli(this.graph.subject, this.#payloads, world, this.#bounds.values);
+  }
+
+  /** Returns the stimuli of the same kind that could take the place of a step. */
+  alternativesTo({ from, kind }: ModelEdge): readonly Stimulus[] {
+    return this.handledIn(from).filter((each) => stimulusKind(each, from) === kind);
   }
 
   /** Like `handledIn`, with more payloads but only for some event types. Inferring payloads for a new context is slow. */

@@ -21,6 +21,8 @@ export class SystemPlayer {
   instance: AnyImplementation | undefined;
   /** The error of a run that has compared nothing. An adapter with assertions for only some states may have such runs. */
   blind: unknown;
+  /** The longest time that the system has taken to show a result in a race. */
+  lagMs = 0;
 
   constructor(subject: TestSubject, adapter: AnyAdapter, options: PlayOptions, series = new RunSeries()) {
     this.subject = subject;
@@ -30,6 +32,11 @@ export class SystemPlayer {
       this.instance = await createImplementation(adapter, options.fixtures);
       return this.instance;
     };
+  }
+
+  /** The members that limit what may be sent. They are known after the first run. */
+  get rules(): Pick<AnyImplementation, 'refusals' | 'idFields' | 'expectedResult'> {
+    return this.instance ?? {};
   }
 
   /** Returns an instance. If there has been none, it plays the start of a run first. */

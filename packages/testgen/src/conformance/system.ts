@@ -38,15 +38,14 @@ export async function findMismatch(
   lingerMs = LINGER_MS,
 ): Promise<SystemMismatch | undefined> {
   if (options.signal?.aborted) return undefined;
-  const controller = new AbortController();
-  const abort = () => controller.abort();
-  const guard = new UncaughtGuard((error) => controller.abort(error));
+  const guard = new UncaughtGuard();
+  const abort = () => guard.abort();
   const timer = new StepTimer(test, options.deadlineMs ?? 0, (ms) =>
-    controller.abort(new Error(`The step did not finish within ${ms} ms`)),
+    guard.abort(new Error(`The step did not finish within ${ms} ms`)),
   );
   options.signal?.addEventListener('abort', abort);
-  const played = play(adapter, test, { ...options, signal: controller.signal, onPassed: timer.onPassed });
-  const [outcome] = await Promise.allSettled([unlessStuck(played, controller.signal)]);
+  const played = play(adapter, test, { ...options, signal: guard.signal, onPassed: timer.onPassed });
+  const [outcome] = await Promise.allSettled([unlessStuck(played, guard.signal)]);
   options.signal?.removeEventListener('abort', abort);
   timer.close();
   await guard.linger(lingerMs);
@@ -58,8 +57,12 @@ export async function findMismatch(
   const error: unknown = outcome.reason;
   if (isSynodError(error) && error.code.startsWith('ADAPTER_')) throw error;
   if (!(error instanceof StepFailed) && (timer.passed < 0 || timer.passed === test.steps.length))
-    throw adapterFailedError(timer.passed < 0 ? 'start' : 'stop', error);
-  return mismatchOf(timer.played, error, controller.signal.aborted);
+    throw new SynodError(
+      'ADAPTER_FAILED',
+      `The adapter could not ${timer.passed < 0 ? 'start' : 'stop'} the system: ${withCause(error)}. Check the adapter, and that the system is running.`,
+      { cause: error },
+    );
+  return mismatchOf(timer.played, error, guard.signal.aborted);
 }
 
 /** Rejects if the system has not stopped a short time after an abort. */
@@ -98,10 +101,3 @@ function withCause(error: unknown): string {
   const { cause } = Object(error);
   return [describeError(error), cause && (describeError(cause) || cause.code)].filter(Boolean).join(': ');
 }
-
-const adapterFailedError = (verb: string, cause: unknown): SynodError =>
-  new SynodError(
-    'ADAPTER_FAILED',
-    `The adapter could not ${verb} the system: ${withCause(cause)}. Check the adapter, and that the system is running.`,
-    { cause },
-  );

@@ -2,7 +2,7 @@ import type { RandomStream } from '@synod/protocol/internal';
 import { stimulusKey } from '../explore/stimuli.ts';
 import type { Stimulus } from '../steps/test-case.ts';
 import { entryOf } from '../values/memoize.ts';
-import { lastEdgeOf, type ModelEdge, type ModelGraph, type ModelPath, stimulusKind } from './graph.ts';
+import { lastEdgeOf, type ModelGraph, type ModelPath } from './graph.ts';
 import { type TimeLimit, TimeProbe } from './time-probe.ts';
 
 /** A run that lets time pass for a step that reads the clock. */
@@ -77,7 +77,7 @@ export class TimeLimits {
       const later = decisions.length === 0 && edge.readsClock && !this.#ticked.has(edge.label) && probe.after(TICK_MS);
       if (later) {
         this.#ticked.add(edge.label);
-        this.runs.push({ path: later, title: `${kindOf(edge)} after a wait` });
+        this.runs.push({ path: later, title: `${edge.kind} after a wait` });
       }
       yield found;
     }
@@ -154,8 +154,6 @@ export class TimeLimits {
   }
 }
 
-const kindOf = ({ stimulus, from }: ModelEdge): string => stimulusKind(stimulus, from);
-
 function nameOf({ before, at }: TimeLimit): string {
   const [early, late] = [lastEdgeOf(before), lastEdgeOf(at)];
   const flipped = late.comparisons.find(({ comparison, outcome, distance }, index) => {
@@ -164,5 +162,5 @@ function nameOf({ before, at }: TimeLimit): string {
     const comparesIdentity = distance === undefined && /^[=!]=/.test(comparison.operator);
     return earlier?.comparison === comparison && earlier.outcome !== outcome && !comparesIdentity;
   });
-  return `the time limit of ${kindOf(late)}${flipped ? ` (${flipped.comparison.text})` : ''}`;
+  return `the time limit of ${late.kind}${flipped ? ` (${flipped.comparison.text})` : ''}`;
 }

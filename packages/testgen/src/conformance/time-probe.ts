@@ -1,5 +1,5 @@
 import { canonical } from '@synod/protocol/internal';
-import { WAITS } from '../search/clock.ts';
+import { leastWait, WAITS } from '../search/clock.ts';
 import { memoizeWeak } from '../values/memoize.ts';
 import { lastEdgeOf, type ModelEdge, type ModelGraph, type ModelPath, pathBefore, stimuliOfPath } from './graph.ts';
 import { partsOfValue } from './parts.ts';
@@ -98,13 +98,8 @@ export class TimeProbe {
     for (const wait of all.filter((ms) => Number.isInteger(ms) && ms > 0 && ms <= MAX_WAIT).sort((a, b) => a - b)) {
       if (!this.after(wait)) break;
       while (short < wait && resultAfter(wait) !== known) {
-        let ms = wait;
-        while (ms - short > 1) {
-          const middle = Math.floor((short + ms) / 2);
-          if (resultAfter(middle) === known) short = middle;
-          else ms = middle;
-        }
-        const [before, at] = [this.after(short), this.after(ms)];
+        const ms = leastWait(short, wait, (each) => resultAfter(each) !== known);
+        const [before, at] = [this.after(ms - 1), this.after(ms)];
         if (!before || !at || limits.push({ ms, before, at }) === most) return limits;
         [short, known] = [ms, resultAfter(ms)];
       }

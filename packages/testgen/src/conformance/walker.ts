@@ -6,7 +6,7 @@ import { memoizeWeak } from '../values/memoize.ts';
 import { ContinuationSource, withoutRefusals } from './continuations.ts';
 import type { StepDependency } from './dependencies.ts';
 import { addStepFeatures, effectOfEdge, type StepFeatures } from './features.ts';
-import { extendPath, isUnhandled, lastEdgeOf, type ModelEdge, type ModelPath } from './graph.ts';
+import { extendPath, lastEdgeOf, type ModelEdge, type ModelPath } from './graph.ts';
 import { keepShortest, type ModelSurvey } from './survey.ts';
 import { SwarmSteps } from './swarm.ts';
 
@@ -22,7 +22,7 @@ const VARIANTS = 30;
 /** A transition counts as rare if it is the least used of this many. */
 const RARE_SAMPLE = 8;
 
-const isAlike = (a: ModelEdge, b: ModelEdge): boolean => effectOfEdge(a) === effectOfEdge(b) && !isUnhandled(a);
+const isAlike = (a: ModelEdge, b: ModelEdge): boolean => effectOfEdge(a) === effectOfEdge(b) && !a.isUnhandled;
 
 /** Includes the effect, because a step that happens to change nothing does not show whether the system has accepted it. */
 const exactStep = memoizeWeak(
@@ -150,7 +150,7 @@ export class BiasedWalker {
   /** Takes the last step of a run many more times, unless other steps have been repeated less. */
   #repeatLastStep(from: ModelPath, length: number): ModelPath {
     const wanted = from.edges.at(-1);
-    if (!wanted || isUnhandled(wanted) || (wanted.isRefused && 'wait' in wanted.stimulus)) return from;
+    if (!wanted || wanted.isUnhandled || (wanted.isRefused && 'wait' in wanted.stimulus)) return from;
     const turns = this.#repeated.get(effectOfEdge(wanted)) ?? 0;
     if (!this.#random.chance((wanted.isRefused ? 0.5 : 1) / (1 + turns) ** 3)) return from;
     // A turn near the end of a run has room for few repetitions, so it counts less.
@@ -221,7 +221,7 @@ export class BiasedWalker {
     const goals = [this.#goals, this.#goals, this.#goals, [...this.#unseen.values()]];
     return [
       ...source.draw(path),
-      ...goals.flatMap((each) => source.oneOf(each)).map((goal) => source.along(path, goal)),
+      ...goals.flatMap((each) => source.oneOf(each)).map((goal) => source.along(path, goal.edges)),
       ...source.oneOf(unseenHere).map(({ stimulus }) => this.#survey.graph.follow(path, [stimulus])),
     ];
   }
@@ -230,8 +230,8 @@ export class BiasedWalker {
   #repetitions(path: ModelPath, wanted: ModelEdge): readonly ModelPath[] {
     const source = this.#continuations;
     const edges = path.edges.slice(0, path.edges.findLastIndex((edge) => isAlike(edge, wanted)) + 1);
-    const goals = this.#goals.filter((goal) => goal.edges.at(-1)?.label === wanted.label);
-    const runs = [withoutRefusals({ edges }), ...goals.slice(0, 1), ...source.oneOf(goals)];
+    const goals = this.#goals.map((goal) => goal.edges).filter((goal) => goal.at(-1)?.label === wanted.label);
+    const runs = [withoutRefusals(edges), ...goals.slice(0, 1), ...source.oneOf(goals)];
     return [source.repeat(path, edges.slice(-1)), ...runs.map((run) => source.along(path, run))];
   }
 

@@ -105,16 +105,16 @@ export function keyWithoutPayload(stimulus: Stimulus): string {
   return `${step.kind} ${'path' in step ? step.path : ''} ${'event' in step ? step.event.type : ''}`;
 }
 
+/** Names a stimulus without its payload. */
+export function stimulusKind(stimulus: Stimulus, { timers: [next] }: SubjectState): string {
+  if ('send' in stimulus) return stimulus.send.type;
+  if ('wait' in stimulus) return stimulus.wait + 1 === next?.dueMs ? 'wait until just before a timer' : 'wait';
+  return toPureStepInput(stimulus).kind;
+}
+
 /** Builds the stimulus for an actor's output, error, event or next value. */
 export function stimulusOf(kind: Exclude<PendingStimulus['kind'], 'wait'>, path: string, value: unknown): Stimulus {
-  switch (kind) {
-    case 'done':
-      return value === undefined ? { done: path } : { done: path, output: value };
-    case 'fail':
-      return value === undefined ? { fail: path } : { fail: path, error: value };
-    case 'relay':
-      return { relay: path, event: value as { readonly type: string } };
-    case 'next':
-      return { next: path, value };
-  }
+  if (kind === 'done') return value === undefined ? { done: path } : { done: path, output: value };
+  if (kind === 'fail') return value === undefined ? { fail: path } : { fail: path, error: value };
+  return kind === 'relay' ? { relay: path, event: value as { readonly type: string } } : { next: path, value };
 }

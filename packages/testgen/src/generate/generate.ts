@@ -123,17 +123,18 @@ function* generating(
   const progress = { worlds: searched.worlds, covered: coverage.coveredCount, targets: coverage.targets.length };
   if (wanted.length > 0 && ended !== 'aborted') {
     const survey = new ModelSurvey(subject, payloads, bounds);
+    const request = { survey, kinds: wanted, seed: options.seed ?? 1, previous };
     const phases = [
       survey.explore(searched.witnesses.values()),
-      conformance.collect(survey, wanted, options.seed ?? 1, previous),
-      conformance.collectTimed(survey, wanted, options.seed ?? 1, previous),
+      conformance.collect(request),
+      conformance.collectTimed(request),
     ];
     // Each phase has the limits to itself, so that a long search leaves time for these tests.
     for (const work of phases)
       if (ended !== 'aborted') ended = (yield* runPhase(work, bounds, () => progress, options.signal)) ?? ended;
   }
   const fresh = buildTestSuite(subject, coverage, searched);
-  const kept = keepPreviousTests(previous, fresh, { subject, payloads, coverage, values: bounds.values });
+  const kept = keepPreviousTests(previous, fresh, { subject, payloads, coverage, bounds });
   const wantsSides = kinds.includes('guards') && kinds.includes('effects') && !kinds.includes('boundaries');
   const brief =
     wantsSides && !subject.hosted && !INTERRUPTED.includes(ended) && new ModelSurvey(subject, payloads, bounds);

@@ -1,25 +1,18 @@
 import { recordModelRun } from '../conformance/suite.ts';
 import { possibleInputs, possibleStimuli, stimulusKey } from '../explore/stimuli.ts';
 import { headingOf, type PreviousTest } from '../previous/file.ts';
-import type { SearchStep } from '../search/run.ts';
+import type { SearchStep, SharedSearch } from '../search/run.ts';
 import { stimulusOfStep } from '../steps/step.ts';
-import type { Payloads, SubjectState, TestSubject } from '../steps/subject.ts';
+import type { SubjectState } from '../steps/subject.ts';
 import type { Stimulus, TestCase } from '../steps/test-case.ts';
 import { candidateTestOf } from '../suite/candidates.ts';
 import { nameOfTest, uniqueTestNames } from '../suite/name.ts';
 import type { GeneratedTest } from '../suite/suite.ts';
 import { withoutInternalIds } from '../targets/titles.ts';
-import type { CoverageTracker } from '../targets/tracker.ts';
 import { structuralKey } from '../values/identity.ts';
 import { stepOrErrorCode } from '../world/try-step.ts';
 
-interface Generation {
-  readonly subject: TestSubject;
-  readonly payloads: Payloads;
-  readonly coverage: CoverageTracker;
-  /** How many payloads are tried for an event. */
-  readonly values: number;
-}
+type Generation = Omit<SharedSearch, 'notes'>;
 
 /** Keeps the previous tests that are still valid, and adds those of `fresh` that check something else. */
 export function keepPreviousTests(
@@ -61,7 +54,7 @@ export function keepPreviousTests(
 
 /** Returns the tests that still do what their titles say, with values that the search would try. Their expectations are computed anew. */
 function validTests(previous: readonly PreviousTest[], fresh: readonly GeneratedTest[], generation: Generation) {
-  const { subject, payloads, coverage, values } = generation;
+  const { subject, payloads, coverage, bounds } = generation;
   const keysOf = ({ steps }: TestCase) => steps.map((step) => stimulusKey(stimulusOfStep(step)));
   const runOf = (test: TestCase, heading: string) => `${heading} ${structuralKey(test.input)} ${keysOf(test)}`;
   const sameRuns = new Map(fresh.map((test) => [runOf(test, headingOf(test.target)), test]));
@@ -69,7 +62,7 @@ function validTests(previous: readonly PreviousTest[], fresh: readonly Generated
   const used = new Set(fresh.flatMap(keysOf));
   const isTried = (stimulus: Stimulus, world: SubjectState) =>
     used.has(stimulusKey(stimulus)) ||
-    possibleStimuli(subject, payloads, world, values).map(stimulusKey).includes(stimulusKey(stimulus));
+    possibleStimuli(subject, payloads, world, bounds.values).map(stimulusKey).includes(stimulusKey(stimulus));
   return previous.flatMap((old): readonly GeneratedTest[] => {
     const targets = coverage.targets.filter((each) => headingOf(each) === old.heading);
     if (targets.length === 0 || !inputs.has(structuralKey(old.input))) return [];

@@ -1,6 +1,7 @@
 import type { AnyNode, ObjectExpression } from 'acorn';
 import type { AnyStateNode } from 'xstate';
 import { astChildren, isFunctionNode, propertyKeyName } from '../code/source.ts';
+import { entryOf } from '../values/memoize.ts';
 import { calledNameOf, calleeOf, lineOf, ModuleSyntax } from './module-syntax.ts';
 
 export interface SourceLine {
@@ -39,8 +40,7 @@ export class ChartSource {
   /** Returns the line of a part. If code computes the part, it is the line of the nearest written part around it. */
   locate({ state, keys }: ChartPart): SourceLine {
     const { root } = state.machine;
-    if (!this.#configs.has(root)) this.#configs.set(root, this.#findConfig(root));
-    let code = this.#configs.get(root) ?? this.#named(this.#file, this.#name);
+    let code = entryOf(this.#configs, root, () => this.#findConfig(root)) ?? this.#named(this.#file, this.#name);
     let value: unknown = root.config;
     for (const key of [...state.path.flatMap((name) => ['states', name]), ...keys]) {
       const inner = code && this.#part(code, key, value);
@@ -52,8 +52,7 @@ export class ChartSource {
   }
 
   #module(file: string): ModuleSyntax | undefined {
-    if (!this.#modules.has(file)) this.#modules.set(file, ModuleSyntax.of(file));
-    return this.#modules.get(file);
+    return entryOf(this.#modules, file, () => ModuleSyntax.of(file));
   }
 
   #named(file: string, name: string, visited: readonly string[] = []): Code | undefined {

@@ -16,15 +16,21 @@ export function isLikelyFactory(value: unknown, name: string): boolean {
 }
 
 /**
- * Calls a factory with `given`, or else with the first inferred arguments that it accepts.
+ * Returns the machine of an export. A factory is called with `given`, or else with the first inferred arguments that it accepts.
  * @throws SynodError `FACTORY_FAILED`, and as `toMachine`.
  */
-export async function machineFromFactory(
-  factory: MachineFactory,
+export async function machineOfExport(
+  exported: unknown,
   file: string,
   name: string,
   given: readonly unknown[] | undefined,
-): Promise<{ readonly machine: AnyStateMachine; readonly recipe: MachineRecipe }> {
+): Promise<{ readonly machine: AnyStateMachine; readonly recipe?: MachineRecipe }> {
+  if (typeof exported !== 'function') {
+    if (given) throw new SynodError('FACTORY_FAILED', `${name} of ${file} is not a function; remove the arguments.`);
+    const machine = toMachine(exported, name === 'default' ? file : `${name} of ${file}`);
+    return machine === exported ? { machine } : { machine, recipe: {} };
+  }
+  const factory = exported as MachineFactory;
   // Generated tests give the arguments, so they need not load the inference.
   const attempts = given ? [given] : await (await import('./arguments.ts')).inferFactoryArguments(factory, file, name);
   const errors: unknown[] = [];

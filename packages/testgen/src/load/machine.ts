@@ -15,8 +15,8 @@ import { isMachine, loadInVirtualTime } from '@synod/protocol/internal';
 import { isXState4, isXState6 } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import type { AnyAdapter } from '../steps/implementation.ts';
-import { isLikelyFactory, machineFromFactory } from './factory.ts';
-import { isMachineConfig, type MachineFactory, type MachineRecipe, machineIn, toMachine } from './to-machine.ts';
+import { isLikelyFactory, machineOfExport } from './factory.ts';
+import { isMachineConfig, type MachineRecipe, machineIn } from './to-machine.ts';
 
 export { installDom } from '@synod/files/internal/modules';
 
@@ -123,18 +123,6 @@ async function isVariable(file: string, name: string): Promise<boolean> {
 async function withVariable(file: string, name: string, exported: ModuleExports): Promise<ModuleExports> {
   const { value } = await loadInVirtualTime(() => loadWithVariable(file, name));
   return machinesOf(exported).length > 0 ? { [name]: value[name] } : value;
-}
-
-async function machineOfExport(
-  value: unknown,
-  file: string,
-  name: string,
-  args: readonly unknown[] | undefined,
-): Promise<Pick<LoadedMachine, 'machine' | 'recipe'>> {
-  if (typeof value === 'function') return machineFromFactory(value as MachineFactory, file, name, args);
-  if (args) throw new SynodError('FACTORY_FAILED', `${name} of ${file} is not a function; remove the arguments.`);
-  const machine = toMachine(value, name === 'default' ? file : `${name} of ${file}`);
-  return machine === value ? { machine } : { machine, recipe: {} };
 }
 
 /** The kinds of export that give a machine. A kind counts only if a module has none of the earlier kinds. */

@@ -67,6 +67,7 @@ function mutationsOf(machine: AnyStateMachine): readonly Mutation[] {
     for (const each of mutations)
       found.set(each.id, { ...each, place: together(found.get(each.id)?.place, each.place) });
   };
+  const stateOf = (id: string) => index.states.get(id) as IndexedState;
   const byEvent = new Map<string, TransitionConfig>();
   rebuildMachine(machine, {
     transition: (config, place) => {
@@ -78,11 +79,11 @@ function mutationsOf(machine: AnyStateMachine): readonly Mutation[] {
       return config;
     },
     actions: (actions, { state, of }) => {
-      add(ofActions(actions, state, of, index));
+      add(ofActions(actions, stateOf(state), of));
       return actions;
     },
     delay: (delay, state) => {
-      add([ofDelay(delay, state, index)]);
+      add([ofDelay(delay, stateOf(state))]);
       return delay;
     },
   });
@@ -173,13 +174,8 @@ function extraTransitions(byEvent: ReadonlyMap<string, TransitionConfig>, index:
   });
 }
 
-function ofActions(
-  actions: readonly unknown[],
-  state: string,
-  of: 'entry' | 'exit',
-  index: ChartIndex,
-): readonly Mutation[] {
-  const name = titleOf(state, index);
+function ofActions(actions: readonly unknown[], at: IndexedState, of: 'entry' | 'exit'): readonly Mutation[] {
+  const [state, name] = [at.state.id, relativeStateName(at)];
   return actions.map((action, position) => ({
     id: `drop-action ${state}#${of}/${position}`,
     operator: 'drop-action' as const,
@@ -192,13 +188,13 @@ function ofActions(
   }));
 }
 
-function ofDelay(delay: string, state: string, index: ChartIndex): Mutation {
-  const ms = Number(delay);
+function ofDelay(delay: string, at: IndexedState): Mutation {
+  const [state, ms] = [at.state.id, Number(delay)];
   if (!Number.isNaN(ms))
     return {
       id: `change-delay ${state} ${delay}`,
       operator: 'change-delay',
-      description: `${titleOf(state, index)}: waits ${later(ms)} ms instead of ${ms}`,
+      description: `${relativeStateName(at)}: waits ${later(ms)} ms instead of ${ms}`,
       place: { states: [state] },
       make: changing({ delay: (each, place) => (place === state && each === delay ? later(ms) : each) }),
     };
@@ -233,11 +229,6 @@ export function wrongTarget(target: IndexedState | undefined): IndexedState | un
 
 /** XState finds a state by its id when every dot in it is escaped. */
 const reference = (id: string): string => `#${id.replaceAll('.', '\\.')}`;
-
-const titleOf = (state: string, index: ChartIndex): string => {
-  const indexed = index.states.get(state);
-  return indexed ? relativeStateName(indexed) : state;
-};
 
 const nameOfAction = (action: unknown): string => {
   if (typeof action === 'string') return action;

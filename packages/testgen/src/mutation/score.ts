@@ -1,3 +1,4 @@
+import { SynodError } from '@synod/protocol';
 import { checkOptions, withPatchedGlobals } from '@synod/protocol/internal';
 import type { AnyStateMachine } from 'xstate';
 import { childEventsSentIn } from '../explore/direct.ts';
@@ -10,15 +11,15 @@ import {
   WITHIN_GENERATE,
 } from '../generate/generate.ts';
 import { createPayloads } from '../payloads/create.ts';
+import { failingTests } from '../play/failing.ts';
 import { resolveSearchBounds } from '../search/bounds.ts';
 import type { UncoveredTarget } from '../search/reasons.ts';
 import type { TestSubject } from '../steps/subject.ts';
-import type { Stimulus } from '../steps/test-case.ts';
+import type { Stimulus, TestCase } from '../steps/test-case.ts';
 import { COVERAGE_KINDS, type CoverageKind } from '../targets/target.ts';
 import { realTime } from '../values/real-time.ts';
 import { createSubject, toTestSubject } from '../world/subject.ts';
 import { fieldsAffectedBy } from './affected.ts';
-import { assertTestsPass } from './assert-pass.ts';
 import { isDetour } from './detour.ts';
 import { type DistinguishOptions, distinguishMutant } from './distinguish.ts';
 import { killedBy, recordTests, type TestRecording } from './killed.ts';
@@ -196,4 +197,23 @@ function reportOf(judged: readonly JudgedMutant[], suites: readonly Suite[]) {
       return { kind, tests: recordings.length, steps, ...scoreOf(({ of }) => !of.includes(kind)) };
     }),
   };
+}
+
+/** Maximum failing tests named in the error. */
+const MAX_LISTED = 3;
+
+/**
+ * A test that fails on the machine itself would seem to kill every mutant.
+ * @throws SynodError `TESTS_FAIL`, naming the tests and what differed.
+ */
+async function assertTestsPass(subject: TestSubject, tests: readonly TestCase[]): Promise<void> {
+  const failed = await failingTests(subject, tests);
+  if (failed.length === 0) return;
+  const listed = failed.slice(0, MAX_LISTED).map(({ test, difference }) => `"${test}" (${difference})`);
+  const more = failed.length > MAX_LISTED ? `, and ${failed.length - MAX_LISTED} more` : '';
+  throw new SynodError(
+    'TESTS_FAIL',
+    `${failed.length} of ${tests.length} generated tests fail on ${subject.machine.id} itself, so they cannot score its mutants: ${listed.join('; ')}${more}. The machine reads something that is neither event, input nor context; pass it in one of these.`,
+    { details: { failed } },
+  );
 }

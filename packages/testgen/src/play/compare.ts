@@ -1,5 +1,6 @@
 import type { ActorPath, Expectation } from '../steps/test-case.ts';
 import { matches } from '../values/equality.ts';
+import type { Fields } from '../values/filled.ts';
 import { maskIgnoredValues } from '../values/instance.ts';
 
 /** A field whose observed value differs from the expected one. */
@@ -12,10 +13,8 @@ export interface FieldMismatch {
 /** The parts of an observation that list what has happened since the last one. */
 export const EFFECTS = ['actions', 'emitted', 'told'] as const;
 
-type Fields = Readonly<Record<string, unknown>>;
 /** A field is compared if the system shows it. By default, that means that its value is defined. */
 type Comparison = readonly [field: string, expected: unknown, actual: unknown, isShown?: boolean];
-type Actors = NonNullable<Expectation['actors']>;
 
 /**
  * Compares observations with the accumulated expectations of a test. Each expectation lists only changes; everything else must stay the
@@ -54,14 +53,10 @@ export class ExpectationChecker {
       isShown ? differs(field, wanted, actual) : [],
     );
     if (!actors || found.some(({ field }) => field === 'actors')) return found;
-    return [...found, ...(expected.actors ?? []).flatMap((actor) => differsInInput(actor, actors))];
+    const inputOf = (path: ActorPath) => actors.find((each) => each.path === path)?.input;
+    const born = (expected.actors ?? []).filter((actor) => 'input' in actor);
+    return [...found, ...born.flatMap(({ path, input }) => differs(`actors ${path} input`, input, inputOf(path)))];
   }
-}
-
-function differsInInput(actor: Actors[number], observed: Actors): FieldMismatch[] {
-  if (!('input' in actor)) return [];
-  const same = observed.find(({ path }) => path === actor.path);
-  return differs(`actors ${actor.path} input`, actor.input, same?.input);
 }
 
 function differs(field: string, expected: unknown, actual: unknown): FieldMismatch[] {

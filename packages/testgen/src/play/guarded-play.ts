@@ -18,9 +18,8 @@ export async function play(
 ): Promise<void> {
   checkOptions('play', options, 'deadlineMs fixtures onPassed signal');
   if (!isForModel(adapter)) return playUnguarded(adapter, testCase, options);
-  const controller = new AbortController();
-  const signal = options.signal ? AbortSignal.any([options.signal, controller.signal]) : controller.signal;
-  const guard = new UncaughtGuard((error) => controller.abort(error));
+  const guard = new UncaughtGuard();
+  const signal = options.signal ? AbortSignal.any([options.signal, guard.signal]) : guard.signal;
   const played = playUnguarded(adapter, testCase, { ...options, signal });
   await played.catch(() => {});
   await guard.linger();

@@ -1,3 +1,4 @@
+import { SynodError } from '@synod/protocol';
 import { canonical } from '@synod/protocol/internal';
 import type { Implementation } from '../steps/implementation.ts';
 import type { Expectation, Stimulus } from '../steps/test-case.ts';
@@ -62,6 +63,18 @@ export class IdBindings {
 
   has(id: Id, kind: string): boolean {
     return this.#byModel.has(keyOfId(id, kind));
+  }
+
+  /** Without its id, a step would miss a record that exists, and the system would get the blame. */
+  assertShown(context: unknown, stimulus: Stimulus, where: () => string): void {
+    const unbound = this.fields.inStimulus(stimulus).filter(({ id, kind }) => !this.has(id, kind));
+    const inContext = unbound.length > 0 ? this.fields.inContext({ context }) : [];
+    const held = inContext.find(({ key }) => unbound.some((each) => each.key === key));
+    if (!held) return;
+    throw new SynodError(
+      'ADAPTER_INCOMPLETE',
+      `${where()}: the model holds the id ${nameOf(held.id)}, but the system has not shown its own. Return it from "send" and "expectedResult", or from "observe", in a field that "idFields" names.`,
+    );
   }
 
   /** Gives a stimulus the system's ids. An unbound id becomes one that the system has not made. */

@@ -1,5 +1,5 @@
 import { canonical, describeError } from '@synod/protocol/internal';
-import type { AnyImplementation } from '../steps/implementation.ts';
+import type { AnyImplementation, ModelStep } from '../steps/implementation.ts';
 import type { Expectation } from '../steps/test-case.ts';
 import { displayCompared } from '../values/literal.ts';
 import { realTime } from '../values/real-time.ts';
@@ -11,12 +11,7 @@ import { Sightings } from './sightings.ts';
 
 const { now, sleep } = realTime;
 
-const MAX_POLL_INTERVAL_MS = 50;
-
-/** How late the system last showed an expected change. All tests of one adapter share it. */
-export interface SystemLag {
-  ms: number;
-}
+export const MAX_POLL_INTERVAL_MS = 50;
 
 /** Checks the steps of one test. It observes the system repeatedly until it shows the expected result, or the deadline passes. */
 export class StepObserver {
@@ -28,24 +23,28 @@ export class StepObserver {
   sightings = new Sightings();
   /** Where the observations come from. Several observers may share one observation. */
   source: Pick<AnyImplementation, 'observe'>;
-  readonly #system: AnyImplementation;
-  readonly #deadlineMs: number;
-  readonly #lag: SystemLag;
+  /** The model's state and whole context in the last check. */
+  model: ModelStep['before'] = { state: {}, context: {} };
+  readonly system: AnyImplementation;
+  readonly deadlineMs: number;
+  /** How late the system last showed an expected change. All tests of one adapter share it. */
+  readonly lag: { ms: number };
   #expectedBefore: string | undefined;
 
-  constructor(system: AnyImplementation, deadlineMs: number, lag: SystemLag) {
-    this.#system = system;
+  constructor(system: AnyImplementation, deadlineMs: number, lag = { ms: 0 }) {
+    this.system = system;
     this.source = system;
     this.ids = new IdBindings(system);
-    this.#deadlineMs = deadlineMs;
-    this.#lag = lag;
+    this.deadlineMs = deadlineMs;
+    this.lag = lag;
   }
 
   /** @throws StepFailed, or the last error of `observe`. */
   async check(expected: Expectation, step: number, where: () => string, signal?: AbortSignal): Promise<void> {
     const whole = this.checker.withKnownContext(expected);
+    this.model = { state: whole.state ?? this.model.state, context: whole.context ?? {} };
     // The old state would pass at once, even if a wrong change is on its way.
-    const settleMs = this.#system.settleMs ?? Math.min(this.#deadlineMs, 2 * this.#lag.ms);
+    const settleMs = this.system.settleMs ?? Math.min(this.deadlineMs, 2 * this.lag.ms);
     const state = canonical(expected.state);
     if (settleMs > 0 && state === this.#expectedBefore && !this.#changesVisibleContext(expected)) await sleep(settleMs);
     this.#expectedBefore = state;
@@ -63,7 +62,7 @@ export class StepObserver {
         const mismatches = [...this.sightings.losses(whole, observed), ...this.checker.judge(expected, matched.actual)];
         if (mismatches.length > 0) throw mismatchError(mismatches, step, where());
         await this.#assertStates(forSystem, step, where);
-        if (interval > 1 && step > 0) this.#lag.ms = elapsed;
+        if (interval > 1 && step > 0) this.lag.ms = elapsed;
         this.ids = ids;
         this.observations.push(observed);
         this.sightings.add(whole, observed);
@@ -71,7 +70,7 @@ export class StepObserver {
       } catch (error) {
         if (error instanceof StepFailed) error.message += ids.describe(error.message);
         // Use the time before the observation, so that a pause of this process cannot end the wait with an old result.
-        if (elapsed >= this.#deadlineMs) throw error;
+        if (elapsed >= this.deadlineMs) throw error;
       }
       await sleep(interval);
       signal?.throwIfAborted();
@@ -85,7 +84,7 @@ export class StepObserver {
   async #assertStates(expected: Expectation, step: number, where: () => string): Promise<void> {
     const { state } = expected;
     if (state === undefined) return;
-    for (const [name, assertion] of assertionsIn(state, this.#system)) {
+    for (const [name, assertion] of assertionsIn(state, this.system)) {
       try {
         if ((await assertion(expected)) === false) throw new Error('it returned false');
       } catch (cause) {

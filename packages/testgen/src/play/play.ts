@@ -1,18 +1,19 @@
 import { SynodError } from '@synod/protocol';
-import { eventWithCaller } from '@synod/statechart/internal';
+import { eventWithCaller, isSynodError } from '@synod/statechart/internal';
 import type { AnyAdapter, AnyImplementation } from '../steps/implementation.ts';
 import { stimulusOfStep } from '../steps/step.ts';
 import type { Expectation, GuardResults, Stimulus, TestCase, TestStep } from '../steps/test-case.ts';
 import { deepCopy } from '../values/deep-copy.ts';
 import { splitInput } from '../values/guarded-input.ts';
+import { anything } from '../values/instance.ts';
 import { describeCaller, displayValueOnOneLine } from '../values/literal.ts';
 import { memoizeWeak } from '../values/memoize.ts';
 import { hasTestContext, statesOf } from './assertions.ts';
 import type { ExpectationChecker } from './compare.ts';
-import { StepObserver, type SystemLag } from './observer.ts';
-import { StepPerformer } from './performer.ts';
+import { StepFailed } from './failure.ts';
+import { StepObserver } from './observer.ts';
 import { isSkipped, NO_WAIT_METHOD, refusalNotes, refusalsOf, warnOnce } from './refusals.ts';
-import { hasResults } from './results.ts';
+import { expectedOutcome, hasResults, judgeOutcome, outcomeOf } from './results.ts';
 
 /** A test case without its name. */
 export type UnnamedTestCase = Omit<TestCase, 'name'>;
@@ -30,12 +31,7 @@ export interface PlayOptions {
 }
 
 /** A running system that has passed the steps of a test. */
-export interface PlayedSteps {
-  readonly system: AnyImplementation;
-  readonly ids: StepObserver['ids'];
-  readonly sightings: StepObserver['sightings'];
-  readonly deadlineMs: number;
-  readonly lagMs: number;
+export interface PlayedSteps extends Pick<StepObserver, 'system' | 'ids' | 'sightings' | 'deadlineMs' | 'lag'> {
   /** Reports progress, so that the run does not count as hanging. */
   readonly keepAlive: () => void;
 }
@@ -47,7 +43,7 @@ interface InternalPlayOptions extends PlayOptions {
 
 const DEFAULT_DEADLINE_MS = 1_000;
 
-const lagOf = memoizeWeak((_: AnyAdapter<never>): SystemLag => ({ ms: 0 }));
+const lagOf = memoizeWeak((_: AnyAdapter<never>) => ({ ms: 0 }));
 
 /** The public `play` without its guard for uncaught errors. */
 export async function play(
@@ -102,10 +98,9 @@ async function playSteps(
   { deadlineMs = implementation.deadlineMs ?? DEFAULT_DEADLINE_MS, signal, onPassed, afterSteps }: InternalPlayOptions,
   adapter: AnyAdapter<never>,
 ): Promise<void> {
-  const lag = lagOf(adapter);
-  const observer = new StepObserver(implementation, deadlineMs, lag);
-  const { checker, observations, sightings } = observer;
-  const performer = new StepPerformer(implementation, observer, start, applyStimulus);
+  const observer = new StepObserver(implementation, deadlineMs, lagOf(adapter));
+  const { checker, observations } = observer;
+  let comparedResult = false;
   const check = async (expected: Expectation, step: number, where: () => string) => {
     signal?.throwIfAborted();
     await observer.check(expected, step, where, signal);
@@ -124,19 +119,18 @@ async function playSteps(
       continue;
     }
     const where = () => `Step ${index + 1}, ${describeStimulus(step)}`;
-    await performer.perform(step, index + 1, where);
+    if (await perform(observer, step, index + 1, where)) comparedResult = true;
     await check(expectationOf(step), index + 1, where);
   }
   const keepAlive = () => {
     signal?.throwIfAborted();
     onPassed?.(steps.length);
   };
-  if (afterSteps)
-    return afterSteps({ system: implementation, ids: observer.ids, sightings, deadlineMs, lagMs: lag.ms, keepAlive });
+  if (afterSteps) return afterSteps({ ...observer, keepAlive });
   // A skipped step may be the only one that has a result.
   const hasNoResult =
     skipped > 0 && steps.every((step) => !('send' in step) || isSkipped(implementation.refusals, step));
-  if ((performer.compared > 0 || (hasNoResult && hasResults(implementation))) && !implementation.observe) return;
+  if ((comparedResult || (hasNoResult && hasResults(implementation))) && !implementation.observe) return;
   if (checker.compared === 0 && !implementation.observe)
     throw new SynodError(
       'ADAPTER_SEES_NOTHING',
@@ -145,6 +139,32 @@ async function playSteps(
         : 'The test compared nothing, because "expectedResult" checks none of its steps; check more results, or add "observe".',
     );
   if (checker.compared === 0 || observations.every(hasLostState)) throw seesNothingError(checker, observations.at(-1));
+}
+
+/** Performs a step with the system's ids. Returns whether it has compared what `send` returns or throws. */
+async function perform(observer: StepObserver, step: TestStep, number: number, where: () => string): Promise<boolean> {
+  const { system, model: before } = observer;
+  const given = stimulusOfStep(step);
+  observer.ids.assertShown(before.context, given, where);
+  const { stimulus, ids } = observer.ids.substitute(given);
+  observer.ids = ids;
+  if (hasResults(system) && 'send' in step && !step.to) {
+    const { state = before.state, context, refused, emitted = [] } = step;
+    const [event, after] = [eventWithCaller(step), { state, context: { ...before.context, ...context } }];
+    const expected = expectedOutcome(system, { event, accepted: !refused, before, after, emitted });
+    if (expected.value !== anything || expected.threw) {
+      const actual = await outcomeOf(() => applyStimulus(system, stimulus));
+      if (isSynodError(actual.value, 'ADAPTER_INCOMPLETE')) throw actual.value;
+      const { mismatch, ids: bound } = judgeOutcome(event, expected, actual, ids);
+      observer.ids = bound;
+      if (!mismatch) return true;
+      const message = `${where()}:\n  ${mismatch.text}`;
+      const failure = new StepFailed(message + bound.describe(message), { ...mismatch, step: number });
+      throw actual.threw ? Object.assign(failure, { cause: actual.value }) : failure;
+    }
+  }
+  await applyStimulus(system, stimulus);
+  return false;
 }
 
 function assertComplete(implementation: AnyImplementation | undefined): asserts implementation {

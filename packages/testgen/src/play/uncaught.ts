@@ -37,54 +37,36 @@ const countPending = (): number =>
 /** Node has no public way to ask whether a timer has ended. */
 type Timer = NodeJS.Timeout & { readonly _destroyed?: boolean };
 
-/** Collects the timers that are set until `close`. A count would miss one whenever an older timer ends, such as a test runner's. */
-class NewTimers {
+/** Receives all uncaught errors and unhandled rejections of the process until `close`, and aborts with the first. Guards may overlap. */
+export class UncaughtGuard extends AbortController {
+  /** The first error. */
+  error: UncaughtError | undefined;
+  readonly #pendingBefore = countPending();
+  /** The timers that were set since the guard was created. A count would miss one whenever an older timer ends, such as a test runner's. */
   #timers: Timer[] = [];
   #pruneAt = 100;
   readonly #hook = host
     ?.getBuiltinModule?.('node:async_hooks')
-    .createHook({ init: (_id, type, _trigger, timer) => type === 'Timeout' && this.#add(timer as Timer) })
+    .createHook({ init: (_id, type, _trigger, timer) => type === 'Timeout' && this.#addTimer(timer as Timer) })
     .enable();
 
-  get arePending(): boolean {
-    return this.#timers.some((timer) => !timer._destroyed && timer.hasRef());
-  }
-
-  close(): void {
-    this.#hook?.disable();
-  }
-
-  #add(timer: Timer): void {
-    if (this.#timers.push(timer) < this.#pruneAt) return;
-    this.#timers = this.#timers.filter((each) => !each._destroyed);
-    this.#pruneAt = 100 + 2 * this.#timers.length;
-  }
-}
-
-/** Receives all uncaught errors and unhandled rejections of the process until `close`. Guards may overlap. */
-export class UncaughtGuard {
-  /** The first error. */
-  error: UncaughtError | undefined;
-  readonly #onError: ((error: UncaughtError) => void) | undefined;
-  readonly #pendingBefore = countPending();
-  readonly #timers = new NewTimers();
-
-  constructor(onError?: (error: UncaughtError) => void) {
-    this.#onError = onError;
+  constructor() {
+    super();
     if (guards.add(this).size === 1 && host?.rawListeners)
       restorers = Object.entries(MESSAGES).map(([event, message]) => takeOver(host, event, message));
   }
 
   report(error: UncaughtError): void {
     this.error ??= error;
-    this.#onError?.(error);
+    this.abort(error);
   }
 
   /** Lets Node report rejections, and waits at most `ms` for the work that has begun since the guard was created. */
   async linger(ms = LINGER_MS): Promise<void> {
     const end = realTime.now() + ms;
     await realTime.nextTurn();
-    while (realTime.now() < end && (this.#timers.arePending || countPending() > this.#pendingBefore)) {
+    const isPending = (timer: Timer) => !timer._destroyed && timer.hasRef();
+    while (realTime.now() < end && (this.#timers.some(isPending) || countPending() > this.#pendingBefore)) {
       await realTime.sleep(1);
       // A timer counts as pending until its callback has returned.
       await realTime.nextTurn();
@@ -92,7 +74,13 @@ export class UncaughtGuard {
   }
 
   close(): void {
-    this.#timers.close();
+    this.#hook?.disable();
     if (guards.delete(this) && guards.size === 0) for (const restore of restorers) restore();
+  }
+
+  #addTimer(timer: Timer): void {
+    if (this.#timers.push(timer) < this.#pruneAt) return;
+    this.#timers = this.#timers.filter((each) => !each._destroyed);
+    this.#pruneAt = 100 + 2 * this.#timers.length;
   }
 }

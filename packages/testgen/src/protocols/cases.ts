@@ -6,6 +6,7 @@ import { interleaveLists } from '../payloads/types/samples.ts';
 import { protocolOfRole } from '../play/role.ts';
 import type { Payloads, SubjectState, TestSubject } from '../steps/subject.ts';
 import type { ReachabilityGoal } from '../targets/tracker.ts';
+import type { Fields } from '../values/filled.ts';
 import { distinctByValue } from '../values/identity.ts';
 import { entryOf, memoizeWeak } from '../values/memoize.ts';
 import { createSubject } from '../world/subject.ts';
@@ -19,8 +20,6 @@ const MAX_RECOVERED = 16;
 const SYNTHESISED_VALUES = 3;
 /** Events are synthesised for this many contexts per state value and then reused, because a protocol's guards are slow to evaluate. */
 const MAX_SYNTHESISED_CONTEXTS = 4;
-
-type Fields = Readonly<Record<string, unknown>>;
 
 /** The input for generating tests of one role of a protocol. */
 export interface ProtocolCases {
@@ -51,14 +50,13 @@ function payloadsOf(protocol: Protocol, recorded: RoleRecording, cases: Cases): 
   const given = (cases.events ?? []).map((event) => ({ at: 0, ...event }));
   // Also infer events from the guards: another cluster or an attacker may send messages that no member does.
   const asked = createPayloads(machine, { inputs });
-  const drawn = new Map<string, Payloads | undefined>();
-  const drawnFor = (type: string) => entryOf(drawn, type, () => ofSchema(protocol, inputs, type));
+  const bySchema = new Map<string, Payloads | undefined>();
   const madeUp = new Map<string, Record<'asked' | 'drawn', readonly EventObject[]>[]>();
   const madeUpFor = (type: string, world: SubjectState, limit: number) => {
     const known = entryOf(madeUp, `${type} ${limit} ${JSON.stringify(world.value)}`, () => []);
     const made = known[MAX_SYNTHESISED_CONTEXTS - 1] ?? {
       asked: asked.events(type, world, limit),
-      drawn: drawnFor(type)?.events(type, world, limit) ?? [],
+      drawn: entryOf(bySchema, type, () => ofSchema(protocol, inputs, type))?.events(type, world, limit) ?? [],
     };
     if (!known.includes(made)) known.push(made);
     return made;

@@ -1,15 +1,13 @@
 import { type Address, nodeOf } from '@synod/protocol';
 import { canonical, isPlainObject } from '@synod/protocol/internal';
 import type { EventObject } from 'xstate';
+import type { Fields } from '../values/filled.ts';
 import { distinctByValue } from '../values/identity.ts';
-import { MAX_RECORDED_EVENTS, type RoleRecording } from './record-role.ts';
-
-type Fields = Readonly<Record<string, unknown>>;
+import { mapTexts } from '../values/map-fields.ts';
+import { MAX_RECORDED_EVENTS, type RecordedRoleEvent, type RoleRecording } from './record-role.ts';
 
 /** A recorded event, with the serialised fields of the contexts in which it arrived. */
-export interface CandidateEvent {
-  readonly event: EventObject;
-  readonly shape: string;
+export interface CandidateEvent extends Omit<RecordedRoleEvent, 'contexts'> {
   readonly contexts: readonly ReadonlyMap<string, string>[];
 }
 
@@ -28,7 +26,7 @@ export function candidateEventsOf(
   for (const member of self === undefined ? others : [self, ...others]) {
     const names = self === undefined || member === self ? undefined : swapping(member, self);
     for (const recorded of events.get(member)?.get(type)?.values() ?? []) {
-      const event = names ? (exchanged(recorded.event, names) as EventObject) : recorded.event;
+      const event = names ? mapTexts(recorded.event, (text) => names.get(text) ?? text) : recorded.event;
       const key = canonical(event);
       if (!pool.has(key) && pool.size < MAX_RECORDED_EVENTS)
         pool.set(key, { event, shape: recorded.shape, contexts: recorded.contexts.map(serialiseFields) });
@@ -39,14 +37,6 @@ export function candidateEventsOf(
 
 const swapping = (a: Address, b: Address): ReadonlyMap<string, string> =>
   new Map<string, string>().set(a, b).set(b, a).set(nodeOf(a), nodeOf(b)).set(nodeOf(b), nodeOf(a));
-
-/** Replaces strings throughout a value according to `names`. */
-function exchanged(value: unknown, names: ReadonlyMap<string, string>): unknown {
-  if (typeof value === 'string') return names.get(value) ?? value;
-  if (Array.isArray(value)) return value.map((item) => exchanged(item, names));
-  if (!isPlainObject(value)) return value;
-  return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, exchanged(item, names)]));
-}
 
 /**
  * Returns the events recorded in the most similar contexts. To test badly timed messages too, it adds one event for

@@ -2,6 +2,7 @@ import { check } from '@synod/checker';
 import type { Address, Member, NodeView, Protocol, Specification, TraceRecord } from '@synod/protocol';
 import {
   canonical,
+  durableState,
   type Engine,
   engineFor,
   evaluateWithoutNetwork,
@@ -10,6 +11,7 @@ import {
 } from '@synod/protocol/internal';
 import { simulate } from '@synod/simulator';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
+import type { Fields } from '../values/filled.ts';
 import { entryOf } from '../values/memoize.ts';
 import { unlessThrown } from '../values/unless-thrown.ts';
 
@@ -27,33 +29,24 @@ const MAX_ALIKE = 20;
 /** Maximum contexts kept per event. */
 const MAX_CONTEXTS = 4;
 
-type Fields = Readonly<Record<string, unknown>>;
-
 /** A received event, and the contexts in which it arrived. */
 export interface RecordedRoleEvent {
   readonly event: EventObject;
-  readonly contexts: readonly Fields[];
+  readonly contexts: Fields[];
   /** A key shared by events with the same structure. */
   readonly shape: string;
 }
 
-/** The inputs and events that members of one role received in models and simulations. */
-export interface RoleRecording {
-  /** The distinct inputs, including `self`, `seed` and, after a crash, `recovered`. */
-  readonly inputs: readonly Fields[];
-  /** The events, by member, event type and canonical text. */
-  readonly events: ReadonlyMap<Address, ReadonlyMap<string, ReadonlyMap<string, RecordedRoleEvent>>>;
-  /** The `sometimes` properties that a single member satisfied. */
-  readonly sometimes: readonly StateProperty[];
-}
-
 /** Runs a specification's models and simulations with their faults, and records what the members of a role receive. */
 export function recordRoleInputsAndEvents(specification: Specification, role: string): RoleRecording {
-  const notes = new RoleRecorder(role, sometimesPropertiesOf(specification, role));
-  for (const model of specification.models) {
-    const { nodes } = model;
-    const configuration = { ...model.configure(nodes.default), properties: [] };
-    if (!configuration.members.some((member) => member.role === role)) continue;
+  const models = specification.models
+    .map((model) => model.configure(model.nodes.default))
+    .filter(({ members }) => members.some((member) => member.role === role));
+  const properties = [specification.roles[role], ...models].flatMap((each) => each?.properties ?? []);
+  const sometimes = properties.filter((each): each is StateProperty => each.kind === 'sometimes');
+  const notes = new RoleRecording(role, [...new Map(sometimes.map((each) => [each.name, each])).values()]);
+  for (const model of models) {
+    const configuration = { ...model, properties: [] };
     for (const order of ['breadth', 'depth'] as const) {
       check(configuration, specification.roles, {
         order,
@@ -77,18 +70,6 @@ export function recordRoleInputsAndEvents(specification: Specification, role: st
   return notes;
 }
 
-/** Returns the `sometimes` properties of a role's protocol and of the models that include the role. */
-function sometimesPropertiesOf({ roles, models }: Specification, role: string): readonly StateProperty[] {
-  const ofModels = models.flatMap((model) => {
-    const { members, properties } = model.configure(model.nodes.default);
-    return members.some((member) => member.role === role) ? properties : [];
-  });
-  const all = [...(roles[role]?.properties ?? []), ...ofModels].filter(
-    (property): property is StateProperty => property.kind === 'sometimes',
-  );
-  return [...new Map(all.map((property) => [property.name, property])).values()];
-}
-
 /** Whether one member satisfies a property without the other members and the network. */
 export function holdsAlone(property: StateProperty, member: NodeView): boolean {
   // A property may rely on the presence of its model's other members, and then throws.
@@ -97,12 +78,14 @@ export function holdsAlone(property: StateProperty, member: NodeView): boolean {
   );
 }
 
-class RoleRecorder implements RoleRecording {
+/** The inputs and events that members of one role received in models and simulations. */
+export class RoleRecording {
   readonly #role: string;
   readonly #properties: readonly StateProperty[];
   readonly #shown = new Set<StateProperty>();
   readonly #inputs = new Map<string, Fields>();
-  readonly events = new Map<Address, Map<string, Map<string, RecordedRoleEvent & { readonly contexts: Fields[] }>>>();
+  /** The events, by member, event type and canonical text. */
+  readonly events = new Map<Address, Map<string, Map<string, RecordedRoleEvent>>>();
   readonly #alike = new Map<string, number>();
   /** The input of each member's first start. */
   readonly #firsts = new Map<Address, Fields>();
@@ -113,6 +96,7 @@ class RoleRecorder implements RoleRecording {
     this.#properties = properties;
   }
 
+  /** The `sometimes` properties that a single member satisfied. */
   get sometimes(): readonly StateProperty[] {
     return this.#properties.filter((property) => this.#shown.has(property));
   }
@@ -124,6 +108,7 @@ class RoleRecorder implements RoleRecording {
         this.#shown.add(property);
   }
 
+  /** The distinct inputs, including `self`, `seed` and, after a crash, `recovered`. */
   get inputs(): readonly Fields[] {
     return [...this.#inputs.values()];
   }
@@ -138,7 +123,7 @@ class RoleRecorder implements RoleRecording {
   stored(self: Address, durable: readonly string[], context: Fields): void {
     const input = this.#firsts.get(self);
     if (durable.length === 0 || !input) return;
-    const recovered = Object.fromEntries(durable.map((field) => [field, context[field]]));
+    const recovered = durableState(durable, context);
     const shape = `${self} ${canonical(valueStructure(recovered))}`;
     if (this.#recoveredShapes.has(shape)) return;
     this.#recoveredShapes.add(shape);
@@ -176,7 +161,7 @@ export function valueStructure(value: unknown): unknown {
 }
 
 /** Wraps a machine's engine to record its inputs and events. */
-function recordingEngine({ machine, durable }: Protocol, notes: RoleRecorder): Engine {
+function recordingEngine({ machine, durable }: Protocol, notes: RoleRecording): Engine {
   const engine = engineFor(machine);
   const selves = new WeakMap<AnyMachineSnapshot, Address>();
   return {
@@ -190,19 +175,19 @@ function recordingEngine({ machine, durable }: Protocol, notes: RoleRecorder): E
     },
     step: (snapshot, event, taken) => {
       const self = selves.get(snapshot);
-      if (self !== undefined) notes.event(self, event, (snapshot as AnyMachineSnapshot).context as Fields);
+      if (self !== undefined) notes.event(self, event, snapshot.context);
       const next = engine.step(snapshot, event, taken);
       if (self === undefined) return next;
       selves.set(next.snapshot, self);
-      notes.reached(self, next.snapshot as AnyMachineSnapshot);
-      notes.stored(self, durable, (next.snapshot as AnyMachineSnapshot).context as Fields);
+      notes.reached(self, next.snapshot);
+      notes.stored(self, durable, next.snapshot.context);
       return next;
     },
   };
 }
 
 /** Reads a trace and records each received event with the receiver's context at that time. */
-function traceReader(members: ReadonlyMap<Address, Member>, notes: RoleRecorder): (record: TraceRecord) => void {
+function traceReader(members: ReadonlyMap<Address, Member>, notes: RoleRecording): (record: TraceRecord) => void {
   const contexts = new Map<Address, Fields>();
   for (const [self, { input }] of members) notes.input({ self, seed: 1, ...input });
   return (record) => {

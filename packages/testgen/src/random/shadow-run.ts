@@ -1,35 +1,26 @@
-import { canonical, describeError } from '@synod/protocol/internal';
+import { canonical, describeError, firstDifference, isObject, isPlain, truncateText } from '@synod/protocol/internal';
 import { EFFECTS } from '../play/compare.ts';
 import { MachineRun } from '../play/machine-adapter.ts';
 import { applyStimulus, startImplementation } from '../play/play.ts';
 import type { MachineViolation } from '../properties/property.ts';
 import type { SubjectState, TestSubject } from '../steps/subject.ts';
 import type { Expectation, Stimulus } from '../steps/test-case.ts';
-import { findValueDifference } from '../values/difference.ts';
 import { modelOf } from '../world/subject.ts';
-
-type ShadowRunOptions = { readonly subject: TestSubject; readonly real?: boolean; readonly roundTrip?: boolean };
-
-export interface ShadowRecord {
-  /** Keys of the states whose round trip has been checked, shared between runs. */
-  readonly restored: Set<string>;
-  /** Collects the timers that a restore would lose. */
-  readonly lostTimers: Set<string>;
-}
+import type { PropertyWalkOptions } from './walk.ts';
 
 /**
  * Repeats a random run under XState. To check persistence, it restores a second actor (the twin) from each snapshot
  * and compares the next step of both.
  */
 export class XStateShadowRun {
-  readonly #record: ShadowRecord;
-  readonly #options: ShadowRunOptions;
+  readonly #restored: Set<string>;
+  readonly #options: PropertyWalkOptions;
   readonly #run: MachineRun;
   #twin: MachineRun | undefined;
 
-  constructor(options: ShadowRunOptions, record: ShadowRecord = { restored: new Set(), lostTimers: new Set() }) {
+  constructor(options: PropertyWalkOptions) {
     this.#options = options;
-    this.#record = record;
+    this.#restored = options.record?.restored ?? new Set();
     this.#run = runOf(options.subject);
   }
 
@@ -54,20 +45,18 @@ export class XStateShadowRun {
   }
 
   #look(seen: Expectation, world: SubjectState): MachineViolation | undefined {
-    return (
-      (this.#options.real ? stateMismatch(seen, world) : undefined) ??
-      (this.#options.roundTrip ? this.#roundTrip(seen, world) : undefined)
-    );
+    const broken = this.#options.real ? stateMismatch(seen, world) : undefined;
+    return broken ?? this.#roundTrip(seen, world);
   }
 
   #roundTrip(seen: Expectation, world: SubjectState): MachineViolation | undefined {
-    const { restored, lostTimers } = this.#record;
-    if (restored.has(world.key) || world.status !== 'active') return undefined;
-    restored.add(world.key);
-    for (const { actor, id } of world.timers) lostTimers.add(actor === '' ? id : `${actor}: ${id}`);
+    const { subject, roundTrip, record } = this.#options;
+    if (!roundTrip || this.#restored.has(world.key) || world.status !== 'active') return undefined;
+    this.#restored.add(world.key);
+    for (const { actor, id } of world.timers) record?.lostTimers.add(actor === '' ? id : `${actor}: ${id}`);
     const stored = persisted(this.#run);
     if ('property' in stored) return stored;
-    const twin = runOf(this.#options.subject, stored.snapshot);
+    const twin = runOf(subject, stored.snapshot);
     twin.continue(this.#run);
     try {
       twin.start(undefined);
@@ -75,7 +64,7 @@ export class XStateShadowRun {
       return lossOf(`it cannot be restored: ${describeError(error)}`);
     }
     const broken = compare(seen, twin.observe(), STATE_FIELDS);
-    const history = findValueDifference(historyOf(stored.snapshot), historyOf(persisted(twin)));
+    const history = differenceOf(historyOf(stored.snapshot), historyOf(persisted(twin)));
     if (broken ?? history) return broken ?? lossOf(`the history ${history?.path} is not restored`);
     this.#twin = twin;
     return undefined;
@@ -120,20 +109,27 @@ function historyOf(stored: unknown): unknown {
   return (snapshot as { readonly historyValue?: unknown } | undefined)?.historyValue;
 }
 
+const isSame = (a: unknown, b: unknown): boolean => canonical(a) === canonical(b);
+
+/** Throws for a cyclic value. */
+const differenceOf = (a: unknown, b: unknown) =>
+  isSame(a, b) ? undefined : firstDifference(a, b, { hasFields: isPlain, isSame });
+
 /** Reports the first field that differs after a restore. */
-function compare(
-  was: Expectation,
-  is: Expectation,
-  fields: readonly (keyof Expectation)[],
-): MachineViolation | undefined {
+function compare(was: Expectation, is: Expectation, fields: readonly (keyof Expectation)[]) {
   for (const field of fields) {
-    const [before, after] = field === 'actors' ? [pathsOf(was), pathsOf(is)] : [was[field], is[field]];
-    const first = findValueDifference(before, after);
+    const first = field === 'actors' ? differenceOf(pathsOf(was), pathsOf(is)) : differenceOf(was[field], is[field]);
     if (!first) continue;
-    const where = [field, ...first.path].join('.');
-    return lossOf(`${where} has changed from ${first.before} to ${first.after}`);
+    return lossOf(`${[field, ...first.path].join('.')} has changed from ${describe(first.a)} to ${describe(first.b)}`);
   }
   return undefined;
+}
+
+/** Describes an instance by its class, and other values by their content. */
+function describe(value: unknown): string {
+  if (!isObject(value)) return typeof value === 'bigint' ? `${value}n` : (JSON.stringify(value) ?? String(value));
+  const name = value.constructor?.name ?? 'Object';
+  return name === 'Object' || name === 'Array' ? truncateText(canonical(value), 60) : `a ${name}`;
 }
 
 const pathsOf = ({ actors = [] }: Expectation): readonly string[] => actors.map(({ path }) => path);

@@ -1,5 +1,4 @@
 import { isSynodError } from '@synod/protocol';
-import { RacePlayer } from '../concurrent/player.ts';
 import { ClientRuns } from '../concurrent/runs.ts';
 import { RunPlanner } from '../conformance/planner.ts';
 import { isSent } from '../conformance/preconditions.ts';
@@ -47,14 +46,14 @@ export async function exploreSystem(
   const { survey, notes } = planner;
   const coverage = new SystemCoverage(subject, survey);
   const { counts } = coverage;
-  const clients = options.clients ? new ClientRuns(survey, new RacePlayer(system), seed, options.clients) : undefined;
-  const idsOf = () => new IdRenumberer(survey.graph, system.instance ?? {});
+  const clients = options.clients ? new ClientRuns(survey, system, seed, options.clients) : undefined;
   const first = Number.parseInt(options.path || '0', 10);
   const failures: PropertyFailure[] = [];
   for (let run = 0; run < first + runs && failures.length === 0 && !signal?.aborted; run++) {
     const planned = await planner.next(length);
     if (run > 0 || clients) await system.anyInstance(planned);
-    const wanted = run === 0 ? planned : idsOf().withKnownIds(survey.given, planned, { seed, run });
+    const ids = new IdRenumberer(survey.graph, system.rules);
+    const wanted = run === 0 ? planned : ids.withKnownIds(survey.given, planned, { seed, run });
     const race = clients?.plan(wanted);
     if (run < first) continue;
     system.blind = undefined;
@@ -70,8 +69,7 @@ export async function exploreSystem(
     if (!found) continue;
     // Shrinking uses the shortest runs that the search knows.
     if (!found.hangs) await planner.search();
-    const quickMs = Math.min(QUICK_DEADLINE_MS, deadlineMs ?? Infinity);
-    const shrink = (mismatch: SystemMismatch) => shrinkAndConfirm(survey, mismatch, system.play, quickMs, idsOf());
+    const shrink = (mismatch: SystemMismatch) => shrinkAndConfirm(survey, system, mismatch);
     const shrunk = await (clients?.shrink(found, shrink) ?? shrink(found)).catch((error: unknown) => {
       if (!isSynodError(error, 'ADAPTER_FAILED')) throw error;
       notes.push(`The failing run was not shrunk. ${error.message}`);
@@ -99,22 +97,18 @@ const toFailure = ({ broken, test, race }: SystemMismatch, original: SystemMisma
 });
 
 /** Returns undefined if the failure does not repeat. */
-async function shrinkAndConfirm(
-  survey: ModelSurvey,
-  found: SystemMismatch,
-  attempt: SystemPlayer['play'],
-  deadlineMs: number,
-  ids: IdRenumberer,
-): Promise<SystemMismatch | undefined> {
+async function shrinkAndConfirm(survey: ModelSurvey, { play, rules, options }: SystemPlayer, found: SystemMismatch) {
   // Each candidate that hangs would take another minute.
   if (found.hangs) return found;
+  const ids = new IdRenumberer(survey.graph, rules);
+  const deadlineMs = Math.min(QUICK_DEADLINE_MS, options.deadlineMs ?? Infinity);
   const repeat = ({ test }: SystemMismatch) => {
     const path = survey.graph.run(test.input, test.steps.map(stimulusOfStep));
-    return path && attempt(path);
+    return path && play(path);
   };
-  const quick = await repeat(await shrinkMismatch(survey, found, (path) => attempt(path, { deadlineMs }), ids));
+  const quick = await repeat(await shrinkMismatch(survey, found, (path) => play(path, { deadlineMs }), ids));
   if (quick) return quick;
   // The short deadline has mistaken a late answer for a failure.
   const again = await repeat(found);
-  return again && shrinkMismatch(survey, again, attempt, ids);
+  return again && shrinkMismatch(survey, again, play, ids);
 }

@@ -19,16 +19,20 @@ import type { CoverageTracker } from '../targets/tracker.ts';
 import { modelOf, toPureStepInput } from '../world/subject.ts';
 import type { LazySubjectState } from '../world/world.ts';
 import { isIgnored, stimulusChoices, unhandledEvents } from './choices.ts';
-import { type ShadowRecord, XStateShadowRun } from './shadow-run.ts';
+import { XStateShadowRun } from './shadow-run.ts';
 
 /** A context whose serialised form has more characters than this is assumed to grow without bound. */
 const MAX_CONTEXT = 200_000;
 
 /** What all random runs of an exploration add to. */
-export interface WalkRecord extends ShadowRecord {
+export interface WalkRecord {
   readonly coverage: CoverageTracker;
   /** Why nondeterministic steps were skipped. */
   readonly skipped: Set<string>;
+  /** Keys of the states whose round trip has been checked. */
+  readonly restored: Set<string>;
+  /** The timers that a restore would lose. */
+  readonly lostTimers: Set<string>;
 }
 
 /** Settings shared by all random runs. */
@@ -75,7 +79,7 @@ export class PropertyWalk {
   constructor(settings: PropertyWalkOptions) {
     this.#settings = settings;
     this.#monitor = new MachinePropertyMonitor(settings.properties);
-    if (settings.real || settings.roundTrip) this.#shadow = new XStateShadowRun(settings, settings.record);
+    if (settings.real || settings.roundTrip) this.#shadow = new XStateShadowRun(settings);
   }
 
   /** @throws SynodError if the machine throws when it starts. */

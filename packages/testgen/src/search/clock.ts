@@ -1,8 +1,7 @@
-import { VirtualEnvironment } from '@synod/statechart/internal';
-import { follow } from '../explore/walk.ts';
+import { isSynodError, VirtualEnvironment } from '@synod/statechart/internal';
 import type { SubjectState } from '../steps/subject.ts';
 import type { Stimulus } from '../steps/test-case.ts';
-import { stepOrErrorCode } from '../world/try-step.ts';
+import { follow, stepOrErrorCode } from '../world/try-step.ts';
 import { isNewStep, type SharedSearch } from './run.ts';
 
 const HOUR = 3_600_000;
@@ -17,6 +16,13 @@ export const WAITS = [
   ...series(11, (at) => (at + 2) * 31 * DAY),
   ...series(7, (at) => 2 ** (at + 1) * 366 * DAY),
 ];
+
+/** Finds by bisection the least wait above `short` that has an effect. `long` is known to have it. */
+export function leastWait(short: number, long: number, hasEffect: (ms: number) => boolean): number {
+  if (long - short <= 1) return long;
+  const middle = Math.floor((short + long) / 2);
+  return hasEffect(middle) ? leastWait(short, middle, hasEffect) : leastWait(middle, long, hasEffect);
+}
 
 /** No longer wait is tried once timers take this many transitions during one. */
 const MAX_TRANSITIONS = 4_000;
@@ -57,12 +63,7 @@ export class ClockProbe {
     for (const wait of WAITS) {
       let before = this.#work;
       while (short < wait && this.#adds(world, [{ wait }, ...rest])) {
-        let long = wait;
-        while (long - short > 1) {
-          const middle = Math.floor((short + long) / 2);
-          if (this.#adds(world, [{ wait: middle }, ...rest])) long = middle;
-          else short = middle;
-        }
+        const long = leastWait(short, wait, (ms) => this.#adds(world, [{ wait: ms }, ...rest]));
         yield long;
         [short, before] = [long, this.#work];
       }
@@ -74,9 +75,10 @@ export class ClockProbe {
   #adds(from: SubjectState, stimuli: readonly Stimulus[]): boolean {
     if (this.#work > MAX_WORK || from.status !== 'active') return false;
     for (const taken of follow(this.#search.subject, from, stimuli)) {
-      this.#work +=
-        1 + (typeof taken === 'string' ? (taken === 'MACHINE_LOOPS' ? MAX_TRANSITIONS : 0) : taken.transitions.length);
-      if (typeof taken === 'string') break;
+      this.#work++;
+      if (isSynodError(taken, 'MACHINE_LOOPS')) this.#work += MAX_TRANSITIONS;
+      if (isSynodError(taken)) break;
+      this.#work += taken.transitions.length;
       if (isNewStep(this.#search, taken)) return true;
       if (taken.world.status !== 'active') break;
     }

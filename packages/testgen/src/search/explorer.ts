@@ -2,22 +2,15 @@ import { isSynodError, type SynodError } from '@synod/protocol';
 import { EndlessDraws, VirtualEnvironment } from '@synod/statechart/internal';
 import { missingChildEvents, NO_CHILD_EVENTS } from '../explore/direct.ts';
 import { directStimuliOf, possibleInputs, possibleStimuli, stimulusKey } from '../explore/stimuli.ts';
-import { follow } from '../explore/walk.ts';
 import type { SubjectState } from '../steps/subject.ts';
 import type { Stimulus } from '../steps/test-case.ts';
-import { stepOrError } from '../world/try-step.ts';
+import { follow, stepOrError } from '../world/try-step.ts';
 import { classifyStateGrowth } from './growth.ts';
 import { NearMisses, type StimulusScript } from './near-misses.ts';
 import { RandomPlayouts } from './playouts.ts';
 import { SearchQueue } from './queue.ts';
-import {
-  type CoverageSearchResult,
-  type SearchEndReason,
-  type SearchNode,
-  type SearchProgress,
-  type SharedSearch,
-  scriptOf,
-} from './run.ts';
+import { type SearchNode, type SharedSearch, scriptOf } from './run.ts';
+import type { CoverageSearchResult, SearchEndReason, SearchProgress } from './search.ts';
 import { VariedContexts, waysThroughGuards } from './varied-contexts.ts';
 
 /** Once all known targets are covered, the search for new effects ends after this many states without one. */
@@ -72,7 +65,7 @@ export class CoverageExplorer {
       if (this.#queue.worlds >= this.#search.bounds.worlds) break;
       const singles = this.#stimuliIn(node.world).map((stimulus) => [stimulus]);
       const ways = waysThroughGuards(node, known).filter((way) =>
-        [...follow(this.#search.subject, node.world, way)].every((taken) => typeof taken !== 'string'),
+        [...follow(this.#search.subject, node.world, way)].every((taken) => !isSynodError(taken)),
       );
       for (const way of [...singles, ...ways])
         if (node.depth + way.length <= this.#search.bounds.depth) this.#extend(node, way);
@@ -158,13 +151,8 @@ export class CoverageExplorer {
   }
 
   result(ended: SearchEndReason): CoverageSearchResult {
-    return {
-      witnesses: this.#witnesses,
-      notes: this.#search.notes,
-      worlds: this.#queue.worlds,
-      steps: this.#steps,
-      ended,
-    };
+    const { notes } = this.#search;
+    return { witnesses: this.#witnesses, notes, worlds: this.#queue.worlds, steps: this.#steps, ended };
   }
 
   /** Expands the next state, or tries the variants of a near miss. */

@@ -1,13 +1,13 @@
 import { isSynodError } from '@synod/protocol';
 import { EndlessDraws } from '@synod/statechart/internal';
+import { possibleStimuli } from '../explore/stimuli.ts';
 import { withoutType } from '../payloads/events.ts';
 import type { GuardOutcome, SubjectState } from '../steps/subject.ts';
 import type { Stimulus } from '../steps/test-case.ts';
 import { splitInput, withGuards } from '../values/guarded-input.ts';
 import { recordStubCalls } from '../values/returns.ts';
-import { runOf } from '../world/try-step.ts';
+import { runOf, stepOrErrorCode } from '../world/try-step.ts';
 import { ClockProbe } from './clock.ts';
-import { formFillingSteps } from './fill-in.ts';
 import { classifyStateGrowth } from './growth.ts';
 import { isNewStep, type SharedSearch } from './run.ts';
 
@@ -178,3 +178,27 @@ function textsIn(value: unknown, depth = 4): readonly string[] {
   const parts = depth > 0 && typeof value === 'object' && value !== null ? Object.values(value) : [];
   return parts.flatMap((part) => textsIn(part, depth - 1));
 }
+
+/** Returns steps that each fill in more context fields, as in a form. Only the last step may change the state value. */
+function formFillingSteps({ subject, payloads, bounds }: SharedSearch, from: SubjectState): readonly Stimulus[] {
+  const steps: Stimulus[] = [];
+  let leaving: readonly Stimulus[] = [];
+  let world = from;
+  for (const stimulus of possibleStimuli(subject, payloads, from, bounds.values)) {
+    const taken = stepOrErrorCode(() => subject.step(world, stimulus));
+    if (typeof taken === 'string' || taken.world.status !== 'active') continue;
+    if (filled(taken.world.context) <= filled(world.context)) continue;
+    if (JSON.stringify(taken.world.value) === JSON.stringify(from.value)) {
+      steps.push(stimulus);
+      world = taken.world;
+      leaving = [];
+    } else if (taken.guards.length > 0) leaving = [stimulus];
+  }
+  return [...steps, ...leaving];
+}
+
+/** Counts the truthy fields, including nested ones. */
+const filled = (value: unknown, depth = 3): number =>
+  typeof value === 'object' && value !== null && depth > 0
+    ? Object.values(value).reduce<number>((sum, part) => sum + filled(part, depth - 1), 1)
+    : Number(Boolean(value));

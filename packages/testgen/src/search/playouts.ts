@@ -1,10 +1,11 @@
-import { nextRandom } from '@synod/statechart/internal';
+import { RandomStream } from '@synod/protocol/internal';
+import { isSynodError } from '@synod/statechart/internal';
 import { minimiseSteps } from '../explore/minimise.ts';
 import { keyWithoutPayload, possibleInputs } from '../explore/stimuli.ts';
-import { follow, walk } from '../explore/walk.ts';
+import { walk } from '../explore/walk.ts';
 import type { SubjectState, SubjectStep } from '../steps/subject.ts';
 import type { Stimulus } from '../steps/test-case.ts';
-import { stepOrErrorCode } from '../world/try-step.ts';
+import { follow, stepOrErrorCode } from '../world/try-step.ts';
 import { classifyStateGrowth } from './growth.ts';
 import type { StimulusScript } from './near-misses.ts';
 import { isNewStep, type SharedSearch } from './run.ts';
@@ -19,7 +20,7 @@ export class RandomPlayouts {
   readonly #search: SharedSearch;
   readonly #stimuliIn: (world: SubjectState) => readonly Stimulus[];
   readonly #inputs: readonly unknown[];
-  #random = 1;
+  readonly #random = new RandomStream(1);
   /** The number of states that the runs have visited. */
   worlds = 0;
 
@@ -32,7 +33,7 @@ export class RandomPlayouts {
   /** Performs one random run. If it adds coverage, returns it without unnecessary steps. */
   next(): StimulusScript | undefined {
     const { subject, bounds } = this.#search;
-    const input = this.#inputs[Math.floor(this.#draw() * this.#inputs.length)];
+    const input = this.#random.pick(this.#inputs);
     const start = stepOrErrorCode(() => subject.start(input));
     this.worlds++;
     if (typeof start === 'string') return undefined;
@@ -57,9 +58,9 @@ export class RandomPlayouts {
     const states = JSON.stringify(world.value);
     const ranked = this.#stimuliIn(world).map((stimulus) => {
       const kind = `${states} ${keyWithoutPayload(stimulus)}`;
-      const favour = favours.get(kind) ?? Math.round(this.#draw());
+      const favour = favours.get(kind) ?? Math.round(this.#random.next());
       favours.set(kind, favour);
-      return { stimulus, rank: favour + this.#draw() };
+      return { stimulus, rank: favour + this.#random.next() };
     });
     for (const { stimulus } of ranked.sort((a, b) => b.rank - a.rank)) {
       const taken = stepOrErrorCode(() => this.#search.subject.step(world, stimulus));
@@ -70,13 +71,7 @@ export class RandomPlayouts {
 
   #shows(start: SubjectState, stimuli: readonly Stimulus[]): boolean {
     for (const taken of follow(this.#search.subject, start, stimuli))
-      if (typeof taken !== 'string' && isNewStep(this.#search, taken)) return true;
+      if (!isSynodError(taken) && isNewStep(this.#search, taken)) return true;
     return false;
-  }
-
-  #draw(): number {
-    const [value, next] = nextRandom(this.#random);
-    this.#random = next;
-    return value;
   }
 }

@@ -1,20 +1,12 @@
 import { greedyCover } from '../targets/greedy-cover.ts';
 import type { CandidateTest } from './candidates.ts';
 
-/** A selected test and the targets credited to it. */
-export interface SelectedTest {
-  readonly plan: CandidateTest;
-  readonly fresh: readonly string[];
-}
-
 /**
  * Selects few tests that cover all targets, by greedy set cover. Ties go to the shorter test, then to the earlier one. Redundant tests are
- * then removed, and each target is credited to the shortest test that covers it. `order` gives the position of each target.
+ * then removed, and each target is credited to the shortest test that covers it, in `fresh`.
+ * `order` gives the position of each target.
  */
-export function selectTests(
-  plans: readonly CandidateTest[],
-  order: ReadonlyMap<string, number>,
-): readonly SelectedTest[] {
+export function selectTests(plans: readonly CandidateTest[], order: ReadonlyMap<string, number>) {
   const shortestFirst = [...plans].sort((a, b) => a.steps.length - b.steps.length);
   const chosen = greedyCover(shortestFirst.map(({ covers }) => covers)).flatMap((index) => shortestFirst[index] ?? []);
   const credited = new Set<string>();

@@ -1,14 +1,14 @@
+import { canonical } from '@synod/protocol/internal';
 import type { SearchStep } from '../search/run.ts';
 import type { CoverageSearchResult } from '../search/search.ts';
 import { toMarkedStep } from '../steps/step.ts';
-import type { TestSubject } from '../steps/subject.ts';
+import type { SubjectState, TestSubject } from '../steps/subject.ts';
 import type { TestCase } from '../steps/test-case.ts';
 import { COVERAGE_KINDS, type CoverageKind, type CoverageTarget } from '../targets/target.ts';
 import type { CoverageTracker } from '../targets/tracker.ts';
 import { candidateTests } from './candidates.ts';
 import { selectTests } from './choose.ts';
 import { lastPayloadText, nameOfTest, uniqueTestNames } from './name.ts';
-import { waitSplitter } from './split.ts';
 
 /** A generated test with the targets credited to it. */
 export interface GeneratedTest extends TestCase {
@@ -72,4 +72,29 @@ function leading(own: readonly CoverageTarget[], steps: readonly SearchStep[]): 
   const last = new Set(steps.at(-1)?.covers);
   const rank = ({ id, kind }: CoverageTarget) => LEADING.indexOf(kind) + (last.has(id) ? 0 : LEADING.length);
   return [...own].sort((a, b) => rank(a) - rank(b))[0];
+}
+
+/** The smallest time step, in milliseconds. */
+const INSTANT = 1;
+
+/** Splits the suite's first wait for each delayed transition in two, to check that the transition does not fire a millisecond early. */
+function waitSplitter(subject: TestSubject) {
+  const done = new Set<string>();
+  return (before: SubjectState, step: SearchStep): readonly SearchStep[] => {
+    const { stimulus, taken } = step;
+    if (!('wait' in stimulus) || stimulus.late || stimulus.wait <= INSTANT) return [step];
+    const fresh = taken.transitions.filter(({ actor, transition }) => !done.has(`${actor}|${transition}`));
+    if (fresh.length === 0) return [step];
+    const almost = { ...stimulus, wait: stimulus.wait - INSTANT };
+    const early = subject.step(before, almost);
+    const rest = { ...stimulus, wait: INSTANT };
+    const late = subject.step(early.world, rest);
+    const same = late.world.key === taken.world.key && canonical(late.transitions) === canonical(taken.transitions);
+    if (!same || early.transitions.length > 0) return [step];
+    for (const { actor, transition } of fresh) done.add(`${actor}|${transition}`);
+    return [
+      { stimulus: almost, taken: early, covers: [] },
+      { stimulus: rest, taken: late, covers: step.covers },
+    ];
+  };
 }

@@ -115,3 +115,10 @@ export function defaultEntryStates(at: IndexedState): readonly IndexedState[] {
 /** Returns a state's path without the root: `leader.idle` for `raft.leader.idle`. The root has the chart's name. */
 export const relativeStateName = ({ parent, state }: IndexedState): string =>
   parent?.parent ? `${relativeStateName(parent)}.${state.key}` : state.key;
+
+/** Returns the leaf states below a state, except those that an `always` without a guard leaves at once. */
+export function restingLeaves(at: IndexedState): readonly IndexedState[] {
+  const always = at.state.transitions.filter(({ kind }) => kind === 'always');
+  if (always.some(({ guard, targets }) => guard === undefined && targets.length > 0)) return [];
+  return at.children.length === 0 ? [at] : substatesOf(at).flatMap(restingLeaves);
+}

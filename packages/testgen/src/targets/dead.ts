@@ -48,20 +48,10 @@ export function findDeadChartParts(index: ChartIndex, known: readonly string[] =
 
 /** Whether the chart proves a target unreachable. */
 export function isDeadTarget(target: CoverageTarget, { states, transitions }: DeadChartParts): boolean {
-  switch (target.kind) {
-    case 'states':
-      return states.has(target.state);
-    case 'transitions':
-    case 'delays':
-    case 'guards':
-      return transitions.has(target.transition);
-    case 'pairs':
-      return transitions.has(target.first) || transitions.has(target.second);
-    case 'regions':
-      return target.states.some((state) => states.has(state));
-    default:
-      return false;
-  }
+  if ('transition' in target) return transitions.has(target.transition);
+  if (target.kind === 'pairs') return transitions.has(target.first) || transitions.has(target.second);
+  if (target.kind === 'regions') return target.states.some((state) => states.has(state));
+  return target.kind === 'states' && states.has(target.state);
 }
 
 /** Returns all states that may be entered along with a target. */

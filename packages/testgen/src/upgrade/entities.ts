@@ -14,7 +14,7 @@ import type { AnyStateMachine } from 'xstate';
 import type { PayloadOptions } from '../payloads/options.ts';
 import { judgeStep } from './judge.ts';
 import type { Release } from './repeat.ts';
-import { reasonOfFailure, restorerOf, started } from './restore.ts';
+import { reasonOfFailure, restorerOf, started, upgradeFailed } from './restore.ts';
 import { STORED_ENTITIES, type StoredEntity, type StoredMessage, type StoredSender } from './stored.ts';
 
 /** Options of `checkUpgrade` for stored entities. */
@@ -177,14 +177,12 @@ class EntityCheck {
     let last: ActorRecord | undefined;
     for await (const step of entity.history()) {
       signal?.throwIfAborted();
-      const [before, isCreation] = [last, step.kind === 'created'];
+      const isCreation = step.kind === 'created';
+      const given = { before: isCreation ? undefined : last, step };
       last = step.actor;
       if (NO_STEPS.includes(step.kind)) continue;
       this.progress.steps++;
-      const { kind, cause, ...example } =
-        isCreation || (before && step.event)
-          ? withPatchedGlobals(() => judgeStep(...this.#releases, { before: isCreation ? undefined : before, step }))
-          : ({ kind: 'unchecked', cause: 'was not recorded in full' } as const);
+      const { kind, cause, ...example } = withPatchedGlobals(() => judgeStep(...this.#releases, given));
       const name = isCreation ? 'the creation' : (step.event?.type ?? 'a step');
       if (kind === 'same') this.#same++;
       else this.#found[kind].add(`${name} ${cause}`, entity.id, { sequence: step.sequence, ...example });
@@ -252,8 +250,5 @@ export async function checkEntityUpgrade(
   });
   failures.unshift(...check.misspelt);
   if (failures.length === 0) return report;
-  const heading = `Stored entities "${entities.name}" would not restore in the new machine:`;
-  throw new SynodError('UPGRADE_FAILED', [heading, ...failures.slice(0, 20)].join('\n- '), {
-    details: { failures, report },
-  });
+  throw upgradeFailed(`entities "${entities.name}"`, { failures, report });
 }

@@ -19,7 +19,8 @@ const AMBIENT = unchecked('depends on the time or on random numbers');
 
 /** Decides whether a new release takes a recorded step in the same way. */
 export function judgeStep(old: Release, next: Release, given: StepToRepeat): StepVerdict {
-  if (given.step.isCut) return unchecked('was not recorded in full');
+  const { before, step } = given;
+  if (step.isCut || (step.kind !== 'created' && !(before && step.event))) return unchecked('was not recorded in full');
   const taken = repeatStep(next, given, 0);
   if (!taken) return unchecked('starts in a snapshot that does not restore');
   if (taken.isAmbient) return AMBIENT;

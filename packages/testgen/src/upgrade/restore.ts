@@ -1,4 +1,4 @@
-import { isSynodError } from '@synod/protocol';
+import { isSynodError, SynodError } from '@synod/protocol';
 import { describeError, isObject } from '@synod/protocol/internal';
 import {
   type ActorHost,
@@ -37,10 +37,18 @@ export function restorerOf(
   options: Versions & PayloadOptions,
 ): (record: ActorRecord) => Restored {
   const fieldsOf = memoizeWeak((each: AnyStateMachine) => initialFields(each, options));
+  /** Throws if a restored machine, or a child machine, lacks a field that a new one has. */
+  const checkFields = ({ machine: own, context, children }: AnyMachineSnapshot, what: string): void => {
+    if (!own) return;
+    const lacking = fieldsOf(own).filter((field) => !(field in context));
+    if (lacking.length > 0) throw new Error(`${what} lacks ${lacking.join(', ')}; add that in "context"`);
+    for (const child of Object.values<AnyActorRef>(children))
+      checkFields(child.getSnapshot(), `the context of its actor ${child.src}`);
+  };
   return (record) => {
     const restored = restoreActor(machine.id, machine, record, options, IDLE_HOST);
     saveActor(machine.id, restored.actor, options.version);
-    checkFields(restored.actor.snapshot, 'its context', fieldsOf);
+    checkFields(restored.actor.snapshot, 'its context');
     return restored;
   };
 }
@@ -54,6 +62,12 @@ export function started(restored: Restored): Pick<StepTransaction, 'stopped'> & 
 
 export const reasonOfFailure = (error: unknown): string =>
   isSynodError(error, 'SNAPSHOT_MISMATCH') ? String(error.details.reason) : describeError(error);
+
+/** `what` names the stored actors or entities. */
+export function upgradeFailed(what: string, details: { failures: readonly string[]; report?: object }): SynodError {
+  const lines = [`Stored ${what} would not restore in the new machine:`, ...details.failures.slice(0, 20)];
+  return new SynodError('UPGRADE_FAILED', lines.join('\n- '), { details });
+}
 
 /** Takes a step. Returns undefined if it fails, because the runtime never stores a failed step. */
 export function unlessRefused(take: () => SubjectStep): SubjectState | undefined {
@@ -71,17 +85,4 @@ function initialFields(machine: AnyStateMachine, { inputs }: PayloadOptions): re
   return Object.keys(contexts[0] ?? {}).filter(
     (field) => contexts.every((each) => field in each) && contexts.some((each) => each[field] !== undefined),
   );
-}
-
-/** Throws if a restored machine, or a child machine, lacks a field that a new one has. */
-function checkFields(
-  { machine, context, children }: AnyMachineSnapshot,
-  what: string,
-  fieldsOf: (machine: AnyStateMachine) => readonly string[],
-): void {
-  if (!machine) return;
-  const lacking = fieldsOf(machine).filter((field) => !(field in context));
-  if (lacking.length > 0) throw new Error(`${what} lacks ${lacking.join(', ')}; add that in "context"`);
-  for (const child of Object.values<AnyActorRef>(children))
-    checkFields(child.getSnapshot(), `the context of its actor ${child.src}`, fieldsOf);
 }

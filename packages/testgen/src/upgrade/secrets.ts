@@ -1,4 +1,4 @@
-import { isPlainObject, SECRET_PLACEHOLDER } from '@synod/protocol/internal';
+import { SECRET_PLACEHOLDER } from '@synod/protocol/internal';
 import {
   activeStates,
   contextFactoryOf,
@@ -12,20 +12,9 @@ import type { AnyNode } from 'acorn';
 import type { AnyStateMachine, AnyStateNode } from 'xstate';
 import { astChildren, type Callable, isFunctionNode, parseFunction, propertyKeyName } from '../code/source.ts';
 import { withHelpers } from '../influence/used.ts';
+import { mapTexts } from '../values/map-fields.ts';
 import { memoizeWeak } from '../values/memoize.ts';
 import type { Release, RepeatedStep } from './repeat.ts';
-
-/** Copies a value with other texts. `name` is that of the nearest field. */
-function mapTexts<T>(value: T, map: (text: string, name: string) => string, name = ''): T {
-  const inner = (part: unknown, key: unknown = name) => mapTexts(part, map, typeof key === 'string' ? key : name);
-  if (typeof value === 'string') return map(value, name) as T;
-  if (Array.isArray(value)) return value.map((item) => inner(item)) as T;
-  if (value instanceof Set) return new Set([...value].map((item) => inner(item))) as T;
-  if (value instanceof Map) return new Map([...value].map(([key, item]) => [key, inner(item, key)])) as T;
-  if (value instanceof Error) map(value.message, 'message');
-  if (!isPlainObject(value)) return value;
-  return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, inner(item, key)])) as T;
-}
 
 export const isRedacted = (value: unknown): boolean => typeof value === 'string' && value.includes(SECRET_PLACEHOLDER);
 

@@ -25,10 +25,11 @@ import { PAYLOAD_OPTIONS, type PayloadOptions, payloadOptionsOf } from '../paylo
 import { describeStimulus } from '../play/play.ts';
 import type { SubjectState, SubjectStep } from '../steps/subject.ts';
 import type { Stimulus } from '../steps/test-case.ts';
+import { chartIndexOf, relativeStateName, restingLeaves } from '../targets/chart-index.ts';
 import { createSubject } from '../world/subject.ts';
 import type { LazySubjectState } from '../world/world.ts';
 import { checkEntityUpgrade, type EntityUpgradeOptions, type EntityUpgradeReport } from './entities.ts';
-import { reasonOfFailure, restorerOf, unlessRefused } from './restore.ts';
+import { reasonOfFailure, restorerOf, unlessRefused, upgradeFailed } from './restore.ts';
 
 /**
  * Options of `checkUpgrade`. `version` and `migrate` are as for `spawn`. The payload options supply values for
@@ -132,11 +133,16 @@ function checkReachable(before: AnyStateMachine, after: AnyStateMachine, options
   const migration = options.migrate?.[from] ?? {};
   for (const text of unknownStates(before, migration)) failures.set(text, text);
   for (const text of unknownNames(before, migration, (name) => childIds.has(name))) failures.set(text, text);
-  if (failures.size > 0) throw failed(before, [...failures.values()]);
+  if (failures.size > 0) throw upgradeFailed(`actors of "${before.id}"`, { failures: [...failures.values()] });
   const unreached = [...machines]
-    .flatMap(([prefix, { root }]) => restingStates(root, prefix !== '').map((path) => prefix + path))
+    .flatMap(([prefix, machine]) => restingStates(machine, prefix !== '').map((path) => prefix + path))
     .filter((path) => !states.has(path) && !unreachable.includes(path));
-  if (snapshots === 0 || unreached.length > 0) throw unchecked(snapshots, unreached);
+  if (snapshots === 0 || unreached.length > 0)
+    throw new SynodError(
+      'UPGRADE_UNCHECKED',
+      `${snapshots} snapshots restore, but the search did not reach ${unreached.join(', ') || 'any state'}; give inputs, events or actors that lead there, raise maxSnapshots, or list the states in unreachable.`,
+      { details: { unreached } },
+    );
   return { snapshots, states: [...states].sort(), isComplete, added: [...added], unconverted: [...unconverted] };
 }
 
@@ -178,15 +184,10 @@ function* unknownStates(machine: AnyStateMachine, { states = {}, actors = {} }: 
 }
 
 /** Returns the paths of the leaf states in which a machine can be between steps. */
-function restingStates(
-  { type, path, states, always, parent }: AnyStateMachine['root'],
-  isChild: boolean,
-): readonly string[] {
-  if (type === 'history' || always?.some(({ guard, target }) => !guard && target)) return [];
-  if (type === 'final' && (isChild || parent?.parent)) return [];
-  const inner = Object.values(states);
-  return inner.length === 0 && parent ? [path.join('.')] : inner.flatMap((state) => restingStates(state, isChild));
-}
+const restingStates = (machine: AnyStateMachine, isChild: boolean): readonly string[] =>
+  restingLeaves(chartIndexOf(machine).root)
+    .filter(({ state, parent }) => parent && (state.kind !== 'final' || !(isChild || parent.parent)))
+    .map(relativeStateName);
 
 function treeOf({ actors, timers }: ActorTreeState): ActorTree {
   const tree = {
@@ -203,17 +204,3 @@ function treeOf({ actors, timers }: ActorTreeState): ActorTree {
   };
   return tree as unknown as ActorTree;
 }
-
-const failed = ({ id }: AnyStateMachine, failures: readonly string[]) =>
-  new SynodError(
-    'UPGRADE_FAILED',
-    [`Stored actors of "${id}" would not restore in the new machine:`, ...failures.slice(0, 20)].join('\n- '),
-    { details: { failures } },
-  );
-
-const unchecked = (snapshots: number, unreached: readonly string[]) =>
-  new SynodError(
-    'UPGRADE_UNCHECKED',
-    `${snapshots} snapshots restore, but the search did not reach ${unreached.join(', ') || 'any state'}; give inputs, events or actors that lead there, raise maxSnapshots, or list the states in unreachable.`,
-    { details: { unreached } },
-  );

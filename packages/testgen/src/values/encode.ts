@@ -1,14 +1,13 @@
 import { SynodError } from '@synod/protocol';
 import { isPlainObject } from '@synod/protocol/internal';
 import { ActorStandIn } from '@synod/statechart/internal';
+import { mapFields } from './map-fields.ts';
 import { isStub, returns } from './returns.ts';
 
 /** The key that tags values which JSON cannot represent. */
 const TAG = '$synod';
 
 const tagged = (tag: string, inner: unknown) => ({ [TAG]: tag, value: encodeReplayValue(inner) });
-const mapFields = (value: object, map: (part: unknown) => unknown): object =>
-  Object.fromEntries(Object.entries(value).map(([key, part]) => [key, map(part)]));
 
 /**
  * Encodes a value as JSON data for `decodeReplayValue`.

@@ -1,7 +1,9 @@
 import { isPlainObject } from '@synod/protocol/internal';
 
+export type Fields = Readonly<Record<string, unknown>>;
+
 /** Returns the fields of a plain object. Other values have none. */
-export const fieldsOf = (value: unknown): Readonly<Record<string, unknown>> => (isPlainObject(value) ? value : {});
+export const fieldsOf = (value: unknown): Fields => (isPlainObject(value) ? value : {});
 
 /** Whether a value has content: it is a collection with items, an object with such a field, or another truthy value. */
 export function isFilled(value: unknown, depth = 3): boolean {

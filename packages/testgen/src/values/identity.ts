@@ -45,12 +45,7 @@ const orderedKeyOfObject = memoizeWeak((value: object): string => {
 /** Removes duplicates by value, keeping the first of each. */
 export function distinctByValue<T>(values: readonly T[], keyOf: (value: T) => string = structuralKey): readonly T[] {
   const seen = new Set<string>();
-  return values.filter((value) => {
-    const key = keyOf(value);
-    if (seen.has(key)) return false;
-    seen.add(key);
-    return true;
-  });
+  return values.filter((value) => seen.size < seen.add(keyOf(value)).size);
 }
 
 /** Sorts short, printable values first. The sort is stable. */

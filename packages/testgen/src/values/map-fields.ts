@@ -1,3 +1,5 @@
+import { isPlainObject } from '@synod/protocol/internal';
+
 /** Maps the items of an array or the fields of an object into a plain copy. Returns the value itself if none changes. */
 export function mapFields(value: object, map: (part: unknown) => unknown): object {
   if (Array.isArray(value)) {
@@ -9,4 +11,16 @@ export function mapFields(value: object, map: (part: unknown) => unknown): objec
     .map(([key, part]) => [key, map(part)])
     .filter(([, part], at) => !Object.is(part, entries[at]?.[1]));
   return changed.length === 0 ? value : { ...value, ...Object.fromEntries(changed) };
+}
+
+/** Copies a value with other texts. `name` is that of the nearest field. */
+export function mapTexts<T>(value: T, map: (text: string, name: string) => string, name = ''): T {
+  const inner = (part: unknown, key: unknown = name) => mapTexts(part, map, typeof key === 'string' ? key : name);
+  if (typeof value === 'string') return map(value, name) as T;
+  if (Array.isArray(value)) return value.map((item) => inner(item)) as T;
+  if (value instanceof Set) return new Set([...value].map((item) => inner(item))) as T;
+  if (value instanceof Map) return new Map([...value].map(([key, item]) => [key, inner(item, key)])) as T;
+  if (value instanceof Error) map(value.message, 'message');
+  if (!isPlainObject(value)) return value;
+  return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, inner(item, key)])) as T;
 }

@@ -75,7 +75,7 @@ export class DeterminismCheck {
     if (isTwin || !isSame(taken, other, this.#keys)) {
       const mayDiffer = isTwin || !before || statesOf(before) !== statesOf(taken.world);
       if (!mayDiffer || !maskNondeterminism(taken, other, this.#keys.values)) this.#refuse(taken, other, fresh);
-      taken.world.twin = other.world;
+      taken.world.setTwin(other.world);
       // This step may itself be nondeterministic, so run it twice in future, even from a state without a twin.
       for (const mark of fresh) this.#twinning.add(mark);
     }

@@ -1,22 +1,18 @@
-import { type ActorTreeState, isRunning, type PureActorRef, type PureActorState } from '@synod/protocol/internal';
+import {
+  type ActorTreeState,
+  isMachine,
+  isPlainObject,
+  isRunning,
+  type PureActorRef,
+  type PureActorState,
+} from '@synod/protocol/internal';
 import { activeStates } from '@synod/statechart/internal';
-import type { AnyStateMachine, Snapshot } from 'xstate';
+import type { AnyMachineSnapshot, AnyStateMachine, AnyStateNode } from 'xstate';
 import { hiddenPartsOf } from '../code/captured.ts';
 import { ValueInterner } from '../values/interner.ts';
 import { memoizeWeak } from '../values/memoize.ts';
 import { ValueKeys } from '../values/value-keys.ts';
-import { definitionOf } from './definition.ts';
-import { maskedContextOf } from './masked.ts';
-
-interface StateNode {
-  readonly id: string;
-}
-
-/** Optional fields of an actor's snapshot. */
-interface SnapshotFields {
-  readonly context?: unknown;
-  readonly historyValue?: Readonly<Record<string, readonly StateNode[]>>;
-}
+import { maskedContextOf } from './twin.ts';
 
 /** Selects the part of a machine's context to include in a key. */
 type ContextProjection = (machine: AnyStateMachine, context: unknown) => unknown;
@@ -32,8 +28,7 @@ interface KeyOptions {
   readonly ignoresInputs?: boolean;
 }
 
-const NO_NODES: readonly StateNode[] = [];
-const NO_HISTORY: NonNullable<SnapshotFields['historyValue']> = {};
+const NO_HISTORY: AnyMachineSnapshot['historyValue'] = {};
 
 /**
  * Computes the keys that identify states: states with equal keys have equal futures. Shared parts, such as contexts and
@@ -44,7 +39,7 @@ export class StateKeys {
   /** The keys that compare the same states by value. */
   readonly byValue: StateKeys;
   readonly #snapshots = new WeakMap<object, number>();
-  readonly #numberOf = memoizeWeak((nodes: readonly StateNode[]) => this.values.ofText(idsOf(nodes).join()));
+  readonly #numberOf = memoizeWeak((nodes: readonly AnyStateNode[]) => this.values.ofText(idsOf(nodes).join()));
   readonly #heads = new WeakMap<PureActorRef, string>();
   readonly #options: KeyOptions;
   readonly #ids: ValueKeys | ValueInterner;
@@ -128,13 +123,7 @@ export class StateKeys {
 
   #state(actor: PureActorState): number {
     const { snapshot } = actor;
-    const {
-      status,
-      output,
-      error,
-      context: given,
-      historyValue = NO_HISTORY,
-    }: Snapshot<unknown> & SnapshotFields = snapshot;
+    const { status, output, error, context: given, historyValue = NO_HISTORY } = snapshot;
     const context = this.#partOf(actor, maskedContextOf(given));
     const states = this.#numberOf(activeStates(snapshot));
     const ids = this.#ids;
@@ -143,10 +132,23 @@ export class StateKeys {
     // Fast path: an active machine without history is interned without building a string.
     if (status === 'active' && remembered.length === 0) return this.values.ofPair(states, contents);
     let text = `${status}|${states}|${contents}`;
-    for (const id of remembered.sort()) text += `|${id}:${this.#numberOf(historyValue[id] ?? NO_NODES)}`;
+    for (const id of remembered.sort()) text += `|${id}:${this.#numberOf(historyValue[id] ?? [])}`;
     if (status !== 'active') text += `|${this.#ids.of([output, error])}`;
     return this.values.ofText(text);
   }
 }
 
-const idsOf = (nodes: readonly StateNode[]): readonly string[] => nodes.map(({ id }) => id).sort();
+const idsOf = (nodes: readonly AnyStateNode[]): readonly string[] => nodes.map(({ id }) => id).sort();
+
+/** Returns the code and data that define an actor logic. A factory can make a new but equal logic for each actor. */
+const definitionOf = memoizeWeak((logic: object): unknown => expand(logic, []));
+
+function expand(value: unknown, outer: readonly unknown[]): unknown {
+  if (outer.includes(value)) return outer.indexOf(value);
+  const expandPart = (part: unknown) => expand(part, [...outer, value]);
+  if (isMachine(value)) return [value.config, value.implementations].map(expandPart);
+  if (Array.isArray(value)) return value.map(expandPart);
+  // XState's built-in actions and guards are functions that keep their arguments as properties.
+  const isBuiltIn = typeof value === 'function' && ('resolve' in value || 'check' in value);
+  return isBuiltIn || isPlainObject(value) ? Object.entries(value).map(expandPart) : value;
+}

@@ -24,6 +24,7 @@ import type { GuardResults } from '../steps/test-case.ts';
 import { deepCopy } from '../values/deep-copy.ts';
 import { splitInput, withGuards } from '../values/guarded-input.ts';
 import { internFunction } from '../values/refs.ts';
+import { unlessThrown } from '../values/unless-thrown.ts';
 import { DeterminismCheck } from './determinism.ts';
 import { guardResultsOf, withGuardResults, withGuardStubs } from './guard-stubs.ts';
 import { StateKeys } from './key.ts';
@@ -221,11 +222,8 @@ export class MachineModel<TInput extends ModelInput = ModelInput> {
 
   /** Whether a step draws random numbers. A step that throws may have drawn some. */
   draws(before: LazySubjectState, input: TInput): boolean {
-    try {
-      return withGuardResults(input.guards, () => this.#compute(before, input)).world.drawn > before.open.drawn;
-    } catch {
-      return true;
-    }
+    const taken = unlessThrown(() => withGuardResults(input.guards, () => this.#compute(before, input)));
+    return !taken || taken.world.drawn > before.open.drawn;
   }
 
   /** Copies an action for the machine. Protocols need no copy, because they never mutate messages. */

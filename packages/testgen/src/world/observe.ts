@@ -7,6 +7,7 @@ import {
 } from '@synod/protocol/internal';
 import type { AnyEvent, Expectation } from '../steps/test-case.ts';
 import { hasSameHiddenContent } from '../values/equality.ts';
+import type { Fields } from '../values/filled.ts';
 import { memoizeWeak } from '../values/memoize.ts';
 import { withActorPaths } from '../values/refs.ts';
 import type { StateKeys } from './key.ts';
@@ -57,8 +58,6 @@ const NONE: readonly PureActorState[] = [];
 const running = memoizeWeak((actors: ActorTreeState['actors']) =>
   [...actors.values()].filter((actor) => isRunning(actors, actor)).sort((a, b) => (a.path < b.path ? -1 : 1)),
 );
-
-type Fields = Readonly<Record<string, unknown>>;
 
 /** Returns the context fields that changed, compared by value. */
 function changes(before: Fields | undefined, after: Fields, keys: StateKeys): Fields | undefined {

@@ -1,6 +1,6 @@
 import { isSynodError, SynodError } from '@synod/protocol';
 import { AssertionError } from '@synod/protocol/internal';
-import type { SubjectStep, TestSubject } from '../steps/subject.ts';
+import type { SubjectState, SubjectStep, TestSubject } from '../steps/subject.ts';
 import type { Stimulus } from '../steps/test-case.ts';
 
 /** Takes a step. If the machine throws, returns the error. */
@@ -19,18 +19,20 @@ export function stepOrErrorCode(take: () => SubjectStep): SubjectStep | string {
   return isSynodError(taken) ? taken.code : taken;
 }
 
-/** Yields the start of a run and then each step. If the machine throws, the last result is the error. */
-export function* runOf(
-  subject: TestSubject,
-  input: unknown,
-  stimuli: readonly Stimulus[],
-): Generator<SubjectStep | SynodError> {
-  let taken = stepOrError(() => subject.start(input));
-  yield taken;
+/** Takes stimuli, and yields each result. If the machine throws, the last result is the error. */
+export function* follow(subject: TestSubject, from: SubjectState, stimuli: readonly Stimulus[]) {
+  let world = from;
   for (const stimulus of stimuli) {
-    if (isSynodError(taken)) return;
-    const { world } = taken;
-    taken = stepOrError(() => subject.step(world, stimulus));
+    const taken = stepOrError(() => subject.step(world, stimulus));
     yield taken;
+    if (isSynodError(taken)) return;
+    world = taken.world;
   }
+}
+
+/** Like `follow`, and begins with the start. */
+export function* runOf(subject: TestSubject, input: unknown, stimuli: readonly Stimulus[]) {
+  const start = stepOrError(() => subject.start(input));
+  yield start;
+  if (!isSynodError(start)) yield* follow(subject, start.world, stimuli);
 }

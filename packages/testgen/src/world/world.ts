@@ -1,12 +1,13 @@
 import { type ActorTreeState, type PureActorState, type PureStepResult, snapshotOf } from '@synod/protocol/internal';
-import type { AnyMachineSnapshot, StateValue } from 'xstate';
+import { transitionRefs } from '@synod/statechart/internal';
+import type { AnyMachineSnapshot, AnyStateMachine, AnyStateNode, StateValue } from 'xstate';
 import type { ActorView, ArmedTimer, SubjectState, SubjectStep } from '../steps/subject.ts';
 import type { Expectation } from '../steps/test-case.ts';
+import { memoizeWeak } from '../values/memoize.ts';
 import { withActorPaths } from '../values/refs.ts';
-import { forbiddenTransitionsOf } from './forbidden.ts';
 import type { StateKeys } from './key.ts';
-import { maskedContextOf } from './masked.ts';
 import { observeStep, runningDescendants } from './observe.ts';
+import { maskedContextOf } from './twin.ts';
 
 // These classes compute their fields lazily: most states that a search reaches are duplicates, and most steps end up in no test.
 
@@ -18,7 +19,8 @@ export class LazySubjectState implements SubjectState {
   #key: string | undefined;
   #other: { readonly keys: StateKeys; readonly key: string } | undefined;
   #isRecorded = false;
-  #twin: LazySubjectState | undefined;
+  /** The corresponding state of a second run, if the machine has nondeterministic values. */
+  twin: LazySubjectState | undefined;
   #actors: readonly ActorView[] | undefined;
   #timers: readonly ArmedTimer[] | undefined;
 
@@ -47,13 +49,8 @@ export class LazySubjectState implements SubjectState {
     this.#isRecorded = true;
   }
 
-  /** The corresponding state of a second run, if the machine has nondeterministic values. */
-  get twin(): LazySubjectState | undefined {
-    return this.#twin;
-  }
-
-  set twin(twin: LazySubjectState) {
-    this.#twin = twin;
+  setTwin(twin: LazySubjectState): void {
+    this.twin = twin;
     // The key may have been computed before the nondeterministic values were masked.
     this.#key = undefined;
   }
@@ -96,35 +93,29 @@ export class LazySubjectState implements SubjectState {
 export class LazySubjectStep implements SubjectStep {
   readonly world: LazySubjectState;
   readonly result: PureStepResult;
+  readonly transitions: SubjectStep['transitions'];
+  readonly guards: SubjectStep['guards'];
   readonly #before: LazySubjectState | undefined;
-  readonly #keys: StateKeys;
   #seen: Expectation | undefined;
 
   constructor(step: PureStepResult, before: LazySubjectState | undefined, keys: StateKeys) {
     this.world = before && step.world === before.open ? before : new LazySubjectState(step.world, keys);
     this.result = step;
+    this.transitions = step.transitions;
+    this.guards = step.guards;
     this.#before = before;
-    this.#keys = keys;
-  }
-
-  get transitions(): SubjectStep['transitions'] {
-    return this.result.transitions;
   }
 
   get isForbidden(): boolean {
     const forbidden = forbiddenTransitionsOf(snapshotOf(this.result.world).machine);
-    const { transitions } = this.result;
+    const { transitions } = this;
     return (
       transitions.length > 0 && transitions.every(({ actor, transition }) => actor === '' && forbidden.has(transition))
     );
   }
 
-  get guards(): SubjectStep['guards'] {
-    return this.result.guards;
-  }
-
   get seen(): Expectation {
-    this.#seen ??= observeStep(this.result, this.#before?.open, this.#keys);
+    this.#seen ??= observeStep(this.result, this.#before?.open, this.world.keys);
     return this.#seen;
   }
 
@@ -139,8 +130,24 @@ const viewOf = ({ path, kind, src, input, snapshot }: PureActorState): ActorView
   kind,
   src,
   input: withActorPaths(input),
-  ...(kind === 'machine' && {
-    value: (snapshot as AnyMachineSnapshot).value,
-    context: maskedContextOf((snapshot as AnyMachineSnapshot).context),
-  }),
+  ...(kind === 'machine' && { value: snapshot.value, context: maskedContextOf(snapshot.context) }),
 });
+
+/** A rebuilt machine has the long form, `{ target: undefined }`. */
+const forbids = (given: unknown = { target: undefined }): boolean =>
+  'target' in Object(given) &&
+  Object.values(Object(given))
+    .flat()
+    .every((part) => part === undefined);
+
+const forbiddenIn = ({ config, transitions, states }: AnyStateNode): readonly object[] => [
+  ...Object.entries(config.on ?? {}).flatMap(
+    ([type, given]) => transitions.get(type)?.filter((_, at) => forbids([given].flat()[at])) ?? [],
+  ),
+  ...Object.values(states).flatMap(forbiddenIn),
+];
+
+/** Names the transitions that forbid an event, such as `PAY: undefined`. `GET: {}` is not one: it accepts an event that only reads. */
+const forbiddenTransitionsOf = memoizeWeak(
+  (machine: AnyStateMachine): ReadonlySet<string> => new Set(forbiddenIn(machine.root).map(transitionRefs(machine))),
+);

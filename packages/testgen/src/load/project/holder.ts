@@ -1,4 +1,4 @@
-import type { AnyNode } from 'acorn';
+import type { AnyNode, AssignmentExpression } from 'acorn';
 import { isFunctionNode, propertyKeyName } from '../../code/source.ts';
 import { calledNameOf, dottedNameOf, exportNameOf, type ModuleSyntax } from '../module-syntax.ts';
 
@@ -65,11 +65,7 @@ function classHolder(syntax: ModuleSyntax, field: AnyNode, nesting: Nesting) {
   return factoryHolder(syntax, owner, within(propertyKeyName(field) ?? '#', nesting));
 }
 
-function assignedHolder(
-  syntax: ModuleSyntax,
-  assignment: Extract<AnyNode, { type: 'AssignmentExpression' }>,
-  nesting: Nesting,
-): MachineHolder | undefined {
+function assignedHolder(syntax: ModuleSyntax, assignment: AssignmentExpression, nesting: Nesting) {
   const { left } = assignment;
   const { fields, isFactory } = nesting;
   if (left.type === 'MemberExpression' && left.object.type === 'ThisExpression')
