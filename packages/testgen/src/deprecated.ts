@@ -349,7 +349,7 @@ export type {
   SearchEndReason as Ended,
   /** @deprecated Internal. */
   SearchProgress,
-} from './search/search.ts';
+} from './search/result.ts';
 export type {
   /** @deprecated Internal. */
   AppStep,

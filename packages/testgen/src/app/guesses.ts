@@ -90,7 +90,9 @@ function guessOfError(app: App, { violation: { message }, input, steps }: Suspec
       const errors = lastOf(again).violations.filter(({ kind }) => kind === 'error');
       return again.length === run.length && errors.every((each) => mayThrowAnother && each.message !== message);
     };
-    const others = index === steps.length - 1 || isWrongKind ? otherValues(app, state, invented) : [];
+    const isUntypedResult = invented.kind === 'done' && !invented.shape;
+    const others =
+      index === steps.length - 1 || isWrongKind || isUntypedResult ? otherValues(app, state, invented) : [];
     if (filledValues(app, invented).some(avoidsError(true)) || others.some(avoidsError(isWrongKind)))
       return { text: `an inferred value; give real ones as the cases ${invented.cases}`, choice: step };
   }

@@ -78,10 +78,10 @@ const distinctCauses = (app: App, suspects: readonly Suspect[]): readonly Suspec
     },
   );
 
-/** Returns one warning for each property and guess. A repair counts once, whichever cases it concerns. */
+/** Returns one warning for each property and guess. An empty id or a repair counts once, whichever cases it concerns. */
 function warningsOfGuesses(app: App, suspects: readonly Suspect[]): readonly AppWarning[] {
   const keyOf = ({ violation, guess }: Suspect) =>
-    violation.property + (guess?.repair ? guess.text.split(';')[0] : guess?.text);
+    violation.property + (guess?.choice ? guess.text : guess?.text.split(';')[0]);
   const guessed = suspects.filter(({ guess }) => guess);
   return distinctByValue(guessed, keyOf).map(({ violation, guess, input, steps }) => ({
     kind: 'guess',

@@ -1,14 +1,22 @@
 import { type BoundarySide, lastResultOf } from './boundaries.ts';
 import { BOUNDARY_DISTANCES, offsetFromBoundary } from './comparisons.ts';
-import { lastEdgeOf, type ModelEdge, type ModelPath, pathBefore, stimuliOfPath } from './graph.ts';
+import type { GivenValues } from './given.ts';
+import { lastEdgeOf, type ModelEdge, type ModelGraph, type ModelPath, pathBefore, stimuliOfPath } from './graph.ts';
+import type { PayloadMixer } from './mixer.ts';
 import { partsOfPayload, type ValuePart, withPart } from './parts.ts';
-import type { ModelSurvey } from './survey.ts';
+
+/** The parts of a survey that find near values. */
+interface SurveyTools {
+  readonly graph: ModelGraph;
+  readonly given: GivenValues;
+  readonly mixer: PayloadMixer;
+}
 
 /**
  * Finds the boundaries that are not comparisons of numbers, such as a regular expression or `trim()`. It changes each field of an accepted
  * event slightly, and returns the steps in which the model takes other transitions or treats the value as the same.
  */
-export function stepsWithNearValues({ graph, given }: ModelSurvey, edge: ModelEdge): readonly ModelEdge[] {
+export function stepsWithNearValues({ graph, given }: SurveyTools, edge: ModelEdge): readonly ModelEdge[] {
   const { from, stimulus, label, taken } = edge;
   if (!('send' in stimulus)) return [];
   const isSame = (step: ModelEdge) => step.label === label && step.taken.world.key === taken.world.key;
@@ -30,7 +38,7 @@ export function stepsWithNearValues({ graph, given }: ModelSurvey, edge: ModelEd
 
 /** Repeats a run with another value in the payload of one step. Returns undefined if the value is not allowed. */
 function withValue(
-  { graph, given }: ModelSurvey,
+  { graph, given }: SurveyTools,
   path: ModelPath,
   at: number,
   keys: ValuePart['keys'],
@@ -45,7 +53,7 @@ function withValue(
 const FRACTION_STEPS = 4;
 
 /** Returns runs that miss a boundary by a fraction, which exposes rounding. */
-export function runsWithFractions(survey: ModelSurvey, { comparison, outcome, witness }: BoundarySide): ModelPath[] {
+export function runsWithFractions(survey: SurveyTools, { comparison, outcome, witness }: BoundarySide): ModelPath[] {
   if (!outcome || !witness || !BOUNDARY_DISTANCES[comparison.operator]) return [];
   const { edges } = witness.path;
   const distanceIn = (path: ModelPath | undefined) => lastResultOf(path, comparison)?.distance ?? Number.NaN;
@@ -69,7 +77,7 @@ export function runsWithFractions(survey: ModelSurvey, { comparison, outcome, wi
 const MAX_CHOICE_STEPS = 12;
 
 /** Returns runs to the same boundary for each other choice that moves it, such as a plan with a limit of its own. */
-export function runsWithOtherLimits(survey: ModelSurvey, { comparison, outcome, witness }: BoundarySide): ModelPath[] {
+export function runsWithOtherLimits(survey: SurveyTools, { comparison, outcome, witness }: BoundarySide): ModelPath[] {
   if (witness?.offset !== 0 || !BOUNDARY_DISTANCES[comparison.operator]) return [];
   const { edges } = witness.path;
   const offsetIn = (path: ModelPath | undefined) => {

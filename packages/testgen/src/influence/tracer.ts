@@ -2,6 +2,7 @@ import { isPlainObject } from '@synod/protocol/internal';
 import type { AnyNode } from 'acorn';
 import { firstVariablesOf, pathOf, variablesOf } from '../code/captured.ts';
 import { isCallable, isNative, nodesIn } from '../code/source.ts';
+import { tryReadProperty } from '../code/term.ts';
 import { valueOfConstant } from './constant.ts';
 import { Created } from './created.ts';
 import type { Call } from './effects.ts';
@@ -98,11 +99,11 @@ export class Tracer extends FunctionTracer {
       // Some getters of globals load a module or print a warning.
       if (!variables.has(name))
         return new Reference('global', name, () => Object.getOwnPropertyDescriptor(globalThis, name)?.value);
-      // A step may have filled an empty variable. Reading it again is slow, so only a real call does that.
+      // A step may have filled an empty variable. Reading it again is slow, so only a call that could send does that.
       return new Reference(
         'outer',
         name,
-        (args) => variables.get(name) ?? (args.length > 0 ? variablesOf(owner).get(name) : undefined),
+        ([first]) => variables.get(name) ?? (tryReadProperty(first, 'self') ? variablesOf(owner).get(name) : undefined),
       );
     });
   }

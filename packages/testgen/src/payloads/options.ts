@@ -1,4 +1,4 @@
-import { chartOf, SynodError } from '@synod/protocol';
+import { SynodError } from '@synod/protocol';
 import {
   checkOptions,
   fitsDescriptor,
@@ -11,8 +11,8 @@ import {
 } from '@synod/protocol/internal';
 import type fc from 'fast-check';
 import type { AnyStateMachine } from 'xstate';
+import { allActionsOf } from '../code/machine-parts.ts';
 import { tryReadProperty } from '../code/term.ts';
-import { flattenStates } from '../targets/chart-index.ts';
 import { eventDescriptorsOf } from '../world/unhandled.ts';
 import { isStandardSchema, type PayloadSchema } from './schema/standard.ts';
 import type { MachineTypes } from './types/shape.ts';
@@ -164,17 +164,9 @@ function warnOfMisspeltKeys(owner: string, given: object | undefined, known: rea
 }
 
 /** Whether a machine may spawn actors, by an action or within a function. */
-function spawns(machine: AnyStateMachine): boolean {
-  const actions = flattenStates(chartOf(machine).root).flatMap(({ entry, exit, transitions }) => [
-    ...entry,
-    ...exit,
-    ...transitions.flatMap((each) => each.actions),
-  ]);
-  return (
-    actions.includes('spawnChild') ||
-    functionsOf(machine).some(({ fn }) => /spawn/.test(Function.prototype.toString.call(fn)))
-  );
-}
+const spawns = (machine: AnyStateMachine): boolean =>
+  allActionsOf(machine).some((action) => tryReadProperty(action, 'type') === 'xstate.spawnChild') ||
+  functionsOf(machine).some(({ fn }) => /spawn/.test(Function.prototype.toString.call(fn)));
 
 const unknown = (what: string, known: readonly string[]): SynodError =>
   new SynodError(

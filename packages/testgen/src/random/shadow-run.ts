@@ -6,7 +6,13 @@ import type { MachineViolation } from '../properties/property.ts';
 import type { SubjectState, TestSubject } from '../steps/subject.ts';
 import type { Expectation, Stimulus } from '../steps/test-case.ts';
 import { modelOf } from '../world/subject.ts';
-import type { PropertyWalkOptions } from './walk.ts';
+
+interface ShadowOptions {
+  readonly subject: TestSubject;
+  readonly real?: boolean;
+  readonly roundTrip?: boolean;
+  readonly record?: { readonly restored: Set<string>; readonly lostTimers: Set<string> };
+}
 
 /**
  * Repeats a random run under XState. To check persistence, it restores a second actor (the twin) from each snapshot
@@ -14,11 +20,11 @@ import type { PropertyWalkOptions } from './walk.ts';
  */
 export class XStateShadowRun {
   readonly #restored: Set<string>;
-  readonly #options: PropertyWalkOptions;
+  readonly #options: ShadowOptions;
   readonly #run: MachineRun;
   #twin: MachineRun | undefined;
 
-  constructor(options: PropertyWalkOptions) {
+  constructor(options: ShadowOptions) {
     this.#options = options;
     this.#restored = options.record?.restored ?? new Set();
     this.#run = runOf(options.subject);

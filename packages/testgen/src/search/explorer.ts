@@ -9,8 +9,8 @@ import { classifyStateGrowth } from './growth.ts';
 import { NearMisses, type StimulusScript } from './near-misses.ts';
 import { RandomPlayouts } from './playouts.ts';
 import { SearchQueue } from './queue.ts';
+import type { CoverageSearchResult, SearchEndReason, SearchProgress } from './result.ts';
 import { type SearchNode, type SharedSearch, scriptOf } from './run.ts';
-import type { CoverageSearchResult, SearchEndReason, SearchProgress } from './search.ts';
 import { VariedContexts, waysThroughGuards } from './varied-contexts.ts';
 
 /** Once all known targets are covered, the search for new effects ends after this many states without one. */

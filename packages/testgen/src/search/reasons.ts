@@ -7,7 +7,7 @@ import type { CoverageTarget } from '../targets/target.ts';
 import { actorTitle, triggerTitle } from '../targets/titles.ts';
 import type { CoverageTracker, TrackedChart } from '../targets/tracker.ts';
 import type { GuardStatistics, SearchObservations } from './notes.ts';
-import type { CoverageSearchResult } from './search.ts';
+import type { CoverageSearchResult } from './result.ts';
 
 /**
  * Why a target is not covered:

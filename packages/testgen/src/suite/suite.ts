@@ -1,6 +1,6 @@
 import { canonical } from '@synod/protocol/internal';
+import type { CoverageSearchResult } from '../search/result.ts';
 import type { SearchStep } from '../search/run.ts';
-import type { CoverageSearchResult } from '../search/search.ts';
 import { toMarkedStep } from '../steps/step.ts';
 import type { SubjectState, TestSubject } from '../steps/subject.ts';
 import type { TestCase } from '../steps/test-case.ts';

@@ -12,7 +12,7 @@ import { hiddenPartsOf } from '../code/captured.ts';
 import { ValueInterner } from '../values/interner.ts';
 import { memoizeWeak } from '../values/memoize.ts';
 import { ValueKeys } from '../values/value-keys.ts';
-import { maskedContextOf } from './twin.ts';
+import { maskedContextOf } from './masked.ts';
 
 /** Selects the part of a machine's context to include in a key. */
 type ContextProjection = (machine: AnyStateMachine, context: unknown) => unknown;

@@ -1,6 +1,7 @@
 import { canonical, isPlain } from '@synod/protocol/internal';
 import { anything } from '../values/instance.ts';
 import type { ValueInterner } from '../values/interner.ts';
+import { maskedContexts } from './masked.ts';
 import type { LazySubjectStep } from './world.ts';
 
 /**
@@ -49,10 +50,3 @@ function commonOf(a: unknown, b: unknown, values: ValueInterner): unknown {
   if (parts.some(([, part]) => part === DIFFERENT)) return DIFFERENT;
   return Array.isArray(a) ? parts.map(([, part]) => part) : Object.fromEntries(parts);
 }
-
-/** Maps each context with nondeterministic values to a copy in which `anything` replaces them. */
-const maskedContexts = new WeakMap<object, unknown>();
-
-/** Returns a context with its nondeterministic values masked. */
-export const maskedContextOf = <T>(context: T): T =>
-  (maskedContexts.get(context as object) as T | undefined) ?? context;

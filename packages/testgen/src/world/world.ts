@@ -6,8 +6,8 @@ import type { Expectation } from '../steps/test-case.ts';
 import { memoizeWeak } from '../values/memoize.ts';
 import { withActorPaths } from '../values/refs.ts';
 import type { StateKeys } from './key.ts';
+import { maskedContextOf } from './masked.ts';
 import { observeStep, runningDescendants } from './observe.ts';
-import { maskedContextOf } from './twin.ts';
 
 // These classes compute their fields lazily: most states that a search reaches are duplicates, and most steps end up in no test.
 

@@ -2,7 +2,7 @@
 
 // biome-ignore-all lint/suspicious/noExplicitAny: the machines are written as in JavaScript
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { assign, createMachine, fromCallback, fromPromise, raise } from 'xstate';
+import { assign, createMachine, fromCallback, fromPromise, raise, spawnChild } from 'xstate';
 import { z } from 'zod';
 import { type AppOptions, createPayloads, searchMachine } from '../../src/index.ts';
 import { type TypeShape, unionShape } from '../../src/payloads/types/shape.ts';
@@ -153,4 +153,15 @@ it.each<[object, string]>([
   onTestFinished(() => warn.mockRestore());
   createPayloads(createMachine({ invoke: { id: 'load', src: fromPromise(async () => 0) }, on: { SAVE: {} } }), cases);
   expect(warn).toHaveBeenCalledWith(expect.stringContaining(text));
+});
+
+it('accepts cases for an actor that a named action spawns', () => {
+  const actions = {
+    begin: spawnChild(
+      fromPromise(async () => 0),
+      { id: 'job' },
+    ),
+  };
+  const machine = createMachine({ entry: 'begin' }, { actions } as never);
+  expect(createPayloads(machine, { actors: { job: { done: [1] } } }).options?.actors).toHaveProperty('job');
 });

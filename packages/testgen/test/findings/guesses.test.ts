@@ -108,6 +108,17 @@ describe('an error on a value that only its type allows', () => {
   });
 });
 
+it('takes an untyped result for a guess if a later step throws only with it', async () => {
+  const onDone = { target: 'b', actions: assign({ order: ({ event }: Args) => event.output }) };
+  const pay = ({ context }: Args) => {
+    if (!context.order) throw new Error('No order');
+    return {};
+  };
+  const a = { invoke: { id: 'create', src: fromPromise(async () => 0), onDone } };
+  const result = await check(chart({ a, b: { on: { PAY: { actions: assign(pay) } } } }));
+  expect(result).toMatchObject({ failures: [], warnings: warning('guess', 'actors["create"].done') });
+});
+
 it('blames no value for an error that quotes each value', async () => {
   const use = ({ event }: Args) => [event.error.code, assertEvent(event, 'xstate.error.actor')];
   const invoke = { id: 'job', src: fromPromise(() => fetch('/')), onError: { actions: assign({ use }) } };
