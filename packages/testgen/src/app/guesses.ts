@@ -170,7 +170,10 @@ function unsetPartOf(read: Reference | undefined, error: unknown, keys: unknown[
   const isEmpty = (value: unknown) => (value instanceof Map || isPlain(value)) && partsOf(value).length === 0;
   const isUnset = (value: unknown) => value === null || (value === undefined && !read.parent);
   const isBlamed = (key: unknown) => !(error instanceof TypeError) || error.message.includes(`'${String(key)}'`);
-  const isCause = (value: unknown) => (isEmpty(value) && keys.some(isBlamed)) || (isUnset(value) && isBlamed(keys[0]));
+  // A setting from a missing environment variable spoils the values that are computed from it.
+  const isMissingSetting = (value: unknown) => value === undefined && !read.parent && keys.length === 0;
+  const isCause = (value: unknown) =>
+    (isEmpty(value) && keys.some(isBlamed)) || (isUnset(value) && isBlamed(keys[0])) || isMissingSetting(value);
   return read.resolve().some(isCause) ? read : unsetPartOf(read.parent, error, [read.key, ...keys]);
 }
 

@@ -152,6 +152,12 @@ it('blames an assignment for an error that an unset variable does not cause', as
     expect((await check(chart({ a: { on: { GO: { actions: assign({ use }) } } } }))).verdict).toBe('violated');
 });
 
+it('does not blame an assignment for a setting that the environment lacks', async () => {
+  const size: Args = process.env.SYNOD_UNSET_SIZE;
+  const GO = { actions: assign({ cell: () => Array.from<unknown, Args>({ length: size }, () => ({ x: 0 }))[0].x }) };
+  expect(await check(chart({ a: { on: { GO } } }))).toMatchObject({ failures: [], warnings: warning('guess', 'size') });
+});
+
 it('does not blame an assignment for a registry that the app has not filled', async () => {
   const plugins = new Map();
   const GO = { actions: assign({ name: () => plugins.get('main').name }) };
