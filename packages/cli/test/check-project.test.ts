@@ -41,6 +41,16 @@ it('checks each machine although other files fail, and saves runs that repeat', 
   expect((await synod('replay', replay, '--as-test')).out).toMatch(/loadMachine\(.*f\.mjs#app/);
 });
 
+it('reports a violation whose run has a BigInt', async () => {
+  const rules = `export const cases = { events: { PAY: [{ wei: 5n }] } };
+    export const properties = [{ name: 'Unpaid', kind: 'always', holds: ({ value }) => value === 'a' }];`;
+  const folder = appFolder({ 'a.mjs': moduleOf(SOUND.replace('GO', 'PAY'), rules) });
+  const failures = [{ steps: [{ send: { wei: '5' } }] }];
+  const reportOf = async (path: string) => JSON.parse((await synod('check', path, '--json', '--no-save')).out);
+  expect(await reportOf(folder)).toMatchObject({ machines: [{ failures }] });
+  expect(await reportOf(join(folder, 'a.mjs'))).toMatchObject({ failures });
+});
+
 it('passes with a warning, whatever a module prints or leaves running', async () => {
   const folder = appFolder({
     'setup.mjs': 'globalThis.noise = "noise";',

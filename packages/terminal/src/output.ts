@@ -158,6 +158,10 @@ export function exitCode(error: unknown): number {
   return USAGE.has(error.code) || /^(PORT|HOST|ADAPTER)_/.test(error.code) ? EXIT.usage : EXIT.failed;
 }
 
+/** JSON has no BigInt, so that becomes a string of its digits. */
+export const toJson = (value: unknown): string =>
+  JSON.stringify(value, (_, part) => (typeof part === 'bigint' ? String(part) : part));
+
 /** The output of a command: text, or with `--json` one JSON value per line. */
 export class Output {
   readonly isJson: boolean;
@@ -168,7 +172,7 @@ export class Output {
 
   /** Writes a command's result to stdout: `json` with `--json`, otherwise `text`. */
   result(text: string, json: unknown): void {
-    writeOut(`${this.isJson ? JSON.stringify(json) : text}\n`);
+    writeOut(`${this.isJson ? toJson(json) : text}\n`);
   }
 
   /**
@@ -195,7 +199,7 @@ export class Output {
       code === 'USAGE' ? '' : `${process.stderr.isTTY ? '\n' : ' '}${paint('dim', `More: synod explain ${code}`)}`;
     const text = `${paint('red', 'error')} ${code}: ${forTerminal(message, process.stderr)}${more}`;
     const json = { error: { code, message, definite, docs } };
-    writeErr(`${this.isJson ? JSON.stringify(json) : text}\n`);
+    writeErr(`${this.isJson ? toJson(json) : text}\n`);
   }
 }
 

@@ -3,7 +3,7 @@ import nodeModule from 'node:module';
 import { missingGlobalAdvice, remoteCompiler, withUserCause } from '@synod/files/internal/modules';
 import { isSynodError } from '@synod/protocol';
 import { describeError } from '@synod/protocol/internal';
-import { Output } from '@synod/terminal/output';
+import { Output, toJson } from '@synod/terminal/output';
 import { remoteTypes } from '@synod/testgen/internal/types';
 import { type AppCommandOptions, type AppReport, checkAppSource } from '../app/check.ts';
 import { loadAppSource } from '../app/source.ts';
@@ -60,7 +60,7 @@ try {
   const outcome = await checkAppSource(module, source, flags, { onProgress }, new Output(true));
   // Node would write its cache at the exit, but the parent kills this process.
   Reflect.get(nodeModule, 'flushCompileCache')?.();
-  send({ outcome });
+  send({ outcome: JSON.parse(toJson(outcome)) });
 } catch (thrown) {
   const error = withUserCause(thrown);
   const { code, message } = isSynodError(error) ? error : { code: 'INTERNAL', message: describeError(error) };

@@ -167,6 +167,8 @@ function stepsOfActor(at: ActorInState): readonly AppStep[] {
     const sends = [...relays, ...lostSendsOf(at, relays)];
     for (const step of sends)
       if ('relay' in step) app.assumptions.add('code', assumptionOf(member, actor, step.event.type));
+    if (sends.length > 0 && app.properties.some((each) => each.kind === 'leadsTo' || each.kind === 'eventually'))
+      assume(at, 'Callbacks that are taken to send their next event, even if their code can end without it');
     return hasFailures ? [...sends, ...stepsWithValues(at, 'fail')] : sends;
   }
   const isFaked = state.calls.some((call) => call.ref === ref);

@@ -17,9 +17,9 @@ import type { Guess, Suspect } from './search.ts';
 import type { AppState, AppTransition } from './state.ts';
 import { casesKeyOf, casesKeyOfActor, inventedPayloadOf, type StepPayload } from './step-payload.ts';
 import {
-  hasOpenPart,
   isDeclared,
   isRefusal,
+  openPartsOf,
   partsIn,
   UNFIT_KINDS,
   UNKNOWN_ID,
@@ -98,11 +98,11 @@ function guessOfError(app: App, { violation: { message }, input, steps }: Suspec
   }
   const unfit = unfitPartIn(app, run, message);
   if (unfit) return unfit;
-  const isRefused = lastOf(run).members.some(({ thrown }) => isRefusal(thrown));
-  const open = undescribed.findLast(hasOpenPart);
-  if (isRefused && open)
-    return { text: `an invented value; give real ones as the cases ${open.cases}`, choice: open.step };
-  if (ofInput && (isWrongKind || isRefused)) return ofInput;
+  const isRefused = (source: Parameters<typeof openPartsOf>[0]) =>
+    lastOf(run).members.some(({ thrown }) => isRefusal(thrown, openPartsOf(source)));
+  const open = undescribed.findLast(isRefused);
+  if (open) return { text: `an invented value; give real ones as the cases ${open.cases}`, choice: open.step };
+  if (ofInput && (isWrongKind || isRefused({ value: input, shape: undefined }))) return ofInput;
   const last = steps.at(-1);
   const guards = Object.keys(last?.guards ?? {}).join(', ');
   return last && guards ? { text: `a chosen result of ${guards}; provide the guard`, choice: last } : undefined;

@@ -68,7 +68,7 @@ export const UNFIT_KINDS: readonly UnfitKind[] = [
   },
   {
     name: 'an index that may be out of range',
-    error: /undefined|Invalid array length/,
+    error: /undefined|Invalid (array length|count value)|digits argument/,
     replacementsOf: ({ value, path }) => (typeof value === 'number' && !ID_PATH.test(path) ? [0, 1] : undefined),
   },
   textKind('JSON', /JSON/, '{}'),
@@ -97,23 +97,32 @@ export function isDeclared(shape: TypeShape | undefined, { path }: Part): boolea
   return shapes.some((each) => each.kind === 'literal' && each.value != null);
 }
 
-/** Whether a value has a text or an object that stands for a format or a class, which its type may not show. */
-export const hasOpenPart = ({ value, shape }: { value: unknown; shape: TypeShape | undefined }): boolean =>
-  partsIn(value).some((part) =>
+/** Lists the texts and objects of a value that may stand for a format or a class, which its type does not show. */
+export const openPartsOf = ({ value, shape }: { value: unknown; shape: TypeShape | undefined }): readonly Part[] =>
+  partsIn(value).filter((part) =>
     typeof part.value === 'string'
       ? part.path !== '.type' && !isDeclared(shape, part)
       : part.path !== '' && isPlainObject(part.value),
   );
 
-/** Whether JavaScript, Node or a library has refused the format or the class of a value, such as a token or a file. */
-export function isRefusal(thrown: unknown): boolean {
+/** JavaScript's errors for a text that is not encoded as code expects, or that has failed to match a pattern. */
+const WRONG_FORMAT = /is not valid JSON|end of JSON|URI malformed|of null \(reading '([1-9]|groups)'\)/;
+
+/** Whether JavaScript, Node or a library may have refused one of these parts, such as a token or a file. */
+export function isRefusal(thrown: unknown, parts: readonly Part[]): boolean {
   const error = isSynodError(thrown) ? thrown.cause : thrown;
-  if (!(error instanceof Error) || /(of|Received) (null|undefined)/.test(error.message)) return false;
+  if (!(error instanceof Error) || parts.length === 0) return false;
+  if (WRONG_FORMAT.test(error.message)) return true;
+  if (/(of|Received) (null|undefined)|Invalid URL/.test(error.message)) return false;
   const thrower = /^ +at .*/m.exec(error.stack ?? '')?.[0] ?? '';
   if (!thrower.endsWith('<anonymous>)')) return /\bnode:|node_modules[/\\](?!.*\b(xstate|synod)\b)/.test(thrower);
-  return (
-    error instanceof SyntaxError || error instanceof URIError || /currency|locale|language|zone/.test(error.message)
-  );
+  // A built-in function quotes the text that it refuses.
+  const quoted = error.message
+    .split(': ')
+    .slice(1)
+    .join()
+    .split(/[^\w@.-]+/);
+  return parts.some(({ value }) => typeof value === 'string' && quoted.includes(value.split(' ')[0] ?? ''));
 }
 
 /** Says whether the handlers of an event check the range of a part, and whether they look something up with it. */

@@ -27,7 +27,7 @@ export async function findRaisedEvents(app: App, { failures }: AppResult): Promi
       const failure = added.find(({ steps }) => steps.some((step) => 'send' in step && step.send.type === type));
       if (!failure) return [];
       added.splice(added.indexOf(failure), 1);
-      const guess = `if ${type}, which the machine raises, also comes from outside; list the outside events in "outside"`;
+      const guess = `if ${type}, which the machine's own code sends, also comes from outside; list the outside events in "outside"`;
       const { property, message, input, steps, story } = failure;
       return { kind: 'guess', message: `"${property}" is violated ${guess}. ${message}`, input, steps, story };
     });

@@ -103,7 +103,7 @@ export class Effects {
     return work();
   }
 
-  // The next five methods show the paths through the code. They matter only to an analysis of order.
+  // The next six methods show the paths through the code. They matter only to an analysis of order.
 
   /** Evaluates code for each of several choices, of which a run takes one. */
   oneOf<T, R>(choices: readonly T[], work: (choice: T) => R): R[] {
@@ -117,8 +117,15 @@ export class Effects {
 
   leave(_exit: Exit): void {}
 
-  /** Records that the following code runs only after an error. */
-  recover(): void {}
+  /** Evaluates a `try` statement, whose handler and finalizer concern only the code within it. */
+  attempt<T>(work: () => T): T {
+    return work();
+  }
+
+  /** Evaluates code that runs only after an error. */
+  recover<T>(work: () => T): T {
+    return work();
+  }
 
   /** Evaluates code that follows each way out of a `try` block. */
   finalize<T>(work: () => T): T {

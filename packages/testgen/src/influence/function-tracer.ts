@@ -106,6 +106,11 @@ export abstract class FunctionTracer extends Interpreter {
     if (builtInNameOf(fn)) return this.#builtInAction(call);
     if (isCallerOf(fn)) return this.#caller.value;
     if (ID_GENERATORS.test(fn.name)) return either(FORMS.data, this.effects.convert(...call.args));
+    // Without a signal, this promise cannot reject.
+    if (fn === process.getBuiltinModule?.('node:timers/promises').setTimeout && call.args.length < 3) {
+      this.effects.traits.add('awaits');
+      return FORMS.data;
+    }
     if (DESCRIBING.test(fn.name)) {
       this.effects.at({ isDeferred: true }, () => callForeign(this.effects, call));
       return FORMS.data;

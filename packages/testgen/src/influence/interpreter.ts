@@ -203,7 +203,7 @@ export class Interpreter extends ExpressionInterpreter {
       case 'SwitchStatement':
         return this.#switch(node, evaluate(node.discriminant), scope.inner(node));
       case 'TryStatement':
-        return this.#try(node, scope);
+        return this.effects.attempt(() => this.#try(node, scope));
       case 'ForStatement':
       case 'ForInStatement':
       case 'ForOfStatement':
@@ -265,10 +265,9 @@ export class Interpreter extends ExpressionInterpreter {
     const goesOn = effects.oneOf(handler ? [undefined, handler] : [undefined], (clause) => {
       if (!clause) return handler ? effects.catching(() => this.#run(block, scope)) : this.#run(block, scope);
       const inner = scope.inner(clause);
-      effects.recover();
       if (clause.param) inner.declare(clause.param);
       if (clause.param) this.bind(clause.param, effects.caught, inner);
-      return effects.under(effects.risks.value, () => this.#run(clause.body, inner));
+      return effects.recover(() => effects.under(effects.risks.value, () => this.#run(clause.body, inner)));
     });
     return (!finalizer || effects.finalize(() => this.#run(finalizer, scope))) && goesOn.includes(true);
   }

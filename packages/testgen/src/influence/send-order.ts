@@ -27,7 +27,8 @@ export const sendOrdersOf = memoizeWeak((logic: object): ReadonlyMap<string, Sen
   const tracer = new SendTracer(trace);
   untilStableAlone(() => trace.pass(syntax.async, () => tracer.run(callback, args, NOTHING)));
   const used = [...trace.escapes, ...trace.calls.flatMap(({ callee, passed }) => [callee ?? [], passed].flat())];
-  const isUnderstood = !used.some(({ origin, name }) => origin === 'argument' && SENDER.test(name));
+  const isUnderstood =
+    tracer.knowsOrder && !used.some(({ origin, name }) => origin === 'argument' && SENDER.test(name));
   return isUnderstood ? trace.orders : new Map();
 });
 
@@ -43,6 +44,9 @@ class Timer implements Form {
 /** Tells a `SendTrace` when each function runs: at once, once later, or at any time. */
 class SendTracer extends Tracer {
   declare readonly effects: SendTrace;
+  knowsOrder = true;
+  /** The arguments of a promise's methods. They are evaluated before the handlers earlier in the chain run. */
+  readonly #early = new Set<AnyNode>();
   /** The calls whose promise must settle before the code goes on. */
   readonly #awaited = new Set<AnyNode | undefined>([undefined]);
   /** The functions in progress that have called themselves. */
@@ -68,13 +72,28 @@ class SendTracer extends Tracer {
   }
 
   protected override evaluate(node: AnyNode, scope: Scope): Value {
-    if (node.type === 'AwaitExpression') this.#awaited.add(node.argument);
+    const [value, types] = this.effects.sendsOf(() => this.#valueOf(node, scope));
+    if (types.length > 0 && this.#early.has(node)) this.knowsOrder = false;
+    return value;
+  }
+
+  #valueOf(node: AnyNode, scope: Scope): Value {
+    const trace = this.effects;
+    if (node.type === 'AwaitExpression') {
+      this.#awaited.add(node.argument);
+      const [value, types] = trace.sendsOf(() => super.evaluate(node, scope));
+      if (types.length === 0) trace.mayReject();
+      trace.defer();
+      return value;
+    }
     if (node.type !== 'CallExpression') return super.evaluate(node, scope);
     const { callee } = node;
-    const isChained = callee.type === 'MemberExpression' && PROMISE_METHOD.test(propertyKeyName(callee.property) ?? '');
-    if (isChained) this.#awaited.add(callee.object);
     const work = () => this.#within(node, () => super.evaluate(node, scope));
-    return isChained && !this.#awaited.has(node) ? this.effects.later(work) : work();
+    if (callee.type !== 'MemberExpression' || !PROMISE_METHOD.test(propertyKeyName(callee.property) ?? ''))
+      return work();
+    this.#awaited.add(callee.object);
+    for (const each of node.arguments) this.#early.add(each);
+    return this.#awaited.has(node) ? trace.attempt(work) : trace.later(() => trace.attempt(work));
   }
 
   #within(call: Extract<AnyNode, { type: 'CallExpression' }> | undefined, work: () => Value): Value {
@@ -89,7 +108,8 @@ class SendTracer extends Tracer {
     const trace = this.effects;
     const [results, types] = trace.sendsOf(() => trace.oneOf([...callee.forms], (form) => this.#applyForm(form, call)));
     // A function that does not send may be a placeholder, so it can throw whatever its code.
-    if (types.length === 0) trace.risk();
+    const isGlobal = [...callee.forms].every((form) => form instanceof Reference && form.origin === 'global');
+    if (types.length === 0 && !isGlobal) trace.risk();
     return either(...results);
   }
 
@@ -113,16 +133,18 @@ class SendTracer extends Tracer {
     const trace = this.effects;
     const [first = NOTHING, second, options = NOTHING] = call.args;
     if (form instanceof Timer) form.isRefreshed ||= key === 'refresh';
-    if (key === 'addEventListener' && second && textsOf(ownOf(options, 'once')).join() === 'true')
-      return trace.later(() => this.#callLater(second, call));
+    const isOnce = key === 'once' || (key === 'addEventListener' && textsOf(ownOf(options, 'once')).join() === 'true');
+    if (isOnce && second) return trace.later(() => this.#callLater(second, call));
     if (typeof key !== 'string' || !PROMISE_METHOD.test(key)) return super.callMethod(form, key, call);
-    if (!HANDLED.forms.has(form)) trace.risk();
+    if (!HANDLED.forms.has(form)) trace.mayReject();
     if (key === 'finally') return trace.finalize(() => this.#callLater(first, call));
-    const handlers = key === 'catch' ? [undefined, first] : second ? [first, second] : [first];
-    trace.oneOf([...handlers.entries()], ([at, handler]) => {
-      if (at > 0) trace.recover();
-      return handler && this.#callLater(handler, call);
-    });
+    const [onValue, onError] = key === 'catch' ? [undefined, first] : [first, second];
+    // The second argument of `then` does not get the errors of the first.
+    trace.oneOf(onError ? [onError, undefined] : [undefined], (handler) =>
+      handler
+        ? trace.recover(() => this.#callLater(handler, call, [trace.caught]))
+        : onValue && this.#callLater(onValue, call),
+    );
     return HANDLED;
   }
 
@@ -141,7 +163,8 @@ class SendTracer extends Tracer {
     }
     const isLater = node.async && !this.#awaited.has(this.#call);
     const [result, types] = trace.sendsOf(() => (isLater ? trace.later(work) : work()));
-    if (this.#recursive.delete(callee) || node.generator) trace.setFree(types);
+    if (this.#recursive.delete(callee)) trace.setFree(types);
+    if (node.generator && types.length > 0) this.knowsOrder = false;
     return result;
   }
 }

@@ -23,10 +23,13 @@ interface Flow {
   readonly sent: readonly string[];
   readonly pending: readonly string[];
   readonly last: readonly (string | undefined)[];
+  /** Whether the callback has not returned yet. */
+  readonly isSync: boolean;
 }
 
-const UNREACHED: Flow = { sent: [], pending: [], last: [] };
+const UNREACHED: Flow = { sent: [], pending: [], last: [], isSync: true };
 const START: Flow = { ...UNREACHED, last: [undefined] };
+const EXITS = ['return', 'throw', 'jump'] as const;
 const NO_EXITS: Record<Exit, Flow> = { return: UNREACHED, throw: UNREACHED, jump: UNREACHED };
 /** Stands for the last send before the callback returns. Timers and the handlers of promises run after that. */
 const RETURNED = 'synod.returned';
@@ -37,6 +40,7 @@ const join = (...flows: readonly Flow[]): Flow =>
     sent: union(a.sent, b.sent),
     pending: union(a.pending, b.pending),
     last: union(a.last, b.last),
+    isSync: a.isSync && b.isSync,
   }));
 
 /** Follows the interpreter along all paths through a callback, and records the order of its sends. */
@@ -47,11 +51,12 @@ export class SendTrace extends Trace {
   readonly #sends: string[] = [];
   #flow = START;
   #exits = { ...NO_EXITS };
+  #isRecovering = false;
 
   /** Runs one pass of the interpreter over the callback. Later passes know more values, and replace its result. */
   pass(isAsync: boolean, work: () => void): void {
     this.orders.clear();
-    this.#flow = START;
+    this.#flow = { ...START, isSync: !isAsync };
     this.#exits = { ...NO_EXITS };
     work();
     for (const { previous } of this.orders.values())
@@ -67,7 +72,7 @@ export class SendTrace extends Trace {
     for (const each of last) order.previous.add(each);
     for (const each of pending) this.orders.get(each)?.after.add(type);
     this.#sends.push(type);
-    if (!this.position.isDeferred) this.#flow = { sent: union(sent, [type]), pending, last: [type] };
+    if (!this.position.isDeferred) this.#flow = { ...this.#flow, sent: union(sent, [type]), last: [type] };
   }
 
   /** Evaluates code, and returns its result and the event types that it sends. */
@@ -93,22 +98,31 @@ export class SendTrace extends Trace {
   later<T>(work: () => T): T {
     const before = this.#flow;
     const [result, types] = this.sendsOf(work);
-    this.#flow = join(before, { sent: types, pending: types, last: [] });
+    this.#flow = join(before, { ...UNREACHED, sent: types, pending: types });
     this.risk();
     return result;
   }
 
   /** Records that the following code runs only after the callback has returned. */
   defer(): void {
-    this.#flow = { ...this.#flow, last: this.#flow.last.map((each) => each ?? RETURNED) };
+    const { last, isSync } = this.#flow;
+    this.#flow = { ...this.#flow, last: last.map((each) => (isSync ? RETURNED : (each ?? RETURNED))), isSync: false };
   }
 
   inFunction<T>(work: () => T): T {
+    return this.attempt(() => {
+      const result = work();
+      this.#flow = join(this.#flow, this.#exits.return);
+      this.#exits = { ...NO_EXITS, throw: this.#exits.throw };
+      return result;
+    });
+  }
+
+  override attempt<T>(work: () => T): T {
     const outer = this.#exits;
     this.#exits = { ...NO_EXITS };
     const result = work();
-    this.#flow = join(this.#flow, this.#exits.return);
-    this.#exits = { ...outer, throw: join(outer.throw, this.#exits.throw) };
+    for (const exit of EXITS) this.#exits[exit] = join(outer[exit], this.#exits[exit]);
     return result;
   }
 
@@ -137,15 +151,22 @@ export class SendTrace extends Trace {
     this.#flow = UNREACHED;
   }
 
-  override recover(): void {
+  /** A handler of errors is taken not to throw, unless it says so or awaits something. */
+  override recover<T>(work: () => T): T {
+    const wasRecovering = this.#isRecovering;
     this.#flow = this.#exits.throw;
+    this.#exits.throw = UNREACHED;
+    this.#isRecovering = true;
+    const result = work();
+    this.#isRecovering = wasRecovering;
+    return result;
   }
 
   override finalize<T>(work: () => T): T {
-    const exits = Object.entries(this.#exits) as [Exit, Flow][];
-    const end = this.#flow;
-    for (const [exit, flow] of exits.filter(([, each]) => each.last.length > 0)) {
-      this.#flow = flow;
+    const [end, exits] = [this.#flow, this.#exits];
+    this.#exits = { ...NO_EXITS };
+    for (const exit of EXITS.filter((each) => exits[each].last.length > 0)) {
+      this.#flow = exits[exit];
       work();
       this.leave(exit);
     }
@@ -155,6 +176,10 @@ export class SendTrace extends Trace {
 
   override risk(): void {
     super.risk();
+    if (!this.#isRecovering) this.mayReject();
+  }
+
+  mayReject(): void {
     this.#exits.throw = join(this.#exits.throw, this.#flow);
   }
 

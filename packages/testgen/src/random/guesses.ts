@@ -2,15 +2,22 @@
 
 import { pathOf } from '@synod/statechart/internal';
 import { App } from '../app/app.ts';
+import { canSendNow } from '../app/callbacks.ts';
 import { extendRun, lastOf, stepsOf, type TakenRun } from '../app/confirm.ts';
 import { canFail } from '../app/failing-actors.ts';
 import { guessOf, hasUndescribedInput, undescribedValueOf } from '../app/guesses.ts';
+import { activeActorsOf } from '../app/member.ts';
+import type { AppState } from '../app/state.ts';
 import { titleOfActor } from '../app/step-payload.ts';
 import { startApp } from '../app/transition.ts';
 import { withoutEmptyIds } from '../app/unfit-parts.ts';
+import { sendOrdersOf } from '../influence/send-order.ts';
 import type { PayloadSource } from '../payloads/create.ts';
+import { callbackEventTypesOf } from '../payloads/sent-events.ts';
+import { describeStimulus } from '../play/play.ts';
 import type { StimulusScript } from '../search/near-misses.ts';
 import { stimulusOfStep } from '../steps/step.ts';
+import type { Stimulus } from '../steps/test-case.ts';
 import { splitInput } from '../values/guarded-input.ts';
 import { entryOf, memoizeWeak } from '../values/memoize.ts';
 import { unlessThrown } from '../values/unless-thrown.ts';
@@ -39,15 +46,34 @@ export function guessIn(settings: PropertyWalkOptions, { broken, input, steps }:
   const app = ['loop', 'real', 'roundTrip'].includes(broken.kind) ? undefined : appOf(settings);
   if (!app) return undefined;
   return unlessThrown(() => {
-    const run = followInApp(app, { input, stimuli: steps.map(stimulusOfStep) });
+    const { run, impossible } = followInApp(app, { input, stimuli: steps.map(stimulusOfStep) });
     const isError = broken.kind === 'error';
-    const violation = isError ? lastOf(run).violations.find(({ kind }) => kind === 'error') : broken;
-    if (!violation) return undefined;
     const failure = isError && impossibleFailureIn(app, run);
     if (failure) return { text: failure, mayBlock: false };
+    if (impossible[0]) {
+      const step = describeStimulus(impossible[0]);
+      return { text: `${step}, which no callback can send then; if one can, give "relay" cases`, mayBlock: false };
+    }
+    const violation = isError ? lastOf(run).violations.find(({ kind }) => kind === 'error') : broken;
+    if (!violation) return undefined;
     const guess = guessOf(app, { violation, input, steps: stepsOf(run) });
     return guess && { text: guess.text, mayBlock: isError };
   });
+}
+
+/** Gives a callback's event to a callback that can send it now. Undefined if none can. Other steps stay as they are. */
+function possibleFormOf(app: App, state: AppState, step: Stimulus): Stimulus | undefined {
+  const event = 'relay' in step ? step.event : 'send' in step && !step.to ? step.send : undefined;
+  const world = state.worlds.get(app.main);
+  if (!event || !world || !callbackEventTypesOf(app.machine).includes(event.type)) return step;
+  const sender = activeActorsOf(world).find(
+    (actor) =>
+      ('relay' in step ? actor.path === step.relay : sendOrdersOf(actor.ref.logic).has(event.type)) &&
+      canSendNow(state, app.main, actor, event.type),
+  );
+  return (
+    sender && ('relay' in step ? step : { relay: sender.path, event, ...(step.guards && { guards: step.guards }) })
+  );
 }
 
 function impossibleFailureIn(app: App, run: TakenRun): string | undefined {
@@ -58,11 +84,12 @@ function impossibleFailureIn(app: App, run: TakenRun): string | undefined {
   return `a failure of ${titleOfActor(invented.actor)}, which its code does not show; if it can fail, give the cases ${invented.cases}`;
 }
 
-/** Returns a run with a text in place of each empty id that was inferred. */
-export function withFilledIds(settings: PropertyWalkOptions, { input, stimuli }: StimulusScript): StimulusScript {
+/** Returns a run with a text in place of each empty id that was inferred, and without the impossible events of callbacks. */
+export function withoutGuesses(settings: PropertyWalkOptions, { input, stimuli }: StimulusScript): StimulusScript {
   const app = appOf(settings);
-  const run = (app && unlessThrown(() => followInApp(app, { input, stimuli }))) ?? [];
-  const filled = stimuli.map((stimulus) => {
+  const { run = [], impossible = [] } = (app && unlessThrown(() => followInApp(app, { input, stimuli }))) ?? {};
+  const possible = stimuli.filter((stimulus) => !impossible.includes(stimulus));
+  const filled = possible.map((stimulus) => {
     const before = run[run.findIndex(({ step }) => step === stimulus) - 1];
     const invented = app && before && undescribedValueOf(app, before.state, stimulus);
     return invented?.value ? { ...stimulus, [invented.field]: withoutEmptyIds(invented.value) } : stimulus;
@@ -71,8 +98,9 @@ export function withFilledIds(settings: PropertyWalkOptions, { input, stimuli }:
 }
 
 /** Takes a run in an app. There, each timer that fires during a wait is a step of its own. */
-function followInApp(app: App, { input, stimuli }: StimulusScript): TakenRun {
+function followInApp(app: App, { input, stimuli }: StimulusScript) {
   const run = [startApp(app, input)];
+  const impossible: Stimulus[] = [];
   const ends = new Map<unknown, number>();
   let nowMs = 0;
   const nextTimer = () =>
@@ -82,7 +110,9 @@ function followInApp(app: App, { input, stimuli }: StimulusScript): TakenRun {
   for (const stimulus of stimuli) {
     let timer = nextTimer();
     if (!('wait' in stimulus)) {
-      extendRun(app, run, stimulus);
+      const step = possibleFormOf(app, lastOf(run).state, stimulus);
+      if (step) extendRun(app, run, step);
+      else impossible.push(stimulus);
       continue;
     }
     const [untilMs, { guards }] = [nowMs + stimulus.wait, stimulus];
@@ -92,5 +122,5 @@ function followInApp(app: App, { input, stimuli }: StimulusScript): TakenRun {
     }
     nowMs = untilMs;
   }
-  return run;
+  return { run, impossible };
 }

@@ -10,7 +10,7 @@ import { distinctByValue } from '../values/identity.ts';
 import { modelOf } from '../world/subject.ts';
 import { runWalkCommands, type WalkCommands, walkArbitrary } from './draw.ts';
 import type { ExploreOptions, ExploreProgress, ExploreResult, PropertyFailure } from './explored.ts';
-import { guessIn, type RunGuess, withFilledIds } from './guesses.ts';
+import { guessIn, type RunGuess, withoutGuesses } from './guesses.ts';
 import { findOpenings, isGuided, openingOf } from './openings.ts';
 import { type FirstViolation, shrinkViolation, violationAfter } from './shrink.ts';
 import { PropertyWalk, type PropertyWalkOptions, type ViolatingRun, type WalkRecord } from './walk.ts';
@@ -153,7 +153,7 @@ class PropertyRuns {
     if (!guess) return found;
     if (!this.#guessed.has(keyOf(found))) this.#guessed.set(keyOf(found), { ...found, ...guess });
     for (const { steps } of [found, walk]) {
-      const { input, stimuli } = withFilledIds(settings, { input: found.input, stimuli: steps.map(stimulusOfStep) });
+      const { input, stimuli } = withoutGuesses(settings, { input: found.input, stimuli: steps.map(stimulusOfStep) });
       const { sure } = violationAfter(settings, found.broken, (again) => again.replay(input, stimuli));
       if (sure) return sure;
     }

@@ -36,6 +36,7 @@ export const withoutInternalIds = (text: string): string =>
     .replaceAll(/([^\s"#]+)#([^\s"]+?)\[\d+\]/g, (_, state, event) => `the transition "${event}" of ${state}`)
     .replaceAll(/(?<=")xstate\.(?:done|error|after|snapshot)\.[^"]+/g, eventTitle)
     .replaceAll(/actor "(?:xstate\.invoke\.)?(\d+\.[^"]+)"/g, (_, id) => actorTitle(id))
+    .replaceAll(' in {}:', ':')
     .replaceAll(ACTOR_PREFIX, 'the actor of ')
     .replaceAll(/(?<!\.)\(machine\)(\.(?=\w))?/g, (_, dot) => (dot ? '' : 'the machine'));
 

@@ -55,6 +55,7 @@ const ONCE: Record<string, Code> = {
   },
   'a listener with once': ({ sendBack }) =>
     new EventTarget().addEventListener('a', () => finish(sendBack), { once: true }),
+  'a listener of once': ({ sendBack }) => Object(kept).once('a', () => finish(sendBack)),
   'exclusive places in helpers': viaHelper,
   'a helper that gets the type': ({ sendBack }) => {
     const report = (type: string) => sendBack({ type });
@@ -130,6 +131,12 @@ it("does not send a helper's event from outside, and says so", async () => {
   );
   expect(verdict).toBe('violated');
   expect(bounds).toContain('Not sent from outside: DONE.');
+});
+
+it('says that it takes a callback to send, although its code can end without that', async () => {
+  const invoke = invokeOf(({ sendBack }) => load().then((isOk) => isOk && finish(sendBack)));
+  const { bounds } = await check({ invoke, states: { a: { on: { DONE: 'end' } }, end: {} } });
+  expect(bounds).toContainEqual(expect.stringMatching(/even if their code can end without it: job/));
 });
 
 it('lets a restarted callback send again', async () => {
@@ -208,6 +215,54 @@ it.each<[string, string, Code]>([
   ['&&', 'violated', ({ sendBack }) => [kept[0] && begin(sendBack), finish(sendBack)]],
   ['?.', 'violated', ({ sendBack }) => [Object(kept).log?.(begin(sendBack)), finish(sendBack)]],
   ['a default', 'violated', ({ sendBack }, _ = begin(sendBack)) => finish(sendBack)],
+  [
+    'a finally block',
+    'holds',
+    async ({ sendBack }) => {
+      try {
+        await load();
+        begin(sendBack);
+      } catch (error) {
+        Object(kept).report(error);
+        begin(sendBack);
+      } finally {
+        finish(sendBack);
+      }
+    },
+  ],
+  [
+    'the handlers of a promise',
+    'holds',
+    ({ sendBack }) =>
+      load()
+        .then(() => begin(sendBack))
+        .catch((error) => [error.message, begin(sendBack)])
+        .finally(() => finish(sendBack)),
+  ],
+  [
+    'code that runs before an earlier await ends',
+    'holds',
+    ({ sendBack }) => [(async () => [await load(), finish(sendBack)])(), begin(sendBack)],
+  ],
+  [
+    'a call in place of a handler',
+    'violated',
+    ({ sendBack }) =>
+      load()
+        .then(() => sendBack({ type: 'BEGUN' }))
+        .then(sendBack({ type: 'DONE' }) as never),
+  ],
+  [
+    'a generator',
+    'violated',
+    ({ sendBack }) => {
+      const steps = (function* () {
+        yield sendBack({ type: 'BEGUN' });
+      })();
+      sendBack({ type: 'DONE' });
+      steps.next();
+    },
+  ],
   ['a timeout', 'violated', ({ sendBack }) => [setTimeout(() => begin(sendBack)), finish(sendBack)]],
 ])('follows the order of sends with %s: %s', async (_, verdict, code) => {
   const states = { a: { on: { BEGUN: 'b', DONE: 'bad' } }, b: { on: { DONE: 'end' } }, bad: {}, end: {} };

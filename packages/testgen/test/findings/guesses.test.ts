@@ -2,6 +2,7 @@
 
 import { appendFileSync } from 'node:fs';
 import { devNull } from 'node:os';
+import { setTimeout as wait } from 'node:timers/promises';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { type AnyStateMachine, assertEvent, assign, createMachine, fromPromise, raise, sendParent } from 'xstate';
 import { checkMachine } from '../../src/app/check.ts';
@@ -81,9 +82,21 @@ describe('an error on a value that only its type allows', () => {
       ({ event }) => new Intl.NumberFormat('en', { style: 'currency', currency: `${event.currency}!` }),
     ],
     ['token', text, ({ event }) => JSON.parse(atob(event.token.split('.')[1]))],
+    ['path', text, ({ event }) => event.path.match(/^\/users\/(\d+)/)[1]],
     ['file', { kind: 'object', fields: new Map() }, ({ event }) => URL.createObjectURL(event.file)],
   ])('is no violation if a built-in function refuses each invented %s', async (field, shape, use) => {
     expect(await search(field, shape, use)).toMatchObject({ failures: [], warnings: warning('guess', 'events["GO"]') });
+  });
+
+  it.each<[string, (args: Args) => unknown]>([
+    ['a URL without a base', ({ event }) => new URL(`/items/${event.name}`)],
+    [
+      'a misspelt currency',
+      ({ event }) => event.name + new Intl.NumberFormat('en', { style: 'currency', currency: 'EURO' }),
+    ],
+    ['malformed JSON', ({ event }) => JSON.parse(`{name: "${event.name}"}`)],
+  ])('is a violation if a built-in function refuses %s', async (_, use) => {
+    expect((await search('name', text, use)).verdict).toBe('violated');
   });
 
   it('is a violation if a union names the value', async () => {
@@ -169,6 +182,7 @@ it('does not blame an assignment for a registry that the app has not filled', as
 
 it.each<[string, () => Promise<unknown>, string]>([
   ['waits for a timer', () => new Promise((resolve) => setTimeout(resolve, 5)), 'holds'],
+  ["waits for Node's timer", () => wait(5), 'holds'],
   ['catches its errors', () => fetch('/').catch(() => null), 'holds'],
   ['calls a server', () => fetch('/'), 'violated'],
 ])('judges a promise without onError that %s', async (_, code, verdict) => {

@@ -1,7 +1,7 @@
 /** @module-tag slow */
 
 import { describe, expect, it, vi } from 'vitest';
-import { type AnyStateMachine, assign, createMachine, fromPromise } from 'xstate';
+import { type AnyStateMachine, assign, createMachine, fromCallback, fromPromise } from 'xstate';
 import { type ExploreOptions, explore, type MachineProperty, propertyTest } from '../../src/index.ts';
 
 const QUICK = { runs: 30, length: 8, roundTrip: false };
@@ -132,5 +132,29 @@ describe('a report has no internal ids', () => {
     const report = await reportOf(createMachine({ initial: 'loading', states: { loading: { invoke } } }));
     expect(report).toContain('no room');
     expect(report).not.toMatch(/\(machine\)|xstate\.|\[0\]/);
+  });
+});
+
+describe("a callback's events", () => {
+  const src = fromCallback(({ sendBack }) => {
+    sendBack({ type: 'DATA' });
+    sendBack({ type: 'END' });
+  });
+  const search = (config: object) =>
+    run(createMachine({ invoke: { id: 'job', src }, initial: 'a', ...config }), {
+      length: 30,
+      errors: false,
+      properties: [{ name: 'Never bad', kind: 'always', holds: ({ value }) => value !== 'bad' }],
+    });
+
+  it('are a guess in an order that its code rules out', async () => {
+    const { failures, warnings } = await search({ states: { a: { on: { DATA: 'ok', END: 'bad' } }, ok: {}, bad: {} } });
+    expect([failures, warnings]).toEqual([[], [expect.stringMatching(/END.*which no callback can send then/)]]);
+  });
+
+  it('do not hide a violation that needs none of them', async () => {
+    const states = { a: { on: { GO: 'b' } }, b: { on: { GO: 'c' } }, c: { on: { GO: 'bad' } }, bad: {} };
+    const { failures } = await search({ on: { DATA: {}, END: {} }, states });
+    expect(failures).toMatchObject([{ steps: Array(3).fill({ send: { type: 'GO' } }) }]);
   });
 });
