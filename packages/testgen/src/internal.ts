@@ -24,7 +24,7 @@ export { type FoundMachine, findMachines, type ProjectMachines } from './load/pr
 export { killedBy, recordTests } from './mutation/killed.ts';
 export { mutantsOf } from './mutation/mutants.ts';
 export type { SurvivingMutant } from './mutation/score.ts';
-export type { PayloadSource } from './payloads/create.ts';
+export { type PayloadSource, payloadsThatThrow } from './payloads/create.ts';
 export { metaTestNotes, statePathsOf } from './play/assertions.ts';
 export type { FailingTest } from './play/failing.ts';
 export { StepFailed } from './play/failure.ts';

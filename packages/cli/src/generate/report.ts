@@ -4,6 +4,7 @@ import type { GeneratedSuite } from '@synod/testgen';
 import {
   DEFAULT_BOUNDS,
   type FailingTest,
+  payloadsThatThrow,
   type UncoveredTarget,
   type WrittenFile,
   withoutInternalIds,
@@ -53,6 +54,10 @@ export function formatGenerateReport(
         ]),
     ),
     ...describeThrown(source, thrown).map((text) => `${paint('red', 'throws', process.stdout)} ${forTerminal(text)}`),
+    ...payloadsThatThrow(source.payloads).map(
+      (name) =>
+        `${paint('yellow', 'left out', process.stdout)} a value of ${forTerminal(withoutInternalIds(name))} on which a guard or assignment throws; synod check shows it`,
+    ),
     ...failingOf(failing),
     ...forTerminal(written.leftOut).map(
       ({ name, unwritable }) =>

@@ -1,6 +1,7 @@
 import type { PureActorState } from '@synod/statechart/internal';
 import type { EventObject } from 'xstate';
-import { type LiteralFields, literalFieldsOf } from '../code/literal-fields.ts';
+import { type LiteralFields, literalFieldsOf, objectFieldsOf } from '../code/literal-fields.ts';
+import { tryReadProperty } from '../code/term.ts';
 import { sendOrdersOf } from '../influence/send-order.ts';
 import type { SendOrder } from '../influence/send-trace.ts';
 import { withFieldValues } from '../payloads/compose.ts';
@@ -60,7 +61,12 @@ export function assumptionOf(member: AppMember, actor: PureActorState, type: str
     : `The check assumes that ${actorTitle(actor.path)} can go on sending${once.length > 0 ? ' the events that its code may repeat' : ''}.`;
 }
 
-const literalsOf = memoizeWeak(({ events }: SendOrder) => [...events].flatMap((each) => literalFieldsOf(each)));
+const literalsOf = memoizeWeak(
+  ({ events }: SendOrder) =>
+    new Map(
+      [...events].flatMap((each) => literalFieldsOf(each).map((fields) => [fields, objectFieldsOf(each)] as const)),
+    ),
+);
 
 /** Returns the literal fields of each send of a type. Undefined if the type has cases, or the code shows no fields. */
 export function literalSendsOf(
@@ -69,23 +75,28 @@ export function literalSendsOf(
   type: string,
 ): readonly LiteralFields[] | undefined {
   const order = ordersOf(member, actor).get(type);
-  const sends = (order ? literalsOf(order) : []).filter((fields) => (fields.get('type') ?? type) === type);
+  const sends = (order ? [...literalsOf(order).keys()] : []).filter((fields) => (fields.get('type') ?? type) === type);
   return sends.some(({ size }) => size > 1) && !member.payloads.slots.event(type).cases ? sends : undefined;
 }
 
-/** Puts the fields that a callback writes as literals into the samples of one event type. */
+/** Gives the samples of one event type the literals that a callback writes, and keeps those that have its objects. */
 export function withLiteralFields(
   member: AppMember,
   actor: PureActorState,
   samples: readonly EventObject[],
 ): readonly EventObject[] {
   const type = samples[0]?.type ?? '';
-  const events = literalSendsOf(member, actor, type)?.flatMap((fields) => {
+  const order = ordersOf(member, actor).get(type);
+  const slot = order && member.payloads.slots.event(type);
+  if (!order || !slot || slot.cases) return samples;
+  const events = [...literalsOf(order)].flatMap(([fields, objects]) => {
+    if ((fields.get('type') ?? type) !== type) return [];
     const all = samples.map((sample) => withFieldValues(sample, fields) as EventObject);
-    const allowed = all.filter((event) => allowsValue(member.payloads.slots.event(type), event));
-    return allowed.length > 0 ? allowed : all;
+    const isPossible = (event: EventObject) =>
+      allowsValue(slot, event) && objects.every((field) => tryReadProperty(event, field) != null);
+    return all.some(isPossible) ? all.filter(isPossible) : all;
   });
-  return events ? distinctByValue(events) : samples;
+  return distinctByValue(events);
 }
 
 /** Whether a callback's code writes all fields of an event as literals. */

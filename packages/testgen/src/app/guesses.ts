@@ -5,6 +5,7 @@ import { outerReadsOf, outsideCallsOf } from '../influence/summary.ts';
 import { membersUsedByFunction } from '../influence/used.ts';
 import { schemasOf } from '../payloads/options.ts';
 import { callbackEventTypesOf } from '../payloads/sent-events.ts';
+import { matchesType } from '../payloads/types/fits.ts';
 import { constrainsValues, isUnknownAt, type TypeShape } from '../payloads/types/shape.ts';
 import { type AppStep, causeOf, type StepCause, withoutTime } from '../steps/app-step.ts';
 import { deepCopy } from '../values/deep-copy.ts';
@@ -16,6 +17,7 @@ import type { AppFailure } from './result.ts';
 import type { Guess, Suspect } from './search.ts';
 import type { AppState, AppTransition } from './state.ts';
 import { casesKeyOf, casesKeyOfActor, inventedPayloadOf, type StepPayload } from './step-payload.ts';
+import { startApp } from './transition.ts';
 import {
   isDeclared,
   isRefusal,
@@ -80,7 +82,7 @@ function guessOfError(app: App, { violation: { message }, input, steps }: Suspec
     input !== undefined && !app.main.payloads.options?.inputs
       ? { text: 'an inferred input; give real ones as the cases "inputs"', choice: { input } }
       : undefined;
-  if (ofInput && steps.length === 0) return ofInput;
+  if (ofInput && steps.length === 0 && !isOneOfDeclaredInputs(app, input)) return ofInput;
   const undescribed = undescribedStepsOf(app, run);
   for (const invented of undescribed) {
     const { index, state, step, runWith } = invented;
@@ -88,7 +90,7 @@ function guessOfError(app: App, { violation: { message }, input, steps }: Suspec
     const avoidsError = (mayThrowAnother: boolean) => (value: unknown) => {
       const again = runWith(value);
       const errors = lastOf(again).violations.filter(({ kind }) => kind === 'error');
-      return again.length === run.length && errors.every((each) => mayThrowAnother && each.message !== message);
+      return keepsRoute(run, again) && errors.every((each) => mayThrowAnother && each.message !== message);
     };
     const isUntypedResult = invented.kind === 'done' && !invented.shape;
     const others =
@@ -108,16 +110,29 @@ function guessOfError(app: App, { violation: { message }, input, steps }: Suspec
   return last && guards ? { text: `a chosen result of ${guards}; provide the guard`, choice: last } : undefined;
 }
 
+/** Whether a changed run still gets to the code that throws at the end of `run`. A guard may lead it past that code. */
+function keepsRoute(run: TakenRun, other: TakenRun): boolean {
+  const routeOf = (each: TakenRun) =>
+    canonical(each.slice(0, -1).map(({ members }) => members.map(({ result }) => result?.transitions)));
+  const { thrown, failure } = lastOf(run).members.find((each) => each.failure) ?? {};
+  const taken = lastOf(other).members.at(-1)?.result?.transitions;
+  if (routeOf(other) !== routeOf(run)) return false;
+  if (!taken || isSynodError(thrown, 'GUARD_THREW')) return true;
+  return taken.some(({ transition }) => !failure?.place?.includes('#') || failure.place.includes(transition));
+}
+
+/** Whether a type describes all of an input, and the machine starts with another input of that type. */
+function isOneOfDeclaredInputs(app: App, input: unknown): boolean {
+  const shape = app.main.payloads.options?.types?.input;
+  const starts = (other: unknown) => !startApp(app, other).isFatal;
+  return !!shape && matchesType(input, shape, 'declared') && !!app.inputs.get(app.main)?.some(starts);
+}
+
 /** Finds a part of an invented value without which a run takes the same transitions, and does not throw. */
 function unfitPartIn(app: App, run: TakenRun, message: string): Guess | undefined {
   const [steps, { input }] = [stepsOf(run), lastOf(run).state];
-  const routeOf = (each: TakenRun) =>
-    canonical(each.slice(0, -1).map(({ members }) => members.map(({ result }) => result?.transitions)));
   const passes = (other: TakenRun) =>
-    routeOf(other) === routeOf(run) &&
-    lastOf(other).members.every(
-      ({ failure, result }) => failure?.message !== message && result?.transitions.length !== 0,
-    );
+    keepsRoute(run, other) && lastOf(other).members.every(({ failure }) => failure?.message !== message);
   const sources = undescribedStepsOf(app, run).map((each) => ({
     ...each,
     type: each.slot.type,

@@ -1,14 +1,11 @@
 import { missingGlobalAdvice } from '@synod/files/internal/modules';
 import { isSynodError, SynodError } from '@synod/protocol';
 import { describeError, isPlainObject } from '@synod/protocol/internal';
-import { NO_ERRORS, violationOfError } from '../properties/errors.ts';
+import { MACHINE_ERRORS, NO_ERRORS, violationOfError } from '../properties/errors.ts';
 import { actorTitle } from '../targets/titles.ts';
 import { displayValueOnOneLine } from '../values/literal.ts';
 import { type AppMember, activeActorsOf, type MemberInput } from './member.ts';
 import type { MemberStep } from './state.ts';
-
-/** The errors of a step that XState would have too. */
-const MACHINE_ERRORS = /_THREW$|^(MACHINE_LOOPS|ACTOR_MISSING|SYSTEM_ID_TAKEN)$/;
 
 /** Steps one machine, and turns its error into a violation. */
 export function takeMemberStep(member: AppMember, before: MemberStep['world'], input: MemberInput): MemberStep {

@@ -106,7 +106,8 @@ export const openPartsOf = ({ value, shape }: { value: unknown; shape: TypeShape
   );
 
 /** JavaScript's errors for a text that is not encoded as code expects, or that has failed to match a pattern. */
-const WRONG_FORMAT = /is not valid JSON|end of JSON|URI malformed|of null \(reading '([1-9]|groups)'\)/;
+const WRONG_FORMAT =
+  /is not valid JSON|end of JSON|URI malformed|convert (?!null|undefined).* to a BigInt|of null \(reading '([1-9]|groups)'\)/;
 
 /** Whether JavaScript, Node or a library may have refused one of these parts, such as a token or a file. */
 export function isRefusal(thrown: unknown, parts: readonly Part[]): boolean {

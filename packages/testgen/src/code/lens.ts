@@ -10,7 +10,9 @@ export interface FieldLens {
 const isNumber = (value: unknown): value is number => typeof value === 'number';
 
 /** Maximum length of a string or array generated to satisfy a guard. */
-const MAX_LENGTH = 1_000;
+export const MAX_LENGTH = 1_000;
+/** Only the boundaries of a check get longer texts. */
+const MAX_TEXT_LENGTH = 50_000;
 
 /** The identity lens, for operations that do not affect which values to try: `trim`, `toLowerCase`, `Math.round`. */
 export const IDENTITY_LENS: FieldLens = { forth: (value) => value, back: (value) => [value] };
@@ -18,8 +20,8 @@ export const IDENTITY_LENS: FieldLens = { forth: (value) => value, back: (value)
 export const LENGTH_LENS: FieldLens = {
   forth: (value) => (value as { readonly length?: unknown } | null | undefined)?.length,
   back: (value) => {
-    if (!isNumber(value) || !Number.isInteger(value) || value < 0 || value > MAX_LENGTH) return [];
-    return ['a'.repeat(value), Array.from({ length: value }, () => 'a')];
+    if (!isNumber(value) || !Number.isInteger(value) || value < 0 || value > MAX_TEXT_LENGTH) return [];
+    return ['a'.repeat(value), ...(value > MAX_LENGTH ? [] : [Array.from({ length: value }, () => 'a')])];
   },
 };
 

@@ -28,3 +28,11 @@ export function literalFieldsOf(node: AnyNode | undefined, path: readonly string
   }
   return all;
 }
+
+/** Names the fields of an object that are written as objects or lists, and so are neither null nor absent. */
+export const objectFieldsOf = (node: AnyNode | undefined): readonly string[] =>
+  (node?.type === 'ObjectExpression' ? node.properties : []).flatMap((each) =>
+    each.type === 'Property' && !each.computed && /^(Object|Array|New)Expression$/.test(each.value.type)
+      ? (propertyKeyName(each.key) ?? [])
+      : [],
+  );

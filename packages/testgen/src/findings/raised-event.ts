@@ -2,7 +2,7 @@ import { isSynodError } from '@synod/protocol';
 import { App } from '../app/app.ts';
 import { searchApp } from '../app/check.ts';
 import type { AppResult, AppWarning } from '../app/result.ts';
-import { sentEventTypesOf } from '../payloads/sent-events.ts';
+import { callbackEventTypesOf, sentEventTypesOf } from '../payloads/sent-events.ts';
 import { Budget } from '../world/work.ts';
 
 const LIMITS = { states: 2_000, work: 20_000 };
@@ -12,7 +12,9 @@ export async function findRaisedEvents(app: App, { failures }: AppResult): Promi
   const { machine, options } = app;
   const members = [...app.members.values()];
   const raised = members.flatMap((each) =>
-    sentEventTypesOf(each.machine).self.filter((type) => each.outside.withheld.has(type)),
+    sentEventTypesOf(each.machine).self.filter(
+      (type) => each.outside.withheld.has(type) && !callbackEventTypesOf(each.machine).includes(type),
+    ),
   );
   if (raised.length === 0 || options.outside || options.seeds) return [];
   const outside = [...members.flatMap((each) => each.outside.offered), ...raised];

@@ -6,14 +6,12 @@ import { addWorkOfValues } from '../world/work.ts';
 import { type Ranking, rankPayloads } from './choose.ts';
 import type { FieldValues } from './compose.ts';
 import { atStart } from './contexts.ts';
-import { withoutType } from './events.ts';
 import type { FieldConstraint } from './infer/constraints.ts';
 import { contextLookup } from './lookup.ts';
 import { ID_PATH } from './names.ts';
 import { boundariesOf, Partition } from './partition.ts';
-import { limitPayloads, proposalsOf, rankingOf } from './samples.ts';
+import { isDeclared, limitPayloads, proposalsOf, rankingOf } from './samples.ts';
 import type { PayloadSlot } from './slot.ts';
-import { matchesType } from './types/fits.ts';
 import { hintsIn, leavesOf } from './vary.ts';
 
 /** The most outcomes of an event's guards that are each combined with all members of the partition. */
@@ -130,6 +128,3 @@ function declaredSampleOf(slot: PayloadSlot, group: readonly unknown[]): readonl
   if (declared.length === 0) for (const value of group) slot.leftOut.add(structuralKey(value));
   return limitPayloads(declared, 1, slot.named);
 }
-
-const isDeclared = ({ typed, drawn, isEvent }: PayloadSlot, value: unknown): boolean =>
-  typed ? matchesType(isEvent ? withoutType(value) : value, typed.shape, 'declared') : drawn !== undefined;

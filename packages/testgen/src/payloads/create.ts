@@ -10,7 +10,7 @@ import { atStart, parentContextOf } from './contexts.ts';
 import { contextLookup } from './lookup.ts';
 import { inferenceNotes } from './notes.ts';
 import { checkPayloadFields, type PayloadOptions, rejectUnknownPayloads, schemasOf } from './options.ts';
-import { proposalsOf, samplesForTests } from './samples.ts';
+import { proposalsOf, samplesForTests, samplesWithThrowing } from './samples.ts';
 import { eventTypesSentToParent, writtenEventsOf } from './sent-events.ts';
 import type { PayloadSlot } from './slot.ts';
 import { PayloadSlots, type SlotUse } from './slots.ts';
@@ -78,16 +78,36 @@ function buildPayloads(
   // Report invalid cases and schemas before anything runs.
   for (const type of Object.keys({ ...options.events, ...schemas.events })) slots.event(type);
   const ofCallers = infersCallers ? ['Callers were inferred from the code; give cases as "callers".'] : [];
-  const wildcards = new Map<string, readonly string[]>();
-  const eventsOf = (type: string, context: unknown, limit: number) =>
-    samplesOf(slots.event(type), context, limit) as readonly EventObject[];
-  const shareOf = (limit: number, types: readonly string[]) => Math.max(1, Math.floor(limit / types.length));
-
   const source: PayloadSource = {
     inputs: slots.start.inputs,
     notes: [...inferenceNotes(machine, options, schemas), ...ofCallers],
     ...(callers && { callers }),
     options,
+    ...samplesFrom(machine, options, slots, samplesOf),
+    variants(calls, texts = []) {
+      const input = (options.inputs ?? schemas.input) ? undefined : options.types?.input;
+      return createPayloadVariants(machine, input, (key) => slots.known(key)?.typed?.shape, { calls, texts });
+    },
+  };
+  const withThrowing = () => samplesFrom(machine, options, slots, samplesWithThrowing);
+  origins.set(source.events, { slots, withThrowing });
+  return { source, slots };
+}
+
+type Samples = Pick<Payloads, 'events' | 'values' | 'states'>;
+
+function samplesFrom(
+  machine: AnyStateMachine,
+  options: PayloadOptions,
+  slots: PayloadSlots,
+  samplesOf: typeof samplesForTests,
+) {
+  const wildcards = new Map<string, readonly string[]>();
+  const eventsOf = (type: string, context: unknown, limit: number) =>
+    samplesOf(slots.event(type), context, limit) as readonly EventObject[];
+  const shareOf = (limit: number, types: readonly string[]) => Math.max(1, Math.floor(limit / types.length));
+
+  const samples: Samples = {
     events(descriptor, world, limit, to) {
       const { context } = to ?? world;
       if (!descriptor.endsWith('*')) return eventsOf(descriptor, context, limit);
@@ -99,16 +119,25 @@ function buildPayloads(
         const slot = slots.actor(kind, actor);
         if (slot) return samplesOf(slot, parentContextOf(actor, world), limit);
         const types = eventTypesSentToParent(machine, actor);
-        return types.flatMap((type) => source.events(type, world, shareOf(limit, types))).slice(0, limit);
+        return types.flatMap((type) => samples.events(type, world, shareOf(limit, types))).slice(0, limit);
       }),
     states(actor, world, limit) {
       const isSeen = ['getSnapshot', 'snapshot'].some((name) => membersUsedBy(machine).has(name));
-      return isSeen && options.types?.actors.get(actor.src)?.next ? source.values('next', actor, world, limit) : [];
-    },
-    variants(calls, texts = []) {
-      const input = (options.inputs ?? schemas.input) ? undefined : options.types?.input;
-      return createPayloadVariants(machine, input, (key) => slots.known(key)?.typed?.shape, { calls, texts });
+      return isSeen && options.types?.actors.get(actor.src)?.next ? samples.values('next', actor, world, limit) : [];
     },
   };
-  return { source, slots };
+  return samples;
 }
+
+/** What `createPayloads` knows beyond its result. A copy of the result has the same `events`. */
+const origins = new WeakMap<Payloads['events'], { readonly slots: PayloadSlots; withThrowing(): Samples }>();
+
+/** Adds the samples that a type or schema allows, although a guard or assignment throws on them. */
+export const withThrowingSamples = (payloads: Payloads): Payloads => ({
+  ...payloads,
+  ...origins.get(payloads.events)?.withThrowing(),
+});
+
+/** Names the payloads that have had such samples. */
+export const payloadsThatThrow = ({ events }: Payloads): readonly string[] =>
+  origins.get(events)?.slots.namesWithSamplesLeftOut() ?? [];

@@ -1,6 +1,6 @@
 import { canonical } from '@synod/protocol/internal';
 import fc from 'fast-check';
-import type { ContextLookup } from '../code/lens.ts';
+import { type ContextLookup, MAX_LENGTH } from '../code/lens.ts';
 import { encodeFieldPath } from '../code/term.ts';
 import { structuralKey } from '../values/identity.ts';
 import { entryOf, memoizeWeak } from '../values/memoize.ts';
@@ -78,7 +78,12 @@ function* candidates(model: PayloadModel, look: ContextLookup, seed: number): Ge
 function assignments(solution: ConstraintSet, model: PayloadModel, look: ContextLookup, asked: Set<string>) {
   const valuesByField = new Map<string, unknown[]>();
   for (const { path, draw } of solution)
-    entryOf(valuesByField, encodeFieldPath(path), () => []).push(...satisfyingValues(draw(look), fieldAt(model, path)));
+    entryOf(valuesByField, encodeFieldPath(path), () => []).push(
+      ...satisfyingValues(
+        draw(look).filter((value) => typeof value !== 'string' || value.length <= MAX_LENGTH),
+        fieldAt(model, path),
+      ),
+    );
   const question = canonical([...valuesByField]);
   if (asked.has(question)) return [];
   asked.add(question);

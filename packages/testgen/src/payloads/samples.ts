@@ -5,9 +5,11 @@ import { distinctByValue, structuralKey } from '../values/identity.ts';
 import { entryOf, memoizeWeak } from '../values/memoize.ts';
 import { type Ranking, rankPayloads } from './choose.ts';
 import { atStart } from './contexts.ts';
+import { withoutType } from './events.ts';
 import { contextLookup } from './lookup.ts';
 import { proposePayloads } from './propose.ts';
 import type { PayloadSlot } from './slot.ts';
+import { matchesType } from './types/fits.ts';
 import { payloadsFromType } from './types/values.ts';
 import { payloadsFromSchema } from './values.ts';
 
@@ -24,9 +26,30 @@ export function limitPayloads(values: readonly unknown[], count: number, always?
   return entryOf(beginningsOf(values), count, () => values.filter(isKept));
 }
 
-/** Returns the values for tests in a context: all cases, and samples up to the limit. */
+export const isDeclared = ({ typed, drawn, isEvent }: PayloadSlot, value: unknown): boolean =>
+  typed ? matchesType(isEvent ? withoutType(value) : value, typed.shape, 'declared') : drawn !== undefined;
+
+/** Returns samples that a type or schema allows, but on which a guard or assignment throws. */
+function throwingSamplesOf(slot: PayloadSlot, { throwing = [] }: Ranking): readonly unknown[] {
+  const declared = throwing.map((group) => group.filter((value) => isDeclared(slot, value)));
+  return declared.flatMap((group) => limitPayloads(group, 1, slot.named));
+}
+
+/** Returns the values for tests in a context: all cases, and samples up to the limit. Records those that throw. */
 export function samplesForTests(slot: PayloadSlot, context: unknown, limit: number): readonly unknown[] {
-  return limitPayloads(rankingOf(slot, context).values, Math.max(limit, slot.cases?.length ?? 0), slot.named);
+  const ranking = rankingOf(slot, context);
+  if (slot.leftOut.size === 0)
+    for (const value of throwingSamplesOf(slot, ranking)) slot.leftOut.add(structuralKey(value));
+  return limitPayloads(ranking.values, Math.max(limit, slot.cases?.length ?? 0), slot.named);
+}
+
+/** Adds the throwing samples near the front, because random runs prefer early values. */
+export function samplesWithThrowing(slot: PayloadSlot, context: unknown, limit: number): readonly unknown[] {
+  const [samples, throwing] = [
+    samplesForTests(slot, context, limit),
+    throwingSamplesOf(slot, rankingOf(slot, context)),
+  ];
+  return throwing.length > 0 ? samples.toSpliced(1, 0, ...throwing) : samples;
 }
 
 export function rankingOf(

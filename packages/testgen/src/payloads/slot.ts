@@ -23,7 +23,7 @@ export interface PayloadSlot {
   readonly errorClasses?: readonly string[];
   /** The values that a check has found for untried outcomes of guards, or keeps from an earlier state. */
   readonly found: unknown[];
-  /** Keys of the guessed values that a check has dropped because a guard or assignment throws on them. */
+  /** Keys of the values that were dropped because a guard or assignment throws on them. */
   readonly leftOut: Set<string>;
   readonly seed: number;
   readonly isEvent: boolean;

@@ -5,7 +5,7 @@ import { RunSeries } from '../conformance/run-series.ts';
 import { runPaced } from '../explore/pace.ts';
 import { startingFrom, startNotes } from '../explore/starting-point.ts';
 import { withCallersFor } from '../payloads/callers/callers.ts';
-import { createPayloads } from '../payloads/create.ts';
+import { createPayloads, withThrowingSamples } from '../payloads/create.ts';
 import { forModel, metaTestNotes, runsMetaTests } from '../play/assertions.ts';
 import { validateProperties } from '../properties/monitor.ts';
 import type { TestSubject } from '../steps/subject.ts';
@@ -55,7 +55,14 @@ export async function explore(
     const notes = [...ofModelRuns, ...added, ...system.notes];
     return { ...model, ...system, notes, failures, ...(failures[0] && { failure: failures[0] }) };
   }
-  const settings = { subject, payloads, properties, errors, real, roundTrip };
+  const settings = {
+    subject,
+    payloads: errors ? withThrowingSamples(payloads) : payloads,
+    properties,
+    errors,
+    real,
+    roundTrip,
+  };
   const result = await runPaced(takeRuns(settings, options, control.signal), control.onProgress);
   return { ...result, notes: [...result.notes, ...unrun, ...added] };
 }

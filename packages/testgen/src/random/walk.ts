@@ -1,6 +1,6 @@
 import { isSynodError, SynodError } from '@synod/protocol';
 import { canonical, describeError } from '@synod/protocol/internal';
-import { NO_ERRORS, violationOfError } from '../properties/errors.ts';
+import { MACHINE_ERRORS, NO_ERRORS, violationOfError } from '../properties/errors.ts';
 import { explainProperty, type RunEnd } from '../properties/explain.ts';
 import { evaluateProperty, MachinePropertyMonitor } from '../properties/monitor.ts';
 import {
@@ -228,7 +228,7 @@ export class PropertyWalk {
       }
       const loop = code === 'MACHINE_LOOPS';
       // Other errors mean that the machine cannot be explored at all.
-      if (!loop && !code.endsWith('_THREW')) throw error;
+      if (!MACHINE_ERRORS.test(code)) throw error;
       const isReported = loop || this.#settings.errors;
       if (isReported) this.#fail(violationOfError(error as SynodError, loop), stimulus);
       // An unreported error ends the run, as it would stop a real actor. A loop ends it too, because detecting it again is slow.

@@ -96,6 +96,11 @@ it.each<[string, object]>([
   expect(JSON.stringify(failures.map(({ input, steps }) => [input, steps]))).toContain('12346');
 });
 
+it('tries the longest text that a guard admits', async () => {
+  const SET = { guard: ({ event }: any) => event.data.trim().length <= 5_000, actions };
+  expect(await reached({ on: { SET } }, { full: (data) => data.length === 5_000 })).toEqual(['full']);
+});
+
 it('tries the literals that the machine itself sends', async () => {
   const states = { idle: {}, unused: { entry: raise({ type: 'SET', data: 'reset' } as never) } };
   const config = { initial: 'idle', states, on: { SET: { actions } } };

@@ -1,9 +1,10 @@
 /** @module-tag slow */
 
 import { expect, it } from 'vitest';
-import { type AnyEventObject, assign, createMachine, fromPromise } from 'xstate';
+import { type AnyEventObject, assign, createMachine, fromCallback, fromPromise } from 'xstate';
 import { z } from 'zod';
-import { searchMachine } from '../../src/index.ts';
+import { createPayloads, explore, generateTests, searchMachine } from '../../src/index.ts';
+import { payloadsThatThrow } from '../../src/payloads/create.ts';
 import { type TypeShape, UNKNOWN_SHAPE, unionShape } from '../../src/payloads/types/shape.ts';
 
 type Read = (args: { event: AnyEventObject }) => unknown;
@@ -39,6 +40,40 @@ it.each<[string, Read, object, unknown]>([
     expect(failures).toMatchObject([{ steps: [{ done: 'load', output }] }]);
     expect(leftOut(bounds)).toEqual([]);
   }
+});
+
+it('takes a random run with a throwing sample, and names the payload whose sample no test has', async () => {
+  const machine = loader({ onDone: store(id) });
+  const { failures } = await explore(machine, { values: nullable, seed: 1 });
+  expect(failures).toMatchObject([{ steps: [{ done: 'load', output: null }] }]);
+  const payloads = createPayloads(machine, nullable);
+  expect(generateTests(machine, { payloads }).thrown).toEqual([]);
+  expect(payloadsThatThrow(payloads)).toEqual(['the output of actor "load"']);
+});
+
+it('is violated by a declared input with which the machine cannot start', async () => {
+  const machine = createMachine({ context: ({ input }) => ({ id: Object(input).user.id }), on: { GO: {} } });
+  const user = { shape: unionShape([item, { kind: 'literal', value: null }]), optional: false };
+  const input: TypeShape = { kind: 'object', fields: new Map([['user', user]]) };
+  const { failures } = await searchMachine(machine, { cases: { types: { ...nullable.types, input } } });
+  expect(failures).toMatchObject([{ input: { user: null }, steps: [] }]);
+});
+
+it('keeps the object that a callback writes into its event', async () => {
+  const src = fromCallback(({ sendBack, input }) =>
+    input ? sendBack({ type: 'RESULT', ok: true, data: { id: input } }) : sendBack({ type: 'RESULT', ok: false }),
+  );
+  const RESULT = {
+    guard: ({ event }: Parameters<Read>[0]) => event.ok,
+    actions: store(({ event }) => event.data.id).actions,
+  };
+  const fields = new Map([
+    ['ok', { shape: { kind: 'boolean' } as const, optional: false }],
+    ['data', { shape: item, optional: true }],
+  ]);
+  const types = { ...nullable.types, events: new Map([['RESULT', { kind: 'object', fields } as const]]) };
+  const machine = createMachine({ context: {}, invoke: { src }, on: { RESULT } });
+  expect(await searchMachine(machine, { cases: { types } })).toMatchObject({ verdict: 'holds', warnings: [] });
 });
 
 it('holds if a guard keeps the sample from the assignment', async () => {

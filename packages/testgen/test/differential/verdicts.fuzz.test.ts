@@ -59,7 +59,9 @@ const verdictsOf = (tool: string) => [
 
 it('check, sim and property agree with real runs of random machines', { tags: 'exhaustive' }, () =>
   runCampaign({
-    seeds: [10, 24, 250, 252, 271, 280, 303, 304, 316, 327, 331, 334, 343, 363, 854606746, 1221327725],
+    seeds: [
+      10, 24, 250, 252, 271, 280, 303, 304, 316, 327, 331, 334, 343, 363, 854606746, 1221327725, 110290799, 110291592,
+    ],
     runs: 24,
     share: 0.4,
     required: [

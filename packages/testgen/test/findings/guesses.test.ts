@@ -83,6 +83,7 @@ describe('an error on a value that only its type allows', () => {
     ],
     ['token', text, ({ event }) => JSON.parse(atob(event.token.split('.')[1]))],
     ['path', text, ({ event }) => event.path.match(/^\/users\/(\d+)/)[1]],
+    ['wei', text, ({ event }) => BigInt(`${event.wei}n`)],
     ['file', { kind: 'object', fields: new Map() }, ({ event }) => URL.createObjectURL(event.file)],
   ])('is no violation if a built-in function refuses each invented %s', async (field, shape, use) => {
     expect(await search(field, shape, use)).toMatchObject({ failures: [], warnings: warning('guess', 'events["GO"]') });
@@ -130,6 +131,12 @@ it('takes an untyped result for a guess if a later step throws only with it', as
   const a = { invoke: { id: 'create', src: fromPromise(async () => 0), onDone } };
   const result = await check(chart({ a, b: { on: { PAY: { actions: assign(pay) } } } }));
   expect(result).toMatchObject({ failures: [], warnings: warning('guess', 'actors["create"].done') });
+});
+
+it('blames no value that only leads to the transition that throws', async () => {
+  const isZip = ({ event }: Args) => /^\d{5}$/.test(event.code);
+  const GO = [{ guard: isZip, actions: readTitle }, { target: 'b' }];
+  expect((await check(chart({ a: { on: { GO } } }))).verdict).toBe('violated');
 });
 
 it('blames no value for an error that quotes each value', async () => {

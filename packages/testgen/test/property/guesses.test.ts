@@ -1,7 +1,7 @@
 /** @module-tag slow */
 
 import { describe, expect, it, vi } from 'vitest';
-import { type AnyStateMachine, assign, createMachine, fromCallback, fromPromise } from 'xstate';
+import { type AnyStateMachine, assign, createMachine, fromCallback, fromPromise, sendTo } from 'xstate';
 import { type ExploreOptions, explore, type MachineProperty, propertyTest } from '../../src/index.ts';
 
 const QUICK = { runs: 30, length: 8, roundTrip: false };
@@ -157,4 +157,9 @@ describe("a callback's events", () => {
     const { failures } = await search({ on: { DATA: {}, END: {} }, states });
     expect(failures).toMatchObject([{ steps: Array(3).fill({ send: { type: 'GO' } }) }]);
   });
+});
+
+it('reports an event for an actor that is not running as a failure', async () => {
+  const { failures } = await run(createMachine({ on: { SEND: { actions: sendTo('socket', { type: 'TEXT' }) } } }));
+  expect(failures).toMatchObject([{ kind: 'error', steps: [{ send: { type: 'SEND' } }] }]);
 });
