@@ -23,7 +23,7 @@ export function takeMemberStep(member: AppMember, before: MemberStep['world'], i
   } catch (thrown) {
     const error = isSynodError(thrown) ? thrown : new SynodError('ACTION_THREW', describeError(thrown));
     if (!MACHINE_ERRORS.test(error.code) || missingGlobalAdvice(error) !== undefined) throw error;
-    const failure = { place: error.code, ...violationOfError(error, error.code === 'MACHINE_LOOPS') };
+    const failure = { place: error.code, ...violationOfError(error) };
     // The other errors come from XState.
     return { member, input, failure, thrown: error.code.endsWith('_THREW') ? thrown : undefined };
   }

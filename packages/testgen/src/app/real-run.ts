@@ -112,7 +112,7 @@ class RealMember {
     try {
       if (!input.isLate && this.#clock.fireNext(input.atMs - 1)) return 'impossible';
       this.#nowMs = input.atMs;
-      this.#run.continue({ now: input.atMs, drawn: drawnFor(this.#run.drawn, input) });
+      this.#run.setEnvironment(input.atMs, drawnFor(this.#run.drawn, input));
       this.#run.setGuards(input.guards ?? {});
       let isPossible = true;
       if (action.kind === 'start') this.#run.start(action.input);

@@ -1,4 +1,5 @@
 import type { AnyNode } from 'acorn';
+import { unlessThrown } from '../values/unless-thrown.ts';
 import { type ContextLookup, type FieldLens, IDENTITY_LENS } from './lens.ts';
 
 /** The object that a field belongs to. */
@@ -99,10 +100,5 @@ export const encodeFieldPath = (path: readonly string[]): string => path.join('\
 export const decodeFieldPath = (key: string): readonly string[] => (key === '' ? [] : key.split('\u0000'));
 
 /** Reads a property of a captured value. Returns undefined if a getter throws. */
-export function tryReadProperty(value: unknown, key: string): unknown {
-  try {
-    return value === undefined || value === null ? undefined : (value as Record<string, unknown>)[key];
-  } catch {
-    return undefined;
-  }
-}
+export const tryReadProperty = (value: unknown, key: string): unknown =>
+  unlessThrown(() => (value as Record<string, unknown> | null | undefined)?.[key]);

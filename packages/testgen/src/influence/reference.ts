@@ -5,6 +5,7 @@ import { hiddenPartsOf } from '../code/captured.ts';
 import { tryReadProperty } from '../code/term.ts';
 import { entryOf, memoizeWeak } from '../values/memoize.ts';
 import { isActorRef } from '../values/refs.ts';
+import { unlessThrown } from '../values/unless-thrown.ts';
 import { Created } from './created.ts';
 import { EACH, type Key, WHOLE } from './place.ts';
 import { Container, either, type Value, valueOfForm } from './value.ts';
@@ -108,12 +109,8 @@ function partsAt(owner: unknown, key: Step, self: unknown): readonly unknown[] {
 }
 
 function snapshotOf(actor: AnyActorRef): { readonly context: unknown; readonly children?: object } {
-  try {
-    const { context, children } = actor.getSnapshot();
-    return { context, children };
-  } catch {
-    return { context: UNREADABLE };
-  }
+  const snapshot = unlessThrown(() => actor.getSnapshot());
+  return snapshot ? { context: snapshot.context, children: snapshot.children } : { context: UNREADABLE };
 }
 
 function familyOf(self: unknown): ReadonlySet<unknown> {

@@ -2,6 +2,7 @@ import type { AnyNode } from 'acorn';
 import { type Callable, type FunctionNode, isCallable, parseFunction, propertyKeyName } from '../code/source.ts';
 import { tryReadProperty } from '../code/term.ts';
 import { memoizeWeak } from '../values/memoize.ts';
+import { ScopedValue } from '../values/scoped.ts';
 import type { Call } from './effects.ts';
 import type { Key } from './place.ts';
 import { Reference } from './reference.ts';
@@ -52,7 +53,7 @@ class SendTracer extends Tracer {
   /** The functions in progress that have called themselves. */
   readonly #recursive = new Set<Form>();
   /** The call that is being evaluated. Undefined if the callee's promise is awaited without one. */
-  #call: Extract<AnyNode, { type: 'CallExpression' }> | undefined;
+  readonly #call = new ScopedValue<Extract<AnyNode, { type: 'CallExpression' }> | undefined>();
 
   override run(fn: Callable, args: readonly Value[], receiver: Value): Value {
     const release = (value: Value) => {
@@ -88,20 +89,12 @@ class SendTracer extends Tracer {
     }
     if (node.type !== 'CallExpression') return super.evaluate(node, scope);
     const { callee } = node;
-    const work = () => this.#within(node, () => super.evaluate(node, scope));
+    const work = () => this.#call.during(node, () => super.evaluate(node, scope));
     if (callee.type !== 'MemberExpression' || !PROMISE_METHOD.test(propertyKeyName(callee.property) ?? ''))
       return work();
     this.#awaited.add(callee.object);
     for (const each of node.arguments) this.#early.add(each);
     return this.#awaited.has(node) ? trace.attempt(work) : trace.later(() => trace.attempt(work));
-  }
-
-  #within(call: Extract<AnyNode, { type: 'CallExpression' }> | undefined, work: () => Value): Value {
-    const outer = this.#call;
-    this.#call = call;
-    const result = work();
-    this.#call = outer;
-    return result;
   }
 
   override apply(callee: Value, call: Call): Value {
@@ -118,7 +111,7 @@ class SendTracer extends Tracer {
     const [first = NOTHING] = call.args;
     const types = form instanceof Reference && form.name === '0.sendBack' ? textsOf(ownOf(first, 'type')) : [];
     if (types.length > 0 && types.every((type) => type !== undefined)) {
-      trace.oneOf(types, (type) => trace.send(type, this.#call?.arguments[0]));
+      trace.oneOf(types, (type) => trace.send(type, this.#call.current?.arguments[0]));
       return FORMS.undefined;
     }
     if (!(form instanceof Reference && form.origin === 'global' && SCHEDULER.test(form.name)))
@@ -150,7 +143,7 @@ class SendTracer extends Tracer {
 
   #callLater(callee: Value, { site }: Call, args = [FORMS.code]): Value {
     this.effects.defer();
-    this.#within(undefined, () => this.apply(callee, this.callAt(site.at('later'), args)));
+    this.#call.during(undefined, () => this.apply(callee, this.callAt(site.at('later'), args)));
     return HANDLED;
   }
 
@@ -161,7 +154,7 @@ class SendTracer extends Tracer {
       this.#recursive.add(callee);
       return work();
     }
-    const isLater = node.async && !this.#awaited.has(this.#call);
+    const isLater = node.async && !this.#awaited.has(this.#call.current);
     const [result, types] = trace.sendsOf(() => (isLater ? trace.later(work) : work()));
     if (this.#recursive.delete(callee)) trace.setFree(types);
     if (node.generator && types.length > 0) this.knowsOrder = false;

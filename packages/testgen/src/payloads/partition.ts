@@ -56,15 +56,23 @@ export class Partition {
     return entryOf(this.#byBase, structuralKey(base), () => {
       const parts = namedPartsOf(base, this.#names);
       const covered = new Set(this.#classesIn(base));
-      return [...this.#members].flatMap(([key, { path, value, example }]) => {
+      const values = [...this.#members].flatMap(([key, { path, value, example }]) => {
         if (covered.has(key)) return [];
         const copies = parts.filter((each) => each.path === path).map(({ replace }) => replace(value));
         const [chosen] = [...copies.filter(this.#allows), example];
         for (const each of this.#classesIn(chosen)) covered.add(each);
         return [chosen];
       });
+      // A field is often required for only one member of another field's union.
+      const holes = [...this.#members.values()].filter(({ value }) => value == null);
+      return [...values, ...values.map((value) => holes.reduce(this.#withMember, value))];
     });
   }
+
+  readonly #withMember = (whole: unknown, { path, value }: Member): unknown => {
+    const part = namedPartsOf(whole, this.#names).find((each) => each.path === path && path !== '');
+    return part && this.#allows(part.replace(value)) ? part.replace(value) : whole;
+  };
 
   /** Puts each set of fields into the first of `bases` that allows them. */
   withFields(sets: readonly FieldValues[], bases: readonly unknown[]): readonly unknown[] {

@@ -185,14 +185,15 @@ export class MachineRun implements Implementation {
     return this.#running.getPersistedSnapshot();
   }
 
-  /** Sets the time and the random state, for example to those of another run. */
-  continue({ now, drawn }: Pick<MachineRun, 'now' | 'drawn'>): void {
+  setEnvironment(now: number, drawn: number): void {
     this.#clock.now = now;
     this.#environment = new VirtualEnvironment(this.#clock, drawn);
   }
 
-  get now(): number {
-    return this.#clock.now;
+  /** Takes over the time, the random state and the numbering of actors from the run whose snapshot this one restores. */
+  continue(other: MachineRun): void {
+    this.setEnvironment(other.#clock.now, other.drawn);
+    for (const [kind, count] of other.#unnamed) this.#unnamed.set(kind, count);
   }
 
   get drawn(): number {

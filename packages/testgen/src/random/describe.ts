@@ -45,7 +45,7 @@ export function whyUnknown(explored: ExploreResult): string | undefined {
   if (undecided) return undecided;
   if (gaps && warnings) return gaps.join('\n');
   if (steps === 0)
-    return 'No run took a step; check the events that the machine accepts, and the options. Only "check" sends events to a child.';
+    return 'No run took a step; check the events that the machine accepts, and the options. Random runs send no events to a child.';
   if (transitions?.covered === 0 && transitions.total > 0)
     return 'No run took a transition of the model; check its guards, the payloads and the starting point.';
   if (unchecked.length === 0) return undefined;

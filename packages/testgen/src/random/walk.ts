@@ -230,7 +230,7 @@ export class PropertyWalk {
       // Other errors mean that the machine cannot be explored at all.
       if (!MACHINE_ERRORS.test(code)) throw error;
       const isReported = loop || this.#settings.errors;
-      if (isReported) this.#fail(violationOfError(error as SynodError, loop), stimulus);
+      if (isReported) this.#fail(violationOfError(error as SynodError), stimulus);
       // An unreported error ends the run, as it would stop a real actor. A loop ends it too, because detecting it again is slow.
       if (loop || !isReported) this.#world = undefined;
       return undefined;

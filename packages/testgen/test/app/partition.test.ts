@@ -96,6 +96,16 @@ it.each<[string, object]>([
   expect(JSON.stringify(failures.map(({ input, steps }) => [input, steps]))).toContain('12346');
 });
 
+it('tries each member of a union without the optional fields', async () => {
+  const fields = new Map([
+    ['kind', { shape: unionShape(['person', 'charity', 'company'].map(literal)), optional: false }],
+    ['vat', { shape: { kind: 'string' } as const, optional: true }],
+  ]);
+  const cases = { types: typesOf(object({ data: { kind: 'object', fields } })) };
+  const tests = { lacksVat: ({ kind, vat }: any) => kind === 'company' && !vat && vat !== '' };
+  expect(await reached({ on: { SET: { actions } } }, tests, { cases })).toEqual(['lacksVat']);
+});
+
 it('tries the longest text that a guard admits', async () => {
   const SET = { guard: ({ event }: any) => event.data.trim().length <= 5_000, actions };
   expect(await reached({ on: { SET } }, { full: (data) => data.length === 5_000 })).toEqual(['full']);

@@ -1,7 +1,7 @@
 /** @module-tag slow */
 
 import { describe, expect, it, vi } from 'vitest';
-import { type AnyStateMachine, assign, createMachine, fromCallback, fromPromise, sendTo } from 'xstate';
+import { type AnyStateMachine, assign, createMachine, fromCallback, fromPromise, sendTo, stopChild } from 'xstate';
 import { type ExploreOptions, explore, type MachineProperty, propertyTest } from '../../src/index.ts';
 
 const QUICK = { runs: 30, length: 8, roundTrip: false };
@@ -159,7 +159,26 @@ describe("a callback's events", () => {
   });
 });
 
-it('reports an event for an actor that is not running as a failure', async () => {
-  const { failures } = await run(createMachine({ on: { SEND: { actions: sendTo('socket', { type: 'TEXT' }) } } }));
-  expect(failures).toMatchObject([{ kind: 'error', steps: [{ send: { type: 'SEND' } }] }]);
+it('reports an event for an actor that is not running, and another error, as two failures', async () => {
+  const SEND = { actions: sendTo('socket', { type: 'TEXT' }) };
+  const DRAW = { actions: assign({ size: ({ context }) => Object(context).shape.size }) };
+  const { failures } = await run(createMachine({ context: {}, on: { SEND, DRAW } } as never));
+  expect(failures.map(({ steps }) => Object(steps[0]).send.type).sort()).toEqual(['DRAW', 'SEND']);
+});
+
+it('restores children without an id, whatever their numbers', async () => {
+  const child = createMachine({
+    on: { STOP: '.stopped' },
+    initial: 'a',
+    states: { a: {}, stopped: { type: 'final' } },
+  });
+  const ADD = { actions: assign({ ref: ({ spawn }) => spawn('child' as never) }) };
+  const machine = createMachine(
+    {
+      context: {},
+      on: { ADD, CLEAR: { actions: [stopChild(({ context }) => Object(context).ref), assign({ ref: null })] } },
+    } as never,
+    { actors: { child } },
+  );
+  expect((await run(machine, { roundTrip: true })).failures).toEqual([]);
 });
