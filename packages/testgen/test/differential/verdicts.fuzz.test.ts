@@ -130,7 +130,7 @@ it('check gives equivalent spellings of a function the same verdict', () =>
 
 it('check and sim agree with the runtime on random deployments', () =>
   runCampaign({
-    seeds: [14, 20, 42, 71],
+    seeds: [14, 20, 42, 71, 1096034379],
     runs: 8,
     share: 0.3,
     required: [

@@ -137,7 +137,9 @@ export class RealNodes {
     call.reject(new Error('Down'));
     await setImmediate();
     // Steps take no time in a check, so the pause before the machine's restart is cut short.
-    if (!state?.onError) this.#fire(this.#timers.find((timer) => !timers.includes(timer)));
+    // There is no pause after too many failures, because the supervisor then stops the machine.
+    const pause = this.#timers.find((timer) => !timers.includes(timer));
+    if (!state?.onError && pause) this.#fire(pause);
   }
 
   async #crash(node: string): Promise<void> {
