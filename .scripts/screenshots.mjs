@@ -118,6 +118,24 @@ async function screenshotTransactions(browser) {
   }
 }
 
+async function screenshotMachine(browser) {
+  const options = { cwd: join(root, 'packages/cli/test/fixtures/played'), stdio: ['ignore', 'pipe', 'ignore'] };
+  const command = spawn('node', [join(root, 'packages/cli/dist/main.js'), 'inspect', 'src'], options);
+  try {
+    const [url] = await once(createInterface(command.stdout), 'line');
+    const page = await browser.newPage({ viewport: { width: 1440, height: 850 }, reducedMotion: 'reduce' });
+    await page.goto(url);
+    for (const [index, name] of ['PAY', 'ADD', 'PAY'].entries()) {
+      await page.locator('.machine-next').getByRole('button', { name, exact: true }).click();
+      await page.locator('.machine-run li').nth(index).waitFor();
+    }
+    await page.locator('[data-check=violated]').waitFor();
+    await save(page, 'machine-page');
+  } finally {
+    command.kill('SIGINT');
+  }
+}
+
 async function shopAddress(shop) {
   for await (const line of createInterface(shop.stdout)) if (line.includes(' serves ')) return line.split(' ').at(-1);
   throw new Error('The shop ended before it printed its address.');
@@ -156,6 +174,7 @@ try {
   await synod('inspect', replay, '--export', 'html', '--out', html);
   for (const colorScheme of ['light', 'dark']) await screenshot(browser, html, colorScheme);
   for (const picture of APP_PICTURES) await screenshotApp(browser, picture);
+  await screenshotMachine(browser);
   await screenshotEntities(browser);
   await screenshotTransactions(browser);
   await screenshotShop(browser, await mkdtemp(join(folder, 'shop-')));

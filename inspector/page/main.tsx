@@ -37,6 +37,8 @@ import './style/entity-panel.css';
 import './style/hidden-events.css';
 import './style/names.css';
 import './style/resizer.css';
+import './style/machine.css';
+import './style/machine-marks.css';
 import { render } from 'preact';
 import { isStandalone, openEmbeddedRun } from './open/standalone.ts';
 import { connectToServer } from './state/connection.ts';
@@ -45,11 +47,18 @@ import { listenForKeys } from './state/keys.ts';
 import { syncUrl } from './state/link.ts';
 import { expireNotices } from './state/notice.ts';
 import { App } from './ui/app.tsx';
+import { connectToMachine } from './views/machine/connection.ts';
+import { MachinePage } from './views/machine/machine-page.tsx';
 
 const root = document.getElementById('app');
-if (root) render(<App />, root);
-listenForKeys();
-if (!syncUrl()) openAtFirstViolation();
 expireNotices();
-if (isStandalone) void openEmbeddedRun();
-else connectToServer();
+if (root?.dataset.page === 'machine') {
+  render(<MachinePage />, root);
+  connectToMachine();
+} else {
+  if (root) render(<App />, root);
+  listenForKeys();
+  if (!syncUrl()) openAtFirstViolation();
+  if (isStandalone) void openEmbeddedRun();
+  else connectToServer();
+}

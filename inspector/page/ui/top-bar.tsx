@@ -85,7 +85,7 @@ export const DashboardTopBar = () => (
   </header>
 );
 
-const Logo = () => (
+export const Logo = () => (
   <h1>
     <svg class="logo" viewBox="0 0 16 16" aria-hidden="true">
       <path d="M8 1 15 8 8 15 1 8Z" />
@@ -114,7 +114,7 @@ function Liveness() {
   );
 }
 
-function ThemeButton() {
+export function ThemeButton() {
   const other = theme.value === 'dark' ? 'Light' : 'Dark';
   return (
     <button type="button" aria-label={`${other} theme`} title={`${other} theme (t)`} onClick={toggleTheme}>

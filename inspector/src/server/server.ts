@@ -55,6 +55,8 @@ interface Embedding {
   readonly recordings?: RecordingDownloads;
   readonly access?: AccessControl;
   readonly sources?: AppSources;
+  /** Serves the pages in place of the trace. */
+  readonly acceptPage?: (socket: WebSocket, mayAct: boolean) => void;
 }
 
 /** The inspector's server. Call `listen`, or call `start` and pass it the requests of another server. */
@@ -69,6 +71,7 @@ export class Inspector implements InspectorServer {
   readonly #options: InspectorOptions;
   readonly #recordings: RecordingDownloads;
   readonly #tours: TourRunner;
+  readonly #acceptPage: Embedding['acceptPage'];
   readonly #http: Server;
   readonly #traces = socketServer(MAX_TRACE_FRAME_BYTES);
   readonly #apps = socketServer(MAX_STATELY_FRAME_BYTES);
@@ -85,6 +88,7 @@ export class Inspector implements InspectorServer {
     this.host = host;
     this.#options = options;
     this.#recordings = recordings;
+    this.#acceptPage = embedding.acceptPage;
     this.#tours = new TourRunner(options.tours ?? [], async (stage) => {
       const inspector = new Inspector(new Map(), { ...stage, background: true }, { recordings });
       await inspector.listen(0);
@@ -249,7 +253,8 @@ export class Inspector implements InspectorServer {
     const session = this.#access.session(request);
     if (!session) return refuseUpgrade(socket, '401 Unauthorized');
     accept(this.#pages, (accepted) => {
-      if (!this.#tours.accept(accepted, searchParams.get('tour')))
+      if (this.#acceptPage) this.#acceptPage(accepted, session.faults);
+      else if (!this.#tours.accept(accepted, searchParams.get('tour')))
         this.attachPage(accepted, session.faults, request.socket.remoteAddress);
     });
   }

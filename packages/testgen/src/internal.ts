@@ -1,12 +1,24 @@
 // For Synod's other packages. This entry is not published.
 
 export { bundlerFeatures, loadExport, loadModule, type ModuleExports, referenceOf } from '@synod/simulator/internal';
-export { describeAppFailure, describeAssumption, describeReach, describeStory } from './app/describe.ts';
+export { App } from './app/app.ts';
+export { allChoices } from './app/choices.ts';
+export { followSteps, withTimes } from './app/confirm.ts';
+export {
+  describeAppFailure,
+  describeAssumption,
+  describeReach,
+  describeStory,
+  differingFields,
+} from './app/describe.ts';
 export { effectNotesOf } from './app/effects.ts';
 export type { AppSnapshot } from './app/options.ts';
 export { DEFAULT_RUN_LENGTH } from './app/random-runs.ts';
 export { inspectRun, replayRun } from './app/replay.ts';
 export type { AppFailure, AppRun } from './app/result.ts';
+export { type AppState, type AppTransition, actorsIn } from './app/state.ts';
+export { titleOfActor } from './app/step-payload.ts';
+export { startApp, takeAppStep } from './app/transition.ts';
 export type { ClusterStart, ClusterStep } from './cluster/case.ts';
 export { clusterOf } from './cluster/cluster.ts';
 export { generateClusterTestsAsync } from './cluster/generate.ts';
@@ -15,12 +27,16 @@ export { playCluster } from './cluster/play.ts';
 export type { WrittenCluster } from './cluster/write.ts';
 export { describeClientCoverage, describeRace, labelOfOperation } from './concurrent/describe.ts';
 export { StepTimer } from './conformance/step-timer.ts';
+export { recordModelRun } from './conformance/suite.ts';
 export { mismatchOf } from './conformance/system.ts';
 export { startNotes } from './explore/starting-point.ts';
 export { stimulusOf } from './explore/stimuli.ts';
 export { type AppFindings, searchLoadedMachine } from './findings/findings.ts';
 export { inventedCasesOf } from './generate/invented.ts';
+export { ChartSource } from './load/chart-source.ts';
+export { ModuleSyntax } from './load/module-syntax.ts';
 export { type FoundMachine, findMachines, type ProjectMachines } from './load/project/find.ts';
+export { readSourceFiles } from './load/project/source-files.ts';
 export { killedBy, recordTests } from './mutation/killed.ts';
 export { mutantsOf } from './mutation/mutants.ts';
 export type { SurvivingMutant } from './mutation/score.ts';
@@ -30,6 +46,7 @@ export type { FailingTest } from './play/failing.ts';
 export { StepFailed } from './play/failure.ts';
 export { describeStimulus } from './play/play.ts';
 export { differsOnlyInLayout } from './previous/file.ts';
+export { NO_ERRORS } from './properties/errors.ts';
 export { describePropertyExplanation } from './properties/explain.ts';
 export { validateProperties } from './properties/monitor.ts';
 export { casesOf } from './protocols/cases.ts';
@@ -47,6 +64,7 @@ export { encodeSavedRun, parseSavedRun, type SavedRun, savedRunOf } from './save
 export { writeRegressionTest, writeSystemTest } from './saved/write.ts';
 export { DEFAULT_BOUNDS, DEFAULT_SEARCH_WORK } from './search/bounds.ts';
 export type { UncoveredTarget } from './search/reasons.ts';
+export type { AppStep } from './steps/app-step.ts';
 export type { AnyAdapter } from './steps/implementation.ts';
 export type { FailedRace } from './steps/race.ts';
 export { stimulusOfStep } from './steps/step.ts';
@@ -54,8 +72,10 @@ export type { ActorView, Payloads, SubjectState, TestSubject } from './steps/sub
 export type { AnyEvent, Stimulus, TestCase } from './steps/test-case.ts';
 export { actorTitle, withoutInternalIds } from './targets/titles.ts';
 export type { ReachabilityGoal } from './targets/tracker.ts';
-export { literal } from './values/literal.ts';
+export { decodeReplayValue, encodeReplayValue } from './values/encode.ts';
+export { displayValue, displayValueOnOneLine, literal } from './values/literal.ts';
 export { realTime } from './values/real-time.ts';
+export { withActorPaths } from './values/refs.ts';
 export type { WrittenFile } from './write/file.ts';
 export type { MachineImport } from './write/options.ts';
 export type { TestRunner } from './write/runners.ts';

@@ -15,6 +15,8 @@ import { withSetupOption } from './machine-options.ts';
 
 interface InspectCommandOptions extends ClusterLocation, InspectOptions, LabModelOptions, Partial<ExportOptions> {
   readonly look?: boolean;
+  readonly setup?: string;
+  readonly dom?: boolean;
 }
 
 const HELP = `
@@ -24,6 +26,8 @@ ${Object.entries(EXPORT_FORMATS)
   .join('\n')}
 
 Examples:
+  synod inspect src/checkout.ts    (play an XState machine; the page follows each save)
+  synod inspect src/               (every XState machine in a folder)
   synod inspect
   synod inspect --look
   synod inspect synod-raft-42.json
@@ -51,12 +55,12 @@ const FLAG_GROUPS = {
 export function addInspectCommand(program: Command): void {
   const command = withSetupOption(groupFlags(program.command('inspect'), FLAG_GROUPS)).argument(
     '[run]',
-    'file of a saved run, or a protocol to step through: its name, or path of its module; to export a chart, MODULE#EXPORT works too',
+    'XState machines to play: a module, MODULE#EXPORT or a folder; or the file of a saved run; or a protocol to step through: its name, or the path of its module',
     parseFilePath,
   );
   withClusterOptions(command)
     .description(
-      'print a one-time URL of the inspector, for the running cluster, a saved run or a model; without any of these, start an inspector that apps can connect to',
+      'print a one-time URL of the inspector, for a machine, the running cluster, a saved run or a model; without any of these, start an inspector that apps can connect to',
     )
     .option('--look', 'the URL gives read-only access; without it, the page can inject faults')
     .option(
@@ -144,8 +148,11 @@ function refuseWithoutExport(options: InspectCommandOptions): void {
     );
 }
 
-/** Opens `named` as a model if it is a protocol or `--model` is given. Otherwise opens it as a saved run. */
+/** Opens `named` as machines to play, as the model of a protocol, or as a saved run. */
 async function inspectRun(named: string, options: InspectCommandOptions, output: Output): Promise<void> {
+  const { inspectMachines, namesMachines } = await import('../inspect/machine/run.ts');
+  if (options.model === undefined && (await namesMachines(named, options)))
+    return inspectMachines(named, options, output);
   const { inspectModel, inspectPath } = await import('../inspect/run.ts');
   if (isSpecification(named) || options.model !== undefined) return inspectModel(named, options, options.port, output);
   await inspectPath(named, options, output);

@@ -1,13 +1,12 @@
 // The process that loads and checks one machine of a folder.
 import nodeModule from 'node:module';
-import { missingGlobalAdvice, remoteCompiler, withUserCause } from '@synod/files/internal/modules';
-import { isSynodError } from '@synod/protocol';
-import { describeError } from '@synod/protocol/internal';
+import { remoteCompiler } from '@synod/files/internal/modules';
 import { Output, toJson } from '@synod/terminal/output';
 import { remoteTypes } from '@synod/testgen/internal/types';
 import { type AppCommandOptions, type AppReport, checkAppSource } from '../app/check.ts';
 import { loadAppSource } from '../app/source.ts';
 import { defineGlobals } from '../commands/machine-options.ts';
+import { describeLoadFailure } from './failure.ts';
 import { askParent } from './requests.ts';
 
 export interface MachineTask {
@@ -62,9 +61,5 @@ try {
   Reflect.get(nodeModule, 'flushCompileCache')?.();
   send({ outcome: JSON.parse(toJson(outcome)) });
 } catch (thrown) {
-  const error = withUserCause(thrown);
-  const { code, message } = isSynodError(error) ? error : { code: 'INTERNAL', message: describeError(error) };
-  const lacksAdvice = missingGlobalAdvice(error) && !message.includes('--setup');
-  const reason = lacksAdvice ? `${message} Define the global with --dom or --setup.` : message;
-  send({ outcome: { verdict: 'unchecked', code, reason } });
+  send({ outcome: { verdict: 'unchecked', ...describeLoadFailure(thrown) } });
 }

@@ -57,7 +57,7 @@ export function checkInOwnProcess(
   });
 }
 
-function describeExit(status: number | null, killedBy: NodeJS.Signals | null): string {
+export function describeExit(status: number | null, killedBy: NodeJS.Signals | null): string {
   if (killedBy === 'SIGINT' || killedBy === 'SIGTERM') return INTERRUPTED;
   if (killedBy) return `Its process was ended by ${killedBy}. If it ran out of memory, lower --max-states.`;
   return status === UNSETTLED

@@ -16,7 +16,7 @@ const decode = <T>(line: string): T => deserialize(Buffer.from(line, 'base64'));
 /** Only Node is known to give a child a pipe that blocks. */
 export const HAS_PIPE = !process.versions.bun && !process.versions.deno;
 
-export function answerRequests(child: ChildProcess, types: TypeProcess): void {
+export function answerRequests(child: ChildProcess, types: Pick<TypeProcess, 'read'>): void {
   // The child may end at any time.
   const pipe = (child.stdio[PIPE_FD] as Duplex).on('error', () => {});
   const lines = createInterface(pipe).on('error', () => {});

@@ -60,7 +60,7 @@ export async function replayMachineRun(
 
 /** Formats the saved run of a machine as the test file `out`. */
 export async function testOfMachineRun(
-  { file, run, subject, subjects, beside, options }: MachineRun,
+  { file, run, subject, subjects, beside, options }: Omit<MachineRun, 'search' | 'walk'>,
   { setup, adapter = file.adapter }: MachineReplayFlags,
   out: string | undefined,
 ): Promise<string> {

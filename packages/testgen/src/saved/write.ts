@@ -71,15 +71,20 @@ export function writeRegressionTest(given: RegressionRun, options: RegressionTes
   return finishFile(lines.join('\n'), options);
 }
 
-/** Formats a run on a real system as a generated test for its adapter. @throws SynodError `VALUE_UNWRITABLE`. */
-export function writeSystemTest(model: TestSubject, { input, steps }: PropertyRun, options: FileOptions): string {
+/** Formats a run as a generated test for the adapter, or else for the machine itself. @throws SynodError `VALUE_UNWRITABLE`. */
+export function writeSystemTest(
+  model: TestSubject,
+  { input, steps }: Pick<PropertyRun, 'input' | 'steps'>,
+  options: FileOptions,
+  title = 'behaves like its model',
+): string {
   const { test } = recordModelRun(model, input, steps.map(stimulusOfStep));
   const [runner, source] = [RUNNER_SYNTAX[options.runner ?? 'vitest'], new TestSourceWriter()];
   const data = dataOf(test, source);
   assertWritten(source);
   const preamble = new FilePreamble({ ...options, model: 'import' }, source);
   const args = `${preamble.use('adapter')}, ${data}`;
-  const body = formatTest(runner, model.machine.id, 'behaves like its model', args, timeoutOfTest(test));
+  const body = formatTest(runner, model.machine.id, title, args, timeoutOfTest(test));
   return finishFile(`${preamble.format([runner.describe, runner.it])}\n${body}`, options);
 }
 

@@ -1,0 +1,91 @@
+import type { MachineCheck, MachineFinding, MachinePageState } from '../../../src/pure/system/machine-page.ts';
+import { CodeLink } from '../app/code-link.tsx';
+import { request } from './connection.ts';
+
+export const counted = (count: number, noun: string): string =>
+  `${count.toLocaleString('en')} ${noun}${count === 1 ? '' : 's'}`;
+
+/** The result of `synod check`. Only a complete check of the saved code can look like a pass. */
+export function CheckPane({ state }: { state: MachinePageState }) {
+  const { check, checking, checkProblem, problem, isLoading } = state;
+  const isWaitingForFix = checking === 'waiting' && problem !== undefined && !isLoading;
+  const progress = isWaitingForFix ? 'The saved code is not checked.' : 'Checking …';
+  return (
+    <section
+      class="machine-pane machine-check"
+      aria-label="Check"
+      data-check={checking === 'done' ? check?.verdict : checking}
+    >
+      <header>
+        <h2>Check</h2>
+        <span class="empty" role="status">
+          {checking === 'done' && check && counted(check.states, 'state')}
+          {(checking === 'waiting' || checking === 'running') && `${check ? 'Outdated. ' : ''}${progress}`}
+        </span>
+      </header>
+      <div class={checking === 'done' || !check ? 'machine-list' : 'machine-list outdated'}>
+        {checkProblem !== undefined && (
+          <p class="finding violation">
+            <strong>The check failed, so nothing is known.</strong> {checkProblem}
+          </p>
+        )}
+        {check && <Result check={check} isCurrent={checking === 'done'} />}
+      </div>
+    </section>
+  );
+}
+
+const Result = ({ check, isCurrent }: { check: MachineCheck; isCurrent: boolean }) => (
+  <>
+    {check.verdict === 'holds' && isCurrent && (
+      <p class="finding">
+        <strong class="good">No rule is violated under the assumptions below.</strong>
+      </p>
+    )}
+    {check.verdict === 'unknown' && (
+      <p class="finding warning">
+        <strong>Undecided: the check could not cover every run.</strong>
+      </p>
+    )}
+    {check.findings.map((finding, index) => (
+      <Finding key={index} {...{ finding, index }} />
+    ))}
+    <Sentences title={counted(check.gaps.length, 'gap')} lines={check.gaps} isOpen={check.verdict === 'unknown'} />
+    <Sentences title={counted(check.rules.length, 'rule')} lines={check.rules} />
+    <Sentences title={counted(check.assumptions.length, 'assumption')} lines={check.assumptions} />
+  </>
+);
+
+/** A click on the finding's badge in the chart activates the first control here. */
+function Finding({ finding, index }: { finding: MachineFinding; index: number }) {
+  const { kind, title, detail, file, line, run } = finding;
+  const count = run?.steps.length ?? 0;
+  return (
+    <div id={`finding-${index}`} class={`finding ${kind}`}>
+      <strong>
+        {index + 1} {title}
+      </strong>
+      <span>{detail}</span>
+      <span class="finding-links">
+        {run && (
+          <button type="button" onClick={() => request({ type: 'play', finding: index })}>
+            {count === 0 ? 'Play the start' : count === 1 ? 'Play this step' : `Play these ${count} steps`}
+          </button>
+        )}
+        <CodeLink position={{ file, line, column: 1 }} isShort />
+      </span>
+    </div>
+  );
+}
+
+const Sentences = ({ title, lines, isOpen }: { title: string; lines: readonly string[]; isOpen?: boolean }) =>
+  lines.length === 0 ? null : (
+    <details open={isOpen ?? false}>
+      <summary>{title}</summary>
+      <ul>
+        {lines.map((line) => (
+          <li key={line}>{line}</li>
+        ))}
+      </ul>
+    </details>
+  );

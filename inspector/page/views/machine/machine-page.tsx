@@ -1,0 +1,119 @@
+import { activeLeaves, stateLabel } from '../../../src/pure/chart/lookup.ts';
+import { joinWithAnd } from '../../../src/pure/narrator/phrases.ts';
+import type { ListedMachine, MachinePageState, ShownMachine } from '../../../src/pure/system/machine-page.ts';
+import { connected } from '../../state/store.ts';
+import { Notice } from '../../ui/notice.tsx';
+import { Logo, ThemeButton } from '../../ui/top-bar.tsx';
+import { CheckPane, counted } from './check-pane.tsx';
+import { pageState, request, shownMachine } from './connection.ts';
+import { NextPane } from './next-pane.tsx';
+import { ChartPane } from './played-chart.tsx';
+import { ContextPane, RunPane } from './run-pane.tsx';
+
+/** More machines are listed in a menu. */
+const MAX_TABS = 5;
+
+/** The page of `synod inspect MODULE`, on which the user plays a machine. */
+export function MachinePage() {
+  const [state, machine] = [pageState.value, shownMachine.value];
+  return (
+    <div class="machine-page">
+      <header class="top-bar">
+        <Logo />
+        {state && <MachinePicker state={state} />}
+        {state && <FileStatus state={state} />}
+        <span class="space" />
+        <ThemeButton />
+      </header>
+      {state && (
+        <>
+          <Headline {...{ state, machine }} />
+          <main>
+            {state.problem !== undefined && (
+              <pre class="machine-problem" role="alert">
+                {state.problem}
+              </pre>
+            )}
+            {machine && <ChartPane {...{ state, machine }} />}
+          </main>
+          <aside>
+            <CheckPane state={state} />
+            <NextPane state={state} />
+            <RunPane state={state} />
+            <ContextPane machine={machine} />
+          </aside>
+        </>
+      )}
+    </div>
+  );
+}
+
+const nameOf = ({ name, file }: ListedMachine): string =>
+  name === undefined || /^(default|machine)$/.test(name) ? file.replace(/^.*[\\/]|\.\w+$/g, '') : name;
+
+function MachinePicker({ state: { listed, selected } }: { state: MachinePageState }) {
+  const select = (id: string) => request({ type: 'select', id });
+  if (listed.length > MAX_TABS || new Set(listed.map(nameOf)).size < listed.length)
+    return (
+      <select aria-label="Machine" value={selected.id} onChange={(event) => select(event.currentTarget.value)}>
+        {listed.map(({ id }) => (
+          <option key={id}>{id}</option>
+        ))}
+      </select>
+    );
+  return (
+    <nav aria-label="Machines">
+      {listed.map((each) => (
+        <button
+          key={each.id}
+          type="button"
+          title={each.id}
+          aria-pressed={each.id === selected.id}
+          onClick={() => select(each.id)}
+        >
+          {nameOf(each)}
+        </button>
+      ))}
+    </nav>
+  );
+}
+
+function FileStatus({ state: { selected, isLoading, problem, savedAt } }: { state: MachinePageState }) {
+  if (!connected.value) return <span class="liveness about bad">disconnected</span>;
+  const saved = savedAt === undefined ? 'watching for saves' : `saved at ${new Date(savedAt).toLocaleTimeString()}`;
+  const [tone, words] = isLoading ? ['empty', 'loading …'] : problem ? ['bad', 'has an error'] : ['good', saved];
+  return (
+    <span class={`liveness about ${tone}`}>
+      {selected.file}, {words}
+    </span>
+  );
+}
+
+function Headline({ state, machine }: { state: MachinePageState; machine: ShownMachine | undefined }) {
+  const name = machine?.name || nameOf(state.selected);
+  const leaves = machine ? activeLeaves(machine.chart, machine.state).filter((id) => id !== machine.chart.root.id) : [];
+  const where = machine && joinWithAnd(leaves.map((id) => stateLabel(machine.chart, id)));
+  let title = where ? `${name} ${machine.isDone ? 'has ended' : 'is'} in ${where}.` : `${name} is running.`;
+  if (!machine) title = state.isLoading ? `Loading ${name} …` : `${name} cannot be loaded.`;
+  else if (machine.state === null) title = `${name} has not started.`;
+  const [advice, isBad] = adviceOf(state);
+  return (
+    <section class="machine-headline" aria-live="polite">
+      <h2 title={title}>{title}</h2>
+      <p class={isBad ? 'bad' : ''}>{advice}</p>
+      <Notice />
+    </section>
+  );
+}
+
+function adviceOf({ view, problem }: MachinePageState): readonly [text: string, isBad: boolean] {
+  if (problem !== undefined)
+    return [`${view ? 'This is the last good chart. ' : ''}Correct the error, and save.`, true];
+  if (!view) return ['', false];
+  const misfit = view.steps[view.taken];
+  if (view.error !== undefined)
+    return [`${view.taken === 0 ? 'The start' : `Step ${view.taken}`} failed. ${view.error}`, true];
+  if (misfit) return [`Step ${view.taken + 1}, ${misfit.label}, no longer fits. ${misfit.summary}`, true];
+  if (view.choices.length === 0) return ['Nothing can happen next.', false];
+  return [`${counted(view.choices.length, 'thing')} can happen next. Click one on the chart or in the list.`, false];
+}

@@ -1,0 +1,69 @@
+// Marks a drawn chart with the possible steps and the findings of the check.
+import { pathToState } from '../../../src/pure/chart/lookup.ts';
+import type { MachineChoice, MachineFinding, ShownMachine, StepSample } from '../../../src/pure/system/machine-page.ts';
+
+const SVG = 'http://www.w3.org/2000/svg';
+const BADGE_RADIUS = 9;
+
+export interface Offer {
+  readonly choice: MachineChoice;
+  readonly sample: StepSample;
+}
+
+export const refsOf = (element: Element): readonly string[] => element.getAttribute('data-refs')?.split('\n') ?? [];
+
+/** Finds a step that takes one of the transitions, or else one that their guards refuse. */
+export function offerFor(refs: readonly string[], { id }: ShownMachine, choices: readonly MachineChoice[]) {
+  const offers = choices
+    .flatMap((choice) => choice.samples.map((sample): Offer => ({ choice, sample })))
+    .filter(({ sample }) => sample.actor === id && sample.transitions.some((ref) => refs.includes(ref)));
+  return offers.find(({ sample }) => !sample.isRefused) ?? offers[0];
+}
+
+export function markOffers(host: Element, machine: ShownMachine, choices: readonly MachineChoice[]): void {
+  for (const element of host.querySelectorAll(':is(.row, .edge)[data-refs], [data-offer]')) {
+    const offer = offerFor(refsOf(element), machine, choices);
+    if (offer) element.setAttribute('data-offer', offer.sample.isRefused ? 'refused' : 'taken');
+    else element.removeAttribute('data-offer');
+    if (element.matches('.row[data-refs]')) element.setAttribute('role', offer ? 'button' : 'img');
+  }
+}
+
+/** Outlines each finding's state, and gives it a badge with the finding's number. */
+export function markFindings(host: Element, { chart }: ShownMachine, findings: readonly MachineFinding[]): void {
+  for (const badge of host.querySelectorAll('.finding-badge')) badge.remove();
+  for (const state of host.querySelectorAll('[data-finding]')) state.removeAttribute('data-finding');
+  const drawn = [...host.querySelectorAll<SVGGElement>('.state[data-state]')];
+  const counts = new Map<Element, number>();
+  findings.forEach((finding, index) => {
+    const { place, kind } = finding;
+    if (place?.chart !== chart.id) return;
+    const own = drawn.find(({ dataset }) => dataset.state === place.state);
+    // A folded state stands for those inside it.
+    const around = pathToState(chart, place.state).map(({ id }) => id);
+    const state = own ?? drawn.findLast(({ dataset }) => around.includes(dataset.state ?? ''));
+    if (!state) return;
+    if (own && !own.dataset.finding) own.dataset.finding = kind;
+    const count = counts.get(state) ?? 0;
+    counts.set(state, count + 1);
+    const right = Number(state.querySelector('.frame')?.getAttribute('width') ?? 0) - count * (2 * BADGE_RADIUS + 2);
+    const transform = `${state.getAttribute('transform')} translate(${right - 2} 1)`;
+    state.ownerSVGElement?.append(badgeOf(finding, index, transform));
+  });
+}
+
+function badgeOf({ kind, title }: MachineFinding, index: number, transform: string): SVGElement {
+  const part = (tag: string, attributes: Readonly<Record<string, string | number>>, ...children: (Node | string)[]) => {
+    const element = document.createElementNS(SVG, tag);
+    for (const [name, value] of Object.entries(attributes)) element.setAttribute(name, String(value));
+    element.append(...children);
+    return element;
+  };
+  return part(
+    'g',
+    { class: `finding-badge ${kind}`, transform, role: 'button', tabindex: 0, 'data-index': index },
+    part('title', {}, title),
+    part('circle', { r: BADGE_RADIUS }),
+    part('text', { y: 4, 'text-anchor': 'middle' }, String(index + 1)),
+  );
+}

@@ -1,0 +1,84 @@
+import { useSignal } from '@preact/signals';
+import { useEffect, useRef } from 'preact/hooks';
+import type { MachinePageState, ShownMachine, ShownStep } from '../../../src/pure/system/machine-page.ts';
+import { CopyButton } from '../../ui/copy-button.tsx';
+import { request, requestTest } from './connection.ts';
+
+/** The user's steps with their outcomes. */
+export function RunPane({ state: { view, isRepeated } }: { state: MachinePageState }) {
+  const { steps = [], taken = 0 } = view ?? {};
+  const list = useRef<HTMLDivElement>(null);
+  const note = useSignal('');
+  useEffect(() => {
+    note.value = '';
+    list.current
+      ?.querySelector(`li:nth-child(${Math.min(taken + 1, steps.length)})`)
+      ?.scrollIntoView({ block: 'nearest' });
+  }, [JSON.stringify(steps)]);
+  const copy = async () => {
+    const test = await requestTest();
+    note.value = test.note;
+    return test.code;
+  };
+  return (
+    <section class="machine-pane machine-run" aria-label="Your run">
+      <header>
+        <h2 class="space">Your run</h2>
+        <button type="button" disabled={steps.length === 0} onClick={() => request({ type: 'undo' })}>
+          Undo
+        </button>
+        <button type="button" disabled={steps.length === 0} onClick={() => request({ type: 'restart' })}>
+          Restart
+        </button>
+        <CopyButton label="Copy as test" title="Copy this run as a Vitest file" text={copy} />
+      </header>
+      <div class="machine-list" ref={list}>
+        <ol>
+          {steps.map((step, index) => (
+            <Step key={index} step={step} number={index + 1} isLast={index + 1 === taken} />
+          ))}
+        </ol>
+        {steps.length === 0 && <p class="empty">You have taken no step yet.</p>}
+        {isRepeated && taken > 0 && taken === steps.length && (
+          <p class="empty">These steps were repeated after your last save.</p>
+        )}
+      </div>
+      {note.value && <footer aria-live="polite">{note.value}</footer>}
+    </section>
+  );
+}
+
+const Step = ({ step, number, isLast }: { step: ShownStep; number: number; isLast: boolean }) => (
+  <li data-outcome={step.outcome} aria-current={isLast && 'step'}>
+    <span class="empty">{number}</span>
+    <div>
+      <code>
+        <b>{step.label}</b> {step.payload}
+      </code>{' '}
+      <span class="step-outcome">{step.summary ? `${step.outcome}:` : step.outcome}</span> {step.summary}
+      {step.was !== undefined && <div class="empty">Before the save: {step.was}</div>}
+      {step.violations.map((rule) => (
+        <div key={rule} class="bad">
+          Violates “{rule}”.
+        </div>
+      ))}
+    </div>
+  </li>
+);
+
+export const ContextPane = ({ machine }: { machine: ShownMachine | undefined }) => (
+  <section class="machine-pane machine-context" aria-label="Context">
+    <header>
+      <h2>Context</h2>
+      <span class="empty">{machine?.name}</span>
+    </header>
+    <div class="machine-list">
+      {machine?.context.map(({ field, text, isChanged }) => (
+        <pre key={field} class={isChanged ? 'is-changed' : ''}>
+          <b>{field}:</b> {text}
+        </pre>
+      ))}
+      {machine?.context.length === 0 && <p class="empty">The context is empty.</p>}
+    </div>
+  </section>
+);

@@ -1,0 +1,159 @@
+// The frames between the server and the page on which a user plays a machine.
+import type { Chart } from '@synod/protocol';
+import type { TransitionRef } from '@synod/protocol/internal';
+import * as v from 'valibot';
+
+/** A payload or an input: JSON text, which is empty for `undefined`, or the position of a sample that JSON cannot hold. */
+const valueSchema = v.union([v.string(), v.pipe(v.number(), v.integer(), v.minValue(0))]);
+export type PlayedValue = v.InferOutput<typeof valueSchema>;
+
+export const machineRequestSchema = v.variant('type', [
+  v.object({ type: v.literal('select'), id: v.string() }),
+  v.object({ type: v.literal('take'), choice: v.string(), value: v.optional(valueSchema) }),
+  v.object({ type: v.literal('undo') }),
+  v.object({ type: v.literal('restart'), input: v.optional(valueSchema) }),
+  v.object({ type: v.literal('play'), finding: v.number() }),
+  v.object({ type: v.literal('test') }),
+]);
+export type MachineRequest = v.InferOutput<typeof machineRequestSchema>;
+
+export interface PlayedStep {
+  /** The id of a choice. It stays the same when the machine is loaded again. */
+  readonly choice: string;
+  readonly value?: PlayedValue | undefined;
+  /** Set if the step is part of a finding although no state handles its event. */
+  readonly isIgnored?: true;
+}
+
+export interface PlayedRun {
+  /** Default: the first sample. */
+  readonly input?: PlayedValue | undefined;
+  readonly steps: readonly PlayedStep[];
+  /** The property that the run violates, if `check` has found the run. */
+  readonly property?: string;
+}
+
+export interface ValueSample {
+  /** Undefined if the step has no payload. */
+  readonly value?: PlayedValue;
+  readonly preview: string;
+}
+
+export interface StepSample extends ValueSample {
+  /** The actor that reacts first, and the transitions that it takes or whose guards refuse the step. */
+  readonly actor: string;
+  readonly transitions: readonly TransitionRef[];
+  readonly isRefused: boolean;
+}
+
+/** A step that can come next. */
+export interface MachineChoice {
+  readonly id: string;
+  readonly label: string;
+  readonly samples: readonly StepSample[];
+}
+
+export interface ShownStep {
+  readonly label: string;
+  readonly payload: string;
+  readonly outcome:
+    | 'Moved'
+    | 'Changed'
+    | 'Handled'
+    | 'Refused'
+    | 'Not handled'
+    | 'Threw'
+    | 'No longer fits'
+    | 'Skipped';
+  readonly summary: string;
+  /** The rules that the step violates. */
+  readonly violations: readonly string[];
+  /** The outcome before the last save, if it was another. */
+  readonly was?: string;
+}
+
+/** A running machine: the root, or a child. */
+export interface ShownMachine {
+  readonly id: string;
+  readonly name: string;
+  readonly chart: Chart;
+  readonly state: unknown;
+  readonly isDone: boolean;
+  readonly context: readonly { readonly field: string; readonly text: string; readonly isChanged: boolean }[];
+}
+
+/** A run, and what can follow it. */
+export interface MachineView {
+  readonly machines: readonly ShownMachine[];
+  /** Empty if the machine takes no input. */
+  readonly inputs: readonly ValueSample[];
+  readonly steps: readonly ShownStep[];
+  /** How many of the steps were taken. The next one, if any, does not fit. */
+  readonly taken: number;
+  readonly choices: readonly MachineChoice[];
+  /** The error that has ended the run. */
+  readonly error?: string;
+}
+
+export interface MachineFinding {
+  readonly kind: 'violation' | 'warning' | 'unreached';
+  readonly title: string;
+  readonly detail: string;
+  /** An absolute path. */
+  readonly file: string;
+  readonly line: number;
+  /** The state to mark, and the id of its chart. */
+  readonly place?: { readonly chart: string; readonly state: string } | undefined;
+  readonly run?: PlayedRun | undefined;
+}
+
+export interface MachineCheck {
+  readonly verdict: 'holds' | 'violated' | 'unknown';
+  readonly states: number;
+  readonly rules: readonly string[];
+  readonly assumptions: readonly string[];
+  readonly gaps: readonly string[];
+  readonly findings: readonly MachineFinding[];
+}
+
+export interface PlayerState {
+  /** The last view that could be computed. */
+  readonly view?: MachineView | undefined;
+  readonly input?: PlayedValue | undefined;
+  readonly isLoading: boolean;
+  /** Why the view is not that of the saved code. */
+  readonly problem?: string | undefined;
+  /** Whether the steps were repeated after a save. */
+  readonly isRepeated?: boolean;
+  readonly check?: MachineCheck | undefined;
+  /** Unless it is `done`, `check` describes earlier code. */
+  readonly checking: 'waiting' | 'running' | 'done' | 'failed';
+  readonly checkProblem?: string | undefined;
+}
+
+export interface ListedMachine {
+  /** `FILE#NAME`, or the file alone. */
+  readonly id: string;
+  readonly file: string;
+  readonly name?: string | undefined;
+  /** Why the machine cannot be loaded. */
+  readonly reason?: string | undefined;
+}
+
+export interface MachinePageState extends PlayerState {
+  readonly listed: readonly ListedMachine[];
+  readonly selected: ListedMachine;
+  /** When the server noticed the last save, in milliseconds since 1970. */
+  readonly savedAt?: number | undefined;
+}
+
+export interface CopiedTest {
+  readonly code: string;
+  /** Where to save the test, and what it checks. */
+  readonly note: string;
+}
+
+export type MachineFrame =
+  | { readonly type: 'state'; readonly state: MachinePageState }
+  | { readonly type: 'test'; readonly test: CopiedTest }
+  | { readonly type: 'refused'; readonly request: MachineRequest['type']; readonly text: string };

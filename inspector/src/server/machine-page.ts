@@ -1,0 +1,46 @@
+import { describeError } from '@synod/protocol/internal';
+import * as v from 'valibot';
+import type { WebSocket } from 'ws';
+import { tryParseJson } from '../json.ts';
+import {
+  type CopiedTest,
+  type MachineFrame,
+  type MachinePageState,
+  type MachineRequest,
+  machineRequestSchema,
+} from '../pure/system/machine-page.ts';
+import type { InspectorServer } from './options.ts';
+import { readPageFiles } from './page-files.ts';
+import { Inspector } from './server.ts';
+
+/** Loads and steps the machines that the page shows. All open pages share one run. */
+export interface MachineHost {
+  /** Calls `listener` now and after each change. Returns a function that stops doing so. */
+  subscribe(listener: (state: MachinePageState) => void): () => void;
+  handle(request: MachineRequest): Promise<CopiedTest | undefined>;
+}
+
+/** Starts an inspector whose page plays a machine. @throws SynodError as `startInspector`. */
+export async function startMachineInspector(host: MachineHost, port: number): Promise<InspectorServer> {
+  const files = new Map(await readPageFiles());
+  const index = files.get('/index.html');
+  const html = index?.body.toString().replace('id="app"', 'id="app" data-page="machine"');
+  if (index && html) files.set('/index.html', { ...index, body: Buffer.from(html) });
+  const inspector = new Inspector(files, {}, { acceptPage: (socket, mayAct) => accept(socket, mayAct, host) });
+  await inspector.listen(port);
+  return inspector;
+}
+
+function accept(socket: WebSocket, mayAct: boolean, host: MachineHost): void {
+  const send = (frame: MachineFrame) => socket.send(JSON.stringify(frame));
+  const unsubscribe = host.subscribe((state) => send({ type: 'state', state }));
+  socket.on('close', unsubscribe);
+  socket.on('message', (data) => {
+    const { success, output: request } = v.safeParse(machineRequestSchema, tryParseJson(data.toString()));
+    if (!success || !mayAct) return socket.close(4400, 'FRAME_INVALID: this page cannot send this frame.');
+    host.handle(request).then(
+      (test) => test && send({ type: 'test', test }),
+      (error) => send({ type: 'refused', request: request.type, text: describeError(error) }),
+    );
+  });
+}

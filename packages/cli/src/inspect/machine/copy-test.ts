@@ -1,0 +1,84 @@
+import { join, parse, relative } from 'node:path';
+import type { CopiedTest, PlayedRun } from '@synod/inspector/internal';
+import { canonical } from '@synod/protocol/internal';
+import {
+  type AppTransition,
+  NO_ERRORS,
+  recordModelRun,
+  type Stimulus,
+  savedRunOf,
+  withTimes,
+  writeSystemTest,
+} from '@synod/testgen/internal';
+import type { AppSource } from '../../app/source.ts';
+import { destinationOf, importPath, relativeImportOf } from '../../generate/run.ts';
+import { testOfMachineRun } from '../../replay/machine.ts';
+import type { PlayedMachine } from './play.ts';
+
+/** Writes a run as a test. A run that violates a rule becomes a regression test. Any other test compares each step. */
+export async function testOfRun(
+  source: AppSource,
+  machine: PlayedMachine,
+  played: PlayedRun,
+  setup: string | undefined,
+): Promise<CopiedTest> {
+  const { subject, subjects } = source;
+  const { dir, name, ext } = parse(subjects.module);
+  const out = join(dir, `${name}.run.test.${/ts/.test(ext) ? 'ts' : ext === '.mjs' ? 'mjs' : 'js'}`);
+  const copied = (code: string, what: string) => ({ code, note: `Save the test as ${relative('', out)}. ${what}` });
+  const { run: untimed, shown } = machine.follow(played);
+  const run = withTimes(machine.app, untimed);
+  const { input } = (run[0] as AppTransition).state;
+  const violated = untimed.flatMap(({ violations }) => violations)[0]?.property ?? played.property;
+  const stimuli = violated === undefined && !source.options.deploy ? stimuliOf(run) : undefined;
+  if (stimuli && run.length === untimed.length && endsAlike(source, run, stimuli)) {
+    const title =
+      shown
+        .slice(0, run.length - 1)
+        .map(({ label }) => label)
+        .join(', ') || 'starts';
+    const globals = setup !== undefined && { setup: importPath(setup, out) };
+    const options = { ...relativeImportOf(subjects, out), ...globals, ...destinationOf(out) };
+    const code = writeSystemTest(subject, { input, steps: stimuli }, options, title);
+    return copied(code, 'It compares the state, the context and the actions after each step.');
+  }
+  const steps = untimed.flatMap(({ step }) => step ?? []);
+  const property = violated ?? machine.app.properties[0]?.name ?? NO_ERRORS;
+  const origin = {
+    command: 'check',
+    module: subjects.module,
+    machine: subject.machine.id,
+    seed: 1,
+    real: true,
+  } as const;
+  const file = savedRunOf(origin, { property, kind: 'always', message: '', input, steps });
+  const flags = setup === undefined ? {} : { setup };
+  const code = await testOfMachineRun({ ...source, file, run: { property, input, steps } }, flags, out);
+  if (violated !== undefined) return copied(code, `It fails while these steps violate “${property}”.`);
+  return copied(code, `The run needs the model of the whole app, so the test checks only the rule “${property}”.`);
+}
+
+/** Turns timers into waits. Returns undefined if the run has a step of a fake, a message or a fault. */
+function stimuliOf(run: readonly AppTransition[]): readonly Stimulus[] | undefined {
+  const stimuli: Stimulus[] = [];
+  let nowMs = 0;
+  for (const { atMs = nowMs, ...step } of run.flatMap((taken) => taken.step ?? [])) {
+    const isTime = 'fire' in step || 'wait' in step;
+    if (atMs > nowMs) stimuli.push({ wait: atMs - nowMs, ...(isTime && step.guards && { guards: step.guards }) });
+    nowMs = atMs;
+    if (isTime) continue;
+    if (step.nth || step.draw) return undefined;
+    if (!('send' in step || 'done' in step || 'fail' in step || 'relay' in step || 'next' in step)) return undefined;
+    stimuli.push(step);
+  }
+  return stimuli;
+}
+
+/** Whether the test would end in the state that the page shows. A test runs neither fakes nor reducers. */
+function endsAlike({ subject }: AppSource, run: readonly AppTransition[], stimuli: readonly Stimulus[]): boolean {
+  const { input, worlds } = (run.at(-1) as AppTransition).state;
+  const { start, steps } = recordModelRun(subject, input, stimuli);
+  const { world } = steps.at(-1)?.taken ?? start;
+  const [shown] = worlds.values();
+  return steps.length === stimuli.length && canonical(world.value) === canonical(shown?.value);
+}

@@ -1,0 +1,96 @@
+import { resolve } from 'node:path';
+import { type MachineCheck, type MachineFinding, type PlayedRun, stateLabel } from '@synod/inspector/internal';
+import { chartOf } from '@synod/protocol';
+import { machineAndDescendants } from '@synod/protocol/internal';
+import { Output } from '@synod/terminal/output';
+import {
+  App,
+  type AppTransition,
+  ChartSource,
+  describeAssumption,
+  followSteps,
+  withoutInternalIds,
+} from '@synod/testgen/internal';
+import { type AppReport, checkAppSource } from '../../app/check.ts';
+import type { AppSource } from '../../app/source.ts';
+import { unlessThrown } from '../../diagnosis/run-states.ts';
+import { choiceIdOf, hasPayload, jsonOf, payloadOf } from './steps.ts';
+import { isUnhandled, leavesOf, machinesIn } from './words.ts';
+
+const SHOWN_PLACES = 6;
+
+/** Runs `synod check` on a machine, and places each finding on its chart. */
+export async function checkForPage(module: string, source: AppSource, onProgress: () => void): Promise<MachineCheck> {
+  const report = await checkAppSource(module, source, { save: false }, { onProgress }, new Output(true));
+  const app = new App(source.subject.machine, source.options);
+  const placed = ({ file, line, input, steps }: AppReport['warnings' | 'failures'][number], property?: string) => {
+    const run = followSteps(app, input, steps);
+    return { file: resolve(file), line, place: endOf(run), run: playedRunOf(run, input, property) };
+  };
+  const findings: MachineFinding[] = [
+    ...report.failures.map((failure) => ({
+      kind: 'violation' as const,
+      title: `“${failure.property}” is violated.`,
+      detail: withoutInternalIds(failure.message),
+      ...placed(failure, failure.property),
+    })),
+    ...report.warnings.map((warning) => ({
+      kind: 'warning' as const,
+      title: 'Warning',
+      detail: withoutInternalIds(warning.message),
+      ...placed(warning),
+    })),
+    ...unreachedOf(app, source, report),
+  ];
+  return {
+    verdict: report.verdict,
+    states: report.states,
+    rules: report.properties.map(({ name }) => name),
+    assumptions: report.assumptions.map((each) => withoutInternalIds(describeAssumption(each, SHOWN_PLACES))),
+    gaps: report.gaps.map(withoutInternalIds),
+    findings,
+  };
+}
+
+/** Returns the state that a run has entered last. */
+function endOf(run: readonly AppTransition[]): MachineFinding['place'] {
+  const [last = [], before = []] = run
+    .filter(({ isFatal }) => !isFatal)
+    .slice(-2)
+    .reverse()
+    .map(({ state }) =>
+      machinesIn(state).flatMap((each) => leavesOf(each).map((id) => ({ chart: each.chart.id, state: id }))),
+    );
+  return last.find(({ state }) => !before.some((each) => each.state === state)) ?? last[0];
+}
+
+/** Returns undefined if JSON cannot hold a value of the run. */
+function playedRunOf(run: readonly AppTransition[], input: unknown, property?: string): PlayedRun | undefined {
+  const steps = run.flatMap((taken) => {
+    const { step } = taken;
+    if (!step) return [];
+    const value = hasPayload(step) ? jsonOf(payloadOf(step)) : '';
+    return { choice: choiceIdOf(step), value, ...(isUnhandled(taken) && { isIgnored: true as const }) };
+  });
+  if (jsonOf(input) === undefined || steps.some(({ value }) => value === undefined)) return undefined;
+  return { input: jsonOf(input), steps, ...(property !== undefined && { property }) };
+}
+
+function unreachedOf({ roots }: App, { subjects }: AppSource, report: AppReport): readonly MachineFinding[] {
+  const code = new ChartSource(subjects.module, subjects.name);
+  const machines = [...new Set(roots.flatMap(machineAndDescendants))];
+  return report.unreached.flatMap((id) => {
+    const owners = machines.filter((machine) => unlessThrown(() => machine.getStateNodeById(`#${id}`)));
+    const [machine] = owners;
+    if (!machine) return [];
+    const chart = chartOf(machine);
+    return {
+      kind: 'unreached',
+      title: `${stateLabel(chart, id)} was never reached.`,
+      detail: report.gaps.length > 0 ? 'The search was not complete, so a run may still reach it.' : '',
+      ...code.locate({ state: machine.getStateNodeById(`#${id}`), keys: [] }),
+      // Machines without ids can have states with the same id.
+      place: owners.length === 1 ? { chart: chart.id, state: id } : undefined,
+    };
+  });
+}

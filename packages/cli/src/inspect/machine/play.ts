@@ -1,0 +1,169 @@
+import type {
+  MachineChoice,
+  MachineView,
+  PlayedRun,
+  PlayedStep,
+  ShownMachine,
+  ShownStep,
+  StepSample,
+} from '@synod/inspector/internal';
+import { chartOf, isSynodError, SynodError } from '@synod/protocol';
+import { describeError, truncateText } from '@synod/protocol/internal';
+import {
+  App,
+  type AppState,
+  type AppStep,
+  type AppTransition,
+  allChoices,
+  differingFields,
+  displayValue,
+  startApp,
+  takeAppStep,
+  withActorPaths,
+  withoutInternalIds,
+} from '@synod/testgen/internal';
+import type { AppSource } from '../../app/source.ts';
+import { choiceIdOf, hasPayload, payloadOf, preview, readValue, sampleOf, stepOfChoice, withPayload } from './steps.ts';
+import { type GuardCall, isUnhandled, labelOf, machineIdOf, machinesIn, outcomeOf } from './words.ts';
+
+const MAX_FIELD_LENGTH = 4_000;
+
+/** Takes a user's steps on the model that `synod check` searches. */
+export class PlayedMachine {
+  readonly app: App;
+  readonly #onWork: (what: string) => void;
+  #calls: GuardCall[] = [];
+
+  /** `onWork` is told what comes next, so that an endless loop can be named. */
+  constructor({ subject, options }: AppSource, onWork: (what: string) => void) {
+    // This bound limits a search, not a person.
+    const { maxEvents: _, ...unbounded } = options;
+    this.app = new App(subject.machine, unbounded);
+    this.#onWork = onWork;
+    for (const member of this.app.members.values()) member.onDecision = (call) => void this.#calls.push(call);
+  }
+
+  /** The chart of a machine that has not started. */
+  get emptyView(): MachineView {
+    const chart = chartOf(this.app.main.machine);
+    const root = { id: machineIdOf(this.app.main.name, ''), name: '', chart, state: null, isDone: false, context: [] };
+    const inputs = this.#inputs.some((input) => input !== undefined) ? this.#inputs.map(sampleOf) : [];
+    return { machines: [root], inputs, steps: [], taken: 0, choices: [] };
+  }
+
+  get #inputs(): readonly unknown[] {
+    return this.app.inputs.get(this.app.main) ?? [];
+  }
+
+  /** Takes the steps up to the first that does not fit. @throws SynodError `USAGE` for an invalid input. */
+  follow({ input, steps }: PlayedRun): {
+    readonly run: readonly AppTransition[];
+    readonly shown: readonly ShownStep[];
+  } {
+    this.#onWork('The start');
+    let last = startApp(this.app, input === undefined ? this.#inputs[0] : readValue(input, () => this.#inputs));
+    const run = [last];
+    const shown = steps.map((played, index): ShownStep => {
+      const before = last.state;
+      const label = labelOf(stepOfChoice(played.choice), before);
+      const unfit = { label, payload: typeof played.value === 'string' ? played.value : '', violations: [] };
+      if (run.length <= index) return { ...unfit, outcome: 'Skipped', summary: '' };
+      try {
+        this.#onWork(`The step "${label}"`);
+        last = this.#take(last, played);
+      } catch (error) {
+        const summary = withoutInternalIds(isSynodError(error) ? error.message : describeError(error));
+        return { ...unfit, outcome: 'No longer fits', summary };
+      }
+      run.push(last);
+      const violations = last.isFatal ? [] : last.violations.map(({ property }) => property);
+      const payload = preview(last.step && payloadOf(last.step));
+      return { label, payload, violations, ...outcomeOf(this.app, before, last, this.#calls) };
+    });
+    return { run, shown };
+  }
+
+  view(played: PlayedRun): MachineView {
+    const { run, shown } = this.follow(played);
+    const { state, isFatal, violations, members } = run.at(-1) as AppTransition;
+    const before = run.at(-2)?.state;
+    const machines = showMachines(isFatal && before ? before : state, before);
+    const failure = isFatal && (members.find((each) => each.failure)?.failure ?? violations[0]);
+    return {
+      ...this.emptyView,
+      ...(machines.length > 0 && { machines }),
+      steps: shown,
+      taken: run.length - 1,
+      choices: isFatal ? [] : this.#choices(state),
+      ...(failure && { error: withoutInternalIds(failure.message) }),
+    };
+  }
+
+  /** @throws SynodError that says why the step does not fit. */
+  #take({ state, isFatal }: AppTransition, { choice, value, isIgnored }: PlayedStep): AppTransition {
+    if (isFatal) throw new SynodError('RUN_OVER', 'An error has ended the run before this step.');
+    const samples = () => allChoices(this.app, state).filter((step) => choiceIdOf(step) === choice);
+    const payload = value === undefined ? undefined : readValue(value, () => samples().map(payloadOf));
+    this.#calls = [];
+    const taken = takeAppStep(this.app, state, withPayload(stepOfChoice(choice), payload));
+    if (!taken) throw new SynodError('REPLAY_DIVERGED', 'Its actor or timer is not running, or another timer is due.');
+    if (isUnhandled(taken) && !isIgnored) throw new SynodError('REPLAY_DIVERGED', 'No active state handles the event.');
+    return taken;
+  }
+
+  #choices(state: AppState): readonly MachineChoice[] {
+    this.#onWork('A guard or an action of the next steps');
+    const groups = new Map<string, AppStep[]>();
+    for (const step of allChoices(this.app, state))
+      groups.set(choiceIdOf(step), [...(groups.get(choiceIdOf(step)) ?? []), step]);
+    return [...groups].flatMap(([id, steps]) => {
+      const label = labelOf(steps[0] as AppStep, state);
+      this.#onWork(`The step "${label}"`);
+      const samples = steps.flatMap((step, index) => this.#try(state, step, index) ?? []);
+      // The first sample is the one that a click takes.
+      samples.sort((a, b) => Number(a.isRefused) - Number(b.isRefused));
+      return samples.length > 0 ? { id, label, samples } : [];
+    });
+  }
+
+  /** Finds the transitions of a step. Returns undefined if the step is not possible. */
+  #try(state: AppState, step: AppStep, index: number): StepSample | undefined {
+    const sample = hasPayload(step) ? sampleOf(payloadOf(step), index) : { preview: '' };
+    const unplaced = { ...sample, actor: '', transitions: [], isRefused: false };
+    try {
+      const taken = takeAppStep(this.app, state, step);
+      const { member, result } = taken?.members[0] ?? {};
+      if (!member || !result) return taken && unplaced;
+      const all = result.transitions.length > 0 ? result.transitions : result.guards;
+      const [first] = all;
+      // The others follow from raised events, or belong to other actors.
+      const eventOf = (ref = '') => ref.slice(ref.indexOf('#'), ref.lastIndexOf('['));
+      const own = all.filter(
+        (each) => each.actor === first?.actor && eventOf(each.transition) === eventOf(first.transition),
+      );
+      return {
+        ...sample,
+        actor: machineIdOf(member.name, first?.actor ?? ''),
+        transitions: own.map(({ transition }) => transition),
+        isRefused: result.transitions.length === 0 && result.guards.length > 0,
+      };
+    } catch {
+      // The page shows the error when the user takes the step.
+      return unplaced;
+    }
+  }
+}
+
+function showMachines(state: AppState, before: AppState | undefined): readonly ShownMachine[] {
+  const earlier = before ? machinesIn(before) : [];
+  return machinesIn(state).map(({ id, name, chart, actor: { ref, snapshot } }) => {
+    const was = earlier.find(({ actor }) => actor.ref === ref)?.actor.snapshot;
+    const changed = was ? differingFields(was.context, snapshot.context) : [];
+    const context = Object.entries(Object(snapshot.context)).map(([field, value]) => ({
+      field,
+      text: truncateText(displayValue(withActorPaths(value)), MAX_FIELD_LENGTH),
+      isChanged: changed.includes(field),
+    }));
+    return { id, name, chart, state: snapshot.value, isDone: snapshot.status === 'done', context };
+  });
+}

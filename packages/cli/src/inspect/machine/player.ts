@@ -1,0 +1,188 @@
+import { sep } from 'node:path';
+import type {
+  CopiedTest,
+  ListedMachine,
+  MachineRequest,
+  MachineView,
+  PlayedRun,
+  PlayerState,
+  ShownStep,
+} from '@synod/inspector/internal';
+import { isSynodError, SynodError } from '@synod/protocol';
+import { describeError } from '@synod/protocol/internal';
+import type { GlobalsOptions } from './child.ts';
+import { MachineProcess, type SpareProcess } from './process.ts';
+import { TypeCache } from './types.ts';
+
+const MAX_STEPS = 1_000;
+
+export const problemOf = (error: unknown): string => describeError(error).replaceAll(process.cwd() + sep, '');
+
+/** One machine on the page: the user's run, the process that steps it, and the process that checks it. */
+export class MachinePlayer {
+  state: PlayerState = { isLoading: true, checking: 'waiting' };
+  run: PlayedRun;
+  #module = '';
+  readonly #globals: GlobalsOptions;
+  readonly #spare: SpareProcess;
+  readonly #onChange: () => void;
+  readonly #types = new TypeCache();
+  /** Has the last version that could be loaded. */
+  #player: MachineProcess | undefined;
+  #loader: MachineProcess | undefined;
+  #checker: MachineProcess | undefined;
+  #queue: Promise<unknown> = Promise.resolve();
+  #isStopped = false;
+
+  constructor(run: PlayedRun, globals: GlobalsOptions, spare: SpareProcess, onChange: () => void) {
+    this.run = run;
+    this.#globals = globals;
+    this.#spare = spare;
+    this.#onChange = onChange;
+  }
+
+  /** Loads the saved code, repeats the steps, and then checks the machine. */
+  async reload({ id, reason }: ListedMachine): Promise<void> {
+    this.#module = id;
+    this.#stopBackground();
+    this.#set({ isLoading: reason === undefined, checking: 'waiting', checkProblem: undefined });
+    if (reason !== undefined) return this.#set({ problem: reason });
+    if (await this.#load(true)) await this.#check();
+  }
+
+  /** @throws SynodError if the request changes nothing. */
+  handle(request: Exclude<MachineRequest, { type: 'select' }>): Promise<CopiedTest | undefined> {
+    return this.#inTurn(async () => {
+      if (request.type === 'test') return this.#ask((player) => player.ask('test', this.run));
+      const run = this.#runAfter(request);
+      const view = await this.#ask((player) => player.ask('view', run));
+      if (request.type === 'take' && view.taken < run.steps.length)
+        throw new SynodError('USAGE', `The step was not taken. ${view.steps[view.taken]?.summary}`);
+      this.run = run;
+      this.#set({ view, input: run.input, isRepeated: false });
+      return undefined;
+    });
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    this.#stopBackground();
+    this.#player?.stop();
+  }
+
+  #runAfter(request: Exclude<MachineRequest, { type: 'select' | 'test' }>): PlayedRun {
+    const { view, check } = this.state;
+    const { input, steps: all } = this.run;
+    const steps = all.slice(0, view?.taken);
+    if (request.type === 'restart') return { input: request.input ?? input, steps: [] };
+    if (request.type === 'undo') return { input, steps: steps.length < all.length ? steps : steps.slice(0, -1) };
+    if (request.type === 'play') {
+      const run = check?.findings[request.finding]?.run;
+      if (run) return run;
+      throw new SynodError('USAGE', 'The check no longer has this finding.');
+    }
+    const { choice, value } = request;
+    if (!view?.choices.some(({ id }) => id === choice)) throw new SynodError('USAGE', 'This step is not possible now.');
+    if (steps.length >= MAX_STEPS) throw new SynodError('USAGE', `A run has at most ${MAX_STEPS} steps; restart it.`);
+    return { input, steps: [...steps, { choice, value }] };
+  }
+
+  #inTurn<T>(work: () => Promise<T>): Promise<T> {
+    const result = this.#queue.then(work);
+    this.#queue = result.catch(() => {});
+    return result;
+  }
+
+  /** Gives a task to the player. If a save replaces the player meanwhile, the new one gets the task. */
+  async #ask<T>(task: (player: MachineProcess) => Promise<T>): Promise<T> {
+    const player = this.#player;
+    if (!player) throw new SynodError('USAGE', 'The machine is not loaded.');
+    try {
+      return await task(player);
+    } catch (error) {
+      if (this.#player !== player) return this.#ask(task);
+      // The run is still the one before the task, so a new process can continue it.
+      if (player.hasEnded && !this.#loader) void this.#load(false);
+      throw error;
+    }
+  }
+
+  /** Returns whether the module was loaded, and no later load has begun. */
+  async #load(isSave: boolean): Promise<boolean> {
+    if (this.#isStopped) return false;
+    const loader = this.#spare.take();
+    this.#loader = loader;
+    loader.types = this.#types.earlier;
+    this.#set({ isLoading: true });
+    let empty: MachineView | undefined;
+    let change: Partial<PlayerState>;
+    try {
+      empty = await loader.ask('load', { module: this.#module, ...this.#globals });
+      this.#player?.stop();
+      this.#player = loader;
+      await this.#inTurn(() => this.#repeat(loader, isSave));
+      change = { problem: undefined };
+    } catch (error) {
+      if (!empty) loader.stop();
+      change = { problem: problemOf(error), view: this.state.view ?? empty };
+    }
+    if (this.#loader !== loader) return false;
+    this.#loader = undefined;
+    this.#set({ ...change, isLoading: false });
+    this.#spare.warm();
+    return empty !== undefined;
+  }
+
+  async #repeat(player: MachineProcess, isSave: boolean): Promise<void> {
+    const view = await player.ask('view', this.run).catch((error) => {
+      // The chosen sample of the input may be gone.
+      if (!isSynodError(error, 'USAGE')) throw error;
+      this.run = { steps: this.run.steps };
+      return player.ask('view', this.run);
+    });
+    const before = this.state.view?.steps;
+    const steps = view.steps.map((step, at) =>
+      at < view.taken ? withEarlierOutcome(step, before?.[at], isSave) : step,
+    );
+    const isRepeated = isSave ? before !== undefined : (this.state.isRepeated ?? false);
+    this.#set({ view: { ...view, steps }, input: this.run.input, isRepeated });
+  }
+
+  async #check(): Promise<void> {
+    const checker = new MachineProcess({ isBackground: true });
+    this.#checker = checker;
+    checker.types = this.#types;
+    this.#set({ checking: 'running' });
+    try {
+      await checker.ask('load', { module: this.#module, ...this.#globals });
+      // The samples of the payloads follow the types.
+      if (this.#types.hasChanged && !this.#loader) void this.#load(false);
+      const check = await checker.ask('check', null);
+      if (this.#checker === checker) this.#set({ check, checking: 'done' });
+    } catch (error) {
+      if (this.#checker === checker)
+        this.#set({ check: undefined, checking: 'failed', checkProblem: problemOf(error) });
+    }
+    checker.stop();
+    if (this.#checker === checker) this.#types.reset();
+  }
+
+  #stopBackground(): void {
+    const processes = [this.#loader, this.#checker];
+    [this.#loader, this.#checker] = [undefined, undefined];
+    for (const each of processes) each?.stop();
+    this.#types.reset();
+  }
+
+  #set(change: Partial<PlayerState>): void {
+    this.state = { ...this.state, ...change };
+    if (!this.#isStopped) this.#onChange();
+  }
+}
+
+function withEarlierOutcome(step: ShownStep, before: ShownStep | undefined, isSave: boolean): ShownStep {
+  if (!before || before.outcome === 'Skipped' || before.outcome === 'No longer fits') return step;
+  const textOf = ({ outcome, summary }: ShownStep) => (summary ? `${outcome}: ${summary}` : outcome);
+  const was = isSave ? textOf(before) : before.was;
+  return was === undefined || was === textOf(step) ? step : { ...step, was };
+}

@@ -1,0 +1,44 @@
+// Finds machines and their files from the syntax alone. No code of the user runs.
+import { readdirSync, statSync } from 'node:fs';
+import { dirname, join, relative } from 'node:path';
+import { referenceOf } from '@synod/files/internal/modules';
+import type { ListedMachine } from '@synod/inspector/internal';
+import { findMachines, ModuleSyntax, readSourceFiles } from '@synod/testgen/internal';
+import { unlessThrown } from '../../diagnosis/run-states.ts';
+
+export interface Listing {
+  readonly machines: readonly ListedMachine[];
+  /** The files and folders whose change can change the list. */
+  readonly paths: readonly string[];
+}
+
+/** Lists the machines of a folder, of a module, or the one that `MODULE#EXPORT` names. */
+export function listMachines(target: string): Listing {
+  const { file: path, name } = referenceOf(target);
+  const file = relative('', path) || '.';
+  const found = (name === undefined && unlessThrown(() => findMachines(file).machines)) || [];
+  const machines = found.map((each) => ({ ...each, id: each.name ? `${each.file}#${each.name}` : each.file }));
+  const distinct = [...new Map(machines.map((each) => [each.id, each])).values()];
+  if (!statSync(path, { throwIfNoEntry: false })?.isDirectory()) {
+    const loadable = distinct.filter((each) => each.name !== undefined && each.reason === undefined);
+    // The loader also knows configs and machines of other modules, and gives the best advice.
+    const whole = { id: name === undefined ? file : `${file}#${name}`, file, name };
+    return { machines: loadable.length > 0 ? loadable : [whole], paths: [] };
+  }
+  const files = readSourceFiles(file).files.map((each) => each.path);
+  const folders = [...new Set([file, ...files.map(dirname)])];
+  return { machines: distinct, paths: [...files, ...folders, ...folders.flatMap(subfoldersOf)] };
+}
+
+const subfoldersOf = (folder: string): readonly string[] =>
+  (unlessThrown(() => readdirSync(folder, { withFileTypes: true })) ?? [])
+    .filter((entry) => entry.isDirectory() && !entry.name.startsWith('.'))
+    .map((entry) => join(folder, entry.name));
+
+/** Returns modules together with the project's files that they import, directly or not. */
+export function withImports(modules: readonly string[]): readonly string[] {
+  const files = new Set(modules);
+  for (const file of files)
+    for (const imported of unlessThrown(() => ModuleSyntax.of(file)?.importedFiles()) ?? []) files.add(imported);
+  return [...files];
+}

@@ -1,0 +1,77 @@
+// Converts between the steps of the model and the text that the page holds while the machine is loaded again.
+
+import type { PlayedValue, ValueSample } from '@synod/inspector/internal';
+import { SynodError } from '@synod/protocol';
+import { canonical, describeError, isPlainObject, truncateText } from '@synod/protocol/internal';
+import {
+  type AppStep,
+  decodeReplayValue,
+  displayValueOnOneLine,
+  encodeReplayValue,
+  withActorPaths,
+} from '@synod/testgen/internal';
+import { unlessThrown } from '../../diagnosis/run-states.ts';
+
+/** For each kind of step with a payload, the field that has it. */
+const FIELDS = { send: 'send', relay: 'event', done: 'output', fail: 'error', next: 'value' } as const;
+
+const fieldOf = (step: AppStep) => Object.entries(FIELDS).find(([kind]) => kind in step)?.[1];
+
+export const preview = (value: unknown): string =>
+  value === undefined ? '' : truncateText(displayValueOnOneLine(withActorPaths(value)), 200);
+
+/** Returns the payload of a step. That of an event lacks its type. */
+export function payloadOf(step: AppStep): unknown {
+  const field = fieldOf(step);
+  const value: unknown = field && Reflect.get(step, field);
+  if (field !== 'send' && field !== 'event') return value;
+  const { type: _, ...fields } = Object(value);
+  return Object.keys(fields).length > 0 ? fields : undefined;
+}
+
+/** @throws SynodError `USAGE`. */
+export function withPayload(step: AppStep, payload: unknown): AppStep {
+  const field = fieldOf(step);
+  if (field === undefined) return step;
+  if (field !== 'send' && field !== 'event') {
+    const { [field]: _, ...bare } = Object(step);
+    return payload === undefined ? bare : { ...bare, [field]: payload };
+  }
+  if (payload !== undefined && !isPlainObject(payload))
+    throw new SynodError('USAGE', 'The payload of an event must be a JSON object, such as {"count": 1}.');
+  const { type } = Reflect.get(step, field);
+  return { ...step, [field]: Object.assign({ type }, payload, { type }) };
+}
+
+/** Names a step without its payload and its time. */
+export function choiceIdOf({ atMs: _, ...step }: AppStep): string {
+  const fields = Object.entries(withPayload(step, undefined)).sort(([a], [b]) => (a < b ? -1 : 1));
+  const encoded = (value: unknown) => unlessThrown(() => encodeReplayValue(value)) ?? canonical(withActorPaths(value));
+  return JSON.stringify(Object.fromEntries(fields.map(([key, value]) => [key, encoded(value)])));
+}
+
+export const stepOfChoice = (id: string): AppStep => decodeReplayValue(JSON.parse(id)) as AppStep;
+
+/** Returns undefined if JSON cannot hold the value. */
+export const jsonOf = (value: unknown): string | undefined =>
+  value === undefined ? '' : unlessThrown(() => JSON.stringify(encodeReplayValue(value)));
+
+export const sampleOf = (value: unknown, index: number): ValueSample => ({
+  value: jsonOf(value) ?? index,
+  preview: preview(value),
+});
+
+export const hasPayload = (step: AppStep): boolean => fieldOf(step) !== undefined;
+
+/** @throws SynodError `USAGE` if the text is not JSON, or if the sample does not exist. */
+export function readValue(value: PlayedValue, samples: () => readonly unknown[]): unknown {
+  if (typeof value === 'number') {
+    if (value < samples().length) return samples()[value];
+    throw new SynodError('USAGE', 'The machine no longer has this sample value.');
+  }
+  try {
+    return value.trim() === '' ? undefined : decodeReplayValue(JSON.parse(value));
+  } catch (error) {
+    throw new SynodError('USAGE', `The value is not valid JSON: ${describeError(error)}`);
+  }
+}

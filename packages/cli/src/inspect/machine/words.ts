@@ -1,0 +1,145 @@
+// Describes steps and their outcomes for the page.
+import {
+  activeLeaves,
+  formatDelay,
+  type ShownStep,
+  stateLabel,
+  valuePathText,
+  valuesReadBy,
+} from '@synod/inspector/internal';
+import { type Chart, chartOf } from '@synod/protocol';
+import { isMachine, machineAndDescendants } from '@synod/protocol/internal';
+import {
+  type App,
+  type AppState,
+  type AppStep,
+  type AppTransition,
+  actorsIn,
+  actorTitle,
+  differingFields,
+  titleOfActor,
+  withoutInternalIds,
+} from '@synod/testgen/internal';
+import { unlessThrown } from '../../diagnosis/run-states.ts';
+import { preview } from './steps.ts';
+
+export type Actor = ReturnType<typeof actorsIn>[number];
+export type GuardCall = Parameters<NonNullable<App['main']['onDecision']>>[0];
+type Outcome = Pick<ShownStep, 'outcome' | 'summary'>;
+
+/** A machine that runs in a state. */
+export interface RunningMachine {
+  readonly id: string;
+  readonly name: string;
+  readonly actor: Actor;
+  readonly chart: Chart;
+}
+
+const MAX_READS = 3;
+
+export const machineIdOf = (member: string, path: string): string => `${member}:${path}`;
+
+/** An id that the user has chosen tells actors with the same logic apart. Other actors have the name of their logic. */
+const nameOf = (actor: Actor): string => (actorTitle(actor.ref.id) === actor.ref.id ? actor.path : titleOfActor(actor));
+
+/** Lists the running machines, each root before its children. */
+export const machinesIn = ({ worlds }: AppState): readonly RunningMachine[] =>
+  [...worlds].flatMap(([member, { open }]) =>
+    [...open.actors.values()]
+      .sort((a, b) => Number(a.path !== '') - Number(b.path !== ''))
+      .flatMap((actor) => {
+        const logic: unknown = actor.ref.logic;
+        if (!isMachine(logic)) return [];
+        const name = actor.path === '' ? member.name : nameOf(actor);
+        return { id: machineIdOf(member.name, actor.path), name, actor, chart: chartOf(logic) };
+      }),
+  );
+
+export const leavesOf = ({ chart, actor }: RunningMachine): readonly string[] =>
+  activeLeaves(chart, actor.snapshot.value);
+
+/** Names a step without its payload: `PAY`, `charge resolves`, `after 30 s`. */
+export function labelOf(step: AppStep, state: AppState): string {
+  const notes = [
+    ...Object.entries(step.guards ?? {}).map(([guard, result]) => `${guard} is ${result}`),
+    ...('by' in step && step.by !== undefined ? [`by ${preview(step.by)}`] : []),
+    ...(step.nth ? [`no. ${step.nth + 1}`] : []),
+    ...(step.draw ? [`draw ${step.draw + 1}`] : []),
+  ];
+  return `${step.on ? `${step.on}: ` : ''}${actionOf(step, state)}${notes.length > 0 ? ` (${notes.join(', ')})` : ''}`;
+}
+
+function actionOf(step: AppStep, state: AppState): string {
+  const actorAt = (path: string) => actorsIn(state).find((each) => each.path === path);
+  const title = (path: string) => {
+    const actor = actorAt(path);
+    return actor ? nameOf(actor) : actorTitle(path);
+  };
+  const isPromise = (path: string) => ['promise', 'other', undefined].includes(actorAt(path)?.kind);
+  if ('send' in step) return step.to ? `${step.send.type} to ${title(step.to)}` : step.send.type;
+  if ('done' in step) return `${title(step.done)} ${isPromise(step.done) ? 'resolves' : 'completes'}`;
+  if ('fail' in step) return `${title(step.fail)} ${isPromise(step.fail) ? 'rejects' : 'fails'}`;
+  if ('relay' in step) return `${title(step.relay)} sends ${step.event.type}`;
+  if ('next' in step) return `${title(step.next)} yields`;
+  if ('wait' in step) return `${formatDelay(step.wait)} pass`;
+  if ('effect' in step) return `${step.abandoned ? 'the abandoned call of ' : ''}${title(step.effect)} takes effect`;
+  if ('deliver' in step) return `${step.deliver.type} from ${step.from} arrives`;
+  if ('lose' in step) return `${step.lose.type} from ${step.from} is lost`;
+  if ('crash' in step) return `${step.crash} crashes`;
+  if ('restart' in step) return `${step.restart} starts again`;
+  if ('overdue' in step) return `the time for "${step.overdue}" is over`;
+  const timers = [...state.worlds.values()].flatMap(({ open }) => open.timers);
+  const delayMs = timers.find(({ event }) => event.type === step.fire)?.dueMs;
+  const delay = delayMs === undefined ? /^xstate\.after\.([^.]+)/.exec(step.fire)?.[1] : formatDelay(delayMs);
+  const timer = step.fire.startsWith('xstate.after.') ? `after ${delay}` : `${step.fire} after ${delay ?? 'its delay'}`;
+  return step.of ? `${timer} in ${title(step.of)}` : timer;
+}
+
+/** Whether a step is an event that no state has a transition for. */
+export const isUnhandled = ({ step, members, isFatal }: AppTransition): boolean =>
+  !isFatal &&
+  step !== undefined &&
+  'send' in step &&
+  members.every(({ result }) => result?.transitions.length === 0 && result.guards.length === 0);
+
+/** Says what a step did. `calls` are the guards that it has evaluated. */
+export function outcomeOf(app: App, before: AppState, taken: AppTransition, calls: readonly GuardCall[]): Outcome {
+  const failure = taken.members.find((each) => each.failure)?.failure;
+  if (failure) return { outcome: 'Threw', summary: withoutInternalIds(failure.message) };
+  const earlier = machinesIn(before);
+  const [moves, fields]: [string[], string[]] = [[], []];
+  for (const now of machinesIn(taken.state)) {
+    const was = earlier.find(({ actor }) => actor.ref === now.actor.ref);
+    if (!was) continue;
+    const only = (a: RunningMachine, b: RunningMachine) =>
+      leavesOf(a).flatMap((id) => (leavesOf(b).includes(id) ? [] : stateLabel(a.chart, id)));
+    const prefix = now.name && `${now.name}: `;
+    if (only(now, was).length > 0) moves.push(`${prefix}${only(was, now).join(', ')} → ${only(now, was).join(', ')}`);
+    fields.push(...differingFields(was.actor.snapshot.context, now.actor.snapshot.context).map((key) => prefix + key));
+  }
+  if (moves.length > 0) return { outcome: 'Moved', summary: moves.join('; ') };
+  if (fields.length > 0) return { outcome: 'Changed', summary: fields.join(', ') };
+  if (isUnhandled(taken)) return { outcome: 'Not handled', summary: '' };
+  const results = taken.members.flatMap(({ result }) => result ?? []);
+  if (results.some(({ transitions }) => transitions.length > 0) || results.every(({ guards }) => guards.length === 0))
+    return { outcome: 'Handled', summary: '' };
+  const reasons = calls.filter(({ outcome }) => outcome === false).map((call) => explainRefusal(app, call));
+  return { outcome: 'Refused', summary: [...new Set(reasons)].join('; ') };
+}
+
+/** Names a guard that was false, and the values that it has read. */
+function explainRefusal({ roots }: App, { decision, args, params }: GuardCall): string {
+  const name: unknown = typeof decision.guard === 'string' ? decision.guard : Object(decision.guard).type;
+  const owner = roots.flatMap(machineAndDescendants).find(({ id }) => id === decision.machine.id);
+  const guard: unknown = typeof name === 'string' ? owner?.implementations.guards[name] : decision.guard;
+  const { context, event } = args;
+  const reads =
+    typeof guard === 'function'
+      ? unlessThrown(() => valuesReadBy((values) => guard(values, params), { context, event }))
+      : undefined;
+  const values = (reads ?? [])
+    .slice(-MAX_READS)
+    .map(({ path, value }) => `${valuePathText(path)} is ${preview(value) || 'undefined'}`);
+  const subject = `${typeof name === 'string' ? name : 'the guard'} was false`;
+  return values.length > 0 ? `${subject} (${values.join(', ')})` : subject;
+}
