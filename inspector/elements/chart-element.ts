@@ -9,6 +9,7 @@ import { onEachAnimationFrame } from '../page/views/charts/frames.ts';
 import { HIGHLIGHT_MS, LiveChart } from '../page/views/charts/live-chart.ts';
 import { activeStates, formatStateValue } from '../src/pure/chart/active.ts';
 import type { Drawing } from '../src/pure/chart/drawing.ts';
+import { withGuardCode } from '../src/pure/chart/guard-code.ts';
 import { layoutChart } from '../src/pure/chart/layout.ts';
 import { chartSvgTree } from '../src/pure/chart/picture.ts';
 import { transitionIndexes } from '../src/pure/system/activity.ts';
@@ -82,7 +83,10 @@ export class ChartElement extends SynodElement implements SynodChartElement {
   }
   set machine(machine: AnyStateMachine | undefined) {
     if (machine === this.machine) return;
-    this.#machine = machine && { machine, chart: isXState6(machine) ? undefined : chartOf(machine) };
+    this.#machine = machine && {
+      machine,
+      chart: isXState6(machine) ? undefined : withGuardCode(chartOf(machine), machine),
+    };
     this.changed();
   }
 

@@ -1,11 +1,31 @@
 import type { Chart } from '@synod/protocol';
 import ElkConstructor from 'elkjs/lib/elk-api.js';
-import type { ChartDetail, Drawing } from '../../src/pure/chart/drawing.ts';
+import type { Drawing } from '../../src/pure/chart/drawing.ts';
+import type { Elk, ElkNode } from '../../src/pure/chart/elk.ts';
+import type { ChartVariant } from '../../src/pure/chart/fit.ts';
 import { layoutChart } from '../../src/pure/chart/layout.ts';
+import type { ElementSize } from '../ui/element-size.ts';
+import { roundedAspectRatio } from '../views/charts/fitting.ts';
 import { measureByCanvas } from './measure.ts';
 import { workerUrl } from './worker-url.ts';
 
-const elk = new ElkConstructor({ workerFactory: () => new Worker(workerUrl) });
+const MAX_CACHED = 300;
+/** A pane's width is rounded down to these steps, so that small resizes need no new layout. */
+const WIDTH_STEP = 50;
+
+/** Looks up or makes a value, and forgets the least recently used one. */
+function remember<T>(cache: Map<string, T>, key: string, make: () => T): T {
+  const value = cache.get(key) ?? make();
+  cache.delete(key);
+  cache.set(key, value);
+  if (cache.size > MAX_CACHED) cache.delete(cache.keys().next().value ?? '');
+  return value;
+}
+
+const worker: Elk = new ElkConstructor({ workerFactory: () => new Worker(workerUrl) });
+/** The variants of a chart have most of their subgraphs in common. */
+const graphs = new Map<string, Promise<ElkNode>>();
+const elk: Elk = { layout: (graph) => remember(graphs, JSON.stringify(graph), () => worker.layout(graph)) };
 const drawings = new Map<string, Promise<Drawing>>();
 
 const definitions = new WeakMap<Chart, string>();
@@ -17,25 +37,24 @@ export function chartKey(chart: Chart): string {
   return known;
 }
 
-/** Lays out a chart for the aspect `ratio`. The result is cached and shared by all nodes that run the same machine. */
+/** Lays out a chart for a pane. The result is cached and shared by all nodes that run the same machine. */
 export function cachedChartLayout(
   chart: Chart,
-  detail: ChartDetail,
-  folded: readonly string[],
-  ratio = 1.7,
+  { detail, folded, listed = [], isDense }: ChartVariant,
+  bounds?: ElementSize,
   hasFigures = false,
 ): Promise<Drawing> {
-  const key = JSON.stringify([detail, ratio, hasFigures, [...folded].sort(), chartKey(chart)]);
-  const known = drawings.get(key);
-  if (known) return known;
-  const drawing = layoutChart(chart, {
-    elk,
-    measure: measureByCanvas(document.body),
+  const ratio = bounds ? roundedAspectRatio(bounds) : 1.7;
+  const paneWidth = bounds && isDense ? Math.max(1, Math.floor(bounds.width / WIDTH_STEP)) * WIDTH_STEP : undefined;
+  const key = JSON.stringify([
     detail,
-    folded: new Set(folded),
     ratio,
+    paneWidth,
     hasFigures,
-  });
-  drawings.set(key, drawing);
-  return drawing;
+    folded.toSorted(),
+    listed.toSorted(),
+    chartKey(chart),
+  ]);
+  const options = { elk, detail, folded: new Set(folded), listed: new Set(listed), ratio, paneWidth, hasFigures };
+  return remember(drawings, key, () => layoutChart(chart, { ...options, measure: measureByCanvas(document.body) }));
 }

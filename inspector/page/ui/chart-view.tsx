@@ -1,15 +1,16 @@
 import { memo } from 'preact/compat';
-import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { useEffect, useLayoutEffect, useRef } from 'preact/hooks';
 import { activeStates } from '../../src/pure/chart/active.ts';
 import type { ChartDetail, Drawing } from '../../src/pure/chart/drawing.ts';
+import { actorChartPlan } from '../../src/pure/chart/fit.ts';
 import type { TracedActor } from '../../src/pure/system/state.ts';
-import { cachedChartLayout, chartKey } from '../chart/layouts.ts';
+import { useFittedChart } from '../chart/fitted.ts';
 import { recording } from '../state/store.ts';
-import { detailThatFits, roundedAspectRatio } from '../views/charts/fitting.ts';
+import { MIN_LEGIBLE_SCALE } from '../views/charts/fitting.ts';
 import { onEachAnimationFrame } from '../views/charts/frames.ts';
 import { HIGHLIGHT_MS, LiveChart } from '../views/charts/live-chart.ts';
 import { actorClockTime } from '../views/charts/now.ts';
-import { foldedStates, isHeatMapShown } from '../views/charts/options.ts';
+import { chartSize, foldingOf, isHeatMapShown } from '../views/charts/options.ts';
 import { ChartSvg } from './chart-svg.tsx';
 import type { ElementSize } from './element-size.ts';
 
@@ -37,22 +38,14 @@ interface ChartViewProps {
 
 /** A chart that is rendered once. Updates only change CSS classes. */
 export function ChartView({ actor, bounds, isDetailed, highlighted, step, onDrawn }: ChartViewProps) {
-  const [{ drawing, detail }, setDrawn] = useState<{ drawing?: Drawing; detail: ChartDetail }>({ detail: 'full' });
+  const { chart } = actor;
+  const active = activeStates(chart, actor.state);
+  const marked = step ? [...step.taken, ...step.refused] : NONE;
+  const wishes = { isDetailed, isWhole: chartSize.value !== 'legible' };
+  const plan = actorChartPlan(chart, { ...foldingOf(chart, active), active, marked }, wishes);
+  const { drawing, detail = 'full' } = useFittedChart(chart, plan, bounds, MIN_LEGIBLE_SCALE) ?? {};
   const host = useRef<HTMLSpanElement>(null);
   const live = useRef<LiveChart | undefined>(undefined);
-  const folded = foldedStates(actor.chart);
-  useEffect(() => {
-    let current = true;
-    const draw = (each: ChartDetail) => cachedChartLayout(actor.chart, each, folded, roundedAspectRatio(bounds));
-    void (async () => {
-      const chosen = isDetailed ? 'full' : detailThatFits(bounds, await draw('full'));
-      const next = await draw(chosen);
-      if (current) setDrawn({ drawing: next, detail: chosen });
-    })();
-    return () => {
-      current = false;
-    };
-  }, [chartKey(actor.chart), isDetailed, folded, bounds]);
   useLayoutEffect(() => {
     if (!host.current || !drawing) return;
     live.current = new LiveChart(host.current);

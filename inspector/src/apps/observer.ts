@@ -13,6 +13,7 @@ import {
 } from '@synod/protocol/internal';
 import { isXState6, relayFunctionOf, xstate6Error } from '@synod/statechart/internal';
 import type { AnyActor, AnyMachineSnapshot, EventObject } from 'xstate';
+import { NO_NAME, withGuardCode } from '../pure/chart/guard-code.ts';
 import { ContextChanges } from './context-changes.ts';
 import { explainGuard } from './guard-reads.ts';
 import { markInexact } from './inexact-events.ts';
@@ -63,7 +64,7 @@ export class AppObserver {
           const context = recordedContextOf(describeLogic(actor), actor.getSnapshot());
           this.#changes.set(actor, new ContextChanges(context, settings?.options ?? {}));
           watchActions(actor as AnyActor);
-          return describeActor(actor, isRunning);
+          return { ...describeActor(actor, isRunning), ...describeGuards(actor, settings?.options ?? {}) };
         },
         describeSender,
         isActionMissing,
@@ -167,6 +168,15 @@ function describeActor(actor: ActorLike, isRunning: boolean): Partial<TraceEvent
   const remembered = Object.entries((actor.getSnapshot() as AnyMachineSnapshot).historyValue ?? {});
   const history = Object.fromEntries(remembered.map(([state, nodes]) => [state, nodes.map((node) => node.id)]));
   return { ...described, resumed: true, history };
+}
+
+/** Replaces an actor's chart with one that shows the source of inline guards. */
+function describeGuards(actor: ActorLike, { guards, redact = [] }: RecordingOptions) {
+  const { chart, machine } = describeLogic(actor);
+  // A function may hide any field.
+  const isHidden = (word: string) =>
+    typeof redact === 'function' || redact.some((name) => name.split(NO_NAME).includes(word));
+  return machine && guards !== false ? { chart: withGuardCode(chart, machine, isHidden) } : {};
 }
 
 function describeSender(target: ActorLike, source: ActorLike | undefined) {

@@ -1,8 +1,9 @@
-import { type Address, actorOf, type TraceRecord } from '@synod/protocol';
-import { describeError } from '@synod/protocol/internal';
+import { type Address, actorOf, chartOf, type TraceRecord } from '@synod/protocol';
+import { describeError, SecretNames } from '@synod/protocol/internal';
 import * as v from 'valibot';
 import { EntityDebugger } from '../apps/entities/debugger.ts';
 import { tryParseJson } from '../json.ts';
+import { withGuardCode } from '../pure/chart/guard-code.ts';
 import {
   type EntityPermission,
   type EntityQuery,
@@ -104,7 +105,11 @@ export class EntityPublisher implements TraceSource {
     if (query.kind === 'load' && query.follow !== undefined) this.#follow(reader.actorName(query.follow));
     const permitted = { ...query, permitsHistory: this.#permits.history };
     const answer = reader[query.kind](permitted, by);
-    return query.kind === 'overview' ? { ...answer, permits: this.#permits } : answer;
+    if (query.kind !== 'overview') return answer;
+    const { machine, redact } = reader.source;
+    // The code of guards leaves the app only with the permission `history`.
+    const chart = this.#permits.history && withGuardCode(chartOf(machine), machine, SecretNames.of(redact)?.endsPath);
+    return { ...answer, ...(chart && { chart }), permits: this.#permits };
   }
 
   #follow(name: string): void {

@@ -54,6 +54,8 @@ export interface ChartTransition {
   /** Only for `after` with a constant delay: the delay in milliseconds. */
   readonly delayMs?: number;
   readonly guard?: string;
+  /** The guard with the source of its inline functions, if it has any. Only the inspector adds it. */
+  readonly guardCode?: string;
   readonly actions: readonly string[];
   /** Ids of the target states. Empty for a transition without a target. */
   readonly targets: readonly string[];
@@ -131,6 +133,15 @@ export function transitionRefs(machine: AnyStateMachine): (definition: object) =
   };
   visit(root(machine));
   return (definition) => refs.get(definition) ?? `${machine.id}#initial`;
+}
+
+/** The guards of a machine, by the names of their transitions. */
+export function guardsByTransition(machine: AnyStateMachine): ReadonlyMap<TransitionRef, unknown> {
+  const within = (node: Node): [TransitionRef, Definition][] => [
+    ...definitions(node),
+    ...Object.values(node.states).flatMap(within),
+  ];
+  return new Map(within(root(machine)).map(([ref, { guard }]) => [ref, guard]));
 }
 
 /** Looks up the delay of an `after`, which is a number or a function. */
@@ -211,11 +222,11 @@ export function implementationName(part: unknown): string {
 
 const isJunction = (guard: unknown): boolean => Object(guard).guards?.length > 1;
 
-/** Formats a guard, expanding `and`, `or` and `not`. */
-export function guardName(guard: unknown): string {
+/** Formats a guard, expanding `and`, `or` and `not`. `nameOf` names each of the other guards. */
+export function guardName(guard: unknown, nameOf = implementationName): string {
   const { guards } = guard as { readonly guards?: readonly unknown[] };
-  if (!guards) return implementationName(guard);
+  if (!guards) return nameOf(guard);
   const operator = guardOperatorOf(guard);
-  const parts = guards.map((part) => (isJunction(part) ? `(${guardName(part)})` : guardName(part)));
+  const parts = guards.map((part) => (isJunction(part) ? `(${guardName(part, nameOf)})` : guardName(part, nameOf)));
   return operator === 'not' ? `not ${parts[0]}` : parts.join(` ${operator} `);
 }

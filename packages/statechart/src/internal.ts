@@ -28,6 +28,9 @@ export {
   type ChartState,
   type ChartTransition,
   chartOf,
+  guardName,
+  guardsByTransition,
+  implementationName,
   type TransitionRef,
   transitionRefs,
 } from './chart.ts';

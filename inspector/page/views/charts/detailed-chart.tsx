@@ -15,7 +15,7 @@ import { MIN_LEGIBLE_SCALE } from './fitting.ts';
 import { ChartBreadcrumb, followsActiveState, scrollToState, useFollowedPath } from './follow.tsx';
 import { HeatLegend } from './heat-legend.tsx';
 import { ChartMinimap } from './minimap.tsx';
-import { CHART_SIZES, type ChartSize, chartSize, foldedStates, toggleFold } from './options.ts';
+import { CHART_SIZES, type ChartSize, chartSize, chooseFold } from './options.ts';
 import { detailedChartActor } from './picture.ts';
 import { TransitionNote } from './transition-note.tsx';
 
@@ -97,6 +97,9 @@ function keepLegible(host: HTMLElement, { width, height }: Drawing): void {
   }
 }
 
+const foldedIn = (drawing: Drawing | undefined): string[] =>
+  drawing?.boxes.flatMap(({ id, folded }) => (folded === undefined ? [] : id)) ?? [];
+
 interface InteractiveChartProps {
   readonly actor: TracedActor;
   readonly highlighted: boolean;
@@ -124,7 +127,8 @@ export function InteractiveChart(props: InteractiveChartProps) {
     const state = foldTargetOf(target);
     if (state === undefined) return false;
     refocus.current = state;
-    toggleFold(actor.chart, state);
+    const isActive = activeStates(actor.chart, actor.state).includes(state);
+    chooseFold(actor.chart, state, foldedIn(shown).includes(state) ? 'open' : isActive ? 'closed' : 'folded');
     return true;
   };
   const point = ({ target }: Event): void => {
@@ -134,7 +138,7 @@ export function InteractiveChart(props: InteractiveChartProps) {
   const drawn = (host: HTMLElement, drawing: Drawing): void => {
     keepLegible(host, drawing);
     setShown(drawing);
-    makeChartAccessible(host, drawing, foldedStates(actor.chart));
+    makeChartAccessible(host, drawing, foldedIn(drawing));
     const state = refocus.current;
     refocus.current = undefined;
     if (state !== undefined) host.querySelector<SVGElement>(`[data-fold="${CSS.escape(state)}"]`)?.focus();

@@ -1,6 +1,7 @@
 import { effect, signal } from '@preact/signals';
 import type { Chart } from '@synod/protocol';
-import { foldedByDefault } from '../../../src/pure/chart/states.ts';
+import type { ChartFocus } from '../../../src/pure/chart/fit.ts';
+import { foldedByDefault, statesIn } from '../../../src/pure/chart/states.ts';
 
 const HEAT = 'synod-heat';
 const FOLDED = 'synod-folded';
@@ -15,21 +16,17 @@ export const CHART_SIZES = { legible: 'readable size', whole: 'whole chart', act
 export type ChartSize = keyof typeof CHART_SIZES;
 export const chartSize = signal<ChartSize>('legible');
 
-type Folded = Readonly<Record<string, readonly string[]>>;
+/** A `folded` state opens while it is active. A `closed` one does not, because the user folded it while it was active. */
+type Fold = 'open' | 'folded' | 'closed';
 
-/** The folded states by chart id, kept in session storage. */
-const folded = signal<Folded>(read());
+/** The user's choices by `foldKey`, kept in session storage. */
+const chosenFolds = signal<Readonly<Record<string, unknown>>>(read());
 
-function read(): Folded {
+const foldKey = (chart: Chart, state: string): string => JSON.stringify([chart.id, state]);
+
+function read(): Record<string, unknown> {
   try {
-    const value: unknown = JSON.parse(sessionStorage.getItem(FOLDED) ?? '{}');
-    const entries = Object.entries(typeof value === 'object' && value !== null ? value : {});
-    return Object.fromEntries(
-      entries.filter(
-        (entry): entry is [string, string[]] =>
-          Array.isArray(entry[1]) && entry[1].every((id) => typeof id === 'string'),
-      ),
-    );
+    return { ...JSON.parse(sessionStorage.getItem(FOLDED) ?? '{}') };
   } catch {
     return {};
   }
@@ -37,18 +34,19 @@ function read(): Folded {
 
 const atFirst = new WeakMap<Chart, readonly string[]>();
 
-/** A chart's folded states: the user's choice, or else the default. */
-export function foldedStates(chart: Chart): readonly string[] {
-  const chosen = Object.hasOwn(folded.value, chart.id) ? folded.value[chart.id] : undefined;
+/** The states that are folded, by the user's choice or by default, and those that must stay open. */
+export function foldingOf(chart: Chart, active: readonly string[]): Pick<ChartFocus, 'folded' | 'shown'> {
   const first = atFirst.get(chart) ?? foldedByDefault(chart);
   atFirst.set(chart, first);
-  return chosen ?? first;
+  const ids = statesIn(chart.root).flatMap(({ id, states }) => (states.length > 0 ? id : []));
+  const foldOf = (id: string) => chosenFolds.value[foldKey(chart, id)] ?? (first.includes(id) && 'folded');
+  return {
+    folded: ids.filter((id) => foldOf(id) === 'closed' || (foldOf(id) === 'folded' && !active.includes(id))),
+    shown: ids.filter((id) => foldOf(id) === 'open' || active.includes(id)),
+  };
 }
 
-/** Folds a state, or unfolds it. */
-export function toggleFold(chart: Chart, state: string): void {
-  const before = foldedStates(chart);
-  const after = before.includes(state) ? before.filter((id) => id !== state) : [...before, state];
-  folded.value = { ...folded.value, [chart.id]: after };
-  sessionStorage.setItem(FOLDED, JSON.stringify(folded.value));
+export function chooseFold(chart: Chart, state: string, fold: Fold): void {
+  chosenFolds.value = { ...chosenFolds.value, [foldKey(chart, state)]: fold };
+  sessionStorage.setItem(FOLDED, JSON.stringify(chosenFolds.value));
 }

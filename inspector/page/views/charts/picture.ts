@@ -1,4 +1,5 @@
 import { isStatusChart } from '@synod/protocol/internal';
+import { activeStates } from '../../../src/pure/chart/active.ts';
 import drawingCss from '../../../src/pure/chart/drawing.css?raw';
 import { chartHighlightsOf } from '../../../src/pure/chart/marks.ts';
 import { svgOf } from '../../../src/pure/chart/svg.ts';
@@ -10,7 +11,7 @@ import { singleNode } from '../../state/single-node.ts';
 import { selectedActor, selectedNode, system } from '../../state/store.ts';
 import { theme } from '../../state/theme.ts';
 import themeCss from '../../style/theme.css?raw';
-import { foldedStates, isHeatMapShown } from './options.ts';
+import { foldingOf, isHeatMapShown } from './options.ts';
 
 /** The actor of a node that the detailed chart shows. */
 export function detailedChartActor(node: string): TracedActor | undefined {
@@ -31,7 +32,8 @@ export function chartPicture(): SavableImage | undefined {
 }
 
 async function svgOfChart(actor: TracedActor): Promise<string> {
-  const drawing = await cachedChartLayout(actor.chart, 'full', foldedStates(actor.chart));
+  const { folded } = foldingOf(actor.chart, activeStates(actor.chart, actor.state));
+  const drawing = await cachedChartLayout(actor.chart, { detail: 'full', folded });
   return svgOf(drawing, {
     theme: theme.value,
     css: `${themeCss}\n${drawingCss}`,

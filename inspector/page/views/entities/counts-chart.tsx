@@ -2,32 +2,31 @@ import type { Chart } from '@synod/protocol';
 import type { ComponentChildren } from 'preact';
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { FIGURES_HEIGHT } from '../../../src/pure/chart/boxes.ts';
-import type { ChartDetail, Drawing, StateBox } from '../../../src/pure/chart/drawing.ts';
+import type { StateBox } from '../../../src/pure/chart/drawing.ts';
+import { type ChartPlan, foldedVariants, scaleToFit } from '../../../src/pure/chart/fit.ts';
 import { chartSvgTree } from '../../../src/pure/chart/picture.ts';
 import { statesByPath } from '../../../src/pure/dashboard/states.ts';
 import { asOf, formatCount, isOldCount, pluralOf } from '../../../src/pure/dashboard/words.ts';
 import type { EntityFilter } from '../../../src/pure/system/entity-scans.ts';
 import { formatAge } from '../../../src/pure/time-text.ts';
-import { cachedChartLayout, chartKey } from '../../chart/layouts.ts';
+import { useFittedChart } from '../../chart/fitted.ts';
 import { captureElement } from '../../pictures/picture.ts';
 import { changeEntitySelection, entitySelection } from '../../state/entity-selection.ts';
 import { SvgPart } from '../../ui/chart-svg.tsx';
 import { type ElementSize, useElementSize } from '../../ui/element-size.ts';
 import { SavePicture } from '../../ui/save-picture.tsx';
-import { roundedAspectRatio, scaleToFit } from '../charts/fitting.ts';
 import { chartOverride } from './selection.ts';
 import { type DashboardProps, scanTime } from './summaries.ts';
 
-/** Below the least scale, the chart scrolls. */
-const SCALE = { least: 0.8, leastWithArrows: 0.65, most: 1.3 };
+/** Below the least scale, a chart that must fit omits more. */
+const SCALE = { least: 0.75, most: 1.3 };
 
-/** Leaves out the labels if the whole chart is then legible. With `fits`, it may leave out the arrows too. */
-async function drawWithin(chart: Chart, bounds: ElementSize, fits: boolean): Promise<Drawing> {
-  const draw = (detail: ChartDetail) => cachedChartLayout(chart, detail, [], roundedAspectRatio(bounds), true);
-  for (const detail of ['compact', 'outline'] as const)
-    if (scaleToFit(bounds, await draw(detail)) >= SCALE.least) return draw(detail);
-  if (fits && scaleToFit(bounds, await draw('outline')) >= SCALE.leastWithArrows) return draw('outline');
-  return draw(fits ? 'names' : 'compact');
+/** Folds empty states, then omits the labels, then the arrows. The states `shown` are never folded away. */
+function planOf(chart: Chart, shown: readonly string[], fits: boolean): ChartPlan {
+  const whole = { detail: 'compact', folded: [], isDense: true } as const;
+  const details = fits ? (['compact', 'outline', 'names'] as const) : [];
+  const variants = details.flatMap((detail) => foldedVariants(chart, detail, { shown, folded: [], listed: [] }));
+  return { variants, fallback: variants.at(-1) ?? whole };
 }
 
 /** The chart of an entity type, with the number of entities in each state. */
@@ -35,9 +34,7 @@ export function ChartCard(props: DashboardProps) {
   const { name, counts } = props;
   const frame = useRef<HTMLDivElement>(null);
   const bounds = useElementSize(frame);
-  const [choice, setFits] = useState<boolean>();
-  // An open entity takes half of the chart's room.
-  const fits = choice ?? entitySelection.value.id !== undefined;
+  const [fits, setFits] = useState(true);
   const picture = () => captureElement(frame.current?.closest('main') ?? document.body, 'entities');
   return (
     <section class="dashboard-card counts-card" aria-label="Chart">
@@ -78,16 +75,12 @@ function CountsChart({
   bounds,
   fits,
 }: DashboardProps & { bounds: ElementSize; fits: boolean }) {
-  const [drawing, setDrawing] = useState<Drawing>();
-  useEffect(() => {
-    let isCurrent = true;
-    void drawWithin(chart, bounds, fits).then((next) => isCurrent && setDrawing(next));
-    return () => {
-      isCurrent = false;
-    };
-  }, [chartKey(chart), bounds, fits]);
   const states = statesByPath(chart);
   const selected = states.get(entitySelection.value.filter.state ?? '')?.id;
+  // Until the first count, any state may be occupied.
+  const occupied = counts?.result?.states.flatMap(({ path, count }) => (count > 0 ? path : [])) ?? [...states.keys()];
+  const shown = [...occupied.map((path) => states.get(path)?.id), selected].filter((id) => id !== undefined);
+  const drawing = useFittedChart(chart, planOf(chart, shown, fits), bounds, SCALE.least, true)?.drawing;
   const drawn = useMemo(() => {
     if (!drawing) return undefined;
     // The buttons of the states show their names.
@@ -102,7 +95,7 @@ function CountsChart({
   );
   if (!drawing || !drawn) return <p class="empty">Drawing …</p>;
   const { viewBox, width, height } = drawn.attributes;
-  const scale = Math.min(SCALE.most, Math.max(fits ? 0 : SCALE.least, 0.99 * scaleToFit(bounds, drawing)));
+  const scale = Math.min(SCALE.most, Math.max(fits ? 0 : 1, 0.99 * scaleToFit(bounds, drawing)));
   return (
     <div ref={host} class={`chart counts-chart ${chart.root.transitions.length > 0 ? '' : 'frameless'}`}>
       {/* biome-ignore lint/a11y/useSemanticElements: SVG has no fieldset */}
@@ -116,7 +109,15 @@ function CountsChart({
         {drawn.picture}
         {[...states].map(([path, { id, states: children }]) => {
           const box = drawing.boxes.find((each) => each.id === id);
-          return box && <StateFigures key={id} {...{ box, path, counts }} isLeaf={children.length === 0} />;
+          return (
+            box && (
+              <StateFigures
+                key={id}
+                {...{ box, path, counts }}
+                isLeaf={children.length === 0 || box.folded !== undefined}
+              />
+            )
+          );
         })}
       </svg>
     </div>

@@ -1,10 +1,12 @@
-import type { ChartState } from '@synod/protocol/internal';
+import type { ChartState, TransitionRef } from '@synod/protocol/internal';
 import type { ChartDetail, EdgeLabel, StateBadge, StateBox, TextRow } from './drawing.ts';
 import type { FoldedContents } from './fold.ts';
 import type { ChartRoutes, EdgeRoute } from './routes.ts';
 import {
+  columnCount,
   compactEdgeLabelRow,
   edgeLabelRow,
+  guardText,
   inlineTransitionRow,
   LINE_HEIGHT,
   stackInColumns,
@@ -21,6 +23,8 @@ export interface SizingContext extends ChartLettering {
   readonly detail: ChartDetail;
   readonly folded?: ReadonlyMap<string, FoldedContents> | undefined;
   readonly hasFigures?: boolean;
+  readonly listed?: ReadonlySet<TransitionRef>;
+  readonly paneWidth?: number | undefined;
 }
 
 /** The room for a state's figures: at the end of its header, and for a parent also beside its title. */
@@ -49,7 +53,7 @@ function badgesOf(
 
 /** The box of `state` without its children, at the origin. For a compound state, this is the header. */
 export function stateBox(state: ChartState, depth: number, region: boolean, sizing: SizingContext): StateBox {
-  const { routes, detail, measure, shorten } = sizing;
+  const { detail, measure, shorten, paneWidth } = sizing;
   const folded = sizing.folded?.get(state.id);
   const common = {
     id: state.id,
@@ -71,13 +75,16 @@ export function stateBox(state: ChartState, depth: number, region: boolean, sizi
     return { ...common, ...description, ...size, badges: [], rows: [], hidden: [] };
   }
   const isWide = state.states.length > 0;
-  const { rows, width, height } = (isWide ? stackInColumns : stackRows)(rowsOf(state, sizing), SIDE, TITLE + 5);
+  const all = rowsOf(state, sizing);
+  const { rows, width, height } = stackInColumns(all, SIDE, TITLE + 5, columnCount(all, isWide, paneWidth));
   const badges = badgesOf(state, folded?.states, sizing);
   const badgesWidth = badges.reduce((sum, { width }) => sum + width + BADGE_GAP, 0);
-  const title = measure(shorten(state.key), 'title') + badgesWidth;
+  // The title above a leaf's figures is centred, so it needs the room of the badges on both sides.
+  const title = measure(shorten(state.key), 'title') + badgesWidth * (sizing.hasFigures && !isWide ? 2 : 1);
   const figures = sizing.hasFigures && depth > 0 ? figuresSize(isWide, title) : { width: 0, height: 0 };
   const header = (rows.length > 0 ? TITLE + 5 + height + 6 : TITLE) + figures.height;
-  const hidden = [...(folded?.refs ?? []), ...(detail !== 'full' ? hiddenRefs(state, routes, detail) : [])];
+  const undrawn = [...(folded?.refs ?? []), ...(detail !== 'full' ? withoutEdge(state, sizing) : []).map(refOf)];
+  const hidden = undrawn.filter((ref) => !rows.some((row) => row.ref === ref));
   return {
     ...common,
     ...description,
@@ -87,6 +94,8 @@ export function stateBox(state: ChartState, depth: number, region: boolean, sizi
     hidden,
     width: Math.ceil(Math.max(title, width, figures.width) + 2 * SIDE),
     height: header,
+    // A pane names its machine, so the root needs no title.
+    ...(paneWidth && depth === 0 && isWide && rows.length + badges.length === 0 && { key: '', header: 10 }),
   };
 }
 
@@ -95,27 +104,36 @@ const figuresSize = (isParent: boolean, title: number) =>
     ? { width: Math.max(FIGURES_WIDTH.parent, title + FIGURES_WIDTH.besideTitle), height: FIGURES_HEIGHT.parent }
     : { width: FIGURES_WIDTH.leaf, height: FIGURES_HEIGHT.leaf };
 
-function rowsOf(state: ChartState, { routes, detail, ...lettering }: SizingContext): TextRow[] {
-  const staying = routes.staying.get(state.id) ?? [];
+type Member = EdgeRoute['members'][number];
+
+const refOf = ({ transition }: Member): TransitionRef => transition.ref;
+
+/** The width at which a row without actions wraps in a pane. */
+const NARROW_ROW = 200;
+
+function rowsOf(state: ChartState, sizing: SizingContext): TextRow[] {
+  const { routes, detail, listed, paneWidth } = sizing;
+  if (detail === 'full')
+    return [
+      ...stateActionRows(state, sizing),
+      ...(routes.staying.get(state.id) ?? []).map(({ transition, target }) =>
+        inlineTransitionRow(transition, target, sizing),
+      ),
+    ];
+  const lettering = paneWidth ? { ...sizing, shorten: (name: string) => sizing.shorten(name, 32) } : sizing;
   // A transition that leaves without an edge needs its row, or the state looks like a dead end.
-  if (detail === 'compact')
-    return staying
-      .filter(({ target }) => target !== undefined)
-      .map(({ transition, target }) => inlineTransitionRow({ ...transition, actions: [] }, target, lettering));
-  if (detail !== 'full') return [];
-  return [
-    ...stateActionRows(state, lettering),
-    ...staying.map(({ transition, target }) => inlineTransitionRow(transition, target, lettering)),
-  ];
+  return withoutEdge(state, sizing)
+    .filter((member) => listed?.has(refOf(member)) || (detail === 'compact' && member.target !== undefined))
+    .map(({ transition, target }) =>
+      inlineTransitionRow({ ...transition, actions: [] }, target, lettering, paneWidth && NARROW_ROW),
+    );
 }
 
-/** The transitions of a state that are not drawn at this level of detail. */
-function hiddenRefs(state: ChartState, routes: ChartRoutes, detail: ChartDetail): string[] {
-  const lines = routes.lines.filter((line) => line.from === state.id && (detail === 'names' || isSelfLoop(line)));
-  const staying = routes.staying.get(state.id) ?? [];
-  const rows = staying.filter(({ target }) => detail !== 'compact' || target === undefined);
-  return [...rows, ...lines.flatMap((line) => line.members)].map(({ transition }) => transition.ref);
-}
+/** The transitions of a state that have no edge below full detail. */
+const withoutEdge = ({ id }: ChartState, { routes }: SizingContext): Member[] => [
+  ...(routes.staying.get(id) ?? []),
+  ...routes.lines.filter((line) => line.from === id && isSelfLoop(line)).flatMap(({ members }) => members),
+];
 
 export const isSelfLoop = (line: EdgeRoute): boolean => line.from === line.to;
 
@@ -124,9 +142,8 @@ const LABEL_TOP = 3;
 const MAX_EVENTS = 3;
 
 /** An edge's label, positioned at the origin. */
-export function edgeLabel(line: EdgeRoute, { detail, ...lettering }: SizingContext): EdgeLabel | undefined {
-  if (detail === 'outline' || detail === 'names') return undefined;
-  const unstacked = detail === 'compact' ? compactRows(line, lettering) : fullRows(line, lettering);
+export function edgeLabel(line: EdgeRoute, sizing: SizingContext): EdgeLabel | undefined {
+  const unstacked = sizing.detail === 'full' ? fullRows(line, sizing) : compactRows(line, sizing);
   if (unstacked.length === 0) return undefined;
   const { rows, width, height } = stackRows(unstacked, LABEL_SIDE, LABEL_TOP);
   return { x: 0, y: 0, width: Math.ceil(width + 2 * LABEL_SIDE), height: height + 2 * LABEL_TOP, rows };
@@ -135,19 +152,21 @@ export function edgeLabel(line: EdgeRoute, { detail, ...lettering }: SizingConte
 const fullRows = (line: EdgeRoute, lettering: ChartLettering): TextRow[] =>
   line.members.map(({ transition, target }) => edgeLabelRow(transition, target, lettering));
 
-function compactRows(line: EdgeRoute, lettering: ChartLettering): TextRow[] {
-  const transitions = line.members.map(({ transition }) => transition);
+function compactRows(line: EdgeRoute, { detail, listed, ...lettering }: SizingContext): TextRow[] {
+  const isListed = (member: Member) => listed?.has(refOf(member));
+  const members = detail === 'compact' ? line.members : line.members.filter(isListed);
+  const transitions = members.map(({ transition }) => transition);
   const byEvent = new Map(transitions.map((transition) => [transition.kind + transition.event, transition]));
   const rows = [...byEvent].map(([key, transition]) => {
-    const guards = transitions.filter(({ kind, event }) => kind + event === key).map(({ guard }) => guard);
+    const guards = transitions.filter(({ kind, event }) => kind + event === key).map(guardText);
     // List the guards only if every transition has one. Otherwise the arrow is taken whatever the guards return.
     return compactEdgeLabelRow(
       transition,
-      guards.every((guard) => guard !== undefined) ? [...new Set(guards)] : [],
+      guards.every((guard) => guard !== '') ? [...new Set(guards)] : [],
       lettering,
     );
   });
-  if (rows.length <= MAX_EVENTS) return rows;
+  if (rows.length <= MAX_EVENTS || members.some(isListed)) return rows;
   const text = `+ ${rows.length - MAX_EVENTS + 1} more`;
   const more: TextRow = {
     kind: 'event',

@@ -74,6 +74,8 @@ export interface DrawnEdge {
   readonly points: readonly Point[];
   readonly refs: readonly TransitionRef[];
   readonly label?: EdgeLabel;
+  /** The events of an edge without a label. */
+  readonly description?: string;
 }
 
 /** An edge's label. Its rows are positioned relative to its corner. */

@@ -19,6 +19,8 @@ export interface LayoutAttempt {
   readonly direction: LayoutDirection;
   /** Whether to keep document order. ELK throws with this option if an edge crosses a state's border. */
   readonly ordered: boolean;
+  /** The aspect ratio to reach by continuing a long chain of states in further rows. */
+  readonly wrapTo?: number | undefined;
 }
 
 /** An edge of the ELK graph, with the data needed to draw it. */
@@ -51,7 +53,11 @@ export function subgraphOf(
   const wires = edgesOf(open, sizing);
   const graph: ElkNode = {
     id: 'island',
-    layoutOptions: { ...optionsFor(style, open.length > 1), ...effortFor(wires.length, sizing.routes.lines.length) },
+    layoutOptions: {
+      ...optionsFor(style, open.length > 1),
+      ...effortFor(wires.length, sizing.routes.lines.length),
+      ...denseSpacing(sizing),
+    },
     children: nodes(state, blocks, wires, sizing, true),
     edges: [...wires.map(edge), ...open.flatMap((each) => ties(each, wires, sizing))],
   };
@@ -159,6 +165,7 @@ function nodes(
       id: child.id,
       children: nodes(child, blocks, wires, sizing, false),
       layoutOptions: {
+        ...denseSpacing(sizing),
         'elk.padding': `[top=${header + CONTENT_PADDING},left=${CONTENT_PADDING},bottom=${CONTENT_PADDING},right=${CONTENT_PADDING}]`,
         'elk.nodeSize.constraints': 'MINIMUM_SIZE',
         'elk.nodeSize.minimum': `(${width},${height})`,
@@ -208,7 +215,20 @@ function effortFor(lines: number, all: number): LayoutOptions {
   };
 }
 
-function optionsFor({ direction, ordered }: LayoutAttempt, nested: boolean): LayoutOptions {
+/** ELK does not pass the spacing on to nested states, so each needs these options. */
+const denseSpacing = ({ paneWidth }: SizingContext): LayoutOptions =>
+  paneWidth === undefined
+    ? {}
+    : {
+        'elk.spacing.nodeNode': '12',
+        'elk.spacing.edgeNode': '9',
+        'elk.spacing.edgeEdge': '7',
+        'elk.layered.spacing.nodeNodeBetweenLayers': '15',
+        'elk.layered.spacing.edgeNodeBetweenLayers': '10',
+        'elk.layered.spacing.edgeEdgeBetweenLayers': '6',
+      };
+
+function optionsFor({ direction, ordered, wrapTo }: LayoutAttempt, nested: boolean): LayoutOptions {
   return {
     'elk.algorithm': 'layered',
     'elk.direction': direction,
@@ -228,6 +248,7 @@ function optionsFor({ direction, ordered }: LayoutAttempt, nested: boolean): Lay
     'elk.layered.spacing.edgeNodeBetweenLayers': '16',
     'elk.layered.spacing.edgeEdgeBetweenLayers': '12',
     'elk.layered.feedbackEdges': 'false',
+    ...(wrapTo && { 'elk.layered.wrapping.strategy': 'MULTI_EDGE', 'elk.aspectRatio': String(wrapTo) }),
     ...(ordered
       ? {
           'elk.layered.considerModelOrder.strategy': 'PREFER_NODES',

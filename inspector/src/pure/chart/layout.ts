@@ -1,5 +1,5 @@
 import type { Chart } from '@synod/protocol';
-import type { ChartState } from '@synod/protocol/internal';
+import type { ChartState, TransitionRef } from '@synod/protocol/internal';
 import { withActorNames } from './actor-names.ts';
 import { encloseBlocks, growBlock, type LayoutBlock, moveBlock } from './block.ts';
 import { type SizingContext, stateBox } from './boxes.ts';
@@ -30,30 +30,23 @@ export interface ChartLayoutOptions {
   readonly ratio?: number;
   /** Whether each state has room for figures, such as its number of entities. */
   readonly hasFigures?: boolean;
+  /** The transitions that have a label or a row at every level of detail. */
+  readonly listed?: ReadonlySet<TransitionRef>;
+  /** The width of a pane that the chart should fit. With it, the layout is dense, and puts size before reading order. */
+  readonly paneWidth?: number | undefined;
 }
 
 /** Lays out a chart. Each state whose border no edge crosses is laid out separately, then placed as a box. */
-export async function layoutChart(
-  whole: Chart,
-  { elk, measure, detail, folded: ids = new Set(), ratio = 1.3, hasFigures = false }: ChartLayoutOptions,
-): Promise<Drawing> {
+export async function layoutChart(whole: Chart, options: ChartLayoutOptions): Promise<Drawing> {
+  const { detail, folded: ids = new Set(), ratio = 1.3, paneWidth } = options;
   const { chart, folded } = foldStates(withActorNames(whole), ids);
   const asRows = detail === 'names' ? everyParent(chart.root) : new Set<string>();
   const names = [...new Set(statesIn(chart.root).flatMap(namesIn))];
   const shorten = (name: string, length?: number) => truncateName(name, length, names);
   for (;;) {
     const refused = asRows.size;
-    const work: LayoutContext = {
-      routes: edgeRoutesOf(chart, asRows),
-      detail,
-      measure,
-      shorten,
-      elk,
-      ratio,
-      asRows,
-      folded,
-      hasFigures,
-    };
+    const routes = edgeRoutesOf(chart, asRows, paneWidth !== undefined);
+    const work: LayoutContext = { ...options, routes, shorten, ratio, asRows, folded };
     const { width, height, boxes, edges, dots } = await layoutState(chart.root, 0, work);
     // Some edges could not be routed and became text rows. That enlarges their boxes, so repeat the layout.
     if (asRows.size > refused) continue;
@@ -114,8 +107,8 @@ async function layoutSubgraph(
 ): Promise<LayoutBlock> {
   if (work.detail === 'names') return withoutLines(state, depth, blocks, work);
   const nested = state.states.some((child) => work.routes.pierced.has(child.id));
-  const attempt = async (direction: LayoutDirection, ordered: boolean): Promise<LayoutBlock | undefined> => {
-    const style: LayoutAttempt = { direction, ordered };
+  const attempt = async (direction: LayoutDirection, ordered: boolean, wrapTo?: number) => {
+    const style: LayoutAttempt = { direction, ordered, wrapTo };
     const subgraph = subgraphOf(state, blocks, style, work);
     const answer = await work.elk.layout(subgraph.graph).catch(() => undefined);
     const placed = answer && placeSubgraph(state, depth, blocks, subgraph, answer, direction, work);
@@ -124,11 +117,12 @@ async function layoutSubgraph(
   for (const ordered of nested ? [false] : [true, false]) {
     const down = await attempt('DOWN', ordered);
     const isEnough = down && work.routes.lines.length >= FAST_LAYOUT_EDGE_THRESHOLD;
-    const found = [down, isEnough ? undefined : await attempt('RIGHT', ordered)].filter(
-      (placed) => placed !== undefined,
-    );
+    const right = isEnough ? undefined : await attempt('RIGHT', ordered);
+    const wraps = work.paneWidth !== undefined && !nested && right && right.width > work.paneWidth;
+    const wrapped = wraps ? await attempt('RIGHT', ordered, work.ratio) : undefined;
+    const found = [down, right, wrapped].filter((placed) => placed !== undefined);
     found.sort((a, b) => cost(a, work.ratio) - cost(b, work.ratio));
-    const best = found.find((placed) => beginsAtTop(state, placed)) ?? found[0];
+    const best = found.find((placed) => work.paneWidth !== undefined || beginsAtTop(state, placed)) ?? found[0];
     if (best) return best;
   }
   work.asRows.add(state.id);

@@ -139,8 +139,12 @@ function badgeParts({ badges, width }: StateBox): SvgNode[] {
 }
 
 /** Draws an edge. The arrowhead is a path, because SVG viewers render markers inconsistently. */
-function edgePart({ kind, points, refs, label }: DrawnEdge, marks: ChartHighlights): SvgNode {
+function edgePart(edge: DrawnEdge, marks: ChartHighlights): SvgNode {
+  const { kind, points, refs, label, description } = edge;
+  // A line is too thin to point at.
+  const hit = { d: roundedPath(points), fill: 'none', 'stroke-width': 8, 'pointer-events': 'stroke' };
   return part('g', refsPart(refs, `edge ${kind}`, marks), [
+    description ? part('path', hit, [tooltip(edge)]) : undefined,
     part('path', { class: 'line', d: roundedPath(points) }),
     part('path', { class: 'arrow', d: arrowheadPath(points) }),
     label ? undefined : ringPart(refs, middleOf(points)),

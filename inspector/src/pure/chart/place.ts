@@ -4,6 +4,7 @@ import { type SizingContext, stateBox } from './boxes.ts';
 import type { DrawnEdge, InitialDot, Point, Rect, StateBox } from './drawing.ts';
 import type { ElkEdge, ElkNode } from './elk.ts';
 import { INITIAL_DOT_SIZE, type LayoutDirection, type Subgraph, type SubgraphEdge } from './graph.ts';
+import { triggerText } from './rows.ts';
 
 // Converts ELK's result into a block: the laid-out children inside their parent's box.
 
@@ -102,14 +103,15 @@ function drawn(
   if (!wire.forward) points.reverse();
   const place = edge?.labels?.[0];
   const label = wire.label && place ? { ...wire.label, x: place.x ?? 0, y: place.y ?? 0 } : undefined;
+  const transitions = wire.line?.members.map(({ transition }) => transition) ?? [];
   const frame = wire.kind === 'initial' ? undefined : frames.get(wire.anchor ?? '');
   return {
     kind: wire.kind,
     from: wire.anchor ?? wire.from,
     to: wire.to,
     points: frame ? fromFrame(points, frame, direction) : points,
-    refs: wire.line?.members.map(({ transition }) => transition.ref) ?? [],
-    ...(label ? { label } : {}),
+    refs: transitions.map(({ ref }) => ref),
+    ...(label ? { label } : { description: transitions.map(triggerText).join('\n') }),
   };
 }
 

@@ -30,11 +30,14 @@ export interface ChartRoutes {
   readonly parentOf: ReadonlyMap<string, ChartState>;
 }
 
+/** A state with this many handlers that lead to its own descendants can list them. */
+const MANY_HANDLERS = 3;
+
 /**
  * Splits a chart's transitions into edges and rows. A transition becomes a row if it leaves a parallel region or runs
- * between the children of a state in `asRows`.
+ * between the children of a state in `asRows`. With `listsMany`, so do many transitions from a state to its descendants.
  */
-export function edgeRoutesOf(chart: Chart, asRows: ReadonlySet<string> = new Set()): ChartRoutes {
+export function edgeRoutesOf(chart: Chart, asRows: ReadonlySet<string> = new Set(), listsMany = false): ChartRoutes {
   const byId = new Map<string, ChartState>();
   const parentOf = new Map<string, ChartState>();
   index(chart.root, byId, parentOf);
@@ -49,8 +52,10 @@ export function edgeRoutesOf(chart: Chart, asRows: ReadonlySet<string> = new Set
     lines.set(key, line);
   };
   for (const state of byId.values()) {
+    const inward = state.transitions.filter((each) => route(tree, state, each).line?.within === state.id);
+    const unrouted = listsMany && inward.length >= MANY_HANDLERS ? new Set([...asRows, state.id]) : asRows;
     for (const transition of state.transitions) {
-      const routing = withoutLine(route(tree, state, transition), tree, asRows);
+      const routing = withoutLine(route(tree, state, transition), tree, unrouted);
       if (routing.line)
         add('transition', routing.line, { transition, ...(routing.target ? { target: routing.target } : {}) });
       else {

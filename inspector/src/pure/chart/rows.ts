@@ -96,6 +96,13 @@ export function eventLabel({ kind, event }: ChartTransition): string {
   return failed === undefined ? event : `${failed} failed`;
 }
 
+/** A transition's guard: its source if that is known, or else its name. */
+export const guardText = ({ guard, guardCode }: ChartTransition): string => guardCode ?? guard ?? '';
+
+/** A transition's event and guard, unshortened. */
+export const triggerText = (transition: ChartTransition): string =>
+  transition.guard === undefined ? eventLabel(transition) : `${eventLabel(transition)} [${guardText(transition)}]`;
+
 const ICON_OF: Partial<Record<TextRow['kind'], IconName>> = {
   after: 'clock',
   always: 'bolt',
@@ -111,7 +118,9 @@ function transitionRow(
   width: number,
   lettering: ChartLettering,
 ): TextRow {
-  const { ref, description, source } = transition;
+  const { ref, guard, source } = transition;
+  const isCut = guard !== undefined && words.some(({ role, text }) => role === 'guard' && text.includes('…'));
+  const description = [isCut && triggerText(transition), transition.description].filter(Boolean).join('\n');
   const placed = wrapWords(words, width, icon ? ICON : 0, lettering);
   return {
     kind: rowKind(transition),
@@ -127,7 +136,7 @@ const head = (transition: ChartTransition, lettering: ChartLettering): Word[] =>
   { text: lettering.shorten(eventLabel(transition)), role: 'event' },
   ...(transition.guard === undefined
     ? []
-    : [{ text: `[${lettering.shorten(transition.guard)}]`, role: 'guard' as const }]),
+    : [{ text: `[${lettering.shorten(guardText(transition))}]`, role: 'guard' as const }]),
 ];
 
 /** The row for a transition inside its state. `target` is given if it leaves the state without an edge. */
@@ -135,11 +144,12 @@ export function inlineTransitionRow(
   transition: ChartTransition,
   target: string | undefined,
   lettering: ChartLettering,
+  width = 370,
 ): TextRow {
   const icon = target !== undefined ? 'out' : (kindIcon(transition) ?? (transition.reenter ? 'again' : 'stay'));
   const words = [...head(transition, lettering), ...actionWords(transition.actions, false, lettering)];
   if (target !== undefined) words.push({ text: `→ ${lettering.shorten(target)}`, role: 'target' });
-  return transitionRow(transition, words, icon, 370, lettering);
+  return transitionRow(transition, words, icon, width, lettering);
 }
 
 /** The row for a transition in an edge label. `target` is given if the edge ends at an ancestor of the real target. */
@@ -189,9 +199,21 @@ export function stackRows(
 const TALL = 9;
 const COLUMN_GAP = 28;
 
+/** The number of columns for a state's rows. In a pane, a parent uses the pane's width, and a leaf wraps a long list. */
+export function columnCount(rows: readonly TextRow[], isParent: boolean, paneWidth: number | undefined): number {
+  if (paneWidth === undefined) return isParent ? Math.min(3, Math.ceil(rows.length / TALL)) : 1;
+  let columns = Math.min(8, Math.ceil(rows.length / (isParent ? 2 : TALL)));
+  while (columns > 1 && stackInColumns(rows, COLUMN_GAP, 0, columns).width > paneWidth - COLUMN_GAP) columns--;
+  return columns;
+}
+
 /** Arranges rows in columns of similar height, starting at (`left`, `top`). */
-export function stackInColumns(rows: readonly TextRow[], left: number, top: number): ReturnType<typeof stackRows> {
-  const columns = Math.min(3, Math.ceil(rows.length / TALL));
+export function stackInColumns(
+  rows: readonly TextRow[],
+  left: number,
+  top: number,
+  columns: number,
+): ReturnType<typeof stackRows> {
   const each = rows.reduce((sum, row) => sum + row.height, 0) / columns;
   const parts = Array.from({ length: columns }, (): TextRow[] => []);
   let before = 0;
@@ -200,15 +222,17 @@ export function stackInColumns(rows: readonly TextRow[], left: number, top: numb
     before += row.height;
   }
   let x = left;
-  const placed = parts.map((part) => {
-    const column = stackRows(part, x, top);
-    x += column.width + COLUMN_GAP;
-    return column;
-  });
+  const placed = parts
+    .filter((part) => part.length > 0)
+    .map((part) => {
+      const column = stackRows(part, x, top);
+      x += column.width + COLUMN_GAP;
+      return column;
+    });
   return {
     rows: placed.flatMap((column) => column.rows),
     width: x - COLUMN_GAP - left,
-    height: Math.max(...placed.map((column) => column.height)),
+    height: Math.max(0, ...placed.map((column) => column.height)),
   };
 }
 
@@ -223,5 +247,5 @@ export const stateActionRows = (state: ChartState, lettering: ChartLettering): T
 export const namesIn = ({ key, tags, entry, exit, invoke = [], transitions }: ChartState): string[] => [
   ...[key, ...tags, ...entry, ...exit],
   ...invoke.flatMap(({ id, src }) => [id, src]),
-  ...transitions.flatMap((transition) => [eventLabel(transition), transition.guard ?? '', ...transition.actions]),
+  ...transitions.flatMap((transition) => [eventLabel(transition), guardText(transition), ...transition.actions]),
 ];

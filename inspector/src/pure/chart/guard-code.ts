@@ -1,0 +1,62 @@
+import type { Chart } from '@synod/protocol';
+import {
+  type ChartState,
+  type ChartTransition,
+  isCredentialField,
+  SECRET_PLACEHOLDER,
+  withoutCredentials,
+} from '@synod/protocol/internal';
+import { guardName, guardsByTransition, implementationName } from '@synod/statechart/internal';
+import type { AnyStateMachine } from 'xstate';
+
+type NameTest = (name: string) => boolean;
+
+/** The characters between the names in a text. */
+export const NO_NAME = /[^\p{L}\d_$-]+/u;
+const MAX_CODE = 160;
+const PARAMETERS = /^(?:(?:function\b)?[\s\w$]*\([^)]*\)|[\w$]+)\s*(?:=>)?\s*/;
+/** The names that bundlers put before an import. */
+const IMPORTED = /\(0, ?[\w$]+\.([\w$]+)\)|\b__vi\w*_import_\d+__\./g;
+/** The start of a text, a pattern, a comment or a number. An empty text and the bound of a length are no secrets. */
+const LITERAL = /(?<!["'])(["'])(?!\1)|[`/]|(?<![\w$]|\.length ?[<>=!]+ ?)\d/;
+
+/** The expression that a guard returns, in one line. The fields of the context appear without `context.`. */
+const expressionOf = (source: string): string =>
+  source
+    .replace(/(?<=\s)\/\/.*|\/\*[^*]*\*\//g, '')
+    .replace(/\s+/g, ' ')
+    .replace(PARAMETERS, '')
+    .replace(/^\{ ?(?:return\b ?)?(.*?);? ?\}$/, '$1')
+    .replace(IMPORTED, '$1')
+    .replace(/(?<![\w$.'"`])context\??\./g, '');
+
+/** The source of an inline guard for the event `type`. Undefined for another guard, or if the engine keeps no source. */
+function codeOf(guard: unknown, type: string, isHidden: NameTest): string | undefined {
+  // JavaScript names an inline function after its property.
+  if (typeof guard !== 'function' || !['guard', ''].includes(guard.name)) return undefined;
+  const source = Function.prototype.toString.call(guard);
+  if (/\[(native code|bytecode)\]/.test(source)) return undefined;
+  const readsSecret = source.split(NO_NAME).some((word) => isHidden(word) || isCredentialField({ type }, word, ''));
+  const code = withoutCredentials(expressionOf(source.slice(0, 20 * MAX_CODE)));
+  // A guard that reads a secret may contain that secret, so its code ends at the first literal.
+  const end = readsSecret ? code.search(LITERAL) : -1;
+  const shown = end < 0 ? code : code.slice(0, end) + SECRET_PLACEHOLDER;
+  return shown.length > MAX_CODE ? `${shown.slice(0, MAX_CODE)}…` : shown;
+}
+
+/** Adds the source of inline guards to the chart of `machine`. `isHidden` tests for further secret fields. */
+export function withGuardCode(chart: Chart, machine: AnyStateMachine, isHidden: NameTest = () => false): Chart {
+  const guards = guardsByTransition(machine);
+  const named = (transition: ChartTransition): ChartTransition => {
+    const guard = guards.get(transition.ref);
+    const nameOf = (part: unknown) => codeOf(part, transition.event, isHidden) || implementationName(part);
+    const guardCode = guard === undefined ? undefined : guardName(guard, nameOf);
+    return guardCode && guardCode !== transition.guard ? { ...transition, guardCode } : transition;
+  };
+  const visit = (state: ChartState): ChartState => ({
+    ...state,
+    transitions: state.transitions.map(named),
+    states: state.states.map(visit),
+  });
+  return { ...chart, root: visit(chart.root) };
+}
