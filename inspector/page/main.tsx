@@ -51,7 +51,6 @@ import { connectToMachine } from './views/machine/connection.ts';
 import { MachinePage } from './views/machine/machine-page.tsx';
 
 const root = document.getElementById('app');
-expireNotices();
 if (root?.dataset.page === 'machine') {
   render(<MachinePage />, root);
   connectToMachine();
@@ -59,6 +58,7 @@ if (root?.dataset.page === 'machine') {
   if (root) render(<App />, root);
   listenForKeys();
   if (!syncUrl()) openAtFirstViolation();
+  expireNotices();
   if (isStandalone) void openEmbeddedRun();
   else connectToServer();
 }

@@ -3,7 +3,9 @@
 export { recordApp } from './apps/offline.ts';
 export { valuesReadBy } from './apps/predicate-reads.ts';
 export { valuePathText } from './pure/app/changes.ts';
-export { activeLeaves, stateLabel } from './pure/chart/lookup.ts';
+export { eventLabel } from './pure/app/outcome.ts';
+export { withGuardCode } from './pure/chart/guard-code.ts';
+export { activeLeaves, stateLabel, transitionsByRef } from './pure/chart/lookup.ts';
 export type { NarratedStory, StoryLine } from './pure/narrator/text.ts';
 export { skewSchema } from './pure/system/control-frame.ts';
 export type { FaultState, NodeClockSkew, PartitionGroups } from './pure/system/controls.ts';

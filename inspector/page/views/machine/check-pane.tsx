@@ -19,7 +19,9 @@ export function CheckPane({ state }: { state: MachinePageState }) {
       <header>
         <h2>Check</h2>
         <span class="empty" role="status">
-          {checking === 'done' && check && counted(check.states, 'state')}
+          {checking === 'done' &&
+            check &&
+            `${counted(check.states, 'state')} · ${counted(check.assumptions.length, 'assumption')}`}
           {(checking === 'waiting' || checking === 'running') && `${check ? 'Outdated. ' : ''}${progress}`}
         </span>
       </header>

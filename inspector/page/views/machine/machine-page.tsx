@@ -37,8 +37,8 @@ export function MachinePage() {
             {machine && <ChartPane {...{ state, machine }} />}
           </main>
           <aside>
-            <CheckPane state={state} />
             <NextPane state={state} />
+            <CheckPane state={state} />
             <RunPane state={state} />
             <ContextPane machine={machine} />
           </aside>

@@ -66,6 +66,7 @@ function ValueForm({ label, samples, shown, isRefused, edit, submit }: FormProps
       {shown?.value !== undefined && (
         <input
           aria-label={`Value for ${label}`}
+          title={shown.preview}
           spellcheck={false}
           // A sample that JSON cannot hold can be replaced, but not edited.
           value={typeof shown.value === 'string' ? shown.value : ''}

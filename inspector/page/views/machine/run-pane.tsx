@@ -1,6 +1,6 @@
-import { useSignal } from '@preact/signals';
 import { useEffect, useRef } from 'preact/hooks';
 import type { MachinePageState, ShownMachine, ShownStep } from '../../../src/pure/system/machine-page.ts';
+import { notice } from '../../state/store.ts';
 import { CopyButton } from '../../ui/copy-button.tsx';
 import { request, requestTest } from './connection.ts';
 
@@ -8,16 +8,14 @@ import { request, requestTest } from './connection.ts';
 export function RunPane({ state: { view, isRepeated } }: { state: MachinePageState }) {
   const { steps = [], taken = 0 } = view ?? {};
   const list = useRef<HTMLDivElement>(null);
-  const note = useSignal('');
   useEffect(() => {
-    note.value = '';
     list.current
       ?.querySelector(`li:nth-child(${Math.min(taken + 1, steps.length)})`)
       ?.scrollIntoView({ block: 'nearest' });
   }, [JSON.stringify(steps)]);
   const copy = async () => {
     const test = await requestTest();
-    note.value = test.note;
+    notice.value = { ok: true, text: test.note };
     return test.code;
   };
   return (
@@ -43,7 +41,6 @@ export function RunPane({ state: { view, isRepeated } }: { state: MachinePageSta
           <p class="empty">These steps were repeated after your last save.</p>
         )}
       </div>
-      {note.value && <footer aria-live="polite">{note.value}</footer>}
     </section>
   );
 }
@@ -52,7 +49,7 @@ const Step = ({ step, number, isLast }: { step: ShownStep; number: number; isLas
   <li data-outcome={step.outcome} aria-current={isLast && 'step'}>
     <span class="empty">{number}</span>
     <div>
-      <code>
+      <code title={step.payload}>
         <b>{step.label}</b> {step.payload}
       </code>{' '}
       <span class="step-outcome">{step.summary ? `${step.outcome}:` : step.outcome}</span> {step.summary}

@@ -1,6 +1,13 @@
 import { resolve } from 'node:path';
-import { type MachineCheck, type MachineFinding, type PlayedRun, stateLabel } from '@synod/inspector/internal';
-import { chartOf } from '@synod/protocol';
+import {
+  eventLabel,
+  type MachineCheck,
+  type MachineFinding,
+  type PlayedRun,
+  stateLabel,
+  transitionsByRef,
+} from '@synod/inspector/internal';
+import type { Chart } from '@synod/protocol';
 import { machineAndDescendants } from '@synod/protocol/internal';
 import { Output } from '@synod/terminal/output';
 import {
@@ -15,7 +22,7 @@ import { type AppReport, checkAppSource } from '../../app/check.ts';
 import type { AppSource } from '../../app/source.ts';
 import { unlessThrown } from '../../diagnosis/run-states.ts';
 import { choiceIdOf, hasPayload, jsonOf, payloadOf } from './steps.ts';
-import { isUnhandled, leavesOf, machinesIn } from './words.ts';
+import { isUnhandled, leavesOf, machinesIn, shownChartOf } from './words.ts';
 
 const SHOWN_PLACES = 6;
 
@@ -31,7 +38,7 @@ export async function checkForPage(module: string, source: AppSource, onProgress
     ...report.failures.map((failure) => ({
       kind: 'violation' as const,
       title: `“${failure.property}” is violated.`,
-      detail: withoutInternalIds(failure.message),
+      detail: withoutInternalIds(detailOf(failure)),
       ...placed(failure, failure.property),
     })),
     ...report.warnings.map((warning) => ({
@@ -50,6 +57,23 @@ export async function checkForPage(module: string, source: AppSource, onProgress
     gaps: report.gaps.map(withoutInternalIds),
     findings,
   };
+}
+
+function detailOf({ message, evidence, deciding, story }: AppReport['failures'][number]): string {
+  const cause = deciding && `It goes wrong at step ${deciding.step}: ${story[deciding.step]?.[0]}.`;
+  return [message, cause ?? evidence].filter(Boolean).join(' ');
+}
+
+/** Names the transitions that have a state as their target. */
+function describeWaysInto(chart: Chart, id: string): string {
+  const ways = [...transitionsByRef(chart).values()]
+    .filter(({ transition }) => transition.targets.includes(id))
+    .map(({ state, transition: { kind, event, guard, guardCode = guard } }) => {
+      const trigger =
+        kind === 'event' ? eventLabel({ type: event, chart, delayMs: undefined }) : `${kind} ${event}`.trim();
+      return `${trigger}${guardCode === undefined ? '' : ` [${guardCode}]`} in ${stateLabel(chart, state.id)}`;
+    });
+  return ways.length > 0 ? `It is the target of ${ways.join(', ')}.` : '';
 }
 
 /** Returns the state that a run has entered last. */
@@ -79,15 +103,16 @@ function playedRunOf(run: readonly AppTransition[], input: unknown, property?: s
 function unreachedOf({ roots }: App, { subjects }: AppSource, report: AppReport): readonly MachineFinding[] {
   const code = new ChartSource(subjects.module, subjects.name);
   const machines = [...new Set(roots.flatMap(machineAndDescendants))];
+  const doubt = report.gaps.length > 0 ? ' The search was not complete, so a run may still reach it.' : '';
   return report.unreached.flatMap((id) => {
     const owners = machines.filter((machine) => unlessThrown(() => machine.getStateNodeById(`#${id}`)));
     const [machine] = owners;
     if (!machine) return [];
-    const chart = chartOf(machine);
+    const chart = shownChartOf(machine);
     return {
       kind: 'unreached',
       title: `${stateLabel(chart, id)} was never reached.`,
-      detail: report.gaps.length > 0 ? 'The search was not complete, so a run may still reach it.' : '',
+      detail: `${describeWaysInto(chart, id)}${doubt}`.trim(),
       ...code.locate({ state: machine.getStateNodeById(`#${id}`), keys: [] }),
       // Machines without ids can have states with the same id.
       place: owners.length === 1 ? { chart: chart.id, state: id } : undefined,

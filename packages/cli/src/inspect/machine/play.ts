@@ -7,7 +7,7 @@ import type {
   ShownStep,
   StepSample,
 } from '@synod/inspector/internal';
-import { chartOf, isSynodError, SynodError } from '@synod/protocol';
+import { isSynodError, SynodError } from '@synod/protocol';
 import { describeError, truncateText } from '@synod/protocol/internal';
 import {
   App,
@@ -24,7 +24,7 @@ import {
 } from '@synod/testgen/internal';
 import type { AppSource } from '../../app/source.ts';
 import { choiceIdOf, hasPayload, payloadOf, preview, readValue, sampleOf, stepOfChoice, withPayload } from './steps.ts';
-import { type GuardCall, isUnhandled, labelOf, machineIdOf, machinesIn, outcomeOf } from './words.ts';
+import { type GuardCall, isUnhandled, labelOf, machineIdOf, machinesIn, outcomeOf, shownChartOf } from './words.ts';
 
 const MAX_FIELD_LENGTH = 4_000;
 
@@ -45,7 +45,7 @@ export class PlayedMachine {
 
   /** The chart of a machine that has not started. */
   get emptyView(): MachineView {
-    const chart = chartOf(this.app.main.machine);
+    const chart = shownChartOf(this.app.main.machine);
     const root = { id: machineIdOf(this.app.main.name, ''), name: '', chart, state: null, isDone: false, context: [] };
     const inputs = this.#inputs.some((input) => input !== undefined) ? this.#inputs.map(sampleOf) : [];
     return { machines: [root], inputs, steps: [], taken: 0, choices: [] };
@@ -105,8 +105,11 @@ export class PlayedMachine {
     const samples = () => allChoices(this.app, state).filter((step) => choiceIdOf(step) === choice);
     const payload = value === undefined ? undefined : readValue(value, () => samples().map(payloadOf));
     this.#calls = [];
-    const taken = takeAppStep(this.app, state, withPayload(stepOfChoice(choice), payload));
-    if (!taken) throw new SynodError('REPLAY_DIVERGED', 'Its actor or timer is not running, or another timer is due.');
+    const step = withPayload(stepOfChoice(choice), payload);
+    const taken = takeAppStep(this.app, state, step);
+    const missing =
+      'fire' in step ? 'This timer is not running, or another is due first.' : 'Its actor is not running.';
+    if (!taken) throw new SynodError('REPLAY_DIVERGED', missing);
     if (isUnhandled(taken) && !isIgnored) throw new SynodError('REPLAY_DIVERGED', 'No active state handles the event.');
     return taken;
   }

@@ -1,4 +1,5 @@
 import { sep } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
 import type {
   CopiedTest,
   ListedMachine,
@@ -15,6 +16,8 @@ import { MachineProcess, type SpareProcess } from './process.ts';
 import { TypeCache } from './types.ts';
 
 const MAX_STEPS = 1_000;
+/** New processes wait this long after a load, so that the page can lay out its chart first. */
+const REDRAW_MS = 400;
 
 export const problemOf = (error: unknown): string => describeError(error).replaceAll(process.cwd() + sep, '');
 
@@ -32,6 +35,7 @@ export class MachinePlayer {
   #loader: MachineProcess | undefined;
   #checker: MachineProcess | undefined;
   #queue: Promise<unknown> = Promise.resolve();
+  #saves = 0;
   #isStopped = false;
 
   constructor(run: PlayedRun, globals: GlobalsOptions, spare: SpareProcess, onChange: () => void) {
@@ -43,11 +47,12 @@ export class MachinePlayer {
 
   /** Loads the saved code, repeats the steps, and then checks the machine. */
   async reload({ id, reason }: ListedMachine): Promise<void> {
+    const save = ++this.#saves;
     this.#module = id;
     this.#stopBackground();
     this.#set({ isLoading: reason === undefined, checking: 'waiting', checkProblem: undefined });
     if (reason !== undefined) return this.#set({ problem: reason });
-    if (await this.#load(true)) await this.#check();
+    if ((await this.#load(true)) && save === this.#saves) await this.#check();
   }
 
   /** @throws SynodError if the request changes nothing. */
@@ -107,7 +112,7 @@ export class MachinePlayer {
     }
   }
 
-  /** Returns whether the module was loaded, and no later load has begun. */
+  /** Returns whether the module was loaded. */
   async #load(isSave: boolean): Promise<boolean> {
     if (this.#isStopped) return false;
     const loader = this.#spare.take();
@@ -129,7 +134,9 @@ export class MachinePlayer {
     if (this.#loader !== loader) return false;
     this.#loader = undefined;
     this.#set({ ...change, isLoading: false });
-    this.#spare.warm();
+    await setTimeout(REDRAW_MS);
+    if (this.#isStopped) return false;
+    if (!this.#loader) this.#spare.warm();
     return empty !== undefined;
   }
 

@@ -1,10 +1,14 @@
 // Finds machines and their files from the syntax alone. No code of the user runs.
-import { readdirSync, statSync } from 'node:fs';
+import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
-import { referenceOf } from '@synod/files/internal/modules';
+import { importedFile, isLibrary, referenceOf } from '@synod/files/internal/modules';
 import type { ListedMachine } from '@synod/inspector/internal';
-import { findMachines, ModuleSyntax, readSourceFiles } from '@synod/testgen/internal';
+import { findMachines, readSourceFiles } from '@synod/testgen/internal';
 import { unlessThrown } from '../../diagnosis/run-states.ts';
+
+const MODULE = /\.[cm]?[jt]sx?$/;
+/** The text also shows imports of types, and those of a file with a syntax error. A false match only watches one more file. */
+const IMPORT = /\b(?:from|import|require)\s*(?:\(\s*)?['"]([^'"\n]+)['"]/g;
 
 export interface Listing {
   readonly machines: readonly ListedMachine[];
@@ -38,7 +42,12 @@ const subfoldersOf = (folder: string): readonly string[] =>
 /** Returns modules together with the project's files that they import, directly or not. */
 export function withImports(modules: readonly string[]): readonly string[] {
   const files = new Set(modules);
-  for (const file of files)
-    for (const imported of unlessThrown(() => ModuleSyntax.of(file)?.importedFiles()) ?? []) files.add(imported);
+  for (const file of files) {
+    const text = (MODULE.test(file) && unlessThrown(() => readFileSync(file, 'utf8'))) || '';
+    for (const [, specifier = ''] of text.matchAll(IMPORT)) {
+      const imported = unlessThrown(() => importedFile(specifier, file));
+      if (imported !== undefined && !isLibrary(imported)) files.add(imported);
+    }
+  }
   return [...files];
 }

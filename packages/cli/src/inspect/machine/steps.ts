@@ -52,9 +52,15 @@ export function choiceIdOf({ atMs: _, ...step }: AppStep): string {
 
 export const stepOfChoice = (id: string): AppStep => decodeReplayValue(JSON.parse(id)) as AppStep;
 
+/** An error without further fields is written as its message after this text. */
+const ERROR = 'Error: ';
+
 /** Returns undefined if JSON cannot hold the value. */
-export const jsonOf = (value: unknown): string | undefined =>
-  value === undefined ? '' : unlessThrown(() => JSON.stringify(encodeReplayValue(value)));
+export function jsonOf(value: unknown): string | undefined {
+  const isPlainError = value instanceof Error && value.name === 'Error' && Object.keys(value).length === 0;
+  if (isPlainError && !value.message.includes('\n')) return ERROR + value.message;
+  return value === undefined ? '' : unlessThrown(() => JSON.stringify(encodeReplayValue(value)));
+}
 
 export const sampleOf = (value: unknown, index: number): ValueSample => ({
   value: jsonOf(value) ?? index,
@@ -69,6 +75,7 @@ export function readValue(value: PlayedValue, samples: () => readonly unknown[])
     if (value < samples().length) return samples()[value];
     throw new SynodError('USAGE', 'The machine no longer has this sample value.');
   }
+  if (value.startsWith(ERROR)) return new Error(value.slice(ERROR.length));
   try {
     return value.trim() === '' ? undefined : decodeReplayValue(JSON.parse(value));
   } catch (error) {

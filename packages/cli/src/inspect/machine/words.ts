@@ -6,6 +6,7 @@ import {
   stateLabel,
   valuePathText,
   valuesReadBy,
+  withGuardCode,
 } from '@synod/inspector/internal';
 import { type Chart, chartOf } from '@synod/protocol';
 import { isMachine, machineAndDescendants } from '@synod/protocol/internal';
@@ -17,6 +18,7 @@ import {
   actorsIn,
   actorTitle,
   differingFields,
+  memoizeWeak,
   titleOfActor,
   withoutInternalIds,
 } from '@synod/testgen/internal';
@@ -37,6 +39,9 @@ export interface RunningMachine {
 
 const MAX_READS = 3;
 
+/** Returns a machine's chart with the source of its inline guards. */
+export const shownChartOf = memoizeWeak((machine: App['machine']) => withGuardCode(chartOf(machine), machine));
+
 export const machineIdOf = (member: string, path: string): string => `${member}:${path}`;
 
 /** An id that the user has chosen tells actors with the same logic apart. Other actors have the name of their logic. */
@@ -51,7 +56,7 @@ export const machinesIn = ({ worlds }: AppState): readonly RunningMachine[] =>
         const logic: unknown = actor.ref.logic;
         if (!isMachine(logic)) return [];
         const name = actor.path === '' ? member.name : nameOf(actor);
-        return { id: machineIdOf(member.name, actor.path), name, actor, chart: chartOf(logic) };
+        return { id: machineIdOf(member.name, actor.path), name, actor, chart: shownChartOf(logic) };
       }),
   );
 
@@ -90,8 +95,11 @@ function actionOf(step: AppStep, state: AppState): string {
   if ('overdue' in step) return `the time for "${step.overdue}" is over`;
   const timers = [...state.worlds.values()].flatMap(({ open }) => open.timers);
   const delayMs = timers.find(({ event }) => event.type === step.fire)?.dueMs;
-  const delay = delayMs === undefined ? /^xstate\.after\.([^.]+)/.exec(step.fire)?.[1] : formatDelay(delayMs);
-  const timer = step.fire.startsWith('xstate.after.') ? `after ${delay}` : `${step.fire} after ${delay ?? 'its delay'}`;
+  // After a save, the timer may be gone.
+  const written = /^xstate\.after\.([^.]+)/.exec(step.fire)?.[1];
+  const ms = delayMs ?? Number(written);
+  const delay = `after ${Number.isNaN(ms) ? (written ?? 'its delay') : formatDelay(ms)}`;
+  const timer = written === undefined ? `${step.fire} ${delay}` : delay;
   return step.of ? `${timer} in ${title(step.of)}` : timer;
 }
 

@@ -1,0 +1,144 @@
+/** @module-tag exhaustive */
+
+import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
+import type { MachineFrame, MachinePageState, MachineRequest } from '@synod/inspector/internal';
+import { appFolder } from '@synod/test-support/app-folder';
+import { startCommand, synod } from '@synod/test-support/command/synod';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { WebSocket } from 'ws';
+import { MachinePlayer } from '../src/inspect/machine/player.ts';
+import { SpareProcess } from '../src/inspect/machine/process.ts';
+
+const PATIENT = { timeout: 60_000 };
+const moduleOf = (config: string, rest = '') =>
+  `import { assign, createMachine } from 'xstate';\n${rest}\nexport const door = createMachine(${config});`;
+const DOOR = moduleOf(
+  "{ initial: 'closed', states: { closed: { on: { OPEN: { guard: () => isFree, target: 'open' } } }, open: {} } }",
+  "import { isFree } from './lock.mjs';",
+);
+
+/** Starts the command, and connects to it as its page does. */
+async function inspect(folder: string, target: string) {
+  const command = startCommand(['inspect', target], undefined, folder);
+  const [url] = await command.saw(/http:\S+/);
+  const { origin } = new URL(url);
+  const cookie = (await fetch(url, { redirect: 'manual' })).headers.get('set-cookie')?.split(';')[0] ?? '';
+  const connect = (headers: Record<string, string>) =>
+    new WebSocket(`${origin.replace('http', 'ws')}/watch`, { headers });
+  const socket = connect({ cookie, origin });
+  onTestFinished(() => socket.terminate());
+  const seen: { state?: MachinePageState; refused?: string } = {};
+  socket.on('message', (data) => {
+    const frame: MachineFrame = JSON.parse(String(data));
+    if (frame.type === 'state') seen.state = frame.state;
+    if (frame.type === 'refused') seen.refused = frame.text;
+  });
+  const send = (request: MachineRequest) => socket.send(JSON.stringify(request));
+  const shows = (state: object) => expect.poll(() => seen.state, PATIENT).toMatchObject(state);
+  const refuses = (text: string) => expect.poll(() => seen.refused, PATIENT).toContain(text);
+  const choice = () => seen.state?.view?.choices[0]?.id ?? '';
+  return { command, origin, cookie, connect, send, shows, refuses, choice };
+}
+
+it('follows the files of a folder, keeps the rules of access, and ends its processes', async () => {
+  const folder = appFolder({ 'src/door.mjs': DOOR, 'src/lock.mjs': 'export const isFree = true;', 'other.mjs': DOOR });
+  const path = (name: string) => join(folder, 'src', name);
+  const { command, origin, cookie, connect, send, shows, refuses, choice } = await inspect(folder, 'src');
+  const refusalOf = (headers: Record<string, string>) =>
+    new Promise((resolve) => connect(headers).on('error', resolve));
+  expect((await fetch(origin)).status).toBe(403);
+  expect(String(await refusalOf({ origin }))).toContain('401');
+  expect(String(await refusalOf({ cookie, origin: 'http://127.0.0.1:1' }))).toContain('403');
+  await shows({ checking: 'done', check: { verdict: 'holds' }, view: { choices: [{ label: 'OPEN' }] } });
+  send({ type: 'select', id: 'other.mjs#door' });
+  await refuses('not in the list');
+  send({ type: 'take', choice: choice(), value: '{' });
+  await refuses('not valid JSON');
+  send({ type: 'take', choice: choice(), value: '{"by": 1}' });
+  await shows({ view: { steps: [{ payload: '{ by: 1 }', outcome: 'Moved', summary: 'closed → open' }] } });
+
+  // An editor saves an imported file by rename.
+  writeFileSync(path('lock.tmp'), 'export const isFree = false;');
+  renameSync(path('lock.tmp'), path('lock.mjs'));
+  await shows({ isRepeated: true, view: { steps: [{ outcome: 'Refused', was: 'Moved: closed → open' }] } });
+  writeFileSync(path('lock.mjs'), 'export const isFree = process.exit(3);');
+  await shows({ problem: expect.stringContaining('status 3'), checking: 'waiting', view: { taken: 1 } });
+  writeFileSync(path('lock.mjs'), 'export const isFree = true;');
+  writeFileSync(path('door.mjs'), DOOR.replace('const door', 'const gate').replace('OPEN', 'PUSH'));
+  await shows({
+    listed: [{ name: 'gate' }],
+    view: { taken: 0, steps: [{ label: 'OPEN', outcome: 'No longer fits' }] },
+  });
+  rmSync(path('door.mjs'));
+  await shows({ problem: expect.stringContaining('MODULE_NOT_FOUND'), view: { choices: [{ label: 'PUSH' }] } });
+  writeFileSync(path('door.mjs'), `${DOOR}\nfor (;;);`);
+  await shows({ isLoading: true, selected: { name: 'door' } });
+
+  const { pid } = command.child;
+  const children = readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').trim().split(' ');
+  expect(children.length).toBeGreaterThan(1);
+  command.child.kill('SIGINT');
+  expect((await command.ended).code).toBe(0);
+  const isRunning = (pid: string) => /^State:\s+[^Z\s]/m.test(statusOf(pid));
+  await expect.poll(() => children.filter(isRunning), PATIENT).toEqual([]);
+});
+
+function statusOf(pid: string): string {
+  try {
+    return readFileSync(`/proc/${pid}/status`, 'utf8');
+  } catch {
+    return '';
+  }
+}
+
+it('refuses a folder without a machine', async () => {
+  const { code, err } = await synod('inspect', appFolder({ 'a.mjs': '' }));
+  expect([code, err]).toEqual([2, expect.stringContaining('calls createMachine')]);
+});
+
+it('plays an input and a child, and survives a step that throws or loops', async () => {
+  const child = "const bell = createMachine({ initial: 'off', states: { off: { after: { 50: 'on' } }, on: {} } });";
+  const config = `{ context: ({ input }) => ({ n: input.n }), invoke: { id: 'bell', src: bell }, on: {
+    SET: { guard: ({ event }) => { while (event.n === 77 + 1); return true; }, actions: assign({ n: ({ event }) => event.n }) },
+    FAIL: { actions: assign(() => { throw new Error('broken'); }) } } }`;
+  const cases = 'export const cases = { inputs: [{ n: 1 }], events: { SET: [{ n: 2 }] } };';
+  const file = join(appFolder({ 'door.mjs': moduleOf(config, child + cases) }), 'door.mjs');
+  const spare = new SpareProcess();
+  const player = new MachinePlayer({ steps: [] }, {}, spare, () => {});
+  onTestFinished(() => {
+    vi.useRealTimers();
+    player.stop();
+    spare.stop();
+  });
+  const take = (label: string, value?: string) => {
+    const choice = player.state.view?.choices.find((each) => each.label === label)?.id ?? '';
+    return player.handle({ type: 'take', choice, value });
+  };
+  await player.reload({ id: file, file });
+  expect(player.state.check).toMatchObject({ verdict: 'violated', findings: [{ line: 5 }] });
+  await player.handle({ type: 'restart', input: '{"n": 5}' });
+  await take('after 50 ms in bell');
+  expect(player.state.view).toMatchObject({
+    inputs: [{ value: '{"n":1}' }],
+    machines: [{ context: [{ field: 'n', text: '5' }] }, { name: 'bell', state: 'on' }],
+    steps: [{ summary: 'bell: off → on' }],
+  });
+  await take('FAIL');
+  expect(player.state.view).toMatchObject({ error: expect.stringContaining('broken'), choices: [] });
+  await player.handle({ type: 'undo' });
+
+  vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
+  let refusal = '';
+  take('SET', '{"n": 78}').catch((error) => (refusal = error.message));
+  while (!refusal) {
+    await setTimeout(20);
+    vi.advanceTimersByTime(1_000);
+  }
+  vi.useRealTimers();
+  expect(refusal).toContain('did not end within 10 s');
+  await expect.poll(() => player.state.isLoading, PATIENT).toBe(false);
+  await take('SET', '{"n": 3}');
+  expect(player.state.view?.steps.map(({ outcome }) => outcome)).toEqual(['Moved', 'Changed']);
+});
