@@ -1,13 +1,45 @@
+import { chartOf } from '@synod/protocol';
 import { expect, it } from 'vitest';
-import { detailThatFits, roundedAspectRatio } from '../page/views/charts/fitting.ts';
+import { createMachine } from 'xstate';
+import { MIN_LEGIBLE_SCALE, roundedAspectRatio } from '../page/views/charts/fitting.ts';
+import { actorChartPlan, firstThatFits } from '../src/pure/chart/fit.ts';
+
+const group = (...keys: string[]) => ({
+  initial: keys[0] as string,
+  states: Object.fromEntries(keys.map((key) => [key, {}])),
+});
+const states = { a: { ...group('x', 'y'), on: { GO: 'b' } }, b: group('x'), c: group('x', 'y', 'z') };
+const chart = chartOf(createMachine({ id: 'm', initial: 'a', states }));
+const active = ['m', 'm.a', 'm.a.x'];
+const actor = { active, shown: active, folded: [], marked: [] };
 
 it.each([
   ['full detail in a large window', { width: 1_700, height: 900 }, 'full'],
   ['all of it as long as its text has 11 pixels', { width: 1_560, height: 900 }, 'full'],
   ['compact detail in a smaller window', { width: 1_540, height: 900 }, 'compact'],
   ['compact detail if it is too tall', { width: 1_700, height: 500 }, 'compact'],
-])('a chart opens with %s', (_, bounds, detail) => {
-  expect(detailThatFits(bounds, { width: 1_600, height: 600 })).toBe(detail);
+])('a chart opens with %s', async (_, bounds, detail) => {
+  const draw = async () => ({ width: 1_600, height: 600, boxes: [], edges: [], dots: [] });
+  const fitted = await firstThatFits(chart, actorChartPlan(chart, actor), { bounds, least: MIN_LEGIBLE_SCALE, draw });
+  expect(fitted.detail).toBe(detail);
+});
+
+it('a chart folds its inactive states, the larger first, before it loses labels or scrolls', () => {
+  const { variants, fallback } = actorChartPlan(chart, actor);
+  expect(variants.slice(2, 6).map(({ detail, folded }) => [detail, ...folded].join(' '))).toEqual([
+    'compact',
+    'compact m.c',
+    'compact m.c m.b',
+    'outline',
+  ]);
+  expect(fallback.folded).toEqual(['m.c', 'm.b']);
+});
+
+it('a chart that keeps the next transitions writes them in every variant', () => {
+  const { variants, fallback } = actorChartPlan(chart, actor, { keepsNext: true });
+  expect(
+    [...variants, fallback].filter(({ detail, listed }) => detail !== 'full' && !listed?.includes('m.a#GO[0]')),
+  ).toEqual([]);
 });
 
 it('a chart is laid out for the aspect ratio of its container, ignoring small changes', () => {

@@ -40,7 +40,7 @@ export function chartKey(chart: Chart): string {
 /** Lays out a chart for a pane. The result is cached and shared by all nodes that run the same machine. */
 export function cachedChartLayout(
   chart: Chart,
-  { detail, folded, listed = [], isDense }: ChartVariant,
+  { detail, folded, listed = [], isDense, only }: ChartVariant,
   bounds?: ElementSize,
   hasFigures = false,
 ): Promise<Drawing> {
@@ -53,8 +53,11 @@ export function cachedChartLayout(
     hasFigures,
     folded.toSorted(),
     listed.toSorted(),
+    only,
     chartKey(chart),
   ]);
   const options = { elk, detail, folded: new Set(folded), listed: new Set(listed), ratio, paneWidth, hasFigures };
-  return remember(drawings, key, () => layoutChart(chart, { ...options, measure: measureByCanvas(document.body) }));
+  return remember(drawings, key, () =>
+    layoutChart(chart, { ...options, only, measure: measureByCanvas(document.body) }),
+  );
 }

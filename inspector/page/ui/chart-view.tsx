@@ -30,6 +30,8 @@ interface ChartViewProps {
   readonly bounds: ElementSize;
   /** Whether to draw the full chart even if it then needs scrolling. */
   readonly isDetailed: boolean;
+  /** Whether to write the transitions of the active states even if the chart then needs scrolling. */
+  readonly keepsNext: boolean;
   /** Whether to highlight the actor's active states and latest transitions. */
   readonly highlighted: boolean;
   /** Called after the chart is drawn. */
@@ -37,11 +39,11 @@ interface ChartViewProps {
 }
 
 /** A chart that is rendered once. Updates only change CSS classes. */
-export function ChartView({ actor, bounds, isDetailed, highlighted, step, onDrawn }: ChartViewProps) {
+export function ChartView({ actor, bounds, isDetailed, keepsNext, highlighted, step, onDrawn }: ChartViewProps) {
   const { chart } = actor;
   const active = activeStates(chart, actor.state);
   const marked = step ? [...step.taken, ...step.refused] : NONE;
-  const wishes = { isDetailed, isWhole: chartSize.value !== 'legible' };
+  const wishes = { isDetailed, keepsNext, isWhole: chartSize.value !== 'legible' };
   const plan = actorChartPlan(chart, { ...foldingOf(chart, active), active, marked }, wishes);
   const { drawing, detail = 'full' } = useFittedChart(chart, plan, bounds, MIN_LEGIBLE_SCALE) ?? {};
   const host = useRef<HTMLSpanElement>(null);

@@ -54,8 +54,6 @@ export interface ChartTransition {
   /** Only for `after` with a constant delay: the delay in milliseconds. */
   readonly delayMs?: number;
   readonly guard?: string;
-  /** The guard with the source of its inline functions, if it has any. Only the inspector adds it. */
-  readonly guardCode?: string;
   readonly actions: readonly string[];
   /** Ids of the target states. Empty for a transition without a target. */
   readonly targets: readonly string[];

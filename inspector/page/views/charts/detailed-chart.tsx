@@ -158,7 +158,9 @@ export function InteractiveChart(props: InteractiveChartProps) {
           onPointerOver={point}
           onFocusIn={point}
         >
-          {bounds && <ChartView {...{ actor, bounds, highlighted, isDetailed, step }} onDrawn={drawn} />}
+          {bounds && (
+            <ChartView {...{ actor, bounds, highlighted, isDetailed, step }} keepsNext={!hasSteps} onDrawn={drawn} />
+          )}
         </div>
         {shown && frame.current && (
           <ChartMinimap

@@ -1,6 +1,6 @@
 import { effect, signal } from '@preact/signals';
 import type { Chart } from '@synod/protocol';
-import type { ChartFocus } from '../../../src/pure/chart/fit.ts';
+import type { ChartFolding } from '../../../src/pure/chart/fit.ts';
 import { foldedByDefault, statesIn } from '../../../src/pure/chart/states.ts';
 
 const HEAT = 'synod-heat';
@@ -35,7 +35,7 @@ function read(): Record<string, unknown> {
 const atFirst = new WeakMap<Chart, readonly string[]>();
 
 /** The states that are folded, by the user's choice or by default, and those that must stay open. */
-export function foldingOf(chart: Chart, active: readonly string[]): Pick<ChartFocus, 'folded' | 'shown'> {
+export function foldingOf(chart: Chart, active: readonly string[]): ChartFolding {
   const first = atFirst.get(chart) ?? foldedByDefault(chart);
   atFirst.set(chart, first);
   const ids = statesIn(chart.root).flatMap(({ id, states }) => (states.length > 0 ? id : []));

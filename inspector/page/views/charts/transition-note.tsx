@@ -1,6 +1,5 @@
 import type { ChartTransition, GuardOutcome, TransitionRef } from '@synod/protocol/internal';
 import { transitionsByRef } from '../../../src/pure/chart/lookup.ts';
-import { guardText } from '../../../src/pure/chart/rows.ts';
 import { transitionCount } from '../../../src/pure/system/activity.ts';
 import type { TracedActor } from '../../../src/pure/system/state.ts';
 import { delayLabel, formatDelay } from '../../../src/pure/time-text.ts';
@@ -30,7 +29,7 @@ export function TransitionNote({
   return (
     <div class="transition-note" aria-live="polite">
       <strong>{triggerLabel(transition)}</strong>
-      {transition.guard !== undefined && <span class="guard-words">[{guardText(transition)}]</span>}
+      {transition.guard !== undefined && <span class="guard-words">[{transition.guard}]</span>}
       <span>
         {state.key} {to === '' ? 'stays' : `→ ${to}`}
       </span>

@@ -25,7 +25,7 @@ const SCALE = { least: 0.75, most: 1.3 };
 function planOf(chart: Chart, shown: readonly string[], fits: boolean): ChartPlan {
   const whole = { detail: 'compact', folded: [], isDense: true } as const;
   const details = fits ? (['compact', 'outline', 'names'] as const) : [];
-  const variants = details.flatMap((detail) => foldedVariants(chart, detail, { shown, folded: [], listed: [] }));
+  const variants = details.flatMap((detail) => foldedVariants(chart, detail, { shown, folded: [] }));
   return { variants, fallback: variants.at(-1) ?? whole };
 }
 

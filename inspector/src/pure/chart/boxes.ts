@@ -6,7 +6,6 @@ import {
   columnCount,
   compactEdgeLabelRow,
   edgeLabelRow,
-  guardText,
   inlineTransitionRow,
   LINE_HEIGHT,
   stackInColumns,
@@ -25,6 +24,7 @@ export interface SizingContext extends ChartLettering {
   readonly hasFigures?: boolean;
   readonly listed?: ReadonlySet<TransitionRef>;
   readonly paneWidth?: number | undefined;
+  readonly only?: readonly string[] | undefined;
 }
 
 /** The room for a state's figures: at the end of its header, and for a parent also beside its title. */
@@ -39,15 +39,16 @@ const HISTORY = 28;
 
 /** A state's badges: its kind, its tags and the number of folded states. */
 function badgesOf(
-  { kind, tags, output }: ChartState,
+  { kind, tags, output, states }: ChartState,
   folded: number | undefined,
-  { detail, measure, shorten }: SizingContext,
+  { detail, measure, shorten, only }: SizingContext,
 ): StateBadge[] {
   // A final state has a double border instead of a badge.
   const kinds = kind === 'parallel' ? [kind] : [];
   const facts = [...kinds, ...(output ? ['output'] : []), ...tags.map((tag) => shorten(tag, 16))];
   const count = folded === undefined ? [] : [folded === 1 ? '1 state' : `${folded} states`];
-  const texts = [...new Set([...count, ...(detail !== 'full' ? [] : facts)])];
+  const others = states.filter(({ id }) => only?.includes(id) === false).length;
+  const texts = [...new Set([...count, ...(others > 0 ? [`+ ${others}`] : []), ...(detail !== 'full' ? [] : facts)])];
   return texts.map((text) => ({ text, width: Math.ceil(measure(text, 'plain') + 12) }));
 }
 
@@ -95,7 +96,10 @@ export function stateBox(state: ChartState, depth: number, region: boolean, sizi
     width: Math.ceil(Math.max(title, width, figures.width) + 2 * SIDE),
     height: header,
     // A pane names its machine, so the root needs no title.
-    ...(paneWidth && depth === 0 && isWide && rows.length + badges.length === 0 && { key: '', header: 10 }),
+    ...(paneWidth &&
+      depth === 0 &&
+      isWide &&
+      rows.length + badges.length === 0 && { key: '', header: state.kind === 'parallel' ? 10 : 0 }),
   };
 }
 
@@ -110,6 +114,8 @@ const refOf = ({ transition }: Member): TransitionRef => transition.ref;
 
 /** The width at which a row without actions wraps in a pane. */
 const NARROW_ROW = 200;
+/** A state in a pane says so if it omits this many handlers. */
+const MANY_ROWS = 5;
 
 function rowsOf(state: ChartState, sizing: SizingContext): TextRow[] {
   const { routes, detail, listed, paneWidth } = sizing;
@@ -122,11 +128,16 @@ function rowsOf(state: ChartState, sizing: SizingContext): TextRow[] {
     ];
   const lettering = paneWidth ? { ...sizing, shorten: (name: string) => sizing.shorten(name, 32) } : sizing;
   // A transition that leaves without an edge needs its row, or the state looks like a dead end.
-  return withoutEdge(state, sizing)
+  const rows = withoutEdge(state, sizing)
     .filter((member) => listed?.has(refOf(member)) || (detail === 'compact' && member.target !== undefined))
     .map(({ transition, target }) =>
       inlineTransitionRow({ ...transition, actions: [] }, target, lettering, paneWidth && NARROW_ROW),
     );
+  const omitted = (routes.staying.get(state.id) ?? []).filter(
+    (member) => member.target === undefined && !listed?.has(refOf(member)),
+  ).length;
+  const isCounted = paneWidth && !sizing.hasFigures && omitted >= MANY_ROWS;
+  return isCounted ? [...rows, noteRow(`+ ${omitted} handlers`, sizing)] : rows;
 }
 
 /** The transitions of a state that have no edge below full detail. */
@@ -158,23 +169,23 @@ function compactRows(line: EdgeRoute, { detail, listed, ...lettering }: SizingCo
   const transitions = members.map(({ transition }) => transition);
   const byEvent = new Map(transitions.map((transition) => [transition.kind + transition.event, transition]));
   const rows = [...byEvent].map(([key, transition]) => {
-    const guards = transitions.filter(({ kind, event }) => kind + event === key).map(guardText);
+    const guards = transitions.filter(({ kind, event }) => kind + event === key).map(({ guard }) => guard);
     // List the guards only if every transition has one. Otherwise the arrow is taken whatever the guards return.
     return compactEdgeLabelRow(
       transition,
-      guards.every((guard) => guard !== '') ? [...new Set(guards)] : [],
+      guards.every((guard) => guard !== undefined) ? [...new Set(guards)] : [],
       lettering,
     );
   });
   if (rows.length <= MAX_EVENTS || members.some(isListed)) return rows;
-  const text = `+ ${rows.length - MAX_EVENTS + 1} more`;
-  const more: TextRow = {
-    kind: 'event',
-    x: 0,
-    y: 0,
-    width: lettering.measure(text, 'plain'),
-    height: LINE_HEIGHT,
-    spans: [{ text, role: 'action', x: 0, y: 12.5 }],
-  };
-  return [...rows.slice(0, MAX_EVENTS - 1), more];
+  return [...rows.slice(0, MAX_EVENTS - 1), noteRow(`+ ${rows.length - MAX_EVENTS + 1} more`, lettering)];
 }
+
+const noteRow = (text: string, { measure }: ChartLettering): TextRow => ({
+  kind: 'event',
+  x: 0,
+  y: 0,
+  width: measure(text, 'plain'),
+  height: LINE_HEIGHT,
+  spans: [{ text, role: 'action', x: 0, y: 12.5 }],
+});

@@ -4,6 +4,7 @@ import type { ChartDetail, Drawing } from './drawing.ts';
 import { pathToState, transitionsByRef } from './lookup.ts';
 import { CHART_MARGIN } from './picture.ts';
 import { statesIn } from './states.ts';
+import { CHART_FONTS } from './text.ts';
 
 // Chooses how much of a chart to draw, so that it fits its pane.
 
@@ -21,20 +22,22 @@ export interface ChartVariant {
   readonly listed?: readonly TransitionRef[];
   /** Whether the chart is packed for its pane. */
   readonly isDense?: boolean;
+  /** The ids of the only states to draw, at the detail `names`. */
+  readonly only?: readonly string[];
+  /** Replaces the least scale of the pane. */
+  readonly leastScale?: number;
 }
 
-/** What a chart must show. */
-export interface ChartFocus {
+/** The limits to the folding of a chart. */
+export interface ChartFolding {
   /** The ids of the states that must not be folded away. */
   readonly shown: readonly string[];
   /** The ids of the states that are folded in any case. */
   readonly folded: readonly string[];
-  /** The transitions that must be written. */
-  readonly listed: readonly TransitionRef[];
 }
 
 /** The sets of states to fold, in the order to try: only the given ones, then the larger half of the others, then all. */
-function foldings(chart: Chart, { shown, folded }: ChartFocus): (readonly string[])[] {
+function foldings(chart: Chart, { shown, folded }: ChartFolding): (readonly string[])[] {
   const open = new Set(shown.flatMap((id) => pathToState(chart, id)));
   const foldable = (state: ChartState): ChartState[] => {
     if (state.states.length === 0 || folded.includes(state.id)) return [];
@@ -47,8 +50,12 @@ function foldings(chart: Chart, { shown, folded }: ChartFocus): (readonly string
 }
 
 /** The dense variants of a chart at one level of detail, from the least folded to the most. */
-export const foldedVariants = (chart: Chart, detail: ChartDetail, focus: ChartFocus): ChartVariant[] =>
-  foldings(chart, focus).map((folded) => ({ detail, folded, listed: focus.listed, isDense: true }));
+export const foldedVariants = (
+  chart: Chart,
+  detail: ChartDetail,
+  folding: ChartFolding,
+  listed: readonly TransitionRef[] = [],
+): ChartVariant[] => foldings(chart, folding).map((folded) => ({ detail, folded, listed, isDense: true }));
 
 /** The ways to draw a chart, from the most complete to the smallest, and the one to draw if none fits. */
 export interface ChartPlan {
@@ -56,28 +63,44 @@ export interface ChartPlan {
   readonly fallback: ChartVariant;
 }
 
-/**
- * Plans an actor's chart. It always writes the transitions of the `active` states, and the `marked` ones.
- * With `isDetailed` it keeps all actions. With `isWhole` it keeps all states and labels.
- */
+/** A chart with hardly any text but the names of its states may shrink until these have 10 pixels. */
+const LEAST_SCALE_OF_NAMES = 10 / CHART_FONTS.title.size;
+
+interface ChartWishes {
+  /** Keeps all actions. */
+  readonly isDetailed?: boolean;
+  /** Keeps all states and labels. */
+  readonly isWhole?: boolean;
+  /** Keeps the transitions of the active states. */
+  readonly keepsNext?: boolean;
+}
+
+/** Plans an actor's chart. Every variant writes the `marked` transitions. */
 export function actorChartPlan(
   chart: Chart,
-  actor: Omit<ChartFocus, 'listed'> & { readonly active: readonly string[]; readonly marked: readonly TransitionRef[] },
-  { isDetailed = false, isWhole = false } = {},
+  actor: ChartFolding & { readonly active: readonly string[]; readonly marked: readonly TransitionRef[] },
+  { isDetailed, isWhole, keepsNext }: ChartWishes = {},
 ): ChartPlan {
   const { folded, marked } = actor;
   const full: ChartVariant = { detail: 'full', folded };
   const whole: ChartVariant = { detail: 'compact', folded, listed: [...transitionsByRef(chart).keys()], isDense: true };
   if (isWhole) return { variants: [full], fallback: isDetailed ? full : whole };
+  if (isDetailed) return { variants: [full, ...foldedVariants(chart, 'full', actor)], fallback: full };
   const active = statesIn(chart.root).filter(({ id }) => actor.active.includes(id));
-  const listed = [...new Set([...active.flatMap(({ transitions }) => transitions.map(({ ref }) => ref)), ...marked])];
-  const at = (detail: ChartDetail) =>
-    foldedVariants(chart, detail, { ...actor, listed: detail === 'full' ? [] : listed });
-  if (isDetailed) return { variants: [full, ...at('full')], fallback: full };
+  const next = [...new Set([...active.flatMap(({ transitions }) => transitions.map(({ ref }) => ref)), ...marked])];
+  const compact = foldedVariants(chart, 'compact', actor, next);
+  // A machine without child states has nothing but its handlers to show.
+  const mayOmitNext = !keepsNext && chart.root.states.length > 0;
+  const reduced = (detail: ChartDetail): ChartVariant[] => {
+    const kept = foldedVariants(chart, detail, actor, next);
+    const smallest = { ...(kept.at(-1) as ChartVariant), listed: marked, leastScale: LEAST_SCALE_OF_NAMES };
+    return mayOmitNext ? [...kept, smallest] : kept;
+  };
   // Scrolling can follow one active state, but not several.
-  const names = active.filter(({ states }) => states.length === 0).length > 1 ? at('names') : [];
-  const variants = [full, whole, ...at('compact'), ...at('outline'), ...names];
-  return { variants, fallback: names.at(-1) ?? at('compact').at(-1) ?? whole };
+  const all = active.filter(({ states }) => states.length === 0).length > 1 ? reduced('names') : [];
+  const names = [...all, ...all.slice(mayOmitNext ? -2 : -1).map((variant) => ({ ...variant, only: actor.active }))];
+  const variants = [full, whole, ...compact, ...reduced('outline'), ...names];
+  return { variants, fallback: names.at(-1) ?? compact.at(-1) ?? whole };
 }
 
 export interface FittedChart {
@@ -97,10 +120,12 @@ export async function firstThatFits(
   { variants, fallback }: ChartPlan,
   pane: { readonly bounds: Size; readonly least: number; draw(variant: ChartVariant): Promise<Drawing> },
 ): Promise<FittedChart> {
-  const { bounds, least, draw } = pane;
+  const { bounds, draw } = pane;
   for (const variant of variants) {
+    const { leastScale: least = pane.least, only, folded } = variant;
     // The layout of a large chart takes seconds, so one that cannot fit is not tried.
-    if (shownCount(chart.root, variant.folded) * LEAST_AREA * least ** 2 > bounds.width * bounds.height) continue;
+    if ((only?.length ?? shownCount(chart.root, folded)) * LEAST_AREA * least ** 2 > bounds.width * bounds.height)
+      continue;
     const drawing = await draw(variant);
     if (scaleToFit(bounds, drawing) >= least) return { drawing, detail: variant.detail };
   }

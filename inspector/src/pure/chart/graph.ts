@@ -57,6 +57,7 @@ export function subgraphOf(
       ...optionsFor(style, open.length > 1),
       ...effortFor(wires.length, sizing.routes.lines.length),
       ...denseSpacing(sizing),
+      ...(sizing.paneWidth && { 'elk.padding': '[top=8,left=8,bottom=8,right=8]' }),
     },
     children: nodes(state, blocks, wires, sizing, true),
     edges: [...wires.map(edge), ...open.flatMap((each) => ties(each, wires, sizing))],

@@ -27,6 +27,7 @@ const expressionOf = (source: string): string =>
     .replace(/\s+/g, ' ')
     .replace(PARAMETERS, '')
     .replace(/^\{ ?(?:return\b ?)?(.*?);? ?\}$/, '$1')
+    .replace(/^\( (.*)\)$/, '$1')
     .replace(IMPORTED, '$1')
     .replace(/(?<![\w$.'"`])context\??\./g, '');
 
@@ -44,14 +45,13 @@ function codeOf(guard: unknown, type: string, isHidden: NameTest): string | unde
   return shown.length > MAX_CODE ? `${shown.slice(0, MAX_CODE)}…` : shown;
 }
 
-/** Adds the source of inline guards to the chart of `machine`. `isHidden` tests for further secret fields. */
+/** Names the inline guards in the chart of `machine` by their source. `isHidden` tests for further secret fields. */
 export function withGuardCode(chart: Chart, machine: AnyStateMachine, isHidden: NameTest = () => false): Chart {
   const guards = guardsByTransition(machine);
   const named = (transition: ChartTransition): ChartTransition => {
     const guard = guards.get(transition.ref);
     const nameOf = (part: unknown) => codeOf(part, transition.event, isHidden) || implementationName(part);
-    const guardCode = guard === undefined ? undefined : guardName(guard, nameOf);
-    return guardCode && guardCode !== transition.guard ? { ...transition, guardCode } : transition;
+    return guard === undefined ? transition : { ...transition, guard: guardName(guard, nameOf) };
   };
   const visit = (state: ChartState): ChartState => ({
     ...state,

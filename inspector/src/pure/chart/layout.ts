@@ -18,7 +18,7 @@ import { placeSubgraph } from './place.ts';
 import { edgeRoutesOf } from './routes.ts';
 import { namesIn } from './rows.ts';
 import { statesIn } from './states.ts';
-import { type MeasureText, truncateName } from './text.ts';
+import { type MeasureText, truncateName, truncateToFit } from './text.ts';
 
 export interface ChartLayoutOptions {
   readonly elk: Elk;
@@ -34,6 +34,8 @@ export interface ChartLayoutOptions {
   readonly listed?: ReadonlySet<TransitionRef>;
   /** The width of a pane that the chart should fit. With it, the layout is dense, and puts size before reading order. */
   readonly paneWidth?: number | undefined;
+  /** The ids of the only states to draw, at the detail `names`. Their parents count the others. */
+  readonly only?: readonly string[] | undefined;
 }
 
 /** Lays out a chart. Each state whose border no edge crosses is laid out separately, then placed as a box. */
@@ -42,7 +44,13 @@ export async function layoutChart(whole: Chart, options: ChartLayoutOptions): Pr
   const { chart, folded } = foldStates(withActorNames(whole), ids);
   const asRows = detail === 'names' ? everyParent(chart.root) : new Set<string>();
   const names = [...new Set(statesIn(chart.root).flatMap(namesIn))];
-  const shorten = (name: string, length?: number) => truncateName(name, length, names);
+  const guards = statesIn(chart.root).flatMap(({ transitions }) => transitions.flatMap(({ guard }) => guard ?? []));
+  // Code is readable only from its start, so it loses its end instead of its middle.
+  const code = guards.filter((guard) => /[.=!<>&|]/.test(guard));
+  const shorten = (name: string, length = 48) =>
+    code.includes(name)
+      ? truncateToFit(name, (text) => text.length <= length, code)
+      : truncateName(name, length, names);
   for (;;) {
     const refused = asRows.size;
     const routes = edgeRoutesOf(chart, asRows, paneWidth !== undefined);
@@ -87,6 +95,7 @@ async function layoutState(state: ChartState, depth: number, work: LayoutContext
 async function inner(state: ChartState, depth: number, work: LayoutContext): Promise<Map<string, LayoutBlock>> {
   const blocks = new Map<string, LayoutBlock>();
   for (const child of state.states) {
+    if (work.only?.includes(child.id) === false) continue;
     if (!work.routes.pierced.has(child.id)) {
       blocks.set(child.id, await layoutState(child, depth + 1, work));
       continue;
@@ -106,6 +115,7 @@ async function layoutSubgraph(
   work: LayoutContext,
 ): Promise<LayoutBlock> {
   if (work.detail === 'names') return withoutLines(state, depth, blocks, work);
+  const { ratio, paneWidth } = work;
   const nested = state.states.some((child) => work.routes.pierced.has(child.id));
   const attempt = async (direction: LayoutDirection, ordered: boolean, wrapTo?: number) => {
     const style: LayoutAttempt = { direction, ordered, wrapTo };
@@ -118,12 +128,15 @@ async function layoutSubgraph(
     const down = await attempt('DOWN', ordered);
     const isEnough = down && work.routes.lines.length >= FAST_LAYOUT_EDGE_THRESHOLD;
     const right = isEnough ? undefined : await attempt('RIGHT', ordered);
-    const wraps = work.paneWidth !== undefined && !nested && right && right.width > work.paneWidth;
-    const wrapped = wraps ? await attempt('RIGHT', ordered, work.ratio) : undefined;
-    const found = [down, right, wrapped].filter((placed) => placed !== undefined);
-    found.sort((a, b) => cost(a, work.ratio) - cost(b, work.ratio));
-    const best = found.find((placed) => work.paneWidth !== undefined || beginsAtTop(state, placed)) ?? found[0];
-    if (best) return best;
+    const found = [down, right].filter((placed) => placed !== undefined);
+    found.sort((a, b) => cost(a, ratio) - cost(b, ratio));
+    const best = found.find((placed) => paneWidth !== undefined || beginsAtTop(state, placed)) ?? found[0];
+    if (!best) continue;
+    const isTooLong = best === down ? best.height * ratio > 1.5 * best.width : best.width > 1.5 * best.height * ratio;
+    if (nested || isEnough || !isTooLong || cost(best, ratio) <= (paneWidth ?? Infinity)) return best;
+    // Wrapping makes some edges long, so it must save much room.
+    const wrapped = await attempt(best === down ? 'DOWN' : 'RIGHT', ordered, ratio);
+    return wrapped && cost(wrapped, ratio) < 0.85 * cost(best, ratio) ? wrapped : best;
   }
   work.asRows.add(state.id);
   return withoutLines(state, depth, blocks, work);

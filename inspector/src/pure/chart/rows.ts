@@ -96,12 +96,9 @@ export function eventLabel({ kind, event }: ChartTransition): string {
   return failed === undefined ? event : `${failed} failed`;
 }
 
-/** A transition's guard: its source if that is known, or else its name. */
-export const guardText = ({ guard, guardCode }: ChartTransition): string => guardCode ?? guard ?? '';
-
 /** A transition's event and guard, unshortened. */
 export const triggerText = (transition: ChartTransition): string =>
-  transition.guard === undefined ? eventLabel(transition) : `${eventLabel(transition)} [${guardText(transition)}]`;
+  transition.guard === undefined ? eventLabel(transition) : `${eventLabel(transition)} [${transition.guard}]`;
 
 const ICON_OF: Partial<Record<TextRow['kind'], IconName>> = {
   after: 'clock',
@@ -136,7 +133,7 @@ const head = (transition: ChartTransition, lettering: ChartLettering): Word[] =>
   { text: lettering.shorten(eventLabel(transition)), role: 'event' },
   ...(transition.guard === undefined
     ? []
-    : [{ text: `[${lettering.shorten(guardText(transition))}]`, role: 'guard' as const }]),
+    : [{ text: `[${lettering.shorten(transition.guard)}]`, role: 'guard' as const }]),
 ];
 
 /** The row for a transition inside its state. `target` is given if it leaves the state without an edge. */
@@ -247,5 +244,5 @@ export const stateActionRows = (state: ChartState, lettering: ChartLettering): T
 export const namesIn = ({ key, tags, entry, exit, invoke = [], transitions }: ChartState): string[] => [
   ...[key, ...tags, ...entry, ...exit],
   ...invoke.flatMap(({ id, src }) => [id, src]),
-  ...transitions.flatMap((transition) => [eventLabel(transition), guardText(transition), ...transition.actions]),
+  ...transitions.flatMap((transition) => [eventLabel(transition), transition.guard ?? '', ...transition.actions]),
 ];

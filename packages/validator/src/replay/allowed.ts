@@ -15,8 +15,7 @@ export class ProtocolChart {
 
   /** Whether a recorded chart is equivalent to this one, apart from events that only this one knows. */
   is(chart: Chart): boolean {
-    // The source of a guard depends on the bundler, and only the inspector records it.
-    const text = JSON.stringify(chart, (key, value) => (key === 'guardCode' ? undefined : value));
+    const text = JSON.stringify(chart);
     if (text === this.#text) return true;
     const withKnownEvents = (state: ChartState): ChartState => ({
       ...state,
@@ -25,7 +24,7 @@ export class ProtocolChart {
       ),
       states: state.states.map(withKnownEvents),
     });
-    return sorted(JSON.parse(text)) === sorted({ ...this.chart, root: withKnownEvents(this.chart.root) });
+    return sorted(chart) === sorted({ ...this.chart, root: withKnownEvents(this.chart.root) });
   }
 
   allowed(state: StateValue, timers: Iterable<string>): AllowedSteps {
