@@ -68,10 +68,10 @@ function detailOf({ message, evidence, deciding, story }: AppReport['failures'][
 function describeWaysInto(chart: Chart, id: string): string {
   const ways = [...transitionsByRef(chart).values()]
     .filter(({ transition }) => transition.targets.includes(id))
-    .map(({ state, transition: { kind, event, guard, guardCode = guard } }) => {
+    .map(({ state, transition: { kind, event, guard } }) => {
       const trigger =
         kind === 'event' ? eventLabel({ type: event, chart, delayMs: undefined }) : `${kind} ${event}`.trim();
-      return `${trigger}${guardCode === undefined ? '' : ` [${guardCode}]`} in ${stateLabel(chart, state.id)}`;
+      return `${trigger}${guard === undefined ? '' : ` [${guard}]`} in ${stateLabel(chart, state.id)}`;
     });
   return ways.length > 0 ? `It is the target of ${ways.join(', ')}.` : '';
 }
