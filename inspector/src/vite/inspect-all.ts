@@ -25,7 +25,6 @@ export function inspectAllPlugin(client: string, prelude: string, options: objec
   return {
     name: 'synod:inspect-all',
     enforce: 'post',
-    apply: (_, { command, mode }) => command === 'serve' && mode !== 'test',
     config: () => ({ optimizeDeps: { include: [client] } }),
     configResolved(config) {
       base = config.base;

@@ -2,6 +2,7 @@ import { assert } from '@synod/protocol';
 import { checkNodeOptions, checkOptions } from '@synod/protocol/internal';
 import type { Plugin } from 'vite';
 import { assertAppOptions } from '../apps/options.ts';
+import { CLIENT, CONNECTED, clientPlugins, isDevelopment } from './client.ts';
 import { inspectAllPlugin } from './inspect-all.ts';
 import { INSPECTOR_PATH, mountInspector } from './mount.ts';
 import { registerMachines } from './register-machines.ts';
@@ -19,20 +20,15 @@ export interface SynodPluginOptions {
     | { readonly name?: string; readonly redact?: readonly string[]; readonly url?: string };
 }
 
-const CLIENT = '@synod/inspector/xstate';
-const CONNECTED = '\0synod:connected';
-const DISABLED = '\0synod:disabled';
 const FRAMEWORK = 'virtual:synod-framework';
 
+/** A module that was not loaded over HTTP has no dev server to connect to, and so no `url`. */
 const PRELUDE = `import { createSynodInspector as create } from '${CLIENT}';
 import { untrack } from '${FRAMEWORK}';
-const url = new URL(import.meta.url).origin.replace('http', 'ws') + '${INSPECTOR_PATH}publish';
+const url = /^https?:[/][/][^/]+/.exec(import.meta.url)?.[0].replace('http', 'ws').concat('${INSPECTOR_PATH}publish');
 const connected = (options) => ({ untrack, ...(options?.url ? options : { acceptEvents: true, ...options, url }) });`;
 
-const MODULES = new Map([
-  [CONNECTED, `${PRELUDE}\nexport const createSynodInspector = (options) => create(connected(options));`],
-  [DISABLED, 'export const createSynodInspector = () => ({ next() {}, async stop() {} });'],
-]);
+const CONNECTED_CODE = `${PRELUDE}\nexport const createSynodInspector = (options) => create(connected(options));`;
 
 /**
  * A Vite plugin that serves the inspector at `/__synod/` and connects `createSynodInspector()` to it. In builds and
@@ -40,36 +36,25 @@ const MODULES = new Map([
  */
 export function synod(options: SynodPluginOptions = {}): { readonly name: string }[] {
   checkNodeOptions('synod', options, 'inspectAll maxRecords');
-  let isEnabled = false;
-  const plugins: Plugin[] = [
+  const development: Plugin[] = [
     {
       name: 'synod',
       enforce: 'pre',
-      configResolved({ command, mode }) {
-        isEnabled = command === 'serve' && mode !== 'test';
-      },
-      async configureServer(server) {
-        if (isEnabled) await mountInspector(server, options);
-      },
-      resolveId(source, importer, how) {
-        // Vite's scan must find the real module, or Vite would bundle it later and reload the page.
-        if (source !== CLIENT || importer?.startsWith('\0synod:') || ('scan' in how && how.scan)) return null;
-        return isEnabled && !how.ssr ? CONNECTED : DISABLED;
-      },
-      load: (id) => MODULES.get(id),
+      configureServer: (server) => mountInspector(server, options),
+      load: (id) => (id === CONNECTED ? CONNECTED_CODE : null),
     },
     {
       name: 'synod:machines',
       enforce: 'post',
       transform(code, id, how) {
-        if (!isEnabled || how?.ssr || id.includes('/node_modules/') || !code.includes('createMachine(')) return null;
+        if (how?.ssr || id.includes('/node_modules/') || !code.includes('createMachine(')) return null;
         return { code: registerMachines(code, id.replace(/\?.*/, ''), this.parse(code)), map: null };
       },
     },
     frameworkPlugin(),
   ];
-  if (options.inspectAll) plugins.push(inspectAllPlugin(CLIENT, PRELUDE, checkInspectAll(options.inspectAll)));
-  return plugins;
+  if (options.inspectAll) development.push(inspectAllPlugin(CLIENT, PRELUDE, checkInspectAll(options.inspectAll)));
+  return [...development.map((plugin) => ({ ...plugin, apply: isDevelopment })), ...clientPlugins()];
 }
 
 /** Supplies Svelte's `untrack` to an app that uses Svelte. Svelte 4 has none, and needs none. */
