@@ -118,16 +118,35 @@ async function screenshotTransactions(browser) {
   }
 }
 
-async function shopAddress(shop) {
-  for await (const line of createInterface(shop.stdout)) if (line.includes(' serves ')) return line.split(' ').at(-1);
-  throw new Error('The shop ended before it printed its address.');
+async function screenshotFirstWrite(browser, data) {
+  const args = [join(root, 'packages/cli/dist/main.js'), 'run', 'kv', '--port', '0', '--data', data];
+  const cluster = spawn('node', args, { stdio: ['ignore', 'pipe', 'ignore'] });
+  try {
+    const page = await browser.newPage({ viewport: { width: 1440, height: 850 }, reducedMotion: 'reduce' });
+    await page.goto(await printedAddress(cluster, 'Inspector '));
+    await page.getByRole('button', { name: 'Kill the leader' }).waitFor();
+    await page.getByRole('button', { name: 'Write', exact: true }).click();
+    await page.locator('.told-line', { hasText: 'applied “greeting”' }).waitFor();
+    // Let the followers apply the write.
+    await page.waitForTimeout(1_000);
+    await save(page, 'first-write');
+    await page.close();
+  } finally {
+    cluster.kill('SIGINT');
+    await once(cluster, 'exit');
+  }
+}
+
+async function printedAddress(child, mark) {
+  for await (const line of createInterface(child.stdout)) if (line.includes(mark)) return line.split(' ').at(-1);
+  throw new Error('The program ended before it printed its address.');
 }
 
 async function screenshotShop(browser, cwd) {
   const env = { ...process.env, DATABASE_URL: '', PORT: '0' };
   const options = { cwd, env, detached: true, stdio: ['ignore', 'pipe', 'inherit'] };
   const shop = spawn('node', [join(root, 'packages/examples/start.mjs'), 'shop'], options);
-  const url = await shopAddress(shop);
+  const url = await printedAddress(shop, ' serves ');
   try {
     const page = await browser.newPage({ viewport: { width: 1120, height: 636 } });
     await page.goto(url);
@@ -156,6 +175,7 @@ try {
   await synod('inspect', replay, '--export', 'html', '--out', html);
   for (const colorScheme of ['light', 'dark']) await screenshot(browser, html, colorScheme);
   for (const picture of APP_PICTURES) await screenshotApp(browser, picture);
+  await screenshotFirstWrite(browser, join(folder, 'kv'));
   await screenshotEntities(browser);
   await screenshotTransactions(browser);
   await screenshotShop(browser, await mkdtemp(join(folder, 'shop-')));

@@ -29,6 +29,7 @@ import './style/ring.css';
 import './style/entity-counts.css';
 import './style/entities.css';
 import './style/story.css';
+import './style/key-form.css';
 import './style/why.css';
 import './style/tours.css';
 import './style/app.css';

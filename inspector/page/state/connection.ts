@@ -1,10 +1,12 @@
 import { computed } from '@preact/signals';
-import { type ControlRequest, controlOf } from '../../src/pure/system/controls.ts';
+import { withoutCredentials } from '@synod/protocol/internal';
+import { type ControlRequest, controlOf, type KeyRequest } from '../../src/pure/system/controls.ts';
 import { abandonEntityQueries, internalActors, setEntityQuerySender, showsInternalActors } from './entities.ts';
 import { ACTIONS_DISABLED_TEXT, isShowingLive } from './faults.ts';
 import { discardFrames, queueFrame, setAckSender } from './frames.ts';
+import { abandonKeyRequest, keyRequest } from './key-request.ts';
 import { resetLab, setLabSender } from './lab.ts';
-import { connected, notice, storedRecordRange } from './store.ts';
+import { connected, follow, notice, storedRecordRange, trace } from './store.ts';
 import { WorkerSocket } from './thread-socket.ts';
 import { tourId } from './tours.ts';
 
@@ -35,6 +37,7 @@ export function connectToServer(): void {
       if (socket !== mine) return;
       connected.value = false;
       abandonEntityQueries();
+      abandonKeyRequest();
       retry = setTimeout(connectToServer, retryMs);
       retryMs = Math.min(MAX_RETRY_MS, retryMs * 2);
     },
@@ -50,6 +53,7 @@ export function disconnectFromServer(): void {
   last?.close();
   connected.value = false;
   discardFrames();
+  abandonKeyRequest();
   abandonEntityQueries();
 }
 
@@ -86,6 +90,14 @@ export function requestControl(...asked: readonly ControlRequest[]): void {
 /** Sends an event to an actor. The result appears as a notice. */
 export function sendEvent(actor: string, event: { readonly type: string }): void {
   request(`send ${event.type} to ${actor}`, [{ type: 'event', actor, event }]);
+}
+
+/** Reads or writes a key, and returns to the live state, in which the story follows a write. */
+export function requestKey(asked: KeyRequest): void {
+  if (!sendFrame({ type: 'control', ...asked, id: ++id })) return;
+  follow(true);
+  const key = withoutCredentials(asked.key);
+  keyRequest.value = { id, control: asked.control, key, trace: trace.value, from: trace.value.length };
 }
 
 function request(text: string, frames: readonly object[]): void {

@@ -6,6 +6,7 @@ import { PAGE_PROTOCOL_VERSION, type ServerFrame } from '../../src/pure/system/w
 import { cancelDownload, downloadRecording } from './download.ts';
 import { handleEntityAnswer, internalActors, showsInternalActors } from './entities.ts';
 import { liveFaults } from './faults.ts';
+import { settleKeyRequest } from './key-request.ts';
 import { handleLabFrame } from './lab.ts';
 import { nextTask } from './next-task.ts';
 import { appendLines, beginRecording, beginRun, chartCache } from './run.ts';
@@ -189,6 +190,7 @@ function apply(text: string): void {
       liveFaults.value = frame.faults;
       return;
     case 'result':
+      if (settleKeyRequest(frame)) return;
       if (!frame.ok) notice.value = { ok: false, text: frame.message };
       // In a batch of requests, a success must not replace an error notice.
       else if (notice.value?.ok !== false) notice.value = { ok: true, text: 'Done.' };

@@ -9,6 +9,7 @@ import {
   type NodeClockSkew,
   type NodeControl,
   type PartitionGroups,
+  type SentCommand,
 } from '../pure/system/controls.ts';
 import type { SystemState } from '../pure/system/state.ts';
 
@@ -26,6 +27,13 @@ export interface Controls
   skew?(node: string, skew: NodeClockSkew): Promise<void>;
   /** Removes all network and clock faults. */
   clear?(): Promise<void>;
+  /** Returns the value of a key, or null if there is no such key. */
+  read?(key: string): Promise<string | null>;
+  /**
+   * Writes a key. Call `sending` before the command leaves, so that the story follows it. Any error other than a
+   * `SynodError` with `definite` leaves the write in doubt.
+   */
+  write?(key: string, value: string, sending: (command: SentCommand) => void): Promise<void>;
 }
 
 /** The names of the implemented controls. */

@@ -7,6 +7,8 @@ import {
   ackFrame,
   type ControlFrame,
   controlFrame,
+  type KeyFrame,
+  keyFrame,
   type SendEventFrame,
   sendEventFrame,
 } from '../pure/system/control-frame.ts';
@@ -15,6 +17,7 @@ import type { ServerFrame } from '../pure/system/wire.ts';
 import { type Controls, prepareControl } from './controls.ts';
 import type { EntityQueries } from './entity-queries.ts';
 import { inspectorRecord, type PageConnection, type TraceHub } from './hub.ts';
+import { accessKey, mayHaveWritten } from './keys.ts';
 import type { DeliverEvent } from './receivers/deliver.ts';
 
 /** A page's permission, and the handlers for its actions. */
@@ -54,7 +57,7 @@ export function acceptPage(socket: WebSocket, hub: TraceHub, actions: PageAction
     }
     if (v.is(entityQueryFrame, json))
       return actions.entities.ask(json, (answer) => socket.send(JSON.stringify(answer)), operator);
-    const frame = v.safeParse(v.union([controlFrame, sendEventFrame]), json);
+    const frame = v.safeParse(v.union([controlFrame, keyFrame, sendEventFrame]), json);
     if (!frame.success)
       return socket.close(4400, 'FRAME_INVALID: a page can send only controls, events, queries and acknowledgements.');
     void carryOut(frame.output, hub, actions).then((result) => socket.send(JSON.stringify(result)));
@@ -62,7 +65,7 @@ export function acceptPage(socket: WebSocket, hub: TraceHub, actions: PageAction
 }
 
 async function carryOut(
-  frame: ControlFrame | SendEventFrame,
+  frame: ControlFrame | KeyFrame | SendEventFrame,
   hub: TraceHub,
   actions: PageActions,
 ): Promise<ServerFrame> {
@@ -74,6 +77,7 @@ async function carryOut(
       await sendEvent(frame, hub, deliver);
       return { type: 'result', id, ok: true };
     }
+    if ('key' in frame) return { type: 'result', id, ok: true, value: await accessKey(frame, controls, hub) };
     const { nodes, entry, act } = prepareControl(frame, controls, hub.world);
     for (const node of nodes)
       hub.note(
@@ -83,7 +87,8 @@ async function carryOut(
     return { type: 'result', id, ok: true };
   } catch (error) {
     const code = isSynodError(error) ? error.code : 'CONTROL_FAILED';
-    return { type: 'result', id, ok: false, code, message: describeError(error) };
+    const doubt = frame.type === 'control' && frame.control === 'write' && { isInDoubt: mayHaveWritten(error) };
+    return { type: 'result', id, ok: false, code, message: describeError(error), ...doubt };
   }
 }
 

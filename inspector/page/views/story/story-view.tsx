@@ -15,6 +15,7 @@ import {
 } from '../../state/narration.ts';
 import { following, loading, recording, trace } from '../../state/store.ts';
 import { SearchField } from '../../ui/search-field.tsx';
+import { KeyForm } from './key-form.tsx';
 import { Citations, StorySentence } from './sentence.tsx';
 
 /**
@@ -36,6 +37,7 @@ export function StoryPanel() {
   };
   return (
     <div class="story-view">
+      <KeyForm />
       <Outages />
       <Rows all={words.length > 0 ? storyLines.value.filter(fits) : storyLines.value} isSearch={words.length > 0} />
       <SearchField label="Find in the story" text={query} />

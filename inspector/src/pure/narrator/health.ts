@@ -1,3 +1,4 @@
+import { formatDuration, type TimeUnit } from '../time-text.ts';
 import type { FaultTracker } from './faults.ts';
 import type { NarratedLine } from './lines.ts';
 import { isInState, type Phrasebook, stateKeys } from './phrasebook.ts';
@@ -125,3 +126,12 @@ export class HealthTracker {
 }
 
 const nameOf = (address: string): string => address.split(/@(?!.*@)/)[0] ?? '';
+
+/** What a story line says about the outages that start or end at it. */
+export function alarmOf(outages: readonly HealthOutage[], unit: TimeUnit): Pick<NarratedLine, 'alarm' | 'cause'> {
+  const texts = outages.map(({ name, from, to }) =>
+    to === undefined ? `${name} from here on.` : `${name} for ${formatDuration(to - from, unit)}.`,
+  );
+  const cause = outages.find(({ to }) => to !== undefined)?.cause;
+  return { ...(texts.length > 0 && { alarm: texts.join(' ') }), ...(cause && { cause }) };
+}

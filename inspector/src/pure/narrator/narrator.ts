@@ -5,15 +5,16 @@ import { TraceScan } from '../store/scan.ts';
 import type { TraceStore } from '../store/trace-store.ts';
 import { RECORD_KIND_CODES } from '../system/read.ts';
 import { NODE_DOWN, NODE_GONE, type SystemState } from '../system/state.ts';
-import { formatDuration, type TimeUnit } from '../time-text.ts';
+import type { TimeUnit } from '../time-text.ts';
 import { type FaultNarration, FaultTracker, finishSentence, narrateFault, type TimelineFlag } from './faults.ts';
-import { type HealthOutage, HealthTracker } from './health.ts';
+import { alarmOf, HealthTracker } from './health.ts';
 import { type NarratedLine, type Narration, narratedSentenceOf, StoryBuffer } from './lines.ts';
 import { type Phrasebook, phrasebookOf, type StepPhrase } from './phrasebook.ts';
 import { withFullStop } from './phrases.ts';
 import { RepeatCounter, RoutineSummary } from './routine.ts';
 import { describeStopRecord } from './stop-sentence.ts';
 import { RecordDescriber } from './wording.ts';
+import { WriteTracker } from './writes.ts';
 
 /** Maximum numbers of lines and flags kept. */
 const MAX_LINES = 20_000;
@@ -42,6 +43,7 @@ export class Narrator extends TraceScan {
   readonly unit: TimeUnit;
   readonly wording: RecordDescriber;
   readonly health: HealthTracker;
+  readonly writes = new WriteTracker(this.trace);
   /** The timeline's flags. Replaced on each change. */
   flags: readonly TimelineFlag[] = [];
   readonly #lines: StoryBuffer;
@@ -136,7 +138,8 @@ export class Narrator extends TraceScan {
     const { book, phrases, state: before } = actor;
     const [step, after] = [trace.number('step', index), trace.number('state', index)];
     actor.state = after;
-    if (step === 0 && before === after && this.unit === 'ms') return;
+    const isTold = this.#followWrites(index, book);
+    if (before === after && (isTold || (step === 0 && this.unit === 'ms'))) return;
     const key = `${step} ${before} ${after}`;
     const phrase = phrases.get(key) ?? book.step(trace.states.text(before), trace.state(index), trace.taken(index));
     phrases.set(key, phrase);
@@ -145,7 +148,7 @@ export class Narrator extends TraceScan {
       this.health.runs(trace.actor(index), trace.node(index), book.view.health, trace.state(index));
       const cause = { index, at: trace.at(index), ...narrate() };
       const outages = this.health.judge(index, cause.at, cause);
-      if (outages.length > 0) return this.#addLine({ ...cause, tone: 'major', ...this.#alarm(outages) });
+      if (outages.length > 0) return this.#addLine({ ...cause, tone: 'major', ...alarmOf(outages, this.unit) });
     }
     if (phrase.isRoutine && this.unit === 'ms') this.#routine.step(index);
     else this.#offer(index, phrase.key, phrase.sentence !== undefined, narrate);
@@ -153,6 +156,7 @@ export class Narrator extends TraceScan {
 
   #emit(index: number): void {
     const book = this.#actors.get(this.trace.actor(index))?.book;
+    if (book && this.#followWrites(index, book)) return;
     const type = this.trace.label(index);
     const { applied, transaction } = book?.view.request ?? {};
     if (transaction && type === applied && this.trace.json(index).includes(`"${transaction.steps}":["`))
@@ -160,6 +164,13 @@ export class Narrator extends TraceScan {
     const template = book?.emit(type);
     if (!book || template === '' || (template === undefined && book.isSelective)) return;
     this.#offer(index, `emit ${type}`, template !== undefined, () => this.wording.emit(index, book));
+  }
+
+  /** Narrates the stages that the page's writes reach in a record, however often they repeat. False if there is none. */
+  #followWrites(index: number, book: Phrasebook): boolean {
+    const stages = this.writes.stagesAt(index, book);
+    for (const stage of stages) this.#addLine({ ...stage, index, at: this.trace.at(index), tone: 'major' });
+    return stages.length > 0;
   }
 
   #loss(index: number): void {
@@ -176,7 +187,9 @@ export class Narrator extends TraceScan {
     }
     const record = code === 'CONTROL' || code === IN_DOUBT_NOTE ? trace.peekRecord(index) : undefined;
     if (record?.type !== 'note' || record.actor !== undefined) return;
-    if (record.inDoubt) this.#inDoubt(index, record.text, record.inDoubt.parts.length === 0);
+    const write = this.writes.note(index, record.text, this.health);
+    if (write) this.#addLine({ ...write, index, at: trace.at(index), tone: 'major' });
+    else if (record.inDoubt) this.#inDoubt(index, record.text, record.inDoubt.parts.length === 0);
     else if (record.text.startsWith('kill ')) this.#ends(index, `You killed ${this.#titled(node)}`);
     else if (record.text.startsWith('restart ')) {
       const text = `You restarted ${node}.`;
@@ -258,17 +271,9 @@ export class Narrator extends TraceScan {
     this.#repeats.faults++;
     this.#lastFault = line;
     this.flags = [...this.flags.slice(1 - MAX_FLAGS), { ...flag, at, index }];
-    const alarm = this.#alarm(this.health.judge(index, at, line));
+    const alarm = alarmOf(this.health.judge(index, at, line), this.unit);
     const detail = this.health.missingMajority;
     this.#addLine({ ...line, ...alarm, ...(detail && { detail }) });
-  }
-
-  #alarm(outages: readonly HealthOutage[]): Pick<NarratedLine, 'alarm' | 'cause'> {
-    const texts = outages.map(({ name, from, to }) =>
-      to === undefined ? `${name} from here on.` : `${name} for ${formatDuration(to - from, this.unit)}.`,
-    );
-    const cause = outages.find(({ to }) => to !== undefined)?.cause;
-    return { ...(texts.length > 0 && { alarm: texts.join(' ') }), ...(cause && { cause }) };
   }
 
   /** Narrates a record, or only counts it if it has repeated too often. Model runs narrate every record. */

@@ -26,7 +26,17 @@ const viewSchema = v.object({
   holds: lenient(v.object({ name: text, states: v.array(text) })),
   cut: lenient(v.object({ event: text, field: text })),
   ring: lenient(v.object({ state: text, answers: v.optional(v.array(text)) })),
-  request: lenient(v.object({ applied: text, transaction: v.object({ id: text, steps: text }) })),
+  log: lenient(v.object({ field: text, first: v.optional(v.number()) })),
+  quorums: lenient(v.array(v.object({ field: text, state: v.optional(text) }))),
+  request: lenient(
+    v.object({
+      applied: text,
+      client: lenient(text),
+      number: lenient(text),
+      committed: lenient(text),
+      transaction: lenient(v.object({ id: text, steps: text })),
+    }),
+  ),
   call: lenient(
     v.object({
       begins: v.object({ event: text, name: text }),

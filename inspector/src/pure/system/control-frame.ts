@@ -1,7 +1,7 @@
 import type { Address } from '@synod/protocol';
 import { isAddress, linkFaultSchema } from '@synod/protocol/internal';
 import * as v from 'valibot';
-import { LINK_CONTROLS, NODE_CONTROLS } from './controls.ts';
+import { LINK_CONTROLS, MAX_KEY_LENGTH, MAX_VALUE_LENGTH, NODE_CONTROLS } from './controls.ts';
 
 // Schemas of the frames that a page sends to the server.
 
@@ -30,6 +30,16 @@ export const sendEventFrame = v.strictObject({
   event: v.looseObject({ type: v.pipe(v.string(), v.minLength(1)) }),
 });
 export type SendEventFrame = v.InferOutput<typeof sendEventFrame>;
+
+const key = v.pipe(v.string(), v.maxLength(MAX_KEY_LENGTH));
+const value = v.pipe(v.string(), v.maxLength(MAX_VALUE_LENGTH));
+
+/** A read or write from a page. The result echoes `id`. */
+export const keyFrame = v.variant('control', [
+  v.strictObject({ ...asked, control: v.literal('read'), key }),
+  v.strictObject({ ...asked, control: v.literal('write'), key, value }),
+]);
+export type KeyFrame = v.InferOutput<typeof keyFrame>;
 
 /** A control request from a page. The result echoes `id`. */
 export const controlFrame = v.variant('control', [

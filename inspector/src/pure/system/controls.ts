@@ -12,9 +12,27 @@ export type LinkControl = (typeof LINK_CONTROLS)[number];
 
 const NETWORK_CONTROLS = ['partition', 'heal', ...LINK_CONTROLS, 'skew', 'clear'] as const;
 
-/** An action on a node, the network or a clock. `clear` removes all network and clock faults. */
-export type Control = NodeControl | (typeof NETWORK_CONTROLS)[number];
-export const CONTROLS: readonly Control[] = [...NODE_CONTROLS, ...NETWORK_CONTROLS];
+const KEY_CONTROLS = ['read', 'write'] as const;
+
+/** An action on a node, the network, a clock or a key. `clear` removes all network and clock faults. */
+export type Control = NodeControl | (typeof NETWORK_CONTROLS)[number] | (typeof KEY_CONTROLS)[number];
+export const CONTROLS: readonly Control[] = [...NODE_CONTROLS, ...NETWORK_CONTROLS, ...KEY_CONTROLS];
+
+/** The longest key and value that a page sends. Together they fit into a frame, however they are escaped. */
+export const MAX_KEY_LENGTH = 200;
+export const MAX_VALUE_LENGTH = 2_000;
+
+/** A read or write that the user requests. */
+export type KeyRequest =
+  | { readonly control: 'read'; readonly key: string }
+  | { readonly control: 'write'; readonly key: string; readonly value: string };
+
+/** Identifies a command in a replicated log, by the fields that the protocol's `view.request` names. */
+export interface SentCommand {
+  /** Without it, the command is recognised by its number and its key. */
+  readonly client?: number;
+  readonly number: number;
+}
 
 /** Groups of nodes that cannot reach each other. */
 export type PartitionGroups = readonly (readonly string[])[];

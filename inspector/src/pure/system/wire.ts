@@ -55,12 +55,17 @@ export type ServerFrame =
   | { readonly type: 'tours'; readonly tours: readonly TourInfo[] }
   | LabServerFrame
   | EntityAnswerFrame
-  /** The result of a control request. */
-  | { readonly type: 'result'; readonly id: number; readonly ok: true }
+  | ResultFrame;
+
+/** The result of a control request. A read has a `value`, which is null if there is no such key. */
+export type ResultFrame =
+  | { readonly type: 'result'; readonly id: number; readonly ok: true; readonly value?: string | null | undefined }
   | {
       readonly type: 'result';
       readonly id: number;
       readonly ok: false;
       readonly code: string;
       readonly message: string;
+      /** Whether a write may have taken effect. */
+      readonly isInDoubt?: boolean;
     };

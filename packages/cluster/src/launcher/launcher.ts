@@ -5,6 +5,7 @@ import { describeError, type LinkFault } from '@synod/protocol/internal';
 import { refusePort } from '@synod/terminal/options';
 import { type ClusterConfig, openDirectory, writeConfig } from './config-file.ts';
 import { type ControlServer, serveControl } from './control.ts';
+import { keyControls } from './key-controls.ts';
 import type { ClusterContext, ClusterKind, ManagedCluster } from './managed-cluster.ts';
 import { findRunning } from './running.ts';
 import { type ClusterState, createState, readState, removeState, writeState } from './state-file.ts';
@@ -77,7 +78,7 @@ export class Launcher<T extends ManagedCluster> {
     const { kind, nodes, shards, cluster: name, directory, host, port } = this.#options;
     if (await findRunning(directory)) throw running(directory);
     const config = await openDirectory(directory, { cluster: name, nodes, shards });
-    if (this.#options.inspector) this.#inspector = await this.#startInspector(host, port);
+    if (this.#options.inspector) this.#inspector = await this.#startInspector(host, port, config);
     const cluster = this.#newCluster(config);
     this.#cluster = cluster;
     this.#control = await this.#serveControl(cluster);
@@ -108,7 +109,10 @@ export class Launcher<T extends ManagedCluster> {
     return written;
   }
 
-  #startInspector(host: string, port: number): Promise<InspectorServer> {
+  #startInspector(host: string, port: number, config: ClusterConfig): Promise<InspectorServer> {
+    const { kind, security } = this.#options;
+    // The page is no user of the store, and does not get the launcher's credentials.
+    const isOpenStore = kind.name === 'kv' && !security?.access;
     const disturb = async (fault: LinkFault) => this.#cluster?.disturb(fault);
     const controls: Controls = {
       kill: async (node) => this.#cluster?.kill(node),
@@ -122,9 +126,9 @@ export class Launcher<T extends ManagedCluster> {
       duplicate: disturb,
       skew: async (node, skew) => this.#cluster?.skew(node, skew),
       clear: async () => this.#cluster?.clear(),
+      ...(isOpenStore && keyControls(() => Object.values(this.#cluster?.apis ?? {}), config.shards !== undefined)),
     };
-    const offered = this.#options.kind.controls;
-    const fit = Object.entries(controls).filter(([name]) => offered?.includes(name as keyof Controls) ?? true);
+    const fit = Object.entries(controls).filter(([name]) => kind.controls?.includes(name as keyof Controls) ?? true);
     return startInspector({ host, port, controls: Object.fromEntries(fit), tours: this.#options.tours ?? [] }).catch(
       refusePort(port, 'the inspector'),
     );

@@ -1,0 +1,50 @@
+/** @module-tag exhaustive */
+
+import { join } from 'node:path';
+import { expectAccessible } from '@synod/test-support/axe';
+import { useBrowser } from '@synod/test-support/browser';
+import { emptyDirectory, startCommand } from '@synod/test-support/command/synod';
+import { expect, it } from 'vitest';
+
+const open = useBrowser();
+
+it('a user writes and reads a key, and the story follows the write or says that it is in doubt', async (context) => {
+  const data = join(await emptyDirectory(), 'kv');
+  const launcher = startCommand(['run', 'kv', '--nodes', '3', '--port', '0', '--data', data]);
+  const [, url = ''] = await launcher.saw(/Inspector +(\S+)/);
+  const [, api] = await launcher.saw(/curl -X PUT (\S+)/);
+  const { page, complaints } = await open(context, url);
+  const press = (name: string) => page.getByRole('button', { name, exact: true }).click();
+  const status = () => expect.poll(() => page.locator('.key-form output').textContent());
+  const story = (key: string) =>
+    expect.poll(() => page.locator('.told-line p', { hasText: `“${key}”` }).allTextContents());
+  await page.getByRole('button', { name: 'Kill the leader' }).waitFor();
+  await press('Read');
+  await status().toBe('There is no key “greeting”.');
+
+  // Another client writes often enough for the story to stop narrating its writes.
+  const put = async () => (await fetch(`${api}-2`, { method: 'PUT', body: 'noise' })).text();
+  for (let count = 0; count < 5; count++) await put();
+  await Promise.all([put(), page.getByLabel('Value', { exact: true }).press('Enter'), put()]);
+  await status().toBe('“greeting” is written.');
+  const { revision } = await (await fetch(`${api}`, { headers: { accept: 'application/json' } })).json();
+  await story('greeting').toEqual(
+    [/^You write/, new RegExp(`appended .* entry ${revision}\\.$`), /replicated/, /committed/, /applied/].map((text) =>
+      expect.stringMatching(text),
+    ),
+  );
+  await expect.poll(() => page.locator('.key-form li.good').count()).toBe(4);
+  await press('Read');
+  await status().toBe('“greeting” is “hello”.');
+  await expectAccessible(page);
+
+  for (const node of ['n2', 'n3']) await press(`Pause ${node}`);
+  await page.getByLabel('Key', { exact: true }).fill('<b>');
+  await press('Write');
+  await status().toBe('“<b>” is in doubt: it may still take effect.');
+  await story('<b>').toContainEqual(expect.stringMatching(/is in doubt.*majority/));
+  expect(await page.locator('.key-form li', { hasText: 'committed' }).textContent()).toBe('○ committed');
+  expect(complaints).toEqual([]);
+  launcher.child.kill('SIGINT');
+  expect((await launcher.ended).code).toBe(0);
+});
