@@ -1,7 +1,7 @@
 import { computed } from '@preact/signals';
 import type { RecordingHeader } from '../../src/pure/system/wire.ts';
 import { singleNode } from './single-node.ts';
-import { recording } from './store.ts';
+import { controls, recording } from './store.ts';
 
 /** The kind of run, which determines the initial views. */
 export type RunKind = 'counterexample' | 'model' | 'cluster' | 'app';
@@ -14,5 +14,6 @@ export const runKind = computed((): RunKind => {
   if (JSON.stringify(head?.about) !== JSON.stringify(opened?.about)) opened = head;
   if (opened?.verdict !== undefined) return 'counterexample';
   if (opened?.unit === 'step' && opened.about.file === undefined) return 'model';
-  return singleNode.value === undefined ? 'cluster' : 'app';
+  // A store of one node also opens on the story, which has the form for keys.
+  return singleNode.value === undefined || controls.value.includes('write') ? 'cluster' : 'app';
 });
