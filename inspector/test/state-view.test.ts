@@ -194,6 +194,8 @@ describe('a state value', () => {
     ['leader · idle', 6, 'idle'],
     ['open · door · full, floor · busy', 12, 'full, busy'],
     ['open · door · full, floor · busy', 6, 'full,…'],
+    ['on · door · idle, motor · idle', 28, 'door · idle, motor · idle'],
+    ['on · door · idle, motor · idle', 14, 'door · idle,…'],
     ['follower', 4, 'fol…'],
   ])('%s shortened to %i characters is %s', (words, most, expected) => {
     expect(shortenStateText(words, most)).toBe(expected);

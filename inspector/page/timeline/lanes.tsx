@@ -1,6 +1,7 @@
 import { computed, effect } from '@preact/signals';
 import { isStatusChart } from '@synod/protocol/internal';
 import { useEffect, useRef } from 'preact/hooks';
+import { formatStateValue } from '../../src/pure/chart/active.ts';
 import { topStateKey, topStateValue } from '../../src/pure/spacetime/hues.ts';
 import { FONT_FAMILY } from '../../src/pure/spacetime/pen.ts';
 import { STATE_DOWN, STATE_STOPPED } from '../../src/pure/spacetime/state-history.ts';
@@ -121,11 +122,11 @@ function draw(canvas: HTMLCanvasElement, { width, height }: ElementSize): void {
     }
 }
 
-/** The name of a top-level state. A machine whose root is parallel has that of its first region. */
+/** The name of a top-level state. A machine whose root is parallel has its first region with that region's state. */
 function barLabel(address: string, state: number): string {
   const text = trace.peek().states.text(state);
   const isParallel = finalActors.peek()[address]?.chart.root.kind === 'parallel';
-  return (isParallel && Object.values(topStateValue(text))[0]) || topStateKey(text);
+  return isParallel ? formatStateValue(topStateValue(text)) : topStateKey(text);
 }
 
 /** Draws a pale bar, with its name if that fits. */

@@ -150,6 +150,10 @@ const fewOf = (all: readonly string[]): string =>
 const shortNames = (chart: Chart, ids: readonly string[]): string =>
   ids.map((id) => shortStateName(chart, id)).join(', ');
 
+/** Names states that are active together, each with its region. */
+const activeNames = (chart: Chart, ids: readonly string[]): string =>
+  ids.map((id) => shortStateName(chart, id, ids.length > 1 ? 2 : 1)).join(', ');
+
 /** Names states in a sentence. */
 const fullNames = (chart: Chart, ids: readonly string[]): string => fewOf(ids.map((id) => stateLabel(chart, id)));
 
@@ -164,13 +168,15 @@ function move(event: AppEvent, chart: Chart, { left, passed, entered }: StepRout
   const back = entered.every((id) => left.includes(id)) ? ' back' : '';
   const assigned = assignmentsOf(event).map(changeText);
   const changes = assigned.length > 0 ? [`It ${fewOf(assigned)}.`] : [];
-  const source = shortNames(chart, left);
+  const pathsOf = (ids: readonly string[]) =>
+    ids.length > 1 ? fewOf(ids.map((id) => shortStateName(chart, id, Infinity))) : fullNames(chart, ids);
+  const source = activeNames(chart, left);
   return {
     kind: 'moved',
     source,
-    summary: `${source} → ${shortNames(chart, entered)}${via}`,
+    summary: `${source} → ${activeNames(chart, entered)}${via}`,
     who: actorName(event.actor),
-    text: `goes from ${fullNames(chart, left)}${through}${back} to ${fullNames(chart, entered)} ${triggerText(event)}.`,
+    text: `goes from ${pathsOf(left)}${through}${back} to ${pathsOf(entered)} ${triggerText(event)}.`,
     detail: [...descriptionsOf(event, chart), ...changes].join(' '),
     state: entered[0],
   };

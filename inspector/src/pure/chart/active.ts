@@ -43,14 +43,27 @@ function wordsOf(value: unknown, depth: number): string {
     .join(', ');
 }
 
-/** Shortens a state text to `most` characters, first by keeping only the leaf states. */
+/** The last `count` keys of each region in a state text. */
+const endingsOf = (words: string, count: number): readonly string[] =>
+  words.split(', ').map((each) => each.split(' · ').slice(-count).join(' · '));
+
+const areDistinct = (names: readonly string[]): boolean => new Set(names).size === names.length;
+
+/** The leaf states of a state text. Those of a parallel state keep their regions: `door · idle, motor · idle`. */
+export function leavesWithRegions(words: string): string {
+  const names = endingsOf(words, words.includes(', ') ? 2 : 1);
+  return areDistinct(names) ? names.join(', ') : words;
+}
+
+/** In a label of up to this many characters, the leaf states of a parallel state leave no room for their regions. */
+const MAX_WITHOUT_REGIONS = 24;
+
+/** Shortens a state text to `most` characters, first by keeping only the leaf states and their regions. */
 export function shortenStateText(words: string, most: number): string {
   if (words.length <= most) return words;
-  const inner = words
-    .split(', ')
-    .map((each) => each.split(' · ').at(-1))
-    .join(', ');
-  return truncateToFit(inner, ({ length }) => length <= most);
+  const [named, leaves] = [leavesWithRegions(words), endingsOf(words, 1)];
+  const isBare = named.length > most && most <= MAX_WITHOUT_REGIONS && areDistinct(leaves);
+  return truncateToFit(isBare ? leaves.join(', ') : named, ({ length }) => length <= most);
 }
 
 /** The dotted paths of a state value's leaf states: `leader.idle`. */
@@ -77,10 +90,7 @@ export const shortStateLabel = (value: unknown): string =>
     : topLevelStateText(value);
 
 /** The innermost states of a state value: `idle`. */
-export const leafStateText = (value: unknown): string =>
-  statePaths(value)
-    .map((path) => path.slice(path.lastIndexOf('.') + 1))
-    .join(', ');
+export const leafStateText = (value: unknown): string => leavesWithRegions(formatStateValue(value));
 
 /** The top-level states listed in `chart.view.health`, which comes from an untrusted trace. */
 function healthyStates({ view }: Chart): readonly unknown[] {

@@ -1,3 +1,4 @@
+import { leavesWithRegions } from '../../chart/active.ts';
 import { partitionPoint } from '../../partition-point.ts';
 import type { DiagramLane } from '../event-index.ts';
 import { type DrawContext, visibleAxisRange } from '../frame.ts';
@@ -111,7 +112,7 @@ function nameState(frame: DrawContext, x: number, { top, bottom, state, before =
 /** The names for a state text, longest first. The short ones keep what has changed: `leader` for `leader · idle`. */
 function stateNames(words: string, before: string): readonly string[] {
   const entered = words.split(', ').filter((region) => !before.split(', ').includes(region));
-  const leaves = entered.map((region) => region.split(' · ').at(-1)).join(', ');
+  const leaves = leavesWithRegions(entered.join(', '));
   const top = topStateKey(words);
   const isNew = top !== topStateKey(before) && (before !== '' || entered.length === 1);
   return [words, isNew ? top : leaves].filter(Boolean);
