@@ -128,6 +128,7 @@ it('one click shows a whole step, which stays while the app goes on', async (con
   await clipboardOf(page).toMatch(/vitest.*CHECKOUT.*card/s);
   await clipboardOf(page).not.toContain('BACK');
   await reads(page.locator('.notice:not(.bad)')).toContain('Read the comment at its top');
+  await reads(details.getByRole('alert')).toContain('correct its import');
 
   await details.getByRole('button', { name: /^CHECKOUT at/ }).click();
   await lists(details.getByRole('tree', { name: 'Changes' }).getByRole('treeitem')).toEqual([

@@ -1,7 +1,7 @@
 /** @module-tag slow */
 
 import { runInThisContext } from 'node:vm';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import * as xstate from 'xstate';
 import * as replay from '../src/apps/replay.ts';
 import { replayTest } from '../src/pure/app/replay-test.ts';
@@ -13,9 +13,19 @@ const evaluate = (code: string, names: object) =>
 
 /** Each call evaluates the machine's module anew, as another process does. */
 function machineOf(source: string): xstate.AnyStateMachine {
-  const { assign, createMachine, fromCallback, sendParent, sendTo, spawnChild } = xstate;
+  const { assign, createMachine, emit, fromCallback, raise, sendParent, sendTo, spawnChild, stopChild } = xstate;
   const module = `const uuid = () => crypto.randomUUID(), SESSION = uuid(); let next = 1; return createMachine(${source});`;
-  return evaluate(module, { assign, createMachine, fromCallback, sendParent, sendTo, spawnChild });
+  return evaluate(module, {
+    assign,
+    createMachine,
+    emit,
+    fromCallback,
+    raise,
+    sendParent,
+    sendTo,
+    spawnChild,
+    stopChild,
+  });
 }
 
 /** Copies the test of the last event. It must pass on the machine, and fail after each replacement in its source. */
@@ -24,13 +34,14 @@ function expectKills(
   use: (actor: xstate.AnyActorRef) => void,
   mutations: readonly (readonly string[])[],
   isExported = true,
+  lastEvent?: string,
 ) {
   const { actor, records } = observeApp(machineOf(source));
   use(actor);
   if (isExported) Object.assign(records[0] ?? {}, { exported: { file: 'machine.ts', name: 'machine' } });
   const { code } = replayTest(
     records,
-    records.findLastIndex(({ type }) => type === 'receive'),
+    records.findLastIndex((each) => each.type === 'receive' && (lastEvent ?? each.event.type) === each.event.type),
   );
   const test = (_: string, body: () => void) => body();
   const body = code.replace(/^(import |vi\.|const reloaded ).*/gm, '');
@@ -103,6 +114,44 @@ describe('a copied test passes on its machine, and fails on mutants', () => {
   const go = (actor: xstate.AnyActorRef) => actor.send({ type: 'GO' });
   const assigning = (context: string, value: string, others = '') =>
     `{ id: 'm', context: ${context}, on: { GO: { actions: assign({ v: ({ context, event }) => ${value} }) }, ${others} } }`;
+
+  it.each([
+    ['[1, 2, 3, 4, 5, 6, 7, 8].map((n) => [Math.random(), n]).sort().map(([, n]) => n)', 'sort()', 'sort().reverse()'],
+    ['Math.floor(Math.random() * 6) + 1', '+ 1', '+ 2'],
+    ['Date.now() + 1000', '1000', '2000'],
+    ['new Date().getMilliseconds() + 1', '+ 1', '+ 2'],
+    ['Math.round(performance.now()) + 1', '+ 1', '+ 2'],
+    ['crypto.getRandomValues(new Uint16Array(2))[1] + 1', '+ 1', '+ 2'],
+    ['uuid().slice(0, 3)', '0, 3', '0, 4'],
+  ])('that compute something other than %s from the same draws', (value, from, to) => {
+    const source = assigning(`() => ({ first: ${value} })`, `[context.first, ${value}]`);
+    expectKills(source, (actor) => [actor, actor].map(go), [[`first, ${value}`, `first, ${value.replace(from, to)}`]]);
+  });
+
+  it('that have other effects', () => {
+    const source = `{ invoke: { id: 'old', src: createMachine({ on: { HI: {} } }) }, on: { GO: { actions: [
+      'save', emit(() => ({ type: 'OUT', roll: Math.random(), n: 1 })), sendTo('old', { type: 'HI', n: 2 }),
+      spawnChild(createMachine({}), { id: 'new' }), stopChild('old'), raise({ type: 'LATER' }, { delay: 60000 }),
+    ] } } }`;
+    const use = (actor: xstate.AnyActorRef) => {
+      go(actor);
+      onTestFinished(() => void actor.stop());
+    };
+    expectKills(
+      source,
+      use,
+      [
+        ["'save',", ''],
+        ['n: 1', 'n: 3'],
+        ['n: 2', 'n: 3'],
+        ["'new'", "'other'"],
+        ["stopChild('old'),", ''],
+        ['60000', '50000'],
+      ],
+      true,
+      'GO',
+    );
+  });
 
   it('that change another field too', () => {
     const code = expectKills(assigning('{ cart: [Math.random()] }', '1'), go, [['v:', 'cart: [], v:']]);

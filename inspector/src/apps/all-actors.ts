@@ -1,6 +1,7 @@
 import { asInspectionEvent, reportingSystemOf } from '@synod/protocol/internal';
 import { isProcessingEvents, isXState6 } from '@synod/statechart/internal';
-import type { AnyActorRef, InspectionEvent, Subscription } from 'xstate';
+import type { AnyActor, AnyActorRef, InspectionEvent, Subscription } from 'xstate';
+import { watchDraws } from './step-draws.ts';
 
 /** The name of the symbol under which the Vite plugin's modules find the function that attaches to an actor. */
 export const ATTACH = 'synod.attach';
@@ -44,6 +45,15 @@ const endsMachineStep = (event: InspectionEvent): boolean =>
   ['active', 'done'].includes(event.snapshot.status) &&
   'machine' in event.snapshot;
 
+/** An actor computes its first snapshot before it starts, and so before the inspector opens. */
+function watchFirstDraws(actor: AnyActor): void {
+  try {
+    watchDraws(actor);
+  } catch {
+    // The observer meets the same error at the actor's start, and reports it.
+  }
+}
+
 /** Inspects an actor's system until the app claims it. `open` is called at the first event. */
 export function attachByDefault(actor: AnyActorRef, open: () => DefaultInspector): void {
   const { system } = actor;
@@ -55,6 +65,7 @@ export function attachByDefault(actor: AnyActorRef, open: () => DefaultInspector
   probe?.unsubscribe();
   let hasMicrosteps = probe !== undefined;
   const next = (event: InspectionEvent): void => {
+    if (event.type === '@xstate.actor') watchFirstDraws(event.actorRef as AnyActor);
     if (event.type === '@xstate.actor' && !isProcessingEvents(actor)) return;
     hasMicrosteps ||= event.type === '@xstate.microstep';
     inspector ??= open();

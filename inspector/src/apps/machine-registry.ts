@@ -11,12 +11,16 @@ export function machineExportOf({ config, implementations }: AnyStateMachine): M
   const registered = (Reflect.get(globalThis, Symbol.for(MACHINE_REGISTRY)) as Registry | undefined)?.get(config);
   if (!registered) return undefined;
   const { implementations: own, ...exported } = registered;
-  const replaced = (kind: 'guards' | 'actions' | 'actors', matters: (value: object, name: string) => boolean) =>
+  const replaced = (
+    kind: 'guards' | 'actions' | 'actors' | 'delays',
+    matters: (value: object, name: string) => boolean,
+  ) =>
     Object.entries(implementations[kind])
       .filter(([name, value]) => value !== own[kind][name] && matters(Object(value), name))
       .map(([name]) => `${kind}.${name}`);
   const provided = [
     ...replaced('guards', () => true),
+    ...replaced('delays', () => true),
     // Only built-in actions, such as `assign`, affect the state.
     ...replaced('actions', (action) => 'resolve' in action),
     ...replaced('actors', (logic, name) => 'root' in logic || !own.actors[name]),

@@ -14,16 +14,19 @@ import {
 import { isXState6, relayFunctionOf, xstate6Error } from '@synod/statechart/internal';
 import type { AnyActor, AnyMachineSnapshot, EventObject } from 'xstate';
 import { ContextChanges } from './context-changes.ts';
+import { withTap } from './draw-tap.ts';
 import { explainGuard } from './guard-reads.ts';
 import { markInexact } from './inexact-events.ts';
 import { KeptValues } from './kept-values.ts';
 import { machineExportOf, namedActionsOf } from './machine-registry.ts';
 import { isActionMissing, missingActionsOf, watchActions } from './missing-actions.ts';
 import { type RecordingOptions, untracked } from './options.ts';
+import { outerNamesOf } from './outer-names.ts';
 import { encodeAppValues } from './record-encoder.ts';
 import { RecordFilter } from './record-filter.ts';
 import { AppRecorder } from './recorder.ts';
 import { callerOf } from './stack.ts';
+import { afterSteps, latestDraws, noteOutput, type StepDraws, watchDraws } from './step-draws.ts';
 
 interface Settings {
   readonly options: RecordingOptions;
@@ -41,6 +44,7 @@ export class AppObserver {
   readonly #changes = new WeakMap<ActorLike, ContextChanges>();
   /** Settings can refer to actors, so only their system keeps them alive. */
   readonly #byAddress = new Map<string | undefined, Held<Settings> | undefined>();
+  readonly #actorAt = new Map<string, Held<ActorLike>>();
   /** The latest event of each system. It arrives twice if the app subscribes twice, as after a hot update. */
   readonly #latest = new WeakMap<object, XStateInspectionEvent>();
   /** The logic of XState 6 that has been reported. */
@@ -60,6 +64,7 @@ export class AppObserver {
         describeActor: (actor, address, isRunning) => {
           const settings = this.#bySystem.get(actor.system);
           this.#byAddress.set(address, settings && holdWeakly(settings));
+          this.#actorAt.set(address, holdWeakly(actor));
           const context = recordedContextOf(describeLogic(actor), actor.getSnapshot());
           this.#changes.set(actor, new ContextChanges(context, settings?.options ?? {}));
           watchActions(actor as AnyActor);
@@ -93,7 +98,8 @@ export class AppObserver {
       this.#latest.set(system, inspection);
       if (!this.#bySystem.has(system))
         this.#bySystem.set(system, { options, filter: options.filter && new RecordFilter(options.filter) });
-      this.#actors.next(inspection);
+      if (inspection.type === '@xstate.actor') watchMachine(inspection.actorRef);
+      withTap(undefined, () => this.#actors.next(inspection));
     } catch (error) {
       this.#actors.fail(error);
     }
@@ -136,15 +142,43 @@ export class AppObserver {
       ?.deref();
     try {
       const options = settings?.options ?? {};
+      const whole = this.#withDraws(event);
+      const encode = () => {
+        for (const kept of settings?.filter?.apply(whole) ?? [whole]) {
+          const encoded = encodeAppValues(markInexact(kept, options), options, this.#omitted.keep);
+          // The first record of a step has its draws, which are known only at its end.
+          afterSteps(() => this.#publish(encoded, options));
+        }
+      };
+      withTap(undefined, () => untracked(options, encode));
+    } catch (error) {
+      if (event.type !== 'note') this.#actors.fail(error);
+    }
+  }
+
+  #withDraws(event: TraceEvent): TraceEvent {
+    if (event.type === 'transition') noteOutput('context', event.changed);
+    if (event.type !== 'receive' && event.type !== 'spawn') return event;
+    const actor = this.#actorAt.get(event.actor)?.deref();
+    const step = actor && latestDraws(actor);
+    const isKnown = event.type === 'receive' || !event.resumed;
+    return step && isKnown ? Object.assign({}, event, { step }) : event;
+  }
+
+  #publish({ step, ...event }: TraceEvent & { step?: StepDraws }, options: RecordingOptions): void {
+    try {
       untracked(options, () => {
-        for (const kept of settings?.filter?.apply(event) ?? [event])
-          this.#recorder.record(encodeAppValues(markInexact(kept, options), options, this.#omitted.keep));
+        const draws = step?.encode(options) ?? {};
+        this.#recorder.record({ ...event, ...(Object.keys(draws).length > 0 && { draws }) });
       });
     } catch (error) {
       if (event.type !== 'note') this.#actors.fail(error);
     }
   }
 }
+
+const watchMachine = (actor: ActorLike): boolean =>
+  watchDraws(actor as AnyActor, describeLogic(actor).machine !== undefined);
 
 function describeActor(actor: ActorLike, isRunning: boolean): Partial<TraceEvent & { type: 'spawn' }> {
   const { id, src, options } = actor as AnyActor;
@@ -158,8 +192,13 @@ function describeActor(actor: ActorLike, isRunning: boolean): Partial<TraceEvent
     ...(systemId && { systemId }),
   };
   const missingActions = machine ? missingActionsOf(machine) : [];
+  const hasStart = isRunning || options.snapshot || latestDraws(actor);
+  const outer = machine ? outerNamesOf(machine) : [];
   const described = {
     identity,
+    ...(watchMachine(actor) && !options.parent && { draws: hasStart ? {} : { omitted: 'start' } }),
+    ...(machine && machine !== actor.logic && { simulated: true as const }),
+    ...(outer.length > 0 && { outer }),
     ...(missingActions.length > 0 && { missingActions }),
     ...(exported && { exported, namedActions: namedActionsOf(machine) }),
   };

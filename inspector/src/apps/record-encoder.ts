@@ -1,4 +1,4 @@
-import type { TracedGuard, TraceEvent } from '@synod/protocol/internal';
+import type { ActionTarget, TracedGuard, TraceEvent } from '@synod/protocol/internal';
 import { withoutCredentials } from '@synod/protocol/internal';
 import type { EventObject } from 'xstate';
 import type { RawRead } from './guard-reads.ts';
@@ -22,6 +22,9 @@ export function encodeAppValues(record: TraceEvent, options: RecordingOptions, k
   const event = (value: EventObject, isInput = false) =>
     Object.assign(fields(value, ['event'], isInput), { type: String(value.type) });
   const guard = (each: TracedGuard) => encodeGuard(each, options, keep);
+  // A filter may omit the sent event.
+  const target = ({ event: sent, ...rest }: ActionTarget) =>
+    sent && !options.filter ? { ...rest, event: event(sent) } : rest;
   switch (record.type) {
     case 'spawn': {
       const { input: _, startedWith: input, ...rest } = record;
@@ -30,6 +33,7 @@ export function encodeAppValues(record: TraceEvent, options: RecordingOptions, k
         ...rest,
         context,
         ...(options.serialize && { serialized: true }),
+        ...(options.filter && { filtered: true }),
         ...(input !== undefined && { startedWith: fields({ input }, [], true).input }),
       };
     }
@@ -38,6 +42,7 @@ export function encodeAppValues(record: TraceEvent, options: RecordingOptions, k
         ...record,
         changed: fields(record.changed, ['context']),
         ...(record.guards && { guards: record.guards.map(guard) }),
+        ...(record.targets && { targets: record.targets.map(target) }),
       };
     case 'receive':
       return { ...record, event: event(record.event, !String(record.event.type).startsWith('xstate.done.')) };

@@ -1,8 +1,10 @@
 import { SynodError } from '@synod/protocol';
 import {
   type ActorLike,
+  actionTargetName,
   checkOptions,
   checkSupported,
+  type Draws,
   describeLogic,
   logicKindOf,
   preferredActorName,
@@ -10,11 +12,12 @@ import {
 } from '@synod/protocol/internal';
 import {
   type ActorStep,
-  filterActorActions,
+  effectOf,
   pathOf,
   standInLogic,
   type TimerStep,
   takeActorStep,
+  wrapActorActions,
 } from '@synod/statechart/internal';
 import type {
   AnyActor,
@@ -27,6 +30,8 @@ import type {
   Snapshot,
 } from 'xstate';
 import * as xstate from 'xstate';
+import { type Effect, effectsOfAction, groupEffects, type StepEffects } from '../pure/app/step-effects.ts';
+import { type DrawTap, withTap, wrapSteps } from './draw-tap.ts';
 import { startEntityReplay } from './replay-host.ts';
 
 export { replayTwice } from './replay-twice.ts';
@@ -41,6 +46,8 @@ export interface ReplayOptions {
    * The name of a child is its path of ids, such as `pay/retry`. A step that fails is undone, and throws.
    */
   readonly entity?: string;
+  /** The random draws and clock readings of the start. */
+  readonly draws?: Draws;
 }
 
 /**
@@ -65,6 +72,10 @@ export interface MachineReplay {
   setGuards(results: Readonly<Record<string, boolean>>, owner?: string): void;
   /** Sets fields of an actor's context, for code that changed them in place and does not run in a replay. */
   setContext(fields: object, owner?: string): void;
+  /** Gives the next `take` its random draws and clock readings. When they run out, a clock stands still and draws are real. */
+  setDraws(draws: Draws): void;
+  /** What an actor did in the latest `take`, or else in the start. */
+  effects(name?: string): StepEffects;
   /** Puts `event` into an actor's mailbox just ahead of its next event of the type `type`. */
   sendAheadOf(type: string, event: AnyEventObject, to?: string): void;
   /** Executes the machines' custom actions during `steps`. */
@@ -101,6 +112,31 @@ function inert(logic: AnyActorLogic, isEntity: boolean): AnyActorLogic {
   return kind === 'transition' || kind === 'other' ? logic : standInLogic(logic);
 }
 
+/** Returns a tap that gives recorded draws in their order. */
+function tapOf(draws: Draws): DrawTap {
+  const counts = new Map<keyof Draws, number>();
+  return {
+    draw<T>(kind: keyof Draws, real: () => T): T {
+      const [all, at] = [draws[kind] ?? [], counts.get(kind) ?? 0];
+      counts.set(kind, at + 1);
+      return ((all[at] ?? (/now$/i.test(kind) ? all.at(-1) : undefined)) as T | undefined) ?? real();
+    },
+  };
+}
+
+/** The effects of an action. `names` has the names of the actors from before their logic was replaced. */
+function effectsOf(
+  action: { type: string; params: unknown },
+  names: WeakMap<object, readonly string[]>,
+): readonly Effect[] {
+  const effect = effectOf(action);
+  if (effect?.kind === 'setTimer') return [['timers', effect.delayMs]];
+  if (effect) return effect.kind === 'cancelTimer' ? [] : [['emitted', effect.event]];
+  const { to = action.params, event } = Object(action.params);
+  const target = actionTargetName(action.type, action.params);
+  return effectsOfAction(action.type.replace(/^xstate\./, ''), target && (names.get(to)?.[0] ?? target), event);
+}
+
 const divergedError = (what: string): SynodError =>
   new SynodError('REPLAY_DIVERGED', `${what}, so the machine no longer behaves as in the recorded run.`);
 
@@ -131,37 +167,64 @@ function startActor(
   return root.start();
 }
 
+/** Follows the actors of a replay, and replaces their surroundings. */
+class Stage {
+  readonly names = new WeakMap<object, readonly string[]>();
+  readonly started: AnyActor[] = [];
+  readonly waiting = new Set<{ type: string; event: AnyEventObject; to: AnyActorRef }>();
+  /** The effects since the latest `take`. */
+  effects: (readonly [actor: unknown, effect: Effect])[] = [];
+  tap: DrawTap | undefined;
+  runsActions = false;
+  readonly #isEntity: boolean;
+
+  constructor({ entity, draws }: ReplayOptions) {
+    this.#isEntity = Boolean(entity);
+    this.tap = draws && tapOf(draws);
+  }
+
+  readonly inspect = (inspection: InspectionEvent): void => {
+    const actor = inspection.actorRef as AnyActor;
+    if (inspection.type === '@xstate.actor') this.#adopt(actor);
+    if (inspection.type !== '@xstate.event') return;
+    if (inspection.event.type === 'xstate.init') {
+      this.started.push(actor);
+      if (!actor.options.snapshot) this.effects.push([inspection.sourceRef, ['started', this.names.get(actor)?.[0]]]);
+    }
+    // XState reports an event before it enters the mailbox.
+    const due = [...this.waiting].filter(
+      (each) => each.to === actor && each.type === inspection.event.type && this.waiting.delete(each),
+    );
+    for (const { event } of due) actor.send(event);
+  };
+
+  /** XState reports a new actor before it uses the logic. This also reaches inline logic, which `provide` cannot replace. */
+  #adopt(actor: AnyActor): void {
+    this.names.set(actor, namesOf(actor));
+    actor.logic = inert(actor.logic, this.#isEntity);
+    if (!this.#isEntity && logicKindOf(actor.logic) === 'machine')
+      wrapSteps(actor.logic, (_, step) => withTap(this.tap, step));
+    wrapActorActions(actor, (action, execute) => {
+      for (const effect of effectsOf(action, this.names)) this.effects.push([actor, effect]);
+      if (this.runsActions || /^xstate\.(?!log$)/.test(action.type)) withTap(undefined, execute);
+    });
+  }
+}
+
 /**
  * Starts a machine for a test that the inspector has written. Guards, built-in actions and child machines are real.
  * Promises, callbacks, observables, timers and custom actions do not run, so the test needs no network or DOM.
  */
 export function replayMachine(machine: AnyStateMachine, options: ReplayOptions = {}): MachineReplay {
-  checkOptions('replayMachine', options, 'input snapshot entity');
+  checkOptions('replayMachine', options, 'input snapshot entity draws');
   const { input, snapshot, entity } = options;
   checkSupported(machine);
-  const names = new WeakMap<object, readonly string[]>();
-  const started: AnyActor[] = [];
-  let runsActions = false;
-  const waiting = new Set<{ type: string; event: AnyEventObject; to: AnyActorRef }>();
-  const inspect = (inspection: InspectionEvent): void => {
-    const actor = inspection.actorRef as AnyActor;
-    if (inspection.type === '@xstate.event' && inspection.event.type === 'xstate.init') started.push(actor);
-    if (inspection.type === '@xstate.event') {
-      // XState reports an event before it enters the mailbox.
-      const due = [...waiting].filter(
-        (each) => each.to === actor && each.type === inspection.event.type && waiting.delete(each),
-      );
-      for (const { event } of due) actor.send(event);
-    }
-    if (inspection.type !== '@xstate.actor') return;
-    // XState reports a new actor before it uses the logic. This also reaches inline logic, which `provide` cannot replace.
-    names.set(actor, namesOf(actor));
-    actor.logic = inert(actor.logic, Boolean(entity));
-    filterActorActions(actor, (type) => runsActions || /^xstate\.(?!log$)/.test(type));
-  };
+  const stage = new Stage(options);
+  const { names, started, waiting, inspect } = stage;
   const hosted =
-    entity && startEntityReplay(machine, { entity, input, snapshot, inspect, runsActions: () => runsActions });
+    entity && startEntityReplay(machine, { entity, input, snapshot, inspect, runsActions: () => stage.runsActions });
   const root = hosted ? hosted.root : startActor(machine, { input, snapshot }, inspect);
+  stage.tap = undefined;
 
   const actor = (name?: string): AnyActorRef => {
     if (name === undefined) return root;
@@ -178,7 +241,17 @@ export function replayMachine(machine: AnyStateMachine, options: ReplayOptions =
   };
   return {
     actor,
-    take: (step) => ('fire' in step ? fire(step.fire, step.of) : takeActorStep(step, actor)),
+    take(step) {
+      stage.effects = [];
+      if ('fire' in step) fire(step.fire, step.of);
+      else takeActorStep(step, actor);
+      stage.tap = undefined;
+    },
+    setDraws(draws) {
+      stage.tap = tapOf(draws);
+    },
+    effects: (name) =>
+      groupEffects(stage.effects.flatMap(([owner, effect]) => (owner === actor(name) ? [effect] : []))),
     send: (event, to) => actor(to).send(event),
     resolve: (done, output) => takeActorStep({ done, output }, actor),
     reject: (fail, error) => takeActorStep({ fail, error }, actor),
@@ -193,11 +266,11 @@ export function replayMachine(machine: AnyStateMachine, options: ReplayOptions =
     },
     sendAheadOf: (type, event, to) => void waiting.add({ type, event, to: actor(to) }),
     withActions(steps) {
-      runsActions = true;
+      stage.runsActions = true;
       try {
         steps();
       } finally {
-        runsActions = false;
+        stage.runsActions = false;
       }
     },
   };

@@ -148,6 +148,7 @@ export {
 } from './observer/inspection.ts';
 export { ActorAddresses, asName, isGeneratedId } from './observer/names.ts';
 export {
+  actionTargetName,
   describeLogic,
   describeLogicAs,
   type LogicDescription,
@@ -180,7 +181,16 @@ export { withMutant } from './specification.ts';
 export { type ActorOutput, type HostStep, isSentBeforeDurable, Stepper, type TimerEffect } from './stepper.ts';
 export { type HostValueSource, seededEntropy, withHostValues } from './supplies.ts';
 export { type DropReason, TRACE_VERSION, type TraceBase, type TraceEvent, type TraceHeader } from './trace.ts';
-export type { ActionTarget, GuardRead, MachineExport, NamedAction, SourcePosition, TracedGuard } from './trace-app.ts';
+export type {
+  ActionTarget,
+  Draws,
+  GuardRead,
+  MachineExport,
+  NamedAction,
+  RecordedDraws,
+  SourcePosition,
+  TracedGuard,
+} from './trace-app.ts';
 export type { TypeNote } from './trace-exact.ts';
 export {
   describeFault,

@@ -1,4 +1,5 @@
 import type { GuardOutcome } from '@synod/statechart/internal';
+import type { EventObject } from 'xstate';
 
 // The details that only the trace of a plain XState app has.
 
@@ -60,4 +61,24 @@ export interface NamedAction {
 export interface ActionTarget {
   readonly action: string;
   readonly name: string;
+  /** The event of a `sendTo`. */
+  readonly event?: EventObject;
+}
+
+/** The random draws and clock readings of a machine's code, each kind in the order of the calls. */
+export interface Draws {
+  /** The results of `Math.random`. */
+  readonly random?: readonly number[];
+  /** The results of `crypto.randomUUID`. */
+  readonly uuid?: readonly string[];
+  /** The bytes of each call of `crypto.getRandomValues`. */
+  readonly bytes?: readonly (readonly number[])[];
+  /** The times of `Date.now` and `new Date`. */
+  readonly now?: readonly number[];
+  readonly performanceNow?: readonly number[];
+}
+
+export interface RecordedDraws extends Draws {
+  /** Why some are missing: `hidden`, `size`, `date` or `start`. */
+  readonly omitted?: string;
 }

@@ -19,7 +19,7 @@ export const traceHeader = (about: Readonly<Record<string, unknown>> = {}): Trac
 });
 
 /** Fields that limits do not shorten, because readers need them complete. The engine bounds `guards`, and the host `inDoubt`. */
-const WHOLE = new Set(['chart', 'clock', 'fault', 'guards', 'hidden', 'inDoubt', 'state']);
+const WHOLE = new Set(['chart', 'clock', 'draws', 'fault', 'guards', 'hidden', 'inDoubt', 'state']);
 
 /**
  * Encodes a record as one line of JSON, without the line break. `limits` do not apply to charts, clocks, faults, guards and states. The machine's
@@ -78,6 +78,17 @@ const types = optional(v.array(v.tupleWithRest([v.array(v.union([text, v.number(
 
 const position = optional(v.object({ file: text, line: v.number(), column: v.number(), name: optional(text) }));
 const flag = optional(v.literal(true));
+const numbers = optional(v.array(v.number()));
+const draws = optional(
+  v.object({
+    random: numbers,
+    uuid: optional(v.array(text)),
+    bytes: optional(v.array(v.array(v.number()))),
+    now: numbers,
+    performanceNow: numbers,
+    omitted: optional(text),
+  }),
+);
 const guards = optional(
   v.array(
     v.object({
@@ -113,6 +124,10 @@ export const traceRecordSchema: v.GenericSchema = v.variant('type', [
     resumed: flag,
     history: optional(v.record(text, v.array(text))),
     startedWith: optional(v.unknown()),
+    draws,
+    outer: optional(v.array(text)),
+    filtered: flag,
+    simulated: flag,
     types,
   }),
   v.object({
@@ -126,6 +141,7 @@ export const traceRecordSchema: v.GenericSchema = v.variant('type', [
     sentFrom: position,
     inexact: optional(text),
     fromSelf: flag,
+    draws,
     types,
   }),
   v.object({
@@ -140,7 +156,7 @@ export const traceRecordSchema: v.GenericSchema = v.variant('type', [
     guards,
     actions: optional(v.array(text)),
     missingActions: optional(v.array(text)),
-    targets: optional(v.array(v.object({ action: text, name: text }))),
+    targets: optional(v.array(v.object({ action: text, name: text, event: optional(event) }))),
     inferred: flag,
   }),
   v.object({ ...base, type: v.literal('send'), id: text, from: text, to: text, message: event }),

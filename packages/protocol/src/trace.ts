@@ -7,6 +7,7 @@ import type {
   ActorIdentity,
   MachineExport,
   NamedAction,
+  RecordedDraws,
   SourcePosition,
   TracedGuard,
 } from './trace-app.ts';
@@ -69,6 +70,14 @@ export type TraceEvent =
       readonly history?: Readonly<Record<string, readonly string[]>>;
       /** The input of an app's root actor, which may be any value. */
       readonly startedWith?: unknown;
+      /** The draws of the start of an app's root actor. Absent if the app records none. */
+      readonly draws?: RecordedDraws;
+      /** The outer variables that the code of an app's machine names. */
+      readonly outer?: readonly string[];
+      /** The app's `filter` option may have omitted records. */
+      readonly filtered?: true;
+      /** A tool runs the app's machine, and may skip its custom actions. */
+      readonly simulated?: true;
     }
   /** An actor received an event: a message (with `id` and `from`), a timer, or a request from its embedder. */
   | {
@@ -87,6 +96,8 @@ export type TraceEvent =
       readonly inexact?: string;
       /** An app's machine sent the event to itself, at once or with a timer. */
       readonly fromSelf?: true;
+      /** The draws of the step that an app's machine took for the event. */
+      readonly draws?: RecordedDraws;
     }
   /**
    * The step that an event caused. `transitions` is empty when the chart ignored the event. `changed` holds the changed context fields.

@@ -3,19 +3,27 @@ import type { AnyActorRef } from 'xstate';
 /** The function through which a system delivers the events of its actors. It marks the sender's place in a call stack. */
 export const relayFunctionOf = (system: object): (() => void) => Reflect.get(system, '_relay');
 
+interface ExecutableAction {
+  readonly type: string;
+  readonly params: unknown;
+  readonly exec?: unknown;
+}
+
+/** Passes each action of an actor to `around`, which may execute it. */
+export function wrapActorActions(actor: AnyActorRef, around: (action: ExecutableAction, execute: () => void) => void) {
+  const scope: { actionExecutor(action: ExecutableAction): void } = Reflect.get(actor, '_actorScope');
+  const execute = scope.actionExecutor;
+  scope.actionExecutor = (action) => around(action, () => execute(action));
+}
+
 /** Makes an actor execute only the actions that `shouldRun` accepts. */
 export function filterActorActions(
   actor: AnyActorRef,
   shouldRun: (type: string, isImplemented: boolean) => boolean,
 ): void {
-  const scope: { actionExecutor(action: { readonly type: string; readonly exec?: unknown }): void } = Reflect.get(
-    actor,
-    '_actorScope',
-  );
-  const execute = scope.actionExecutor;
-  scope.actionExecutor = (action) => {
-    if (shouldRun(action.type, Boolean(action.exec))) execute(action);
-  };
+  wrapActorActions(actor, ({ type, exec }, execute) => {
+    if (shouldRun(type, Boolean(exec))) execute();
+  });
 }
 
 /** The place where XState's constructor announces an actor. Bundlers and minifiers keep these names. */

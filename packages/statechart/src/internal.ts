@@ -12,7 +12,13 @@ export {
   pathOf,
   setParentStandIn,
 } from './actor.ts';
-export { filterActorActions, hasActorOfXState6, hookActorConstructor, relayFunctionOf } from './actor-hooks.ts';
+export {
+  filterActorActions,
+  hasActorOfXState6,
+  hookActorConstructor,
+  relayFunctionOf,
+  wrapActorActions,
+} from './actor-hooks.ts';
 export { EndlessDraws, VirtualEnvironment } from './ambient/environment.ts';
 export {
   inVirtualTime,

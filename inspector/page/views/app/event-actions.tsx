@@ -1,3 +1,4 @@
+import { signal } from '@preact/signals';
 import type { TraceRecord } from '@synod/protocol';
 import type { AppEvent, LoggedRun } from '../../../src/pure/app/log.ts';
 import { replayTest } from '../../../src/pure/app/replay-test.ts';
@@ -8,6 +9,26 @@ import { sendEvent } from '../../state/connection.ts';
 import { canPerformActions, finalSystem, follow, notice, recording, trace } from '../../state/store.ts';
 import { CopyButton } from '../../ui/copy-button.tsx';
 
+/** The warnings of the test that was copied last. */
+const copied = signal<{ readonly event: AppEvent; readonly warnings: readonly string[] } | undefined>(undefined);
+
+/** Says why the copied test of an event may fail on unchanged code. */
+export function TestCaveats({ event }: { event: AppEvent }) {
+  if (copied.value?.event !== event || copied.value.warnings.length === 0) return null;
+  return (
+    <div class="outcome-card outcome-ignored test-caveats" role="alert">
+      <p>
+        <strong>Before you run the copied test</strong>
+      </p>
+      <ul>
+        {copied.value.warnings.map((warning) => (
+          <li key={warning}>{warning}</li>
+        ))}
+      </ul>
+    </div>
+  );
+}
+
 function testUpTo(event: AppEvent, { node, start, end }: LoggedRun): string {
   const store = trace.value;
   const records: TraceRecord[] = [];
@@ -17,6 +38,7 @@ function testUpTo(event: AppEvent, { node, start, end }: LoggedRun): string {
     if (store.node(index) === node) records.push(store.peekRecord(index));
   }
   const { code, file, warnings } = replayTest(records, position);
+  copied.value = { event, warnings };
   const hint = warnings.length > 0 ? ' Read the comment at its top.' : '';
   notice.value = { ok: true, text: `Save the test as ${file}, beside the machine.${hint}` };
   return code;

@@ -1,5 +1,4 @@
 import { isStatusChart, type SourcePosition } from '@synod/protocol/internal';
-import type { ComponentChildren } from 'preact';
 import { useMemo } from 'preact/hooks';
 import { actionsOf } from '../../../src/pure/app/actions.ts';
 import { valuePathText } from '../../../src/pure/app/changes.ts';
@@ -27,8 +26,9 @@ import { Wrapped } from '../../ui/name.tsx';
 import { ContextTree } from '../state/context-tree.tsx';
 import { AskedGuards } from './asked-guards.tsx';
 import { CodeLink } from './code-link.tsx';
-import { EventActions } from './event-actions.tsx';
+import { EventActions, TestCaveats } from './event-actions.tsx';
 import { OutcomeIcon } from './outcome-icon.tsx';
+import { Effects, Fact } from './step-effects.tsx';
 
 /** Everything about the selected or latest event of an app. */
 export function EventDetails() {
@@ -80,6 +80,7 @@ function Details({ event, run, stepCount }: { event: AppEvent; run: LoggedRun; s
         </p>
         {sent && <EventActions {...{ event, run, payload }} inexact={sent.inexact} />}
       </header>
+      <TestCaveats event={event} />
       <div class={`outcome-card outcome-${kind}`}>
         <p>
           <OutcomeIcon kind={kind} />
@@ -125,6 +126,7 @@ function Details({ event, run, stepCount }: { event: AppEvent; run: LoggedRun; s
           )}
         </Fact>
         <UnseenWrites event={event} />
+        <Effects event={event} node={node} />
         {sent?.from && <Fact name="Sent by">{actorName(sent.from)}</Fact>}
         <Place name="Sent from" position={sent?.sentFrom} />
         <Handlers event={event} />
@@ -132,13 +134,6 @@ function Details({ event, run, stepCount }: { event: AppEvent; run: LoggedRun; s
     </>
   );
 }
-
-export const Fact = ({ name, children }: { name: string; children: ComponentChildren }) => (
-  <>
-    <dt>{name}</dt>
-    <dd>{children}</dd>
-  </>
-);
 
 const Place = ({ name, position }: { name: string; position: SourcePosition | undefined }) =>
   position ? (

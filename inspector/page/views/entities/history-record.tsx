@@ -3,7 +3,7 @@ import { useMemo } from 'preact/hooks';
 import type { EntityRecord, EntityRow } from '../../../src/pure/system/one-entity.ts';
 import { isJsonEqual } from '../../../src/pure/values/tree.ts';
 import { AskedGuards } from '../app/asked-guards.tsx';
-import { Fact } from '../app/event-details.tsx';
+import { Fact } from '../app/step-effects.tsx';
 import { ContextTree } from '../state/context-tree.tsx';
 
 /** The selected step of an entity. `record` is null if it has expired. */

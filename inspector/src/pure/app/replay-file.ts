@@ -5,6 +5,7 @@ const RESERVED = [
   'default',
   'run',
   'before',
+  'effects',
   'reloaded',
   'vi',
   'snapshot',
@@ -28,13 +29,15 @@ interface TestParts {
   replay(machine: string): readonly string[];
   /** The code that reads the actor to check. */
   readonly actor: string;
+  /** The code that reads its effects, if they are checked. */
+  readonly effects?: string | undefined;
   readonly checks: readonly string[];
   readonly needs: Readonly<Partial<Record<'emptyActor' | 'secondReplay' | 'reload' | 'clock' | 'callers', boolean>>>;
 }
 
 /** Lays out the file of a copied test. */
 export function testFileOf(parts: TestParts): string {
-  const { title, module, warnings, actor, checks, needs } = parts;
+  const { title, module, warnings, actor, effects, checks, needs } = parts;
   const name = parts.name && isIdentifier(parts.name) ? parts.name : 'machine';
   const local = RESERVED.includes(name) ? 'machine' : name;
   const path = stringLiteral(`./${module}`);
@@ -42,11 +45,15 @@ export function testFileOf(parts: TestParts): string {
   const body = needs.secondReplay
     ? [
         `const { snapshot, recorded } = replayTwice((${needs.reload ? 'machine' : ''}) => {`,
-        indent([...replay, `return ${actor}.getSnapshot();`]),
+        indent([
+          ...replay,
+          effects ? `return { ...${actor}.getSnapshot(), effects: ${effects} };` : `return ${actor}.getSnapshot();`,
+        ]),
         needs.reload ? `}, [${local}, reloaded.${name}]);` : '});',
         '',
+        ...(effects ? ['const { effects } = snapshot;'] : []),
       ]
-    : [...replay, '', `const snapshot = ${actor}.getSnapshot();`];
+    : [...replay, '', `const snapshot = ${actor}.getSnapshot();`, ...(effects ? [`const effects = ${effects};`] : [])];
   const reload = [
     '// A second load tells constants from random values that the module draws once.',
     'vi.resetModules();',

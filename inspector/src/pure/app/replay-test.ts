@@ -4,6 +4,7 @@ import { type ActorStep, stepOfEvent, type TimerStep } from '@synod/statechart/i
 import { ExpectedValues } from './expected-values.ts';
 import { fieldCode } from './generated-values.ts';
 import { changesInPlace, withUnchangedCheck } from './replay-context.ts';
+import { drawsIn, expectedEffects, outerWarnings } from './replay-effects.ts';
 import { testFileOf } from './replay-file.ts';
 import { guardsInStep, guardsOnSecrets } from './replay-guards.ts';
 import { withMailboxOrder } from './replay-order.ts';
@@ -48,7 +49,7 @@ class TestWriter {
   readonly #end: number;
   readonly #tree: readonly ActorRecord[];
   readonly #references: ReplayReferences;
-  readonly #needs = { emptyActor: false, secondReplay: false, reload: false };
+  readonly #needs = { emptyActor: false, secondReplay: false, reload: false, effects: false };
 
   constructor(tree: readonly ActorRecord[], root: ReplayedActor, selected: ActorRecord) {
     this.#tree = tree;
@@ -71,10 +72,14 @@ class TestWriter {
     if (!exported?.name) warnings.add(`Export the machine ${stringLiteral(protocol)}, and correct its import here.`);
     if (hasGaps) warnings.add('The trace lacks some events, which were filtered or skipped.');
     for (const provided of exported?.provided ?? [])
-      if (!provided.startsWith('guards.'))
+      if (!/^(guards|delays)\./.test(provided))
         warnings.add(`The app provides ${stringLiteral(provided)}. Provide it here too.`);
     const start = resumed ? { snapshot: this.#snapshot(this.#root) } : this.#input({ input: startedWith }, 0);
-    const options = resumed || startedWith !== undefined ? [start] : [];
+    for (const warning of outerWarnings(this.#tree.filter(({ index }) => index < this.#end))) warnings.add(warning);
+    const firstStep = this.#tree.findIndex(({ isStimulus }) => isStimulus);
+    const draws = drawsIn(firstStep < 0 ? this.#tree : this.#tree.slice(0, firstStep), this.#values);
+    const given = { ...(resumed || startedWith !== undefined ? (start as object) : {}), ...(draws && { draws }) };
+    const options = Object.keys(given).length > 0 ? [given] : [];
     const steps = this.#steps();
     const code = testFileOf({
       ...this.#expectations(),
@@ -83,6 +88,9 @@ class TestWriter {
       warnings,
       replay: (machine) => [`const run = ${call('replayMachine', new SourceCode(machine), ...options)};`, ...steps],
       actor: this.#references.actorCode(this.#selected.actor, this.#end),
+      effects: this.#needs.effects
+        ? call('run.effects', ...this.#references.name(this.#selected.actor, this.#end))
+        : undefined,
       needs: this.#needs,
     });
     return { code, file: `${module}.replay.test.ts`, warnings: [...warnings] };
@@ -166,7 +174,9 @@ class TestWriter {
       const code = stimulus.record.type === 'stop' ? 'run.actor().stop()' : call('run.take', this.#step(stimulus));
       const threw = effects.some(({ record, actor }) => record.type === 'crash' && actor.isMachine);
       const ahead = group.flatMap((each) => this.#ahead(each, stimulus.index));
-      const lines = [...settings, ...ahead, threw ? `run.withActions(() => ${code});` : `${code};`];
+      const draws = drawsIn(group, this.#values);
+      const drawn = draws ? [`${call('run.setDraws', draws)};`] : [];
+      const lines = [...settings, ...ahead, ...drawn, threw ? `run.withActions(() => ${code});` : `${code};`];
       const mutations = owners.flatMap(({ actor }) => {
         const fields = changesInPlace(group, actor, this.#values);
         const end = (effects.at(-1) ?? stimulus).index;
@@ -241,7 +251,8 @@ class TestWriter {
     return { title: where ? `after ${type}, ${actor.name} is in ${where}` : `${actor.name} after ${type}`, checks };
   }
 
-  #contextChecks({ isMachine, spawn }: ReplayedActor, context: object, fields: ReadonlySet<string>): readonly string[] {
+  #contextChecks(actor: ReplayedActor, context: object, fields: ReadonlySet<string>): readonly string[] {
+    const { isMachine, spawn } = actor;
     const entries = Object.entries(context);
     const values = new ExpectedValues({
       given: this.#values.given,
@@ -256,15 +267,20 @@ class TestWriter {
         const name = decodeFieldName(field);
         return [name, values.of(value, fieldCode(subject, name), name)] as const;
       });
+    // An app that records no draws has a release without `run.effects`.
+    this.#needs.effects = isMachine && this.#root.spawn.draws !== undefined;
+    const start = this.#tree.findLast(({ index, isStimulus }) => isStimulus && index < this.#end)?.index ?? 0;
+    const effects = this.#needs.effects && expectedEffects(this.#tree, actor, [start, this.#end], values);
+    const effectChecks = effects ? [`expect(effects).toEqual(${sourceOf(effects, 0, 30)});`] : [];
     this.#needs.secondReplay = values.needsSecondReplay;
     this.#needs.reload = values.needsReload;
     // `serialize` may have dropped fields.
     if (spawn.serialized)
-      return [`expect(${subject}).toMatchObject(${sourceOf(Object.fromEntries(expected), 0, 30)});`];
+      return [`expect(${subject}).toMatchObject(${sourceOf(Object.fromEntries(expected), 0, 30)});`, ...effectChecks];
     const checks = expected.map(
       ([name, value]) => `expect(${fieldCode(subject, name)}).toEqual(${sourceOf(value, 0, 30)});`,
     );
-    checks.push(...values.extraChecks);
+    checks.push(...effectChecks, ...values.extraChecks);
     const names = sourceOf(Object.keys(context).map(decodeFieldName).sort());
     return isMachine ? [...checks, `expect(Object.keys(${subject}).sort()).toEqual(${names});`] : checks;
   }

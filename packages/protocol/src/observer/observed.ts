@@ -10,7 +10,7 @@ import {
 } from '@synod/statechart/internal';
 import type { AnyActorLogic, AnyStateMachine, EventObject } from 'xstate';
 import type { TraceEvent } from '../trace.ts';
-import type { SourcePosition } from '../trace-app.ts';
+import type { ActionTarget, SourcePosition } from '../trace-app.ts';
 import type { ActorLike, SnapshotLike } from './inspection.ts';
 import { asName, isGeneratedId } from './names.ts';
 import { statusChart } from './status-chart.ts';
@@ -53,7 +53,7 @@ export interface ObservedActor {
   isStepping: boolean;
   /** The event of the latest step. */
   event?: EventObject;
-  actions: { readonly action: string; readonly target: string | undefined; readonly isMissing: boolean }[];
+  actions: { readonly action: string; readonly target: ActionTarget | undefined; readonly isMissing: boolean }[];
   effects: TraceEvent[];
   /** The event that each active timer will send, by timer id. */
   readonly timers: Map<string, EventObject>;

@@ -46,9 +46,15 @@ export class StepRecorder {
       if (effect && !this.#isRecordedBySystem(observed, effect.event)) {
         effects.push({ type: 'emit', actor, event: effect.event });
       }
-      const target = this.#host.app && actionTargetName(action.type, action.params);
+      const [type, name] = [
+        action.type.replace(/^xstate\./, ''),
+        this.#host.app && actionTargetName(action.type, action.params),
+      ];
+      const target = name
+        ? { action: type, name, ...(type === 'sendTo' && { event: Object(action.params).event }) }
+        : undefined;
       const isMissing = this.#host.app?.isActionMissing(observed.actor) ?? false;
-      actions.push({ action: action.type.replace(/^xstate\./, ''), target, isMissing });
+      actions.push({ action: type, target, isMissing });
     }
   }
 
@@ -132,7 +138,7 @@ export class StepRecorder {
       changed: changedFields(recordedContextOf(logic, recorded), context, Object.is),
     };
     const state = recordedStateOf(observed, snapshot);
-    const targets = actions.filter(({ target }) => target).map(({ action, target = '' }) => ({ action, name: target }));
+    const targets = actions.flatMap(({ target }) => target ?? []);
     const missing = actions.filter(({ isMissing }) => isMissing);
     observed.recorded = snapshot;
     observed.actions = [];

@@ -1,0 +1,116 @@
+import { type Draws, isMachine, type RecordedDraws, SECRET_PLACEHOLDER } from '@synod/protocol/internal';
+import { wrapActorActions } from '@synod/statechart/internal';
+import type { AnyActor, AnyStateMachine } from 'xstate';
+import { type DrawTap, withTap, wrapSteps } from './draw-tap.ts';
+import type { RecordingOptions } from './options.ts';
+import { LARGE_SCALE, ValueEncoder } from './value-encoder.ts';
+
+/** The most draws of one kind that a step records. */
+const MAX_DRAWS = 2_000;
+/** A larger array may be a pool, from which a library takes later secrets. */
+const MAX_BYTES = 64;
+
+/** The random draws and clock readings of one step of a machine, without those of its custom actions. */
+export class StepDraws implements DrawTap {
+  readonly #drawn: { -readonly [K in keyof Draws]?: unknown[] } = {};
+  /** The values that the step produced, each with the root of its path. A draw may be part of any. */
+  readonly outputs: [root: string, value: unknown][] = [];
+  #omitted: RecordedDraws['omitted'];
+
+  draw<T>(kind: keyof Draws, real: () => T): T {
+    const value = real();
+    const all = this.#drawn[kind] ?? [];
+    this.#drawn[kind] = all;
+    if (all.length >= MAX_DRAWS || (Array.isArray(value) && value.length > MAX_BYTES)) this.#omitted = 'size';
+    else all.push(value);
+    return value;
+  }
+
+  missesDate(): void {
+    this.#omitted ??= 'date';
+  }
+
+  /** Returns what may leave the app. Random draws may not if a hidden value could be computed from them. */
+  encode(options: RecordingOptions): RecordedDraws {
+    const { now, performanceNow, ...random } = this.#drawn;
+    const isHidden = Object.keys(random).length > 0 && this.#mayHide(options);
+    // A replay repeats the last reading of a clock.
+    for (const times of [now, performanceNow]) while (times?.[1] && times.at(-1) === times.at(-2)) times.pop();
+    const omitted = isHidden ? 'hidden' : this.#omitted;
+    const all = Object.entries({ ...(!isHidden && random), now, performanceNow, omitted });
+    return Object.fromEntries(all.filter(([, value]) => value?.length));
+  }
+
+  #mayHide(options: RecordingOptions): boolean {
+    if (options.serialize) return true;
+    return this.outputs.some(([root, value]) => {
+      const json = JSON.stringify(new ValueEncoder(options, () => '', [root], LARGE_SCALE).fields(Object(value)));
+      return json.includes(SECRET_PLACEHOLDER) || json.includes('"$":"more"');
+    });
+  }
+}
+
+/** The `transition` of each wrapped machine, after the latest wrapping. */
+const wrapped = new WeakMap<AnyStateMachine, unknown>();
+const rewrapped = new WeakSet<AnyStateMachine>();
+/** The latest step of each watched actor. */
+const latest = new WeakMap<object, StepDraws | undefined>();
+/** The steps that are being computed, the innermost last. */
+const running: StepDraws[] = [];
+const postponed: (() => void)[] = [];
+
+/** Notes a value that the running steps have produced. */
+export function noteOutput(root: string, value: unknown): void {
+  for (const { outputs } of running) outputs.push([root, value]);
+}
+
+function recordStep<T>(actor: object | undefined, step: () => T, isStart: boolean): T {
+  const isWrappedTwice = running.length > 0 && running.at(-1) === latest.get(actor ?? running);
+  if (!actor || !latest.has(actor) || isWrappedTwice) return step();
+  const compute = (): T => {
+    const snapshot = step();
+    if (isStart) noteOutput('context', Object(snapshot).context);
+    noteOutput('event', { output: Object(snapshot).output });
+    return snapshot;
+  };
+  // A child's first snapshot is part of its parent's step.
+  if (isStart && running.length > 0 && (actor as AnyActor).options.parent) return compute();
+  const draws = new StepDraws();
+  latest.set(actor, draws);
+  running.push(draws);
+  try {
+    return withTap(draws, compute);
+  } finally {
+    running.pop();
+    if (running.length === 0) for (const work of postponed.splice(0)) work();
+  }
+}
+
+/** Records the draws of an actor's steps from now on. Returns false if it cannot. A host may wrap the machine in other logic. */
+export function watchDraws(actor: AnyActor, runsMachine = isMachine(actor.logic)): boolean {
+  const logic: AnyStateMachine = actor.logic;
+  noteOutput('context', { input: actor.options.input });
+  if (!runsMachine) return false;
+  // The recorder of guards wraps a machine later, and may report a microstep last. That must be within the step.
+  if (wrapped.get(logic) !== logic.transition && !rewrapped.has(logic)) {
+    if (!wrapSteps(logic, recordStep)) return false;
+    if (wrapped.has(logic)) rewrapped.add(logic);
+    wrapped.set(logic, logic.transition);
+  }
+  if (latest.has(actor)) return true;
+  latest.set(actor, undefined);
+  wrapActorActions(actor, ({ type, params }, execute) => {
+    noteOutput('event', type.startsWith('xstate.') ? Object(params).event : { params });
+    withTap(undefined, execute);
+  });
+  return true;
+}
+
+/** The draws of an actor's running or latest step. */
+export const latestDraws = (actor: object): StepDraws | undefined => latest.get(actor);
+
+/** Calls `work` when no step is being computed. It must not throw. */
+export function afterSteps(work: () => void): void {
+  if (running.length > 0) postponed.push(work);
+  else work();
+}

@@ -1,0 +1,77 @@
+import { type Draws, SourceCode, stringLiteral } from '@synod/protocol/internal';
+import type { ExpectedValues } from './expected-values.ts';
+import type { ActorRecord, ReplayedActor } from './replay-steps.ts';
+import { RANDOM_NAME } from './run.ts';
+import { beginsStepOf, recordedEffects } from './step-effects.ts';
+import type { TestValues } from './value-code.ts';
+
+const OMISSIONS: Readonly<Record<string, string>> = {
+  hidden: 'A step drew random values that may be part of a hidden value, so they were not recorded.',
+  start: 'The inspector was attached after the first context was computed, so the draws for it are missing.',
+  size: 'A step drew more random values or times than a record holds.',
+  date: "A step read a date's constructor, so its later times were not recorded.",
+};
+
+const KINDS = ['random', 'uuid', 'bytes', 'now', 'performanceNow'] as const;
+
+/** Joins the draws of some records. Undefined if there are none. */
+export function drawsIn(records: readonly ActorRecord[], values: TestValues): Draws | undefined {
+  const all = records.flatMap(({ record }) => ('draws' in record && record.draws) || []);
+  for (const { omitted } of all)
+    if (omitted) values.warnings.add(`${OMISSIONS[omitted] ?? 'Some draws were not recorded.'} The test may fail.`);
+  const kinds = KINDS.map((kind) => [kind, all.flatMap((each): readonly unknown[] => each[kind] ?? [])] as const);
+  for (const value of all.flatMap(({ random = [], uuid = [] }) => [...random, ...uuid])) values.given.add(value);
+  const drawn = kinds.filter(([, list]) => list.length > 0);
+  return drawn.length > 0 ? Object.fromEntries(drawn) : undefined;
+}
+
+/** Says what the replayed machines may depend on, although the trace does not have it. */
+export function outerWarnings(replayed: readonly ActorRecord[]): readonly string[] {
+  const spawns = replayed.flatMap(({ record }) => (record.type === 'spawn' ? [record] : []));
+  if (!spawns[0]?.draws)
+    return ['The trace has no random values or times. If the machine uses them, the test may fail.'];
+  const hasDrawn = replayed.some(({ record }) => 'draws' in record && (record.draws?.random || record.draws?.omitted));
+  const names = new Set(
+    spawns.flatMap(({ outer = [] }) => outer).filter((name) => !hasDrawn || !RANDOM_NAME.test(name)),
+  );
+  const list = [...names].map(stringLiteral).join(', ');
+  return list ? [`The machine's code uses ${list} from outside. The test fails if it gets other values there.`] : [];
+}
+
+/** The value that `run.effects` must have after the actor's steps that begin in the range of records. */
+export function expectedEffects(
+  tree: readonly ActorRecord[],
+  actor: ReplayedActor,
+  [from, to]: readonly [number, number],
+  values: ExpectedValues,
+): unknown {
+  const { spawn } = actor;
+  const starts = tree.filter(({ record }) => beginsStepOf(record, spawn.actor)).map(({ index }) => index);
+  const [first = to, end = Number.POSITIVE_INFINITY] = [from, to].map((at) => starts.find((index) => index >= at));
+  const records = tree.filter(({ index }) => first <= index && index < end).map(({ record }) => record);
+  const anything = new SourceCode('expect.anything()');
+  const known = new Set(tree.flatMap(({ actor }) => [actor.name, actor.spawn.identity?.id]));
+  const name = (text: string, code: string) => (known.has(text) ? values.of(text, code, '') : anything);
+  const event = (value: unknown, code: string) => {
+    if (value === undefined) return anything;
+    // `serialize` may have changed the fields.
+    if (spawn.serialized) return new SourceCode('expect.objectContaining', [{ type: Object(value).type }]);
+    return values.of(value, code, '');
+  };
+  const { actions, emitted, sent, started, stopped, timers } = recordedEffects(records, spawn.actor);
+  const isProvided = spawn.exported?.provided?.some((each) => each.startsWith('delays.'));
+  // The trace lacks the start of a child that a filter omits.
+  const mayLackChild = spawn.filtered && /"spawnChild"|"\$":"actor"/.test(JSON.stringify(records));
+  const expected = {
+    actions: spawn.simulated ? new SourceCode('effects.actions') : actions,
+    emitted: emitted?.map((each, at) => event(each, `effects.emitted[${at}]`)),
+    sent: sent?.map((each, at) => ({
+      to: name(each.to, `effects.sent[${at}].to`),
+      event: event(each.event, `effects.sent[${at}].event`),
+    })),
+    started: mayLackChild ? new SourceCode('effects.started') : started?.map((each) => name(each, '')),
+    stopped: stopped?.map((each) => name(each, '')),
+    timers: isProvided ? new SourceCode('effects.timers') : timers,
+  };
+  return Object.fromEntries(Object.entries(expected).filter(([, value]) => value !== undefined));
+}

@@ -1,0 +1,53 @@
+import type { TraceRecord } from '@synod/protocol';
+
+/** What an actor did in its steps, besides changing its state and context. Each list is in order, and absent if it is empty. */
+export interface StepEffects {
+  /** The names of the custom actions. */
+  readonly actions?: readonly string[];
+  readonly emitted?: readonly unknown[];
+  readonly sent?: readonly { readonly to: string; readonly event: unknown }[];
+  /** The names of the children that started. */
+  readonly started?: readonly string[];
+  /** The names of the children that it stopped. */
+  readonly stopped?: readonly string[];
+  /** The delays of the timers that it set, in milliseconds. */
+  readonly timers?: readonly number[];
+}
+
+export type Effect = readonly [kind: keyof StepEffects, value: unknown];
+
+const BUILT_IN = /^(assign|cancel|emit|enqueueActions|log|raise|sendTo|spawnChild|stopChild)$/;
+
+/** The effects of one executed action. `target` is the name of the actor that it concerned. */
+export function effectsOfAction(action: string, target?: string, event?: unknown): readonly Effect[] {
+  if (target === undefined) return BUILT_IN.test(action) ? [] : [['actions', action]];
+  if (action === 'sendTo') return [['sent', { to: target, event }]];
+  return action === 'stopChild' ? [['stopped', target]] : [];
+}
+
+export function groupEffects(effects: readonly Effect[]): StepEffects {
+  const groups: Record<string, unknown[]> = {};
+  for (const [kind, value] of effects) groups[kind] = [...(groups[kind] ?? []), value];
+  return groups;
+}
+
+/** Collects an actor's effects from the records of its steps. The records of other actors may lie between them. */
+export const recordedEffects = (records: readonly TraceRecord[], actor: string): StepEffects =>
+  groupEffects(
+    records.flatMap((record): readonly Effect[] => {
+      if (record.type === 'spawn')
+        return record.parent === actor && record.identity && !record.resumed ? [['started', record.identity.name]] : [];
+      if (!('actor' in record) || record.actor !== actor) return [];
+      if (record.type === 'emit') return [['emitted', record.event]];
+      if (record.type === 'timer.set') return [['timers', record.delayMs]];
+      if (record.type !== 'transition') return [];
+      return [
+        ...(record.actions ?? []).flatMap((action) => effectsOfAction(action)),
+        ...(record.targets ?? []).flatMap(({ action, name, event }) => effectsOfAction(action, name, event)),
+      ];
+    }),
+  );
+
+/** Whether a record begins another step of an actor, or a new view of it after a gap. */
+export const beginsStepOf = (record: TraceRecord, actor: string): boolean =>
+  (record.type === 'receive' || record.type === 'spawn') && record.actor === actor;

@@ -1,0 +1,108 @@
+import { describe, expect, it } from 'vitest';
+import { type AnyStateMachine, assign, createMachine, emit, enqueueActions, raise, spawnChild } from 'xstate';
+import type { RecordingOptions } from '../src/apps/options.ts';
+import { outerNamesOf } from '../src/apps/outer-names.ts';
+import { outcomeOf } from '../src/pure/app/outcome.ts';
+import { replayTest } from '../src/pure/app/replay-test.ts';
+import { listedEvents } from './support/app-log.ts';
+import { observeApp } from './support/observed-app.ts';
+
+/** Records one event `GO` with these actions. */
+function go(actions: unknown, options: RecordingOptions = {}, more: object = {}) {
+  const machine: AnyStateMachine = createMachine({ context: { held: {} }, on: { GO: { actions } }, ...more } as never);
+  const app = observeApp(machine, options);
+  app.actor.send({ type: 'GO' });
+  const index = app.records.findIndex(({ type }) => type === 'receive');
+  return { ...app, draws: Object(app.records[index]).draws, ...replayTest(app.records, index) };
+}
+
+const globals = () => [Date, Date.prototype.constructor, Math.random, crypto.randomUUID, performance.now];
+
+describe('the recording of draws', () => {
+  it('has the values that the machine got, and none of a custom action or the inspector', () => {
+    const draw = () => [Math.random(), crypto.randomUUID(), Date.now(), [...crypto.getRandomValues(new Uint8Array(2))]];
+    const { actor, draws } = go([draw, assign({ all: draw }), draw], { filter: () => Math.random() < 1 });
+    const [random, uuid, now, bytes] = actor.getSnapshot().context.all;
+    expect(draws).toEqual({ random: [random], uuid: [uuid], now: [now], bytes: [bytes] });
+  });
+
+  it('gives custom actions the real globals, and restores them after a step that throws', () => {
+    const [before, seen] = [globals(), [] as unknown[]];
+    const { last } = go([() => seen.push(...globals()), assign(() => JSON.parse(`{${Math.random()}`))]);
+    expect([seen, globals()]).toEqual([before, before]);
+    expect(last('receive').draws?.random).toHaveLength(1);
+  });
+
+  it('keeps the type of a date', () => {
+    const checks = () => [new Date() instanceof Date, new Date(5).constructor === Date, Date.UTC(1970)];
+    const { actor, warnings } = go(assign({ checks }));
+    expect(actor.getSnapshot().context.checks).toEqual([true, true, 0]);
+    expect(warnings.join()).toContain('later times were not recorded');
+  });
+
+  const uuid = () => crypto.randomUUID();
+  const child = createMachine({ context: ({ input }) => ({ password: input }) });
+  const inPlace = ({ context }: { context: { held: object } }) =>
+    Object.assign(context.held, { password: uuid() }) && {};
+  it.each([
+    ['the context', assign({ accessToken: uuid })],
+    ['a listed field', assign({ email: uuid }), { redact: ['email'] }],
+    ['a value that `serialize` replaces', assign({ id: uuid }), { serialize: () => 0 }],
+    ['a field beyond the limits', assign({ all: () => [...Array(2_000).fill(0), { password: uuid() }] })],
+    ['an emitted event', emit(() => ({ type: 'OUT', password: uuid() }))],
+    ['a raised event', raise(() => ({ type: 'IN', password: uuid() }))],
+    ['the parameters of an action', { type: 'save', params: () => ({ password: uuid() }) }],
+    ['a child', spawnChild(child, { input: uuid })],
+    [
+      'a change in place before an eventless guard',
+      assign(inPlace),
+      {},
+      { always: { guard: () => false, actions: [] } },
+    ],
+  ])('omits a draw that becomes a secret in %s, and the test says so', (_, ...setting) => {
+    const { records, draws, warnings } = go(...(setting as Parameters<typeof go>));
+    expect(draws).toEqual({ omitted: 'hidden' });
+    expect(JSON.stringify(records)).not.toMatch(/[\da-f]{8}-[\da-f]{4}-4/);
+    expect(warnings.join()).toContain('hidden value, so they were not recorded');
+  });
+
+  it('omits a pool of bytes', () => {
+    const { draws, warnings } = go(assign({ n: () => crypto.getRandomValues(new Uint8Array(256)).length }));
+    expect(draws).toEqual({ omitted: 'size' });
+    expect(warnings.join()).toContain('more random values');
+  });
+});
+
+it('the test of an earlier release’s trace uses no newer call, and says that the draws are missing', () => {
+  const { records } = go(assign({ n: () => Math.random() }));
+  const { code } = replayTest(
+    JSON.parse(JSON.stringify(records, (key, value) => (key === 'draws' ? undefined : value))),
+    1,
+  );
+  expect(code).not.toMatch(/effects|setDraws/);
+  expect(code).toContain('no random values or times');
+});
+
+it('a copied test names the outer variables of a machine, but not its own or those of custom actions', () => {
+  let [next, other] = [1, 1];
+  const settings = { limit: 3 };
+  const { actor, warnings } = go([
+    assign(({ context: { held }, event }) => {
+      const [first, { type: kind }] = [Object.keys(held).filter((key, at) => /a b/.test(key) && at), event];
+      return { first, id: `item ${next++} of ${kind}`, text: 'no name' };
+    }),
+    enqueueActions(({ enqueue }) => enqueue.assign({ limit: settings.limit })),
+    () => other++,
+  ]);
+  expect(outerNamesOf(actor.getSnapshot().machine)).toEqual(['next', 'settings']);
+  expect(warnings.join()).toContain("uses 'next', 'settings' from outside");
+});
+
+it('a move in a parallel state names the regions', () => {
+  const region = (to: string) => ({ initial: 'idle', states: { idle: { on: { GO: to } }, [to]: {} } });
+  const { records, code } = go([], {}, { type: 'parallel', states: { door: region('open'), fan: region('on') } });
+  expect(listedEvents(records).map(outcomeOf)).toMatchObject([
+    { summary: 'door.idle, fan.idle → door.open, fan.on', text: expect.stringContaining('to door.open and fan.on') },
+  ]);
+  expect(code).toContain('is in door.open & fan.on');
+});
