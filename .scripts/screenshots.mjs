@@ -1,8 +1,8 @@
 // Takes the pictures of the README and the tutorials. Set CHROMIUM to use a browser other than Debian's headless shell.
 // It imports TypeScript, so it needs Node 22.18 or later.
-import { spawn } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -71,6 +71,27 @@ async function screenshotApp(browser, [name, buttons, outcome]) {
   } finally {
     await context.close();
     await server.close();
+  }
+}
+
+/** The Why? view of the race in the tutorial "Find a race in your app". */
+async function screenshotWhy(browser) {
+  // The module must lie where it can import XState.
+  const folder = await mkdtemp(join(root, 'inspector/example/race-'));
+  try {
+    const tutorial = await readFile(join(root, 'packages/docs/tutorials/find-a-race.md'), 'utf8');
+    const [module, saved, html] = ['shop.ts', 'run.json', 'run.html'].map((name) => join(folder, name));
+    await writeFile(module, /```ts shop.ts\n(.*?)```/s.exec(tutorial)[1]);
+    // The command fails, because it finds the violation.
+    spawnSync('node', [join(root, 'packages/cli/dist/main.js'), 'check', module, '--max-events', '3', '--save', saved]);
+    await synod('inspect', saved, '--export', 'html', '--out', html);
+    const page = await browser.newPage({ viewport: { width: 1440, height: 850 }, reducedMotion: 'reduce' });
+    await page.goto(pathToFileURL(html).href);
+    await page.locator('.why-app-steps .culprit').waitFor();
+    await page.locator('.app .large .active').first().waitFor();
+    await save(page, 'why-app');
+  } finally {
+    await rm(folder, { recursive: true });
   }
 }
 
@@ -156,6 +177,7 @@ try {
   await synod('inspect', replay, '--export', 'html', '--out', html);
   for (const colorScheme of ['light', 'dark']) await screenshot(browser, html, colorScheme);
   for (const picture of APP_PICTURES) await screenshotApp(browser, picture);
+  await screenshotWhy(browser);
   await screenshotEntities(browser);
   await screenshotTransactions(browser);
   await screenshotShop(browser, await mkdtemp(join(folder, 'shop-')));

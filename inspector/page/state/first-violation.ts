@@ -1,7 +1,8 @@
 import { effect } from '@preact/signals';
 import { mainViolation } from '../../src/pure/system/verdicts.ts';
 import type { RecordingHeader } from '../../src/pure/system/wire.ts';
-import { following, goToStep, loading, recording, selectedRecord, storedRecordRange } from './store.ts';
+import { showsApp } from './app-runs.ts';
+import { following, goToRecord, goToStep, loading, recording, selectedRecord, storedRecordRange } from './store.ts';
 import { verdicts } from './verdicts.ts';
 
 /** Moves to the first step that violates a property. Returns false if there is none. */
@@ -10,7 +11,9 @@ export function goToFirstViolation(): boolean {
   if (!first || first[1] > storedRecordRange.peek().length) return false;
   // The range of a liveness violation is a whole cycle, of which the last step is selected.
   const [[from, to], steps] = [first, verdicts.peek()?.steps];
-  goToStep(steps?.find(({ records }) => records[0] > from && records[1] === to)?.records ?? first);
+  // The range of an app's violation begins with the event that breaks the rule.
+  if (showsApp.peek()) goToRecord(to, from);
+  else goToStep(steps?.find(({ records }) => records[0] > from && records[1] === to)?.records ?? first);
   return true;
 }
 

@@ -1,5 +1,6 @@
 /** @module-tag exhaustive */
 
+import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { showView, useBrowser } from '@synod/test-support/browser';
 import { emptyDirectory, startCommand, synod } from '@synod/test-support/command/synod';
@@ -62,16 +63,16 @@ it("the Why? view compares a mutant's step with the original, and opens the orig
 });
 
 it.for([
-  { race: 'stale-response', says: ['context.hasTokens is false', 'means: The app never shows'] },
-  { race: 'missing-child', says: ['means: No code of a machine throws'] },
-])('explains the race $race as the terminal does', async ({ race, says }, context) => {
+  {
+    race: 'stale-response',
+    marks: ['hasTokensfalse'],
+    says: ['context.hasTokens is false', 'means: The app never shows'],
+  },
+  { race: 'missing-child', marks: [], says: ['means: No code of a machine throws'] },
+])('explains the race $race as the terminal does', async ({ race, marks, says }, context) => {
   const file = join(await emptyDirectory(), 'found.json');
-  const { out } = await synod(
-    'check',
-    join(import.meta.dirname, `../../examples/races/${race}.ts#racy`),
-    '--save',
-    file,
-  );
+  const module = join(import.meta.dirname, `../../examples/races/${race}.ts`);
+  const { out } = await synod('check', `${module}#racy`, '--save', file);
   const [url] = await startCommand(['replay', file, '--inspect']).saw(/http:\S+/);
   const { page, complaints } = await open(context, url);
   for (const text of [...says, 'It goes wrong at step 1']) {
@@ -79,6 +80,17 @@ it.for([
     await expect.poll(() => page.locator('.page').textContent()).toContain(text);
   }
   expect(out).toContain(`instead with:\n    1. ${await page.locator('.why tbody td').nth(1).textContent()}\n`);
+  // The page opens on the event that breaks the rule.
+  const breaking = page.locator('.why-app-steps .culprit');
+  expect(await breaking.getByRole('button').getAttribute('aria-current')).toBe('true');
+  expect(await breaking.textContent()).toMatch(marks.length > 0 ? /to signedIn/ : /throws/);
+  expect(await page.locator('.why-app-steps .why-when').allTextContents()).toContain('step 1');
+  expect(await page.locator('.field.read').allTextContents()).toEqual(marks);
+  const link = await page.locator('.why-app-steps a').first().getAttribute('href');
+  const lines = (await readFile(module, 'utf8')).split('\n');
+  expect(link).toContain(`${race}.ts:`);
+  expect(lines[Number(link?.split(':').at(-2)) - 1]).toContain('SIGN_OUT');
+  expect(await page.getByRole('banner').textContent()).not.toContain('seed');
   await page.locator('.why h2 button').click();
   await expect.poll(() => page.locator('.narrator-time').textContent()).toBe('step 1');
   expect(await page.locator('.event-details').textContent()).toContain('SIGN_OUT');

@@ -3,6 +3,8 @@ import type { TracedActor } from '../../../src/pure/system/state.ts';
 import { actorTree } from '../../state/actor-tree.ts';
 import { appActors, currentEvent, shownAppActor } from '../../state/app-events.ts';
 import { shownRun } from '../../state/app-runs.ts';
+import { shownExplanation } from '../../state/narration.ts';
+import { cursor } from '../../state/store.ts';
 import { ActorTree } from '../../ui/actor-list.tsx';
 import { Name } from '../../ui/name.tsx';
 import { Notice } from '../../ui/notice.tsx';
@@ -31,14 +33,25 @@ function Context({ actor }: { actor: TracedActor }) {
   const event = currentEvent.value;
   const reads = event?.actor === actor.address ? event.refusals.flatMap((guard) => guard.reads ?? []) : [];
   const marked = reads.filter(({ path }) => path[0] === 'context').map(({ path }) => path.slice(1));
+  const { facts = [], property } = shownExplanation.value ?? {};
+  const isBroken = cursor.value >= (property?.at?.[1] ?? 0);
+  const wrong = facts.flatMap(({ actor: owner, isWrong, path }) =>
+    isBroken && isWrong && path && owner === actor.address ? [path] : [],
+  );
   return (
     <>
       <h2>
         Context of{' '}
         <Name text={actorName(actor.address)} among={appActors.value.map(({ address }) => actorName(address))} />
       </h2>
-      <ContextTree label="Current context" node={shownRun.value?.node} value={actor.context} marked={marked} />
-      {marked.length > 0 && <p class="hint">The guard read the shaded values.</p>}
+      <ContextTree
+        label="Current context"
+        node={shownRun.value?.node}
+        value={actor.context}
+        marked={wrong.length > 0 ? wrong : marked}
+      />
+      {wrong.length > 0 && <p class="hint breaks-rule">The shaded values break the rule.</p>}
+      {wrong.length === 0 && marked.length > 0 && <p class="hint">The guard read the shaded values.</p>}
     </>
   );
 }

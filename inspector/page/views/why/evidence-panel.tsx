@@ -1,3 +1,4 @@
+import type { ViolationReport } from '../../../src/pure/narrator/report.ts';
 import { goToStoryLine, shownExplanation } from '../../state/narration.ts';
 import { Wrapped } from '../../ui/name.tsx';
 
@@ -9,28 +10,7 @@ export function EvidencePanel() {
     // biome-ignore lint/a11y/noNoninteractiveTabindex: the panel scrolls, and may contain no button
     <section class="nodes why evidence" aria-label="What is wrong" tabIndex={0}>
       <h2>What is wrong</h2>
-      <ul>
-        {facts.map(({ who, label, value, isWrong, when, record = 0 }, at) => (
-          <li key={at} class={isWrong ? 'why-fact culprit' : 'why-fact'}>
-            <span>
-              <strong>{who}</strong> <Wrapped text={label} />{' '}
-              {when && (
-                <button
-                  type="button"
-                  class="why-when"
-                  title="Go to the step that set it"
-                  onClick={() => goToStoryLine({ index: record })}
-                >
-                  since {when}
-                </button>
-              )}
-            </span>
-            <span class="why-value">
-              <Wrapped text={value} />
-            </span>
-          </li>
-        ))}
-      </ul>
+      <Facts facts={facts} />
       {waits.length > 0 && <h3>Who waits for whom</h3>}
       <ul>
         {waits.map(({ who, on, reason }, at) => (
@@ -52,5 +32,33 @@ export function EvidencePanel() {
       {scenario && <h3>What was checked</h3>}
       {scenario && <p class="why-scenario">{scenario}</p>}
     </section>
+  );
+}
+
+/** The values that a property read, each with the step that set it. */
+export function Facts({ facts }: Pick<ViolationReport, 'facts'>) {
+  return (
+    <ul>
+      {facts.map(({ who, label, value, isWrong, when, record = 0 }, at) => (
+        <li key={at} class={isWrong ? 'why-fact culprit' : 'why-fact'}>
+          <span>
+            <strong>{who}</strong> <Wrapped text={label} />{' '}
+            {when && (
+              <button
+                type="button"
+                class="why-when"
+                title="Go to the step that set it"
+                onClick={() => goToStoryLine({ index: record })}
+              >
+                since {when}
+              </button>
+            )}
+          </span>
+          <span class="why-value">
+            <Wrapped text={value} />
+          </span>
+        </li>
+      ))}
+    </ul>
   );
 }

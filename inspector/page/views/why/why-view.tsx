@@ -1,10 +1,13 @@
-import type { ReportedDecision } from '../../../src/pure/narrator/report.ts';
+import type { ReportedDecision, ViolationReport } from '../../../src/pure/narrator/report.ts';
 import { showsApp } from '../../state/app-runs.ts';
 import { lab, sendLabRequest, shownBranchId } from '../../state/lab.ts';
 import { goToStoryLine, shownExplanation } from '../../state/narration.ts';
 import { chosenViews } from '../../state/panes.ts';
 import { verdicts } from '../../state/verdicts.ts';
 import { Wrapped } from '../../ui/name.tsx';
+import { CodeLink } from '../app/code-link.tsx';
+import { AppSteps } from './app-steps.tsx';
+import { Facts } from './evidence-panel.tsx';
 
 const NO_PASSING_RUN = 'No passing run was found near this one.';
 const NOT_REPEATED =
@@ -13,9 +16,8 @@ const NOT_REPEATED =
 /** The Why? view: the step that decided a violation, beside what a correct run does, and the steps that matter. */
 export function WhyView() {
   if (!shownExplanation.value) return null;
-  const { deciding } = shownExplanation.value;
-  // An app's steps are in its event list.
-  const steps = showsApp.value ? [] : shownExplanation.value.steps;
+  if (showsApp.value) return <WhyOfApp report={shownExplanation.value} />;
+  const { deciding, steps } = shownExplanation.value;
   return (
     <section class="why" aria-label="Why">
       {deciding ? <Decision deciding={deciding} /> : <p>{verdicts.value?.diagnosis ? NO_PASSING_RUN : NOT_REPEATED}</p>}
@@ -29,6 +31,28 @@ export function WhyView() {
           </li>
         ))}
       </ol>
+    </section>
+  );
+}
+
+function WhyOfApp({ report }: { report: ViolationReport }) {
+  const { deciding, facts } = report;
+  const rule = verdicts.value?.diagnosis?.definedAt;
+  return (
+    <section class="why why-app" aria-label="Why">
+      {(facts.length > 0 || rule) && (
+        <div class="why-head">
+          <h3>What is wrong</h3>
+          {rule && (
+            <span class="why-when">
+              Rule: <CodeLink position={rule} isShort />
+            </span>
+          )}
+        </div>
+      )}
+      <Facts facts={facts} />
+      <AppSteps report={report} />
+      {deciding ? <Decision deciding={deciding} /> : <p>{NO_PASSING_RUN}</p>}
     </section>
   );
 }

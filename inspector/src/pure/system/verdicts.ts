@@ -1,5 +1,5 @@
 import type { NodeView } from '@synod/protocol';
-import type { EvidenceFact, EvidenceWait } from '@synod/protocol/internal';
+import type { EvidenceFact, EvidenceWait, SourcePosition } from '@synod/protocol/internal';
 
 // The check results of a run: its properties, the steps to a violation, and the client history. The caller supplies them;
 // the inspector checks nothing itself.
@@ -82,6 +82,8 @@ export interface DescribedFact extends EvidenceFact {
   readonly value: string;
   /** The index of the record that set the value. */
   readonly record?: number | undefined;
+  /** In an app: the value's path in the actor's context. */
+  readonly path?: readonly string[];
   /** Whether the actor is down, and would have this value only after a restart. */
   readonly isAfterRestart?: boolean;
 }
@@ -134,6 +136,10 @@ export interface Diagnosis {
   readonly waits: readonly EvidenceWait[];
   readonly deciding?: DecidingStep | undefined;
   readonly mutatedSteps: readonly MutatedStep[];
+  /** In an app: the line of the property. */
+  readonly definedAt?: SourcePosition | undefined;
+  /** In an app: the lines of the transitions and errors of records. */
+  readonly sources?: readonly (SourcePosition & { readonly record: number })[];
 }
 
 /** The check results of a run. */

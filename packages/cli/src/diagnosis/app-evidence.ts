@@ -40,14 +40,15 @@ const withStateReads = (view: object): object =>
  */
 export const withDefaultEvidence = (properties: unknown): readonly MachineProperty[] =>
   validateProperties(properties).map((property) =>
-    property.evidence
-      ? property
-      : Object.create(property, {
-          holds: { value: property.holds.bind(property) },
-          when: { value: property.kind === 'leadsTo' ? property.when.bind(property) : undefined },
-          evidence: { value: describeReads.bind(undefined, property) },
-        }),
+    property.evidence ? property : withEvidence(property, describeReads.bind(undefined, property)),
   );
+
+const withEvidence = (property: MachineProperty, evidence: unknown): MachineProperty =>
+  Object.create(property, {
+    holds: { value: property.holds.bind(property) },
+    when: { value: property.kind === 'leadsTo' ? property.when.bind(property) : undefined },
+    evidence: { value: evidence },
+  });
 
 /** Hides a value that is, or lies within, a credential. Flags and empty values stay. */
 function redactRead(root: object, path: readonly string[], value: unknown): unknown {
@@ -61,12 +62,34 @@ function redactRead(root: object, path: readonly string[], value: unknown): unkn
   return redactValue(value);
 }
 
-function describeReads(
-  property: MachineProperty,
-  first: AppSnapshot,
-  second?: AppSnapshot,
-  stimulus?: unknown,
-): string | undefined {
+/** A value that a property read, as text without secrets. */
+export interface PropertyRead {
+  readonly path: readonly string[];
+  readonly label: string;
+  readonly text: string;
+}
+
+type PropertyArguments = [first: AppSnapshot, second?: AppSnapshot, stimulus?: unknown];
+
+/** Makes properties report the values that they read, whenever a violation is explained. */
+export const withReadListener = (
+  properties: readonly MachineProperty[],
+  listener: (reads: readonly PropertyRead[]) => void,
+) =>
+  properties.map((property): MachineProperty => {
+    const evidence = (...args: PropertyArguments) => {
+      listener(readsOf(property, ...args));
+      return property.evidence && Reflect.apply(property.evidence, property, args);
+    };
+    return withEvidence(property, evidence);
+  });
+
+function describeReads(property: MachineProperty, ...args: PropertyArguments): string | undefined {
+  const clauses = readsOf(property, ...args).map(({ label, text }) => `${label} is ${text}`);
+  return clauses.length > 0 ? `At the end, ${new Intl.ListFormat('en').format(clauses)}.` : undefined;
+}
+
+function readsOf(property: MachineProperty, ...[first, second, stimulus]: PropertyArguments): readonly PropertyRead[] {
   const ask = (...views: object[]) => Reflect.apply(property.holds, property, [...views.map(withStateReads), stimulus]);
   const reads = unlessThrown(() =>
     second
@@ -76,12 +99,11 @@ function describeReads(
         })
       : valuesReadBy(ask, plainSnapshot(first)),
   );
-  const clauses = (reads ?? []).slice(-MAX_VALUES).map(({ path, value }) => {
+  return (reads ?? []).slice(-MAX_VALUES).map(({ path, value }) => {
     const name = redactValue(path).join('.');
     const shown = redactRead(second ? { before: first, after: second } : first, path, value);
     const [label, text] =
       name === 'value' ? ['the state', describeState(value as StateValue)] : [name, describeValue(shown)];
-    return `${label} is ${truncateText(text, MAX_CHARACTERS)}`;
+    return { path: redactValue(path), label, text: truncateText(text, MAX_CHARACTERS) };
   });
-  return clauses.length > 0 ? `At the end, ${new Intl.ListFormat('en').format(clauses)}.` : undefined;
 }

@@ -25,7 +25,8 @@ export async function loadMachineRun({ path, text }: PropertyFile, module: strin
   const values = (source.payloads as PayloadSource).options ?? {};
   const options: AppOptions = { cases: values, ...app?.options, ...file.settings };
   const run = { property: file.broken.property, input: file.input, steps: file.steps };
-  const search = () => replayRun(subject.machine, run, options);
-  const walk = () => replayProperty(subject, file as PropertyRun, { properties, values });
+  const search = (rules = options.properties ?? []) =>
+    replayRun(subject.machine, run, { ...options, properties: rules });
+  const walk = (rules = properties) => replayProperty(subject, file as PropertyRun, { properties: rules, values });
   return { ...source, subjects, file, run, options, search, walk };
 }

@@ -2,21 +2,31 @@ import { basename } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { type DecidingStep, type Recording, recordApp } from '@synod/inspector/internal';
 import type { TraceRecord } from '@synod/protocol';
+import { type ActorLike, describeLogic } from '@synod/protocol/internal';
 import { type AppFailure, inspectPropertyRun, inspectRun, type PropertyRun } from '@synod/testgen/internal';
-import type { InspectionEvent } from 'xstate';
+import type { AnyStateMachine, InspectionEvent } from 'xstate';
+import { type PropertyRead, withReadListener } from '../diagnosis/app-evidence.ts';
 import { unlessThrown } from '../diagnosis/run-states.ts';
 import { loadMachineRun } from './machine-run.ts';
 import { recordRace } from './race-recording.ts';
 import type { PropertyFile } from './run-file.ts';
+import { breakingEvent, nodeOfMachine, sourceOfRule, sourcesOfSteps } from './violation-site.ts';
 
 /** Runs a saved run under XState, and records it for the inspector. Each deployed machine appears as a node. */
 export async function recordMachineRun(saved: PropertyFile, module: string | undefined) {
-  const { file, subject, run, options, search, walk } = await loadMachineRun(saved, module);
+  const { file, subject, subjects, properties, run, options, search, walk } = await loadMachineRun(saved, module);
   const records: TraceRecord[] = [];
   const nodes = new Map<string, ReturnType<typeof recordApp>>();
   let [step, lastStepAt] = [0, 0];
+  const machines = new Map<string, AnyStateMachine>();
+  // The run itself is explained first, and then those that the search for a passing run tries.
+  const explained: (readonly PropertyRead[])[] = [];
+  const rules = (options.properties ?? properties).flatMap((rule) =>
+    rule.name === run.property ? withReadListener([rule], (reads) => explained.push(reads)) : rule,
+  );
   // A run that no longer fails in the same way opens without an explanation.
-  const [walked, found] = file.command === 'property' ? [unlessThrown(walk)] : [undefined, unlessThrown(search)];
+  const [walked, found] =
+    file.command === 'property' ? [unlessThrown(() => walk(rules))] : [undefined, unlessThrown(() => search(rules))];
   const failure = found?.property === run.property && found.steps.length === run.steps.length ? found : undefined;
   // The call sites would be those of the test harness.
   const add = ({ sentFrom: _, ...record }: TraceRecord & { sentFrom?: unknown }) =>
@@ -31,10 +41,13 @@ export async function recordMachineRun(saved: PropertyFile, module: string | und
   const inspect = (event: InspectionEvent, name: string, index: number) => {
     noteStepsBefore(index);
     if (index > step) [step, lastStepAt] = [index, records.length];
-    const node = (name || subject.machine.id).match(/\w+/g)?.join('-') ?? 'app';
+    const node = nodeOfMachine(name || subject.machine.id);
     if (!nodes.has(node)) nodes.set(node, recordApp(node, add));
     // The stand-in of the machine's parent has no actor system.
-    if (Object(event.actorRef).system) nodes.get(node)?.(event);
+    if (!Object(event.actorRef).system) return;
+    nodes.get(node)?.(event);
+    const { machine } = describeLogic(event.actorRef as ActorLike);
+    if (machine && !machines.has(node)) machines.set(node, machine);
   };
   if (file.command === 'property') inspectPropertyRun(subject, file as PropertyRun, inspect);
   else inspectRun(subject.machine, run, options, inspect);
@@ -46,16 +59,29 @@ export async function recordMachineRun(saved: PropertyFile, module: string | und
   const { about, evidence } = (walked?.sameFailure ? walked : failure) ?? {};
   const deciding = failure && decidingStepOf(failure, records);
   const { property: name, message } = file.broken;
-  const at = [Math.min(lastStepAt, records.length - 1), records.length] as const;
+  const reads = ((walked?.sameFailure || failure) && explained[0]) || [];
+  const main = [nodeOfMachine(subject.machine.id), ...nodes.keys()].find((node) => nodes.has(node)) ?? '';
+  const { at, facts } = breakingEvent(records, lastStepAt, { kind: file.broken.kind, reads }, main);
+  const sources = sourcesOfSteps(records, machines, subjects, message);
+  const definedAt = sourceOfRule(name, file.properties ?? subjects.module);
   return {
     unit: 'step',
-    about: { file: basename(saved.path), machine: file.machine, seed: file.seed },
+    about: { file: basename(saved.path), machine: file.machine, ...(file.command !== 'check' && { seed: file.seed }) },
     verdict: `${name} is violated: ${message}`,
     records,
     verdicts: {
       properties: [{ name, kind: 'always', verdict: 'violated', message, at, ...(about && { about }) }],
       ...(race && { history: race.history }),
-      diagnosis: { property: name, summary: evidence, deciding, facts: [], waits: [], mutatedSteps: [] },
+      diagnosis: {
+        property: name,
+        summary: evidence,
+        deciding,
+        facts,
+        waits: [],
+        mutatedSteps: [],
+        sources,
+        definedAt,
+      },
     },
   } satisfies Recording;
 }

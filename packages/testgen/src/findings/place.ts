@@ -63,7 +63,7 @@ function throwingCode({ thrown }: MemberStep): SourceLine | undefined {
 }
 
 /** Returns the transition, entry or exit that a text names. */
-function partNamedIn(text: string, machine: AnyStateMachine): ChartPart | undefined {
+export function partNamedIn(text: string, machine: AnyStateMachine): ChartPart | undefined {
   const named = machineAndDescendants(machine)
     .flatMap(({ root }) => [...namedParts(root)])
     .filter(([name]) => ` ${text} `.includes(` ${name}`));

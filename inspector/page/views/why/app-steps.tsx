@@ -1,0 +1,59 @@
+import { useEffect, useRef } from 'preact/hooks';
+import { type AppLogEntry, isAppEvent } from '../../../src/pure/app/log.ts';
+import { hadEffect } from '../../../src/pure/app/outcome.ts';
+import { narrateAppEntry } from '../../../src/pure/app/story.ts';
+import type { ViolationReport } from '../../../src/pure/narrator/report.ts';
+import { formatTime } from '../../../src/pure/time-text.ts';
+import { currentEvent, selectAppEntry } from '../../state/app-events.ts';
+import { appRuns } from '../../state/app-runs.ts';
+import { timeUnit } from '../../state/narration.ts';
+import { trace } from '../../state/store.ts';
+import { verdicts } from '../../state/verdicts.ts';
+import { CodeLink } from '../app/code-link.tsx';
+
+/** Leaves out the starts and ends of actors, and XState's own events that did nothing. */
+const isListed = (entry: AppLogEntry): boolean =>
+  isAppEvent(entry) ? hadEffect(entry) || !entry.type.startsWith('xstate.') : trace.value.kind(entry.index) === 'note';
+
+/** The steps of an app's failing run, each with a link to its transition. */
+export function AppSteps({ report: { property, deciding } }: { report: ViolationReport }) {
+  const [breaking] = property.at ?? [];
+  const entries = appRuns.value
+    .flatMap((run) => run.entries)
+    .filter((entry) => entry.index === breaking || isListed(entry))
+    .sort((a, b) => a.index - b.index);
+  const culprit = useRef<HTMLLIElement>(null);
+  useEffect(() => culprit.current?.scrollIntoView({ block: 'nearest' }), [entries.length]);
+  const sources = verdicts.value?.diagnosis?.sources ?? [];
+  const whens = entries.map(({ index }) => formatTime(trace.value.at(index), timeUnit.value));
+  return (
+    <>
+      <h3>The steps of this run</h3>
+      <ol class="why-app-steps">
+        {entries.map((entry, at) => {
+          const { who, text, detail } = narrateAppEntry(entry);
+          const [isBreaking, isFirst] = [entry.index === breaking, whens[at] !== whens[at - 1]];
+          const source = sources.find(({ record }) => isAppEvent(entry) && entry.steps.includes(record));
+          return (
+            <li key={entry.index} class={isBreaking ? 'culprit' : undefined} ref={isBreaking ? culprit : null}>
+              <button
+                type="button"
+                class="why-step"
+                aria-current={entry === currentEvent.value}
+                onClick={() => selectAppEntry(entry)}
+              >
+                <span class="why-when">{isFirst && whens[at]}</span>
+                <span>
+                  <strong>{who}</strong> {text} {detail}{' '}
+                  {isFirst && whens[at] === deciding?.when && <strong class="why-mark">It goes wrong here.</strong>}{' '}
+                  {isBreaking && <strong class="why-mark">The rule is broken here.</strong>}
+                </span>
+              </button>
+              {source && <CodeLink position={source} isShort />}
+            </li>
+          );
+        })}
+      </ol>
+    </>
+  );
+}

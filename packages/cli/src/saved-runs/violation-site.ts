@@ -1,0 +1,90 @@
+import { readFileSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { isLibrary } from '@synod/files/internal/modules';
+import type { DescribedFact, Diagnosis, RecordRange } from '@synod/inspector/internal';
+import type { TraceRecord } from '@synod/protocol';
+import type { SourcePosition } from '@synod/protocol/internal';
+import { ChartSource, partNamedIn } from '@synod/testgen/internal';
+import type { AnyStateMachine } from 'xstate';
+import type { PropertyRead } from '../diagnosis/app-evidence.ts';
+import { unlessThrown } from '../diagnosis/run-states.ts';
+
+/** The node that stands for a machine in the recording of a run. */
+export const nodeOfMachine = (name: string): string => name.match(/\w+/g)?.join('-') ?? 'app';
+
+/** Finds the root actor and the record of a value that a property read. `main` is the node of the checked machine. */
+function factOf({ path, label, text }: PropertyRead, records: readonly TraceRecord[], main: string): DescribedFact {
+  const own = path[0] === 'after' ? path.slice(1) : path;
+  const [node, [part, ...inner]] = own[0] === 'machines' ? [nodeOfMachine(own[1] ?? ''), own.slice(2)] : [main, own];
+  const root = records.findLast((each) => each.type === 'spawn' && each.node === node && !each.parent);
+  if (root?.type !== 'spawn' || (part !== 'context' && part !== 'value')) return { label, value: text };
+  let [record, before] = [records.indexOf(root), ''];
+  for (const [at, each] of records.entries()) {
+    if (!(each === root || each.type === 'transition') || !('state' in each) || each.actor !== root.actor) continue;
+    const fields = Object(each.type === 'spawn' ? each.context : each.changed);
+    const value = part === 'value' ? each.state : inner.reduce((holder, key) => holder?.[key] ?? holder, fields);
+    const isWritten = part === 'value' || Object.keys(fields).some((key) => key === (inner[0] ?? key));
+    if (isWritten && JSON.stringify(value) !== before) [record, before] = [at, JSON.stringify(value)];
+  }
+  return { actor: root.actor, label, value: text, record, ...(part === 'context' && { path: inner }) };
+}
+
+/**
+ * Finds the event that breaks a rule in the last step, which begins at the record `from`. It is the last one that
+ * changes a value that the rule read, or the one that throws or is lost, or else the last that takes a transition.
+ */
+export function breakingEvent(
+  records: readonly TraceRecord[],
+  from: number,
+  { kind, reads }: { readonly kind: string; readonly reads: readonly PropertyRead[] },
+  main: string,
+): { readonly at: RecordRange; readonly facts: readonly DescribedFact[] } {
+  const read = reads.map((each) => factOf(each, records, main));
+  const written = Math.max(-1, ...read.map(({ record = -1 }) => record));
+  const isChanged = ({ record = -1 }: DescribedFact) => record >= from;
+  // With `&&` and `||`, the last value that was read decides.
+  const facts = read.map((fact) => ({ ...fact, isWrong: isChanged(fact) || fact === read.at(-1) }));
+  const candidates = [
+    written,
+    kind === 'error' ? records.findIndex(({ type }, at) => at >= from && type === 'crash') : -1,
+    kind === 'stopped' ? records.findLastIndex(({ type }) => type === 'drop') : -1,
+    records.findLastIndex((each) => each.type === 'transition' && each.transitions.length > 0),
+  ];
+  const cause = candidates.find((index) => index >= from) ?? -1;
+  const actor = Object(records[cause]).actor;
+  const isOwn = (each: TraceRecord, type: string) => each.type === type && Object(each).actor === actor;
+  if (records[cause]?.type === 'drop') return { at: [cause, cause + 1], facts };
+  const start = records.findLastIndex((each, at) => at <= cause && isOwn(each, 'receive'));
+  if (start < from) return { at: [Math.min(from, records.length - 1), records.length], facts };
+  const next = records.findIndex((each, at) => at > cause && isOwn(each, 'receive'));
+  const last = records.findLastIndex((each, at) => (next < 0 || at < next) && isOwn(each, 'transition'));
+  return { at: [start, Math.max(last, cause) + 1], facts };
+}
+
+/** The line of the first transition or the error of each record. `machines` has the root machine of each node. */
+export function sourcesOfSteps(
+  records: readonly TraceRecord[],
+  machines: ReadonlyMap<string, AnyStateMachine>,
+  { module, name }: { readonly module: string; readonly name: string },
+  message: string,
+): NonNullable<Diagnosis['sources']> {
+  const source = new ChartSource(module, name);
+  return records.flatMap((each, record) => {
+    if (each.type === 'crash' && each.thrownAt && !isLibrary(each.thrownAt.file)) return { ...each.thrownAt, record };
+    // XState reports no transition for a step that throws, but the violation's message names it.
+    const ref = each.type === 'transition' ? each.transitions[0] : each.type === 'crash' && message;
+    const machine = machines.get(each.node);
+    const part = ref && machine && partNamedIn(ref, machine);
+    if (!part) return [];
+    const { file, line } = source.locate(part);
+    return { file: resolve(file), line, column: 1, record };
+  });
+}
+
+/** The line of a module that has a property's name in quotes. */
+export function sourceOfRule(name: string, module: string): SourcePosition | undefined {
+  const file = resolve(module.replace(/#[^/\\]*$/, ''));
+  const lines = unlessThrown(() => readFileSync(file, 'utf8').split('\n')) ?? [];
+  const at = lines.findIndex((line) => [...'\'"`'].some((quote) => line.includes(quote + name + quote)));
+  return at < 0 ? undefined : { file, line: at + 1, column: 1 };
+}
