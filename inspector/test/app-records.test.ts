@@ -270,7 +270,7 @@ it("the story of an app's trace gives the outcome of each event", () => {
       .tell()
       .lines.slice(-3)
       .map(({ detail }) => detail),
-  ).toEqual(['The guard (inline) was false.', 'It is handled in paid.', 'Did you mean PAY?']);
+  ).toEqual(['The guard () => false was false.', 'It is handled in paid.', 'Did you mean PAY?']);
 });
 
 it("the story of an app's trace does not hide a flag that is named like a credential", () => {

@@ -2,7 +2,7 @@ import { chartOf } from '@synod/protocol';
 import { expect, it } from 'vitest';
 import { createMachine } from 'xstate';
 import { MIN_LEGIBLE_SCALE, roundedAspectRatio } from '../page/views/charts/fitting.ts';
-import { actorChartPlan, firstThatFits } from '../src/pure/chart/fit.ts';
+import { actorChartPlan, type ChartVariant, firstThatFits } from '../src/pure/chart/fit.ts';
 
 const group = (...keys: string[]) => ({
   initial: keys[0] as string,
@@ -19,7 +19,10 @@ it.each([
   ['compact detail in a smaller window', { width: 1_540, height: 900 }, 'compact'],
   ['compact detail if it is too tall', { width: 1_700, height: 500 }, 'compact'],
 ])('a chart opens with %s', async (_, bounds, detail) => {
-  const draw = async () => ({ width: 1_600, height: 600, boxes: [], edges: [], dots: [] });
+  const draw = async (variant: ChartVariant) => {
+    const size = variant.detail === 'full' ? { width: 1_600, height: 600 } : { width: 800, height: 300 };
+    return { ...size, boxes: [], edges: [], dots: [] };
+  };
   const fitted = await firstThatFits(chart, actorChartPlan(chart, actor), { bounds, least: MIN_LEGIBLE_SCALE, draw });
   expect(fitted.detail).toBe(detail);
 });

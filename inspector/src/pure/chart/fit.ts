@@ -67,7 +67,7 @@ export interface ChartPlan {
 const LEAST_SCALE_OF_NAMES = 10 / CHART_FONTS.title.size;
 
 interface ChartWishes {
-  /** Keeps all actions. */
+  /** Keeps all states and actions. */
   readonly isDetailed?: boolean;
   /** Keeps all states and labels. */
   readonly isWhole?: boolean;
@@ -85,7 +85,7 @@ export function actorChartPlan(
   const full: ChartVariant = { detail: 'full', folded };
   const whole: ChartVariant = { detail: 'compact', folded, listed: [...transitionsByRef(chart).keys()], isDense: true };
   if (isWhole) return { variants: [full], fallback: isDetailed ? full : whole };
-  if (isDetailed) return { variants: [full, ...foldedVariants(chart, 'full', actor)], fallback: full };
+  if (isDetailed) return { variants: [full, { ...full, isDense: true }], fallback: full };
   const active = statesIn(chart.root).filter(({ id }) => actor.active.includes(id));
   const next = [...new Set([...active.flatMap(({ transitions }) => transitions.map(({ ref }) => ref)), ...marked])];
   const compact = foldedVariants(chart, 'compact', actor, next);

@@ -221,6 +221,8 @@ const denseSpacing = ({ paneWidth }: SizingContext): LayoutOptions =>
   paneWidth === undefined
     ? {}
     : {
+        // With this spacing, ELK's compaction moves edges through labels, or throws.
+        'elk.layered.compaction.postCompaction.strategy': 'NONE',
         'elk.spacing.nodeNode': '12',
         'elk.spacing.edgeNode': '9',
         'elk.spacing.edgeEdge': '7',

@@ -28,6 +28,7 @@ const expressionOf = (source: string): string =>
     .replace(PARAMETERS, '')
     .replace(/^\{ ?(?:return\b ?)?(.*?);? ?\}$/, '$1')
     .replace(/^\( (.*)\)$/, '$1')
+    .replace(/^(true|false)$/, '() => $1')
     .replace(IMPORTED, '$1')
     .replace(/(?<![\w$.'"`])context\??\./g, '');
 
