@@ -144,7 +144,7 @@ it.for([
   ['FAR', 'ran assign', false],
   ['ENQUEUE', 'ran enqueueActions', false],
   ['REOPEN', 're-entered open', false],
-  ['POP', '(inline) (rows changed in place)', false],
+  ['POP', 'rows.pop() === 0 (rows changed in place)', false],
   ['STAY', 'by open', true],
   ['MISS', 'save has no implementation', true],
   ['BOTH', 'ran track; save has no implementation', false],
