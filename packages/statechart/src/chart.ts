@@ -133,6 +133,15 @@ export function transitionRefs(machine: AnyStateMachine): (definition: object) =
   return (definition) => refs.get(definition) ?? `${machine.id}#initial`;
 }
 
+/** The guards of a machine, by the names of their transitions. */
+export function guardsByTransition(machine: AnyStateMachine): ReadonlyMap<TransitionRef, unknown> {
+  const within = (node: Node): [TransitionRef, Definition][] => [
+    ...definitions(node),
+    ...Object.values(node.states).flatMap(within),
+  ];
+  return new Map(within(root(machine)).map(([ref, { guard }]) => [ref, guard]));
+}
+
 /** Looks up the delay of an `after`, which is a number or a function. */
 type DelayOf = (delay: string) => unknown;
 
@@ -211,11 +220,11 @@ export function implementationName(part: unknown): string {
 
 const isJunction = (guard: unknown): boolean => Object(guard).guards?.length > 1;
 
-/** Formats a guard, expanding `and`, `or` and `not`. */
-export function guardName(guard: unknown): string {
+/** Formats a guard, expanding `and`, `or` and `not`. `nameOf` names each of the other guards. */
+export function guardName(guard: unknown, nameOf = implementationName): string {
   const { guards } = guard as { readonly guards?: readonly unknown[] };
-  if (!guards) return implementationName(guard);
+  if (!guards) return nameOf(guard);
   const operator = guardOperatorOf(guard);
-  const parts = guards.map((part) => (isJunction(part) ? `(${guardName(part)})` : guardName(part)));
+  const parts = guards.map((part) => (isJunction(part) ? `(${guardName(part, nameOf)})` : guardName(part, nameOf)));
   return operator === 'not' ? `not ${parts[0]}` : parts.join(` ${operator} `);
 }

@@ -34,6 +34,9 @@ export {
   type ChartState,
   type ChartTransition,
   chartOf,
+  guardName,
+  guardsByTransition,
+  implementationName,
   type TransitionRef,
   transitionRefs,
 } from './chart.ts';

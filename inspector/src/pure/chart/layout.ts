@@ -1,5 +1,5 @@
 import type { Chart } from '@synod/protocol';
-import type { ChartState } from '@synod/protocol/internal';
+import type { ChartState, TransitionRef } from '@synod/protocol/internal';
 import { withActorNames } from './actor-names.ts';
 import { encloseBlocks, growBlock, type LayoutBlock, moveBlock } from './block.ts';
 import { type SizingContext, stateBox } from './boxes.ts';
@@ -18,7 +18,7 @@ import { placeSubgraph } from './place.ts';
 import { edgeRoutesOf } from './routes.ts';
 import { namesIn } from './rows.ts';
 import { statesIn } from './states.ts';
-import { type MeasureText, truncateName } from './text.ts';
+import { type MeasureText, truncateName, truncateToFit } from './text.ts';
 
 export interface ChartLayoutOptions {
   readonly elk: Elk;
@@ -30,30 +30,31 @@ export interface ChartLayoutOptions {
   readonly ratio?: number;
   /** Whether each state has room for figures, such as its number of entities. */
   readonly hasFigures?: boolean;
+  /** The transitions that have a label or a row at every level of detail. */
+  readonly listed?: ReadonlySet<TransitionRef>;
+  /** The width of a pane that the chart should fit. With it, the layout is dense, and puts size before reading order. */
+  readonly paneWidth?: number | undefined;
+  /** The ids of the only states to draw, at the detail `names`. Their parents count the others. */
+  readonly only?: readonly string[] | undefined;
 }
 
 /** Lays out a chart. Each state whose border no edge crosses is laid out separately, then placed as a box. */
-export async function layoutChart(
-  whole: Chart,
-  { elk, measure, detail, folded: ids = new Set(), ratio = 1.3, hasFigures = false }: ChartLayoutOptions,
-): Promise<Drawing> {
+export async function layoutChart(whole: Chart, options: ChartLayoutOptions): Promise<Drawing> {
+  const { detail, folded: ids = new Set(), ratio = 1.3, paneWidth } = options;
   const { chart, folded } = foldStates(withActorNames(whole), ids);
   const asRows = detail === 'names' ? everyParent(chart.root) : new Set<string>();
   const names = [...new Set(statesIn(chart.root).flatMap(namesIn))];
-  const shorten = (name: string, length?: number) => truncateName(name, length, names);
+  const guards = statesIn(chart.root).flatMap(({ transitions }) => transitions.flatMap(({ guard }) => guard ?? []));
+  // Code is readable only from its start, so it loses its end instead of its middle.
+  const code = guards.filter((guard) => /[.=!<>&|]/.test(guard));
+  const shorten = (name: string, length = 48) =>
+    code.includes(name)
+      ? truncateToFit(name, (text) => text.length <= length, code)
+      : truncateName(name, length, names);
   for (;;) {
     const refused = asRows.size;
-    const work: LayoutContext = {
-      routes: edgeRoutesOf(chart, asRows),
-      detail,
-      measure,
-      shorten,
-      elk,
-      ratio,
-      asRows,
-      folded,
-      hasFigures,
-    };
+    const routes = edgeRoutesOf(chart, asRows, paneWidth !== undefined);
+    const work: LayoutContext = { ...options, routes, shorten, ratio, asRows, folded };
     const { width, height, boxes, edges, dots } = await layoutState(chart.root, 0, work);
     // Some edges could not be routed and became text rows. That enlarges their boxes, so repeat the layout.
     if (asRows.size > refused) continue;
@@ -94,6 +95,7 @@ async function layoutState(state: ChartState, depth: number, work: LayoutContext
 async function inner(state: ChartState, depth: number, work: LayoutContext): Promise<Map<string, LayoutBlock>> {
   const blocks = new Map<string, LayoutBlock>();
   for (const child of state.states) {
+    if (work.only?.includes(child.id) === false) continue;
     if (!work.routes.pierced.has(child.id)) {
       blocks.set(child.id, await layoutState(child, depth + 1, work));
       continue;
@@ -113,9 +115,10 @@ async function layoutSubgraph(
   work: LayoutContext,
 ): Promise<LayoutBlock> {
   if (work.detail === 'names') return withoutLines(state, depth, blocks, work);
+  const { ratio, paneWidth } = work;
   const nested = state.states.some((child) => work.routes.pierced.has(child.id));
-  const attempt = async (direction: LayoutDirection, ordered: boolean): Promise<LayoutBlock | undefined> => {
-    const style: LayoutAttempt = { direction, ordered };
+  const attempt = async (direction: LayoutDirection, ordered: boolean, wrapTo?: number) => {
+    const style: LayoutAttempt = { direction, ordered, wrapTo };
     const subgraph = subgraphOf(state, blocks, style, work);
     const answer = await work.elk.layout(subgraph.graph).catch(() => undefined);
     const placed = answer && placeSubgraph(state, depth, blocks, subgraph, answer, direction, work);
@@ -124,12 +127,16 @@ async function layoutSubgraph(
   for (const ordered of nested ? [false] : [true, false]) {
     const down = await attempt('DOWN', ordered);
     const isEnough = down && work.routes.lines.length >= FAST_LAYOUT_EDGE_THRESHOLD;
-    const found = [down, isEnough ? undefined : await attempt('RIGHT', ordered)].filter(
-      (placed) => placed !== undefined,
-    );
-    found.sort((a, b) => cost(a, work.ratio) - cost(b, work.ratio));
-    const best = found.find((placed) => beginsAtTop(state, placed)) ?? found[0];
-    if (best) return best;
+    const right = isEnough ? undefined : await attempt('RIGHT', ordered);
+    const found = [down, right].filter((placed) => placed !== undefined);
+    found.sort((a, b) => cost(a, ratio) - cost(b, ratio));
+    const best = found.find((placed) => paneWidth !== undefined || beginsAtTop(state, placed)) ?? found[0];
+    if (!best) continue;
+    const isTooLong = best === down ? best.height * ratio > 1.5 * best.width : best.width > 1.5 * best.height * ratio;
+    if (nested || isEnough || !isTooLong || cost(best, ratio) <= (paneWidth ?? Infinity)) return best;
+    // Wrapping makes some edges long, so it must save much room.
+    const wrapped = await attempt(best === down ? 'DOWN' : 'RIGHT', ordered, ratio);
+    return wrapped && cost(wrapped, ratio) < 0.85 * cost(best, ratio) ? wrapped : best;
   }
   work.asRows.add(state.id);
   return withoutLines(state, depth, blocks, work);
