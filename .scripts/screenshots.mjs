@@ -1,8 +1,8 @@
 // Takes the pictures of the README and the tutorials. Set CHROMIUM to use a browser other than Debian's headless shell.
 // It imports TypeScript, so it needs Node 22.18 or later.
-import { spawn } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -74,6 +74,27 @@ async function screenshotApp(browser, [name, buttons, outcome]) {
   }
 }
 
+/** The Why? view of the race in the tutorial "Find a race in your app". */
+async function screenshotWhy(browser) {
+  // The module must lie where it can import XState.
+  const folder = await mkdtemp(join(root, 'inspector/example/race-'));
+  try {
+    const tutorial = await readFile(join(root, 'packages/docs/tutorials/find-a-race.md'), 'utf8');
+    const [module, saved, html] = ['shop.ts', 'run.json', 'run.html'].map((name) => join(folder, name));
+    await writeFile(module, /```ts shop.ts\n(.*?)```/s.exec(tutorial)[1]);
+    // The command fails, because it finds the violation.
+    spawnSync('node', [join(root, 'packages/cli/dist/main.js'), 'check', module, '--max-events', '3', '--save', saved]);
+    await synod('inspect', saved, '--export', 'html', '--out', html);
+    const page = await browser.newPage({ viewport: { width: 1440, height: 850 }, reducedMotion: 'reduce' });
+    await page.goto(pathToFileURL(html).href);
+    await page.locator('.why-app-steps .culprit').waitFor();
+    await page.locator('.app .large .active').first().waitFor();
+    await save(page, 'why-app');
+  } finally {
+    await rm(folder, { recursive: true });
+  }
+}
+
 async function screenshotEntities(browser) {
   const { startInspector } = await load('inspector/dist/index.js');
   const { publishTrace } = await load('inspector/dist/publisher/publisher.js');
@@ -136,16 +157,35 @@ async function screenshotMachine(browser) {
   }
 }
 
-async function shopAddress(shop) {
-  for await (const line of createInterface(shop.stdout)) if (line.includes(' serves ')) return line.split(' ').at(-1);
-  throw new Error('The shop ended before it printed its address.');
+async function screenshotFirstWrite(browser, data) {
+  const args = [join(root, 'packages/cli/dist/main.js'), 'run', 'kv', '--port', '0', '--data', data];
+  const cluster = spawn('node', args, { stdio: ['ignore', 'pipe', 'ignore'] });
+  try {
+    const page = await browser.newPage({ viewport: { width: 1440, height: 850 }, reducedMotion: 'reduce' });
+    await page.goto(await printedAddress(cluster, 'Inspector '));
+    await page.getByRole('button', { name: 'Kill the leader' }).waitFor();
+    await page.getByRole('button', { name: 'Write', exact: true }).click();
+    await page.locator('.told-line', { hasText: 'applied “greeting”' }).waitFor();
+    // Let the followers apply the write.
+    await page.waitForTimeout(1_000);
+    await save(page, 'first-write');
+    await page.close();
+  } finally {
+    cluster.kill('SIGINT');
+    await once(cluster, 'exit');
+  }
+}
+
+async function printedAddress(child, mark) {
+  for await (const line of createInterface(child.stdout)) if (line.includes(mark)) return line.split(' ').at(-1);
+  throw new Error('The program ended before it printed its address.');
 }
 
 async function screenshotShop(browser, cwd) {
   const env = { ...process.env, DATABASE_URL: '', PORT: '0' };
   const options = { cwd, env, detached: true, stdio: ['ignore', 'pipe', 'inherit'] };
   const shop = spawn('node', [join(root, 'packages/examples/start.mjs'), 'shop'], options);
-  const url = await shopAddress(shop);
+  const url = await printedAddress(shop, ' serves ');
   try {
     const page = await browser.newPage({ viewport: { width: 1120, height: 636 } });
     await page.goto(url);
@@ -175,6 +215,8 @@ try {
   for (const colorScheme of ['light', 'dark']) await screenshot(browser, html, colorScheme);
   for (const picture of APP_PICTURES) await screenshotApp(browser, picture);
   await screenshotMachine(browser);
+  await screenshotFirstWrite(browser, join(folder, 'kv'));
+  await screenshotWhy(browser);
   await screenshotEntities(browser);
   await screenshotTransactions(browser);
   await screenshotShop(browser, await mkdtemp(join(folder, 'shop-')));

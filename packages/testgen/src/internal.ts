@@ -32,6 +32,7 @@ export { mismatchOf } from './conformance/system.ts';
 export { startNotes } from './explore/starting-point.ts';
 export { stimulusOf } from './explore/stimuli.ts';
 export { type AppFindings, searchLoadedMachine } from './findings/findings.ts';
+export { partNamedIn } from './findings/place.ts';
 export { inventedCasesOf } from './generate/invented.ts';
 export { ChartSource } from './load/chart-source.ts';
 export { type FoundMachine, findMachines, type ProjectMachines } from './load/project/find.ts';
