@@ -16,7 +16,7 @@ function go(actions: unknown, options: RecordingOptions = {}, more: object = {})
   return { ...app, draws: Object(app.records[index]).draws, ...replayTest(app.records, index) };
 }
 
-const globals = () => [Date, Date.prototype.constructor, Math.random, crypto.randomUUID, performance.now];
+const globals = () => [Date, Date.now, Date.prototype.constructor, Math.random, crypto.randomUUID, performance.now];
 
 describe('the recording of draws', () => {
   it('has the values that the machine got, and none of a custom action or the inspector', () => {
@@ -33,11 +33,37 @@ describe('the recording of draws', () => {
     expect(last('receive').draws?.random).toHaveLength(1);
   });
 
-  it('keeps the type of a date', () => {
-    const checks = () => [new Date() instanceof Date, new Date(5).constructor === Date, Date.UTC(1970)];
-    const { actor, warnings } = go(assign({ checks }));
-    expect(actor.getSnapshot().context.checks).toEqual([true, true, 0]);
-    expect(warnings.join()).toContain('later times were not recorded');
+  it('keeps the identity of Date, and records the time of a new date', () => {
+    const [schema, kinds] = [{ due: Date }, new Map([[Date, 'date']])];
+    const checks = () => [schema.due === Date, kinds.get(Date), new Date(5).constructor === Date];
+    const { actor, draws, warnings } = go(assign({ checks, at: () => new Date() }));
+    const { context } = actor.getSnapshot();
+    expect(context.checks).toEqual([true, 'date', true]);
+    expect(draws).toEqual({ date: [context.at.getTime()] });
+    expect(warnings.join()).not.toMatch(/clock|time/);
+  });
+
+  it('has a date of the first context, and one that only an emitted event holds', () => {
+    const context = () => ({ at: new Date() });
+    const { records, draws } = go(
+      emit(() => ({ type: 'OUT', at: new Date() })),
+      {},
+      { context },
+    );
+    expect([Object(records.find(({ type }) => type === 'spawn')).draws.date, draws.date]).toEqual([
+      [expect.any(Number)],
+      [expect.any(Number)],
+    ]);
+  });
+
+  it('warns of times that a replay may not repeat', () => {
+    class Day extends Date {}
+    expect(go(assign({ n: () => new Day().getSeconds() })).warnings.join()).toContain('subclass of Date');
+    const wait = () => {
+      const start = new Date().toJSON();
+      while (new Date().toJSON() === start);
+    };
+    expect(go(assign({ wait })).warnings.join()).toContain('The clock moved');
   });
 
   const uuid = () => crypto.randomUUID();

@@ -165,7 +165,7 @@ it('the page fits 1280 and 1440 pixels in both themes, and has no words of clust
 
 it('a large chart follows the active state, unless the user turns that off', async (context) => {
   const states = Object.fromEntries(
-    Array.from({ length: 40 }, (_, at) => [`page${at}`, at < 39 ? { on: { NEXT: `page${at + 1}` } } : {}]),
+    Array.from({ length: 140 }, (_, at) => [`page${at}`, at < 139 ? { on: { NEXT: `page${at + 1}` } } : {}]),
   );
   const { page, actor, outcomes } = await debug(context, createMachine({ id: 'wizard', initial: 'page0', states }));
   const isInSight = () =>
@@ -175,16 +175,16 @@ it('a large chart follows the active state, unless the user turns that off', asy
     });
   const breadcrumb = page.getByRole('list', { name: 'Active state' }).getByRole('listitem');
   await expect.poll(isInSight).toBe(true);
-  for (let step = 0; step < 35; step++) actor.send({ type: 'NEXT' });
-  await lists(breadcrumb).toEqual(['wizard', 'page35']);
+  for (let step = 0; step < 135; step++) actor.send({ type: 'NEXT' });
+  await lists(breadcrumb).toEqual(['wizard', 'page135']);
   await expect.poll(isInSight).toBe(true);
   await page.getByRole('img', { name: 'Whole chart' }).click({ position: { x: 3, y: 3 } });
   await expect.poll(isInSight).toBe(false);
   await press(page, 'Follow the active state');
-  await outcomes.filter({ hasText: '→ page34' }).click();
-  await lists(breadcrumb).toEqual(['wizard', 'page34']);
+  await outcomes.filter({ hasText: '→ page134' }).click();
+  await lists(breadcrumb).toEqual(['wizard', 'page134']);
   expect(await isInSight()).toBe(false);
-  await press(page, 'page34');
+  await press(page, 'page134');
   await expect.poll(isInSight).toBe(true);
 });
 

@@ -6,8 +6,8 @@ import { dateWithClock } from './clock.ts';
 export interface DrawTap {
   /** Returns the value that the code gets. `real` draws one. */
   draw<T>(kind: keyof Draws, real: () => T): T;
-  /** Called if further readings of `Date` will bypass the tap. */
-  missesDate?(): void;
+  /** Only a proxy in place of `Date` can tap `new Date()`. An app would notice it, so only a replay asks for `all`. */
+  readonly clock: 'now' | 'all' | 'none';
 }
 
 let active: DrawTap | undefined;
@@ -17,17 +17,14 @@ let undoes: (() => void)[] = [];
 const draw = <T>(kind: keyof Draws, real: () => T): T => (active ? active.draw(kind, real) : real());
 
 /** Replaces a property, and returns the function that restores it. A later replacement by the app stays. */
-function patch(owner: object, key: string, by: PropertyDescriptor): () => void {
+function patch(owner: object, key: string, value: unknown): () => void {
   const own = Object.getOwnPropertyDescriptor(owner, key);
-  Reflect.defineProperty(owner, key, { configurable: true, ...by });
-  const undo = (): void => {
-    const current = Object.getOwnPropertyDescriptor(owner, key);
-    if (current?.value !== by.value || current?.get !== by.get) return;
+  Reflect.defineProperty(owner, key, { value, writable: true, configurable: true });
+  return () => {
+    if (Reflect.get(owner, key) !== value) return;
     if (own) Reflect.defineProperty(owner, key, own);
     else Reflect.deleteProperty(owner, key);
   };
-  undoes.push(undo);
-  return undo;
 }
 
 function patchMethod(owner: object | undefined, key: string, kind: keyof Draws): void {
@@ -40,25 +37,33 @@ function patchMethod(owner: object | undefined, key: string, kind: keyof Draws):
     bytes.set(draw(kind, () => [...bytes]).slice(0, bytes.length));
     return array;
   };
-  patch(owner, key, { value, writable: true });
+  undoes.push(patch(owner, key, value));
 }
 
-function patchDate(): void {
+function replaceDate(): void {
   const real = Date;
-  const value = dateWithClock(real, () => draw('now', () => real.now()));
-  const restore = patch(globalThis, 'Date', { value, writable: true });
-  const maker = real.prototype.constructor;
-  // `date.constructor === Date` must stay true, so reading the constructor brings the real `Date` back.
-  patch(real.prototype, 'constructor', {
-    get() {
-      restore();
-      active?.missesDate?.();
-      return maker;
-    },
-    set(this: object, own: unknown) {
-      Reflect.defineProperty(this, 'constructor', { value: own, writable: true, configurable: true });
-    },
+  const clock = (kind: keyof Draws) => () => draw(kind, () => real.now());
+  const proxy = dateWithClock(real, clock('now'), clock('date'));
+  undoes.push(patch(globalThis, 'Date', proxy), patch(real.prototype, 'constructor', proxy));
+}
+
+/** Runs synchronous code, and reports each date on which it calls a method, with its time before that call. */
+export function watchingDates<T>(report: (date: Date, time: number) => void, run: () => T): T {
+  const { prototype } = Date;
+  const { getTime } = prototype;
+  const restores = Object.getOwnPropertyNames(prototype).flatMap((key) => {
+    const real: unknown = Reflect.get(prototype, key);
+    if (key === 'constructor' || key === 'toJSON' || typeof real !== 'function') return [];
+    return patch(prototype, key, function (this: Date, ...args: unknown[]) {
+      report(this, getTime.call(this));
+      return real.apply(this, args);
+    });
   });
+  try {
+    return run();
+  } finally {
+    for (const restore of restores) restore();
+  }
 }
 
 function activate(tap: DrawTap | undefined): void {
@@ -69,7 +74,8 @@ function activate(tap: DrawTap | undefined): void {
   patchMethod(globalThis.crypto, 'randomUUID', 'uuid');
   patchMethod(globalThis.crypto, 'getRandomValues', 'bytes');
   patchMethod(globalThis.performance, 'now', 'performanceNow');
-  patchDate();
+  if (tap.clock === 'now') patchMethod(Date, 'now', 'now');
+  if (tap.clock === 'all') replaceDate();
 }
 
 /** Runs synchronous code whose draws pass through `tap`. Without one, the code has the real globals. */

@@ -169,7 +169,7 @@ export class AppObserver {
   #publish({ step, ...event }: TraceEvent & { step?: StepDraws }, options: RecordingOptions): void {
     try {
       untracked(options, () => {
-        const draws = step?.encode(options) ?? {};
+        const draws = step?.encode(options, event.type === 'spawn') ?? {};
         this.#recorder.record({ ...event, ...(Object.keys(draws).length > 0 && { draws }) });
       });
     } catch (error) {

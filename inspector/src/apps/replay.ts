@@ -31,6 +31,7 @@ import type {
 } from 'xstate';
 import * as xstate from 'xstate';
 import { type Effect, effectsOfAction, groupEffects, type StepEffects } from '../pure/app/step-effects.ts';
+import { hasOtherClock } from './clock.ts';
 import { type DrawTap, withTap, wrapSteps } from './draw-tap.ts';
 import { startEntityReplay } from './replay-host.ts';
 
@@ -116,7 +117,10 @@ function inert(logic: AnyActorLogic, isEntity: boolean): AnyActorLogic {
 function tapOf(draws: Draws): DrawTap {
   const counts = new Map<keyof Draws, number>();
   return {
+    clock: draws.now || draws.date ? 'all' : 'none',
     draw<T>(kind: keyof Draws, real: () => T): T {
+      // The trace does not say which date got which time, so the two replays take the two ends.
+      if (kind === 'date') return (draws.date?.at(hasOtherClock() ? -1 : 0) as T | undefined) ?? real();
       const [all, at] = [draws[kind] ?? [], counts.get(kind) ?? 0];
       counts.set(kind, at + 1);
       return ((all[at] ?? (/now$/i.test(kind) ? all.at(-1) : undefined)) as T | undefined) ?? real();

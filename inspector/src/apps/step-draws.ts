@@ -1,7 +1,7 @@
 import { type Draws, isMachine, type RecordedDraws, SECRET_PLACEHOLDER } from '@synod/protocol/internal';
 import { wrapActorActions } from '@synod/statechart/internal';
 import type { AnyActor, AnyStateMachine } from 'xstate';
-import { type DrawTap, withTap, wrapSteps } from './draw-tap.ts';
+import { type DrawTap, watchingDates, withTap, wrapSteps } from './draw-tap.ts';
 import type { RecordingOptions } from './options.ts';
 import { LARGE_SCALE, ValueEncoder } from './value-encoder.ts';
 
@@ -10,11 +10,19 @@ const MAX_DRAWS = 2_000;
 /** A larger array may be a pool, from which a library takes later secrets. */
 const MAX_BYTES = 64;
 
+const realNow = (): number => withTap(undefined, () => Date.now());
+
 /** The random draws and clock readings of one step of a machine, without those of its custom actions. */
 export class StepDraws implements DrawTap {
   readonly #drawn: { -readonly [K in keyof Draws]?: unknown[] } = {};
   /** The values that the step produced, each with the root of its path. A draw may be part of any. */
   readonly outputs: [root: string, value: unknown][] = [];
+  readonly clock = 'now';
+  /** The times of the dates that the step used. Those between its start and its end may come from `new Date()`. */
+  readonly #dates = new Set<number>();
+  readonly #subclassed = new Set<number>();
+  readonly #startMs = realNow();
+  #endMs = Number.POSITIVE_INFINITY;
   #omitted: RecordedDraws['omitted'];
 
   draw<T>(kind: keyof Draws, real: () => T): T {
@@ -26,29 +34,39 @@ export class StepDraws implements DrawTap {
     return value;
   }
 
-  missesDate(): void {
-    this.#omitted ??= 'date';
+  /** Computes the step. */
+  run<T>(compute: () => T): T {
+    try {
+      return watchingDates(this.#noteDate, () => withTap(this, compute));
+    } finally {
+      this.#endMs = realNow();
+    }
   }
+
+  readonly #noteDate = (date: Date, time: number): void => {
+    if (time >= this.#startMs)
+      (Object.getPrototypeOf(date) === Date.prototype ? this.#dates : this.#subclassed).add(time);
+  };
 
   /** Returns what may leave the app. Random draws may not if a hidden value could be computed from them. */
-  encode(options: RecordingOptions): RecordedDraws {
+  encode(options: RecordingOptions, isStart: boolean): RecordedDraws {
     const { now, performanceNow, ...random } = this.#drawn;
-    const isHidden = Object.keys(random).length > 0 && this.#mayHide(options);
-    // A replay repeats the last reading of a clock.
-    for (const times of [now, performanceNow]) while (times?.[1] && times.at(-1) === times.at(-2)) times.pop();
-    const omitted = isHidden ? 'hidden' : this.#omitted;
-    const all = Object.entries({ ...(!isHidden && random), now, performanceNow, omitted });
+    const isRandom = Object.keys(random).length > 0;
+    // The changes of a context were encoded during the step, which has shown their dates.
+    const outputs = this.outputs.filter(([root]) => isRandom || isStart || root !== 'context');
+    const encoded = watchingDates(this.#noteDate, () =>
+      outputs.map(([root, value]) => new ValueEncoder(options, () => '', [root], LARGE_SCALE).fields(Object(value))),
+    );
+    const isHidden = isRandom && (options.serialize !== undefined || mayHide(JSON.stringify(encoded)));
+    const date = [...this.#dates].filter((time) => time <= this.#endMs);
+    const lacksTime = [...this.#subclassed].some((time) => time <= this.#endMs && !now?.includes(time));
+    const omitted = isHidden ? 'hidden' : lacksTime ? 'date' : this.#omitted;
+    const all = Object.entries({ ...(!isHidden && random), now, date, performanceNow, omitted });
     return Object.fromEntries(all.filter(([, value]) => value?.length));
   }
-
-  #mayHide(options: RecordingOptions): boolean {
-    if (options.serialize) return true;
-    return this.outputs.some(([root, value]) => {
-      const json = JSON.stringify(new ValueEncoder(options, () => '', [root], LARGE_SCALE).fields(Object(value)));
-      return json.includes(SECRET_PLACEHOLDER) || json.includes('"$":"more"');
-    });
-  }
 }
+
+const mayHide = (json: string): boolean => json.includes(SECRET_PLACEHOLDER) || json.includes('"$":"more"');
 
 /** The `transition` of each wrapped machine, after the latest wrapping. */
 const wrapped = new WeakMap<AnyStateMachine, unknown>();
@@ -79,7 +97,7 @@ function recordStep<T>(actor: object | undefined, step: () => T, isStart: boolea
   latest.set(actor, draws);
   running.push(draws);
   try {
-    return withTap(draws, compute);
+    return draws.run(compute);
   } finally {
     running.pop();
     if (running.length === 0) for (const work of postponed.splice(0)) work();

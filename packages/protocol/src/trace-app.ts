@@ -73,8 +73,10 @@ export interface Draws {
   readonly uuid?: readonly string[];
   /** The bytes of each call of `crypto.getRandomValues`. */
   readonly bytes?: readonly (readonly number[])[];
-  /** The times of `Date.now` and `new Date`. */
+  /** The results of `Date.now`. */
   readonly now?: readonly number[];
+  /** The different times that `new Date()` gave. */
+  readonly date?: readonly number[];
   readonly performanceNow?: readonly number[];
 }
 

@@ -85,6 +85,7 @@ const draws = optional(
     uuid: optional(v.array(text)),
     bytes: optional(v.array(v.array(v.number()))),
     now: numbers,
+    date: numbers,
     performanceNow: numbers,
     omitted: optional(text),
   }),

@@ -9,18 +9,35 @@ const OMISSIONS: Readonly<Record<string, string>> = {
   hidden: 'A step drew random values that may be part of a hidden value, so they were not recorded.',
   start: 'The inspector was attached after the first context was computed, so the draws for it are missing.',
   size: 'A step drew more random values or times than a record holds.',
-  date: "A step read a date's constructor, so its later times were not recorded.",
+  date: 'A step read the time through a subclass of Date, which a replay cannot reach.',
 };
 
-const KINDS = ['random', 'uuid', 'bytes', 'now', 'performanceNow'] as const;
+const KINDS = ['random', 'uuid', 'bytes', 'now', 'date', 'performanceNow'] as const;
+
+/** Shortens the draws of one kind. A replay repeats the last reading of a clock, and needs only the ends of the dates. */
+function shortened(kind: keyof Draws, list: readonly unknown[]): readonly unknown[] {
+  if (kind === 'date') return [...new Set(list as number[])].sort((a, b) => a - b);
+  return /now$/i.test(kind) ? list.slice(0, list.findLastIndex((each) => each !== list.at(-1)) + 2) : list;
+}
 
 /** Joins the draws of some records. Undefined if there are none. */
 export function drawsIn(records: readonly ActorRecord[], values: TestValues): Draws | undefined {
   const all = records.flatMap(({ record }) => ('draws' in record && record.draws) || []);
   for (const { omitted } of all)
     if (omitted) values.warnings.add(`${OMISSIONS[omitted] ?? 'Some draws were not recorded.'} The test may fail.`);
-  const kinds = KINDS.map((kind) => [kind, all.flatMap((each): readonly unknown[] => each[kind] ?? [])] as const);
+  const kinds = KINDS.map(
+    (kind) =>
+      [
+        kind,
+        shortened(
+          kind,
+          all.flatMap((each): readonly unknown[] => each[kind] ?? []),
+        ),
+      ] as const,
+  );
   for (const value of all.flatMap(({ random = [], uuid = [] }) => [...random, ...uuid])) values.given.add(value);
+  if (new Set(all.flatMap(({ date = [] }) => date)).size > 1)
+    values.warnings.add('The clock moved between two calls of `new Date()`. The test may fail if that matters.');
   const drawn = kinds.filter(([, list]) => list.length > 0);
   return drawn.length > 0 ? Object.fromEntries(drawn) : undefined;
 }

@@ -55,14 +55,11 @@ export function leavesWithRegions(words: string): string {
   return areDistinct(names) ? names.join(', ') : words;
 }
 
-/** In a label of up to this many characters, the leaf states of a parallel state leave no room for their regions. */
-const MAX_WITHOUT_REGIONS = 24;
-
 /** Shortens a state text to `most` characters, first by keeping only the leaf states and their regions. */
 export function shortenStateText(words: string, most: number): string {
   if (words.length <= most) return words;
   const [named, leaves] = [leavesWithRegions(words), endingsOf(words, 1)];
-  const isBare = named.length > most && most <= MAX_WITHOUT_REGIONS && areDistinct(leaves);
+  const isBare = named.length > most && areDistinct(leaves);
   return truncateToFit(isBare ? leaves.join(', ') : named, ({ length }) => length <= most);
 }
 
