@@ -54,9 +54,9 @@ export class StepDraws implements DrawTap {
     const isRandom = Object.keys(random).length > 0;
     // The changes of a context were encoded during the step, which has shown their dates.
     const outputs = this.outputs.filter(([root]) => isRandom || isStart || root !== 'context');
-    const encoded = watchingDates(this.#noteDate, () =>
-      outputs.map(([root, value]) => new ValueEncoder(options, () => '', [root], LARGE_SCALE).fields(Object(value))),
-    );
+    const encode = ([root, value]: [string, unknown]) =>
+      new ValueEncoder(options, () => '', [root], LARGE_SCALE).fields(Object(value));
+    const encoded = outputs.length > 0 ? watchingDates(this.#noteDate, () => outputs.map(encode)) : [];
     const isHidden = isRandom && (options.serialize !== undefined || mayHide(JSON.stringify(encoded)));
     const date = [...this.#dates].filter((time) => time <= this.#endMs);
     const lacksTime = [...this.#subclassed].some((time) => time <= this.#endMs && !now?.includes(time));
@@ -88,7 +88,8 @@ function recordStep<T>(actor: object | undefined, step: () => T, isStart: boolea
   const compute = (): T => {
     const snapshot = step();
     if (isStart) noteOutput('context', Object(snapshot).context);
-    noteOutput('event', { output: Object(snapshot).output });
+    const { output } = Object(snapshot);
+    if (output !== undefined) noteOutput('event', { output });
     return snapshot;
   };
   // A child's first snapshot is part of its parent's step.
@@ -118,7 +119,7 @@ export function watchDraws(actor: AnyActor, runsMachine = isMachine(actor.logic)
   if (latest.has(actor)) return true;
   latest.set(actor, undefined);
   wrapActorActions(actor, ({ type, params }, execute) => {
-    noteOutput('event', type.startsWith('xstate.') ? Object(params).event : { params });
+    if (params !== undefined) noteOutput('event', type.startsWith('xstate.') ? Object(params).event : { params });
     withTap(undefined, execute);
   });
   return true;
