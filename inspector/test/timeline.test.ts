@@ -4,7 +4,7 @@ import type { TraceRecord } from '@synod/protocol';
 import { fakeNote, fakeSpawn, fakeStep } from '@synod/test-support/inspector';
 import { describe, expect, it } from 'vitest';
 import { jumpPredicate, nextJumpTarget } from '../page/timeline/jump.ts';
-import { laneSegments } from '../page/timeline/segments.ts';
+import { laneSegments, namedStates } from '../page/timeline/segments.ts';
 import { rangeAround, withoutOverlaps } from '../page/timeline/time-range.ts';
 import { STATE_DOWN } from '../src/pure/spacetime/state-history.ts';
 import { TopStateScan } from '../src/pure/spacetime/top-state-scan.ts';
@@ -16,6 +16,14 @@ const lines = (records: readonly object[]): string[] => records.map((record) => 
 
 describe('a timeline lane', () => {
   const phases = (at: readonly number[]) => ({ at, index: at, state: at.map((_, place) => place) });
+
+  it('of an app names the first region that changes, or else the top-level states', () => {
+    const texts = ['door · shut, pay · idle', 'door · shut, pay · busy · a', 'door · shut, pay · busy · b'];
+    const named = (...regions: string[]) => namedStates(phases([0, 5, 9]), (state) => texts[state] ?? '', regions);
+    expect(named('door', 'pay')).toMatchObject({ region: 'pay', at: [0, 5] });
+    expect([...named('door', 'pay').keys.values()]).toEqual(['idle', 'busy', 'busy']);
+    expect(named()).toMatchObject({ region: undefined, at: [0] });
+  });
 
   it('tracks the top-level states and crash of an actor as records are appended and evicted', () => {
     const trace = new TraceStore({ maxBytes: 4 * BLOCK_SIZE * 200 });

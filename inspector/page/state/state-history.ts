@@ -1,9 +1,10 @@
 import { computed } from '@preact/signals';
 import { TopStateScan } from '../../src/pure/spacetime/top-state-scan.ts';
+import { showsApp } from './app-runs.ts';
 import { runInSlices } from './slices.ts';
 import { trace } from './store.ts';
 
-const scan = computed(() => new TopStateScan(trace.value));
+const scan = computed(() => new TopStateScan(trace.value, showsApp.value));
 const read = runInSlices(scan);
 
 /** The top-level states of all actors over time, and their colours. Updates as more records are scanned. */

@@ -1,10 +1,9 @@
 import { computed, effect } from '@preact/signals';
 import { isStatusChart } from '@synod/protocol/internal';
 import { useEffect, useRef } from 'preact/hooks';
-import { formatStateValue } from '../../src/pure/chart/active.ts';
-import { topStateKey, topStateValue } from '../../src/pure/spacetime/hues.ts';
+import { stateHue } from '../../src/pure/chart/active.ts';
 import { FONT_FAMILY } from '../../src/pure/spacetime/pen.ts';
-import { STATE_DOWN, STATE_STOPPED } from '../../src/pure/spacetime/state-history.ts';
+import { STATE_DOWN, STATE_STOPPED, type StateChanges } from '../../src/pure/spacetime/state-history.ts';
 import { byName } from '../../src/pure/system/by-name.ts';
 import type { TracedNode } from '../../src/pure/system/state.ts';
 import { shownRunEnd, showsApp } from '../state/app-runs.ts';
@@ -14,7 +13,7 @@ import { finalSystem, mainActorOf, trace } from '../state/store.ts';
 import { theme } from '../state/theme.ts';
 import { throttle } from '../state/throttle.ts';
 import type { ElementSize } from '../ui/element-size.ts';
-import { laneSegments } from './segments.ts';
+import { laneSegments, namedStates } from './segments.ts';
 import { visibleRange } from './zoom.ts';
 
 /** A timeline lane for a node, or for an actor in a single-node run. A node with several shards has a stripe for each. */
@@ -105,28 +104,41 @@ function draw(canvas: HTMLCanvasElement, { width, height }: ElementSize): void {
   for (const [row, { actors, matters }] of all.entries())
     for (const [stripe, address] of actors.entries()) {
       const actor = trace.peek().names.known(address) ?? 0;
-      const own = history.of(actor);
+      const states = history.of(actor);
+      const bars = states && showsApp.peek() ? appBars(address, states) : undefined;
+      const own = bars?.changes ?? states;
       const tall = thick / actors.length;
       const top = (row + 0.5) * apart - thick / 2 + stripe * tall;
       for (const { left, right, state } of own ? laneSegments(own, visibleRange.peek(), width, isFew ? 3 : 8) : []) {
         if (state === STATE_STOPPED || (state === STATE_DOWN && !isFew)) continue;
-        const ink = state === STATE_DOWN ? 'edge' : hues.state(actor, state);
+        const ink = state === STATE_DOWN ? 'edge' : (bars?.ink(state) ?? hues.state(actor, state));
         pen.fillStyle = colour(ink);
         // The first state is the most common, so it is muted to make the others stand out.
         pen.globalAlpha = !matters && all[0]?.matters ? 0.22 : ink === 'hue-0' ? 0.45 : matters ? 1 : 0.7;
-        if (isLabelled && state !== STATE_DOWN)
-          drawLabelled(pen, new DOMRect(left, top, right - left, tall), barLabel(address, state), colour('text'));
+        if (bars && isLabelled && state !== STATE_DOWN)
+          drawLabelled(pen, new DOMRect(left, top, right - left, tall), bars.label(state), colour('text'));
         else if (state !== STATE_DOWN) pen.fillRect(left, top, right - left, tall);
         else for (let x = left; x < right; x += 8) pen.fillRect(x, top + tall / 2 - 0.5, Math.min(4, right - x), 1);
       }
     }
 }
 
-/** The name of a top-level state. A machine whose root is parallel has its first region with that region's state. */
-function barLabel(address: string, state: number): string {
-  const text = trace.peek().states.text(state);
-  const isParallel = finalActors.peek()[address]?.chart.root.kind === 'parallel';
-  return isParallel ? formatStateValue(topStateValue(text)) : topStateKey(text);
+/** The bars of an app's machine. Those of a parallel machine have the names and colours of one region. */
+function appBars(address: string, all: StateChanges) {
+  const chart = finalActors.peek()[address]?.chart;
+  const regions = chart?.root.kind === 'parallel' ? chart.root.states : [];
+  const textOf = (state: number) => trace.peek().states.text(state);
+  const { region, keys, ...changes } = namedStates(
+    all,
+    textOf,
+    regions.map(({ key }) => key),
+  );
+  const root = regions.find(({ key }) => key === region);
+  return {
+    changes,
+    label: (state: number) => [region, keys.get(state)].filter(Boolean).join(' · '),
+    ink: (state: number) => chart && root && `hue-${stateHue({ ...chart, root }, keys.get(state))}`,
+  };
 }
 
 /** Draws a pale bar, with its name if that fits. */

@@ -32,3 +32,21 @@ export function laneSegments(
   }
   return segments;
 }
+
+/**
+ * Reduces the states of an app's machine to those that its lane names: the top-level states, or else the states of the
+ * first of its `regions` that changes.
+ */
+export function namedStates(all: StateChanges, textOf: (state: number) => string, regions: readonly string[]) {
+  const states = [...new Set(all.state)].filter((state) => state >= 0);
+  const keyIn = (state: number, region?: string): string => {
+    const parts = textOf(state).split(', ');
+    const own = parts.map((part) => part.split(' · ')).find(([key]) => region === undefined || key === region);
+    return own?.[region === undefined ? 0 : 1] ?? '';
+  };
+  const region = regions.find((each) => new Set(states.map((state) => keyIn(state, each))).size > 1) ?? regions[0];
+  const keys = new Map(states.map((state) => [state, keyIn(state, region)]));
+  const keyAt = (place: number) => keys.get(all.state[place] as number) ?? all.state[place];
+  const changed = (list: readonly number[]) => list.filter((_, place) => keyAt(place) !== keyAt(place - 1));
+  return { region, keys, index: changed(all.index), at: changed(all.at), state: changed(all.state) };
+}

@@ -12,10 +12,13 @@ export class TopStateScan extends TraceScan {
   readonly hues: HueCache;
   readonly #byState = new Map<number, number>();
   readonly #byKey = new Map<string, number>();
+  readonly #keepsRegions: boolean;
   #first: number;
 
-  constructor(trace: TraceStore) {
+  /** With `keepsRegions`, the states of parallel regions are not merged. */
+  constructor(trace: TraceStore, keepsRegions = false) {
     super(trace);
+    this.#keepsRegions = keepsRegions;
     this.#first = trace.first;
     this.hues = new HueCache(trace, this.history);
     this.history.begin(trace);
@@ -33,7 +36,8 @@ export class TopStateScan extends TraceScan {
   #outer(state: number): number {
     const known = this.#byState.get(state);
     if (known !== undefined) return known;
-    const key = JSON.stringify(topStateValue(this.trace.states.text(state)));
+    const text = this.trace.states.text(state);
+    const key = this.#keepsRegions && text.includes(', ') ? text : JSON.stringify(topStateValue(text));
     const outer = this.#byKey.get(key) ?? state;
     this.#byKey.set(key, outer);
     this.#byState.set(state, outer);
