@@ -7,7 +7,7 @@ import { runInNewContext } from 'node:vm';
 import * as svelte from 'svelte/internal/client';
 import { describe, expect, it, vi } from 'vitest';
 import { computed, reactive, readonly, ref, watchSyncEffect } from 'vue';
-import { assign, createMachine } from 'xstate';
+import { assign, createMachine, fromPromise } from 'xstate';
 import { replayTest } from '../src/pure/app/replay-test.ts';
 import { observeApp } from './support/observed-app.ts';
 
@@ -201,4 +201,62 @@ it('runs no getter to name a class', () => {
   expect(last('receive').event).toMatchObject({
     data: ['Object', 'Object', 'Object', 'Generator'].map((name) => ({ name })),
   });
+});
+
+describe('an error does not quote a hidden value', () => {
+  const recordsAfter = async (config: object, event: object = {}) => {
+    const { actor, records } = observeApp(createMachine(config), { redact: ['diary'] });
+    actor.send({ type: 'GO', ...event });
+    await sleep(0);
+    return JSON.stringify(records);
+  };
+
+  it.each([
+    ['accessToken', 'QZX1', JSON.parse, /token '\(secret\)', ..\(secret\).. is not valid JSON/],
+    ['accessToken', 'QZX2-0123456789-abcdefghijklmnop', JSON.parse, /\(secret\).."?\.\.\. is not valid JSON/],
+    ['diary', '{"day":"monday","text": QZX3-0123456789-abcdefghij}', JSON.parse, /\(secret\)/],
+    ['password', 'QZX4-0123456789', BigInt, /Cannot convert \(secret\) to a BigInt/],
+  ])('in %s: %s', async (name, secret, read, expected) => {
+    const guard = ({ context }: { context: Record<string, string> }) => read(context[name] ?? '');
+    const ofContext = await recordsAfter({ context: { [name]: secret }, on: { GO: { guard } } });
+    const actions = assign({ n: ({ event }) => read(event[name]) });
+    const ofEvent = await recordsAfter({ on: { GO: { actions } } }, { [name]: secret.replace('QZX', 'QZXe') });
+    for (const text of [ofContext, ofEvent]) {
+      expect(text).toMatch(expected);
+      expect(text).not.toContain('QZX');
+    }
+  });
+
+  it.each([
+    ['a promise', 'QZX5-0123', fromPromise(async ({ input }) => BigInt(Object(input).password))],
+    ['a machine', 'QZX6-0123', createMachine({ context: ({ input }) => ({ n: BigInt(Object(input).password) }) })],
+  ])('when a parent copies the message from %s', async (_, password, src) => {
+    const onError = { actions: assign({ message: ({ event }) => event.error.message }) };
+    const states = { idle: { on: { GO: 'busy' } }, busy: { invoke: { src, input: { password }, onError } } };
+    const text = await recordsAfter({ initial: 'idle', states });
+    expect(text).toContain('"changed":{"message":"Cannot convert (secret) to a BigInt"}');
+    expect(text).not.toContain('QZX');
+  });
+
+  it('but quotes other values', async () => {
+    const context = { password: 'QZX7-0123', amount: 'twelve euros' };
+    const text = await recordsAfter({ context, on: { GO: { guard: () => BigInt(context.amount) } } });
+    expect(text).toContain('Cannot convert twelve euros to a BigInt');
+  });
+});
+
+it('warns that a copied test passes a subclass of Date as a plain date', () => {
+  class ZonedDate extends Date {}
+  const warningsFor = (data: Date) => {
+    const { actor, records, last } = observeApp(keeper);
+    actor.send({ type: 'KEEP', data });
+    return replayTest(records, records.indexOf(last('receive'))).warnings.join();
+  };
+  expect(warningsFor(new ZonedDate(0))).toContain('plain stand-ins');
+  expect(warningsFor(new Date(0))).not.toContain('plain stand-ins');
+});
+
+it('takes no keyword for a variable from outside', () => {
+  const guard = () => new (class extends Map {})().size === 0;
+  expect(observeApp(createMachine({ on: { GO: { guard } } })).last('spawn').outer).toBeUndefined();
 });

@@ -218,6 +218,22 @@ describe('a copied test passes on its machine, and fails on mutants', () => {
     ).toContain("handled 'A' ahead of 'B'");
   });
 
+  it('that change a delayed event or the params of an action', () => {
+    const source = `{ invoke: { id: 'kid', src: createMachine({}) }, on: { GO: { actions: [
+      sendTo('kid', { type: 'PING', n: 2 }, { delay: 90000 }),
+      raise({ type: 'LATER', resetToken: 'QZX1' }, { delay: 90000, id: 'later' }),
+      { type: 'charge', params: { amount: 5, password: 'QZX2' } },
+    ] } } }`;
+    const code = expectKills(source, go, [
+      ["sendTo('kid', ", 'raise('],
+      ['PING', 'PONG'],
+      ['n: 2', 'n: 3'],
+      ['LATER', 'NEVER'],
+      ['amount: 5', 'amount: 500'],
+    ]);
+    expect(code).not.toContain('QZX');
+  });
+
   it('that select another generated id', () => {
     const source = `{ context: () => ({ ids: [uuid(), uuid()] }), on: { GO: { actions: assign({ selected: ({ context }) => context.ids[1] }) } } }`;
     expectKills(source, (actor) => actor.send({ type: 'GO' }), [['ids[1]', 'ids[0]']]);

@@ -33,7 +33,10 @@ interface DomNode {
 /** Encodes an object that is shown without its fields. Undefined for any other. */
 export function encodeLeafObject(value: object): TaggedValue | undefined {
   // Subclasses such as `SvelteDate` and `SvelteURL` track the use of their own methods.
-  if (value instanceof Date) return { $: 'date', text: new Date(value).toJSON() ?? 'Invalid Date' };
+  if (value instanceof Date) {
+    const name = Object.getPrototypeOf(value) === Date.prototype ? 'Date' : classNameOf(value);
+    return { $: 'date', text: new Date(value).toJSON() ?? 'Invalid Date', ...(name !== 'Date' && { name }) };
+  }
   if (value instanceof RegExp) return { $: 'regexp', text: String(value) };
   if (value instanceof URL) return { $: 'url', text: Reflect.get(URL.prototype, 'href', value) };
   if (value instanceof Blob)

@@ -23,7 +23,7 @@ import { machineExportOf, namedActionsOf } from './machine-registry.ts';
 import { isActionMissing, missingActionsOf, watchActions } from './missing-actions.ts';
 import { type RecordingOptions, untracked } from './options.ts';
 import { outerNamesOf } from './outer-names.ts';
-import { encodeAppValues } from './record-encoder.ts';
+import { encodeAppValues, findQuotedSecrets } from './record-encoder.ts';
 import { RecordFilter } from './record-filter.ts';
 import { AppRecorder } from './recorder.ts';
 import { callerOf } from './stack.ts';
@@ -43,6 +43,7 @@ export class AppObserver {
   readonly #bySystem = new WeakMap<object, Settings>();
   readonly #omitted = new KeptValues(this.run);
   readonly #changes = new WeakMap<ActorLike, ContextChanges>();
+  readonly #received = new WeakMap<ActorLike, EventObject>();
   /** Settings can refer to actors, so only their system keeps them alive. */
   readonly #byAddress = new Map<string | undefined, Held<Settings> | undefined>();
   readonly #actorAt = new Map<string, Held<ActorLike>>();
@@ -145,6 +146,9 @@ export class AppObserver {
       const options = settings?.options ?? {};
       const whole = this.#withDraws(event);
       const encode = () => {
+        const actor = this.#actorAt.get(event.type === 'send' ? event.from : Object(event).actor)?.deref();
+        if (actor) findQuotedSecrets(event, actor as AnyActor, this.#received.get(actor), options);
+        if (actor && event.type === 'receive') this.#received.set(actor, event.event);
         for (const kept of settings?.filter?.apply(whole) ?? [whole]) {
           const encoded = encodeAppValues(markInexact(kept, options), options, this.#omitted.keep);
           // The first record of a step has its draws, which are known only at its end.

@@ -7,7 +7,7 @@ const MAX_NAMES = 10;
 const KEYWORDS = new Set(
   `arguments as async await break case catch const continue debugger default delete do else false finally for function
   if import in instanceof let new null of return switch this throw true try typeof undefined var void while yield
-  console crypto performance`.split(/\s+/),
+  class extends static super console crypto performance`.split(/\s+/),
 );
 
 /** Comments, strings, regular expressions, and the text of templates. */

@@ -1,8 +1,10 @@
-import type { ActionTarget, TracedGuard, TraceEvent } from '@synod/protocol/internal';
+import type { TracedGuard, TraceEvent } from '@synod/protocol/internal';
 import { withoutCredentials } from '@synod/protocol/internal';
-import type { EventObject } from 'xstate';
+import type { AnyActor, EventObject } from 'xstate';
 import type { RawRead } from './guard-reads.ts';
 import { type EncodingOptions, type RecordingOptions, redactedNames } from './options.ts';
+import { ownValue, readable } from './quiet-reads.ts';
+import { noteQuotedSecrets, withoutSecrets } from './quoted-secrets.ts';
 import { firstAppPosition } from './stack.ts';
 import { type KeepOmitted, LARGE_SCALE, ValueEncoder } from './value-encoder.ts';
 
@@ -15,6 +17,31 @@ export function encodeGuard(each: TracedGuard, options: EncodingOptions, keep: K
   return reads ? { ...each, reads } : each;
 }
 
+function errorsIn(record: TraceEvent): readonly unknown[] {
+  if (record.type === 'crash') return [record.reason, record.error];
+  const event = record.type === 'receive' ? record.event : record.type === 'send' && record.message;
+  const holder = readable((record.type === 'transition' ? record.changed : event) || {}, false) ?? {};
+  // A promise or an observable may fail with a value of any type.
+  const field = /^xstate\.\w+\.(reject|error)$/.test(event ? String(event.type) : '') ? 'data' : 'error';
+  return Object.keys(holder)
+    .map((key) => [key, ownValue(holder, key)] as const)
+    .flatMap(([key, value]) => (key === field || value instanceof Error ? [value] : []));
+}
+
+/** Finds the hidden values that a record's errors quote. They may come from the actor's latest event, its input, or a context above it. */
+export function findQuotedSecrets(record: TraceEvent, actor: AnyActor, event: unknown, options: RecordingOptions) {
+  const errors = errorsIn(record);
+  if (!errors.some(Boolean)) return;
+  const sources: [path: string[], value: unknown][] = [[['event'], event]];
+  for (let each: AnyActor | undefined = actor; each; each = each.options?.parent as AnyActor | undefined)
+    sources.push([[], { input: each.options?.input }], [['context'], each.getSnapshot?.()?.context]);
+  const values = sources.map(([, value]) => value);
+  const encoded = sources.map(([path, value]) =>
+    new ValueEncoder(options, () => '', path, LARGE_SCALE).fields(Object(value)),
+  );
+  noteQuotedSecrets(errors, values, encoded, options);
+}
+
 /** Replaces the app's values in a record with their encoding, so that the record is plain JSON. */
 export function encodeAppValues(record: TraceEvent, options: RecordingOptions, keep: KeepOmitted): TraceEvent {
   const fields = (value: unknown, path: string[], isInput = false) =>
@@ -23,8 +50,10 @@ export function encodeAppValues(record: TraceEvent, options: RecordingOptions, k
     Object.assign(fields(value, ['event'], isInput), { type: String(value.type) });
   const guard = (each: TracedGuard) => encodeGuard(each, options, keep);
   // A filter may omit the sent event.
-  const target = ({ event: sent, ...rest }: ActionTarget) =>
+  const target = <T extends { readonly event?: EventObject }>({ event: sent, ...rest }: T) =>
     sent && !options.filter ? { ...rest, event: event(sent) } : rest;
+  const withParams = ({ action, params }: { readonly action: string; readonly params?: unknown }) =>
+    options.filter ? { action } : { action, params: fields({ params }, []).params };
   switch (record.type) {
     case 'spawn': {
       const { input: _, startedWith: input, ...rest } = record;
@@ -43,7 +72,10 @@ export function encodeAppValues(record: TraceEvent, options: RecordingOptions, k
         changed: fields(record.changed, ['context']),
         ...(record.guards && { guards: record.guards.map(guard) }),
         ...(record.targets && { targets: record.targets.map(target) }),
+        ...(record.params && { params: record.params.map(withParams) }),
       };
+    case 'timer.set':
+      return record.delayed ? { ...record, delayed: target(record.delayed) } : record;
     case 'receive':
       return { ...record, event: event(record.event, !String(record.event.type).startsWith('xstate.done.')) };
     case 'emit':
@@ -58,7 +90,7 @@ export function encodeAppValues(record: TraceEvent, options: RecordingOptions, k
         guards.find(({ threw }) => threw)?.definedAt ??
         (error instanceof Error && firstAppPosition(String(error.stack)));
       const details = { ...fields({ error }, []), guards: guards.map(guard), ...(thrownAt && { thrownAt }) };
-      return { ...record, reason: withoutCredentials(reason, redactedNames(options)), ...details };
+      return { ...record, reason: withoutSecrets(reason, options), ...details };
     }
     default:
       return record;

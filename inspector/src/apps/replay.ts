@@ -130,11 +130,19 @@ function effectsOf(
   names: WeakMap<object, readonly string[]>,
 ): readonly Effect[] {
   const effect = effectOf(action);
-  if (effect?.kind === 'setTimer') return [['timers', effect.delayMs]];
-  if (effect) return effect.kind === 'cancelTimer' ? [] : [['emitted', effect.event]];
   const { to = action.params, event } = Object(action.params);
   const target = actionTargetName(action.type, action.params);
-  return effectsOfAction(action.type.replace(/^xstate\./, ''), target && (names.get(to)?.[0] ?? target), event);
+  const name = target && (names.get(to)?.[0] ?? target);
+  if (effect?.kind === 'setTimer') {
+    const timer: Effect = ['timers', effect.delayMs];
+    return event.type.startsWith('xstate.after.')
+      ? [timer]
+      : [timer, ['delayed', { ...(name && { to: name }), event }]];
+  }
+  if (effect) return effect.kind === 'cancelTimer' ? [] : [['emitted', effect.event]];
+  const { type, params = null } = action;
+  const own = effectsOfAction(type.replace(/^xstate\./, ''), name, event);
+  return params === null || type.startsWith('xstate.') ? own : [...own, ['params', { action: type, params }]];
 }
 
 const divergedError = (what: string): SynodError =>

@@ -6,7 +6,6 @@ import {
   isPlainObject,
   keyWithoutCredentials,
   SECRET_PLACEHOLDER,
-  withoutCredentials,
 } from '@synod/protocol/internal';
 import * as xstate from 'xstate';
 import {
@@ -23,6 +22,7 @@ import { detachedText } from './kept-values.ts';
 import { classNameOf, encodeLeafObject, encodePrimitive } from './leaf-values.ts';
 import { type EncodingOptions, INSTANCE_LEVELS, limitsOf, redactedNames, type ValueLimits } from './options.ts';
 import { GETTER, isVueRef, itemsOf, ownValue, readable, vueRefValue } from './quiet-reads.ts';
+import { withoutSecrets } from './quoted-secrets.ts';
 
 /** Keeps the function that encodes an omitted part of `owner`, and returns its id. */
 export type KeepOmitted = (owner: object, load: () => unknown) => string;
@@ -183,7 +183,7 @@ export class ValueEncoder {
 
   #redacted(text: string): string {
     if (this.#secrecy === 'shown' || text === '') return text;
-    return this.#secrecy === 'credential' ? SECRET_PLACEHOLDER : withoutCredentials(text, redactedNames(this.#options));
+    return this.#secrecy === 'credential' ? SECRET_PLACEHOLDER : withoutSecrets(text, this.#options);
   }
 
   #string(value: string): EncodedValue {

@@ -65,6 +65,18 @@ export interface ActionTarget {
   readonly event?: EventObject;
 }
 
+/** The `params` of a custom action. The value is absent if the app has a filter. */
+export interface ActionParams {
+  readonly action: string;
+  readonly params?: unknown;
+}
+
+/** What a delayed `raise` or `sendTo` will send. `to` is absent for a `raise`, and `event` if the app has a filter. */
+export interface DelayedEvent {
+  readonly to?: string;
+  readonly event?: EventObject;
+}
+
 /** The random draws and clock readings of a machine's code, each kind in the order of the calls. */
 export interface Draws {
   /** The results of `Math.random`. */

@@ -157,6 +157,7 @@ export const traceRecordSchema: v.GenericSchema = v.variant('type', [
     actions: optional(v.array(text)),
     missingActions: optional(v.array(text)),
     targets: optional(v.array(v.object({ action: text, name: text, event: optional(event) }))),
+    params: optional(v.array(v.object({ action: text, params: optional(v.unknown()) }))),
     inferred: flag,
   }),
   v.object({ ...base, type: v.literal('send'), id: text, from: text, to: text, message: event }),
@@ -174,7 +175,14 @@ export const traceRecordSchema: v.GenericSchema = v.variant('type', [
     sentFrom: position,
     inexact: optional(text),
   }),
-  v.object({ ...base, type: v.literal('timer.set'), actor: text, id: text, delayMs: v.number() }),
+  v.object({
+    ...base,
+    type: v.literal('timer.set'),
+    actor: text,
+    id: text,
+    delayMs: v.number(),
+    delayed: optional(v.object({ to: optional(text), event: optional(event) })),
+  }),
   v.object({ ...base, type: v.picklist(['timer.fired', 'timer.cancelled']), actor: text, id: text }),
   v.object({
     ...base,

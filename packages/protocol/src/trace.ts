@@ -3,8 +3,10 @@ import type { EventObject, StateValue } from 'xstate';
 import type { VectorTimestamp } from './envelope.ts';
 import type { TraceLimits } from './plain-json.ts';
 import type {
+  ActionParams,
   ActionTarget,
   ActorIdentity,
+  DelayedEvent,
   MachineExport,
   NamedAction,
   RecordedDraws,
@@ -119,6 +121,7 @@ export type TraceEvent =
       /** In an app: the `actions` that XState skipped, because they have no implementation. */
       readonly missingActions?: readonly string[];
       readonly targets?: readonly ActionTarget[];
+      readonly params?: readonly ActionParams[];
       readonly inferred?: true;
     }
   /** A message was sent. The changes on which it depends are durable. */
@@ -152,7 +155,14 @@ export type TraceEvent =
       /** Says why an app's event cannot be rebuilt from `event`, where the encoding may not show it. */
       readonly inexact?: string;
     }
-  | { readonly type: 'timer.set'; readonly actor: Address; readonly id: string; readonly delayMs: number }
+  | {
+      readonly type: 'timer.set';
+      readonly actor: Address;
+      readonly id: string;
+      readonly delayMs: number;
+      /** In an app, unless the timer belongs to `after`. */
+      readonly delayed?: DelayedEvent;
+    }
   | { readonly type: 'timer.fired'; readonly actor: Address; readonly id: string }
   | { readonly type: 'timer.cancelled'; readonly actor: Address; readonly id: string }
   /** Durable fields were written to stable storage. `from` and `count`: the written suffix of a sequence. `start`: it dropped the items before this index. */

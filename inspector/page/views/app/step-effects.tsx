@@ -31,11 +31,14 @@ function recordsOfStep({ index, actor }: AppEvent): readonly TraceRecord[] {
 /** The events, children, timers and draws of a step. */
 export function Effects({ event, node }: { event: AppEvent; node: string }) {
   const records = event.undelivered ? [] : recordsOfStep(event);
-  const { emitted = [], sent = [], started, stopped, timers } = recordedEffects(records, event.actor);
+  const effects = recordedEffects(records, event.actor);
+  const { params = [], emitted = [], sent = [], delayed = [], started, stopped, timers } = effects;
   const draws = records[0]?.type === 'receive' && records[0].draws;
   const values = [
+    ...params.map(({ action, params }) => ['Params', `of ${action}`, params] as const),
     ...emitted.map((value) => ['Emitted', '', value] as const),
     ...sent.map(({ to, event }) => ['Sent', `to ${to}`, event] as const),
+    ...delayed.map(({ to = 'itself', event }) => ['Delayed', `to ${to}`, event] as const),
     ...(draws ? [['Drawn', '', draws] as const] : []),
   ];
   const lists = Object.entries({ Started: started, Stopped: stopped, Timers: timers?.map(formatDelay) });

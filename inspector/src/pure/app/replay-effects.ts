@@ -1,4 +1,4 @@
-import { type Draws, SourceCode, stringLiteral } from '@synod/protocol/internal';
+import { type Draws, SourceCode, sourceOf, stringLiteral } from '@synod/protocol/internal';
 import type { ExpectedValues } from './expected-values.ts';
 import type { ActorRecord, ReplayedActor } from './replay-steps.ts';
 import { RANDOM_NAME } from './run.ts';
@@ -38,13 +38,13 @@ export function outerWarnings(replayed: readonly ActorRecord[]): readonly string
   return list ? [`The machine's code uses ${list} from outside. The test fails if it gets other values there.`] : [];
 }
 
-/** The value that `run.effects` must have after the actor's steps that begin in the range of records. */
-export function expectedEffects(
+/** The lines that check `run.effects` after the actor's steps that begin in the range of records. */
+export function effectChecks(
   tree: readonly ActorRecord[],
   actor: ReplayedActor,
   [from, to]: readonly [number, number],
   values: ExpectedValues,
-): unknown {
+): readonly string[] {
   const { spawn } = actor;
   const starts = tree.filter(({ record }) => beginsStepOf(record, spawn.actor)).map(({ index }) => index);
   const [first = to, end = Number.POSITIVE_INFINITY] = [from, to].map((at) => starts.find((index) => index >= at));
@@ -58,20 +58,38 @@ export function expectedEffects(
     if (spawn.serialized) return new SourceCode('expect.objectContaining', [{ type: Object(value).type }]);
     return values.of(value, code, '');
   };
-  const { actions, emitted, sent, started, stopped, timers } = recordedEffects(records, spawn.actor);
+  const message = (each: { readonly to?: string; readonly event: unknown }, code: string) => ({
+    ...(each.to !== undefined && { to: name(each.to, `${code}.to`) }),
+    event: event(each.event, `${code}.event`),
+  });
+  const { actions, params, emitted, sent, delayed, started, stopped, timers } = recordedEffects(records, spawn.actor);
   const isProvided = spawn.exported?.provided?.some((each) => each.startsWith('delays.'));
   // The trace lacks the start of a child that a filter omits.
   const mayLackChild = spawn.filtered && /"spawnChild"|"\$":"actor"/.test(JSON.stringify(records));
   const expected = {
-    actions: spawn.simulated ? new SourceCode('effects.actions') : actions,
-    emitted: emitted?.map((each, at) => event(each, `effects.emitted[${at}]`)),
-    sent: sent?.map((each, at) => ({
-      to: name(each.to, `effects.sent[${at}].to`),
-      event: event(each.event, `effects.sent[${at}].event`),
+    actions,
+    params: params?.map(({ action, params }, at) => ({
+      action,
+      params:
+        params === undefined || spawn.serialized ? anything : values.of(params, `effects.params[${at}].params`, ''),
     })),
-    started: mayLackChild ? new SourceCode('effects.started') : started?.map((each) => name(each, '')),
+    emitted: emitted?.map((each, at) => event(each, `effects.emitted[${at}]`)),
+    sent: sent?.map((each, at) => message(each, `effects.sent[${at}]`)),
+    delayed: delayed?.map((each, at) => message(each, `effects.delayed[${at}]`)),
+    started: started?.map((each) => name(each, '')),
     stopped: stopped?.map((each) => name(each, '')),
-    timers: isProvided ? new SourceCode('effects.timers') : timers,
+    timers,
   };
-  return Object.fromEntries(Object.entries(expected).filter(([, value]) => value !== undefined));
+  const unknown = [
+    ...(spawn.simulated ? ['actions', 'params'] : []),
+    ...(mayLackChild ? ['started'] : []),
+    ...(isProvided ? ['delayed', 'timers'] : []),
+  ];
+  const compared = Object.entries(expected).filter(([kind, value]) => value !== undefined && !unknown.includes(kind));
+  const matcher = `toEqual(${sourceOf(Object.fromEntries(compared), 0, 30)});`;
+  if (unknown.length === 0) return [`expect(effects).${matcher}`];
+  return [
+    `// The test cannot repeat these effects as they were recorded, so it does not compare them: ${unknown.join(', ')}.`,
+    `expect({ ...effects, ${unknown.map((kind) => `${kind}: undefined`).join(', ')} }).${matcher}`,
+  ];
 }

@@ -4,7 +4,7 @@ import { type ActorStep, stepOfEvent, type TimerStep } from '@synod/statechart/i
 import { ExpectedValues } from './expected-values.ts';
 import { fieldCode } from './generated-values.ts';
 import { changesInPlace, withUnchangedCheck } from './replay-context.ts';
-import { drawsIn, expectedEffects, outerWarnings } from './replay-effects.ts';
+import { drawsIn, effectChecks, outerWarnings } from './replay-effects.ts';
 import { testFileOf } from './replay-file.ts';
 import { guardsInStep, guardsOnSecrets } from './replay-guards.ts';
 import { withMailboxOrder } from './replay-order.ts';
@@ -270,17 +270,16 @@ class TestWriter {
     // An app that records no draws has a release without `run.effects`.
     this.#needs.effects = isMachine && this.#root.spawn.draws !== undefined;
     const start = this.#tree.findLast(({ index, isStimulus }) => isStimulus && index < this.#end)?.index ?? 0;
-    const effects = this.#needs.effects && expectedEffects(this.#tree, actor, [start, this.#end], values);
-    const effectChecks = effects ? [`expect(effects).toEqual(${sourceOf(effects, 0, 30)});`] : [];
+    const effects = this.#needs.effects ? effectChecks(this.#tree, actor, [start, this.#end], values) : [];
     this.#needs.secondReplay = values.needsSecondReplay;
     this.#needs.reload = values.needsReload;
     // `serialize` may have dropped fields.
     if (spawn.serialized)
-      return [`expect(${subject}).toMatchObject(${sourceOf(Object.fromEntries(expected), 0, 30)});`, ...effectChecks];
+      return [`expect(${subject}).toMatchObject(${sourceOf(Object.fromEntries(expected), 0, 30)});`, ...effects];
     const checks = expected.map(
       ([name, value]) => `expect(${fieldCode(subject, name)}).toEqual(${sourceOf(value, 0, 30)});`,
     );
-    checks.push(...effectChecks, ...values.extraChecks);
+    checks.push(...effects, ...values.extraChecks);
     const names = sourceOf(Object.keys(context).map(decodeFieldName).sort());
     return isMachine ? [...checks, `expect(Object.keys(${subject}).sort()).toEqual(${names});`] : checks;
   }

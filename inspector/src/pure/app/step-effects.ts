@@ -4,8 +4,12 @@ import type { TraceRecord } from '@synod/protocol';
 export interface StepEffects {
   /** The names of the custom actions. */
   readonly actions?: readonly string[];
+  /** The `params` of the custom actions that have any. */
+  readonly params?: readonly { readonly action: string; readonly params: unknown }[];
   readonly emitted?: readonly unknown[];
   readonly sent?: readonly { readonly to: string; readonly event: unknown }[];
+  /** The events of delayed `sendTo` and `raise` actions. A `raise` has no `to`. */
+  readonly delayed?: readonly { readonly to?: string; readonly event: unknown }[];
   /** The names of the children that started. */
   readonly started?: readonly string[];
   /** The names of the children that it stopped. */
@@ -39,10 +43,12 @@ export const recordedEffects = (records: readonly TraceRecord[], actor: string):
         return record.parent === actor && record.identity && !record.resumed ? [['started', record.identity.name]] : [];
       if (!('actor' in record) || record.actor !== actor) return [];
       if (record.type === 'emit') return [['emitted', record.event]];
-      if (record.type === 'timer.set') return [['timers', record.delayMs]];
+      if (record.type === 'timer.set')
+        return [['timers', record.delayMs], ...(record.delayed ? [['delayed', record.delayed] as const] : [])];
       if (record.type !== 'transition') return [];
       return [
         ...(record.actions ?? []).flatMap((action) => effectsOfAction(action)),
+        ...(record.params ?? []).map((each): Effect => ['params', each]),
         ...(record.targets ?? []).flatMap(({ action, name, event }) => effectsOfAction(action, name, event)),
       ];
     }),

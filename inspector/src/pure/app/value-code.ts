@@ -37,6 +37,7 @@ export class TestValues {
       this.warnings.add(
         'A large or computed value was recorded only in part. Set "limits" or "serialize" if the machine depends on the rest.',
       );
+    if (isTaggedValue(value) && value.$ === 'date' && value.name) this.warnings.add(STAND_INS);
     if (isTaggedValue(value) && 'custom' in value) {
       const name = webClassOf(value);
       if (name && value.$ === 'map') return webCode(name, convert(value.entries) as unknown[][]);

@@ -18,9 +18,11 @@ export type TaggedValue =
   | OmittedValue
   | { readonly $: 'undefined' | 'cycle' }
   | {
-      readonly $: 'number' | 'bigint' | 'symbol' | 'function' | 'date' | 'regexp' | 'url' | 'node' | 'actor' | 'opaque';
+      readonly $: 'number' | 'bigint' | 'symbol' | 'function' | 'regexp' | 'url' | 'node' | 'actor' | 'opaque';
       readonly text: string;
     }
+  /** `name` is the class, if it is a subclass of `Date`. */
+  | { readonly $: 'date'; readonly text: string; readonly name?: string }
   /** `custom` marks a map or set of a library or a subclass. */
   | {
       readonly $: 'map';

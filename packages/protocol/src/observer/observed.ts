@@ -53,7 +53,12 @@ export interface ObservedActor {
   isStepping: boolean;
   /** The event of the latest step. */
   event?: EventObject;
-  actions: { readonly action: string; readonly target: ActionTarget | undefined; readonly isMissing: boolean }[];
+  actions: {
+    readonly action: string;
+    readonly target: ActionTarget | undefined;
+    readonly isMissing: boolean;
+    readonly params: unknown;
+  }[];
   effects: TraceEvent[];
   /** The event that each active timer will send, by timer id. */
   readonly timers: Map<string, EventObject>;
@@ -101,7 +106,7 @@ export function trackTimer(
   event: EventObject,
   delayMs: number,
   id = event.type,
-): TraceEvent {
+): TraceEvent & { type: 'timer.set' } {
   timers.set(id, event);
   return { type: 'timer.set', actor: address, id, delayMs };
 }

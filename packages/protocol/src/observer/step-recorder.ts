@@ -35,26 +35,26 @@ export class StepRecorder {
     this.open(observed);
     const { address: actor, actions, effects, timers } = observed;
     const effect = effectOf(action);
-    if (effect?.kind === 'setTimer')
-      effects.push(
-        trackTimer(observed, effect.event, effect.delayMs, effect.id ?? this.#timerId(observed, effect.event)),
-      );
-    else if (effect?.kind === 'cancelTimer') {
+    const name = this.#host.app && actionTargetName(action.type, action.params);
+    if (effect?.kind === 'setTimer') {
+      const { event, delayMs, id = this.#timerId(observed, event) } = effect;
+      const timer = trackTimer(observed, event, delayMs, id);
+      const isDescribed = this.#host.app && !event.type.startsWith('xstate.after.');
+      effects.push(isDescribed ? { ...timer, delayed: { ...(name && { to: name }), event } } : timer);
+    } else if (effect?.kind === 'cancelTimer') {
       const { id } = effect;
       if (timers.delete(id)) effects.push({ type: 'timer.cancelled', actor, id });
     } else {
       if (effect && !this.#isRecordedBySystem(observed, effect.event)) {
         effects.push({ type: 'emit', actor, event: effect.event });
       }
-      const [type, name] = [
-        action.type.replace(/^xstate\./, ''),
-        this.#host.app && actionTargetName(action.type, action.params),
-      ];
+      const type = action.type.replace(/^xstate\./, '');
       const target = name
         ? { action: type, name, ...(type === 'sendTo' && { event: Object(action.params).event }) }
         : undefined;
       const isMissing = this.#host.app?.isActionMissing(observed.actor) ?? false;
-      actions.push({ action: type, target, isMissing });
+      const params = this.#host.app && type === action.type ? action.params : undefined;
+      actions.push({ action: type, target, isMissing, params });
     }
   }
 
@@ -139,6 +139,9 @@ export class StepRecorder {
     };
     const state = recordedStateOf(observed, snapshot);
     const targets = actions.flatMap(({ target }) => target ?? []);
+    const params = actions.flatMap(({ action, params }) =>
+      params === undefined || params === null ? [] : { action, params },
+    );
     const missing = actions.filter(({ isMissing }) => isMissing);
     observed.recorded = snapshot;
     observed.actions = [];
@@ -153,6 +156,7 @@ export class StepRecorder {
       ...(actions.length > 0 && { actions: actions.map(({ action }) => action) }),
       ...(missing.length > 0 && { missingActions: missing.map(({ action }) => action) }),
       ...(targets.length > 0 && { targets }),
+      ...(params.length > 0 && { params }),
       ...(guards.length > 0 && { guards }),
     });
     for (const effect of effects) this.#host.record(effect);

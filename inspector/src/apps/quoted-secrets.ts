@@ -1,0 +1,70 @@
+import { SECRET_PLACEHOLDER, withoutCredentials } from '@synod/protocol/internal';
+import { encodeLeafObject } from './leaf-values.ts';
+import { type EncodingOptions, redactedNames } from './options.ts';
+import { itemsOf, ownValue, readable } from './quiet-reads.ts';
+
+/** The shortest excerpt of a hidden text that is found. `JSON.parse` quotes at least 10 characters of a long text. */
+const EXCERPT = 8;
+/** A shorter value would match parts of most messages. */
+const MIN_LENGTH = 3;
+const MAX_OBJECTS = 20_000;
+
+/** The texts of errors that quote a hidden value, each with its replacement. An app may copy such a text at any later time. */
+const replacements = new Map<string, string>();
+
+/** Hides the credentials in a text, and the hidden values that an error has quoted. */
+export function withoutSecrets(text: string, options: EncodingOptions): string {
+  let shown = text;
+  for (const [quoting, replacement] of replacements) shown = shown.replaceAll(quoting, () => replacement);
+  return withoutCredentials(shown, redactedNames(options));
+}
+
+/** The strings and numbers in a value, without an error's stack. An error's own text does not show that a value is public. */
+function textsIn(root: unknown, readsErrors = false): Set<string> {
+  const [texts, all] = [new Set<string>(), new Set<unknown>([root])];
+  let objects = 0;
+  for (const each of all) {
+    if (['string', 'number', 'bigint'].includes(typeof each)) texts.add(String(each));
+    const value = typeof each === 'object' && each && objects++ < MAX_OBJECTS && readable(each, false);
+    if (!value || ArrayBuffer.isView(value) || encodeLeafObject(value)) continue;
+    if (!readsErrors && (value instanceof Error || ownValue(value, '$') === 'error')) continue;
+    if (value instanceof Map || value instanceof Set) all.add([...itemsOf(value)]);
+    const keys = value instanceof Error ? Object.getOwnPropertyNames(value) : Object.keys(value);
+    for (const key of keys) if (key !== 'stack') all.add(ownValue(value, key));
+  }
+  return texts;
+}
+
+function* excerptsOf(texts: Iterable<string>): Generator<string> {
+  for (const text of texts) for (let at = 0; at + EXCERPT <= text.length; at++) yield text.slice(at, at + EXCERPT);
+}
+
+function masked(text: string, excerpts: ReadonlySet<string>, short: readonly string[]): string {
+  const marks = text.split('');
+  for (let at = 0; at < text.length; at++)
+    if (excerpts.has(text.slice(at, at + EXCERPT))) marks.fill('\0', at, at + EXCERPT);
+  for (const word of short)
+    for (let at = text.indexOf(word); at >= 0; at = text.indexOf(word, at + 1))
+      if (!/\w/.test(text.charAt(at - 1) + text.charAt(at + word.length))) marks.fill('\0', at, at + word.length);
+  if (!marks.includes('\0')) return text;
+  // `JSON.parse` also names the character at which it failed.
+  return marks
+    .join('')
+    .replace(/(?<=Unexpected token ').(?=')/s, '\0')
+    .replace(/\0+/g, SECRET_PLACEHOLDER);
+}
+
+/** Notes the texts of errors that quote a part of `values` which `encoded` lacks, so that `withoutSecrets` hides it. */
+export function noteQuotedSecrets(errors: unknown, values: unknown, encoded: unknown, options: EncodingOptions): void {
+  const [texts, shown] = [textsIn(errors, true), textsIn(encoded)];
+  const hidden = [...textsIn(values)].filter((text) => text.length >= MIN_LENGTH && !shown.has(text));
+  const [candidates, quoted] = [new Set(excerptsOf(texts)), new Set<string>()];
+  for (const excerpt of excerptsOf(hidden)) if (candidates.has(excerpt)) quoted.add(excerpt);
+  for (const excerpt of excerptsOf(shown)) quoted.delete(excerpt);
+  const short = hidden.filter(({ length }) => length < EXCERPT);
+  for (const text of texts) {
+    const plain = withoutCredentials(text, redactedNames(options));
+    const replacement = masked(plain, quoted, short);
+    if (replacement !== plain) replacements.set(text, replacement);
+  }
+}
