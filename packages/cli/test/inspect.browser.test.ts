@@ -1,6 +1,7 @@
 /** @module-tag exhaustive */
 
-import { readFile } from 'node:fs/promises';
+import { readFile, writeFile } from 'node:fs/promises';
+import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { showView, useBrowser } from '@synod/test-support/browser';
 import { emptyDirectory, startCommand, synod } from '@synod/test-support/command/synod';
@@ -94,5 +95,32 @@ it.for([
   await page.locator('.why h2 button').click();
   await expect.poll(() => page.locator('.narrator-time').textContent()).toBe('step 1');
   expect(await page.locator('.event-details').textContent()).toContain('SIGN_OUT');
+  expect(complaints).toEqual([]);
+});
+
+it('opens a saved run at the end of its breaking step, and copies a test that imports the machine', async (context) => {
+  const folder = await emptyDirectory();
+  const [module, file] = [join(folder, 'race.mjs'), join(folder, 'found.json')];
+  await writeFile(
+    module,
+    `import { assign, createMachine, fromPromise, raise } from '${createRequire(import.meta.url).resolve('xstate')}';
+    const entry = [assign({ n: ({ context }) => context.n + 1 }), raise({ type: 'LATE' }, { delay: 5000 })];
+    const busy = { entry, invoke: { id: 'card', src: fromPromise(async () => 1) }, after: { 1000: 'idle' } };
+    const pay = { initial: 'idle', states: { idle: { on: { PAY: 'busy' } }, busy } };
+    const door = { initial: 'shut', states: { shut: {} } };
+    export const shop = createMachine({ id: 'shop', type: 'parallel', context: { n: 0 }, states: { door, pay } });
+    export const properties = [{ name: 'Once', kind: 'always', holds: ({ context }) => context.n <= 1 }];`,
+  );
+  await synod('check', module, '--save', file);
+  const [url] = await startCommand(['replay', file, '--inspect']).saw(/http:\S+/);
+  const { page, complaints } = await open(context, url);
+  await expect.poll(() => page.locator('.why-app-steps .culprit button').getAttribute('aria-current')).toBe('true');
+  await expect.poll(() => page.locator('.page').textContent()).toContain('2 actors running');
+  await page.context().grantPermissions(['clipboard-read', 'clipboard-write']);
+  await page.getByRole('button', { name: 'Copy as test' }).click();
+  const copied = () => page.evaluate<string>('navigator.clipboard.readText()');
+  await expect.poll(copied).toContain("import { shop } from './race.mjs';");
+  expect(await copied()).toContain('does not compare them: actions, params.');
+  expect(await copied()).toContain("delayed: [{ event: { type: 'LATE' } }]");
   expect(complaints).toEqual([]);
 });

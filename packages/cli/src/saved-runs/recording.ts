@@ -1,4 +1,4 @@
-import { basename } from 'node:path';
+import { basename, resolve } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { type DecidingStep, type Recording, recordApp } from '@synod/inspector/internal';
 import type { TraceRecord } from '@synod/protocol';
@@ -62,6 +62,11 @@ export async function recordMachineRun(saved: PropertyFile, module: string | und
   const reads = ((walked?.sameFailure || failure) && explained[0]) || [];
   const main = [nodeOfMachine(subject.machine.id), ...nodes.keys()].find((node) => nodes.has(node)) ?? '';
   const { at, facts } = breakingEvent(records, lastStepAt, { kind: file.broken.kind, reads }, main);
+  const root = records.find((each) => each.type === 'spawn' && each.node === main && !each.parent);
+  if (root?.type === 'spawn' && root.protocol === subject.machine.id && !subjects.role) {
+    const isExport = !subjects.isLocal && !subjects.recipe;
+    Object.assign(root, { exported: { file: resolve(subjects.module), ...(isExport && { name: subjects.name }) } });
+  }
   const sources = sourcesOfSteps(records, machines, subjects, message);
   const definedAt = sourceOfRule(name, file.properties ?? subjects.module);
   return {

@@ -29,6 +29,9 @@ function factOf({ path, label, text }: PropertyRead, records: readonly TraceReco
   return { actor: root.actor, label, value: text, record, ...(part === 'context' && { path: inner }) };
 }
 
+const beginsEntry = (record: TraceRecord): boolean =>
+  record.type === 'receive' ? record.event.type !== 'xstate.stop' : record.type === 'drop' || record.type === 'note';
+
 /**
  * Finds the event that breaks a rule in the last step, which begins at the record `from`. It is the last one that
  * changes a value that the rule read, or the one that throws or is lost, or else the last that takes a transition.
@@ -58,7 +61,9 @@ export function breakingEvent(
   if (start < from) return { at: [Math.min(from, records.length - 1), records.length], facts };
   const next = records.findIndex((each, at) => at > cause && isOwn(each, 'receive'));
   const last = records.findLastIndex((each, at) => (next < 0 || at < next) && isOwn(each, 'transition'));
-  return { at: [start, Math.max(last, cause) + 1], facts };
+  // The step's timers, and the starts and stops of its children, follow its last transition.
+  const end = records.findIndex((each, at) => at > Math.max(last, cause) && beginsEntry(each));
+  return { at: [start, end < 0 ? records.length : end], facts };
 }
 
 /** The line of the first transition or the error of each record. `machines` has the root machine of each node. */
