@@ -99,6 +99,14 @@ describe('the recording of draws', () => {
   });
 });
 
+it('the parameters of an action are left out if they copy a hidden value', () => {
+  const save = (params: unknown) => ({ type: 'save', params });
+  const actions = [save(({ context }: never) => ({ value: Object(context).password })), save({ value: 'open' })];
+  const { records, code } = go(actions, {}, { context: { password: 'hunter2' } });
+  expect(JSON.stringify(records)).not.toContain('hunter2');
+  expect(code).toMatch(/params: expect.anything\(\).*params: \{ value: 'open' \}/s);
+});
+
 it('the test of an earlier release’s trace uses no newer call, and says that the draws are missing', () => {
   const { records } = go(assign({ n: () => Math.random() }));
   const { code } = replayTest(

@@ -23,7 +23,7 @@ import { machineExportOf, namedActionsOf } from './machine-registry.ts';
 import { isActionMissing, missingActionsOf, watchActions } from './missing-actions.ts';
 import { type RecordingOptions, untracked } from './options.ts';
 import { outerNamesOf } from './outer-names.ts';
-import { encodeAppValues, findQuotedSecrets } from './record-encoder.ts';
+import { encodeAppValues, withoutCopiedSecrets } from './record-encoder.ts';
 import { RecordFilter } from './record-filter.ts';
 import { AppRecorder } from './recorder.ts';
 import { callerOf } from './stack.ts';
@@ -144,10 +144,12 @@ export class AppObserver {
       ?.deref();
     try {
       const options = settings?.options ?? {};
-      const whole = this.#withDraws(event);
+      const drawn = this.#withDraws(event);
       const encode = () => {
         const actor = this.#actorAt.get(event.type === 'send' ? event.from : Object(event).actor)?.deref();
-        if (actor) findQuotedSecrets(event, actor as AnyActor, this.#received.get(actor), options);
+        const whole = actor
+          ? withoutCopiedSecrets(drawn, actor as AnyActor, this.#received.get(actor), options)
+          : drawn;
         if (actor && event.type === 'receive') this.#received.set(actor, event.event);
         for (const kept of settings?.filter?.apply(whole) ?? [whole]) {
           const encoded = encodeAppValues(markInexact(kept, options), options, this.#omitted.keep);

@@ -54,6 +54,12 @@ function masked(text: string, excerpts: ReadonlySet<string>, short: readonly str
     .replace(/\0+/g, SECRET_PLACEHOLDER);
 }
 
+/** Returns a test of whether a value holds a copy of a part of `values` which `encoded` lacks. */
+export function copyTestOf(values: unknown, encoded: unknown): (value: unknown) => boolean {
+  const [all, shown] = [textsIn(values), textsIn(encoded)];
+  return (value) => [...textsIn(value)].some((text) => text !== '' && all.has(text) && !shown.has(text));
+}
+
 /** Notes the texts of errors that quote a part of `values` which `encoded` lacks, so that `withoutSecrets` hides it. */
 export function noteQuotedSecrets(errors: unknown, values: unknown, encoded: unknown, options: EncodingOptions): void {
   const [texts, shown] = [textsIn(errors, true), textsIn(encoded)];

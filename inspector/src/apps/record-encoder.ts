@@ -4,7 +4,7 @@ import type { AnyActor, EventObject } from 'xstate';
 import type { RawRead } from './guard-reads.ts';
 import { type EncodingOptions, type RecordingOptions, redactedNames } from './options.ts';
 import { ownValue, readable } from './quiet-reads.ts';
-import { noteQuotedSecrets, withoutSecrets } from './quoted-secrets.ts';
+import { copyTestOf, noteQuotedSecrets, withoutSecrets } from './quoted-secrets.ts';
 import { firstAppPosition } from './stack.ts';
 import { type KeepOmitted, LARGE_SCALE, ValueEncoder } from './value-encoder.ts';
 
@@ -28,18 +28,27 @@ function errorsIn(record: TraceEvent): readonly unknown[] {
     .flatMap(([key, value]) => (key === field || value instanceof Error ? [value] : []));
 }
 
-/** Finds the hidden values that a record's errors quote. They may come from the actor's latest event, its input, or a context above it. */
-export function findQuotedSecrets(record: TraceEvent, actor: AnyActor, event: unknown, options: RecordingOptions) {
-  const errors = errorsIn(record);
-  if (!errors.some(Boolean)) return;
-  const sources: [path: string[], value: unknown][] = [[['event'], event]];
+/** The values from which a step can take a hidden one, and their encodings: its event, the inputs, and the contexts above it. */
+function sourcesOf(actor: AnyActor, event: unknown, changed: unknown, options: RecordingOptions) {
+  const sources: [path: string[], value: unknown][] = [
+    [['event'], event],
+    [['context'], changed],
+  ];
   for (let each: AnyActor | undefined = actor; each; each = each.options?.parent as AnyActor | undefined)
     sources.push([[], { input: each.options?.input }], [['context'], each.getSnapshot?.()?.context]);
-  const values = sources.map(([, value]) => value);
   const encoded = sources.map(([path, value]) =>
     new ValueEncoder(options, () => '', path, LARGE_SCALE).fields(Object(value)),
   );
-  noteQuotedSecrets(errors, values, encoded, options);
+  return [sources.map(([, value]) => value), encoded] as const;
+}
+
+/** Finds the hidden values that a record's errors quote, and removes the parameters of actions that copy one. */
+export function withoutCopiedSecrets(record: TraceEvent, actor: AnyActor, event: unknown, options: RecordingOptions) {
+  const errors = errorsIn(record);
+  if (errors.some(Boolean)) noteQuotedSecrets(errors, ...sourcesOf(actor, event, {}, options), options);
+  if (record.type !== 'transition' || !record.params) return record;
+  const isCopy = copyTestOf(...sourcesOf(actor, event, record.changed, options));
+  return { ...record, params: record.params.map((each) => (isCopy(each.params) ? { action: each.action } : each)) };
 }
 
 /** Replaces the app's values in a record with their encoding, so that the record is plain JSON. */
@@ -53,7 +62,7 @@ export function encodeAppValues(record: TraceEvent, options: RecordingOptions, k
   const target = <T extends { readonly event?: EventObject }>({ event: sent, ...rest }: T) =>
     sent && !options.filter ? { ...rest, event: event(sent) } : rest;
   const withParams = ({ action, params }: { readonly action: string; readonly params?: unknown }) =>
-    options.filter ? { action } : { action, params: fields({ params }, []).params };
+    options.filter || params === undefined ? { action } : { action, params: fields({ params }, []).params };
   switch (record.type) {
     case 'spawn': {
       const { input: _, startedWith: input, ...rest } = record;
