@@ -56,6 +56,8 @@ it('follows the files of a folder, keeps the rules of access, and ends its proce
   await refuses('not in the list');
   send({ type: 'take', choice: choice(), value: '{' });
   await refuses('not valid JSON');
+  send({ type: 'take', choice: choice(), value: '{"type": "SHUT"}' });
+  await refuses('cannot have another "type"');
   send({ type: 'take', choice: choice(), value: '{"by": 1}' });
   await shows({ view: { steps: [{ payload: '{ by: 1 }', outcome: 'Moved', summary: 'closed → open' }] } });
 
@@ -141,4 +143,6 @@ it('plays an input and a child, and survives a step that throws or loops', async
   await expect.poll(() => player.state.isLoading, PATIENT).toBe(false);
   await take('SET', '{"n": 3}');
   expect(player.state.view?.steps.map(({ outcome }) => outcome)).toEqual(['Moved', 'Changed']);
+  // With the value in the summary, a save that changes it shows the earlier one.
+  expect(player.state.view?.steps[1]?.summary).toMatch(/\w = \S/);
 });

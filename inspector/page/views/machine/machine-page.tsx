@@ -115,5 +115,7 @@ function adviceOf({ view, problem }: MachinePageState): readonly [text: string, 
     return [`${view.taken === 0 ? 'The start' : `Step ${view.taken}`} failed. ${view.error}`, true];
   if (misfit) return [`Step ${view.taken + 1}, ${misfit.label}, no longer fits. ${misfit.summary}`, true];
   if (view.choices.length === 0) return ['Nothing can happen next.', false];
-  return [`${counted(view.choices.length, 'thing')} can happen next. Click one on the chart or in the list.`, false];
+  const count = view.choices.filter(({ samples }) => !samples[0]?.isRefused).length;
+  if (count === 0) return ['Guards refuse the sample of each possible step. Click one to see why.', false];
+  return [`${counted(count, 'thing')} can happen next. Click one on the chart or in the list.`, false];
 }

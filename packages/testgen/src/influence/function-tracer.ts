@@ -30,6 +30,8 @@ const MAX_HELPERS = 16;
 const MAX_SOURCE_LENGTH = 6_000;
 /** After this many expressions, no further helper is followed. */
 const MAX_EXPRESSIONS = 10_000;
+/** After this many, no function is entered. Closures that call each other can take exponential time. */
+const MAX_WITH_CLOSURES = 3 * MAX_EXPRESSIONS;
 
 /** The functions of XState and Synod that only describe an actor or an action. */
 const DESCRIBING =
@@ -146,7 +148,8 @@ export abstract class FunctionTracer extends Interpreter {
     const [receiver, ...args] = [...cells.values()].map(({ value }) => value);
     let returned: Value | undefined;
     const work = () => {
-      returned = this.enter(node, outer, callee, this.callAt(site, args, receiver));
+      if (this.expressions < MAX_WITH_CLOSURES)
+        returned = this.enter(node, outer, callee, this.callAt(site, args, receiver));
       return returned ?? NOTHING;
     };
     if (node.async) this.effects.traits.add('isAsync');

@@ -3,7 +3,13 @@ import { readFile } from 'node:fs/promises';
 import { object, safeParse, string } from 'valibot';
 import { expect, it } from 'vitest';
 import { assertEvent, fromPromise } from 'xstate';
-import { canReject, fieldsChangedBy, onlyMutatesContext, outsideCallsOf } from '../../src/influence/summary.ts';
+import {
+  canReject,
+  fieldsChangedBy,
+  mayMutate,
+  onlyMutatesContext,
+  outsideCallsOf,
+} from '../../src/influence/summary.ts';
 
 const FORM = object({ name: string() });
 const OUTER = {
@@ -78,4 +84,12 @@ it('ends for a recursion over many fields', () => {
   const visits = [...'abcdefg'].map((name) => `visit(node.${name});`).join('');
   const code = `({ context }) => { const visit = (node) => { node.seen = true; ${visits} }; visit(context.tree); }`;
   expect(fieldsChangedBy(compile(code))).toEqual(['tree']);
+});
+
+it('stops following closures that call each other very often, and takes them for unknown code', () => {
+  const actionWith = (calls: number) => {
+    const levels = Array.from({ length: 8 }, (_, at) => `const f${at + 1} = (x) => [${`f${at}(x), `.repeat(calls)}];`);
+    return new Function(`return ({ context }) => { const f0 = (x) => x; ${levels.join(' ')} f8(context); }`)();
+  };
+  expect([1, 12].map((calls) => mayMutate(actionWith(calls)))).toEqual([false, true]);
 });

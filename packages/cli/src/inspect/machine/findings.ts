@@ -103,7 +103,7 @@ function playedRunOf(run: readonly AppTransition[], input: unknown, property?: s
 function unreachedOf({ roots }: App, { subjects }: AppSource, report: AppReport): readonly MachineFinding[] {
   const code = new ChartSource(subjects.module, subjects.name);
   const machines = [...new Set(roots.flatMap(machineAndDescendants))];
-  const doubt = report.gaps.length > 0 ? ' The search was not complete, so a run may still reach it.' : '';
+  const doubt = report.gaps.length > 0 ? ' The search was not complete, so this is no proof.' : '';
   return report.unreached.flatMap((id) => {
     const owners = machines.filter((machine) => unlessThrown(() => machine.getStateNodeById(`#${id}`)));
     const [machine] = owners;

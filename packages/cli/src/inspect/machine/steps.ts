@@ -40,6 +40,8 @@ export function withPayload(step: AppStep, payload: unknown): AppStep {
   if (payload !== undefined && !isPlainObject(payload))
     throw new SynodError('USAGE', 'The payload of an event must be a JSON object, such as {"count": 1}.');
   const { type } = Reflect.get(step, field);
+  if (payload && 'type' in payload && payload.type !== type)
+    throw new SynodError('USAGE', `The payload of ${type} cannot have another "type".`);
   return { ...step, [field]: Object.assign({ type }, payload, { type }) };
 }
 

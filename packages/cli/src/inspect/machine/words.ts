@@ -9,7 +9,7 @@ import {
   withGuardCode,
 } from '@synod/inspector/internal';
 import { type Chart, chartOf } from '@synod/protocol';
-import { isMachine, machineAndDescendants } from '@synod/protocol/internal';
+import { isMachine, machineAndDescendants, truncateText } from '@synod/protocol/internal';
 import {
   type App,
   type AppState,
@@ -38,6 +38,7 @@ export interface RunningMachine {
 }
 
 const MAX_READS = 3;
+const MAX_VALUE_LENGTH = 40;
 
 /** Returns a machine's chart with the source of its inline guards. */
 export const shownChartOf = memoizeWeak((machine: App['machine']) => withGuardCode(chartOf(machine), machine));
@@ -123,9 +124,11 @@ export function outcomeOf(app: App, before: AppState, taken: AppTransition, call
       leavesOf(a).flatMap((id) => (leavesOf(b).includes(id) ? [] : stateLabel(a.chart, id)));
     const prefix = now.name && `${now.name}: `;
     if (only(now, was).length > 0) moves.push(`${prefix}${only(was, now).join(', ')} → ${only(now, was).join(', ')}`);
-    fields.push(...differingFields(was.actor.snapshot.context, now.actor.snapshot.context).map((key) => prefix + key));
+    const { context } = now.actor.snapshot;
+    for (const key of differingFields(was.actor.snapshot.context, context))
+      fields.push(`${prefix}${key} = ${truncateText(preview(context[key]) || 'undefined', MAX_VALUE_LENGTH)}`);
   }
-  if (moves.length > 0) return { outcome: 'Moved', summary: moves.join('; ') };
+  if (moves.length > 0) return { outcome: 'Moved', summary: [...moves, ...fields].join('; ') };
   if (fields.length > 0) return { outcome: 'Changed', summary: fields.join(', ') };
   if (isUnhandled(taken)) return { outcome: 'Not handled', summary: '' };
   const results = taken.members.flatMap(({ result }) => result ?? []);
