@@ -7,6 +7,7 @@ import type {
   MachineRequest,
   PlayedRun,
 } from '@synod/inspector/internal';
+import { SynodError } from '@synod/protocol';
 import { usageError } from '@synod/terminal/options';
 import type { GlobalsOptions } from './child.ts';
 import { MachinePlayer, problemOf } from './player.ts';
@@ -15,6 +16,7 @@ import { PathWatcher } from './watch.ts';
 
 /** How often the selected machine's files are polled, and how often the rest of the folder. */
 const POLL_MS = { machine: 100, folder: 1_000 };
+const FIRST_LOAD_MS = 15_000;
 
 /** The machines of a folder or a module. Keeps their list and the selected one in step with the files. */
 export class MachineSession implements MachineHost {
@@ -42,7 +44,7 @@ export class MachineSession implements MachineHost {
     this.#globals = globals;
   }
 
-  /** @throws SynodError `USAGE` if a folder has no machine. */
+  /** @throws SynodError `USAGE` if a folder has no machine, or `MACHINE_V6`, which no save can correct. */
   async start(): Promise<void> {
     this.#spare.warm();
     const { machines, paths } = await this.#scanner.ask('list', this.#target);
@@ -52,6 +54,17 @@ export class MachineSession implements MachineHost {
       throw usageError(`No file below ${this.#target} calls createMachine; name a folder or a module with a machine.`);
     this.#listed = machines;
     this.#select(first);
+    if (paths.length > 0 && machines.length > 1) return;
+    const [, reason] = /^MACHINE_V6: (.*)/s.exec((await this.#firstProblem()) ?? '') ?? [];
+    if (reason) throw new SynodError('MACHINE_V6', reason);
+  }
+
+  /** Waits for the first load. The page reports one that takes longer. */
+  #firstProblem(): Promise<string | undefined> {
+    return new Promise((resolve) => {
+      setTimeout(() => resolve(undefined), FIRST_LOAD_MS).unref();
+      this.subscribe(({ isLoading, problem }) => isLoading || resolve(problem));
+    });
   }
 
   subscribe(listener: (state: MachinePageState) => void): () => void {
