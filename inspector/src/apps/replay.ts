@@ -75,7 +75,7 @@ export interface MachineReplay {
   setContext(fields: object, owner?: string): void;
   /** Gives the next `take` its random draws and clock readings. When they run out, a clock stands still and draws are real. */
   setDraws(draws: Draws): void;
-  /** What an actor did in the latest `take`, or else in the start. */
+  /** Returns an actor's effects in the latest `take`. Before the first `take`, returns those of its start. */
   effects(name?: string): StepEffects;
   /** Puts `event` into an actor's mailbox just ahead of its next event of the type `type`. */
   sendAheadOf(type: string, event: AnyEventObject, to?: string): void;

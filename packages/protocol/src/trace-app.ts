@@ -71,7 +71,7 @@ export interface ActionParams {
   readonly params?: unknown;
 }
 
-/** What a delayed `raise` or `sendTo` will send. `to` is absent for a `raise`, and `event` if the app has a filter. */
+/** The event and target of a delayed `raise` or `sendTo`. A `raise` has no `to`. With a filter, `event` is absent. */
 export interface DelayedEvent {
   readonly to?: string;
   readonly event?: EventObject;

@@ -127,7 +127,7 @@ export class HealthTracker {
 
 const nameOf = (address: string): string => address.split(/@(?!.*@)/)[0] ?? '';
 
-/** What a story line says about the outages that start or end at it. */
+/** Returns the alarm and the cause of a story line, from the outages that start or end at it. */
 export function alarmOf(outages: readonly HealthOutage[], unit: TimeUnit): Pick<NarratedLine, 'alarm' | 'cause'> {
   const texts = outages.map(({ name, from, to }) =>
     to === undefined ? `${name} from here on.` : `${name} for ${formatDuration(to - from, unit)}.`,

@@ -16,7 +16,7 @@ export function addReads(reads: Reads, fields: Iterable<string>, payload: Iterab
   for (const each of payload) reads.payload.add(each);
 }
 
-/** What the evaluations of one condition gave and read. */
+/** The outcomes of one condition, and the fields that its evaluations have read. */
 export interface ConditionRecord extends Reads {
   readonly condition: Condition;
   readonly outcomes: Set<boolean>;

@@ -50,7 +50,7 @@ export class ValueSearch {
   #isPreempted = true;
   /** Whether the steps store only parts of their payloads in the condition's fields. Undefined until one stores. */
   #storesCopies: boolean | undefined;
-  /** What the conditions of the machine have read in the trials. */
+  /** The fields that each condition has read in the trials. */
   readonly #reads = new Map<Condition, Reads>();
   readonly found: (readonly [ChosenPayload, unknown])[] = [];
   readonly #decision: DecisionRecord;
