@@ -10,13 +10,13 @@ import { type AppMember, activeActorsOf, parentIn } from './member.ts';
 import type { AppState } from './state.ts';
 
 /** For each kind of step with a payload, the field that has it. */
-const FIELDS = { send: 'send', relay: 'event', done: 'output', fail: 'error', next: 'value' } as const;
-const KINDS = Object.keys(FIELDS) as (keyof typeof FIELDS)[];
+export const PAYLOAD_FIELDS = { send: 'send', relay: 'event', done: 'output', fail: 'error', next: 'value' } as const;
+const KINDS = Object.keys(PAYLOAD_FIELDS) as (keyof typeof PAYLOAD_FIELDS)[];
 
 /** The value that the check has chosen for a step: an event, or an actor's result. */
 export interface StepPayload {
   readonly member: AppMember;
-  readonly kind: keyof typeof FIELDS;
+  readonly kind: keyof typeof PAYLOAD_FIELDS;
   readonly field: string;
   readonly value: unknown;
   /** The type of the event that carries it. */
@@ -37,11 +37,11 @@ export function payloadOfStep({ members, main }: App, state: AppState, step: App
   const actor = activeActorsOf(world).filter((each) => each.path === path)[step.nth ?? 0];
   if (!actor || (kind === 'done' && state.calls.some(({ ref }) => ref === actor.ref))) return undefined;
   const { slots } = member.payloads;
-  const value = Reflect.get(step, FIELDS[kind]);
+  const value = Reflect.get(step, PAYLOAD_FIELDS[kind]);
   const type = kind === 'send' || kind === 'relay' ? value.type : ACTOR_RESULT_EVENTS[kind].event + actor.ref.id;
   const receiver = kind === 'send' ? actor : parentIn(world, actor.ref);
   const slot = (kind !== 'send' && slots.actor(kind, actor)) || slots.event(type);
-  return { member, kind, field: FIELDS[kind], value, type, actor, receiver, slot };
+  return { member, kind, field: PAYLOAD_FIELDS[kind], value, type, actor, receiver, slot };
 }
 
 /** The same, unless the value comes from cases, or from the literals of a callback. */

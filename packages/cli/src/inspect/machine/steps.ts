@@ -8,14 +8,12 @@ import {
   decodeReplayValue,
   displayValueOnOneLine,
   encodeReplayValue,
+  PAYLOAD_FIELDS,
   withActorPaths,
 } from '@synod/testgen/internal';
 import { unlessThrown } from '../../diagnosis/run-states.ts';
 
-/** For each kind of step with a payload, the field that has it. */
-const FIELDS = { send: 'send', relay: 'event', done: 'output', fail: 'error', next: 'value' } as const;
-
-const fieldOf = (step: AppStep) => Object.entries(FIELDS).find(([kind]) => kind in step)?.[1];
+const fieldOf = (step: AppStep) => Object.entries(PAYLOAD_FIELDS).find(([kind]) => kind in step)?.[1];
 
 export const preview = (value: unknown): string =>
   value === undefined ? '' : truncateText(displayValueOnOneLine(withActorPaths(value)), 200);
