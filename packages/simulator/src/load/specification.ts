@@ -24,7 +24,7 @@ export async function loadSpecification(reference: SpecificationReference): Prom
   if (specification?.roles && specification.simulations) return specification;
   for (const [name, value] of Object.entries(exports)) refuseXState6(value, `${name} of ${module}`);
   throw notFound(
-    `${module} has no export "specification"; export what defineSpecification returns, or an XState machine for check and sim.`,
+    `${module} has no export "specification"; export what defineSpecification returns, or an XState machine for check, sim and inspect.`,
   );
 }
 
