@@ -19,6 +19,13 @@ it.each([
   ['({ context }) => context.items.length > 0', 'items.length > 0'],
   ['function ({ event }) {\n  // Only staff.\n  return event.role === "staff";\n}', 'event.role === "staff"'],
   ['({ context }) => (0, __vite_ssr_import_0__.isValid)(context.form)', 'isValid(form)'],
+  ['({ context, event }) => canPlay({ context, event })', 'canPlay(…)'],
+  ['({ context }) => { const rest = context.total - context.paid; return rest > 0; }', '… rest > 0'],
+  [
+    '({ event }) => { const { n } = event; if (n > 3) return false; return true; }',
+    '… if (n > 3) return false; return true',
+  ],
+  ['({ event }) => { const given = event.password; return given === "hunter2"; }', '… given === (secret)'],
   ['e=>e.context.n>1', 'e.context.n>1'],
   ['({ event }) => event.password === "hunter2"', 'event.password === (secret)'],
   ['({ event: { pin: given } }) => given === 1234', 'given === (secret)'],

@@ -8,6 +8,7 @@ import { describe, expect, it } from 'vitest';
 import { createMachine } from 'xstate';
 import { layoutDefects } from '../src/pure/chart/defects.ts';
 import type { ChartDetail, Drawing, Point, Rect } from '../src/pure/chart/drawing.ts';
+import { actorChartPlan, firstThatFits, scaleToFit } from '../src/pure/chart/fit.ts';
 import { layoutChart } from '../src/pure/chart/layout.ts';
 import { edgeRoutesOf } from '../src/pure/chart/routes.ts';
 import { foldedByDefault, statesIn } from '../src/pure/chart/states.ts';
@@ -191,6 +192,55 @@ it('a compact label shows the guards of an event, unless the event also has an u
   ]);
 });
 
+describe('a chart for a pane', () => {
+  const inPane = (chart: Chart, folded: readonly string[] = []) =>
+    layoutChart(chart, {
+      elk,
+      measure: estimateTextWidth,
+      detail: 'compact',
+      ratio: 1.5,
+      paneWidth: 900,
+      folded: new Set(folded),
+    });
+  const ring = (length: number, on = {}, prefix = 'step') => ({
+    initial: `${prefix}0`,
+    states: Object.fromEntries(
+      Array.from({ length }, (_, at) => [`${prefix}${at}`, { on: { NEXT: `${prefix}${(at + 1) % length}`, ...on } }]),
+    ),
+  });
+
+  it.each([8, 12, 20])('turns a ring of %i states, and each edge reaches its ends', async (length) => {
+    const chart = chartOf(createMachine(ring(length)));
+    const drawing = await inPane(chart);
+    expectSound(chart, drawing);
+    expect(scaleToFit({ width: 900, height: 600 }, drawing)).toBeGreaterThan(0.96);
+  });
+
+  it('lists an event that leads from many states to the same target', async () => {
+    const { boxes, edges } = await inPane(chartOf(createMachine(ring(6, { RESET: 'step0' }))));
+    expect(edges.filter(({ refs }) => refs.some((ref) => ref.includes('RESET')))).toHaveLength(1);
+    const listing = boxes.filter(({ rows }) => rows.some(({ spans }) => spans.at(-1)?.text === '→ step0'));
+    expect(listing.map(({ key }) => key)).toEqual(['step1', 'step2', 'step3', 'step4']);
+  });
+
+  it('folds inner states before the state that contains them', async () => {
+    const work = {
+      initial: 'first',
+      states: { first: { ...ring(40), on: { GO: 'second' } }, second: ring(2, {}, 'half') },
+    };
+    const chart = chartOf(createMachine({ id: 'm', initial: 'idle', states: { idle: { on: { GO: 'work' } }, work } }));
+    const plan = actorChartPlan(chart, { shown: ['m.idle'], active: ['m.idle'], folded: [], marked: [] });
+    const pane = { bounds: { width: 900, height: 600 }, least: 0.96 };
+    const variants = plan.variants.filter(({ isDense }) => isDense);
+    const { drawing } = await firstThatFits(
+      chart,
+      { ...plan, variants },
+      { ...pane, draw: ({ folded }) => inPane(chart, folded) },
+    );
+    expect(drawing.boxes.filter(({ folded }) => folded).map(({ id }) => id)).toEqual(['m.work.first']);
+  });
+});
+
 describe('when ELK fails', () => {
   const failing = { layout: () => Promise.reject(new Error('no layout')) };
   it.each(Object.entries(charts))(
@@ -223,6 +273,18 @@ describe('the check for layout defects', () => {
     ],
     ['covers that of', ({ edges }) => moveLabels(edges, { x: 0, y: 0 })],
     ['covers the title of roles', ({ edges }) => moveLabels(edges, { x: 4, y: 4 })],
+    [
+      'does not touch',
+      ({ edges }) =>
+        edges.map((edge) => ({
+          ...edge,
+          points: [
+            { x: 0, y: 0 },
+            { x: 0, y: 9 },
+          ],
+        })),
+    ],
+    ['has a slanted part', ({ edges, width, height }) => crossAll(edges, width, height)],
     ['runs through', ({ edges, width, height }) => crossAll(edges, width, height)],
   ])('finds a line or label that %s', async (fault, spoil) => {
     const drawing = await sound();
@@ -261,12 +323,13 @@ describe('any chart', () => {
       fc.asyncProperty(
         shape,
         fc.constantFrom<ChartDetail>('full', 'compact', 'outline', 'names'),
-        async (states, detail) => {
+        fc.constantFrom(undefined, 400, 700),
+        async (states, detail, paneWidth) => {
           const chart = chartOf(random(states));
-          expectSound(chart, await draw(chart, detail), detail);
+          expectSound(chart, await layoutChart(chart, { elk, measure: estimateTextWidth, detail, paneWidth }), detail);
         },
       ),
-      { numRuns: 15 },
+      { numRuns: 25 },
     );
   }, 60_000);
 });

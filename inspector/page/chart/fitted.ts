@@ -11,8 +11,9 @@ export function useFittedChart(
   bounds: ElementSize,
   least: number,
   hasFigures = false,
-): FittedChart | undefined {
-  const [fitted, setFitted] = useState<FittedChart>();
+): (FittedChart & { readonly isOutdated: boolean }) | undefined {
+  const [fitted, setFitted] = useState<FittedChart & { readonly wish: string }>();
+  const wish = JSON.stringify(plan);
   const queue = useRef<Promise<unknown>>(Promise.resolve());
   useEffect(() => {
     let isCurrent = true;
@@ -21,12 +22,12 @@ export function useFittedChart(
     const fit = async () => {
       if (!isCurrent) return;
       const next = await firstThatFits(chart, plan, { bounds, least, draw });
-      setFitted((last) => (last?.drawing === next.drawing ? last : next));
+      setFitted({ ...next, wish });
     };
     queue.current = queue.current.then(fit).catch(reportError);
     return () => {
       isCurrent = false;
     };
-  }, [chartKey(chart), JSON.stringify(plan), bounds, least]);
-  return fitted;
+  }, [chartKey(chart), wish, bounds, least]);
+  return fitted && { ...fitted, isOutdated: fitted.wish !== wish };
 }

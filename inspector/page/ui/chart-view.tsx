@@ -45,7 +45,7 @@ export function ChartView({ actor, bounds, isDetailed, keepsNext, highlighted, s
   const marked = step ? [...step.taken, ...step.refused] : NONE;
   const wishes = { isDetailed, keepsNext, isWhole: chartSize.value !== 'legible' };
   const plan = actorChartPlan(chart, { ...foldingOf(chart, active), active, marked }, wishes);
-  const { drawing, detail = 'full' } = useFittedChart(chart, plan, bounds, MIN_LEGIBLE_SCALE) ?? {};
+  const { drawing, detail = 'full', isOutdated } = useFittedChart(chart, plan, bounds, MIN_LEGIBLE_SCALE) ?? {};
   const host = useRef<HTMLSpanElement>(null);
   const live = useRef<LiveChart | undefined>(undefined);
   useLayoutEffect(() => {
@@ -55,7 +55,7 @@ export function ChartView({ actor, bounds, isDetailed, keepsNext, highlighted, s
   }, [drawing]);
   useMarks(live, drawing, actor, highlighted, detail, step);
   return (
-    <span class={`chart ${detail}`} ref={host}>
+    <span class={`chart ${detail}`} ref={host} aria-busy={isOutdated}>
       {drawing ? (
         <StaticChart drawing={drawing} label={`Statechart of ${actor.protocol}`} />
       ) : (

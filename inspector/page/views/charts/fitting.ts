@@ -8,4 +8,4 @@ export const MIN_LEGIBLE_SCALE = 11.05 / CHART_FONTS.plain.size;
 
 /** A container's aspect ratio, rounded to coarse steps so that small resizes need no new layout. */
 export const roundedAspectRatio = ({ width, height }: Size): number =>
-  1.3 ** Math.round(Math.log(width / height) / Math.log(1.3));
+  1.1 ** Math.round(Math.log(width / height) / Math.log(1.1));

@@ -23,6 +23,7 @@ export interface SizingContext extends ChartLettering {
   readonly folded?: ReadonlyMap<string, FoldedContents> | undefined;
   readonly hasFigures?: boolean;
   readonly listed?: ReadonlySet<TransitionRef>;
+  readonly isTerse?: boolean | undefined;
   readonly paneWidth?: number | undefined;
   readonly only?: readonly string[] | undefined;
 }
@@ -118,7 +119,7 @@ const NARROW_ROW = 200;
 const MANY_ROWS = 5;
 
 function rowsOf(state: ChartState, sizing: SizingContext): TextRow[] {
-  const { routes, detail, listed, paneWidth } = sizing;
+  const { routes, detail, listed, isTerse, paneWidth } = sizing;
   if (detail === 'full')
     return [
       ...stateActionRows(state, sizing),
@@ -129,7 +130,7 @@ function rowsOf(state: ChartState, sizing: SizingContext): TextRow[] {
   const lettering = paneWidth ? { ...sizing, shorten: (name: string) => sizing.shorten(name, 32) } : sizing;
   // A transition that leaves without an edge needs its row, or the state looks like a dead end.
   const rows = withoutEdge(state, sizing)
-    .filter((member) => listed?.has(refOf(member)) || (detail === 'compact' && member.target !== undefined))
+    .filter((member) => listed?.has(refOf(member)) || (detail === 'compact' && !isTerse && member.target !== undefined))
     .map(({ transition, target }) =>
       inlineTransitionRow({ ...transition, actions: [] }, target, lettering, paneWidth && NARROW_ROW),
     );
@@ -163,7 +164,7 @@ export function edgeLabel(line: EdgeRoute, sizing: SizingContext): EdgeLabel | u
 const fullRows = (line: EdgeRoute, lettering: ChartLettering): TextRow[] =>
   line.members.map(({ transition, target }) => edgeLabelRow(transition, target, lettering));
 
-function compactRows(line: EdgeRoute, { detail, listed, ...lettering }: SizingContext): TextRow[] {
+function compactRows(line: EdgeRoute, { detail, listed, isTerse, ...lettering }: SizingContext): TextRow[] {
   const isListed = (member: Member) => listed?.has(refOf(member));
   const members = detail === 'compact' ? line.members : line.members.filter(isListed);
   const transitions = members.map(({ transition }) => transition);
@@ -175,6 +176,7 @@ function compactRows(line: EdgeRoute, { detail, listed, ...lettering }: SizingCo
       transition,
       guards.every((guard) => guard !== undefined) ? [...new Set(guards)] : [],
       lettering,
+      isTerse && !members.some(isListed),
     );
   });
   if (rows.length <= MAX_EVENTS || members.some(isListed)) return rows;

@@ -28,9 +28,14 @@ function segments(points: readonly Point[]): Rect[] {
   });
 }
 
-const inset = ({ x, y, width, height }: Rect): Rect => ({ x: x + 2, y: y + 2, width: width - 4, height: height - 4 });
+const inset = ({ x, y, width, height }: Rect, by = 2): Rect => ({
+  x: x + by,
+  y: y + by,
+  width: width - 2 * by,
+  height: height - 2 * by,
+});
 
-/** Lists unrouted edges, overlapping labels, and edges through states. Empty for a valid drawing. */
+/** Lists unrouted and loose edges, overlapping labels, and edges through states. Empty for a valid drawing. */
 export function layoutDefects({ boxes, edges }: Pick<Drawing, 'boxes' | 'edges'>): string[] {
   const defects: string[] = [];
   const leaves = boxes.filter((box) => !['compound', 'parallel'].includes(box.kind));
@@ -42,6 +47,13 @@ export function layoutDefects({ boxes, edges }: Pick<Drawing, 'boxes' | 'edges'>
     if (!edge.points.every(({ x, y }) => Number.isFinite(x) && Number.isFinite(y))) defects.push(`${name} is nowhere`);
     const course = segments(edge.points);
     const ends = [edge.from, edge.to].flatMap((id) => byId.get(id) ?? []);
+    if (course.some(({ width, height }) => Math.min(width, height) > 2)) defects.push(`${name} has a slanted part`);
+    const tips = [[edge.points.at(-1), edge.to] as const, [edge.points[0], edge.from] as const];
+    for (const [point, id] of tips) {
+      const box = byId.get(id);
+      if (point && box && !contains(inset(box, -2), { ...point, width: 0, height: 0 }))
+        defects.push(`${name} does not touch ${id}`);
+    }
     for (const box of boxes) {
       // An edge may cross a compound state only if one of its ends is inside.
       if (!leaves.includes(box) && ends.some((end) => contains(box, end))) continue;

@@ -20,6 +20,8 @@ export interface ChartVariant {
   readonly folded: readonly string[];
   /** The transitions that are written although `detail` omits them. */
   readonly listed?: readonly TransitionRef[];
+  /** Whether the other labels only name their events. */
+  readonly isTerse?: boolean;
   /** Whether the chart is packed for its pane. */
   readonly isDense?: boolean;
   /** The ids of the only states to draw, at the detail `names`. */
@@ -36,17 +38,23 @@ export interface ChartFolding {
   readonly folded: readonly string[];
 }
 
-/** The sets of states to fold, in the order to try: only the given ones, then the larger half of the others, then all. */
+/** The most ways to fold a chart that are tried at one level of detail. */
+const MAX_FOLDINGS = 6;
+
+/** The sets of states to fold, in the order to try. Inner states fold before outer ones, and large ones before small. */
 function foldings(chart: Chart, { shown, folded }: ChartFolding): (readonly string[])[] {
-  const open = new Set(shown.flatMap((id) => pathToState(chart, id)));
-  const foldable = (state: ChartState): ChartState[] => {
+  const open = new Set([chart.root, ...shown.flatMap((id) => pathToState(chart, id))]);
+  const foldable = (state: ChartState, depth: number): { id: string; depth: number; size: number }[] => {
     if (state.states.length === 0 || folded.includes(state.id)) return [];
-    return open.has(state) || state === chart.root ? state.states.flatMap(foldable) : [state];
+    if (open.has(state)) return state.states.flatMap((child) => foldable(child, 0));
+    const inner = state.states.flatMap((child) => foldable(child, depth + 1));
+    return [{ id: state.id, depth, size: statesIn(state).length }, ...inner];
   };
-  const ids = foldable(chart.root)
-    .sort((a, b) => statesIn(b).length - statesIn(a).length)
+  const ids = foldable(chart.root, 0)
+    .sort((a, b) => b.depth - a.depth || b.size - a.size)
     .map(({ id }) => id);
-  return [...new Set([0, Math.ceil(ids.length / 2), ids.length])].map((count) => [...folded, ...ids.slice(0, count)]);
+  const counts = Array.from({ length: MAX_FOLDINGS + 1 }, (_, step) => Math.ceil((ids.length * step) / MAX_FOLDINGS));
+  return [...new Set(counts)].map((count) => [...folded, ...ids.slice(0, count)]);
 }
 
 /** The dense variants of a chart at one level of detail, from the least folded to the most. */
@@ -99,7 +107,8 @@ export function actorChartPlan(
   // Scrolling can follow one active state, but not several.
   const all = active.filter(({ states }) => states.length === 0).length > 1 ? reduced('names') : [];
   const names = [...all, ...all.slice(mayOmitNext ? -2 : -1).map((variant) => ({ ...variant, only: actor.active }))];
-  const variants = [full, whole, ...compact, ...reduced('outline'), ...names];
+  const terse = compact.slice(-1).map((variant) => ({ ...variant, isTerse: true }));
+  const variants = [full, whole, ...compact, ...terse, ...reduced('outline'), ...names];
   return { variants, fallback: names.at(-1) ?? compact.at(-1) ?? whole };
 }
 
@@ -121,13 +130,17 @@ export async function firstThatFits(
   pane: { readonly bounds: Size; readonly least: number; draw(variant: ChartVariant): Promise<Drawing> },
 ): Promise<FittedChart> {
   const { bounds, draw } = pane;
+  // Folding is assumed to save at most half of the area that the last layout needed for each state.
+  let compactArea = 0;
   for (const variant of variants) {
-    const { leastScale: least = pane.least, only, folded } = variant;
+    const { leastScale: least = pane.least, detail, only, folded } = variant;
+    const count = only?.length ?? shownCount(chart.root, folded);
     // The layout of a large chart takes seconds, so one that cannot fit is not tried.
-    if ((only?.length ?? shownCount(chart.root, folded)) * LEAST_AREA * least ** 2 > bounds.width * bounds.height)
-      continue;
+    const area = count * Math.max(LEAST_AREA, detail === 'compact' && !variant.isTerse ? compactArea : 0);
+    if (area * least ** 2 > bounds.width * bounds.height) continue;
     const drawing = await draw(variant);
-    if (scaleToFit(bounds, drawing) >= least) return { drawing, detail: variant.detail };
+    if (scaleToFit(bounds, drawing) >= least) return { drawing, detail };
+    if (detail === 'compact') compactArea = (drawing.width * drawing.height) / count / 2;
   }
   return { drawing: await draw(fallback), detail: fallback.detail };
 }

@@ -3,8 +3,8 @@ import type { LayoutBlock } from './block.ts';
 import { edgeLabel, isSelfLoop, type SizingContext } from './boxes.ts';
 import type { DrawnEdge, EdgeLabel } from './drawing.ts';
 import type { ElkEdge, ElkNode, LayoutOptions } from './elk.ts';
+import { childByDescendant, childrenOf, firstChild } from './order.ts';
 import type { EdgeRoute } from './routes.ts';
-import { statesIn } from './states.ts';
 
 // Builds the ELK input for one state's children. If an edge crosses a child's border, that child's contents are in
 // the same graph.
@@ -19,8 +19,8 @@ export interface LayoutAttempt {
   readonly direction: LayoutDirection;
   /** Whether to keep document order. ELK throws with this option if an edge crosses a state's border. */
   readonly ordered: boolean;
-  /** The aspect ratio to reach by continuing a long chain of states in further rows. */
-  readonly wrapTo?: number | undefined;
+  /** Replaces the document order of the children, to shorten the layout. */
+  readonly turned?: readonly ChartState[] | undefined;
 }
 
 /** An edge of the ELK graph, with the data needed to draw it. */
@@ -33,7 +33,7 @@ export interface SubgraphEdge {
   readonly from: string;
   readonly to: string;
   readonly label?: EdgeLabel;
-  /** Whether the target comes after the source in document order. An initial state counts as first. */
+  /** Whether the target comes after the source in the order of the layout. */
   readonly forward: boolean;
 }
 
@@ -50,7 +50,9 @@ export function subgraphOf(
   sizing: SizingContext,
 ): Subgraph {
   const open = openStates(state, sizing);
-  const wires = edgesOf(open, sizing);
+  const children = style.turned ?? childrenOf(state, sizing.routes);
+  const wires = edgesOf(open, inOrder(children, sizing), sizing);
+  const tied = open.filter((each) => each !== state || !style.turned);
   const graph: ElkNode = {
     id: 'island',
     layoutOptions: {
@@ -59,8 +61,8 @@ export function subgraphOf(
       ...denseSpacing(sizing),
       ...(sizing.paneWidth && { 'elk.padding': '[top=8,left=8,bottom=8,right=8]' }),
     },
-    children: nodes(state, blocks, wires, sizing, true),
-    edges: [...wires.map(edge), ...open.flatMap((each) => ties(each, wires, sizing))],
+    children: nodes(state, children, blocks, wires, sizing, true),
+    edges: [...wires.map(edge), ...tied.flatMap((each) => ties(each, wires, sizing))],
   };
   return { graph, wires };
 }
@@ -71,13 +73,13 @@ function openStates(state: ChartState, sizing: SizingContext): ChartState[] {
   return [state, ...inner.flatMap((child) => openStates(child, sizing))];
 }
 
-function edgesOf(open: readonly ChartState[], sizing: SizingContext): SubgraphEdge[] {
+function edgesOf(open: readonly ChartState[], order: readonly string[], sizing: SizingContext): SubgraphEdge[] {
   const ids = new Set(open.map((state) => state.id));
   const lines = sizing.routes.lines.filter(
     (line) => ids.has(line.within) && !(sizing.detail !== 'full' && isSelfLoop(line)),
   );
   const initial = open.flatMap((state): SubgraphEdge[] => {
-    const first = state.kind === 'compound' ? firstChild(state, sizing) : undefined;
+    const first = state.kind === 'compound' ? firstChild(state, sizing.routes) : undefined;
     return first
       ? [
           {
@@ -91,7 +93,6 @@ function edgesOf(open: readonly ChartState[], sizing: SizingContext): SubgraphEd
         ]
       : [];
   });
-  const order = inOrder(open[0] as ChartState, sizing);
   const drawn = lines.map((line, index): SubgraphEdge => {
     const label = line.kind !== 'transition' ? undefined : edgeLabel(line, sizing);
     const framed = line.from === line.within;
@@ -109,38 +110,24 @@ function edgesOf(open: readonly ChartState[], sizing: SizingContext): SubgraphEd
   return [...initial, ...drawn];
 }
 
-/** The children of a state, the initial one first. */
-function childrenOf(state: ChartState, sizing: SizingContext): readonly ChartState[] {
-  const first = firstChild(state, sizing);
-  return state.states.toSorted((a, b) => Number(b.id === first) - Number(a.id === first));
-}
-
-const inOrder = (state: ChartState, sizing: SizingContext): string[] => [
-  state.id,
-  ...childrenOf(state, sizing).flatMap((child) => inOrder(child, sizing)),
-];
+const inOrder = (states: readonly ChartState[], sizing: SizingContext): string[] =>
+  states.flatMap((state) => [state.id, ...inOrder(childrenOf(state, sizing.routes), sizing)]);
 
 /** Invisible edges from the initial state to siblings without an incoming edge, which ELK might otherwise place above it. */
 function ties(state: ChartState, wires: readonly SubgraphEdge[], sizing: SizingContext): ElkEdge[] {
-  const first = firstChild(state, sizing);
-  const childOf = new Map(state.states.flatMap((child) => statesIn(child).map(({ id }) => [id, child.id])));
+  const first = firstChild(state, sizing.routes);
+  const childOf = childByDescendant(state);
   const held = wires.flatMap(({ from, to, forward }) => {
-    const [source, target] = [childOf.get(from), childOf.get(to)];
+    const [source, target] = [childOf.get(from)?.id, childOf.get(to)?.id];
     return source === undefined || target === undefined || source === target ? [] : forward ? target : source;
   });
   const loose = state.states.filter(({ id }) => id !== first && !held.includes(id));
   return first === undefined ? [] : loose.map(({ id }) => ({ id: `tie:${id}`, sources: [first], targets: [id] }));
 }
 
-/** The child that is or contains the initial state. */
-function firstChild(state: ChartState, { routes }: SizingContext): string | undefined {
-  let id = state.initial;
-  while (id !== undefined && routes.parentOf.get(id)?.id !== state.id) id = routes.parentOf.get(id)?.id;
-  return id;
-}
-
 function nodes(
   state: ChartState,
+  states: readonly ChartState[],
   blocks: ReadonlyMap<string, LayoutBlock>,
   wires: readonly SubgraphEdge[],
   sizing: SizingContext,
@@ -158,13 +145,13 @@ function nodes(
         layoutOptions: { 'elk.layered.layering.layerConstraint': top ? 'FIRST_SEPARATE' : 'FIRST' },
       };
     });
-  const children = childrenOf(state, sizing).map((child): ElkNode => {
+  const children = states.map((child): ElkNode => {
     const block = blocks.get(child.id);
     const { width = 0, height = 0, header = 0 } = block ? { ...block, header: block.boxes[0]?.header } : {};
     if (!sizing.routes.pierced.has(child.id)) return { id: child.id, width, height };
     return {
       id: child.id,
-      children: nodes(child, blocks, wires, sizing, false),
+      children: nodes(child, childrenOf(child, sizing.routes), blocks, wires, sizing, false),
       layoutOptions: {
         ...denseSpacing(sizing),
         'elk.padding': `[top=${header + CONTENT_PADDING},left=${CONTENT_PADDING},bottom=${CONTENT_PADDING},right=${CONTENT_PADDING}]`,
@@ -231,7 +218,7 @@ const denseSpacing = ({ paneWidth }: SizingContext): LayoutOptions =>
         'elk.layered.spacing.edgeEdgeBetweenLayers': '6',
       };
 
-function optionsFor({ direction, ordered, wrapTo }: LayoutAttempt, nested: boolean): LayoutOptions {
+function optionsFor({ direction, ordered }: LayoutAttempt, nested: boolean): LayoutOptions {
   return {
     'elk.algorithm': 'layered',
     'elk.direction': direction,
@@ -251,7 +238,6 @@ function optionsFor({ direction, ordered, wrapTo }: LayoutAttempt, nested: boole
     'elk.layered.spacing.edgeNodeBetweenLayers': '16',
     'elk.layered.spacing.edgeEdgeBetweenLayers': '12',
     'elk.layered.feedbackEdges': 'false',
-    ...(wrapTo && { 'elk.layered.wrapping.strategy': 'MULTI_EDGE', 'elk.aspectRatio': String(wrapTo) }),
     ...(ordered
       ? {
           'elk.layered.considerModelOrder.strategy': 'PREFER_NODES',

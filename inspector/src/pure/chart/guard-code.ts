@@ -20,16 +20,29 @@ const IMPORTED = /\(0, ?[\w$]+\.([\w$]+)\)|\b__vi\w*_import_\d+__\./g;
 /** The start of a text, a pattern, a comment or a number. An empty text and the bound of a length are no secrets. */
 const LITERAL = /(?<!["'])(["'])(?!\1)|[`/]|(?<![\w$]|\.length ?[<>=!]+ ?)\d/;
 
+/** The arguments of a call that only passes on those of the guard. */
+const PASSED_ON = /(?<=[\w$])\((?:\{ )?(?:context, event|context|event)(?: \})?\)/g;
+
+/** The telling part of several statements: the last result, or the first condition if that result is a constant. */
+function gistOf(body: string): string {
+  const result = /[;}] ?return ([^;]+)$/.exec(body)?.[1];
+  if (result === undefined) return body;
+  if (!/^(true|false|![01])$/.test(result)) return `… ${result}`;
+  const start = body.search(/(?<![\w$.])if ?\(/);
+  return start > 0 ? `… ${body.slice(start)}` : body;
+}
+
 /** The expression that a guard returns, in one line. The fields of the context appear without `context.`. */
 const expressionOf = (source: string): string =>
   source
     .replace(/(?<=\s)\/\/.*|\/\*[^*]*\*\//g, '')
     .replace(/\s+/g, ' ')
     .replace(PARAMETERS, '')
-    .replace(/^\{ ?(?:return\b ?)?(.*?);? ?\}$/, '$1')
+    .replace(/^\{ ?(return\b ?)?(.*?);? ?\}$/, (_, isOnly, body: string) => (isOnly ? body : gistOf(body)))
     .replace(/^\( (.*)\)$/, '$1')
     .replace(/^(true|false)$/, '() => $1')
     .replace(IMPORTED, '$1')
+    .replace(PASSED_ON, '(…)')
     .replace(/(?<![\w$.'"`])context\??\./g, '');
 
 /** The source of an inline guard for the event `type`. Undefined for another guard, or if the engine keeps no source. */

@@ -14,6 +14,7 @@ import {
   type LayoutDirection,
   subgraphOf,
 } from './graph.ts';
+import { turnedOrder } from './order.ts';
 import { placeSubgraph } from './place.ts';
 import { edgeRoutesOf } from './routes.ts';
 import { namesIn } from './rows.ts';
@@ -32,6 +33,8 @@ export interface ChartLayoutOptions {
   readonly hasFigures?: boolean;
   /** The transitions that have a label or a row at every level of detail. */
   readonly listed?: ReadonlySet<TransitionRef>;
+  /** Whether the other labels only hint at their guards, and the other rows are omitted. */
+  readonly isTerse?: boolean | undefined;
   /** The width of a pane that the chart should fit. With it, the layout is dense, and puts size before reading order. */
   readonly paneWidth?: number | undefined;
   /** The ids of the only states to draw, at the detail `names`. Their parents count the others. */
@@ -46,7 +49,7 @@ export async function layoutChart(whole: Chart, options: ChartLayoutOptions): Pr
   const names = [...new Set(statesIn(chart.root).flatMap(namesIn))];
   const guards = statesIn(chart.root).flatMap(({ transitions }) => transitions.flatMap(({ guard }) => guard ?? []));
   // Code is readable only from its start, so it loses its end instead of its middle.
-  const code = guards.filter((guard) => /[.=!<>&|]/.test(guard));
+  const code = guards.filter((guard) => /[.=!<>&|…]/.test(guard));
   const shorten = (name: string, length = 48) =>
     code.includes(name)
       ? truncateToFit(name, (text) => text.length <= length, code)
@@ -67,6 +70,8 @@ interface LayoutContext extends SizingContext {
   readonly ratio: number;
   /** States whose inner edges could not be routed and are written as rows instead. Grows during layout. */
   readonly asRows: Set<string>;
+  /** Whether an ancestor already tries a flatter shape. */
+  readonly isFlattened?: boolean;
 }
 
 const everyParent = (state: ChartState): Set<string> =>
@@ -85,7 +90,15 @@ async function layoutState(state: ChartState, depth: number, work: LayoutContext
     const regions = pack(own, of(state.states.filter(({ kind }) => kind !== 'history')), work.ratio, true);
     return below(regions, of(state.states.filter(({ kind }) => kind === 'history')));
   }
-  return layoutSubgraph(state, depth, blocks, work);
+  const block = await layoutSubgraph(state, depth, blocks, work);
+  const { ratio, paneWidth = Infinity, isFlattened } = work;
+  const isTooTall = block.height * ratio > Math.max(block.width, paneWidth);
+  if (!isTooTall || isFlattened || isHopeless(block, work)) return block;
+  // Compound states that stand above each other need to be flatter than the pane.
+  const flat = await inner(state, depth, { ...work, ratio: 3 * ratio, isFlattened: true });
+  if ([...flat].every(([id, { height }]) => height === blocks.get(id)?.height)) return block;
+  const flatter = await layoutSubgraph(state, depth, flat, work);
+  return cost(flatter, ratio) < cost(block, ratio) ? flatter : block;
 }
 
 /**
@@ -97,7 +110,7 @@ async function inner(state: ChartState, depth: number, work: LayoutContext): Pro
   for (const child of state.states) {
     if (work.only?.includes(child.id) === false) continue;
     if (!work.routes.pierced.has(child.id)) {
-      blocks.set(child.id, await layoutState(child, depth + 1, work));
+      blocks.set(child.id, await layoutState(child, depth + 1, withRoomFor(child, state, work)));
       continue;
     }
     const box = stateBox(child, depth + 1, false, work);
@@ -106,6 +119,19 @@ async function inner(state: ChartState, depth: number, work: LayoutContext): Pro
   }
   return blocks;
 }
+
+/** Gives a region the part of the pane that corresponds to its number of states. */
+function withRoomFor(child: ChartState, parent: ChartState, work: LayoutContext): LayoutContext {
+  const { ratio, paneWidth } = work;
+  if (parent.kind !== 'parallel' || paneWidth === undefined) return work;
+  const rows = Math.max(1, Math.round(Math.sqrt(parent.states.length / ratio)));
+  const share = Math.min(1, (rows * statesIn(child).length) / (statesIn(parent).length - 1));
+  return { ...work, ratio: ratio * share * rows, paneWidth: paneWidth * share };
+}
+
+/** Whether a block has so much more area than its pane that no other shape fits. */
+const isHopeless = ({ width, height }: LayoutBlock, { ratio, paneWidth = 0 }: LayoutContext): boolean =>
+  width * height * ratio > 1.5 * paneWidth ** 2;
 
 /** Tries both directions and returns the better layout. If both fail, retries without document order. */
 async function layoutSubgraph(
@@ -117,8 +143,9 @@ async function layoutSubgraph(
   if (work.detail === 'names') return withoutLines(state, depth, blocks, work);
   const { ratio, paneWidth } = work;
   const nested = state.states.some((child) => work.routes.pierced.has(child.id));
-  const attempt = async (direction: LayoutDirection, ordered: boolean, wrapTo?: number) => {
-    const style: LayoutAttempt = { direction, ordered, wrapTo };
+  const attempt = async (direction: LayoutDirection, ordered: boolean, share?: number) => {
+    const turned = share === undefined ? undefined : turnedOrder(state, work.routes, share);
+    const style: LayoutAttempt = { direction, ordered, turned };
     const subgraph = subgraphOf(state, blocks, style, work);
     const answer = await work.elk.layout(subgraph.graph).catch(() => undefined);
     const placed = answer && placeSubgraph(state, depth, blocks, subgraph, answer, direction, work);
@@ -132,11 +159,17 @@ async function layoutSubgraph(
     found.sort((a, b) => cost(a, ratio) - cost(b, ratio));
     const best = found.find((placed) => paneWidth !== undefined || beginsAtTop(state, placed)) ?? found[0];
     if (!best) continue;
-    const isTooLong = best === down ? best.height * ratio > 1.5 * best.width : best.width > 1.5 * best.height * ratio;
-    if (nested || isEnough || !isTooLong || cost(best, ratio) <= (paneWidth ?? Infinity)) return best;
-    // Wrapping makes some edges long, so it must save much room.
-    const wrapped = await attempt(best === down ? 'DOWN' : 'RIGHT', ordered, ratio);
-    return wrapped && cost(wrapped, ratio) < 0.85 * cost(best, ratio) ? wrapped : best;
+    // A chain that turns is harder to follow, so only a layout that is too long for its pane is turned.
+    if (!down || isEnough || cost(best, ratio) <= (paneWidth ?? Infinity)) return best;
+    const excess = (down.height * ratio) / down.width;
+    if (excess < 1.1 || isHopeless(down, work)) return best;
+    let shortest = best;
+    for (const share of [excess ** -0.5, 0.75 * excess ** -0.5]) {
+      const turned = await attempt('DOWN', ordered, share);
+      if (turned && cost(turned, ratio) < 0.95 * cost(shortest, ratio)) shortest = turned;
+      if (cost(shortest, ratio) <= (paneWidth ?? 0)) break;
+    }
+    return shortest;
   }
   work.asRows.add(state.id);
   return withoutLines(state, depth, blocks, work);

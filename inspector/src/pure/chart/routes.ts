@@ -32,10 +32,13 @@ export interface ChartRoutes {
 
 /** A state with this many handlers that lead to its own descendants can list them. */
 const MANY_HANDLERS = 3;
+/** An event that leads from this many states to the same target can be listed in these states. */
+const MANY_SOURCES = 4;
 
 /**
  * Splits a chart's transitions into edges and rows. A transition becomes a row if it leaves a parallel region or runs
- * between the children of a state in `asRows`. With `listsMany`, so do many transitions from a state to its descendants.
+ * between the children of a state in `asRows`. With `listsMany`, so do many transitions from a state to its
+ * descendants, and those of an event that many states handle alike.
  */
 export function edgeRoutesOf(chart: Chart, asRows: ReadonlySet<string> = new Set(), listsMany = false): ChartRoutes {
   const byId = new Map<string, ChartState>();
@@ -51,11 +54,12 @@ export function edgeRoutesOf(chart: Chart, asRows: ReadonlySet<string> = new Set
     if (member) line.members.push(member);
     lines.set(key, line);
   };
+  const repeated = listsMany ? repeatedTransitions([...byId.values()]) : new Set();
   for (const state of byId.values()) {
     const inward = state.transitions.filter((each) => route(tree, state, each).line?.within === state.id);
     const unrouted = listsMany && inward.length >= MANY_HANDLERS ? new Set([...asRows, state.id]) : asRows;
     for (const transition of state.transitions) {
-      const routing = withoutLine(route(tree, state, transition), tree, unrouted);
+      const routing = withoutLine(route(tree, state, transition), tree, repeated.has(transition) ? byId : unrouted);
       if (routing.line)
         add('transition', routing.line, { transition, ...(routing.target ? { target: routing.target } : {}) });
       else {
@@ -72,6 +76,23 @@ export function edgeRoutesOf(chart: Chart, asRows: ReadonlySet<string> = new Set
   }
   const pierced = new Set([...lines.values()].flatMap((line) => frames(tree, line)));
   return { lines: [...lines.values()], staying, pierced, byId, parentOf };
+}
+
+/**
+ * The transitions of events such as `RESET`, whose edges would cross the whole chart. The last of each event keeps its
+ * edge, and so does the only way out of a state.
+ */
+function repeatedTransitions(states: readonly ChartState[]): Set<ChartTransition> {
+  const groups = new Map<string, { transition: ChartTransition; isOnlyExit: boolean }[]>();
+  for (const { id, transitions } of states) {
+    const exits = transitions.filter(({ targets }) => targets.some((target) => target !== id));
+    for (const transition of exits.filter(({ kind }) => kind === 'event')) {
+      const key = JSON.stringify([transition.event, transition.targets]);
+      groups.set(key, [...(groups.get(key) ?? []), { transition, isOnlyExit: exits.length === 1 }]);
+    }
+  }
+  const repeated = [...groups.values()].flatMap((group) => (group.length < MANY_SOURCES ? [] : group.slice(0, -1)));
+  return new Set(repeated.flatMap(({ transition, isOnlyExit }) => (isOnlyExit ? [] : transition)));
 }
 
 type Ends = Pick<EdgeRoute, 'within' | 'from' | 'to'>;
@@ -121,7 +142,7 @@ function route(tree: Tree, source: ChartState, transition: Pick<ChartTransition,
 }
 
 /** If an edge lies within a state in `asRows`, replaces it with a text row that names its target. */
-function withoutLine(routing: Routing, { byId }: Tree, asRows: ReadonlySet<string>): Routing {
+function withoutLine(routing: Routing, { byId }: Tree, asRows: Pick<ReadonlySet<string>, 'has'>): Routing {
   const ends = routing.line ?? routing.hint;
   if (!ends || !asRows.has(ends.within)) return routing;
   return { target: routing.target ?? byId.get(ends.to)?.key ?? ends.to };

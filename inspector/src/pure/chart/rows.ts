@@ -160,11 +160,12 @@ export function edgeLabelRow(
   return transitionRow(transition, words, kindIcon(transition), 230, lettering);
 }
 
-/** The row for one event in a compact label, with each alternative guard on its own line. */
+/** The row for one event in a compact label, with each alternative guard on its own line. `isTerse` hides these. */
 export function compactEdgeLabelRow(
   transition: ChartTransition,
   guards: readonly string[],
   lettering: ChartLettering,
+  isTerse = false,
 ): TextRow {
   const word = { text: lettering.shorten(eventLabel(transition), 24), role: 'event' } as const;
   const conditions = guards.map(
@@ -174,7 +175,8 @@ export function compactEdgeLabelRow(
       fresh: true,
     }),
   );
-  return transitionRow(transition, [word, ...conditions], kindIcon(transition), 400, lettering);
+  const shown = isTerse ? conditions.slice(0, 1).map((): Word => ({ text: '[…]', role: 'guard' })) : conditions;
+  return transitionRow(transition, [word, ...shown], kindIcon(transition), 400, lettering);
 }
 
 /** Stacks rows vertically from (`left`, `top`). Returns them with their total size. */
