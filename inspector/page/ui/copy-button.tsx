@@ -8,10 +8,11 @@ interface CopyProps {
   readonly label: string;
   readonly title: string;
   readonly text: () => string | Promise<string>;
+  readonly disabled?: boolean;
 }
 
 /** A button that copies a text to the clipboard. */
-export function CopyButton({ label, title, text }: CopyProps) {
+export function CopyButton({ label, title, text, disabled = false }: CopyProps) {
   const isCopied = useSignal(false);
   const copy = async (): Promise<void> => {
     try {
@@ -23,7 +24,7 @@ export function CopyButton({ label, title, text }: CopyProps) {
     }
   };
   return (
-    <button type="button" class="copy" data-unpictured title={title} onClick={() => void copy()}>
+    <button type="button" class="copy" data-unpictured {...{ title, disabled }} onClick={() => void copy()}>
       {isCopied.value ? 'Copied' : label}
     </button>
   );

@@ -5,33 +5,51 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { useBrowser } from '@synod/test-support/browser';
 import { emptyDirectory, startCommand } from '@synod/test-support/command/synod';
-import { expect, it } from 'vitest';
+import { expect, it, type TestContext } from 'vitest';
 
 const open = useBrowser();
 const pathOf = (relative: string) => fileURLToPath(new URL(relative, import.meta.url));
 const CHECKOUT = readFileSync(pathOf('fixtures/played/src/checkout.ts'), 'utf8');
 const PATIENT = { timeout: 60_000 };
 
-it('plays a machine, marks its findings, follows its saves, and copies tests that run', async (context) => {
+/** Opens the page of `synod inspect` in a new project, which has a stand-in for jsdom. */
+async function inspect(context: TestContext, module: string, text: string, ...flags: string[]) {
   const folder = await emptyDirectory();
-  mkdirSync(join(folder, 'node_modules'));
+  mkdirSync(join(folder, 'node_modules/jsdom'), { recursive: true });
   for (const path of ['../node_modules/xstate', '../node_modules/@synod', '../../../node_modules/vitest'])
     symlinkSync(pathOf(path), join(folder, path.slice(path.indexOf('node_modules'))));
   const save = (name: string, text: string) => writeFileSync(join(folder, name), text);
   save('package.json', '{ "type": "module" }');
-  save('checkout.ts', CHECKOUT);
-  const [url] = await startCommand(['inspect', 'checkout.ts'], undefined, folder).saw(/http:\S+/);
+  save('node_modules/jsdom/index.js', "exports.JSDOM = class { window = { document: { title: 'Shop' } }; };");
+  save(module, text);
+  const [url] = await startCommand(['inspect', module, ...flags], undefined, folder).saw(/http:\S+/);
   const { page, complaints } = await open(context, url);
   await page.context().grantPermissions(['clipboard-read', 'clipboard-write']);
   const shows = (selector: string, text: RegExp) =>
     expect.poll(async () => (await page.locator(selector).allTextContents()).join('\n'), PATIENT).toMatch(text);
-  const transition = (text: string) => page.locator('.row[data-offer]', { hasText: text });
   const copyTest = async (note: RegExp) => {
     await page.locator('.machine-run .copy').click();
     await shows('.machine-headline', note);
     await shows('.machine-run .copy', /Copied/);
     return String(await page.evaluate('navigator.clipboard.readText()'));
   };
+  /** Returns the result of each test file, in the order of their names. */
+  const runTests = async () => {
+    const args = ['run', '--no-isolate', '--maxWorkers=1', '--reporter=json', '--outputFile=report.json'];
+    await startCommand(args, undefined, folder, pathOf('../../../node_modules/vitest/vitest.mjs')).ended;
+    const report: { testResults: { name: string; assertionResults: { status: string }[] }[] } = JSON.parse(
+      readFileSync(join(folder, 'report.json'), 'utf8'),
+    );
+    const results = report.testResults.toSorted((a, b) => a.name.localeCompare(b.name));
+    return results.map((file) => file.assertionResults[0]?.status);
+  };
+  return { page, complaints, save, shows, copyTest, runTests };
+}
+
+it('plays a machine, marks its findings, follows its saves, and copies tests that run', async (context) => {
+  const { page, complaints, save, shows, copyTest, runTests } = await inspect(context, 'checkout.ts', CHECKOUT);
+  const transition = (text: string) => page.locator('.row[data-offer]', { hasText: text });
+  const outdated = page.locator('.machine-check .outdated, .outdated-marks');
 
   await shows('.machine-headline', /checkout is in cart/);
   await transition('PAY').click();
@@ -55,15 +73,19 @@ it('plays a machine, marks its findings, follows its saves, and copies tests tha
   await shows('.machine-run li', /after 30 s.*paying → timedOut.*Violates/);
   const failing = await copyTest(/It fails while/);
 
+  expect(await outdated.count()).toBe(0);
   save('checkout.ts', CHECKOUT.replace('initial:', 'initial'));
   await shows('.machine-problem', /syntax error.*checkout.ts:23/);
   await shows('.machine-check header', /Outdated/);
+  expect(await outdated.count()).toBe(2);
+  expect(await page.locator('.machine-run .copy').isDisabled()).toBe(true);
   expect(await page.locator('.leaf.active').getAttribute('data-state')).toBe('checkout.timedOut');
   const fixed = CHECKOUT.replace("after: { 30000: 'timedOut' },", '').replaceAll('declined', 'denied');
   save('checkout.ts', fixed);
   await shows('.machine-headline', /Step 3, after 30 s, no longer fits/);
   await page.locator('[data-state="checkout.denied"]').waitFor();
   await shows('.machine-check', /No rule is violated/);
+  expect(await outdated.count()).toBe(0);
   expect(complaints).toEqual([]);
 
   // Each test runs against the first version, and against one in which its outcome must be the other.
@@ -74,11 +96,63 @@ it('plays a machine, marks its findings, follows its saves, and copies tests tha
   save('b.test.ts', passing.replace('./checkout', './dearer'));
   save('c.test.ts', failing);
   save('d.test.ts', failing.replaceAll('./checkout', './fixed'));
-  const args = ['run', '--no-isolate', '--maxWorkers=1', '--reporter=json', '--outputFile=report.json'];
-  await startCommand(args, undefined, folder, pathOf('../../../node_modules/vitest/vitest.mjs')).ended;
-  const report: { testResults: { name: string; assertionResults: { status: string }[] }[] } = JSON.parse(
-    readFileSync(join(folder, 'report.json'), 'utf8'),
+  expect(await runTests()).toEqual(['passed', 'failed', 'failed', 'passed']);
+});
+
+/** A retry charges twice, so even a run that ends in a retry can go on to violate the first rule. */
+const ORDER = `import { fromPromise, setup } from 'xstate';
+const bell = setup({}).createMachine({ id: 'bell', initial: 'off', states: { off: { after: { 50: 'on' } }, on: {} } });
+export const order = setup({ actors: { bell, charge: fromPromise(async () => {}) } }).createMachine({
+  id: 'order',
+  context: () => ({ title: document.title }),
+  invoke: { id: 'bell', src: 'bell' },
+  initial: 'cart',
+  states: {
+    cart: { on: { PAY: { target: 'paying', actions: 'track' } } },
+    paying: { invoke: { src: 'charge', onDone: 'paid', onError: 'cart' } },
+    paid: {},
+  },
+});
+const once = { name: 'Once', kind: 'always', holds: ({ shared }) => shared.count < 2 };
+export const check = {
+  first: true,
+  shared: { count: 0 },
+  fakes: { charge: ({ shared }) => void shared.count++ },
+  properties: [once, { name: 'Titled', kind: 'always', holds: ({ context }) => context.title === 'Shop' }],
+};`;
+
+it('plays a child, fakes and deployed machines with --dom, and copies tests that pass', async (context) => {
+  const { page, complaints, save, shows, copyTest, runTests } = await inspect(context, 'order.js', ORDER, '--dom');
+  const take = (name: string) => page.locator('.machine-next').getByRole('button', { name, exact: true }).click();
+  await shows('.machine-context', /title: 'Shop'/);
+  await page.getByLabel('Actor').selectOption('bell');
+  await page.locator('.row[data-offer]', { hasText: '50' }).click();
+  await shows('.machine-headline', /bell is in on/);
+  await page.locator('.active[data-state="bell.on"]').waitFor();
+  await page.getByLabel('Actor').selectOption('order');
+  await take('PAY');
+  await shows('.machine-run li', /cart → paying.*Not run: track/);
+  save('a.test.js', await copyTest(/It compares/));
+  for (const step of ['charge takes effect', 'charge rejects', 'PAY']) await take(step);
+  await shows('.machine-run li:nth-child(5)', /PAY/);
+  save('b.test.js', await copyTest(/checks only the rule “Titled”/));
+
+  await page.getByRole('button', { name: 'Restart', exact: true }).click();
+  const deployed = ORDER.replace('first:', "deploy: [{ address: 'order@a', persist: true }], first:");
+  save('order.js', deployed);
+  for (const step of ['order@a: PAY', 'a crashes', 'a starts again']) await take(step);
+  await shows('.machine-run li', /a starts again/);
+  save('c.test.js', (await copyTest(/checks only the rule/)).replaceAll('./order', './deployed'));
+  save('deployed.js', deployed);
+
+  const throws = "guard: () => { throw new Error('So long. '.repeat(99)); }";
+  save('order.js', ORDER.replace("actions: 'track'", throws));
+  await shows('.machine-check', /So long/);
+  const [pane, link] = await Promise.all(
+    ['.machine-check', '#finding-0 button'].map((selector) => page.locator(selector).boundingBox()),
   );
-  const results = report.testResults.toSorted((a, b) => a.name.localeCompare(b.name));
-  expect(results.map((file) => file.assertionResults[0]?.status)).toEqual(['passed', 'failed', 'failed', 'passed']);
+  expect(Number(link?.y) + Number(link?.height)).toBeLessThan(Number(pane?.y) + Number(pane?.height));
+  save('order.js', ORDER);
+  expect(complaints).toEqual([]);
+  expect(await runTests()).toEqual(['passed', 'passed', 'passed']);
 });

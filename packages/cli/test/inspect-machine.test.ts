@@ -9,7 +9,8 @@ import { startCommand, synod } from '@synod/test-support/command/synod';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { WebSocket } from 'ws';
 import { MachinePlayer } from '../src/inspect/machine/player.ts';
-import { SpareProcess } from '../src/inspect/machine/process.ts';
+import { MachineProcess, SpareProcess } from '../src/inspect/machine/process.ts';
+import { namesMachines } from '../src/inspect/machine/run.ts';
 
 const PATIENT = { timeout: 60_000 };
 const moduleOf = (config: string, rest = '') =>
@@ -100,13 +101,20 @@ it('refuses a folder without a machine', async () => {
   expect([code, err]).toEqual([2, expect.stringContaining('calls createMachine')]);
 });
 
-it('plays an input and a child, and survives a step that throws or loops', async () => {
-  const child = "const bell = createMachine({ initial: 'off', states: { off: { after: { 50: 'on' } }, on: {} } });";
-  const config = `{ context: ({ input }) => ({ n: input.n }), invoke: { id: 'bell', src: bell }, on: {
-    SET: { guard: ({ event }) => { while (event.n === 77 + 1); return true; }, actions: assign({ n: ({ event }) => event.n }) },
-    FAIL: { actions: assign(() => { throw new Error('broken'); }) } } }`;
-  const cases = 'export const cases = { inputs: [{ n: 1 }], events: { SET: [{ n: 2 }] } };';
-  const file = join(appFolder({ 'door.mjs': moduleOf(config, child + cases) }), 'door.mjs');
+it('refuses a module without a machine, and leaves a protocol to its loader', async () => {
+  const folder = appFolder({
+    'a.mjs': 'export const price = 1;',
+    'b.mjs': "export * from './c.mjs';",
+    'c.mjs': 'export const specification = {};',
+  });
+  const { code, err } = await synod('inspect', join(folder, 'a.mjs'));
+  expect([code, err]).toEqual([2, expect.stringMatching(/NOT_A_MACHINE.*It exports price/s)]);
+  expect(await namesMachines(join(folder, 'b.mjs'), {})).toBe(false);
+});
+
+/** Plays a module without a server. */
+function play(text: string) {
+  const file = join(appFolder({ 'door.mjs': text }), 'door.mjs');
   const spare = new SpareProcess();
   const player = new MachinePlayer({ steps: [] }, {}, spare, () => {});
   onTestFinished(() => {
@@ -118,7 +126,58 @@ it('plays an input and a child, and survives a step that throws or loops', async
     const choice = player.state.view?.choices.find((each) => each.label === label)?.id ?? '';
     return player.handle({ type: 'take', choice, value });
   };
-  await player.reload({ id: file, file });
+  const save = (saved = text) => {
+    writeFileSync(file, saved);
+    return player.reload({ id: file });
+  };
+  return { player, take, save };
+}
+
+it.each([
+  ['export const check = { maxEvent: 1 };', 'there is no option "maxEvent"'],
+  ["export const check = { properties: [{ name: 'Shut' }] };", 'PROPERTY_INVALID'],
+  ["export const check = { properties: [{ name: 'Shut', kind: 'always', holds: (s) => s.no.such }] };", 'such'],
+  ["export const check = { properties: [{ name: 'Shut', kind: 'step', holds: (s) => s.no.such }] };", 'such'],
+])('plays a machine whose check has a mistake: %s', async (mistake, says) => {
+  const { player, take, save } = play(moduleOf("{ on: { RING: { actions: ['chime', () => fetch('')] } } }", mistake));
+  await save();
+  expect(player.state).toMatchObject({ problem: undefined, checkProblem: expect.stringContaining(says) });
+  expect(player.state.view?.mistake).toContain(says);
+  await take('RING');
+  expect(player.state.view?.steps).toMatchObject([{ outcome: 'Handled', skippedActions: ['chime', '(inline)'] }]);
+});
+
+it('undoes a step that loops after a save', async () => {
+  const config = '{ on: { SET: { guard: ({ event }) => { while (event.n === LOOP); return true; }, actions: [] } } }';
+  const text = moduleOf(config, 'const LOOP = 0; export const cases = { events: { SET: [{ n: 1 }] } };');
+  const { player, take, save } = play(text);
+  await save();
+  await take('SET', '{"n": 1}');
+  await take('SET', '{"n": 2}');
+  vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
+  const ask = vi.spyOn(MachineProcess.prototype, 'ask');
+  onTestFinished(() => ask.mockRestore());
+  const saved = save(text.replace('LOOP = 0', 'LOOP = 2'));
+  while (!ask.mock.calls.some(([task]) => task === 'view')) await setTimeout(20);
+  vi.advanceTimersByTime(10_000);
+  vi.useRealTimers();
+  await saved;
+  expect(player.state.problem).toContain('did not end within 10 s');
+  await player.handle({ type: 'undo' });
+  const recovered = { isLoading: false, problem: undefined, checking: 'done', view: { taken: 1 } };
+  await expect.poll(() => player.state, PATIENT).toMatchObject(recovered);
+  await take('SET', '{"n": 3}');
+  expect(player.state.view?.steps.map(({ payload }) => payload)).toEqual(['{ n: 1 }', '{ n: 3 }']);
+});
+
+it('plays an input and a child, and survives a step that throws or loops', async () => {
+  const child = "const bell = createMachine({ initial: 'off', states: { off: { after: { 50: 'on' } }, on: {} } });";
+  const config = `{ context: ({ input }) => ({ n: input.n }), invoke: { id: 'bell', src: bell }, on: {
+    SET: { guard: ({ event }) => { while (event.n === 77 + 1); return true; }, actions: assign({ n: ({ event }) => event.n }) },
+    FAIL: { actions: assign(() => { throw new Error('broken'); }) } } }`;
+  const cases = 'export const cases = { inputs: [{ n: 1 }], events: { SET: [{ n: 2 }] } };';
+  const { player, take, save } = play(moduleOf(config, child + cases));
+  await save();
   expect(player.state.check).toMatchObject({ verdict: 'violated', findings: [{ line: 5 }] });
   await player.handle({ type: 'restart', input: '{"n": 5}' });
   await take('after 50 ms in bell');

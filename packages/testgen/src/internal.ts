@@ -34,6 +34,7 @@ export { stimulusOf } from './explore/stimuli.ts';
 export { type AppFindings, searchLoadedMachine } from './findings/findings.ts';
 export { partNamedIn } from './findings/place.ts';
 export { inventedCasesOf } from './generate/invented.ts';
+export { actionTitle } from './influence/actions.ts';
 export { ChartSource } from './load/chart-source.ts';
 export { type FoundMachine, findMachines, type ProjectMachines } from './load/project/find.ts';
 export { readSourceFiles } from './load/project/source-files.ts';

@@ -1,13 +1,11 @@
+import { pluralize } from '../../../src/pure/narrator/phrases.ts';
 import type { MachineCheck, MachineFinding, MachinePageState } from '../../../src/pure/system/machine-page.ts';
 import { CodeLink } from '../app/code-link.tsx';
 import { request } from './connection.ts';
 
-export const counted = (count: number, noun: string): string =>
-  `${count.toLocaleString('en')} ${noun}${count === 1 ? '' : 's'}`;
-
 /** The result of `synod check`. Only a complete check of the saved code can look like a pass. */
 export function CheckPane({ state }: { state: MachinePageState }) {
-  const { check, checking, checkProblem, problem, isLoading } = state;
+  const { check, checking, checkProblem, problem, isLoading, view } = state;
   const isWaitingForFix = checking === 'waiting' && problem !== undefined && !isLoading;
   const progress = isWaitingForFix ? 'The saved code is not checked.' : 'Checking …';
   return (
@@ -21,7 +19,7 @@ export function CheckPane({ state }: { state: MachinePageState }) {
         <span class="empty" role="status">
           {checking === 'done' &&
             check &&
-            `${counted(check.states, 'state')} · ${counted(check.assumptions.length, 'assumption')}`}
+            `${pluralize(check.states, 'state')} · ${pluralize(check.assumptions.length, 'assumption')}`}
           {(checking === 'waiting' || checking === 'running') && `${check ? 'Outdated. ' : ''}${progress}`}
         </span>
       </header>
@@ -31,6 +29,7 @@ export function CheckPane({ state }: { state: MachinePageState }) {
             <strong>The check failed, so nothing is known.</strong> {checkProblem}
           </p>
         )}
+        {view?.mistake && <p class="bad">Your run is played without the rules. {!checkProblem && view.mistake}</p>}
         {check && <Result check={check} isCurrent={checking === 'done'} />}
       </div>
     </section>
@@ -41,7 +40,7 @@ const Result = ({ check, isCurrent }: { check: MachineCheck; isCurrent: boolean 
   <>
     {check.verdict === 'holds' && isCurrent && (
       <p class="finding">
-        <strong class="good">No rule is violated under the assumptions below.</strong>
+        <strong>No rule is violated under the assumptions below.</strong>
       </p>
     )}
     {check.verdict === 'unknown' && (
@@ -52,9 +51,9 @@ const Result = ({ check, isCurrent }: { check: MachineCheck; isCurrent: boolean 
     {check.findings.map((finding, index) => (
       <Finding key={index} {...{ finding, index }} />
     ))}
-    <Sentences title={counted(check.gaps.length, 'gap')} lines={check.gaps} isOpen={check.verdict === 'unknown'} />
-    <Sentences title={counted(check.rules.length, 'rule')} lines={check.rules} />
-    <Sentences title={counted(check.assumptions.length, 'assumption')} lines={check.assumptions} />
+    <Sentences title={pluralize(check.gaps.length, 'gap')} lines={check.gaps} isOpen={check.verdict === 'unknown'} />
+    <Sentences title={pluralize(check.rules.length, 'rule')} lines={check.rules} />
+    <Sentences title={pluralize(check.assumptions.length, 'assumption')} lines={check.assumptions} />
   </>
 );
 
@@ -67,7 +66,6 @@ function Finding({ finding, index }: { finding: MachineFinding; index: number })
       <strong>
         {index + 1} {title}
       </strong>
-      <span>{detail}</span>
       <span class="finding-links">
         {run && (
           <button type="button" onClick={() => request({ type: 'play', finding: index })}>
@@ -76,6 +74,7 @@ function Finding({ finding, index }: { finding: MachineFinding; index: number })
         )}
         <CodeLink position={{ file, line, column: 1 }} isShort />
       </span>
+      <span>{detail}</span>
     </div>
   );
 }

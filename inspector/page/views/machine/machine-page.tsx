@@ -1,10 +1,10 @@
 import { activeLeaves, stateLabel } from '../../../src/pure/chart/lookup.ts';
-import { joinWithAnd } from '../../../src/pure/narrator/phrases.ts';
+import { joinWithAnd, pluralize } from '../../../src/pure/narrator/phrases.ts';
 import type { ListedMachine, MachinePageState, ShownMachine } from '../../../src/pure/system/machine-page.ts';
 import { connected } from '../../state/store.ts';
 import { Notice } from '../../ui/notice.tsx';
 import { Logo, ThemeButton } from '../../ui/top-bar.tsx';
-import { CheckPane, counted } from './check-pane.tsx';
+import { CheckPane } from './check-pane.tsx';
 import { pageState, request, shownMachine } from './connection.ts';
 import { NextPane } from './next-pane.tsx';
 import { ChartPane } from './played-chart.tsx';
@@ -117,5 +117,5 @@ function adviceOf({ view, problem }: MachinePageState): readonly [text: string, 
   if (view.choices.length === 0) return ['Nothing can happen next.', false];
   const count = view.choices.filter(({ samples }) => !samples[0]?.isRefused).length;
   if (count === 0) return ['Guards refuse the sample of each possible step. Click one to see why.', false];
-  return [`${counted(count, 'thing')} can happen next. Click one on the chart or in the list.`, false];
+  return [`${pluralize(count, 'thing')} can happen next. Click one on the chart or in the list.`, false];
 }

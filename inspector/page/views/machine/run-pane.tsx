@@ -5,8 +5,9 @@ import { CopyButton } from '../../ui/copy-button.tsx';
 import { request, requestTest } from './connection.ts';
 
 /** The user's steps with their outcomes. */
-export function RunPane({ state: { view, isRepeated } }: { state: MachinePageState }) {
+export function RunPane({ state: { view, isRepeated, isLoading, problem } }: { state: MachinePageState }) {
   const { steps = [], taken = 0 } = view ?? {};
+  const isStale = isLoading || problem !== undefined;
   const list = useRef<HTMLDivElement>(null);
   useEffect(() => {
     list.current
@@ -25,10 +26,10 @@ export function RunPane({ state: { view, isRepeated } }: { state: MachinePageSta
         <button type="button" disabled={steps.length === 0} onClick={() => request({ type: 'undo' })}>
           Undo
         </button>
-        <button type="button" disabled={steps.length === 0} onClick={() => request({ type: 'restart' })}>
+        <button type="button" disabled={steps.length === 0 && !problem} onClick={() => request({ type: 'restart' })}>
           Restart
         </button>
-        <CopyButton label="Copy as test" title="Copy this run as a Vitest file" text={copy} />
+        <CopyButton label="Copy as test" title="Copy this run as a Vitest file" text={copy} disabled={isStale} />
       </header>
       <div class="machine-list" ref={list}>
         <ol>
@@ -53,6 +54,7 @@ const Step = ({ step, number, isLast }: { step: ShownStep; number: number; isLas
         <b>{step.label}</b> {step.payload}
       </code>{' '}
       <span class="step-outcome">{step.summary ? `${step.outcome}:` : step.outcome}</span> {step.summary}
+      {step.skippedActions?.[0] && <div class="empty">Not run: {step.skippedActions.join(', ')}</div>}
       {step.was !== undefined && <div class="empty">Before the save: {step.was}</div>}
       {step.violations.map((rule) => (
         <div key={rule} class="bad">

@@ -68,6 +68,8 @@ export interface ShownStep {
   readonly summary: string;
   /** The rules that the step violates. */
   readonly violations: readonly string[];
+  /** The custom actions that the step has called, but that did not run. */
+  readonly skippedActions?: readonly string[];
   /** The outcome before the last save, if it was another. */
   readonly was?: string;
 }
@@ -93,6 +95,8 @@ export interface MachineView {
   readonly choices: readonly MachineChoice[];
   /** The error that has ended the run. */
   readonly error?: string;
+  /** The mistake for which the run lacks the module's rules. */
+  readonly mistake?: string | undefined;
 }
 
 export interface MachineFinding {

@@ -20,13 +20,12 @@ export const withSetupOption = (command: Command): Command =>
     .option('--dom', "define a browser's globals first, with the project's happy-dom or jsdom")
     .hook('preAction', () => defineGlobals(command.opts()));
 
-export async function defineGlobals({
-  setup,
-  dom,
-}: {
-  readonly dom?: boolean;
-  readonly setup?: string;
-}): Promise<void> {
+export interface GlobalsOptions {
+  readonly setup?: string | undefined;
+  readonly dom?: boolean | undefined;
+}
+
+export async function defineGlobals({ setup, dom }: GlobalsOptions): Promise<void> {
   if (setup === undefined && !dom) return;
   const { installDom, loadModule } = await import('@synod/files/internal/modules');
   if (dom) await installDom(resolve('package.json'));

@@ -1,13 +1,11 @@
 // The process that loads and checks one machine of a folder.
 import nodeModule from 'node:module';
-import { remoteCompiler } from '@synod/files/internal/modules';
 import { Output, toJson } from '@synod/terminal/output';
-import { remoteTypes } from '@synod/testgen/internal/types';
 import { type AppCommandOptions, type AppReport, checkAppSource } from '../app/check.ts';
 import { loadAppSource } from '../app/source.ts';
 import { defineGlobals } from '../commands/machine-options.ts';
 import { describeLoadFailure } from './failure.ts';
-import { askParent } from './requests.ts';
+import { connectToParent } from './requests.ts';
 
 export interface MachineTask {
   readonly module: string;
@@ -27,20 +25,13 @@ export type ChildMessage =
 
 const PROGRESS_INTERVAL_MS = 250;
 
-const send = process.send?.bind(process) as (message: ChildMessage) => void;
-// Some modules report to their process manager if they seem to have one.
-Reflect.deleteProperty(process, 'send');
+const send = connectToParent<ChildMessage>();
 // The output of this process is discarded, but a mistake in the exports must be seen.
 console.warn = (warning: unknown) => {
   if (typeof warning === 'string' && warning.startsWith('synod: OPTION_UNKNOWN')) send({ warning });
 };
-// The parent handles Ctrl-C. As in the check of one machine, a module's background work may fail.
-for (const event of ['SIGINT', 'uncaughtException']) process.on(event, () => {});
-process.on('disconnect', () => process.exit());
 // Node can then end if a module waits for something that never happens.
 process.channel?.unref();
-remoteCompiler.compile = askParent;
-remoteTypes.read = async (request) => askParent(request);
 
 try {
   const { module, flags } = JSON.parse(process.argv.pop() as string) as MachineTask;

@@ -4,8 +4,8 @@ import { readSync, writeFileSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import type { Duplex } from 'node:stream';
 import { deserialize, serialize } from 'node:v8';
-import { type CompileRequest, compileForOthers } from '@synod/files/internal/modules';
-import type { TypeProcess, TypeRequest } from '@synod/testgen/internal/types';
+import { type CompileRequest, compileForOthers, remoteCompiler } from '@synod/files/internal/modules';
+import { remoteTypes, type TypeProcess, type TypeRequest } from '@synod/testgen/internal/types';
 
 type Request = CompileRequest | TypeRequest;
 
@@ -27,10 +27,23 @@ export function answerRequests(child: ChildProcess, types: Pick<TypeProcess, 're
   lines.on('line', async (line) => pipe.write(encode(await answerTo(line).catch(() => undefined))));
 }
 
+/** Prepares this process for a user's module. Returns the function that sends a message to the parent. */
+export function connectToParent<Message>(): (message: Message) => void {
+  const send = process.send?.bind(process) as (message: Message) => void;
+  // Some modules report to their process manager if they seem to have one.
+  Reflect.deleteProperty(process, 'send');
+  // The parent handles Ctrl-C. As in the check of one machine, a module's background work may fail.
+  for (const event of ['SIGINT', 'uncaughtException']) process.on(event, () => {});
+  process.on('disconnect', () => process.exit());
+  remoteCompiler.compile = askParent;
+  remoteTypes.read = async (request) => askParent(request);
+  return send;
+}
+
 let isOpen = HAS_PIPE;
 
 /** Returns undefined once the pipe has failed. The child then does the work itself. */
-export function askParent<Answer>(request: Request): Answer | undefined {
+function askParent<Answer>(request: Request): Answer | undefined {
   if (!isOpen) return undefined;
   try {
     writeFileSync(PIPE_FD, encode(request));

@@ -5,23 +5,21 @@ import {
   type AppTransition,
   NO_ERRORS,
   recordModelRun,
+  replayRun,
   type Stimulus,
   savedRunOf,
   withTimes,
   writeSystemTest,
 } from '@synod/testgen/internal';
 import type { AppSource } from '../../app/source.ts';
+import { unlessThrown } from '../../diagnosis/run-states.ts';
 import { destinationOf, importPath, relativeImportOf } from '../../generate/run.ts';
 import { testOfMachineRun } from '../../replay/machine.ts';
 import type { PlayedMachine } from './play.ts';
 
 /** Writes a run as a test. A run that violates a rule becomes a regression test. Any other test compares each step. */
-export async function testOfRun(
-  source: AppSource,
-  machine: PlayedMachine,
-  played: PlayedRun,
-  setup: string | undefined,
-): Promise<CopiedTest> {
+export async function testOfRun(machine: PlayedMachine, played: PlayedRun, setup?: string): Promise<CopiedTest> {
+  const { source } = machine;
   const { subject, subjects } = source;
   const { dir, name, ext } = parse(subjects.module);
   const out = join(dir, `${name}.run.test.${/ts/.test(ext) ? 'ts' : ext === '.mjs' ? 'mjs' : 'js'}`);
@@ -32,29 +30,25 @@ export async function testOfRun(
   const violated = untimed.flatMap(({ violations }) => violations)[0]?.property ?? played.property;
   const stimuli = violated === undefined && !source.options.deploy ? stimuliOf(run) : undefined;
   if (stimuli && run.length === untimed.length && endsAlike(source, run, stimuli)) {
-    const title =
-      shown
-        .slice(0, run.length - 1)
-        .map(({ label }) => label)
-        .join(', ') || 'starts';
+    const labels = shown.slice(0, run.length - 1).map(({ label }) => label);
     const globals = setup !== undefined && { setup: importPath(setup, out) };
     const options = { ...relativeImportOf(subjects, out), ...globals, ...destinationOf(out) };
-    const code = writeSystemTest(subject, { input, steps: stimuli }, options, title);
+    const code = writeSystemTest(subject, { input, steps: stimuli }, options, labels.join(', ') || 'starts');
     return copied(code, 'It compares the state, the context and the actions after each step.');
   }
+  const { options } = machine.sourceToCheck;
   const steps = untimed.flatMap(({ step }) => step ?? []);
-  const property = violated ?? machine.app.properties[0]?.name ?? NO_ERRORS;
-  const origin = {
-    command: 'check',
-    module: subjects.module,
-    machine: subject.machine.id,
-    seed: 1,
-    real: true,
-  } as const;
-  const file = savedRunOf(origin, { property, kind: 'always', message: '', input, steps });
+  // The test also lets the pending steps finish, which may violate a rule that the run itself keeps.
+  const rules = [...machine.app.properties.flatMap(({ name, kind }) => (kind === 'sometimes' ? [] : name)), NO_ERRORS];
+  const passes = (property: string) =>
+    unlessThrown(() => !replayRun(subject.machine, { property, input, steps }, options));
+  const kept = violated === undefined ? rules.find(passes) : undefined;
+  const property = violated ?? kept ?? (rules[0] as string);
+  const origin = { module: subjects.module, machine: subject.machine.id, seed: 1, real: true };
+  const file = savedRunOf({ command: 'check', ...origin }, { property, kind: 'always', message: '', input, steps });
   const flags = setup === undefined ? {} : { setup };
   const code = await testOfMachineRun({ ...source, file, run: { property, input, steps } }, flags, out);
-  if (violated !== undefined) return copied(code, `It fails while these steps violate “${property}”.`);
+  if (kept === undefined) return copied(code, `It fails while these steps lead to a violation of “${property}”.`);
   return copied(code, `The run needs the model of the whole app, so the test checks only the rule “${property}”.`);
 }
 

@@ -14,6 +14,7 @@ import {
   type AppState,
   type AppStep,
   type AppTransition,
+  actionTitle,
   allChoices,
   differingFields,
   displayValue,
@@ -22,25 +23,56 @@ import {
   withActorPaths,
   withoutInternalIds,
 } from '@synod/testgen/internal';
-import type { AppSource } from '../../app/source.ts';
+import { type AppSource, loadAppSource } from '../../app/source.ts';
+import { loadMachineSource } from '../../generate/source.ts';
 import { choiceIdOf, hasPayload, payloadOf, preview, readValue, sampleOf, stepOfChoice, withPayload } from './steps.ts';
 import { type GuardCall, isUnhandled, labelOf, machineIdOf, machinesIn, outcomeOf, shownChartOf } from './words.ts';
 
 const MAX_FIELD_LENGTH = 4_000;
 
+/** Is told what comes next, so that an endless loop can be named. */
+type OnWork = (what: string) => void;
+
+const isRuleError = (error: unknown): boolean => isSynodError(error) && error.code.startsWith('PROPERTY_');
+
 /** Takes a user's steps on the model that `synod check` searches. */
 export class PlayedMachine {
-  readonly app: App;
-  readonly #onWork: (what: string) => void;
+  app: App;
+  readonly source: AppSource;
+  readonly #onWork: OnWork;
+  /** The error for which the module's rules, or all options of its check, are left out. */
+  #mistake: unknown;
   #calls: GuardCall[] = [];
 
-  /** `onWork` is told what comes next, so that an endless loop can be named. */
-  constructor({ subject, options }: AppSource, onWork: (what: string) => void) {
-    // This bound limits a search, not a person.
-    const { maxEvents: _, ...unbounded } = options;
-    this.app = new App(subject.machine, unbounded);
+  /** If the exports `check` or `properties` have a mistake, loads the machine without them. */
+  static async load(module: string, onWork: OnWork): Promise<PlayedMachine> {
+    try {
+      return new PlayedMachine(await loadAppSource(module, {}), onWork);
+    } catch (mistake) {
+      const bare = await loadMachineSource(module, { seed: 1 });
+      const options = { cases: bare.payloads.options ?? {} };
+      return new PlayedMachine({ ...bare, options, properties: [], ignoresCases: false }, onWork, mistake);
+    }
+  }
+
+  private constructor(source: AppSource, onWork: OnWork, mistake?: unknown) {
+    this.source = source;
     this.#onWork = onWork;
-    for (const member of this.app.members.values()) member.onDecision = (call) => void this.#calls.push(call);
+    this.#mistake = mistake;
+    this.app = this.#createApp(source.options);
+  }
+
+  /** @throws the mistake in the module's check, if there is one. */
+  get sourceToCheck(): AppSource {
+    if (this.#mistake) throw this.#mistake;
+    return this.source;
+  }
+
+  /** `maxEvents` limits a search, not a person. */
+  #createApp({ maxEvents: _, ...options }: AppSource['options']): App {
+    const app = new App(this.source.subject.machine, options);
+    for (const member of app.members.values()) member.onDecision = (call) => void this.#calls.push(call);
+    return app;
   }
 
   /** The chart of a machine that has not started. */
@@ -56,10 +88,7 @@ export class PlayedMachine {
   }
 
   /** Takes the steps up to the first that does not fit. @throws SynodError `USAGE` for an invalid input. */
-  follow({ input, steps }: PlayedRun): {
-    readonly run: readonly AppTransition[];
-    readonly shown: readonly ShownStep[];
-  } {
+  follow({ input, steps }: PlayedRun): { run: readonly AppTransition[]; shown: readonly ShownStep[] } {
     this.#onWork('The start');
     let last = startApp(this.app, input === undefined ? this.#inputs[0] : readValue(input, () => this.#inputs));
     const run = [last];
@@ -72,18 +101,37 @@ export class PlayedMachine {
         this.#onWork(`The step "${label}"`);
         last = this.#take(last, played);
       } catch (error) {
+        if (isRuleError(error)) throw error;
         const summary = withoutInternalIds(isSynodError(error) ? error.message : describeError(error));
         return { ...unfit, outcome: 'No longer fits', summary };
       }
       run.push(last);
       const violations = last.isFatal ? [] : last.violations.map(({ property }) => property);
       const payload = preview(last.step && payloadOf(last.step));
-      return { label, payload, violations, ...outcomeOf(this.app, before, last, this.#calls) };
+      return {
+        label,
+        payload,
+        violations,
+        skippedActions: skippedIn(last),
+        ...outcomeOf(this.app, before, last, this.#calls),
+      };
     });
     return { run, shown };
   }
 
+  /** After a rule has thrown, plays without the rules. */
   view(played: PlayedRun): MachineView {
+    try {
+      return { ...this.#view(played), mistake: this.#mistake ? describeError(this.#mistake) : undefined };
+    } catch (error) {
+      if (!isRuleError(error) || this.#mistake) throw error;
+      this.#mistake = error;
+      this.app = this.#createApp({ ...this.source.options, properties: [] });
+      return this.view(played);
+    }
+  }
+
+  #view(played: PlayedRun): MachineView {
     const { run, shown } = this.follow(played);
     const { state, isFatal, violations, members } = run.at(-1) as AppTransition;
     const before = run.at(-2)?.state;
@@ -150,12 +198,18 @@ export class PlayedMachine {
         transitions: own.map(({ transition }) => transition),
         isRefused: result.transitions.length === 0 && result.guards.length > 0,
       };
-    } catch {
+    } catch (error) {
+      if (isRuleError(error)) throw error;
       // The page shows the error when the user takes the step.
       return unplaced;
     }
   }
 }
+
+const skippedIn = ({ members }: AppTransition): readonly string[] =>
+  members
+    .flatMap(({ result }) => result?.actions ?? [])
+    .flatMap(({ type, hasRun }) => (hasRun ? [] : actionTitle(type)));
 
 function showMachines(state: AppState, before: AppState | undefined): readonly ShownMachine[] {
   const earlier = before ? machinesIn(before) : [];

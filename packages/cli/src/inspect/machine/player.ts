@@ -11,7 +11,7 @@ import type {
 } from '@synod/inspector/internal';
 import { isSynodError, SynodError } from '@synod/protocol';
 import { describeError } from '@synod/protocol/internal';
-import type { GlobalsOptions } from './child.ts';
+import type { GlobalsOptions } from '../../commands/machine-options.ts';
 import { MachineProcess, type SpareProcess } from './process.ts';
 import { TypeCache } from './types.ts';
 
@@ -46,7 +46,7 @@ export class MachinePlayer {
   }
 
   /** Loads the saved code, repeats the steps, and then checks the machine. */
-  async reload({ id, reason }: ListedMachine): Promise<void> {
+  async reload({ id, reason }: Pick<ListedMachine, 'id' | 'reason'>): Promise<void> {
     const save = ++this.#saves;
     this.#module = id;
     this.#stopBackground();
@@ -58,8 +58,10 @@ export class MachinePlayer {
   /** @throws SynodError if the request changes nothing. */
   handle(request: Exclude<MachineRequest, { type: 'select' }>): Promise<CopiedTest | undefined> {
     return this.#inTurn(async () => {
-      if (request.type === 'test') return this.#ask((player) => player.ask('test', this.run));
+      if (request.type === 'test')
+        return this.#ask((player) => player.ask('test', { run: this.run, ...this.#globals }));
       const run = this.#runAfter(request);
+      if (this.#player?.hasEnded && request.type !== 'take') return void this.#replaceRun(run, request.type === 'undo');
       const view = await this.#ask((player) => player.ask('view', run));
       if (request.type === 'take' && view.taken < run.steps.length)
         throw new SynodError('USAGE', `The step was not taken. ${view.steps[view.taken]?.summary}`);
@@ -90,6 +92,15 @@ export class MachinePlayer {
     if (!view?.choices.some(({ id }) => id === choice)) throw new SynodError('USAGE', 'This step is not possible now.');
     if (steps.length >= MAX_STEPS) throw new SynodError('USAGE', `A run has at most ${MAX_STEPS} steps; restart it.`);
     return { input, steps: [...steps, { choice, value }] };
+  }
+
+  /** Gives a new process another run, because the present one may be what has ended the last process. */
+  #replaceRun(run: PlayedRun, keepsSteps: boolean): Promise<void> {
+    const { view } = this.state;
+    const taken = keepsSteps ? run.steps.length : 0;
+    this.run = run;
+    this.#set({ view: view && { ...view, steps: view.steps.slice(0, taken), taken } });
+    return this.reload({ id: this.#module });
   }
 
   #inTurn<T>(work: () => Promise<T>): Promise<T> {
@@ -164,7 +175,7 @@ export class MachinePlayer {
       await checker.ask('load', { module: this.#module, ...this.#globals });
       // The samples of the payloads follow the types.
       if (this.#types.hasChanged && !this.#loader) void this.#load(false);
-      const check = await checker.ask('check', null);
+      const check = await checker.ask('check', this.#module);
       if (this.#checker === checker) this.#set({ check, checking: 'done' });
     } catch (error) {
       if (this.#checker === checker)

@@ -1,32 +1,33 @@
 import { readFileSync, statSync } from 'node:fs';
 import { referenceOf } from '@synod/files/internal/modules';
 import { startMachineInspector } from '@synod/inspector/internal';
+import { isSynodError } from '@synod/protocol';
 import { interruptible, untilAborted } from '@synod/terminal/interrupt';
 import { refusePort } from '@synod/terminal/options';
 import type { Output } from '@synod/terminal/output';
+import type { GlobalsOptions } from '../../commands/machine-options.ts';
 import { isSpecificationName, specificationIn } from '../../specifications.ts';
-import type { GlobalsOptions } from './child.ts';
 import { MachineProcess } from './process.ts';
 import { MachineSession } from './session.ts';
 
 const MODULE = /\.[cm]?[jt]sx?$/;
 
-/** Whether an argument names XState machines, and not a protocol or a saved run. */
+/** Whether an argument names XState machines, and not a protocol or a saved run. @throws SynodError `NOT_A_MACHINE`. */
 export async function namesMachines(target: string, { setup, dom }: GlobalsOptions): Promise<boolean> {
   if (isSpecificationName(target)) return false;
   const { file, name } = referenceOf(target);
   const stats = statSync(file, { throwIfNoEntry: false });
   if (stats?.isDirectory()) return name === undefined && !specificationIn(file);
-  if (!stats?.isFile() || name !== undefined || !MODULE.test(file))
-    return stats?.isFile() === true && name !== undefined;
+  if (!stats?.isFile()) return false;
+  if (name !== undefined || !MODULE.test(file)) return name !== undefined;
   const text = readFileSync(file, 'latin1');
-  const mayBeProtocol = /\bspecification\b/.test(text);
+  const mayBeProtocol = /\b(defineS|s)pecification\b/.test(text);
   if (!mayBeProtocol && /\bcreateMachine\b/.test(text) && !/export\s*\*/.test(text)) return true;
   const probe = new MachineProcess();
   // If the module cannot be loaded, its text decides which loader reports that.
   return probe
     .ask('isMachine', { module: file, setup, dom })
-    .catch(() => !mayBeProtocol)
+    .catch((error) => (isSynodError(error, 'NOT_A_MACHINE') && !mayBeProtocol ? Promise.reject(error) : !mayBeProtocol))
     .finally(() => probe.stop());
 }
 
