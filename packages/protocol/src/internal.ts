@@ -70,6 +70,7 @@ export {
   timersOf,
   toEmitEffect,
   type UnknownOption,
+  unlessThrown,
   VirtualEnvironment,
   VirtualTimers,
   withPatchedGlobals,

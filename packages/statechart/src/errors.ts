@@ -53,3 +53,12 @@ export function describeError(error: unknown): string {
     return 'an error that cannot be told';
   }
 }
+
+/** Returns the result of `work`, or undefined if it throws. */
+export function unlessThrown<T>(work: () => T): T | undefined {
+  try {
+    return work();
+  } catch {
+    return undefined;
+  }
+}

@@ -53,7 +53,7 @@ export type { Compiled } from './compile/compile.ts';
 export { processWide, recogniseAcrossCopies } from './copies.ts';
 export { machineClassOf } from './dialect.ts';
 export { type SendEvent, toEmitEffect } from './effects.ts';
-export { describeError, isSynodError, SynodError } from './errors.ts';
+export { describeError, isSynodError, SynodError, unlessThrown } from './errors.ts';
 export { effectOf, type RunningTimer, takenTransitionsOf, timersOf, transitionsOf } from './inspection.ts';
 export { type LiveActorReason, liveActorReasonOf, mayNeedActor } from './live/needs-actor.ts';
 export type { StoredActor, StoredTimer } from './live/stored-actor.ts';

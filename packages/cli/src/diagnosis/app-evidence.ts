@@ -5,11 +5,11 @@ import {
   redactValue,
   SECRET_PLACEHOLDER,
   truncateText,
+  unlessThrown,
 } from '@synod/protocol/internal';
 import type { MachineProperty } from '@synod/testgen';
 import { type AppSnapshot, validateProperties } from '@synod/testgen/internal';
 import type { StateValue } from 'xstate';
-import { unlessThrown } from './run-states.ts';
 import { describeValue } from './values.ts';
 
 const MAX_VALUES = 5;

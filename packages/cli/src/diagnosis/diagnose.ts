@@ -8,12 +8,13 @@ import {
   type TraceRecord,
 } from '@synod/protocol';
 import type { NetworkView, Roles, StateProperty } from '@synod/protocol/internal';
+import { unlessThrown } from '@synod/protocol/internal';
 import type { ActorChange } from '@synod/trace/internal';
 import { type DescribedEvidence, evidenceOfState, evidenceOfStep } from './evidence.ts';
 import { evidenceOfHistory } from './history.ts';
 import { compareWithOriginal, type Mutation } from './mutant.ts';
 import { evidenceWithNetwork } from './network.ts';
-import { RunStates, unlessThrown } from './run-states.ts';
+import { RunStates } from './run-states.ts';
 
 /** A run of the checker or the simulator. */
 interface JudgedRun {

@@ -8,8 +8,9 @@ import {
   redactValue,
   type StateProperty,
   type StepProperty,
+  unlessThrown,
 } from '@synod/protocol/internal';
-import { type RunStates, unlessThrown, type ViewChange } from './run-states.ts';
+import type { RunStates, ViewChange } from './run-states.ts';
 import { describeDifferences, describeValue, isSameValue, partOf } from './values.ts';
 
 /** Evidence whose values are text. */

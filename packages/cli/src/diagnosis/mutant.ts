@@ -11,10 +11,11 @@ import {
   Stepper,
   type TimerEffect,
   toTimedEvent,
+  unlessThrown,
   VIEWER_LIMITS,
 } from '@synod/protocol/internal';
 import { type Fields, missedEffect, type RepeatedStep, repeat, withDiskOfCrash } from './repeat.ts';
-import { type RunStates, unlessThrown, type ViewChange } from './run-states.ts';
+import type { RunStates, ViewChange } from './run-states.ts';
 import { describeDifferences, describeValue, isSameValue } from './values.ts';
 
 /** A mutant, and the protocol from which it is derived. */

@@ -1,7 +1,7 @@
 import type { Address } from '@synod/protocol';
-import { durableState, type HostStep, Stepper, toTimedEvent } from '@synod/protocol/internal';
+import { durableState, type HostStep, Stepper, toTimedEvent, unlessThrown } from '@synod/protocol/internal';
 import type { AnyMachineSnapshot } from 'xstate';
-import { type RunStates, unlessThrown, type ViewChange } from './run-states.ts';
+import type { RunStates, ViewChange } from './run-states.ts';
 import { isSameValue } from './values.ts';
 
 export type Fields = Readonly<Record<string, unknown>>;

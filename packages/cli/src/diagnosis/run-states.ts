@@ -45,12 +45,3 @@ export class RunStates {
   /** Hides the secrets and credentials in a value, or all of it if `field` is secret. */
   redact = <T>(value: T, field = ''): T => Object.values(redactValue({ [field]: value }, this.#secrets))[0] as T;
 }
-
-/** Runs a protocol's code on a state that no run may reach. Returns undefined if it throws. */
-export function unlessThrown<T>(run: () => T): T | undefined {
-  try {
-    return run();
-  } catch {
-    return undefined;
-  }
-}

@@ -4,10 +4,10 @@ import { isLibrary } from '@synod/files/internal/modules';
 import type { DescribedFact, Diagnosis, RecordRange } from '@synod/inspector/internal';
 import type { TraceRecord } from '@synod/protocol';
 import type { SourcePosition } from '@synod/protocol/internal';
+import { unlessThrown } from '@synod/protocol/internal';
 import { ChartSource, partNamedIn } from '@synod/testgen/internal';
 import type { AnyStateMachine } from 'xstate';
 import type { PropertyRead } from '../diagnosis/app-evidence.ts';
-import { unlessThrown } from '../diagnosis/run-states.ts';
 
 /** The node that stands for a machine in the recording of a run. */
 export const nodeOfMachine = (name: string): string => name.match(/\w+/g)?.join('-') ?? 'app';

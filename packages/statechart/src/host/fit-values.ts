@@ -1,4 +1,5 @@
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
+import { unlessThrown } from '../errors.ts';
 import { receivedAt, senderOf, withSender } from '../sender.ts';
 import type { MigratedChild } from './fit-children.ts';
 import type { InternalActor } from './internals.ts';
@@ -68,14 +69,6 @@ export function checkInput(
     throw new Error(
       `its actor "${storedId}" may run with an input from the old context; convert it with "${field}" in "actors" of each entry that has "context"`,
     );
-}
-
-function unlessThrown(compute: () => unknown): unknown {
-  try {
-    return compute();
-  } catch {
-    return undefined;
-  }
 }
 
 /** An input that needs its event cannot be computed again. Tells whether its function names a converted field, or may hide one. */

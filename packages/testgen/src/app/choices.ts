@@ -1,4 +1,4 @@
-import { canonical, fitsDescriptor } from '@synod/protocol/internal';
+import { canonical, fitsDescriptor, unlessThrown } from '@synod/protocol/internal';
 import { activeStates, type PureActorState, parentOf, pathOf } from '@synod/statechart/internal';
 import type { EventObject } from 'xstate';
 import { parseFunction } from '../code/source.ts';
@@ -9,7 +9,6 @@ import type { AppStep } from '../steps/app-step.ts';
 import { sendStepsOf } from '../steps/step.ts';
 import { memoizeWeak } from '../values/memoize.ts';
 import { withActorPaths } from '../values/refs.ts';
-import { unlessThrown } from '../values/unless-thrown.ts';
 import { typesTaken } from '../world/subject.ts';
 import { eventDescriptorsOf, hasEventless, typesUnhandled } from '../world/unhandled.ts';
 import type { LazySubjectState } from '../world/world.ts';

@@ -1,11 +1,10 @@
-import { functionsOf, machineAndDescendants } from '@synod/protocol/internal';
+import { functionsOf, machineAndDescendants, unlessThrown } from '@synod/protocol/internal';
 import type { PureActorState } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import { membersUsedBy } from '../influence/used.ts';
 import { atStart } from '../payloads/contexts.ts';
 import { leavesOf } from '../payloads/vary.ts';
 import { memoizeWeak } from '../values/memoize.ts';
-import { unlessThrown } from '../values/unless-thrown.ts';
 import type { App } from './app.ts';
 import { DELAYS, originsOf } from './origins.ts';
 import { type ChosenPayload, chosenInput, chosenPayloads } from './sampled.ts';

@@ -1,4 +1,11 @@
-import { contextFactoryOf, functionsOn, isPlain, isPlainObject, machineAndDescendants } from '@synod/protocol/internal';
+import {
+  contextFactoryOf,
+  functionsOn,
+  isPlain,
+  isPlainObject,
+  machineAndDescendants,
+  unlessThrown,
+} from '@synod/protocol/internal';
 import type { DecisionCall } from '@synod/statechart/internal';
 import { ANY_FIELD } from '../code/source.ts';
 import { tryReadProperty } from '../code/term.ts';
@@ -9,7 +16,6 @@ import { ordersOf } from '../payloads/orders.ts';
 import { hintsIn, leavesOf, substitutionsOf, variationsOf } from '../payloads/vary.ts';
 import { distinctByValue, structuralKey } from '../values/identity.ts';
 import { entryOf } from '../values/memoize.ts';
-import { unlessThrown } from '../values/unless-thrown.ts';
 import {
   addReads,
   type ConditionRecord,

@@ -1,5 +1,4 @@
-import { callerOf, withCaller } from '@synod/statechart/internal';
-import { unlessThrown } from '../values/unless-thrown.ts';
+import { callerOf, unlessThrown, withCaller } from '@synod/statechart/internal';
 import { fieldTerm } from './term.ts';
 
 /** The analysis treats the possible callers as a list in this context field, because a payload cannot choose them. */

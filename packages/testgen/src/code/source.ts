@@ -1,6 +1,6 @@
+import { unlessThrown } from '@synod/protocol/internal';
 import { type AnyNode, parseExpressionAt } from 'acorn';
 import { memoizeWeak } from '../values/memoize.ts';
-import { unlessThrown } from '../values/unless-thrown.ts';
 
 export type Callable = (...args: never[]) => unknown;
 

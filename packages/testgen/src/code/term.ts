@@ -1,5 +1,5 @@
+import { unlessThrown } from '@synod/protocol/internal';
 import type { AnyNode } from 'acorn';
-import { unlessThrown } from '../values/unless-thrown.ts';
 import { type ContextLookup, type FieldLens, IDENTITY_LENS } from './lens.ts';
 
 /** The object that a field belongs to. */

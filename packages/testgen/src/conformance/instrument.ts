@@ -1,9 +1,8 @@
-import { isObject } from '@synod/protocol/internal';
+import { isObject, unlessThrown } from '@synod/protocol/internal';
 import type { AnyNode } from 'acorn';
 import { closureOf } from '../code/closure.ts';
 import { astChildren, type Callable, type FunctionNode, parseFunction } from '../code/source.ts';
 import { memoizeWeak } from '../values/memoize.ts';
-import { unlessThrown } from '../values/unless-thrown.ts';
 
 /** A comparison in the source code of a guard, or another operand of `&&` or `||`. */
 export interface SourceCondition {

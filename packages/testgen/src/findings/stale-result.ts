@@ -1,10 +1,9 @@
-import { isPlainObject } from '@synod/protocol/internal';
+import { isPlainObject, unlessThrown } from '@synod/protocol/internal';
 import { lastOf, stepsOf, type TakenRun } from '../app/confirm.ts';
 import { differingFields, isSameValue } from '../app/describe.ts';
 import { isCallable } from '../code/source.ts';
 import { summaryOf } from '../influence/summary.ts';
 import { atStart } from '../payloads/contexts.ts';
-import { unlessThrown } from '../values/unless-thrown.ts';
 import { type PromiseProbe, type Suspicion, transitionsOf } from './probe.ts';
 
 /** Finds a run in which a promise's input changes, and the result for the old input is applied. */

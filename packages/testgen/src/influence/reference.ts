@@ -1,11 +1,10 @@
-import { isObject } from '@synod/protocol/internal';
+import { isObject, unlessThrown } from '@synod/protocol/internal';
 import { parentOf } from '@synod/statechart/internal';
 import type { AnyActorRef } from 'xstate';
 import { hiddenPartsOf } from '../code/captured.ts';
 import { tryReadProperty } from '../code/term.ts';
 import { entryOf, memoizeWeak } from '../values/memoize.ts';
 import { isActorRef } from '../values/refs.ts';
-import { unlessThrown } from '../values/unless-thrown.ts';
 import { Created } from './created.ts';
 import { EACH, type Key, WHOLE } from './place.ts';
 import { Container, either, type Value, valueOfForm } from './value.ts';

@@ -5,6 +5,7 @@ import {
   rebuildMachine,
   type TransitionConfig,
   type TransitionRef,
+  unlessThrown,
 } from '@synod/protocol/internal';
 import type { AnyStateMachine } from 'xstate';
 import * as xstate from 'xstate';
@@ -19,7 +20,6 @@ import {
   substatesOf,
 } from '../targets/chart-index.ts';
 import { titleOfRef } from '../targets/titles.ts';
-import { unlessThrown } from '../values/unless-thrown.ts';
 import { MUTATION_OPERATORS, type MutationOperator } from './kinds.ts';
 
 /** Where a mutation takes effect: in a transition, or in any of these states. */

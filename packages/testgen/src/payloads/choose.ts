@@ -5,12 +5,12 @@ import {
   isPlainObject,
   type MachineEvaluator,
   machineAndDescendants,
+  unlessThrown,
 } from '@synod/protocol/internal';
 import type { AnyStateMachine } from 'xstate';
 import { mutationsAsAssigns, withContextRollback } from '../in-place/as-assign.ts';
 import { distinctByValue } from '../values/identity.ts';
 import { entryOf, memoizeWeak } from '../values/memoize.ts';
-import { unlessThrown } from '../values/unless-thrown.ts';
 
 /** Sorted values. The first `needed` ones each give a guard a new outcome, now or later. */
 export interface Ranking {

@@ -1,7 +1,6 @@
-import { contextFactoryOf, VirtualEnvironment, withVirtualEnvironment } from '@synod/protocol/internal';
+import { contextFactoryOf, unlessThrown, VirtualEnvironment, withVirtualEnvironment } from '@synod/protocol/internal';
 import type { AnyStateMachine } from 'xstate';
 import type { ActorView, SubjectState } from '../steps/subject.ts';
-import { unlessThrown } from '../values/unless-thrown.ts';
 
 /** Returns a machine's initial context, or undefined if its factory throws. */
 export function tryInitialContext(machine: AnyStateMachine, input: unknown): unknown {

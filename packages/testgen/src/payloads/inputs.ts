@@ -1,7 +1,6 @@
-import { contextFactoryOf, evaluatorsOn, machineAndDescendants } from '@synod/protocol/internal';
+import { contextFactoryOf, evaluatorsOn, machineAndDescendants, unlessThrown } from '@synod/protocol/internal';
 import type { AnyStateMachine } from 'xstate';
 import { distinctByValue } from '../values/identity.ts';
-import { unlessThrown } from '../values/unless-thrown.ts';
 import { NO_EVENT } from './choose.ts';
 import { contextLookup } from './lookup.ts';
 import { boundariesOf, Partition } from './partition.ts';

@@ -1,9 +1,8 @@
-import { isPlain } from '@synod/protocol/internal';
+import { isPlain, unlessThrown } from '@synod/protocol/internal';
 import type { ContextLookup } from '../code/lens.ts';
 import { encodeFieldPath } from '../code/term.ts';
 import { distinctByValue, structuralKey } from '../values/identity.ts';
 import { entryOf, memoizeWeak } from '../values/memoize.ts';
-import { unlessThrown } from '../values/unless-thrown.ts';
 import { type FieldValues, withFilledFields } from './compose.ts';
 import { USE_DEFAULT_VALUE } from './infer/candidate.ts';
 import type { FieldConstraint } from './infer/constraints.ts';

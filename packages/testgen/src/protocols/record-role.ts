@@ -7,13 +7,13 @@ import {
   engineFor,
   evaluateWithoutNetwork,
   type StateProperty,
+  unlessThrown,
   viewOf,
 } from '@synod/protocol/internal';
 import { simulate } from '@synod/simulator';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
 import type { Fields } from '../values/filled.ts';
 import { entryOf } from '../values/memoize.ts';
-import { unlessThrown } from '../values/unless-thrown.ts';
 
 /** Bounds for each model and simulation: enough for every message to occur, in about a second. */
 const STATES = 2_000;

@@ -1,10 +1,9 @@
-import { activeStates, snapshotOf } from '@synod/statechart/internal';
+import { activeStates, snapshotOf, unlessThrown } from '@synod/statechart/internal';
 import { stimuliFor, withGuardVariants } from '../explore/stimuli.ts';
 import type { PayloadSource } from '../payloads/create.ts';
 import { childEventTypesOf } from '../payloads/sent-events.ts';
 import type { Payloads, SubjectState, TestSubject } from '../steps/subject.ts';
 import type { Stimulus } from '../steps/test-case.ts';
-import { unlessThrown } from '../values/unless-thrown.ts';
 import { hasEventless, typesUnhandled } from '../world/unhandled.ts';
 import type { LazySubjectState } from '../world/world.ts';
 

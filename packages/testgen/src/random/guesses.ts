@@ -1,6 +1,6 @@
 // Applies the analysis of guesses in `synod check` to the runs of `synod property`.
 
-import { pathOf } from '@synod/statechart/internal';
+import { pathOf, unlessThrown } from '@synod/statechart/internal';
 import { App } from '../app/app.ts';
 import { canSendNow } from '../app/callbacks.ts';
 import { extendRun, lastOf, stepsOf, type TakenRun } from '../app/confirm.ts';
@@ -20,7 +20,6 @@ import { stimulusOfStep } from '../steps/step.ts';
 import type { Stimulus } from '../steps/test-case.ts';
 import { splitInput } from '../values/guarded-input.ts';
 import { entryOf, memoizeWeak } from '../values/memoize.ts';
-import { unlessThrown } from '../values/unless-thrown.ts';
 import { modelOf } from '../world/subject.ts';
 import type { PropertyWalkOptions, ViolatingRun } from './walk.ts';
 

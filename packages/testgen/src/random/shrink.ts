@@ -1,10 +1,10 @@
+import { unlessThrown } from '@synod/protocol/internal';
 import fc from 'fast-check';
 import { minimiseSteps } from '../explore/minimise.ts';
 import type { MachineViolation } from '../properties/property.ts';
 import type { StimulusScript } from '../search/near-misses.ts';
 import { stimulusOfStep } from '../steps/step.ts';
 import type { Stimulus } from '../steps/test-case.ts';
-import { unlessThrown } from '../values/unless-thrown.ts';
 import { runWalkCommands, type WalkArbitrary } from './draw.ts';
 import type { PropertyFailure } from './explored.ts';
 import { guessIn } from './guesses.ts';

@@ -1,4 +1,4 @@
-import { describeError } from '@synod/protocol/internal';
+import { describeError, unlessThrown } from '@synod/protocol/internal';
 import { VirtualEnvironment, withCaller, withVirtualEnvironment } from '@synod/statechart/internal';
 import {
   type ActorRecord,
@@ -15,7 +15,6 @@ import {
 } from '@synod/statechart/internal/host';
 import type { AnyEventObject, AnyMachineSnapshot, AnyStateMachine, InspectionEvent } from 'xstate';
 import { deepCopy } from '../values/deep-copy.ts';
-import { unlessThrown } from '../values/unless-thrown.ts';
 import { IDLE_HOST, type Restored, started } from './restore.ts';
 import type { StoredEvent, StoredStep } from './stored.ts';
 

@@ -1,8 +1,7 @@
-import { builtInStateOf, canonical, isPlain } from '@synod/protocol/internal';
+import { builtInStateOf, canonical, isPlain, unlessThrown } from '@synod/protocol/internal';
 import { anything, instance, maskIgnoredValues } from './instance.ts';
 import { mapFields } from './map-fields.ts';
 import { memoizeWeak } from './memoize.ts';
-import { unlessThrown } from './unless-thrown.ts';
 
 const tagOf = (value: unknown): string => Object.prototype.toString.call(value).slice(8, -1);
 

@@ -1,5 +1,5 @@
 import { isSynodError } from '@synod/protocol';
-import { checkSupported } from '@synod/protocol/internal';
+import { checkSupported, unlessThrown } from '@synod/protocol/internal';
 import {
   callerOf,
   createPureMachine,
@@ -24,7 +24,6 @@ import type { GuardResults } from '../steps/test-case.ts';
 import { deepCopy } from '../values/deep-copy.ts';
 import { splitInput, withGuards } from '../values/guarded-input.ts';
 import { internFunction } from '../values/refs.ts';
-import { unlessThrown } from '../values/unless-thrown.ts';
 import { DeterminismCheck } from './determinism.ts';
 import { guardResultsOf, withGuardResults, withGuardStubs } from './guard-stubs.ts';
 import { StateKeys } from './key.ts';

@@ -1,6 +1,6 @@
 import { join, parse, relative } from 'node:path';
 import type { CopiedTest, PlayedRun } from '@synod/inspector/internal';
-import { canonical } from '@synod/protocol/internal';
+import { canonical, unlessThrown } from '@synod/protocol/internal';
 import {
   type AppTransition,
   NO_ERRORS,
@@ -12,7 +12,6 @@ import {
   writeSystemTest,
 } from '@synod/testgen/internal';
 import type { AppSource } from '../../app/source.ts';
-import { unlessThrown } from '../../diagnosis/run-states.ts';
 import { destinationOf, importPath, relativeImportOf } from '../../generate/run.ts';
 import { testOfMachineRun } from '../../replay/machine.ts';
 import type { PlayedMachine } from './play.ts';

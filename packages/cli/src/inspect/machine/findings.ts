@@ -8,7 +8,7 @@ import {
   transitionsByRef,
 } from '@synod/inspector/internal';
 import type { Chart } from '@synod/protocol';
-import { machineAndDescendants } from '@synod/protocol/internal';
+import { machineAndDescendants, unlessThrown } from '@synod/protocol/internal';
 import { Output } from '@synod/terminal/output';
 import {
   App,
@@ -20,7 +20,6 @@ import {
 } from '@synod/testgen/internal';
 import { type AppReport, checkAppSource } from '../../app/check.ts';
 import type { AppSource } from '../../app/source.ts';
-import { unlessThrown } from '../../diagnosis/run-states.ts';
 import { choiceIdOf, hasPayload, jsonOf, payloadOf } from './steps.ts';
 import { isUnhandled, leavesOf, machinesIn, shownChartOf } from './words.ts';
 

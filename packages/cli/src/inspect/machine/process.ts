@@ -2,8 +2,8 @@ import { type ChildProcess, fork } from 'node:child_process';
 import { setPriority } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { SynodError } from '@synod/protocol';
+import { unlessThrown } from '@synod/protocol/internal';
 import type { TypeProcess } from '@synod/testgen/internal/types';
-import { unlessThrown } from '../../diagnosis/run-states.ts';
 import { describeExit } from '../../project/isolate.ts';
 import { answerRequests, HAS_PIPE } from '../../project/requests.ts';
 import type { ChildReply, ChildTasks } from './child.ts';
@@ -89,8 +89,7 @@ export class SpareProcess {
   }
 
   take(): MachineProcess {
-    this.warm();
-    const taken = this.#spare as MachineProcess;
+    const taken = this.#spare?.hasEnded === false ? this.#spare : new MachineProcess();
     this.#spare = undefined;
     return taken;
   }

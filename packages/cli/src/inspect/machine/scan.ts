@@ -1,10 +1,11 @@
 // Finds machines and their files from the syntax alone. No code of the user runs.
+
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { importedFile, isLibrary, referenceOf } from '@synod/files/internal/modules';
 import type { ListedMachine } from '@synod/inspector/internal';
+import { unlessThrown } from '@synod/protocol/internal';
 import { findMachines, readSourceFiles } from '@synod/testgen/internal';
-import { unlessThrown } from '../../diagnosis/run-states.ts';
 
 const MODULE = /\.[cm]?[jt]sx?$/;
 /** The text also shows imports of types, and those of a file with a syntax error. A false match only watches one more file. */

@@ -2,7 +2,7 @@
 
 import type { PlayedValue, ValueSample } from '@synod/inspector/internal';
 import { SynodError } from '@synod/protocol';
-import { canonical, describeError, isPlainObject, truncateText } from '@synod/protocol/internal';
+import { canonical, describeError, isPlainObject, truncateText, unlessThrown } from '@synod/protocol/internal';
 import {
   type AppStep,
   decodeReplayValue,
@@ -11,7 +11,6 @@ import {
   PAYLOAD_FIELDS,
   withActorPaths,
 } from '@synod/testgen/internal';
-import { unlessThrown } from '../../diagnosis/run-states.ts';
 
 const fieldOf = (step: AppStep) => Object.entries(PAYLOAD_FIELDS).find(([kind]) => kind in step)?.[1];
 

@@ -1,5 +1,5 @@
 import { statSync } from 'node:fs';
-import { unlessThrown } from '../../diagnosis/run-states.ts';
+import { unlessThrown } from '@synod/protocol/internal';
 
 const statsOf = (path: string) => unlessThrown(() => statSync(path));
 

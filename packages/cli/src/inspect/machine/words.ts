@@ -9,7 +9,7 @@ import {
   withGuardCode,
 } from '@synod/inspector/internal';
 import { type Chart, chartOf } from '@synod/protocol';
-import { isMachine, machineAndDescendants, truncateText } from '@synod/protocol/internal';
+import { isMachine, machineAndDescendants, truncateText, unlessThrown } from '@synod/protocol/internal';
 import {
   type App,
   type AppState,
@@ -22,10 +22,9 @@ import {
   titleOfActor,
   withoutInternalIds,
 } from '@synod/testgen/internal';
-import { unlessThrown } from '../../diagnosis/run-states.ts';
 import { preview } from './steps.ts';
 
-export type Actor = ReturnType<typeof actorsIn>[number];
+type Actor = ReturnType<typeof actorsIn>[number];
 export type GuardCall = Parameters<NonNullable<App['main']['onDecision']>>[0];
 type Outcome = Pick<ShownStep, 'outcome' | 'summary'>;
 

@@ -1,4 +1,4 @@
-import { isObject } from '@synod/protocol/internal';
+import { isObject, unlessThrown } from '@synod/protocol/internal';
 import { type Decision, type DecisionCall, mapGuardConditions } from '@synod/statechart/internal';
 import { ANY_FIELD } from '../../code/source.ts';
 import { writtenCallbacks } from '../../in-place/as-assign.ts';
@@ -6,7 +6,6 @@ import { ContextCheckpoint } from '../../in-place/checkpoint.ts';
 import { mayMutate } from '../../influence/summary.ts';
 import { membersUsedByFunction } from '../../influence/used.ts';
 import { memoizeWeak } from '../../values/memoize.ts';
-import { unlessThrown } from '../../values/unless-thrown.ts';
 import { atStart } from '../contexts.ts';
 import { type Condition, type ConditionTap, type DecisionCode, tapConditions } from './conditions.ts';
 

@@ -1,5 +1,5 @@
+import { unlessThrown } from '@synod/protocol/internal';
 import type { FieldRoot } from '../../code/term.ts';
-import { unlessThrown } from '../../values/unless-thrown.ts';
 import { type InferredType, SourceFacts } from './facts.ts';
 
 /** Stops functions that would loop forever over the proxy. */

@@ -1,6 +1,5 @@
-import { isObject } from '@synod/protocol/internal';
+import { isObject, unlessThrown } from '@synod/protocol/internal';
 import fc from 'fast-check';
-import { unlessThrown } from '../../values/unless-thrown.ts';
 
 /** A JSON Schema of draft 2020-12, draft 7 or OpenAPI 3.0. */
 export type JsonSchema = Readonly<Record<string, unknown>> | boolean;

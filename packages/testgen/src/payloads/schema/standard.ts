@@ -1,9 +1,8 @@
 import type { StandardJSONSchemaV1, StandardSchemaV1 } from '@standard-schema/spec';
 import { SynodError } from '@synod/protocol';
-import { describeError, describeIssues, isPlain } from '@synod/protocol/internal';
+import { describeError, describeIssues, isPlain, unlessThrown } from '@synod/protocol/internal';
 import { toJsonSchema } from '@valibot/to-json-schema';
 import type fc from 'fast-check';
-import { unlessThrown } from '../../values/unless-thrown.ts';
 import { CUSTOM_TYPE_KEYWORD, type JsonSchema, jsonSchemaArbitrary } from './json-schema.ts';
 
 /** A schema of any library that has the Standard Schema interface: zod, valibot, arktype and others. */

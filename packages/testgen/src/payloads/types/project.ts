@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
+import { unlessThrown } from '@synod/protocol/internal';
 import type { API, ParsedCommandLine, Program } from 'typescript/sync';
-import { unlessThrown } from '../../values/unless-thrown.ts';
 
 type Compiler = typeof import('typescript/sync');
 type Options = ParsedCommandLine['options'];

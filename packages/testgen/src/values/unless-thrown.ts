@@ -1,8 +1,0 @@
-/** Returns the result of `work`, or undefined if it throws. */
-export function unlessThrown<T>(work: () => T): T | undefined {
-  try {
-    return work();
-  } catch {
-    return undefined;
-  }
-}
