@@ -7,7 +7,7 @@ export const NextPane = ({ state: { view, input, selected } }: { state: MachineP
   <section class="machine-pane machine-next" aria-label="Next steps">
     <header>
       <h2>Next</h2>
-      <span class="empty">Payloads are JSON, and you can edit them.</span>
+      <span class="empty">You can edit the payloads, as JSON.</span>
     </header>
     <div class="machine-list">
       {view?.choices.map((choice) => (

@@ -22,7 +22,7 @@ import { type LoopReporter, watchForLoops } from '../property/loop-watch.ts';
 import type { MachineRun } from '../saved-runs/machine-run.ts';
 
 export interface MachineReplayFlags {
-  readonly setup?: string;
+  readonly setup?: string | undefined;
   readonly adapter?: string;
   readonly deadline?: number;
 }

@@ -45,8 +45,7 @@ export async function testOfRun(machine: PlayedMachine, played: PlayedRun, setup
   const property = violated ?? kept ?? (rules[0] as string);
   const origin = { module: subjects.module, machine: subject.machine.id, seed: 1, real: true };
   const file = savedRunOf({ command: 'check', ...origin }, { property, kind: 'always', message: '', input, steps });
-  const flags = setup === undefined ? {} : { setup };
-  const code = await testOfMachineRun({ ...source, file, run: { property, input, steps } }, flags, out);
+  const code = await testOfMachineRun({ ...source, file, run: { property, input, steps } }, { setup }, out);
   if (kept === undefined) return copied(code, `It fails while these steps lead to a violation of “${property}”.`);
   return copied(code, `The run needs the model of the whole app, so the test checks only the rule “${property}”.`);
 }

@@ -68,9 +68,8 @@ function describeWaysInto(chart: Chart, id: string): string {
   const ways = [...transitionsByRef(chart).values()]
     .filter(({ transition }) => transition.targets.includes(id))
     .map(({ state, transition: { kind, event, guard } }) => {
-      const trigger =
-        kind === 'event' ? eventLabel({ type: event, chart, delayMs: undefined }) : `${kind} ${event}`.trim();
-      return `${trigger}${guard === undefined ? '' : ` [${guard}]`} in ${stateLabel(chart, state.id)}`;
+      const trigger = kind === 'event' ? eventLabel({ type: event, chart, delayMs: undefined }) : `${kind} ${event}`;
+      return `${trigger.trim()}${guard === undefined ? '' : ` [${guard}]`} in ${stateLabel(chart, state.id)}`;
     });
   return ways.length > 0 ? `It is the target of ${ways.join(', ')}.` : '';
 }

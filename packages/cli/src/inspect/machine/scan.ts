@@ -11,14 +11,8 @@ const MODULE = /\.[cm]?[jt]sx?$/;
 /** The text also shows imports of types, and those of a file with a syntax error. A false match only watches one more file. */
 const IMPORT = /\b(?:from|import|require)\s*(?:\(\s*)?['"]([^'"\n]+)['"]/g;
 
-export interface Listing {
-  readonly machines: readonly ListedMachine[];
-  /** The files and folders whose change can change the list. */
-  readonly paths: readonly string[];
-}
-
-/** Lists the machines of a folder, of a module, or the one that `MODULE#EXPORT` names. */
-export function listMachines(target: string): Listing {
+/** Lists the machines of a folder, a module or `MODULE#EXPORT`, and the paths whose change can change that list. */
+export function listMachines(target: string): { machines: readonly ListedMachine[]; paths: readonly string[] } {
   const { file: path, name } = referenceOf(target);
   const file = relative('', path) || '.';
   const found = (name === undefined && unlessThrown(() => findMachines(file).machines)) || [];
