@@ -31,6 +31,7 @@ function fakeRun(context = {}) {
     apply: (node: string, index: number) =>
       add(node, { type: 'emit', event: { type: 'applied', entries: [{ index }] } }),
     story: () => teller.tell().lines.flatMap(({ text }) => (text.includes('“k”') ? text : [])),
+    details: () => teller.tell().lines.flatMap(({ detail }) => detail ?? []),
   };
 }
 
@@ -71,6 +72,12 @@ describe('the story of a write', () => {
     expect(story().at(-1)).toContain('“k” is in doubt');
     step('b', 'leader', { log: [entry(8, 1), entry(7, 1)] });
     expect(story().at(-1)).toBe('b appended “k” as entry 2.');
+  });
+
+  it('explains the entries of a session once for each client', () => {
+    const { note, details } = fakeRun();
+    for (const [number, client] of [7, 7, 8].entries()) note(sentWriteNote('k', { client, number }));
+    expect(details()).toEqual(Array(2).fill(expect.stringContaining('opens a session')));
   });
 
   it('recognises a write without a client by its key, among the entries that were not yet committed', () => {

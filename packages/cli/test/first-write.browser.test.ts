@@ -1,6 +1,7 @@
 /** @module-tag exhaustive */
 
 import { join } from 'node:path';
+import { createKvClient } from '@synod/kv/client';
 import { expectAccessible } from '@synod/test-support/axe';
 import { useBrowser } from '@synod/test-support/browser';
 import { emptyDirectory, startCommand } from '@synod/test-support/command/synod';
@@ -45,6 +46,32 @@ it('a user writes and reads a key, and the story follows the write or says that 
   await story('<b>').toContainEqual(expect.stringMatching(/is in doubt.*majority/));
   expect(await page.locator('.key-form li', { hasText: 'committed' }).textContent()).toBe('○ committed');
   expect(complaints).toEqual([]);
+  launcher.child.kill('SIGINT');
+  expect((await launcher.ended).code).toBe(0);
+});
+
+it('with shards, the story does not follow another client’s write of the same key and number', async (context) => {
+  const data = join(await emptyDirectory(), 'kv');
+  const launcher = startCommand(['run', 'kv', '--nodes', '1', '--shards', '2', '--port', '0', '--data', data]);
+  const [, url = ''] = await launcher.saw(/Inspector +(\S+)/);
+  const [, api = ''] = await launcher.saw(/curl -X PUT (\S+)/);
+  const { page } = await open(context, url);
+  const field = page.getByLabel('Value', { exact: true });
+  await field.waitFor();
+  // Each new client gives its first write the same number.
+  const rival = () => createKvClient({ endpoints: [new URL(api).origin] }).put('greeting', 'noise');
+  const revisions: number[] = [];
+  let isWritten = false;
+  const write = async () => {
+    await field.press('Enter');
+    await page.getByText('“greeting” is written.').waitFor();
+  };
+  const race = async () => {
+    while (!isWritten) revisions.push((await rival()).revision);
+  };
+  await Promise.all([race(), race(), write().finally(() => (isWritten = true))]);
+  const appended = await page.locator('.told-line p', { hasText: 'appended “greeting”' }).textContent();
+  expect(revisions).not.toContain(Number(/entry (\d+)/.exec(appended ?? '')?.[1]));
   launcher.child.kill('SIGINT');
   expect((await launcher.ended).code).toBe(0);
 });

@@ -28,6 +28,9 @@ export interface FollowedWrite extends SentCommand {
 /** A write in doubt may take effect at any time, so only a limit ends the search for it. */
 const MAX_WRITES = 20;
 
+const SESSION =
+  'For its first write, a client opens a session, so that a retry takes effect only once. That takes further requests and entries of the log.';
+
 const SENT = /^write as command (\d+)(?: of client (\d+))? by a person at the inspector: (.*)$/s;
 const ENDED = /^write (failed|in doubt): (.*)\n(.*)$/s;
 
@@ -73,8 +76,9 @@ export class WriteTracker {
       entries: new Map(),
       before: this.#trace.systemAt(index),
     };
+    const isFirst = this.all.every((each) => each.client !== command.client);
     this.all = [...this.all.slice(1 - MAX_WRITES), write];
-    return { who: '', text: `You write “${key}”.` };
+    return { who: '', text: `You write “${key}”.`, ...(isFirst && { detail: SESSION }) };
   }
 
   /** Narrates the stages that writes reach in a step or an emitted event. */
