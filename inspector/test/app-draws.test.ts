@@ -1,10 +1,25 @@
-import { describe, expect, it } from 'vitest';
-import { type AnyStateMachine, assign, createMachine, emit, enqueueActions, raise, spawnChild } from 'xstate';
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import {
+  type AnyStateMachine,
+  assign,
+  createMachine,
+  emit,
+  enqueueActions,
+  fromTransition,
+  raise,
+  sendTo,
+  setup,
+  spawnChild,
+} from 'xstate';
+import { MACHINE_REGISTRY } from '../src/apps/machine-registry.ts';
 import type { RecordingOptions } from '../src/apps/options.ts';
 import { outerNamesOf } from '../src/apps/outer-names.ts';
 import { outcomeOf } from '../src/pure/app/outcome.ts';
 import { replayTest } from '../src/pure/app/replay-test.ts';
 import { listedEvents } from './support/app-log.ts';
+import { appDirectory, expectCopiedTestsToPass } from './support/copied-tests.ts';
 import { observeApp } from './support/observed-app.ts';
 
 /** Records one event `GO` with these actions. */
@@ -105,6 +120,66 @@ it('the parameters of an action are left out if they copy a hidden value', () =>
   const { records, code } = go(actions, {}, { context: { password: 'hunter2' } });
   expect(JSON.stringify(records)).not.toContain('hunter2');
   expect(code).toMatch(/params: expect.anything\(\).*params: \{ value: 'open' \}/s);
+});
+
+it('the code of guards and actions ends before a secret', () => {
+  const machine = setup({
+    actions: { signIn: () => void { password: 'hunter2' }, greet: () => void 'welcome' },
+    guards: { isKnown: ({ event }) => event.isOff && event.email === 'hunter3' },
+  }).createMachine({
+    on: {
+      GO: [
+        { guard: 'isKnown' },
+        { guard: ({ event }) => event.password === 'hunter4' },
+        { guard: ({ event }) => event.url === 'postgres://ann:hunter5@db' },
+        { guard: ({ event }) => event.size > 12 },
+      ],
+    },
+  });
+  const { config, implementations } = machine;
+  Reflect.set(globalThis, Symbol.for(MACHINE_REGISTRY), new WeakMap([[config, { file: 'a.ts', implementations }]]));
+  onTestFinished(() => void Reflect.deleteProperty(globalThis, Symbol.for(MACHINE_REGISTRY)));
+  const { actor, records, last } = observeApp(machine, { redact: ['email'] });
+  actor.send({ type: 'GO' });
+  expect(JSON.stringify(records)).not.toContain('hunter');
+  expect(last('spawn').namedActions?.[1]?.code).toContain('welcome');
+  expect(last('transition').guards?.map(({ code }) => code)).toEqual(
+    ['email === (secret)', 'password === (secret)', 'ann:(secret)', 'size > 12'].map((part) =>
+      expect.stringContaining(part),
+    ),
+  );
+});
+
+it('a copied test repeats the time zone, the clock of a formatter, and the draws of `fromTransition`', async () => {
+  const directory = await appDirectory();
+  await writeFile(
+    join(directory, 'machine.js'),
+    `import { assign, createMachine, fromTransition, sendTo } from 'xstate';
+const CLOCK = new Intl.DateTimeFormat('en', { hour: 'numeric', second: 'numeric', fractionalSecondDigits: 3 });
+const roll = () => Math.floor(Math.random() * 9_999);
+const read = () => [CLOCK.format().replace(/\\D/g, ''), CLOCK.formatToParts()[4].value, new Date(0).getHours()].map(Number);
+export const machine = createMachine({
+  invoke: { id: 'die', src: fromTransition((all) => [...all, roll()], () => [roll()]) },
+  on: { GO: { actions: [assign({ times: read }), sendTo('die', { type: 'ROLL' })] } },
+});`,
+  );
+  vi.stubEnv('TZ', 'Asia/Tokyo');
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const { actor, records } = observeApp((await import(join(directory, 'machine.js'))).machine);
+  actor.send({ type: 'GO' });
+  expect(actor.getSnapshot().context.times[2]).toBe(9);
+  expect(await expectCopiedTestsToPass(records, directory)).toHaveLength(2);
+});
+
+it('omits a draw that becomes a secret in `fromTransition`', () => {
+  const src = fromTransition(() => ({ password: crypto.randomUUID() }), {});
+  const { records, warnings } = go(sendTo('child', { type: 'SET' }), {}, { invoke: { id: 'child', src } });
+  expect(JSON.stringify(records)).not.toMatch(/[\da-f]{8}-[\da-f]{4}-4/);
+  expect(warnings.join()).toContain('hidden value, so they were not recorded');
+});
+
+it('a copied test warns of texts that depend on the language', () => {
+  expect(go(assign({ text: () => (1.5).toLocaleString() })).warnings.join()).toContain("uses 'toLocaleString'");
 });
 
 it('the test of an earlier release’s trace uses no newer call, and says that the draws are missing', () => {

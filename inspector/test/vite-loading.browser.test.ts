@@ -12,6 +12,7 @@ import { useBrowser } from '@synod/test-support/browser';
 import { httpGet, openTestSocket } from '@synod/test-support/inspector';
 import { build, createServer, type InlineConfig, preview } from 'vite';
 import { expect, it, onTestFinished } from 'vitest';
+import { replayTest } from '../src/pure/app/replay-test.ts';
 import { synod } from '../src/vite/plugin.ts';
 import { appDirectory, INSPECTOR } from './support/copied-tests.ts';
 
@@ -29,6 +30,7 @@ const DISABLED = /^\(\) => \(\{\s*next\(\) \{\s*\}/;
 const FILES = {
   'index.html': '<link rel="icon" href="data:,"><script type="module" src="/main.js"></script>',
   'main.js': `${actor('page')}import 'library';
+import 'required';
 import Imported from './imported.js?worker';
 import Inline from './inline.js?worker&inline';
 globalThis.workers = [new Imported(), new Inline(), ${worker('outer').slice(0, -1)}];
@@ -39,6 +41,10 @@ globalThis.shared = ${worker('shared', 'SharedWorker')}`,
   ),
   'node_modules/library/package.json': '{ "name": "library", "type": "module", "main": "index.js" }',
   'node_modules/library/index.js': actor('library'),
+  'node_modules/required/package.json': '{ "name": "required", "main": "index.js" }',
+  'node_modules/required/index.js': actor('required')
+    .replace(/import (.*) from (.*);/g, 'const $1 = require($2);')
+    .replace('export const ', 'exports.'),
 };
 
 async function project(files: Record<string, string> = FILES) {
@@ -50,7 +56,7 @@ async function project(files: Record<string, string> = FILES) {
   return { root, logLevel: 'silent', plugins: [synod({ inspectAll: true })] } satisfies InlineConfig;
 }
 
-it('connects the page, each kind of worker and a pre-bundled library, but not the server, in middleware mode', async (context) => {
+it('connects the page, each kind of worker and pre-bundled libraries, but not the server, in middleware mode', async (context) => {
   const http = createHttpServer();
   const vite = await createServer({
     ...(await project()),
@@ -73,9 +79,46 @@ it('connects the page, each kind of worker and a pre-bundled library, but not th
       .flatMap(({ type, node }) => (type === 'spawn' ? node : []));
   await expect
     .poll(() => [...new Set(nodes())].sort())
-    .toEqual(['imported', 'inline', 'library', 'nested', 'outer', 'page', 'shared']);
+    .toEqual(['imported', 'inline', 'library', 'nested', 'outer', 'page', 'required', 'shared']);
   expect(complaints).toEqual([]);
   expect((await vite.ssrLoadModule('/server.js')).source).toMatch(DISABLED);
+});
+
+it('warns a copied test of the imports of a machine that draw while they load', async (context) => {
+  const modules = {
+    deck: 'const roll = () => Math.random();\nexport default roll();',
+    id: 'export default crypto.randomUUID();',
+    day: 'const today = () => new Date().getDay();\nexport default today();',
+    start: 'export const start = new Date();',
+    calm: 'export const roll = () => Math.random() + Date.now();\nexport default new Date(5).getDay();',
+  };
+  const app = await project({
+    ...Object.fromEntries(Object.entries(modules).map(([name, code]) => [`${name}.js`, code])),
+    'index.html': FILES['index.html'],
+    'unrelated.js': modules.id,
+    'machine.js': `${Object.keys(modules)
+      .map((name) => `import './${name}.js';`)
+      .join('')}
+import { createMachine } from 'xstate';
+export const machine = createMachine({ context: { isLate: Date.now() % 2 } });`,
+    'main.js': `import './unrelated.js';
+import { createActor } from 'xstate';
+import { machine } from './machine.js';
+createActor(machine).start().send({ type: 'GO' });
+globalThis.functions = [Math.random, Date.now, crypto.randomUUID, Date.prototype.getDay].map(String);`,
+  });
+  const vite = await (await createServer({ ...app, server: { host: '127.0.0.1', port: 0 } })).listen();
+  onTestFinished(() => vite.close());
+  const { host, origin } = new URL(vite.resolvedUrls?.local[0] ?? '');
+  const { page } = await open(context, origin);
+  const { frames } = openTestSocket(`ws://${host}/__synod/watch`, { origin });
+  const records = () => frames.flatMap((frame) => (frame.records ?? []) as TraceRecord[]);
+  const received = () => records().findIndex(({ type }) => type === 'receive');
+  await expect.poll(received).toBeGreaterThan(0);
+  expect(replayTest(records(), received()).warnings).toEqual(
+    ['deck', 'id', 'day', 'start', 'machine'].map((name) => expect.stringContaining(`'${name}.js' drew`)),
+  );
+  expect(await page.evaluate('functions')).toEqual(Array(4).fill(expect.stringContaining('[native code]')));
 });
 
 it.each<[string, InlineConfig]>([

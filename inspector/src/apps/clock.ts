@@ -6,6 +6,15 @@ export const dateWithClock = (real: DateConstructor, now: () => number, made = n
     construct: (target, args, subclass) => Reflect.construct(target, args.length > 0 ? args : [made()], subclass),
   });
 
+let zone: { readonly offset: number; readonly name: string | undefined } | undefined;
+
+/** The name of the local time zone, if the engine has `Intl`. A formatter is slow to create, so the name is kept. */
+export function currentTimeZone(): string | undefined {
+  const offset = new Date(0).getTimezoneOffset();
+  if (zone?.offset !== offset) zone = { offset, name: globalThis.Intl?.DateTimeFormat().resolvedOptions().timeZone };
+  return zone.name;
+}
+
 let depth = 0;
 
 /** Whether the running code is within `withClock`. */

@@ -40,6 +40,23 @@ function patchMethod(owner: object | undefined, key: string, kind: keyof Draws):
   undoes.push(patch(owner, key, value));
 }
 
+/** Without a date, a formatter reads a clock of its own. This gives it the time of `Date.now`. */
+function patchFormatters(): void {
+  const prototype = globalThis.Intl?.DateTimeFormat.prototype;
+  const own = prototype && Object.getOwnPropertyDescriptor(prototype, 'format');
+  if (!own?.get) return;
+  const { formatToParts } = prototype;
+  function get(this: Intl.DateTimeFormat) {
+    const format = own?.get?.call(this);
+    return (date: unknown = Date.now()) => format(date);
+  }
+  function toParts(this: Intl.DateTimeFormat, date = Date.now()) {
+    return formatToParts.call(this, date);
+  }
+  Reflect.defineProperty(prototype, 'format', { ...own, get });
+  undoes.push(() => Reflect.defineProperty(prototype, 'format', own), patch(prototype, 'formatToParts', toParts));
+}
+
 function replaceDate(): void {
   const real = Date;
   const clock = (kind: keyof Draws) => () => draw(kind, () => real.now());
@@ -74,6 +91,7 @@ function activate(tap: DrawTap | undefined): void {
   patchMethod(globalThis.crypto, 'randomUUID', 'uuid');
   patchMethod(globalThis.crypto, 'getRandomValues', 'bytes');
   patchMethod(globalThis.performance, 'now', 'performanceNow');
+  patchFormatters();
   if (tap.clock === 'now') patchMethod(Date, 'now', 'now');
   if (tap.clock === 'all') replaceDate();
 }

@@ -1,5 +1,7 @@
 import type { MachineExport, NamedAction } from '@synod/protocol/internal';
 import type { AnyStateMachine } from 'xstate';
+import { withoutCodeSecrets } from './code-secrets.ts';
+import type { RecordingOptions } from './options.ts';
 
 /** The name of the global symbol under which the Vite plugin registers machines, by their `config`. */
 export const MACHINE_REGISTRY = 'synod.machines';
@@ -10,7 +12,7 @@ type Registry = WeakMap<object, MachineExport & Pick<AnyStateMachine, 'implement
 export function machineExportOf({ config, implementations }: AnyStateMachine): MachineExport | undefined {
   const registered = (Reflect.get(globalThis, Symbol.for(MACHINE_REGISTRY)) as Registry | undefined)?.get(config);
   if (!registered) return undefined;
-  const { implementations: own, ...exported } = registered;
+  const { implementations: own, drawingFiles, ...exported } = registered;
   const replaced = (
     kind: 'guards' | 'actions' | 'actors' | 'delays',
     matters: (value: object, name: string) => boolean,
@@ -25,14 +27,18 @@ export function machineExportOf({ config, implementations }: AnyStateMachine): M
     ...replaced('actions', (action) => 'resolve' in action),
     ...replaced('actors', (logic, name) => 'root' in logic || !own.actors[name]),
   ];
-  return { ...exported, ...(provided.length > 0 && { provided }) };
+  return { ...exported, ...(drawingFiles?.[0] && { drawingFiles }), ...(provided.length > 0 && { provided }) };
 }
 
 const MAX_CODE = 200;
 
 /** A machine's named actions. A built-in action has no text of its own, so it is found as `name: assign(`. */
-export const namedActionsOf = ({ implementations }: AnyStateMachine): readonly NamedAction[] =>
+export const namedActionsOf = (
+  { implementations }: AnyStateMachine,
+  options: RecordingOptions,
+): readonly NamedAction[] =>
   Object.entries(implementations.actions).map(([name, action]) => {
     const builtIn = /^xstate\.(\w+)$/.exec(Object(action).type)?.[1];
-    return { name, code: builtIn ? `${name}: ${builtIn}(` : String(action).slice(0, MAX_CODE) };
+    const code = builtIn ? `${name}: ${builtIn}(` : withoutCodeSecrets(String(action), options);
+    return { name, code: code.slice(0, MAX_CODE) };
   });

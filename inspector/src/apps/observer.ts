@@ -13,7 +13,9 @@ import {
 } from '@synod/protocol/internal';
 import { isXState6, relayFunctionOf, xstate6Error } from '@synod/statechart/internal';
 import type { AnyActor, AnyMachineSnapshot, EventObject } from 'xstate';
-import { NO_NAME, withGuardCode } from '../pure/chart/guard-code.ts';
+import { withGuardCode } from '../pure/chart/guard-code.ts';
+import { currentTimeZone } from './clock.ts';
+import { isRedacted } from './code-secrets.ts';
 import { ContextChanges } from './context-changes.ts';
 import { withTap } from './draw-tap.ts';
 import { explainGuard } from './guard-reads.ts';
@@ -67,10 +69,11 @@ export class AppObserver {
           const settings = this.#bySystem.get(actor.system);
           this.#byAddress.set(address, settings && holdWeakly(settings));
           this.#actorAt.set(address, holdWeakly(actor));
+          const options = settings?.options ?? {};
           const context = recordedContextOf(describeLogic(actor), actor.getSnapshot());
-          this.#changes.set(actor, new ContextChanges(context, settings?.options ?? {}));
+          this.#changes.set(actor, new ContextChanges(context, options));
           watchActions(actor as AnyActor);
-          return { ...describeActor(actor, isRunning), ...describeGuards(actor, settings?.options ?? {}) };
+          return { ...describeActor(actor, isRunning, options), ...describeGuards(actor, options) };
         },
         describeSender,
         isActionMissing,
@@ -165,6 +168,7 @@ export class AppObserver {
 
   #withDraws(event: TraceEvent): TraceEvent {
     if (event.type === 'transition') noteOutput('context', event.changed);
+    if (event.type === 'emit') noteOutput('event', event.event);
     if (event.type !== 'receive' && event.type !== 'spawn') return event;
     const actor = this.#actorAt.get(event.actor)?.deref();
     const step = actor && latestDraws(actor);
@@ -175,7 +179,7 @@ export class AppObserver {
   #publish({ step, ...event }: TraceEvent & { step?: StepDraws }, options: RecordingOptions): void {
     try {
       untracked(options, () => {
-        const draws = step?.encode(options, event.type === 'spawn') ?? {};
+        const draws = step?.encode(options) ?? {};
         this.#recorder.record({ ...event, ...(Object.keys(draws).length > 0 && { draws }) });
       });
     } catch (error) {
@@ -187,7 +191,11 @@ export class AppObserver {
 const watchMachine = (actor: ActorLike): boolean =>
   watchDraws(actor as AnyActor, describeLogic(actor).machine !== undefined);
 
-function describeActor(actor: ActorLike, isRunning: boolean): Partial<TraceEvent & { type: 'spawn' }> {
+function describeActor(
+  actor: ActorLike,
+  isRunning: boolean,
+  recording: RecordingOptions,
+): Partial<TraceEvent & { type: 'spawn' }> {
   const { id, src, options } = actor as AnyActor;
   const { systemId } = options;
   const { machine } = describeLogic(actor);
@@ -201,13 +209,15 @@ function describeActor(actor: ActorLike, isRunning: boolean): Partial<TraceEvent
   const missingActions = machine ? missingActionsOf(machine) : [];
   const hasStart = isRunning || options.snapshot || latestDraws(actor);
   const outer = machine ? outerNamesOf(machine) : [];
+  const timeZone = !options.parent && currentTimeZone();
   const described = {
     identity,
     ...(watchMachine(actor) && !options.parent && { draws: hasStart ? {} : { omitted: 'start' } }),
     ...(machine && machine !== actor.logic && { simulated: true as const }),
     ...(outer.length > 0 && { outer }),
+    ...(timeZone && { timeZone }),
     ...(missingActions.length > 0 && { missingActions }),
-    ...(exported && { exported, namedActions: namedActionsOf(machine) }),
+    ...(exported && { exported, namedActions: namedActionsOf(machine, recording) }),
   };
   if (!isRunning && !options.snapshot) return { ...described, ...(!options.parent && { startedWith: options.input }) };
   const remembered = Object.entries((actor.getSnapshot() as AnyMachineSnapshot).historyValue ?? {});
@@ -216,12 +226,10 @@ function describeActor(actor: ActorLike, isRunning: boolean): Partial<TraceEvent
 }
 
 /** Replaces an actor's chart with one that shows the source of inline guards. */
-function describeGuards(actor: ActorLike, { guards, redact = [] }: RecordingOptions) {
+function describeGuards(actor: ActorLike, options: RecordingOptions) {
   const { chart, machine } = describeLogic(actor);
-  // A function may hide any field.
-  const isHidden = (word: string) =>
-    typeof redact === 'function' || redact.some((name) => name.split(NO_NAME).includes(word));
-  return machine && guards !== false ? { chart: withGuardCode(chart, machine, isHidden) } : {};
+  const isHidden = (word: string) => isRedacted(word, options);
+  return machine && options.guards !== false ? { chart: withGuardCode(chart, machine, isHidden) } : {};
 }
 
 function describeSender(target: ActorLike, source: ActorLike | undefined) {

@@ -19,11 +19,15 @@ const DECLARATION =
 /** A name that is no field, key or called function. By convention, a name with a capital is a constant or a class. */
 const USED_NAME = /(?<![\w$#]|[^.]\.|[{,]\s*(?=\w+\s*:))[a-z]\w*(?![\w$]|\s*\()/g;
 
+/** These depend on the language of the engine, or have a clock that is not recorded. */
+const ENGINE_NAME = /\b(?:Intl|Temporal|toLocale\w*String|localeCompare)\b/g;
+
 function outerNamesIn(source: string): readonly string[] {
   const code = source.replace(LITERAL, (text) => (text[0] === '`' && text.match(/(?<=\$)\{[^}]*\}/g)?.join()) || '0');
   const declared = new Set(code.match(DECLARATION)?.join().match(/\w+/g));
   const random = code.match(/\w+(?=\)?\()/g)?.filter((name) => RANDOM_NAME.test(name)) ?? [];
-  return [...(code.match(USED_NAME) ?? []), ...random].filter((name) => !declared.has(name) && !KEYWORDS.has(name));
+  const names = [...(code.match(USED_NAME) ?? []), ...(code.match(ENGINE_NAME) ?? []), ...random];
+  return names.filter((name) => !declared.has(name) && !KEYWORDS.has(name));
 }
 
 /** The user's functions in a value. Those of a built-in action or guard are its fields. */

@@ -1,6 +1,7 @@
 import type { TracedGuard, TraceEvent } from '@synod/protocol/internal';
-import { withoutCredentials } from '@synod/protocol/internal';
+import { SECRET_PLACEHOLDER, withoutCredentials } from '@synod/protocol/internal';
 import type { AnyActor, EventObject } from 'xstate';
+import { withoutCodeSecrets, withoutLiterals } from './code-secrets.ts';
 import type { RawRead } from './guard-reads.ts';
 import { type EncodingOptions, type RecordingOptions, redactedNames } from './options.ts';
 import { ownValue, readable } from './quiet-reads.ts';
@@ -8,13 +9,20 @@ import { copyTestOf, noteQuotedSecrets, withoutSecrets } from './quoted-secrets.
 import { firstAppPosition } from './stack.ts';
 import { type KeepOmitted, LARGE_SCALE, ValueEncoder } from './value-encoder.ts';
 
-/** Encodes the values that a guard read. */
-export function encodeGuard(each: TracedGuard, options: EncodingOptions, keep: KeepOmitted): TracedGuard {
+/** Encodes a guard's code, and the values that it read. */
+export function encodeGuard(
+  each: TracedGuard,
+  options: EncodingOptions,
+  keep: KeepOmitted,
+  eventType = '',
+): TracedGuard {
   const reads = each.reads?.map((read) => ({
     path: read.path.map((key) => withoutCredentials(key, redactedNames(options))),
     value: new ValueEncoder(options, keep, read.path.slice(0, 1)).read(read as RawRead),
   }));
-  return reads ? { ...each, reads } : each;
+  const code = each.code && withoutCodeSecrets(each.code, options, eventType);
+  const readsSecret = JSON.stringify(reads ?? []).includes(SECRET_PLACEHOLDER);
+  return { ...each, ...(reads && { reads }), ...(code && { code: readsSecret ? withoutLiterals(code) : code }) };
 }
 
 function errorsIn(record: TraceEvent): readonly unknown[] {
@@ -57,7 +65,8 @@ export function encodeAppValues(record: TraceEvent, options: RecordingOptions, k
     new ValueEncoder(options, keep, path, isInput ? LARGE_SCALE : 1).fields(Object(value));
   const event = (value: EventObject, isInput = false) =>
     Object.assign(fields(value, ['event'], isInput), { type: String(value.type) });
-  const guard = (each: TracedGuard) => encodeGuard(each, options, keep);
+  const guard = (each: TracedGuard) =>
+    encodeGuard(each, options, keep, record.type === 'transition' ? record.event : '');
   // A filter may omit the sent event.
   const target = <T extends { readonly event?: EventObject }>({ event: sent, ...rest }: T) =>
     sent && !options.filter ? { ...rest, event: event(sent) } : rest;

@@ -110,7 +110,8 @@ function inert(logic: AnyActorLogic, isEntity: boolean): AnyActorLogic {
   const kind = logicKindOf(logic);
   if (kind === 'machine') return copyOf(logic as AnyStateMachine);
   if (kind === 'other' && isEntity) return standInLogic();
-  return kind === 'transition' || kind === 'other' ? logic : standInLogic(logic);
+  if (kind === 'transition') return { ...logic };
+  return kind === 'other' ? logic : standInLogic(logic);
 }
 
 /** Returns a tap that gives recorded draws in their order. */
@@ -214,7 +215,7 @@ class Stage {
   #adopt(actor: AnyActor): void {
     this.names.set(actor, namesOf(actor));
     actor.logic = inert(actor.logic, this.#isEntity);
-    if (!this.#isEntity && logicKindOf(actor.logic) === 'machine')
+    if (!this.#isEntity && ['machine', 'transition'].includes(logicKindOf(actor.logic)))
       wrapSteps(actor.logic, (_, step) => withTap(this.tap, step));
     wrapActorActions(actor, (action, execute) => {
       for (const effect of effectsOf(action, this.names)) this.effects.push([actor, effect]);

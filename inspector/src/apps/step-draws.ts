@@ -1,4 +1,4 @@
-import { type Draws, isMachine, type RecordedDraws, SECRET_PLACEHOLDER } from '@synod/protocol/internal';
+import { type Draws, isMachine, logicKindOf, type RecordedDraws, SECRET_PLACEHOLDER } from '@synod/protocol/internal';
 import { wrapActorActions } from '@synod/statechart/internal';
 import type { AnyActor, AnyStateMachine } from 'xstate';
 import { type DrawTap, watchingDates, withTap, wrapSteps } from './draw-tap.ts';
@@ -18,6 +18,8 @@ export class StepDraws implements DrawTap {
   /** The values that the step produced, each with the root of its path. A draw may be part of any. */
   readonly outputs: [root: string, value: unknown][] = [];
   readonly clock = 'now';
+  /** Whether `outputs` has a whole context, which was not encoded during the step. */
+  hasWholeContext = false;
   /** The times of the dates that the step used. Those between its start and its end may come from `new Date()`. */
   readonly #dates = new Set<number>();
   readonly #subclassed = new Set<number>();
@@ -49,11 +51,11 @@ export class StepDraws implements DrawTap {
   };
 
   /** Returns what may leave the app. Random draws may not if a hidden value could be computed from them. */
-  encode(options: RecordingOptions, isStart: boolean): RecordedDraws {
+  encode(options: RecordingOptions): RecordedDraws {
     const { now, performanceNow, ...random } = this.#drawn;
     const isRandom = Object.keys(random).length > 0;
     // The changes of a context were encoded during the step, which has shown their dates.
-    const outputs = this.outputs.filter(([root]) => isRandom || isStart || root !== 'context');
+    const outputs = this.outputs.filter(([root]) => isRandom || this.hasWholeContext || root !== 'context');
     const encode = ([root, value]: [string, unknown]) =>
       new ValueEncoder(options, () => '', [root], LARGE_SCALE).fields(Object(value));
     const encoded = outputs.length > 0 ? watchingDates(this.#noteDate, () => outputs.map(encode)) : [];
@@ -87,7 +89,10 @@ function recordStep<T>(actor: object | undefined, step: () => T, isStart: boolea
   if (!actor || !latest.has(actor) || isWrappedTwice) return step();
   const compute = (): T => {
     const snapshot = step();
-    if (isStart) noteOutput('context', Object(snapshot).context);
+    // The actor of `fromTransition` reports no changes during its step.
+    const isWhole = isStart || !('machine' in Object(snapshot));
+    if (isWhole) noteOutput('context', Object(snapshot).context);
+    for (const each of running) each.hasWholeContext ||= isWhole;
     const { output } = Object(snapshot);
     if (output !== undefined) noteOutput('event', { output });
     return snapshot;
@@ -109,7 +114,7 @@ function recordStep<T>(actor: object | undefined, step: () => T, isStart: boolea
 export function watchDraws(actor: AnyActor, runsMachine = isMachine(actor.logic)): boolean {
   const logic: AnyStateMachine = actor.logic;
   noteOutput('context', { input: actor.options.input });
-  if (!runsMachine) return false;
+  if (!runsMachine && logicKindOf(logic) !== 'transition') return false;
   // The recorder of guards wraps a machine later, and may report a microstep last. That must be within the step.
   if (wrapped.get(logic) !== logic.transition && !rewrapped.has(logic)) {
     if (!wrapSteps(logic, recordStep)) return false;

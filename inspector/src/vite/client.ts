@@ -4,9 +4,10 @@ import type { ConfigEnv, Plugin, UserConfig } from 'vite';
 
 export const CLIENT = '@synod/inspector/xstate';
 export const CONNECTED = '\0synod:connected';
-const DISABLED = '\0synod:disabled';
+const DISABLED = '\0disabled:synod';
 /** An import that Vite cannot leave to Node. */
 const ON_SERVER = 'virtual:synod-disabled';
+const REQUIRED = 'synod-required';
 const CLIENT_IMPORT = new RegExp(`(?<=\\b(?:from|import\\s*\\()\\s*['"])${CLIENT}(?=['"])`, 'g');
 
 /**
@@ -34,19 +35,26 @@ const resolverPlugin = (name: string, target: string): Plugin => ({
 
 /** Keeps a dependency's import of the inspector out of its pre-bundled file, so that the resolver sees it. */
 function optimizerConfig(isRolldown: boolean): UserConfig {
-  // A browser cannot load what `require` leaves out.
-  const isKept = (importer = '', kind = '') => /[\\/]node_modules[\\/]/.test(importer) && kind.includes('import');
+  const isDependency = (importer = '') => /[\\/]node_modules[\\/]/.test(importer) || importer.endsWith(REQUIRED);
+  // A browser cannot load what `require` leaves out, so `require` gets a module that imports it.
+  const contents = `export { createSynodInspector } from '${CLIENT}';`;
   const name = 'synod:dependencies';
   if (isRolldown) {
-    const resolveId = (id: string, importer: string | undefined, { kind }: { kind?: string }) =>
-      id === CLIENT && isKept(importer, kind) ? { id, external: true } : null;
-    return { optimizeDeps: { rolldownOptions: { plugins: [{ name, resolveId }] } } };
+    const resolveId = (id: string, importer: string | undefined, { kind }: { kind?: string }) => {
+      if (id !== CLIENT || !isDependency(importer)) return null;
+      return kind?.includes('import') ? { id, external: true } : `\0${REQUIRED}`;
+    };
+    const load = (id: string) => (id === `\0${REQUIRED}` ? contents : null);
+    return { optimizeDeps: { rolldownOptions: { plugins: [{ name, resolveId, load }] } } };
   }
-  type Resolve = (found: { importer: string; kind: string }) => object | null;
-  const setup = (build: { onResolve(options: { filter: RegExp }, resolve: Resolve): void }) =>
-    build.onResolve({ filter: new RegExp(`^${CLIENT}$`) }, ({ importer, kind }) =>
-      isKept(importer, kind) ? { path: CLIENT, external: true } : null,
-    );
+  type Hook<T> = (options: { filter: RegExp; namespace?: string }, handle: (found: T) => object | null) => void;
+  const setup = (build: { onResolve: Hook<{ importer: string; kind: string }>; onLoad: Hook<unknown> }) => {
+    build.onResolve({ filter: new RegExp(`^${CLIENT}$`) }, ({ importer, kind }) => {
+      if (!isDependency(importer)) return null;
+      return kind.includes('import') ? { path: CLIENT, external: true } : { path: REQUIRED, namespace: REQUIRED };
+    });
+    build.onLoad({ filter: /./, namespace: REQUIRED }, () => ({ contents }));
+  };
   return { optimizeDeps: { esbuildOptions: { plugins: [{ name, setup }] } } };
 }
 

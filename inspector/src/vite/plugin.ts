@@ -6,6 +6,7 @@ import { CLIENT, CONNECTED, clientPlugins, isDevelopment } from './client.ts';
 import { inspectAllPlugin } from './inspect-all.ts';
 import { INSPECTOR_PATH, mountInspector } from './mount.ts';
 import { registerMachines } from './register-machines.ts';
+import { watchLoad } from './watch-load.ts';
 
 /** The options of the Vite plugin. */
 export interface SynodPluginOptions {
@@ -47,8 +48,13 @@ export function synod(options: SynodPluginOptions = {}): { readonly name: string
       name: 'synod:machines',
       enforce: 'post',
       transform(code, id, how) {
-        if (how?.ssr || id.includes('/node_modules/') || !code.includes('createMachine(')) return null;
-        return { code: registerMachines(code, id.replace(/\?.*/, ''), this.parse(code)), map: null };
+        if (how?.ssr || id.includes('/node_modules/')) return null;
+        const file = id.replace(/\?.*/, '');
+        if (code.includes('createMachine('))
+          return { code: watchLoad(registerMachines(code, file, this.parse(code)), file), map: null };
+        // A machine may import what another module of the app has drawn.
+        const isImportable = /^[^\0]*\.m?[jt]sx?$/.test(id) && /^export\b/m.test(code);
+        return isImportable ? { code: watchLoad(code, file), map: null } : null;
       },
     },
     frameworkPlugin(),

@@ -1,5 +1,6 @@
 import type { ESTree } from 'vite';
 import { MACHINE_REGISTRY } from '../apps/machine-registry.ts';
+import { DRAWING_FILES } from './watch-load.ts';
 
 /**
  * Makes a module register its top-level machines, so that a copied test can import them. All code stays on its line,
@@ -34,7 +35,7 @@ export function registerMachines(code: string, file: string, { body }: ESTree.Pr
 function __synodRegister(machine, name) {
   const machines = (globalThis[Symbol.for(${JSON.stringify(MACHINE_REGISTRY)})] ??= new WeakMap());
   if (Object.hasOwn(machine ?? {}, 'implementations') && machine.config && !machines.get(machine.config)?.name)
-    machines.set(machine.config, { file: ${JSON.stringify(file)}, name, implementations: machine.implementations });
+    machines.set(machine.config, { file: ${JSON.stringify(file)}, name, implementations: machine.implementations, drawingFiles: [...${DRAWING_FILES}] });
   return machine;
 }
 `;

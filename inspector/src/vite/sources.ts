@@ -53,6 +53,11 @@ export function viteSources(server: ViteDevServer): AppSources {
       const module = server.moduleGraph.urlToModuleMap.get(url);
       return { ...position, ...(module && mapped(module, position.line, position.column)) };
     },
+    filesOf(file) {
+      const modules = new Set(server.moduleGraph.getModulesByFile(file));
+      for (const { importedModules } of modules) for (const each of importedModules) modules.add(each);
+      return [file, ...[...modules].flatMap((each) => each.file ?? [])];
+    },
     find(code, file) {
       const key = `${file}\n${code}`;
       if (!found.has(key)) found.set(key, search(code, file));

@@ -31,6 +31,8 @@ export interface MachineExport {
   readonly name?: string;
   /** The implementations that affect the state and that the app replaced with `machine.provide`, such as `guards.canPay`. */
   readonly provided?: readonly string[];
+  /** The app's files that drew a random value or read the clock while they loaded, before the machine was created. */
+  readonly drawingFiles?: readonly string[];
 }
 
 /** A value that a guard read. The path starts with `context`, `event` or `params`. */

@@ -118,7 +118,14 @@ export const traceRecordSchema: v.GenericSchema = v.variant('type', [
     input: optional(v.record(text, v.unknown())),
     parent: optional(text),
     identity: optional(v.object({ id: text, name: text, src: optional(text), systemId: optional(text) })),
-    exported: optional(v.object({ file: text, name: optional(text), provided: optional(v.array(text)) })),
+    exported: optional(
+      v.object({
+        file: text,
+        name: optional(text),
+        provided: optional(v.array(text)),
+        drawingFiles: optional(v.array(text)),
+      }),
+    ),
     missingActions: optional(v.array(text)),
     namedActions: optional(v.array(v.object({ name: text, code: optional(text), definedAt: position }))),
     serialized: flag,
@@ -127,6 +134,7 @@ export const traceRecordSchema: v.GenericSchema = v.variant('type', [
     startedWith: optional(v.unknown()),
     draws,
     outer: optional(v.array(text)),
+    timeZone: optional(text),
     filtered: flag,
     simulated: flag,
     types,

@@ -76,6 +76,8 @@ export type TraceEvent =
       readonly draws?: RecordedDraws;
       /** The outer variables that the code of an app's machine names. */
       readonly outer?: readonly string[];
+      /** The time zone of an app's root actor, such as `Europe/Berlin`. */
+      readonly timeZone?: string;
       /** The app's `filter` option may have omitted records. */
       readonly filtered?: true;
       /** A tool runs the app's machine, and may skip its custom actions. */

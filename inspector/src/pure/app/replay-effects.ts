@@ -52,7 +52,14 @@ export function outerWarnings(replayed: readonly ActorRecord[]): readonly string
     spawns.flatMap(({ outer = [] }) => outer).filter((name) => !hasDrawn || !RANDOM_NAME.test(name)),
   );
   const list = [...names].map(stringLiteral).join(', ');
-  return list ? [`The machine's code uses ${list} from outside. The test fails if it gets other values there.`] : [];
+  const files = new Set(spawns.flatMap(({ exported }) => exported?.drawingFiles ?? []));
+  return [
+    ...(list ? [`The machine's code uses ${list} from outside. The test fails if it gets other values there.`] : []),
+    ...[...files].map(
+      (file) =>
+        `${stringLiteral(file.replace(/.*\//, ''))} drew a random value or read the clock while it loaded. The test may fail if the machine uses that value.`,
+    ),
+  ];
 }
 
 /** The lines that check `run.effects` after the actor's steps that begin in the range of records. */

@@ -25,6 +25,7 @@ interface TestParts {
   readonly module: string;
   readonly name: string | undefined;
   readonly warnings: ReadonlySet<string>;
+  readonly timeZone?: string | undefined;
   /** Returns the statements of the replay, given the machine's name in the test. */
   replay(machine: string): readonly string[];
   /** The code that reads the actor to check. */
@@ -37,7 +38,7 @@ interface TestParts {
 
 /** Lays out the file of a copied test. */
 export function testFileOf(parts: TestParts): string {
-  const { title, module, warnings, actor, effects, checks, needs } = parts;
+  const { title, module, warnings, actor, effects, checks, needs, timeZone } = parts;
   const name = parts.name && isIdentifier(parts.name) ? parts.name : 'machine';
   const local = RESERVED.includes(name) ? 'machine' : name;
   const path = stringLiteral(`./${module}`);
@@ -64,10 +65,11 @@ export function testFileOf(parts: TestParts): string {
     ...[...warnings].map((warning) => `// ${warning}`),
     ...(needs.callers ? ["import { withCaller } from '@synod/entities';"] : []),
     `import { replayMachine${needs.secondReplay ? ', replayTwice' : ''} } from '@synod/inspector/replay';`,
-    `import { expect, ${needs.clock ? 'onTestFinished, ' : ''}test${needs.reload || needs.clock ? ', vi' : ''} } from 'vitest';`,
+    `import { expect, ${needs.clock ? 'onTestFinished, ' : ''}test${needs.reload || needs.clock || timeZone ? ', vi' : ''} } from 'vitest';`,
     ...(needs.emptyActor ? ["import { createEmptyActor } from 'xstate';"] : []),
     `import { ${name === local ? name : `${name} as ${local}`} } from ${path};`,
     '',
+    ...(timeZone ? [`vi.hoisted(() => vi.stubEnv('TZ', ${stringLiteral(timeZone)}));`, ''] : []),
     ...(needs.reload ? reload : []),
     `test(${stringLiteral(title)}, () => {`,
     indent([...(needs.clock ? ['onTestFinished(() => void vi.useRealTimers());'] : []), ...body, ...checks]),

@@ -63,7 +63,7 @@ class TestWriter {
 
   write(hasGaps: boolean): ReplayTest {
     const { warnings } = this.#values;
-    const { exported, resumed, startedWith, protocol } = this.#root.spawn;
+    const { exported, resumed, startedWith, protocol, timeZone } = this.#root.spawn;
     const module =
       exported?.file
         .split('/')
@@ -86,6 +86,7 @@ class TestWriter {
       module,
       name: exported?.name,
       warnings,
+      timeZone,
       replay: (machine) => [`const run = ${call('replayMachine', new SourceCode(machine), ...options)};`, ...steps],
       actor: this.#references.actorCode(this.#selected.actor, this.#end),
       effects: this.#needs.effects
