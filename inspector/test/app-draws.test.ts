@@ -172,7 +172,7 @@ export const machine = createMachine({
 });
 
 it('omits a draw that becomes a secret in `fromTransition`', () => {
-  const src = fromTransition(() => ({ password: crypto.randomUUID() }), {});
+  const src = fromTransition((): object => ({ password: crypto.randomUUID() }), {});
   const { records, warnings } = go(sendTo('child', { type: 'SET' }), {}, { invoke: { id: 'child', src } });
   expect(JSON.stringify(records)).not.toMatch(/[\da-f]{8}-[\da-f]{4}-4/);
   expect(warnings.join()).toContain('hidden value, so they were not recorded');

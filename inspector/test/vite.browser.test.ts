@@ -163,7 +163,11 @@ it("the tutorial's code and copied test match the example", async (context) => {
     "const inspect = createSynodInspector({ name: 'shop' })",
     "import { inspect } from './inspect.ts'",
   );
-  const { page } = await open(context, url);
+  const { page } = await open(context, `${url}__synod/`);
+  const devTools = await page.context().newCDPSession(page);
+  await devTools.send('Emulation.setTimezoneOverride', { timezoneId: 'Europe/London' });
+  onTestFinished(() => devTools.detach().catch(() => {}));
+  await page.goto(url);
   await click(page, 'Add a teapot', 'Check out');
   await expect.poll(() => records().map(summariseRecord)).toContain('stop getRates');
   await click(page, 'Use my address', 'Pay', 'Sign in');

@@ -4,7 +4,7 @@ import { ATTACH } from '../apps/all-actors.ts';
 
 const MODULE = 'virtual:synod-inspect-all';
 const KEY = `Symbol.for('${ATTACH}')`;
-const XSTATE_IMPORT = /^import\b[^'"]*['"]@?xstate['"/]/m;
+const XSTATE_IMPORT = /(?:^|;)import\b[^'"]*['"]@?xstate['"/]/m;
 
 /** The inspector imports XState, so XState cannot import it statically. */
 const HOOK = `
