@@ -5,7 +5,7 @@ import { createSystem } from '@synod/runtime';
 import { useBrowser } from '@synod/test-support/browser';
 import type { Page } from 'playwright-core';
 import { expect, it, type TestContext } from 'vitest';
-import { type AnyStateMachine, createActor } from 'xstate';
+import { type AnyStateMachine, createActor, createMachine } from 'xstate';
 import { createSynodInspector } from '../src/apps/inspector.ts';
 import { startInspector } from '../src/index.ts';
 import { publishTrace } from '../src/publisher/publisher.ts';
@@ -74,6 +74,19 @@ it('inactive states fold, and open when the actor enters them or the user clicks
   await shows('.active[data-state="settings.billing.viewing"]').toBe(1);
   await page.locator('[data-fold="settings.privacy"][aria-expanded=false]').press('Enter');
   await page.locator('[data-state="settings.privacy.editing"]').waitFor();
+});
+
+it('a chart that omits transitions counts them, and shows them on request', async (context) => {
+  const on = (at: number) => ({
+    NEXT: `step${(at + 1) % 24}`,
+    BACK: `step${(at + 17) % 24}`,
+    NOTE: { actions: 'note' },
+  });
+  const states = Object.fromEntries(Array.from({ length: 24 }, (_, at) => [`step${at}`, { on: on(at) }]));
+  const { page, shows } = await play(context, createMachine({ initial: 'step0', states }), ['NEXT']);
+  await inBothWindows(page, () => shows('.leaf').toBe(24));
+  await page.getByRole('button', { name: /^Show \d+ more transitions/ }).click();
+  await expect.poll(() => page.locator('.explained .row[data-refs*="NOTE"]').count()).toBe(24);
 });
 
 it('the active state of every region is visible', async (context) => {

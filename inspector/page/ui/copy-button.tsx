@@ -1,5 +1,6 @@
 import { useSignal } from '@preact/signals';
 import { describeError } from '@synod/protocol/internal';
+import { saveBlob } from '../open/save.ts';
 import { notice } from '../state/store.ts';
 
 const CONFIRMATION_MS = 1_500;
@@ -11,16 +12,20 @@ interface CopyProps {
   readonly disabled?: boolean;
 }
 
-/** A button that copies a text to the clipboard. */
+/** A button that copies a text to the clipboard, or downloads it if the browser refuses that. */
 export function CopyButton({ label, title, text, disabled = false }: CopyProps) {
   const isCopied = useSignal(false);
   const copy = async (): Promise<void> => {
+    let content: string | undefined;
     try {
-      await navigator.clipboard.writeText(await text());
+      content = await text();
+      await navigator.clipboard.writeText(content);
       isCopied.value = true;
       setTimeout(() => (isCopied.value = false), CONFIRMATION_MS);
     } catch (error) {
-      notice.value = { ok: false, text: `Nothing was copied: ${describeError(error)}` };
+      if (content !== undefined) saveBlob(new Blob([content]), 'copied.txt');
+      const what = content === undefined ? 'Nothing was copied' : 'The text was downloaded as copied.txt instead';
+      notice.value = { ok: false, text: `${what}: ${describeError(error)}` };
     }
   };
   return (

@@ -70,6 +70,10 @@ it('plays a machine, marks its findings, follows its saves, and copies tests tha
   expect(await page.locator('[data-finding=unreached]').getAttribute('data-state')).toBe('checkout.refunded');
   expect(await page.locator('#finding-1 a').getAttribute('href')).toMatch(/^vscode:.*checkout.ts:39:1$/);
   await page.locator('.finding-badge.violation').click();
+  await shows('.machine-headline', /ended in timedOut/);
+  await page.getByRole('button', { name: 'Undo' }).click();
+  await shows('.machine-headline', /is in paid/);
+  await page.locator('.finding-badge.violation').click();
   await shows('.machine-run li', /after 30 s.*paying → timedOut.*Violates/);
   const failing = await copyTest(/It fails while/);
 

@@ -112,6 +112,18 @@ it('refuses a module without a machine, and leaves a protocol to its loader', as
   expect(await namesMachines(join(folder, 'b.mjs'), {})).toBe(false);
 });
 
+it('shows the guards as they were written, and notices a removed action', async () => {
+  const config = "{ on: { GO: { guard: () => LIMIT > _own.n, actions: 'mail' } } }";
+  const text = moduleOf(config, "import { LIMIT } from './limits.ts';\nconst _own = { n: 1 };");
+  const folder = appFolder({ 'door.ts': text, 'limits.ts': 'export const LIMIT: number = 2;' });
+  const { send, shows, choice } = await inspect(folder, 'door.ts');
+  await shows({ view: { machines: [{ chart: { root: { transitions: [{ guard: 'LIMIT > _own.n' }] } } }] } });
+  send({ type: 'take', choice: choice() });
+  await shows({ view: { taken: 1 } });
+  writeFileSync(join(folder, 'door.ts'), text.replace(", actions: 'mail'", ''));
+  await shows({ view: { steps: [{ was: 'Handled. Not run: mail' }] } });
+});
+
 /** Plays a module without a server. */
 function play(text: string) {
   const file = join(appFolder({ 'door.mjs': text }), 'door.mjs');

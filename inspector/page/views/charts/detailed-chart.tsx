@@ -100,6 +100,9 @@ function keepLegible(host: HTMLElement, { width, height }: Drawing): void {
 const foldedIn = (drawing: Drawing | undefined): string[] =>
   drawing?.boxes.flatMap(({ id, folded }) => (folded === undefined ? [] : id)) ?? [];
 
+const omittedIn = (drawing: Drawing | undefined): number =>
+  drawing?.boxes.flatMap(({ hidden, folded }) => (folded === undefined ? hidden : [])).length ?? 0;
+
 interface InteractiveChartProps {
   readonly actor: TracedActor;
   readonly highlighted: boolean;
@@ -145,7 +148,11 @@ export function InteractiveChart(props: InteractiveChartProps) {
   };
   return (
     <>
-      <ChartBreadcrumb path={path} onChoose={(chosen) => scrollToState(frame.current, chosen)} />
+      <ChartBreadcrumb
+        path={path}
+        omitted={omittedIn(shown)}
+        onChoose={(chosen) => scrollToState(frame.current, chosen)}
+      />
       <div class="chart-area" ref={around}>
         {/* biome-ignore lint/a11y/noStaticElementInteractions: it takes the events of what can be reached inside */}
         <div

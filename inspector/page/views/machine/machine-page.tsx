@@ -108,7 +108,10 @@ function Headline({ state, machine }: { state: MachinePageState; machine: ShownM
 
 function adviceOf({ view, problem }: MachinePageState): readonly [text: string, isBad: boolean] {
   if (problem !== undefined)
-    return [`${view ? 'This is the last good chart. ' : ''}Correct the error, and save.`, true];
+    return [
+      `${view ? 'This is the last good chart. ' : ''}${problem.startsWith('MODULE_NOT_FOUND') ? 'A file is missing.' : 'Correct the error, and save.'}`,
+      true,
+    ];
   if (!view) return ['', false];
   const misfit = view.steps[view.taken];
   if (view.error !== undefined)

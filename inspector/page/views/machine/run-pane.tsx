@@ -10,9 +10,11 @@ export function RunPane({ state: { view, isRepeated, isLoading, problem } }: { s
   const isStale = isLoading || problem !== undefined;
   const list = useRef<HTMLDivElement>(null);
   useEffect(() => {
-    list.current
-      ?.querySelector(`li:nth-child(${Math.min(taken + 1, steps.length)})`)
-      ?.scrollIntoView({ block: 'nearest' });
+    const latest = list.current?.querySelector(`li:nth-child(${Math.min(taken + 1, steps.length)})`);
+    // The observer reports the first size, and again when findings of the check shrink the pane.
+    const observer = new ResizeObserver(() => latest?.scrollIntoView({ block: 'nearest' }));
+    if (list.current) observer.observe(list.current);
+    return () => observer.disconnect();
   }, [JSON.stringify(steps)]);
   const copy = async () => {
     const test = await requestTest();

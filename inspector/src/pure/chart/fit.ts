@@ -74,6 +74,9 @@ export interface ChartPlan {
 /** A chart with hardly any text but the names of its states may shrink until these have 10 pixels. */
 const LEAST_SCALE_OF_NAMES = 10 / CHART_FONTS.title.size;
 
+/** More states than this are easier to find by their arrows, even if the chart then scrolls. */
+const MAX_NAMES = 50;
+
 interface ChartWishes {
   /** Keeps all states and actions. */
   readonly isDetailed?: boolean;
@@ -105,11 +108,12 @@ export function actorChartPlan(
     return mayOmitNext ? [...kept, smallest] : kept;
   };
   // Scrolling can follow one active state, but not several.
-  const all = active.filter(({ states }) => states.length === 0).length > 1 ? reduced('names') : [];
-  const names = [...all, ...all.slice(mayOmitNext ? -2 : -1).map((variant) => ({ ...variant, only: actor.active }))];
+  const hasRegions = active.filter(({ states }) => states.length === 0).length > 1;
+  const names = reduced('names').filter((each) => hasRegions || shownCount(chart.root, each.folded) <= MAX_NAMES);
+  const least = hasRegions ? names.slice(mayOmitNext ? -2 : -1).map((each) => ({ ...each, only: actor.active })) : [];
   const terse = compact.slice(-1).map((variant) => ({ ...variant, isTerse: true }));
-  const variants = [full, whole, ...compact, ...terse, ...reduced('outline'), ...names];
-  return { variants, fallback: names.at(-1) ?? compact.at(-1) ?? whole };
+  const variants = [full, whole, ...compact, ...terse, ...reduced('outline'), ...names, ...least];
+  return { variants, fallback: least.at(-1) ?? compact.at(-1) ?? whole };
 }
 
 export interface FittedChart {

@@ -17,6 +17,8 @@ const MAX_CODE = 160;
 const PARAMETERS = /^(?:(?:function\b)?[\s\w$]*\([^)]*\)|[\w$]+)\s*(?:=>)?\s*/;
 /** The names that bundlers put before an import. */
 const IMPORTED = /\(0, ?[\w$]+\.([\w$]+)\)|\b__vi\w*_import_\d+__\./g;
+/** A member of a name such as `_limits`, which Babel gives to an imported module. */
+const ALIASED = /(?<![\w$.])_([\w$]+)\.(default\b)?/g;
 /** The start of a text, a pattern, a comment or a number. An empty text and the bound of a length are no secrets. */
 const LITERAL = /(?<!["'])(["'])(?!\1)|[`/]|(?<![\w$]|\.length ?[<>=!]+ ?)\d/;
 
@@ -46,25 +48,35 @@ const expressionOf = (source: string): string =>
     .replace(/(?<![\w$.'"`])context\??\./g, '');
 
 /** The source of an inline guard for the event `type`. Undefined for another guard, or if the engine keeps no source. */
-function codeOf(guard: unknown, type: string, isHidden: NameTest): string | undefined {
+function codeOf(guard: unknown, type: string, isHidden: NameTest, isAlias: NameTest): string | undefined {
   // JavaScript names an inline function after its property.
   if (typeof guard !== 'function' || !['guard', ''].includes(guard.name)) return undefined;
   const source = Function.prototype.toString.call(guard);
   if (/\[(native code|bytecode)\]/.test(source)) return undefined;
   const readsSecret = source.split(NO_NAME).some((word) => isHidden(word) || isCredentialField({ type }, word, ''));
-  const code = withoutCredentials(expressionOf(source.slice(0, 20 * MAX_CODE)));
+  const unaliased = (whole: string, name: string, isDefault: unknown) =>
+    !isAlias(`_${name}`) ? whole : isDefault ? name : '';
+  const code = withoutCredentials(expressionOf(source.slice(0, 20 * MAX_CODE)).replace(ALIASED, unaliased));
   // A guard that reads a secret may contain that secret, so its code ends at the first literal.
   const end = readsSecret ? code.search(LITERAL) : -1;
   const shown = end < 0 ? code : code.slice(0, end) + SECRET_PLACEHOLDER;
   return shown.length > MAX_CODE ? `${shown.slice(0, MAX_CODE)}…` : shown;
 }
 
-/** Names the inline guards in the chart of `machine` by their source. `isHidden` tests for further secret fields. */
-export function withGuardCode(chart: Chart, machine: AnyStateMachine, isHidden: NameTest = () => false): Chart {
+/**
+ * Names the inline guards in the chart of `machine` by their source. `isHidden` tests for further secret fields, and
+ * `isAlias` for names that a compiler has given to imported modules.
+ */
+export function withGuardCode(
+  chart: Chart,
+  machine: AnyStateMachine,
+  isHidden: NameTest = () => false,
+  isAlias: NameTest = () => false,
+): Chart {
   const guards = guardsByTransition(machine);
   const named = (transition: ChartTransition): ChartTransition => {
     const guard = guards.get(transition.ref);
-    const nameOf = (part: unknown) => codeOf(part, transition.event, isHidden) || implementationName(part);
+    const nameOf = (part: unknown) => codeOf(part, transition.event, isHidden, isAlias) || implementationName(part);
     return guard === undefined ? transition : { ...transition, guard: guardName(guard, nameOf) };
   };
   const visit = (state: ChartState): ChartState => ({

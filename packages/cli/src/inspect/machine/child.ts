@@ -1,5 +1,6 @@
 // A process of the machine page. It loads one version of one machine, or only reads the syntax of files.
-import { loadModule } from '@synod/files/internal/modules';
+import { resolve } from 'node:path';
+import { loadModule, referenceOf } from '@synod/files/internal/modules';
 import type { PlayedRun } from '@synod/inspector/internal';
 import { assert } from '@synod/protocol';
 import { exportsMachine, loadMachine } from '@synod/testgen/internal/load';
@@ -10,6 +11,7 @@ import { testOfRun } from './copy-test.ts';
 import { checkForPage } from './findings.ts';
 import { PlayedMachine } from './play.ts';
 import { listMachines, withImports } from './scan.ts';
+import { noteSourceFiles } from './words.ts';
 
 export type ChildTasks = typeof TASKS;
 export type ChildReply = { readonly work: string } | { readonly result?: unknown } | { readonly error: ChildError };
@@ -38,6 +40,7 @@ const TASKS = {
   },
   async load({ module, ...globals }: ModuleTask) {
     await defineGlobals(globals);
+    noteSourceFiles(withImports([resolve(referenceOf(module).file)]));
     machine = await PlayedMachine.load(module, (work) => send({ work }));
     return machine.emptyView;
   },

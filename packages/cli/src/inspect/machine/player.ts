@@ -26,6 +26,8 @@ export class MachinePlayer {
   state: PlayerState = { isLoading: true, checking: 'waiting' };
   run: PlayedRun;
   #module = '';
+  /** The user's own run, while the run of a finding is shown unchanged. */
+  #replaced: PlayedRun | undefined;
   readonly #globals: GlobalsOptions;
   readonly #spare: SpareProcess;
   readonly #onChange: () => void;
@@ -65,6 +67,8 @@ export class MachinePlayer {
       const view = await this.#ask((player) => player.ask('view', run));
       if (request.type === 'take' && view.taken < run.steps.length)
         throw new SynodError('USAGE', `The step was not taken. ${view.steps[view.taken]?.summary}`);
+      const ownRun = this.#replaced ?? (this.run.steps.length > 0 ? this.run : undefined);
+      this.#replaced = request.type === 'play' ? ownRun : undefined;
       this.run = run;
       this.#set({ view, input: run.input, isRepeated: false });
       return undefined;
@@ -82,6 +86,7 @@ export class MachinePlayer {
     const { input, steps: all } = this.run;
     const steps = all.slice(0, view?.taken);
     if (request.type === 'restart') return { input: request.input ?? input, steps: [] };
+    if (request.type === 'undo' && this.#replaced) return this.#replaced;
     if (request.type === 'undo') return { input, steps: steps.length < all.length ? steps : steps.slice(0, -1) };
     if (request.type === 'play') {
       const run = check?.findings[request.finding]?.run;
@@ -97,7 +102,8 @@ export class MachinePlayer {
   /** Gives a new process another run, because the present one may be what has ended the last process. */
   #replaceRun(run: PlayedRun, keepsSteps: boolean): Promise<void> {
     const { view } = this.state;
-    const taken = keepsSteps ? run.steps.length : 0;
+    const taken = keepsSteps && !this.#replaced ? run.steps.length : 0;
+    this.#replaced = undefined;
     this.run = run;
     this.#set({ view: view && { ...view, steps: view.steps.slice(0, taken), taken } });
     return this.reload({ id: this.#module });
@@ -200,7 +206,9 @@ export class MachinePlayer {
 
 function withEarlierOutcome(step: ShownStep, before: ShownStep | undefined, isSave: boolean): ShownStep {
   if (!before || before.outcome === 'Skipped' || before.outcome === 'No longer fits') return step;
-  const textOf = ({ outcome, summary }: ShownStep) => (summary ? `${outcome}: ${summary}` : outcome);
+  const textOf = ({ outcome, summary, skippedActions = [] }: ShownStep) =>
+    (summary ? `${outcome}: ${summary}` : outcome) +
+    (skippedActions.length > 0 ? `. Not run: ${skippedActions.join(', ')}` : '');
   const was = isSave ? textOf(before) : before.was;
   return was === undefined || was === textOf(step) ? step : { ...step, was };
 }

@@ -1,4 +1,5 @@
 // Describes steps and their outcomes for the page.
+import { readFileSync } from 'node:fs';
 import {
   activeLeaves,
   formatDelay,
@@ -39,8 +40,18 @@ export interface RunningMachine {
 const MAX_READS = 3;
 const MAX_VALUE_LENGTH = 40;
 
+/** The names with a leading underscore in the loaded files. The loader has added any other such name. */
+let writtenNames = new Set<string>();
+
+export function noteSourceFiles(files: readonly string[]): void {
+  const namesIn = (file: string) => unlessThrown(() => readFileSync(file, 'utf8').match(/\b_[\w$]+/g)) ?? [];
+  writtenNames = new Set(files.flatMap(namesIn));
+}
+
 /** Returns a machine's chart with the source of its inline guards. */
-export const shownChartOf = memoizeWeak((machine: App['machine']) => withGuardCode(chartOf(machine), machine));
+export const shownChartOf = memoizeWeak((machine: App['machine']) =>
+  withGuardCode(chartOf(machine), machine, undefined, (name) => !writtenNames.has(name)),
+);
 
 export const machineIdOf = (member: string, path: string): string => `${member}:${path}`;
 
