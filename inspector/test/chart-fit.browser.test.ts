@@ -79,7 +79,7 @@ it('inactive states fold, and open when the actor enters them or the user clicks
 it('a chart that omits transitions counts them, and shows them on request', async (context) => {
   const on = (at: number) => ({
     NEXT: `step${(at + 1) % 24}`,
-    BACK: `step${(at + 17) % 24}`,
+    BACK: `step${(at + 23) % 24}`,
     NOTE: { actions: 'note' },
   });
   const states = Object.fromEntries(Array.from({ length: 24 }, (_, at) => [`step${at}`, { on: on(at) }]));

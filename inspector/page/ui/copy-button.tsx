@@ -1,5 +1,6 @@
 import { useSignal } from '@preact/signals';
 import { describeError } from '@synod/protocol/internal';
+import { useRef } from 'preact/hooks';
 import { saveBlob } from '../open/save.ts';
 import { notice } from '../state/store.ts';
 
@@ -15,13 +16,16 @@ interface CopyProps {
 /** A button that copies a text to the clipboard, or downloads it if the browser refuses that. */
 export function CopyButton({ label, title, text, disabled = false }: CopyProps) {
   const isCopied = useSignal(false);
+  const timer = useRef<ReturnType<typeof setTimeout>>(undefined);
   const copy = async (): Promise<void> => {
+    clearTimeout(timer.current);
+    isCopied.value = false;
     let content: string | undefined;
     try {
       content = await text();
       await navigator.clipboard.writeText(content);
       isCopied.value = true;
-      setTimeout(() => (isCopied.value = false), CONFIRMATION_MS);
+      timer.current = setTimeout(() => (isCopied.value = false), CONFIRMATION_MS);
     } catch (error) {
       if (content !== undefined) saveBlob(new Blob([content]), 'copied.txt');
       const what = content === undefined ? 'Nothing was copied' : 'The text was downloaded as copied.txt instead';

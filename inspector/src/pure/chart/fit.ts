@@ -109,7 +109,8 @@ export function actorChartPlan(
   };
   // Scrolling can follow one active state, but not several.
   const hasRegions = active.filter(({ states }) => states.length === 0).length > 1;
-  const names = reduced('names').filter((each) => hasRegions || shownCount(chart.root, each.folded) <= MAX_NAMES);
+  const isFew = (each: ChartVariant) => keepsNext && shownCount(chart.root, each.folded) <= MAX_NAMES;
+  const names = reduced('names').filter((each) => hasRegions || isFew(each));
   const least = hasRegions ? names.slice(mayOmitNext ? -2 : -1).map((each) => ({ ...each, only: actor.active })) : [];
   const terse = compact.slice(-1).map((variant) => ({ ...variant, isTerse: true }));
   const variants = [full, whole, ...compact, ...terse, ...reduced('outline'), ...names, ...least];
