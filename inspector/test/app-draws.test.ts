@@ -107,6 +107,24 @@ describe('the recording of draws', () => {
     expect(warnings.join()).toContain('hidden value, so they were not recorded');
   });
 
+  it('keeps the draws of a step that only copies a hidden value', () => {
+    const more = () => ({ context: { me: { token: 'hat' } } });
+    type Step = { context: { me: object } };
+    const copy = assign(({ context }: Step) => ({ die: Math.random(), me: { ...context.me, cash: 4 } }));
+    expect(go(copy, {}, more()).draws).toEqual({ random: [expect.any(Number)] });
+    const renew = assign(({ context }: Step) => ({ me: { ...Object.assign(context.me, { token: uuid() }) } }));
+    expect(go(renew, {}, more()).draws).toEqual({ omitted: 'hidden' });
+  });
+
+  it('has wrappers with the names and the errors of the real functions', () => {
+    const probe = () => {
+      const { now } = performance;
+      expect(now).toThrow(TypeError);
+      return [Date.now, Math.random, now, [].sort, new Date(0).getTime].map(({ name, length }) => [name, length]);
+    };
+    expect(go(assign({ seen: probe })).actor.getSnapshot().context.seen).toEqual(probe());
+  });
+
   it('omits a pool of bytes', () => {
     const { draws, warnings } = go(assign({ n: () => crypto.getRandomValues(new Uint8Array(256)).length }));
     expect(draws).toEqual({ omitted: 'size' });
@@ -120,6 +138,16 @@ it('the parameters of an action are left out if they copy a hidden value', () =>
   const { records, code } = go(actions, {}, { context: { password: 'hunter2' } });
   expect(JSON.stringify(records)).not.toContain('hunter2');
   expect(code).toMatch(/params: expect.anything\(\).*params: \{ value: 'open' \}/s);
+});
+
+it('an input or output is hidden if it copies a hidden value, even one that the step clears', () => {
+  const copy = ({ context }: never) => ({ value: Object(context).password });
+  const actions = [spawnChild(createMachine({}), { input: copy }), assign({ password: '' })];
+  const context = { password: 'hunter2' };
+  const ending = { context, initial: 'a', states: { a: { on: { GO: 'b' } }, b: { type: 'final' } }, output: copy };
+  const [spawned, ended] = [go(actions, {}, { context }), go([], {}, ending)];
+  expect([spawned.last('spawn').startedWith, ended.last('stop').output]).toEqual(['(secret)', '(secret)']);
+  expect(JSON.stringify([spawned.records, ended.records])).not.toContain('hunter2');
 });
 
 it('the code of guards and actions ends before a secret', () => {

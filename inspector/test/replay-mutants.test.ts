@@ -17,6 +17,7 @@ function machineOf(source: string): xstate.AnyStateMachine {
   const module = `const uuid = () => crypto.randomUUID(), SESSION = uuid(); let next = 1; return createMachine(${source});`;
   return evaluate(module, {
     assign,
+    cancel: xstate.cancel,
     createMachine,
     emit,
     fromCallback,
@@ -54,6 +55,44 @@ function expectKills(
 }
 
 describe('a copied test passes on its machine, and fails on mutants', () => {
+  const go = (actor: xstate.AnyActorRef) => actor.send({ type: 'GO' });
+  const onGo = (actions: string) => `{ context: {}, on: { GO: { actions: ${actions} } } }`;
+
+  it.each([
+    [
+      'an invoked input',
+      `{ initial: 'a', states: { a: { on: { GO: 'b' } }, b: { invoke: { src: fromCallback(() => {}), input: { cents: 100 } } } } }`,
+    ],
+    ['a spawned input', onGo(`assign({ child: ({ spawn }) => spawn(createMachine({}), { input: 100 }) })`)],
+    [
+      'the output',
+      `{ initial: 'a', states: { a: { on: { GO: 'b' } }, b: { type: 'final' } }, output: { cents: 100 } }`,
+    ],
+    [
+      'a cancelled event',
+      `{ entry: raise({ type: 'P' }, { id: 'p' + 10 * 10, delay: 1e6 }), on: { GO: { actions: cancel('p100') } } }`,
+    ],
+  ])('of %s', (_, source) => {
+    expectKills(source, (actor) => [go(actor), actor.stop()], [['100', '10']]);
+  });
+
+  it.each(['sort', 'toSorted'])('of a shuffle with %s, in an engine that compares in another order', (sort) => {
+    // Each load of the module draws another number of values for one comparison.
+    const compare = `() => [...SESSION.slice(0, parseInt(SESSION[0], 16) + 1)].map(() => Math.random()).at(-1) - 0.5`;
+    const source = onGo(`assign({ deck: () => [...Array(30).keys()].${sort}(${compare}), die: () => Math.random() })`);
+    expectKills(source, go, [
+      [compare, '(a, b) => a - b'],
+      ['30', '31'],
+    ]);
+  });
+
+  it('of a fraction, but not of its last digit', () => {
+    const { recorded } = replay.replayTwice(() => ({ x: 0.8414709848078965, n: 2 ** 50 }));
+    expect(0.8414709848078965).toEqual(recorded(0.8414709848078966));
+    expect(0.8414709848078965).not.toEqual(recorded(0.84147098481));
+    expect(2 ** 50).not.toEqual(recorded(2 ** 50 + 1));
+  });
+
   it.each([
     ['10 / 3', '10 / 7'],
     ['2 ** 40', '2 ** 41'],
@@ -111,7 +150,6 @@ describe('a copied test passes on its machine, and fails on mutants', () => {
     ]);
   });
 
-  const go = (actor: xstate.AnyActorRef) => actor.send({ type: 'GO' });
   const assigning = (context: string, value: string, others = '') =>
     `{ id: 'm', context: ${context}, on: { GO: { actions: assign({ v: ({ context, event }) => ${value} }) }, ${others} } }`;
 

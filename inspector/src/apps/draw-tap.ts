@@ -13,8 +13,15 @@ export interface DrawTap {
 let active: DrawTap | undefined;
 let undoes: (() => void)[] = [];
 
-/** Code may keep a patched function after its step. */
-const draw = <T>(kind: keyof Draws, real: () => T): T => (active ? active.draw(kind, real) : real());
+/** The running sort. Engines call a comparator in different orders, so its draws cannot be repeated one by one. */
+let sorting: { hasDrawn: boolean } | undefined;
+
+function draw<T>(kind: keyof Draws, real: () => T): T {
+  if (sorting && (kind === 'random' || kind === 'order')) sorting.hasDrawn = true;
+  // Code may keep a patched function after its step.
+  else if (active) return active.draw(kind, real);
+  return real();
+}
 
 /** Replaces a property, and returns the function that restores it. A later replacement by the app stays. */
 function patch(owner: object, key: string, value: unknown): () => void {
@@ -27,17 +34,46 @@ function patch(owner: object, key: string, value: unknown): () => void {
   };
 }
 
+type Method = (...args: unknown[]) => unknown;
+
+/** Passes the calls of a method through `apply`, if it exists. A proxy keeps the method's name and length. */
+function patchCalls(
+  owner: object | undefined,
+  key: string,
+  apply: (real: Method, self: unknown, args: unknown[]) => unknown,
+) {
+  const real: unknown = owner && Reflect.get(owner, key);
+  return owner && typeof real === 'function' ? [patch(owner, key, new Proxy(real as Method, { apply }))] : [];
+}
+
 function patchMethod(owner: object | undefined, key: string, kind: keyof Draws): void {
-  const real = owner && Reflect.get(owner, key);
-  if (!owner || typeof real !== 'function') return;
-  const value = (...args: [ArrayBufferView]) => {
-    if (kind !== 'bytes') return draw(kind, () => real.apply(owner, args));
-    const array: ArrayBufferView = real.apply(owner, args);
-    const bytes = new Uint8Array(array.buffer, array.byteOffset, array.byteLength);
+  const undo = patchCalls(owner, key, (real, self, args) => {
+    const value = real.apply(self, args);
+    if (!ArrayBuffer.isView(value)) return draw(kind, () => value);
+    const bytes = new Uint8Array(value.buffer, value.byteOffset, value.byteLength);
     bytes.set(draw(kind, () => [...bytes]).slice(0, bytes.length));
-    return array;
-  };
-  undoes.push(patch(owner, key, value));
+    return value;
+  });
+  undoes.push(...undo);
+}
+
+/** Sorts an array. If the comparator draws, the resulting order counts as one draw. */
+function sort(real: Method, self: unknown, args: unknown[]): unknown {
+  if (!Array.isArray(self) || !args[0]) return real.apply(self, args);
+  const [items, outer, current] = [Array.from(self), sorting, { hasDrawn: false }];
+  let sorted: unknown[];
+  sorting = current;
+  try {
+    sorted = real.apply(self, args) as unknown[];
+  } finally {
+    sorting = outer;
+  }
+  if (!current.hasDrawn) return sorted;
+  const places = new Map(items.map((item, at) => [item, at]));
+  const own = Array.from(sorted, (item) => places.get(item) ?? 0);
+  const order = draw('order', () => own);
+  if (order !== own && order.length === own.length) for (const [to, from] of order.entries()) sorted[to] = items[from];
+  return sorted;
 }
 
 /** Without a date, a formatter reads a clock of its own. This gives it the time of `Date.now`. */
@@ -45,16 +81,15 @@ function patchFormatters(): void {
   const prototype = globalThis.Intl?.DateTimeFormat.prototype;
   const own = prototype && Object.getOwnPropertyDescriptor(prototype, 'format');
   if (!own?.get) return;
-  const { formatToParts } = prototype;
   function get(this: Intl.DateTimeFormat) {
     const format = own?.get?.call(this);
     return (date: unknown = Date.now()) => format(date);
   }
-  function toParts(this: Intl.DateTimeFormat, date = Date.now()) {
-    return formatToParts.call(this, date);
-  }
   Reflect.defineProperty(prototype, 'format', { ...own, get });
-  undoes.push(() => Reflect.defineProperty(prototype, 'format', own), patch(prototype, 'formatToParts', toParts));
+  undoes.push(
+    () => Reflect.defineProperty(prototype, 'format', own),
+    ...patchCalls(prototype, 'formatToParts', (real, self, [date = Date.now()]) => real.call(self, date)),
+  );
 }
 
 function replaceDate(): void {
@@ -69,11 +104,10 @@ export function watchingDates<T>(report: (date: Date, time: number) => void, run
   const { prototype } = Date;
   const { getTime } = prototype;
   const restores = Object.getOwnPropertyNames(prototype).flatMap((key) => {
-    const real: unknown = Reflect.get(prototype, key);
-    if (key === 'constructor' || key === 'toJSON' || typeof real !== 'function') return [];
-    return patch(prototype, key, function (this: Date, ...args: unknown[]) {
-      report(this, getTime.call(this));
-      return real.apply(this, args);
+    if (key === 'constructor' || key === 'toJSON') return [];
+    return patchCalls(prototype, key, (real, self, args) => {
+      report(self as Date, getTime.call(self));
+      return real.apply(self, args);
     });
   });
   try {
@@ -91,6 +125,7 @@ function activate(tap: DrawTap | undefined): void {
   patchMethod(globalThis.crypto, 'randomUUID', 'uuid');
   patchMethod(globalThis.crypto, 'getRandomValues', 'bytes');
   patchMethod(globalThis.performance, 'now', 'performanceNow');
+  undoes.push(...patchCalls(Array.prototype, 'sort', sort), ...patchCalls(Array.prototype, 'toSorted', sort));
   patchFormatters();
   if (tap.clock === 'now') patchMethod(Date, 'now', 'now');
   if (tap.clock === 'all') replaceDate();
@@ -111,12 +146,12 @@ export function withTap<T>(tap: DrawTap | undefined, run: () => T): T {
 /** Passes each computation of a machine's first or next snapshot through `around`. Returns false for a frozen machine. */
 export function wrapSteps(
   machine: AnyStateMachine,
-  around: <T>(actor: object | undefined, step: () => T, isStart: boolean) => T,
+  around: <T>(actor: object | undefined, step: () => T, isStart: boolean, args: readonly unknown[]) => T,
 ): boolean {
   return (['getInitialSnapshot', 'transition'] as const).every((name) => {
     const [own, isStart] = [machine[name], name === 'getInitialSnapshot'];
     const value = (...args: unknown[]) =>
-      around(Object(args[isStart ? 0 : 2]).self, () => Reflect.apply(own, machine, args), isStart);
+      around(Object(args[isStart ? 0 : 2]).self, () => Reflect.apply(own, machine, args), isStart, args);
     return Reflect.defineProperty(machine, name, { value, writable: true, configurable: true });
   });
 }

@@ -25,6 +25,7 @@ import { machineExportOf, namedActionsOf } from './machine-registry.ts';
 import { isActionMissing, missingActionsOf, watchActions } from './missing-actions.ts';
 import { type RecordingOptions, untracked } from './options.ts';
 import { outerNamesOf } from './outer-names.ts';
+import { withPassedValue } from './passed-values.ts';
 import { encodeAppValues, withoutCopiedSecrets } from './record-encoder.ts';
 import { RecordFilter } from './record-filter.ts';
 import { AppRecorder } from './recorder.ts';
@@ -103,7 +104,8 @@ export class AppObserver {
       this.#latest.set(system, inspection);
       if (!this.#bySystem.has(system))
         this.#bySystem.set(system, { options, filter: options.filter && new RecordFilter(options.filter) });
-      if (inspection.type === '@xstate.actor') watchMachine(inspection.actorRef);
+      if (inspection.type === '@xstate.actor')
+        watchMachine(inspection.actorRef, this.#bySystem.get(system)?.options ?? options);
       withTap(undefined, () => this.#actors.next(inspection));
     } catch (error) {
       this.#actors.fail(error);
@@ -151,7 +153,12 @@ export class AppObserver {
       const encode = () => {
         const actor = this.#actorAt.get(event.type === 'send' ? event.from : Object(event).actor)?.deref();
         const whole = actor
-          ? withoutCopiedSecrets(drawn, actor as AnyActor, this.#received.get(actor), options)
+          ? withoutCopiedSecrets(
+              withPassedValue(drawn, actor as AnyActor, options),
+              actor as AnyActor,
+              this.#received.get(actor),
+              options,
+            )
           : drawn;
         if (actor && event.type === 'receive') this.#received.set(actor, event.event);
         for (const kept of settings?.filter?.apply(whole) ?? [whole]) {
@@ -188,8 +195,8 @@ export class AppObserver {
   }
 }
 
-const watchMachine = (actor: ActorLike): boolean =>
-  watchDraws(actor as AnyActor, describeLogic(actor).machine !== undefined);
+const watchMachine = (actor: ActorLike, options: RecordingOptions): boolean =>
+  watchDraws(actor as AnyActor, options, describeLogic(actor).machine !== undefined);
 
 function describeActor(
   actor: ActorLike,
@@ -212,7 +219,7 @@ function describeActor(
   const timeZone = !options.parent && currentTimeZone();
   const described = {
     identity,
-    ...(watchMachine(actor) && !options.parent && { draws: hasStart ? {} : { omitted: 'start' } }),
+    ...(watchMachine(actor, recording) && !options.parent && { draws: hasStart ? {} : { omitted: 'start' } }),
     ...(machine && machine !== actor.logic && { simulated: true as const }),
     ...(outer.length > 0 && { outer }),
     ...(timeZone && { timeZone }),

@@ -81,7 +81,7 @@ export function encodeAppValues(record: TraceEvent, options: RecordingOptions, k
         context,
         ...(options.serialize && { serialized: true }),
         ...(options.filter && { filtered: true }),
-        ...(input !== undefined && { startedWith: fields({ input }, [], true).input }),
+        ...(input !== undefined && { startedWith: fields({ input }, [], !record.parent).input }),
       };
     }
     case 'transition':
@@ -92,6 +92,8 @@ export function encodeAppValues(record: TraceEvent, options: RecordingOptions, k
         ...(record.targets && { targets: record.targets.map(target) }),
         ...(record.params && { params: record.params.map(withParams) }),
       };
+    case 'stop':
+      return 'output' in record ? { ...record, ...fields({ output: record.output }, []) } : record;
     case 'timer.set':
       return record.delayed ? { ...record, delayed: target(record.delayed) } : record;
     case 'receive':

@@ -7,6 +7,7 @@ import { withClock } from './clock.ts';
 const CLOCK_OFFSET_MS = 400 * 86_400_000 + 3_661_001;
 /** Each reading advances that clock, so durations differ too. */
 const CLOCK_STEP_MS = 1_001;
+const RELATIVE_TOLERANCE = 1e-13;
 /** A date or a time of day. Its parts and its format depend on the time zone and the language. */
 const TIME = /\b\d{1,4}([./-])\d\d?\1\d{1,4}(T[\d:.]+Z?|\b)|\d+(:\d+)+(\s[AP]M)?|GMT[+-]\d+( \(.*?\))?/gi;
 
@@ -38,7 +39,7 @@ export function replayTwice<T extends object>(
   );
   const matches = (actual: unknown, value: unknown): boolean => {
     const leaf = comparable(actual);
-    if (Object.is(leaf, comparable(value))) return true;
+    if (Object.is(leaf, comparable(value)) || isClose(actual, value)) return true;
     if (!varying.has(leaf)) return machines.length === 0 && withoutUuids(actual) === withoutUuids(value);
     if (ArrayBuffer.isView(value)) return value.byteLength === Object(actual).byteLength;
     const other = varying.get(leaf);
@@ -53,6 +54,12 @@ export function replayTwice<T extends object>(
   });
   return { snapshot, recorded };
 }
+
+/** Engines differ in the last digits of functions such as `Math.sin` and `Math.pow`. */
+const isClose = (actual: unknown, value: unknown): boolean =>
+  typeof value === 'number' &&
+  !Number.isSafeInteger(value) &&
+  Math.abs(Number(actual) / value - 1) < RELATIVE_TOLERANCE;
 
 const comparable = (value: unknown): unknown =>
   value instanceof Date || value instanceof URL ? value.toJSON() : ArrayBuffer.isView(value) ? String(value) : value;

@@ -30,7 +30,14 @@ import type {
   Snapshot,
 } from 'xstate';
 import * as xstate from 'xstate';
-import { type Effect, effectsOfAction, groupEffects, type StepEffects } from '../pure/app/step-effects.ts';
+import {
+  type Effect,
+  effectsOfAction,
+  effectsOfCancel,
+  effectsOfStart,
+  groupEffects,
+  type StepEffects,
+} from '../pure/app/step-effects.ts';
 import { hasOtherClock } from './clock.ts';
 import { type DrawTap, withTap, wrapSteps } from './draw-tap.ts';
 import { startEntityReplay } from './replay-host.ts';
@@ -129,22 +136,28 @@ function tapOf(draws: Draws): DrawTap {
   };
 }
 
-/** The effects of an action. `names` has the names of the actors from before their logic was replaced. */
+/**
+ * The effects of an action. `names` has the names of the actors from before their logic was replaced.
+ * `timers` has the ids of the actor's running timers, and is updated.
+ */
 function effectsOf(
   action: { type: string; params: unknown },
   names: WeakMap<object, readonly string[]>,
+  timers: Set<string>,
 ): readonly Effect[] {
   const effect = effectOf(action);
   const { to = action.params, event } = Object(action.params);
   const target = actionTargetName(action.type, action.params);
   const name = target && (names.get(to)?.[0] ?? target);
   if (effect?.kind === 'setTimer') {
+    timers.add(effect.id ?? event.type);
     const timer: Effect = ['timers', effect.delayMs];
     return event.type.startsWith('xstate.after.')
       ? [timer]
       : [timer, ['delayed', { ...(name && { to: name }), event }]];
   }
-  if (effect) return effect.kind === 'cancelTimer' ? [] : [['emitted', effect.event]];
+  if (effect?.kind === 'cancelTimer') return timers.delete(effect.id) ? effectsOfCancel(effect.id) : [];
+  if (effect) return [['emitted', effect.event]];
   const { type, params = null } = action;
   const own = effectsOfAction(type.replace(/^xstate\./, ''), name, event);
   return params === null || type.startsWith('xstate.') ? own : [...own, ['params', { action: type, params }]];
@@ -183,6 +196,7 @@ function startActor(
 /** Follows the actors of a replay, and replaces their surroundings. */
 class Stage {
   readonly names = new WeakMap<object, readonly string[]>();
+  readonly timers = new WeakMap<object, Set<string>>();
   readonly started: AnyActor[] = [];
   readonly waiting = new Set<{ type: string; event: AnyEventObject; to: AnyActorRef }>();
   /** The effects since the latest `take`. */
@@ -202,7 +216,8 @@ class Stage {
     if (inspection.type !== '@xstate.event') return;
     if (inspection.event.type === 'xstate.init') {
       this.started.push(actor);
-      if (!actor.options.snapshot) this.effects.push([inspection.sourceRef, ['started', this.names.get(actor)?.[0]]]);
+      const effects = actor.options.snapshot ? [] : effectsOfStart(this.names.get(actor)?.[0], actor.options.input);
+      for (const effect of effects) this.effects.push([inspection.sourceRef, effect]);
     }
     // XState reports an event before it enters the mailbox.
     const due = [...this.waiting].filter(
@@ -213,12 +228,14 @@ class Stage {
 
   /** XState reports a new actor before it uses the logic. This also reaches inline logic, which `provide` cannot replace. */
   #adopt(actor: AnyActor): void {
+    const timers = new Set<string>();
+    this.timers.set(actor, timers);
     this.names.set(actor, namesOf(actor));
     actor.logic = inert(actor.logic, this.#isEntity);
     if (!this.#isEntity && ['machine', 'transition'].includes(logicKindOf(actor.logic)))
       wrapSteps(actor.logic, (_, step) => withTap(this.tap, step));
     wrapActorActions(actor, (action, execute) => {
-      for (const effect of effectsOf(action, this.names)) this.effects.push([actor, effect]);
+      for (const effect of effectsOf(action, this.names, timers)) this.effects.push([actor, effect]);
       if (this.runsActions || /^xstate\.(?!log$)/.test(action.type)) withTap(undefined, execute);
     });
   }
@@ -249,6 +266,7 @@ export function replayMachine(machine: AnyStateMachine, options: ReplayOptions =
     return found;
   };
   const fire = (id: string, name?: string): void => {
+    stage.timers.get(actor(name))?.delete(id);
     if (!hosted) fireTimer(actor(name), id, Boolean(snapshot));
     else if (!hosted.fire(actor(name), id)) throw divergedError(`The timer "${id}" is not running`);
   };

@@ -1,8 +1,9 @@
-import { type Draws, isMachine, logicKindOf, type RecordedDraws, SECRET_PLACEHOLDER } from '@synod/protocol/internal';
+import { type Draws, isMachine, logicKindOf, type RecordedDraws } from '@synod/protocol/internal';
 import { wrapActorActions } from '@synod/statechart/internal';
 import type { AnyActor, AnyStateMachine } from 'xstate';
 import { type DrawTap, watchingDates, withTap, wrapSteps } from './draw-tap.ts';
-import type { RecordingOptions } from './options.ts';
+import { hiddenFieldsOf } from './hidden-fields.ts';
+import { type RecordingOptions, untracked } from './options.ts';
 import { LARGE_SCALE, ValueEncoder } from './value-encoder.ts';
 
 /** The most draws of one kind that a step records. */
@@ -10,13 +11,24 @@ const MAX_DRAWS = 2_000;
 /** A larger array may be a pool, from which a library takes later secrets. */
 const MAX_BYTES = 64;
 
+/** A value, and the root of its path. */
+export type Rooted = readonly [root: string, value: unknown];
+
+export const encodeRooted = ([root, value]: Rooted, options: RecordingOptions) =>
+  new ValueEncoder(options, () => '', [root], LARGE_SCALE).fields(Object(value));
+
 const realNow = (): number => withTap(undefined, () => Date.now());
 
 /** The random draws and clock readings of one step of a machine, without those of its custom actions. */
 export class StepDraws implements DrawTap {
   readonly #drawn: { -readonly [K in keyof Draws]?: unknown[] } = {};
   /** The values that the step produced, each with the root of its path. A draw may be part of any. */
-  readonly outputs: [root: string, value: unknown][] = [];
+  readonly outputs: Rooted[] = [];
+  /** The context and the event with which the step began. */
+  readonly sources: readonly Rooted[];
+  readonly #options: RecordingOptions;
+  /** The hidden fields of `sources` at the first random draw. No draw of this step can be part of them. */
+  #hiddenBefore: ReadonlySet<string | undefined> | undefined;
   readonly clock = 'now';
   /** Whether `outputs` has a whole context, which was not encoded during the step. */
   hasWholeContext = false;
@@ -27,11 +39,28 @@ export class StepDraws implements DrawTap {
   #endMs = Number.POSITIVE_INFINITY;
   #omitted: RecordedDraws['omitted'];
 
+  constructor(sources: readonly Rooted[], options: RecordingOptions) {
+    this.sources = sources;
+    this.#options = options;
+  }
+
+  #hiddenSources(): ReadonlySet<string | undefined> {
+    const find = () => this.sources.flatMap((each) => hiddenFieldsOf(each[1], encodeRooted(each, this.#options)));
+    try {
+      return new Set(withTap(undefined, () => untracked(this.#options, find)).filter(Boolean));
+    } catch {
+      // The app's `redact` or `serialize` threw, which must not fail its step.
+      return new Set();
+    }
+  }
+
   draw<T>(kind: keyof Draws, real: () => T): T {
+    if (!/now$/i.test(kind)) this.#hiddenBefore ??= this.#hiddenSources();
     const value = real();
     const all = this.#drawn[kind] ?? [];
     this.#drawn[kind] = all;
-    if (all.length >= MAX_DRAWS || (Array.isArray(value) && value.length > MAX_BYTES)) this.#omitted = 'size';
+    const maxLength = kind === 'bytes' ? MAX_BYTES : MAX_DRAWS;
+    if (all.length >= MAX_DRAWS || (Array.isArray(value) && value.length > maxLength)) this.#omitted = 'size';
     else all.push(value);
     return value;
   }
@@ -50,16 +79,17 @@ export class StepDraws implements DrawTap {
       (Object.getPrototypeOf(date) === Date.prototype ? this.#dates : this.#subclassed).add(time);
   };
 
-  /** Returns what may leave the app. Random draws may not if a hidden value could be computed from them. */
+  /** Returns what may leave the app. Random draws may not if a new hidden value could be computed from them. */
   encode(options: RecordingOptions): RecordedDraws {
     const { now, performanceNow, ...random } = this.#drawn;
     const isRandom = Object.keys(random).length > 0;
     // The changes of a context were encoded during the step, which has shown their dates.
     const outputs = this.outputs.filter(([root]) => isRandom || this.hasWholeContext || root !== 'context');
-    const encode = ([root, value]: [string, unknown]) =>
-      new ValueEncoder(options, () => '', [root], LARGE_SCALE).fields(Object(value));
+    const encode = (each: Rooted) => encodeRooted(each, options);
     const encoded = outputs.length > 0 ? watchingDates(this.#noteDate, () => outputs.map(encode)) : [];
-    const isHidden = isRandom && (options.serialize !== undefined || mayHide(JSON.stringify(encoded)));
+    const hidesNewValue = ([, value]: Rooted, at: number) =>
+      hiddenFieldsOf(value, encoded[at]).some((field) => !this.#hiddenBefore?.has(field));
+    const isHidden = isRandom && (options.serialize !== undefined || outputs.some(hidesNewValue));
     const date = [...this.#dates].filter((time) => time <= this.#endMs);
     const lacksTime = [...this.#subclassed].some((time) => time <= this.#endMs && !now?.includes(time));
     const omitted = isHidden ? 'hidden' : lacksTime ? 'date' : this.#omitted;
@@ -68,13 +98,12 @@ export class StepDraws implements DrawTap {
   }
 }
 
-const mayHide = (json: string): boolean => json.includes(SECRET_PLACEHOLDER) || json.includes('"$":"more"');
-
 /** The `transition` of each wrapped machine, after the latest wrapping. */
 const wrapped = new WeakMap<AnyStateMachine, unknown>();
 const rewrapped = new WeakSet<AnyStateMachine>();
 /** The latest step of each watched actor. */
 const latest = new WeakMap<object, StepDraws | undefined>();
+const optionsOf = new WeakMap<object, RecordingOptions>();
 /** The steps that are being computed, the innermost last. */
 const running: StepDraws[] = [];
 const postponed: (() => void)[] = [];
@@ -84,7 +113,12 @@ export function noteOutput(root: string, value: unknown): void {
   for (const { outputs } of running) outputs.push([root, value]);
 }
 
-function recordStep<T>(actor: object | undefined, step: () => T, isStart: boolean): T {
+function recordStep<T>(
+  actor: object | undefined,
+  step: () => T,
+  isStart: boolean,
+  [before, event]: readonly unknown[],
+): T {
   const isWrappedTwice = running.length > 0 && running.at(-1) === latest.get(actor ?? running);
   if (!actor || !latest.has(actor) || isWrappedTwice) return step();
   const compute = (): T => {
@@ -99,7 +133,11 @@ function recordStep<T>(actor: object | undefined, step: () => T, isStart: boolea
   };
   // A child's first snapshot is part of its parent's step.
   if (isStart && running.length > 0 && (actor as AnyActor).options.parent) return compute();
-  const draws = new StepDraws();
+  const sources: Rooted[] = [
+    ['context', Object(before).context],
+    ['event', event],
+  ];
+  const draws = new StepDraws(isStart ? [] : sources, optionsOf.get(actor) ?? {});
   latest.set(actor, draws);
   running.push(draws);
   try {
@@ -111,7 +149,7 @@ function recordStep<T>(actor: object | undefined, step: () => T, isStart: boolea
 }
 
 /** Records the draws of an actor's steps from now on. Returns false if it cannot. A host may wrap the machine in other logic. */
-export function watchDraws(actor: AnyActor, runsMachine = isMachine(actor.logic)): boolean {
+export function watchDraws(actor: AnyActor, options?: RecordingOptions, runsMachine = isMachine(actor.logic)): boolean {
   const logic: AnyStateMachine = actor.logic;
   noteOutput('context', { input: actor.options.input });
   if (!runsMachine && logicKindOf(logic) !== 'transition') return false;
@@ -121,6 +159,7 @@ export function watchDraws(actor: AnyActor, runsMachine = isMachine(actor.logic)
     if (wrapped.has(logic)) rewrapped.add(logic);
     wrapped.set(logic, logic.transition);
   }
+  if (options) optionsOf.set(actor, options);
   if (latest.has(actor)) return true;
   latest.set(actor, undefined);
   wrapActorActions(actor, ({ type, params }, execute) => {

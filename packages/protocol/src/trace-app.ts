@@ -87,6 +87,8 @@ export interface Draws {
   readonly uuid?: readonly string[];
   /** The bytes of each call of `crypto.getRandomValues`. */
   readonly bytes?: readonly (readonly number[])[];
+  /** For each sort whose comparator drew, the earlier index of each item of the result. */
+  readonly order?: readonly (readonly number[])[];
   /** The results of `Date.now`. */
   readonly now?: readonly number[];
   /** The different times that `new Date()` gave. */

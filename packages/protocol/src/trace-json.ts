@@ -84,6 +84,7 @@ const draws = optional(
     random: numbers,
     uuid: optional(v.array(text)),
     bytes: optional(v.array(v.array(v.number()))),
+    order: optional(v.array(v.array(v.number()))),
     now: numbers,
     date: numbers,
     performanceNow: numbers,
@@ -212,7 +213,7 @@ export const traceRecordSchema: v.GenericSchema = v.variant('type', [
     guards,
   }),
   v.object({ ...base, type: v.literal('restart'), actor: text, attempt: v.number() }),
-  v.object({ ...base, type: v.literal('stop'), actor: text }),
+  v.object({ ...base, type: v.literal('stop'), actor: text, output: optional(v.unknown()) }),
   v.object({ ...base, ...faultEventSchema.entries }),
   v.object({
     ...base,

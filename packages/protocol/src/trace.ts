@@ -70,7 +70,7 @@ export type TraceEvent =
       readonly resumed?: true;
       /** The ids of the states that each history state of a resumed actor remembers. */
       readonly history?: Readonly<Record<string, readonly string[]>>;
-      /** The input of an app's root actor, which may be any value. */
+      /** The input of an app's actor, which may be any value. */
       readonly startedWith?: unknown;
       /** The draws of the start of an app's root actor. Absent if the app records none. */
       readonly draws?: RecordedDraws;
@@ -192,7 +192,12 @@ export type TraceEvent =
   /** An actor restarts. `attempt` starts at 1. */
   | { readonly type: 'restart'; readonly actor: Address; readonly attempt: number }
   /** An actor stopped normally. */
-  | { readonly type: 'stop'; readonly actor: Address }
+  | {
+      readonly type: 'stop';
+      readonly actor: Address;
+      /** The output of an app's machine that has finished. */
+      readonly output?: unknown;
+    }
   /** An injected fault begins or ends. Every affected node writes a record. */
   | FaultEvent
   /** Other information: connections, elections, a person's remark. `code` is as in `SynodError`. */

@@ -32,16 +32,35 @@ function recordsOfStep({ index, actor }: AppEvent): readonly TraceRecord[] {
 export function Effects({ event, node }: { event: AppEvent; node: string }) {
   const records = event.undelivered ? [] : recordsOfStep(event);
   const effects = recordedEffects(records, event.actor);
-  const { params = [], emitted = [], sent = [], delayed = [], started, stopped, timers } = effects;
+  const {
+    params = [],
+    emitted = [],
+    sent = [],
+    delayed = [],
+    started,
+    inputs = [],
+    stopped,
+    timers,
+    cancelled,
+  } = effects;
   const draws = records[0]?.type === 'receive' && records[0].draws;
   const values = [
     ...params.map(({ action, params }) => ['Params', `of ${action}`, params] as const),
     ...emitted.map((value) => ['Emitted', '', value] as const),
     ...sent.map(({ to, event }) => ['Sent', `to ${to}`, event] as const),
     ...delayed.map(({ to = 'itself', event }) => ['Delayed', `to ${to}`, event] as const),
+    ...inputs.map(({ of, input }) => ['Input', `of ${of}`, input] as const),
+    ...records.flatMap((each) =>
+      each.type === 'stop' && 'output' in each ? [['Output', '', each.output] as const] : [],
+    ),
     ...(draws ? [['Drawn', '', draws] as const] : []),
   ];
-  const lists = Object.entries({ Started: started, Stopped: stopped, Timers: timers?.map(formatDelay) });
+  const lists = Object.entries({
+    Started: started,
+    Stopped: stopped,
+    Timers: timers?.map(formatDelay),
+    Cancelled: cancelled,
+  });
   return (
     <>
       {values.map(([name, target, value], at) => (

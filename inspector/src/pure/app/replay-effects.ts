@@ -12,7 +12,7 @@ const OMISSIONS: Readonly<Record<string, string>> = {
   date: 'A step read the time through a subclass of Date, which a replay cannot reach.',
 };
 
-const KINDS = ['random', 'uuid', 'bytes', 'now', 'date', 'performanceNow'] as const;
+const KINDS = ['random', 'uuid', 'bytes', 'order', 'now', 'date', 'performanceNow'] as const;
 
 /** Shortens the draws of one kind. A replay repeats the last reading of a clock, and needs only the ends of the dates. */
 function shortened(kind: keyof Draws, list: readonly unknown[]): readonly unknown[] {
@@ -47,7 +47,9 @@ export function outerWarnings(replayed: readonly ActorRecord[]): readonly string
   const spawns = replayed.flatMap(({ record }) => (record.type === 'spawn' ? [record] : []));
   if (!spawns[0]?.draws)
     return ['The trace has no random values or times. If the machine uses them, the test may fail.'];
-  const hasDrawn = replayed.some(({ record }) => 'draws' in record && (record.draws?.random || record.draws?.omitted));
+  const hasDrawn = replayed.some(
+    ({ record }) => 'draws' in record && (record.draws?.random || record.draws?.order || record.draws?.omitted),
+  );
   const names = new Set(
     spawns.flatMap(({ outer = [] }) => outer).filter((name) => !hasDrawn || !RANDOM_NAME.test(name)),
   );
@@ -60,6 +62,13 @@ export function outerWarnings(replayed: readonly ActorRecord[]): readonly string
         `${stringLiteral(file.replace(/.*\//, ''))} drew a random value or read the clock while it loaded. The test may fail if the machine uses that value.`,
     ),
   ];
+}
+
+/** The line that checks the output of a machine that has finished by `end`, which may be the index of a root's stop. */
+export function outputChecks(tree: readonly ActorRecord[], actor: ReplayedActor, end: number, values: ExpectedValues) {
+  const stop = tree.find((each) => each.actor === actor && each.record.type === 'stop' && each.index <= end)?.record;
+  if (!stop || !('output' in stop) || actor.spawn.serialized) return [];
+  return [`expect(snapshot.output).toEqual(${sourceOf(values.of(stop.output, 'snapshot.output', ''), 0, 30)});`];
 }
 
 /** The lines that check `run.effects` after the actor's steps that begin in the range of records. */
@@ -86,7 +95,8 @@ export function effectChecks(
     ...(each.to !== undefined && { to: name(each.to, `${code}.to`) }),
     event: event(each.event, `${code}.event`),
   });
-  const { actions, params, emitted, sent, delayed, started, stopped, timers } = recordedEffects(records, spawn.actor);
+  const effects = recordedEffects(records, spawn.actor);
+  const { actions, params, emitted, sent, delayed, started, inputs, stopped, timers, cancelled } = effects;
   const isProvided = spawn.exported?.provided?.some((each) => each.startsWith('delays.'));
   // The trace lacks the start of a child that a filter omits.
   const mayLackChild = spawn.filtered && /"spawnChild"|"\$":"actor"/.test(JSON.stringify(records));
@@ -101,12 +111,20 @@ export function effectChecks(
     sent: sent?.map((each, at) => message(each, `effects.sent[${at}]`)),
     delayed: delayed?.map((each, at) => message(each, `effects.delayed[${at}]`)),
     started: started?.map((each) => name(each, '')),
+    inputs: inputs?.map(({ of, input }, at) => ({
+      of: name(of, ''),
+      input: spawn.serialized ? anything : values.of(input, `effects.inputs[${at}].input`, ''),
+    })),
     stopped: stopped?.map((each) => name(each, '')),
-    timers,
+    timers: timers?.map((delay) => (Number.isInteger(delay) ? delay : values.of(delay, '', ''))),
+    cancelled: cancelled?.map((id) => values.of(id, '', 'id')),
   };
   const unknown = [
     ...(spawn.simulated ? ['actions', 'params'] : []),
     ...(mayLackChild ? ['started'] : []),
+    ...(mayLackChild || (spawn.filtered && started) ? ['inputs'] : []),
+    // A persisted snapshot has no timers.
+    ...((spawn.resumed && cancelled) || isProvided ? ['cancelled'] : []),
     ...(isProvided ? ['delayed', 'timers'] : []),
   ];
   const compared = Object.entries(expected).filter(([kind, value]) => value !== undefined && !unknown.includes(kind));

@@ -4,7 +4,7 @@ import { type ActorStep, stepOfEvent, type TimerStep } from '@synod/statechart/i
 import { ExpectedValues } from './expected-values.ts';
 import { fieldCode } from './generated-values.ts';
 import { changesInPlace, withUnchangedCheck } from './replay-context.ts';
-import { drawsIn, effectChecks, outerWarnings } from './replay-effects.ts';
+import { drawsIn, effectChecks, outerWarnings, outputChecks } from './replay-effects.ts';
 import { testFileOf } from './replay-file.ts';
 import { guardsInStep, guardsOnSecrets } from './replay-guards.ts';
 import { withMailboxOrder } from './replay-order.ts';
@@ -272,6 +272,7 @@ class TestWriter {
     this.#needs.effects = isMachine && this.#root.spawn.draws !== undefined;
     const start = this.#tree.findLast(({ index, isStimulus }) => isStimulus && index < this.#end)?.index ?? 0;
     const effects = this.#needs.effects ? effectChecks(this.#tree, actor, [start, this.#end], values) : [];
+    const output = outputChecks(this.#tree, actor, this.#end, values);
     this.#needs.secondReplay = values.needsSecondReplay;
     this.#needs.reload = values.needsReload;
     // `serialize` may have dropped fields.
@@ -280,7 +281,7 @@ class TestWriter {
     const checks = expected.map(
       ([name, value]) => `expect(${fieldCode(subject, name)}).toEqual(${sourceOf(value, 0, 30)});`,
     );
-    checks.push(...effects, ...values.extraChecks);
+    checks.push(...output, ...effects, ...values.extraChecks);
     const names = sourceOf(Object.keys(context).map(decodeFieldName).sort());
     return isMachine ? [...checks, `expect(Object.keys(${subject}).sort()).toEqual(${names});`] : checks;
   }

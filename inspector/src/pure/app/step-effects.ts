@@ -12,10 +12,14 @@ export interface StepEffects {
   readonly delayed?: readonly { readonly to?: string; readonly event: unknown }[];
   /** The names of the children that started. */
   readonly started?: readonly string[];
+  /** The inputs of those that have one. */
+  readonly inputs?: readonly { readonly of: string; readonly input: unknown }[];
   /** The names of the children that it stopped. */
   readonly stopped?: readonly string[];
   /** The delays of the timers that it set, in milliseconds. */
   readonly timers?: readonly number[];
+  /** The ids of the waiting delayed events that it cancelled. */
+  readonly cancelled?: readonly string[];
 }
 
 export type Effect = readonly [kind: keyof StepEffects, value: unknown];
@@ -29,6 +33,15 @@ export function effectsOfAction(action: string, target?: string, event?: unknown
   return action === 'stopChild' ? [['stopped', target]] : [];
 }
 
+export const effectsOfStart = (name: string | undefined, input: unknown): readonly Effect[] => [
+  ['started', name],
+  ...(input === undefined || input === null ? [] : [['inputs', { of: name, input }] as const]),
+];
+
+/** The timers of `after` are cancelled whenever their state is left, which a change of state already shows. */
+export const effectsOfCancel = (id: string): readonly Effect[] =>
+  id.startsWith('xstate.after.') ? [] : [['cancelled', id]];
+
 export function groupEffects(effects: readonly Effect[]): StepEffects {
   const groups: Record<string, unknown[]> = {};
   for (const [kind, value] of effects) groups[kind] = [...(groups[kind] ?? []), value];
@@ -40,9 +53,12 @@ export const recordedEffects = (records: readonly TraceRecord[], actor: string):
   groupEffects(
     records.flatMap((record): readonly Effect[] => {
       if (record.type === 'spawn')
-        return record.parent === actor && record.identity && !record.resumed ? [['started', record.identity.name]] : [];
+        return record.parent === actor && record.identity && !record.resumed
+          ? effectsOfStart(record.identity.name, record.startedWith)
+          : [];
       if (!('actor' in record) || record.actor !== actor) return [];
       if (record.type === 'emit') return [['emitted', record.event]];
+      if (record.type === 'timer.cancelled') return effectsOfCancel(record.id);
       if (record.type === 'timer.set')
         return [['timers', record.delayMs], ...(record.delayed ? [['delayed', record.delayed] as const] : [])];
       if (record.type !== 'transition') return [];
