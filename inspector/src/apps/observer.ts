@@ -26,11 +26,12 @@ import { isActionMissing, missingActionsOf, watchActions } from './missing-actio
 import { type RecordingOptions, untracked } from './options.ts';
 import { outerNamesOf } from './outer-names.ts';
 import { withPassedValue } from './passed-values.ts';
-import { encodeAppValues, withoutCopiedSecrets } from './record-encoder.ts';
+import { withoutCopiedSecrets } from './record-encoder.ts';
 import { RecordFilter } from './record-filter.ts';
 import { AppRecorder } from './recorder.ts';
 import { callerOf } from './stack.ts';
 import { afterSteps, latestDraws, noteOutput, type StepDraws, watchDraws } from './step-draws.ts';
+import { StepRecords } from './step-records.ts';
 
 interface Settings {
   readonly options: RecordingOptions;
@@ -55,6 +56,10 @@ export class AppObserver {
   /** The logic of XState 6 that has been reported. */
   readonly #refused = new WeakSet<object>();
   #listener: ((record: TraceRecord) => void) | undefined;
+  #pending = new StepRecords();
+  #isInspecting = false;
+  /** Whether a promise has resolved. Its records wait for its parent's step, which may hide the result. */
+  #awaitsParent = false;
 
   constructor(node: string) {
     const isWatched = () => this.#listener !== undefined;
@@ -86,6 +91,7 @@ export class AppObserver {
 
   /** Reports the running actors to `next`, then every new record. */
   subscribe(next: (record: TraceRecord) => void): { unsubscribe(): void } {
+    this.#flush();
     this.#listener = next;
     for (const event of this.#actors.present()) this.#record(event);
     return {
@@ -106,9 +112,13 @@ export class AppObserver {
         this.#bySystem.set(system, { options, filter: options.filter && new RecordFilter(options.filter) });
       if (inspection.type === '@xstate.actor')
         watchMachine(inspection.actorRef, this.#bySystem.get(system)?.options ?? options);
+      this.#isInspecting = true;
       withTap(undefined, () => this.#actors.next(inspection));
     } catch (error) {
       this.#actors.fail(error);
+    } finally {
+      this.#isInspecting = false;
+      this.#flushAfterStep();
     }
   }
 
@@ -161,16 +171,33 @@ export class AppObserver {
             )
           : drawn;
         if (actor && event.type === 'receive') this.#received.set(actor, event.event);
+        if (['receive', 'send', 'emit'].includes(event.type)) this.#pending.noteContexts(actor as AnyActor, options);
         for (const kept of settings?.filter?.apply(whole) ?? [whole]) {
-          const encoded = encodeAppValues(markInexact(kept, options), options, this.#omitted.keep);
-          // The first record of a step has its draws, which are known only at its end.
-          afterSteps(() => this.#publish(encoded, options));
+          const encoded = this.#pending.encode(markInexact(kept, options), options, this.#omitted.keep);
+          this.#pending.publishers.push(() => this.#publish(encoded, options, kept.type));
         }
       };
       withTap(undefined, () => untracked(options, encode));
     } catch (error) {
       if (event.type !== 'note') this.#actors.fail(error);
     }
+    if (event.type === 'receive') {
+      this.#awaitsParent = event.event.type === 'xstate.promise.resolve';
+      // The parent may have stopped.
+      if (this.#awaitsParent) void Promise.resolve().then(() => this.#flush());
+    }
+    if (!this.#isInspecting) this.#flushAfterStep();
+  }
+
+  /** The draws and the hidden texts of a step are known only at its end. */
+  #flushAfterStep(): void {
+    if (!this.#awaitsParent && this.#pending.publishers.length > 0) afterSteps(() => this.#flush());
+  }
+
+  #flush(): void {
+    const { publishers } = this.#pending;
+    [this.#pending, this.#awaitsParent] = [new StepRecords(), false];
+    for (const publish of publishers) publish();
   }
 
   #withDraws(event: TraceEvent): TraceEvent {
@@ -183,14 +210,15 @@ export class AppObserver {
     return step && isKnown ? Object.assign({}, event, { step }) : event;
   }
 
-  #publish({ step, ...event }: TraceEvent & { step?: StepDraws }, options: RecordingOptions): void {
+  #publish(encoded: () => TraceEvent & { step?: StepDraws }, options: RecordingOptions, type: string): void {
     try {
+      const { step, ...event } = encoded();
       untracked(options, () => {
         const draws = step?.encode(options) ?? {};
         this.#recorder.record({ ...event, ...(Object.keys(draws).length > 0 && { draws }) });
       });
     } catch (error) {
-      if (event.type !== 'note') this.#actors.fail(error);
+      if (type !== 'note') this.#actors.fail(error);
     }
   }
 }

@@ -37,7 +37,11 @@ export interface RecordingOptions {
 }
 
 /** `secretNames` replaces `redact` for an entity. As in its history, a field is not hidden while it is empty. */
-export type EncodingOptions = RecordingOptions & { readonly secretNames?: SecretNames | undefined };
+export type EncodingOptions = RecordingOptions & {
+  readonly secretNames?: SecretNames | undefined;
+  /** The hidden texts of the current step. An encoder adds those that it hides, and hides each text that equals one. */
+  readonly hiddenTexts?: Set<string>;
+};
 
 /** A class instance counts as this many levels, because it often leads into a framework's internals. */
 export const INSTANCE_LEVELS = 3;

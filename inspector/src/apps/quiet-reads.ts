@@ -64,3 +64,10 @@ export function itemsOf(collection: object): Iterable<unknown> {
   }
   return collection as Iterable<unknown>;
 }
+
+export const errorKeys = (error: object): string[] =>
+  Object.getOwnPropertyNames(error).filter((key) => !['name', 'message', 'stack'].includes(key));
+
+/** Returns the items of a list or collection. */
+export const listOf = (owner: object): ArrayLike<unknown> =>
+  Array.isArray(owner) || ArrayBuffer.isView(owner) ? (owner as ArrayLike<unknown>) : Array.from(itemsOf(owner));

@@ -19,6 +19,12 @@ export function withoutSecrets(text: string, options: EncodingOptions): string {
   return withoutCredentials(shown, redactedNames(options));
 }
 
+/** Returns the placeholder for a value. A text is noted, so that its copies in the same step are hidden too. */
+export function hideValue(value: unknown, { hiddenTexts }: EncodingOptions): string {
+  if (typeof value === 'string' && value !== '') hiddenTexts?.add(value);
+  return SECRET_PLACEHOLDER;
+}
+
 /** The strings and numbers in a value, without an error's stack. An error's own text does not show that a value is public. */
 function textsIn(root: unknown, readsErrors = false): Set<string> {
   const [texts, all] = [new Set<string>(), new Set<unknown>([root])];

@@ -1,7 +1,8 @@
 import type { TracedGuard, TraceEvent } from '@synod/protocol/internal';
 import { SECRET_PLACEHOLDER, withoutCredentials } from '@synod/protocol/internal';
 import type { AnyActor, EventObject } from 'xstate';
-import { withoutCodeSecrets, withoutLiterals } from './code-secrets.ts';
+import { withoutLiterals } from '../pure/chart/guard-code.ts';
+import { withoutCodeSecrets } from './code-secrets.ts';
 import type { RawRead } from './guard-reads.ts';
 import { type EncodingOptions, type RecordingOptions, redactedNames } from './options.ts';
 import { ownValue, readable } from './quiet-reads.ts';
@@ -60,7 +61,7 @@ export function withoutCopiedSecrets(record: TraceEvent, actor: AnyActor, event:
 }
 
 /** Replaces the app's values in a record with their encoding, so that the record is plain JSON. */
-export function encodeAppValues(record: TraceEvent, options: RecordingOptions, keep: KeepOmitted): TraceEvent {
+export function encodeAppValues(record: TraceEvent, options: EncodingOptions, keep: KeepOmitted): TraceEvent {
   const fields = (value: unknown, path: string[], isInput = false) =>
     new ValueEncoder(options, keep, path, isInput ? LARGE_SCALE : 1).fields(Object(value));
   const event = (value: EventObject, isInput = false) =>

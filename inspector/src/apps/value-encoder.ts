@@ -21,8 +21,8 @@ import type { RawRead } from './guard-reads.ts';
 import { detachedText } from './kept-values.ts';
 import { classNameOf, encodeLeafObject, encodePrimitive } from './leaf-values.ts';
 import { type EncodingOptions, INSTANCE_LEVELS, limitsOf, redactedNames, type ValueLimits } from './options.ts';
-import { GETTER, isVueRef, itemsOf, ownValue, readable, vueRefValue } from './quiet-reads.ts';
-import { withoutSecrets } from './quoted-secrets.ts';
+import { errorKeys, GETTER, isVueRef, itemsOf, listOf, ownValue, readable, vueRefValue } from './quiet-reads.ts';
+import { hideValue, withoutSecrets } from './quoted-secrets.ts';
 
 /** Keeps the function that encodes an omitted part of `owner`, and returns its id. */
 export type KeepOmitted = (owner: object, load: () => unknown) => string;
@@ -39,13 +39,6 @@ const MAX_TEXT = 500_000;
 const BUILT_IN_TO_JSON = /^function toJSON\(\) \{\s*\[native code\]/;
 
 const unreadable = (error: unknown): string => `(unreadable: ${describeError(error)})`;
-
-const errorKeys = (error: object): string[] =>
-  Object.getOwnPropertyNames(error).filter((key) => !['name', 'message', 'stack'].includes(key));
-
-/** Returns the items of a list or collection. */
-const listOf = (owner: object): ArrayLike<unknown> =>
-  Array.isArray(owner) || ArrayBuffer.isView(owner) ? (owner as ArrayLike<unknown>) : Array.from(itemsOf(owner));
 
 /** Encodes one value of an app, within limits and without its secrets. */
 export class ValueEncoder {
@@ -130,7 +123,7 @@ export class ValueEncoder {
       return (value ?? '') === '' ? value : SECRET_PLACEHOLDER;
     const isHidden =
       typeof redact === 'function' ? redact(value, [...this.#path]) : isListedName(redact, name) || undefined;
-    if (isHidden) return SECRET_PLACEHOLDER;
+    if (isHidden) return hideValue(value, this.#options);
     const isDefault = this.#secrecy === 'default' && !secretNames?.exempts(this.#path);
     if (isHidden === false || (key === 'value' && xstate.isMachineSnapshot(holder))) this.#secrecy = 'shown';
     else if (isDefault && isCredentialField(holder, name, value)) this.#secrecy = 'credential';
@@ -183,13 +176,17 @@ export class ValueEncoder {
 
   #redacted(text: string): string {
     if (this.#secrecy === 'shown' || text === '') return text;
-    return this.#secrecy === 'credential' ? SECRET_PLACEHOLDER : withoutSecrets(text, this.#options);
+    return this.#isSecret(text) ? hideValue(text, this.#options) : withoutSecrets(text, this.#options);
+  }
+
+  #isSecret(text: string): boolean {
+    return this.#secrecy === 'default' ? !!this.#options.hiddenTexts?.has(text) : this.#secrecy === 'credential';
   }
 
   #string(value: string): EncodedValue {
     const { characters } = this.#limits;
     this.#left -= Math.floor(Math.min(value.length, characters) / CHARACTERS_PER_VALUE);
-    if (value.length <= characters || this.#secrecy === 'credential') return this.#redacted(value);
+    if (value.length <= characters || this.#isSecret(value)) return this.#redacted(value);
     // Redact beyond the cut, which may be in the middle of a credential.
     const text = `${this.#redacted(value.slice(0, characters + 2_000)).slice(0, characters)}…`;
     const [kept, end] = [detachedText(value), value.length > MAX_TEXT ? '…' : ''];

@@ -20,6 +20,8 @@ export const isListedName = (names: readonly string[] | undefined, name: string)
 function isCredentialName(name: string, value: unknown): boolean {
   if (name.includes('['))
     return [...partsOf(name), partsOf(name).join('')].some((part) => isCredentialName(part, value));
+  // A `pass` that is no text is a count, a flag or a ticket.
+  if (typeof value === 'string' && /^(user|new|old)?[-_]?pass$/i.test(name)) return true;
   // A token that is a number is a fencing token or a count.
   return NAME.test(name) && !(typeof value === 'number' && /tokens?$/i.test(name));
 }

@@ -48,7 +48,7 @@ export { StepFailed } from './play/failure.ts';
 export { describeStimulus } from './play/play.ts';
 export { differsOnlyInLayout } from './previous/file.ts';
 export { NO_ERRORS } from './properties/errors.ts';
-export { describePropertyExplanation } from './properties/explain.ts';
+export { describePropertyExplanation, stateBefore } from './properties/explain.ts';
 export { validateProperties } from './properties/monitor.ts';
 export { casesOf } from './protocols/cases.ts';
 export { describeFailure, describeSteps, describeWarnings, whyUnknown } from './random/describe.ts';

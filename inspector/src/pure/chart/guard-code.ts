@@ -22,6 +22,12 @@ const ALIASED = /(?<![\w$.])_([\w$]+)\.(default\b)?/g;
 /** The start of a text, a pattern, a comment or a number. An empty text and the bound of a length are no secrets. */
 const LITERAL = /(?<!["'])(["'])(?!\1)|[`/]|(?<![\w$]|\.length ?[<>=!]+ ?)\d/;
 
+/** Ends code at its first literal. The rest is still enough to find the function in most sources. */
+export function withoutLiterals(code: string): string {
+  const end = code.search(LITERAL);
+  return end < 0 ? code : code.slice(0, end) + SECRET_PLACEHOLDER;
+}
+
 /** The arguments of a call that only passes on those of the guard. */
 const PASSED_ON = /(?<=[\w$])\((?:\{ )?(?:context, event|context|event)(?: \})?\)/g;
 
@@ -58,8 +64,7 @@ function codeOf(guard: unknown, type: string, isHidden: NameTest, isAlias: NameT
     !isAlias(`_${name}`) ? whole : isDefault ? name : '';
   const code = withoutCredentials(expressionOf(source.slice(0, 20 * MAX_CODE)).replace(ALIASED, unaliased));
   // A guard that reads a secret may contain that secret, so its code ends at the first literal.
-  const end = readsSecret ? code.search(LITERAL) : -1;
-  const shown = end < 0 ? code : code.slice(0, end) + SECRET_PLACEHOLDER;
+  const shown = readsSecret ? withoutLiterals(code) : code;
   return shown.length > MAX_CODE ? `${shown.slice(0, MAX_CODE)}…` : shown;
 }
 

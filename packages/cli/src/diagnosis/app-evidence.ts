@@ -2,15 +2,17 @@ import { valuesReadBy } from '@synod/inspector/internal';
 import {
   describeState,
   isCredentialField,
+  isObject,
+  isPlain,
   redactValue,
   SECRET_PLACEHOLDER,
   truncateText,
   unlessThrown,
 } from '@synod/protocol/internal';
 import type { MachineProperty } from '@synod/testgen';
-import { type AppSnapshot, validateProperties } from '@synod/testgen/internal';
+import { type AppSnapshot, stateBefore, validateProperties } from '@synod/testgen/internal';
 import type { StateValue } from 'xstate';
-import { describeValue } from './values.ts';
+import { describeValue, isSameValue } from './values.ts';
 
 const MAX_VALUES = 5;
 const MAX_CHARACTERS = 60;
@@ -99,11 +101,41 @@ function readsOf(property: MachineProperty, ...[first, second, stimulus]: Proper
         })
       : valuesReadBy(ask, plainSnapshot(first)),
   );
-  return (reads ?? []).slice(-MAX_VALUES).map(({ path, value }) => {
-    const name = redactValue(path).join('.');
-    const shown = redactRead(second ? { before: first, after: second } : first, path, value);
+  // `other` has each value as it is at the other end of the last step.
+  const [root, other] = second
+    ? [
+        { before: first, after: second },
+        { before: second, after: first },
+      ]
+    : [first, stateBefore(first)];
+  return (reads ?? []).slice(-MAX_VALUES).flatMap(({ path, value }) => {
+    const [shownPath, shown] = [redactValue(path), redactRead(root, path, value)];
     const [label, text] =
-      name === 'value' ? ['the state', describeState(value as StateValue)] : [name, describeValue(shown)];
-    return { path: redactValue(path), label, text: truncateText(text, MAX_CHARACTERS) };
+      path.join() === 'value'
+        ? ['the state', describeState(value as StateValue)]
+        : [shownPath.join('.'), describeValue(shown)];
+    const whole = { path: shownPath, label, text };
+    const isCut = text.length > MAX_CHARACTERS || /[[ ]\d+ more, /.test(text);
+    const old =
+      other &&
+      isCut &&
+      path.join() !== 'value' &&
+      redactValue(path.reduce((holder, key) => holder?.[key], Object(other)));
+    const parts = old ? changedParts(whole, shown, old) : [];
+    return (parts.length > 0 && parts.length <= MAX_VALUES ? parts : [whole]).map((read) => ({
+      ...read,
+      text: truncateText(read.text, MAX_CHARACTERS),
+    }));
+  });
+}
+
+/** The innermost parts of `value` that differ in `other`. */
+function changedParts({ path, label }: Omit<PropertyRead, 'text'>, value: unknown, other: unknown): PropertyRead[] {
+  if (isSameValue(value, other)) return [];
+  if (![value, other].every((each) => isObject(each) && isPlain(each)))
+    return [{ path, label, text: describeValue(value) }];
+  return Object.entries(Object(value)).flatMap(([key, item]) => {
+    const part = { path: [...path, key], label: Array.isArray(value) ? `${label}[${key}]` : `${label}.${key}` };
+    return changedParts(part, item, Object(other)[key]);
   });
 }

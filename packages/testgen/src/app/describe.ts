@@ -1,5 +1,5 @@
 import { basename } from 'node:path';
-import { canonical, truncateText } from '@synod/protocol/internal';
+import { canonical, isCredentialField, redactValue, SECRET_PLACEHOLDER, truncateText } from '@synod/protocol/internal';
 import type { EventObject } from 'xstate';
 import { describePropertyExplanation } from '../properties/explain.ts';
 import { statesIn } from '../properties/state-names.ts';
@@ -11,9 +11,26 @@ import { activeActorsOf } from './member.ts';
 import type { AppAssumption, AppFailure, AppResult } from './result.ts';
 import type { AppState, AppTransition, MemberStep } from './state.ts';
 
-const show = (value: unknown): string => truncateText(displayValueOnOneLine(withActorPaths(value)), 160);
-const showEvent = ({ type, ...fields }: EventObject): string =>
-  Object.keys(fields).length > 0 ? `${type} ${show(fields)}` : type;
+const show = (value: unknown): string => truncateText(displayValueOnOneLine(redactValue(withActorPaths(value))), 160);
+
+function showEvent(event: EventObject): string {
+  // The type can make the field `value` a credential.
+  const { type: _, ...fields } = redactValue(withActorPaths({ ...event })) as EventObject;
+  return Object.keys(fields).length > 0 ? `${event.type} ${show(fields)}` : event.type;
+}
+
+/** Flags and empty values are no secrets. */
+const isSecretField = (holder: unknown, field: string, value: unknown): boolean =>
+  typeof value !== 'boolean' && (value ?? '') !== '' && isCredentialField(Object(holder), field, value);
+
+/** Hides the texts in a line that the contexts of `state` have as credentials, such as a promise's bare result. */
+const withoutCopies = (line: string, { worlds }: AppState): string =>
+  [...worlds.values()]
+    .flatMap(({ open }) => [...open.actors.values()].map(({ snapshot }) => Object(snapshot.context)))
+    .flatMap((context) => Object.entries(context).filter((entry) => isSecretField(context, ...entry)))
+    .filter(([, value]) => typeof value === 'string')
+    .reduce((shown, [, value]) => shown.replaceAll(show(value), show(SECRET_PLACEHOLDER)), line);
+
 const withValue = (value: unknown): string => (value === undefined ? '' : ` with ${show(value)}`);
 const nodeTitle = (node: string): string => `${node.includes('/') ? 'the owner of' : 'node'} ${node}`;
 
@@ -59,7 +76,7 @@ export function tellRun(run: readonly AppTransition[]): AppFailure['story'] {
       ...restarted.map(({ path, input }) => `${showPath(path)} starts again${withValue(input)}`),
       ...posted.map(({ to, event }) => `${showEvent(event)} is sent to ${to.name}`),
       ...(shared.length > 0 ? [`shared: ${shared.join(', ')}`] : []),
-    ];
+    ].map((line) => withoutCopies(line, state));
   });
 }
 
@@ -124,7 +141,7 @@ export const differingFields = (a: unknown, b: unknown): readonly string[] =>
 const changedFields = (before: unknown, after: unknown): readonly string[] =>
   Object.entries(Object(after))
     .filter(([field, value]) => !isSameValue(value, Object(before)[field]))
-    .map(([field, value]) => `${field} = ${show(value)}`);
+    .map(([field, value]) => `${field} = ${show(isSecretField(after, field, value) ? SECRET_PLACEHOLDER : value)}`);
 
 /** Formats the numbered steps of a run. */
 export const describeStory = (story: AppFailure['story']): readonly string[] =>

@@ -70,6 +70,8 @@ function findDecidingStep(app: App, failure: AppFailure, onTry?: () => void): Ap
         const run = finishPending(app, followSteps(app, failure.input, [...steps.slice(0, at), ...rest]));
         const other = run[at + 1]?.step;
         if ((other && isSameValue(other, step)) || !passes(app, run, failure)) continue;
+        // A run that passes because a guard refuses the moved event has only done less.
+        if (run.slice(at + 1, at + 2).some(refusesEvent)) continue;
         const timed = withTimes(app, run);
         if (timed.length < run.length || !passes(app, timed, failure) || !repeatsUnderXState(timed)) continue;
         // The change may need another time for an earlier step. The runs then part there.
@@ -93,6 +95,13 @@ const losesEvent = ({ step, members }: AppTransition): boolean =>
   !!step &&
   'send' in step &&
   members.every(({ result }) => result?.transitions.length === 0 && result.guards.length === 0);
+
+/** Whether guards refuse an outside event. */
+const refusesEvent = (taken: AppTransition): boolean =>
+  !!taken.step &&
+  'send' in taken.step &&
+  !losesEvent(taken) &&
+  taken.members.every(({ result }) => result?.transitions.length === 0);
 
 /** Lists the steps that need no outside event or fault: results and messages, then timers, then rejections. */
 function pendingSteps(app: App, state: AppState): readonly AppStep[] {

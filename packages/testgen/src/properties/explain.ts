@@ -17,6 +17,11 @@ export interface RunEnd {
   readonly step?: { readonly before: MachineState; readonly stimulus: Stimulus } | undefined;
 }
 
+const earlierStates = new WeakMap<object, MachineState>();
+
+/** The state before the last step, for a state that `evidence` has received. */
+export const stateBefore = (state: object): MachineState | undefined => earlierStates.get(state);
+
 /** Explains the violation at the end of a run. */
 export function explainProperty(
   properties: readonly MachineProperty[],
@@ -30,6 +35,7 @@ export function explainProperty(
 }
 
 function evidenceOf(property: MachineProperty, { after, step }: RunEnd): string | undefined {
+  if (step) earlierStates.set(after, step.before);
   try {
     // A `leadsTo` that came true too late holds in the last state.
     const text =

@@ -1,0 +1,44 @@
+import { isCredentialField, isListedName, type TraceEvent } from '@synod/protocol/internal';
+import type { AnyActor } from 'xstate';
+import { withTap } from './draw-tap.ts';
+import { type RecordingOptions, untracked } from './options.ts';
+import { ownValue, readable } from './quiet-reads.ts';
+import { encodeAppValues } from './record-encoder.ts';
+import type { KeepOmitted } from './value-encoder.ts';
+
+/** This many characters of a hidden text are sought in a record, which may have truncated the text. */
+const SOUGHT = 16;
+
+/** The records of one step. A text that equals a hidden one is hidden in all of them, whichever came first. */
+export class StepRecords {
+  readonly #hiddenTexts = new Set<string>();
+  /** A function for each record, which publishes it. */
+  readonly publishers: (() => void)[] = [];
+
+  /** Notes the hidden fields of the contexts of an actor and its ancestors, because a step may leave them unchanged. */
+  noteContexts(actor: AnyActor | undefined, { redact }: RecordingOptions): void {
+    for (let each = actor; each; each = each.options?.parent as AnyActor | undefined) {
+      const context = readable(Object(each.getSnapshot?.()?.context), false) ?? {};
+      for (const key of Object.keys(context)) {
+        const value = ownValue(context, key);
+        if (typeof value !== 'string' || value === '') continue;
+        const isHidden =
+          typeof redact === 'function' ? redact(value, ['context', key]) : isListedName(redact, key) || undefined;
+        if (isHidden ?? isCredentialField(context, key, value)) this.#hiddenTexts.add(value);
+      }
+    }
+  }
+
+  /** Encodes a record. The result returns that encoding, or a new one if it shows a text that the step has hidden since. */
+  encode(record: TraceEvent, options: RecordingOptions, keep: KeepOmitted): () => TraceEvent {
+    const encode = () => encodeAppValues(record, { ...options, hiddenTexts: this.#hiddenTexts }, keep);
+    const known = this.#hiddenTexts.size;
+    const encoded = encode();
+    return () => {
+      if (this.#hiddenTexts.size === known) return encoded;
+      const json = JSON.stringify({ ...encoded, step: undefined });
+      const isShown = (text: string) => json.includes(JSON.stringify(text).slice(0, SOUGHT));
+      return [...this.#hiddenTexts].some(isShown) ? withTap(undefined, () => untracked(options, encode)) : encoded;
+    };
+  }
+}

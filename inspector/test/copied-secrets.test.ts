@@ -1,0 +1,41 @@
+import { expect, it } from 'vitest';
+import { assign, createMachine, fromPromise, toPromise } from 'xstate';
+import { observeApp } from './support/observed-app.ts';
+
+const form = createMachine({
+  context: { password: '' },
+  on: {
+    CHANGE: { actions: assign({ password: ({ event }) => event.value }) },
+    SUBMIT: { guard: ({ event }) => event.confirm === event.password && event.password !== '' },
+  },
+});
+
+it.each([
+  { type: 'CHANGE', value: 'SEKRET' },
+  { type: 'CHANGE', value: 'SEKRET'.repeat(5_000) },
+  { type: 'SUBMIT', confirm: 'SEKRET', password: 'SEKRET' },
+  { type: 'OTHER', pass: 'SEKRET' },
+])('a copy of a hidden text in $type is hidden, also when the event repeats: case %#', (event) => {
+  const { actor, records, last } = observeApp(form);
+  for (const _ of [1, 2]) actor.send({ ...event, user: 'ann' });
+  expect(JSON.stringify(records)).not.toContain('SEKRET');
+  expect(last('receive').event).toMatchObject({ type: event.type, user: 'ann' });
+});
+
+it.each([
+  ['accessToken', false],
+  ['title', true],
+])("a promise's result that is assigned to %s is shown: %j", async (field, isShown) => {
+  const onDone = { target: 'done', actions: assign(({ event }) => ({ [field]: event.output })) };
+  const states = { busy: { invoke: { src: fromPromise(async () => 'SEKRET'), onDone } }, done: { type: 'final' } };
+  const { actor, records } = observeApp(createMachine({ initial: 'busy', states } as never));
+  await toPromise(actor);
+  expect(JSON.stringify(records)).toContain('xstate.done.actor');
+  expect(JSON.stringify(records).includes('SEKRET')).toBe(isShown);
+});
+
+it('the details of a guard keep an empty text, as its chart does', () => {
+  const { actor, last } = observeApp(form);
+  actor.send({ type: 'SUBMIT', confirm: 'a', password: 'a' });
+  expect(last('transition').guards?.[0]?.code).toMatch(/password !== (""|'')$/);
+});
