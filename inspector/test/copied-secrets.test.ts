@@ -14,7 +14,7 @@ it.each([
   { type: 'CHANGE', value: 'SEKRET' },
   { type: 'CHANGE', value: 'SEKRET'.repeat(5_000) },
   { type: 'SUBMIT', confirm: 'SEKRET', password: 'SEKRET' },
-  { type: 'OTHER', pass: 'SEKRET' },
+  { type: 'OTHER', user: 'ann', pass: 'SEKRET' },
 ])('a copy of a hidden text in $type is hidden, also when the event repeats: case %#', (event) => {
   const { actor, records, last } = observeApp(form);
   for (const _ of [1, 2]) actor.send({ ...event, user: 'ann' });

@@ -4,10 +4,12 @@
 export const SECRET_PLACEHOLDER = '(secret)';
 
 const NAME =
-  /(token|secret|password([-_]?(confirm(ation)?|repeat|input|value|\d))?|passwd|pwd|passphrase|authorization|cookie|credential|(api|access|private|secret)[-_]?key|card[-_]?number|cv[vc]|^(pin|otp|jwt))s?$/i;
+  /(token|secret|password([-_]?(confirm(ation)?|repeat|input|value|\d))?|passwd|pwd|^(user|new|old)[-_]?pass|passphrase|authorization|cookie|credential|(api|access|private|secret)[-_]?key|card[-_]?number|cv[vc]|^(pin|otp|jwt))s?$/i;
 
 /** The fields that say what the field `value` beside them holds. */
 export const LABEL_FIELDS = ['type', 'name', 'field'];
+
+const ACCOUNT_FIELDS = ['user', 'username', 'email', 'login'];
 
 /** The parts of a form field's name, such as `user[password]`. */
 const partsOf = (name: string): string[] => name.split(/[[\]]+/);
@@ -20,14 +22,14 @@ export const isListedName = (names: readonly string[] | undefined, name: string)
 function isCredentialName(name: string, value: unknown): boolean {
   if (name.includes('['))
     return [...partsOf(name), partsOf(name).join('')].some((part) => isCredentialName(part, value));
-  // A `pass` that is no text is a count, a flag or a ticket.
-  if (typeof value === 'string' && /^(user|new|old)?[-_]?pass$/i.test(name)) return true;
   // A token that is a number is a fencing token or a count.
   return NAME.test(name) && !(typeof value === 'number' && /tokens?$/i.test(name));
 }
 
 /** Whether a field's name suggests a credential. So does `value` in `{ type: 'SET_PASSWORD', value }` and `{ name: 'password', value }`. */
 export function isCredentialField(holder: object, key: string, value: unknown): boolean {
+  // Without an account beside it, a `pass` may be a ticket or a move in a game.
+  if (key === 'pass') return typeof value === 'string' && ACCOUNT_FIELDS.some((field) => Object.hasOwn(holder, field));
   if (key !== 'value') return isCredentialName(key, value);
   return LABEL_FIELDS.some((field) => {
     // Reading the descriptor runs no getter.
