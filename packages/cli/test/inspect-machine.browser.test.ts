@@ -160,3 +160,25 @@ it('plays a child, fakes and deployed machines with --dom, and copies tests that
   expect(complaints).toEqual([]);
   expect(await runTests()).toEqual(['passed', 'passed', 'passed']);
 });
+
+const THROWING = `import { assign, createMachine } from 'xstate';
+const fail = () => { throw new Error('No.'); };
+export const door = createMachine({
+  id: 'door',
+  initial: 'shut',
+  states: {
+    shut: { on: { GUARD: { guard: fail, target: 'open' }, ACT: { actions: assign(fail) }, ENTER: 'broken', ${'LONG_'.repeat(12)}: 'open' } },
+    broken: { entry: assign(fail) },
+    open: {},
+  },
+});`;
+
+it('offers steps that throw on the chart too, shows whole labels, and numbers findings with badges', async (context) => {
+  const { page, shows } = await inspect(context, 'door.js', THROWING);
+  await shows('.machine-check', /is violated/);
+  await page.locator('.row[data-offer]').first().waitFor();
+  expect.soft(await page.locator('.row[data-offer=taken]').count()).toBe(4);
+  expect.soft(await page.locator('#finding-0 .finding-number').allTextContents()).toEqual(['1']);
+  const isCut = "[...document.querySelectorAll('.next-step button')].some((b) => b.scrollWidth > b.clientWidth)";
+  expect(await page.evaluate(isCut)).toBe(false);
+});

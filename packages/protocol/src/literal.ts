@@ -87,7 +87,7 @@ export class LiteralWriter {
   }
 
   protected list(open: string, values: readonly unknown[], close: string, at: LiteralPosition): string {
-    const items = values.map((part, index) => this.#part('', part, String(index), at));
+    const items = Array.from(values, (part, index) => this.#part('', part, String(index), at));
     return layOutItems(open, items, close, at.indent, at.before);
   }
 

@@ -64,7 +64,7 @@ function Finding({ finding, index }: { finding: MachineFinding; index: number })
   return (
     <div id={`finding-${index}`} class={`finding ${kind}`}>
       <strong>
-        {index + 1} {title}
+        <span class="finding-number">{index + 1}</span> {title}
       </strong>
       <span class="finding-links">
         {run && (

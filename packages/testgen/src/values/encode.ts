@@ -18,7 +18,7 @@ export function encodeReplayValue(value: unknown): unknown {
   if (Object.is(value, -0)) return tagged('number', '-0');
   if (value === null || typeof value === 'string' || typeof value === 'boolean' || Number.isFinite(value)) return value;
   if (typeof value === 'number' || typeof value === 'bigint') return tagged(typeof value, String(value));
-  if (Array.isArray(value)) return value.map(encodeReplayValue);
+  if (Array.isArray(value)) return Array.from(value, encodeReplayValue);
   if (isStub(value)) return tagged('returns', [value.result, value.except]);
   if (value instanceof Date) return tagged('Date', value.toJSON());
   if (value instanceof URL) return tagged('URL', value.href);

@@ -5,7 +5,11 @@ import { type AnyEventObject, assign, createMachine, fromCallback, fromPromise }
 import { z } from 'zod';
 import { createPayloads, explore, generateTests, searchMachine } from '../../src/index.ts';
 import { payloadsThatThrow } from '../../src/payloads/create.ts';
+import { coerceToType } from '../../src/payloads/types/coerce.ts';
+import { matchesType } from '../../src/payloads/types/fits.ts';
 import { type TypeShape, UNKNOWN_SHAPE, unionShape } from '../../src/payloads/types/shape.ts';
+import { encodeReplayValue } from '../../src/values/encode.ts';
+import { displayValue } from '../../src/values/literal.ts';
 
 type Read = (args: { event: AnyEventObject }) => unknown;
 
@@ -94,4 +98,25 @@ it.each<[string, object, object]>([
 ])('says that it left out a guessed %s that throws', async (what, handlers, cases) => {
   const { verdict, bounds } = await searchMachine(loader(handlers), { cases });
   expect([verdict, leftOut(bounds)]).toEqual(['holds', [expect.stringContaining(`the ${what} of actor "load"`)]]);
+});
+
+it.each([
+  ['declared', item],
+  ['unreadable', UNKNOWN_SHAPE],
+])('reports no violation for a missing item in a list of a %s type', async (_, item) => {
+  const fields = new Map([['walls', { shape: { kind: 'list', item } as const, optional: false }]]);
+  const types = { ...nullable.types, events: new Map([['SET', { kind: 'object', fields } as const]]) };
+  const isPlaced = (wall?: { col: number }) => wall?.col === 2;
+  const guard: Read = ({ event }) => isPlaced(event.walls.find((wall: { id: string }) => wall.id === 'steps'));
+  const machine = createMachine({ initial: 'a', states: { a: { on: { SET: { guard, target: 'b' } } }, b: {} } });
+  expect((await searchMachine(machine, { cases: { types } })).failures).toEqual([]);
+});
+
+it('treats a hole in a list as undefined', () => {
+  const [holed, shape] = [new Array(1), { kind: 'list', item } as const];
+  expect.soft(matchesType(holed, shape)).toBe(false);
+  expect.soft(matchesType(holed, { kind: 'tuple', items: [item], required: 1 })).toBe(false);
+  expect.soft(coerceToType(holed, shape)).toEqual([{ id: expect.any(String) }]);
+  expect.soft(displayValue(holed)).toBe('[undefined]');
+  expect.soft(encodeReplayValue(holed)).toEqual(encodeReplayValue([undefined]));
 });

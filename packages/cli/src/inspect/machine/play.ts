@@ -26,7 +26,16 @@ import {
 import { type AppSource, loadAppSource } from '../../app/source.ts';
 import { loadMachineSource } from '../../generate/source.ts';
 import { choiceIdOf, hasPayload, payloadOf, preview, readValue, sampleOf, stepOfChoice, withPayload } from './steps.ts';
-import { type GuardCall, isUnhandled, labelOf, machineIdOf, machinesIn, outcomeOf, shownChartOf } from './words.ts';
+import {
+  type GuardCall,
+  isUnhandled,
+  labelOf,
+  machineIdOf,
+  machinesIn,
+  outcomeOf,
+  placeOfError,
+  shownChartOf,
+} from './words.ts';
 
 const MAX_FIELD_LENGTH = 4_000;
 
@@ -184,7 +193,7 @@ export class PlayedMachine {
     try {
       const taken = takeAppStep(this.app, state, step);
       const { member, result } = taken?.members[0] ?? {};
-      if (!member || !result) return taken && unplaced;
+      if (!member || !result) return taken && { ...unplaced, ...placeOfError(state, taken) };
       const all = result.transitions.length > 0 ? result.transitions : result.guards;
       const [first] = all;
       // The others follow from raised events, or belong to other actors.

@@ -2,9 +2,12 @@
 import { readFileSync } from 'node:fs';
 import {
   activeLeaves,
+  activeStates,
   formatDelay,
   type ShownStep,
+  type StepSample,
   stateLabel,
+  transitionsByRef,
   valuePathText,
   valuesReadBy,
   withGuardCode,
@@ -120,6 +123,25 @@ export const isUnhandled = ({ step, members, isFatal }: AppTransition): boolean 
   step !== undefined &&
   'send' in step &&
   members.every(({ result }) => result?.transitions.length === 0 && result.guards.length === 0);
+
+/** Finds the transition of a step that throws: the one that the error names, or else the event's innermost handler. */
+export function placeOfError(before: AppState, { step, members }: AppTransition): Partial<StepSample> {
+  const { member, failure } = members[0] ?? {};
+  const sent = step && 'send' in step ? step : undefined;
+  const machines = machinesIn(before).filter(({ id, actor }) => id === machineIdOf(member?.name ?? '', actor.path));
+  const active = machines.flatMap(({ id, chart, actor }) => {
+    const states = activeStates(chart, actor.snapshot.value);
+    return [...transitionsByRef(chart).values()]
+      .filter(({ state }) => states.includes(state.id))
+      .map(({ transition: { ref, event } }) => ({
+        actor: id,
+        ref,
+        isHandler: event === sent?.send.type && actor.path === (sent.to ?? ''),
+      }));
+  });
+  const found = active.find(({ ref }) => failure?.place?.includes(ref)) ?? active.findLast((each) => each.isHandler);
+  return found ? { actor: found.actor, transitions: [found.ref] } : {};
+}
 
 /** Says what a step did. `calls` are the guards that it has evaluated. */
 export function outcomeOf(app: App, before: AppState, taken: AppTransition, calls: readonly GuardCall[]): Outcome {

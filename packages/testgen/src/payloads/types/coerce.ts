@@ -14,7 +14,7 @@ export function coerceToType(value: unknown, shape: TypeShape, name = ''): unkno
     return mended.find((each, index) => each !== undefined && matchesType(each, shape.members[index] as TypeShape));
   }
   if (shape.kind === 'list' && Array.isArray(value))
-    return value.map((item, index) => (matchesType(item, shape.item) ? item : elementOf(shape.item, index)));
+    return Array.from(value, (item, index) => (matchesType(item, shape.item) ? item : elementOf(shape.item, index)));
   if (shape.kind === 'actor') return samplesOfType(shape, undefined, [name])?.plain;
   if (shape.kind !== 'object' || typeof value !== 'object' || value === null) return plainOf(shape);
   const own = value as Readonly<Record<string, unknown>>;

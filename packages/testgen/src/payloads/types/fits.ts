@@ -31,14 +31,15 @@ export function matchesType(value: unknown, shape: TypeShape, parts: 'any' | 'de
     case 'union':
       return shape.members.some((member) => fits(value, member));
     case 'list':
-      return Array.isArray(value) && value.every((item) => fits(item, shape.item));
+      // Without the copy, `every` would skip the holes of a sparse array.
+      return Array.isArray(value) && [...value].every((item) => fits(item, shape.item));
     case 'set':
       return value instanceof Set && [...value].every((item) => fits(item, shape.item));
     case 'map':
       return value instanceof Map && [...value].every(([key, item]) => fits(key, shape.key) && fits(item, shape.value));
     case 'tuple':
       if (!Array.isArray(value) || value.length < shape.required) return false;
-      return value.every((item, index) => fits(item, shape.items[index] ?? shape.rest));
+      return [...value].every((item, index) => fits(item, shape.items[index] ?? shape.rest));
     case 'object':
       if (!isObject(value) || Array.isArray(value)) return false;
       for (const [key, field] of shape.fields)
