@@ -39,3 +39,13 @@ it('the details of a guard keep an empty text, as its chart does', () => {
   actor.send({ type: 'SUBMIT', confirm: 'a', password: 'a' });
   expect(last('transition').guards?.[0]?.code).toMatch(/password !== (""|'')$/);
 });
+
+it.each(['abc', 'SEKRET-SEKRET'])('an error that the context has stored loses only the quoted %s', async (password) => {
+  const src = fromPromise(() => Promise.reject(new Error(`Wrong password ${password}`)));
+  const onError = { target: 'failed', actions: assign(({ event }) => ({ problem: Object(event.error).message })) };
+  const states = { busy: { invoke: { src, onError } }, failed: {} };
+  const { records, last } = observeApp(createMachine({ context: { password }, initial: 'busy', states } as never));
+  await expect.poll(() => records.some(({ type }) => type === 'crash')).toBe(true);
+  expect(last('crash').reason).toBe('Wrong password (secret)');
+  expect(JSON.stringify(records)).not.toContain(password);
+});

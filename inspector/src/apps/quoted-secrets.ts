@@ -66,10 +66,20 @@ export function copyTestOf(values: unknown, encoded: unknown): (value: unknown) 
   return (value) => [...textsIn(value)].some((text) => text !== '' && all.has(text) && !shown.has(text));
 }
 
+/** Removes the beginning and the end of a text, if a record shows them around an earlier error's quotation. */
+function hiddenPartOf(text: string, shown: ReadonlySet<string>, options: EncodingOptions): string {
+  const visible = withoutSecrets(text, options);
+  if (!shown.has(visible) || visible === withoutCredentials(text, redactedNames(options))) return text;
+  const [start = '', ...rest] = visible.split(SECRET_PLACEHOLDER);
+  return text.slice(start.length, text.length - (rest.at(-1)?.length ?? 0));
+}
+
 /** Notes the texts of errors that quote a part of `values` which `encoded` lacks, so that `withoutSecrets` hides it. */
 export function noteQuotedSecrets(errors: unknown, values: unknown, encoded: unknown, options: EncodingOptions): void {
   const [texts, shown] = [textsIn(errors, true), textsIn(encoded)];
-  const hidden = [...textsIn(values)].filter((text) => text.length >= MIN_LENGTH && !shown.has(text));
+  const hidden = [...textsIn(values)]
+    .filter((text) => text.length >= MIN_LENGTH && !shown.has(text))
+    .map((text) => hiddenPartOf(text, shown, options) || text);
   const [candidates, quoted] = [new Set(excerptsOf(texts)), new Set<string>()];
   for (const excerpt of excerptsOf(hidden)) if (candidates.has(excerpt)) quoted.add(excerpt);
   for (const excerpt of excerptsOf(shown)) quoted.delete(excerpt);
