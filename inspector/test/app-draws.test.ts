@@ -146,8 +146,16 @@ it('an input or output is hidden if it copies a hidden value, even one that the 
   const context = { password: 'hunter2' };
   const ending = { context, initial: 'a', states: { a: { on: { GO: 'b' } }, b: { type: 'final' } }, output: copy };
   const [spawned, ended] = [go(actions, {}, { context }), go([], {}, ending)];
-  expect([spawned.last('spawn').startedWith, ended.last('stop').output]).toEqual(['(secret)', '(secret)']);
+  expect([spawned.last('spawn').startedWith, ended.last('stop').output]).toEqual(Array(2).fill({ value: '(secret)' }));
   expect(JSON.stringify([spawned.records, ended.records])).not.toContain('hunter2');
+});
+
+it('a copied test compares the other fields of an input, unless a whole object is hidden', () => {
+  const actions = spawnChild(createMachine({}), { input: ({ context }: never) => ({ ...Object(context).form }) });
+  const context = { form: { user: 'ann', password: 'hunter2', isAdmin: true } };
+  expect(go(actions, {}, { context }).code).toMatch(/user: 'ann',\s+password: expect.anything\(\),\s+isAdmin: true/);
+  expect(go(actions, {}, { context }).last('spawn').startedWith).toEqual({ ...context.form, password: '(secret)' });
+  expect(go(actions, { redact: ['form'] }, { context }).last('spawn').startedWith).toBe('(secret)');
 });
 
 it('the code of guards and actions ends before a secret', () => {
