@@ -38,14 +38,18 @@ interface Settings {
   readonly filter: RecordFilter | undefined;
 }
 
+/** React Native has no `crypto`. */
+const newRunId = (): string =>
+  globalThis.crypto?.getRandomValues?.(new Uint32Array(1)).join() ?? `${Math.random()}`.slice(2, 12);
+
 /** Turns an app's inspection events into a trace for one subscriber at a time. */
 export class AppObserver {
-  /** Identifies this page load or process. React Native has no `crypto`. */
-  readonly run = globalThis.crypto?.getRandomValues?.(new Uint32Array(1)).join() ?? `${Math.random()}`.slice(2, 12);
+  /** Identifies this page load or process. */
+  readonly run: string;
   readonly #actors: ActorObserver;
   readonly #recorder: AppRecorder;
   readonly #bySystem = new WeakMap<object, Settings>();
-  readonly #omitted = new KeptValues(this.run);
+  readonly #omitted: KeptValues;
   readonly #changes = new WeakMap<ActorLike, ContextChanges>();
   readonly #received = new WeakMap<ActorLike, EventObject>();
   /** Settings can refer to actors, so only their system keeps them alive. */
@@ -61,7 +65,9 @@ export class AppObserver {
   /** Whether a promise has resolved. Its records wait for its parent's step, which may hide the result. */
   #awaitsParent = false;
 
-  constructor(node: string) {
+  constructor(node: string, run = newRunId()) {
+    this.run = run;
+    this.#omitted = new KeptValues(run);
     const isWatched = () => this.#listener !== undefined;
     this.#recorder = new AppRecorder(node, (record) => this.#listener?.(record));
     this.#actors = new ActorObserver(node, {

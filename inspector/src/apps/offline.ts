@@ -7,7 +7,8 @@ import { AppObserver } from './observer.ts';
 /** Records an app without a server. Returns the function for XState's option `inspect`. */
 export function recordApp(node: string, next: (record: TraceRecord) => void): (event: InspectionEvent) => void {
   next(connectionRecord(node, true, { from: 'createSynodInspector' }));
-  const observer = new AppObserver(node);
+  // This may run within a seeded step, where a random id would change the values that the machine draws.
+  const observer = new AppObserver(node, '0');
   observer.subscribe(next);
   return (event) => observer.next(event as unknown as XStateInspectionEvent);
 }

@@ -1,7 +1,7 @@
 import { basename, resolve } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { type DecidingStep, type Recording, recordApp } from '@synod/inspector/internal';
-import type { TraceRecord } from '@synod/protocol';
+import { SynodError, type TraceRecord } from '@synod/protocol';
 import { type ActorLike, describeLogic, unlessThrown } from '@synod/protocol/internal';
 import { type AppFailure, inspectPropertyRun, inspectRun, type PropertyRun } from '@synod/testgen/internal';
 import type { AnyStateMachine, InspectionEvent } from 'xstate';
@@ -11,7 +11,10 @@ import { recordRace } from './race-recording.ts';
 import type { PropertyFile } from './run-file.ts';
 import { breakingEvent, nodeOfMachine, sourceOfRule, sourcesOfSteps } from './violation-site.ts';
 
-/** Runs a saved run under XState, and records it for the inspector. Each deployed machine appears as a node. */
+/**
+ * Runs a saved run under XState, and records it for the inspector. Each deployed machine appears as a node.
+ * @throws SynodError `RUN_NOT_REPEATABLE` if the recording would lack a step.
+ */
 export async function recordMachineRun(saved: PropertyFile, module: string | undefined) {
   const { file, subject, subjects, properties, run, options, search, walk } = await loadMachineRun(saved, module);
   const records: TraceRecord[] = [];
@@ -49,7 +52,11 @@ export async function recordMachineRun(saved: PropertyFile, module: string | und
     if (machine && !machines.has(node)) machines.set(node, machine);
   };
   if (file.command === 'property') inspectPropertyRun(subject, file as PropertyRun, inspect);
-  else inspectRun(subject.machine, run, options, inspect);
+  else if (!inspectRun(subject.machine, failure ?? run, options, inspect))
+    throw new SynodError(
+      'RUN_NOT_REPEATABLE',
+      `The run in ${basename(saved.path)} cannot be shown, because ${subject.machine.id} does not repeat all of its steps. Use the code that recorded it, or check the machine again.`,
+    );
   // The observer records a step that threw only after the current task.
   await setImmediate();
   noteStepsBefore(Infinity);

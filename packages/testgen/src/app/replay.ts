@@ -49,12 +49,13 @@ function suspectOf(app: App, { property, input, steps }: AppRun): Suspect | unde
   return end < 0 ? searchOn(app, whole, property, LOOKAHEAD) : searchOn(app, whole.slice(0, end + 1), property, 0);
 }
 
-/** Takes a run under XState, and passes on its inspection events. */
+/** Takes a run under XState, and passes on its inspection events. Returns whether it could repeat every step. */
 export function inspectRun(
   machine: AnyStateMachine,
   { input, steps }: AppRun,
   options: AppOptions,
   inspect: RunInspector,
-): void {
-  repeatsUnderXState(followSteps(new App(machine, options), input, steps), inspect);
+): boolean {
+  const taken = followSteps(new App(machine, options), input, steps);
+  return repeatsUnderXState(taken, inspect) && stepsOf(taken).length === steps.length;
 }
