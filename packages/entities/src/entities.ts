@@ -142,7 +142,7 @@ async function startInstance(
   Object.defineProperty(api, Symbol.for('synod.storedEntities'), {
     value: () => storedEntities(table, name, settings.redact, peers),
   });
-  partsOfEntities.set(api, { owner, server, calls });
+  partsOfEntities.set(api, { owner, server, calls, indexFields: () => {} });
   if (settings.isHost)
     void Promise.resolve(settings.startUp.ended(settings.instance)).then(() => closing || server.waker.open());
   return { api, leave };

@@ -8,6 +8,8 @@ export interface EntitiesParts {
   readonly owner: OwnerContext;
   readonly server: EntityServer;
   readonly calls: EntityCalls;
+  /** Makes lists by these fields fast from now on, if the store can. It is cheap to repeat, and never throws. */
+  indexFields(names: readonly string[]): void;
   isObserved?: boolean;
   /** The metrics of the instance's observer. */
   metrics?: () => Promise<string>;
