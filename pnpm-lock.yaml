@@ -392,6 +392,9 @@ importers:
 
   inspector:
     dependencies:
+      '@hono/node-server':
+        specifier: 'catalog:'
+        version: 2.1.8(hono@4.13.19)
       '@noble/hashes':
         specifier: 'catalog:'
         version: 2.4.0

@@ -8,6 +8,8 @@ import { INSPECTOR_PATH, mountInspector } from './mount.ts';
 import { registerMachines } from './register-machines.ts';
 import { watchLoad } from './watch-load.ts';
 
+export { serveApp } from './serve-app.ts';
+
 /** The options of the Vite plugin. */
 export interface SynodPluginOptions {
   /** The number of records kept for an inspector page that opens later. Default: 50,000. */

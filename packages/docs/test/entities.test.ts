@@ -51,6 +51,7 @@ describe('the shop example', { tags: 'exhaustive' }, () => {
     await writeFile(join(folder, 'order.ts'), read(`${SHOP}/order.ts`).replace('items, item]', "items, 'gift']"));
     await expect.poll(refill).toContain('"tea","gift"');
     expect((await fetch(`${url}data/data.mdb`)).status).toBe(403);
+    expect(vite.output.match(/dashboard is at/g), vite.output).toHaveLength(1);
   });
 
   it('completes a payment after a kill, without a database', async () => {

@@ -67,6 +67,7 @@ const NODES = [
   'replicatedStore',
   'serve$rpc',
   'serve$rpc_browser',
+  'serveApp',
   'serveEntities',
   'startInspector',
   'swim',

@@ -1,0 +1,98 @@
+import { mkdir, mkdtemp, realpath, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { createLogger, createServer, type InlineConfig, resolveConfig } from 'vite';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { serveApp } from '../src/vite/plugin.ts';
+
+const PATIENCE = { timeout: 30_000 };
+
+async function start(files: Record<string, string>, plugin = serveApp('app.js')) {
+  const root = await realpath(await mkdtemp(join(tmpdir(), 'synod-serve-app-')));
+  onTestFinished(() => rm(root, { recursive: true, force: true, maxRetries: 5 }));
+  const write = async (name: string, text: string) => {
+    await mkdir(dirname(join(root, name)), { recursive: true });
+    await writeFile(join(root, name), text);
+  };
+  for (const [name, text] of Object.entries(files)) await write(name, text);
+  const errors: string[] = [];
+  const server = await createServer({
+    root,
+    configFile: false,
+    plugins: [plugin],
+    customLogger: { ...createLogger('silent'), error: (text) => void errors.push(text) },
+    server: { host: '127.0.0.1', port: 0 },
+  });
+  onTestFinished(() => server.close());
+  await server.listen();
+  const ask = (path: string, init?: RequestInit) => fetch(new URL(path, server.resolvedUrls?.local[0]), init);
+  const watched = () => Object.values(server.watcher.getWatched()).flat();
+  return { root, errors, write, ask, watched };
+}
+
+it.each(['export const app = { echo, fetch(request) { return this.echo(request); } };', 'export default echo;'])(
+  'answers below the prefix with `%s`, and leaves the globals alone',
+  async (line) => {
+    const globals = [Request, Response];
+    const echo = 'const echo = async (request) => new Response(await new Request(request).text());';
+    const { ask } = await start({ 'app.js': echo + line }, serveApp('app.js', { prefix: '/v1/' }));
+    expect(await (await ask('/v1/a', { method: 'POST', body: 'hello' })).text()).toBe('hello');
+    expect((await ask('/api/a')).status).toBe(404);
+    expect([Request, Response]).toEqual(globals);
+  },
+);
+
+it('loads the module at the start and after an edit, without a request', async () => {
+  const loaded = vi.fn();
+  vi.stubGlobal('loaded', loaded);
+  onTestFinished(() => void vi.unstubAllGlobals());
+  const app = "import { n } from './n.js'; loaded(n); export default () => {};";
+  const { write, watched } = await start({ 'app.js': app, 'n.js': 'export const n = 1;' });
+  await expect.poll(() => loaded.mock.lastCall, PATIENCE).toEqual([1]);
+  await expect.poll(watched, PATIENCE).toContain('n.js');
+  await write('n.js', 'export const n = 2;');
+  await expect.poll(() => loaded.mock.lastCall, PATIENCE).toEqual([2]);
+});
+
+it('neither serves nor watches a storage, in any folder', async () => {
+  const stored = ['orders/a/data.mdb', 'orders/a/redo.log'];
+  const files = Object.fromEntries([...stored, 'orders/a/z.txt'].map((name) => [name, 'text']));
+  const { root, ask, watched } = await start({ ...files, 'app.js': 'export default () => {};' });
+  for (const name of stored)
+    for (const path of [`/${name}`, `/${name}?import&raw`, `/@fs${root}/${name}`])
+      expect((await ask(path)).status, path).toBe(403);
+  expect((await ask('/orders/a/z.txt')).status).toBe(200);
+  await expect.poll(watched, PATIENCE).toContain('z.txt');
+  expect(watched().join()).not.toMatch(/mdb|redo/);
+});
+
+const resolved = (config: InlineConfig, command: 'serve' | 'build' = 'serve') =>
+  resolveConfig({ configFile: false, ...config }, command);
+
+it('keeps the files that Vite or the config denies', async () => {
+  const denied = async (config: InlineConfig) => (await resolved(config)).server.fs.deny;
+  const plugins = [serveApp('app.js')];
+  expect(await denied({ plugins })).toEqual(expect.arrayContaining(await denied({})));
+  expect(await denied({ plugins, server: { fs: { deny: ['mine'] } } })).toEqual(['mine', '*.mdb', 'redo.log']);
+});
+
+it('does nothing in a build or under Vitest', async () => {
+  const plugin = serveApp('app.js');
+  const configs = [
+    await resolved({ plugins: [plugin] }, 'build'),
+    await resolved({ plugins: [plugin, { name: 'vitest' }] }),
+  ];
+  for (const { plugins } of configs) expect(plugins.map(({ name }) => name)).not.toContain(plugin.name);
+});
+
+it('names a missing module, a missing export and a bad prefix', async () => {
+  await expect(start({})).rejects.toMatchObject({
+    code: 'MODULE_NOT_FOUND',
+    message: expect.stringContaining('app.js'),
+  });
+  const { errors, ask } = await start({ 'app.js': 'export const api = () => {};' });
+  await expect.poll(() => errors.join(), PATIENCE).toMatch(/EXPORT_NOT_FOUND.*app\.js must export "app"/);
+  const response = await ask('/api/a');
+  expect([response.status, await response.text()]).toEqual([500, errors[0]]);
+  expect(() => serveApp('app.js', { prefix: 'api' })).toThrow('must begin with "/"');
+});
