@@ -1,5 +1,5 @@
 // `node /path/to/synod/packages/examples/start.mjs NAME`, in an empty folder: copies the app, installs what it needs, and starts it.
-import { cp, readdir, readFile, writeFile } from 'node:fs/promises';
+import { cp, readdir, rename } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { packInto } from '../../.scripts/pack.mjs';
@@ -42,8 +42,6 @@ if ((await readdir(here)).length > 0) stop(`${here} is not empty; call this in a
 process.on('SIGINT', () => {});
 const isOurs = (path) => !['node_modules', 'dist'].includes(basename(path));
 await cp(join(APPS, name), here, { recursive: true, filter: isOurs });
-const manifest = JSON.parse(await readFile(join(here, 'package.json'), 'utf8'));
-manifest.dependencies.synod = `file:${basename(await packInto(here))}`;
-await writeFile(join(here, 'package.json'), `${JSON.stringify(manifest, null, 2)}\n`);
+await rename(await packInto(here), join(here, 'synod.tgz'));
 await npm(here, 'install', '--no-audit', '--no-fund', '--loglevel=error');
 await npm(here, 'start', ...(args.length > 0 ? ['--', ...args] : []));
