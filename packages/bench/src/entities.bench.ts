@@ -6,6 +6,7 @@ import {
   type EntitiesBenchPlan,
   measureEntityFailover,
   measureEntityHistory,
+  measureEntityLists,
   measureEntityScale,
   measureEntityThroughput,
 } from './entities/measure.ts';
@@ -19,6 +20,7 @@ const PARTS = {
   history: measureEntityHistory,
   failover: measureEntityFailover,
   scale: measureEntityScale,
+  lists: measureEntityLists,
   subscribers: measureEntitySubscribers,
 };
 
@@ -30,6 +32,9 @@ const COLUMNS: Columns = {
   cpuRatio: ['ratio by CPU time', 2],
   longRatio: ['step after long / short history', 2],
   pageMs: ['page ms', 1],
+  listMs: ['list ms', 2],
+  tenfoldMs: ['with 10× the orders', 2],
+  listRatio: ['ratio of the times', 2],
   estimateMs: ['estimate ms'],
   countMs: ['count ms'],
   exportMs: ['export ms'],
@@ -58,6 +63,7 @@ const options = parseArgumentsOrExit({
     instances: { type: 'string', is: ['1', '3'], about: 'measure throughput only with this many instances' },
     ids: { type: 'string', is: 'NUMBER', default: '10000', about: 'orders under load' },
     sizes: { type: 'string', default: '1000,100000,1000000', about: 'stored orders for start time and memory' },
+    listed: { type: 'string', is: 'NUMBER', default: '5000', about: 'orders in the smaller store for lists' },
     subscribers: { type: 'string', default: '500,5000', about: 'open streams, on the local store' },
     records: { type: 'string', is: 'NUMBER', default: '100000', about: 'length of the long history' },
     rounds: { type: 'string', is: 'NUMBER', default: '3', about: 'rounds, of which the median is reported' },
@@ -80,6 +86,7 @@ const numbers = {
   ids: wholeNumber('ids', options.ids, MANY_CLIENTS),
   sizes: ascendingNumbers('sizes', MANY_CLIENTS),
   subscribers: ascendingNumbers('subscribers', 1),
+  listed: wholeNumber('listed', options.listed, MANY_CLIENTS),
   records: wholeNumber('records', options.records, 1),
   rounds: wholeNumber('rounds', options.rounds, 1),
   leaseMs: wholeNumber('lease-ms', options['lease-ms'], 100),

@@ -58,9 +58,10 @@ describe('npm run bench', { tags: 'exhaustive' }, () => {
 
   it('entities measures throughput against the baseline, failover time and start time', async ({ skip }) => {
     skip(!findPostgres() && !process.env.CI, 'PostgreSQL is not installed');
-    const small = '--instances 1 --ids 64 --sizes 600 --records 200 --rounds 1 --seconds 0.05 --lease-ms 2000'.split(
-      ' ',
-    );
+    const small =
+      '--instances 1 --ids 64 --sizes 600 --listed 64 --records 200 --rounds 1 --seconds 0.05 --lease-ms 2000'.split(
+        ' ',
+      );
     const positive = expect.toSatisfy((value: number) => value > 0);
     expect(await bench('entities', '--store', 'postgres', ...small)).toMatchObject({
       throughput: [64, 1].flatMap((clients) => [
@@ -69,6 +70,7 @@ describe('npm run bench', { tags: 'exhaustive' }, () => {
       ]),
       history: [{ ratio: positive, longRatio: positive }],
       failover: [{ medianMs: positive }],
+      lists: [{ listRatio: positive }],
       scale: [{ stored: 600, pageMs: positive, exportMs: positive, startMs: positive, residentMb: positive }],
     });
   });

@@ -13,7 +13,7 @@ import type { FieldValues } from './fields.ts';
 import { checkEntityId } from './ids.ts';
 import { leaveInstance } from './leave.ts';
 import { exposeEntitiesToInspector } from './observe/inspection.ts';
-import { partsOfEntities } from './observe/parts.ts';
+import { type EntitiesParts, partsOfEntities } from './observe/parts.ts';
 import { storeOf, storesOf } from './open-stores.ts';
 import { keptMessagesOf } from './operator/kept-messages.ts';
 import { warnOfConflicts } from './option-conflicts.ts';
@@ -127,13 +127,14 @@ async function startInstance(
     const stopped = stop().catch((error: unknown) => system.failed(`Closing the entities "${name}"`, error));
     closing ??= stopped;
   });
+  const { indexFields, ...catalog } = catalogOf(settings, { table, opened, ownership, calls });
   const api: Entities = {
     name,
     get(id) {
       checkEntityId(id);
       return new EntityHandle(settings, calls, table, id) as unknown as Entity;
     },
-    ...catalogOf(settings, { table, opened, ownership, calls }),
+    ...catalog,
     keptMessages,
     emitted$: emitted$.asObservable(),
     status,
@@ -142,7 +143,17 @@ async function startInstance(
   Object.defineProperty(api, Symbol.for('synod.storedEntities'), {
     value: () => storedEntities(table, name, settings.redact, peers),
   });
-  partsOfEntities.set(api, { owner, server, calls, indexFields: () => {} });
+  const parts: EntitiesParts = {
+    owner,
+    server,
+    calls,
+    indexFields(names) {
+      const newest = parts.newest?.() ?? parts;
+      if (newest !== parts) newest.indexFields(names);
+      else if (!closing) indexFields(names);
+    },
+  };
+  partsOfEntities.set(api, parts);
   if (settings.isHost)
     void Promise.resolve(settings.startUp.ended(settings.instance)).then(() => closing || server.waker.open());
   return { api, leave };

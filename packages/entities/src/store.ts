@@ -101,6 +101,8 @@ export interface SummaryQuery {
   readonly status?: EntityStatus | undefined;
   /** The id of the last row of the previous page. */
   readonly after?: string | undefined;
+  /** Conditions that the caller checks itself. The store may ignore them, or leave out rows that fail them. */
+  readonly hint?: Pick<RowFilter, 'where' | 'lacks'> | undefined;
   readonly limit: number;
 }
 
@@ -183,6 +185,8 @@ export interface EntityTable {
   search?(query: SearchQuery): Promise<readonly EntitySummary[]>;
   /** Without this method, Synod counts the pages of `list`. */
   groups?(filter: RowFilter): Promise<readonly RowGroup[]>;
+  /** Asks for an index of a field, to be built in the background. It precedes each served list, so a repeat must be cheap. */
+  index?(field: string): void;
   /** Quickly counts the entities in each state, for the dashboard. It may lack recent writes, and omit states. */
   estimate?(): Promise<readonly (readonly [state: string, count: number])[]>;
   close(): Promise<void>;

@@ -2,6 +2,9 @@ import { expect, expectTypeOf, test } from 'vitest';
 import { assign, createMachine } from 'xstate';
 import { groupRows } from '../src/catalog/rows.ts';
 import { type EntitiesOptions, type EntityTable, entities } from '../src/index.ts';
+import { partsOfEntities } from '../src/observe/parts.ts';
+import type { EntityStore } from '../src/store.ts';
+import { localStore } from '../src/stores/local/index.ts';
 import { range, TestInstances } from './instances.ts';
 import { startStoreSystem } from './stores/support.ts';
 
@@ -88,6 +91,29 @@ test('a query reports the entities that lack a new field, until migrateAll has f
   expect(await world.settle(claims.migrateAll())).toEqual({ checked: 3, migrated: 0, failed: 0 });
   const { total, unknown } = await world.settle(claims.count(query));
   expect([total, unknown]).toEqual([2, undefined]);
+});
+
+test('a served list does not wait for the count of entities that lack its field, but fails if it is misspelt', async () => {
+  const { world, deploy } = await threeClaims({});
+  let [counting, release] = [Promise.resolve(), () => {}];
+  const store: EntityStore = {
+    ...localStore(),
+    async open(options) {
+      const { index: _, ...table } = await localStore().open(options);
+      return { ...table, groups: (filter) => counting.then(() => groupRows(table, filter)) };
+    },
+  };
+  const claims = await deploy({ fields, store });
+  await world.settle(claims.get('0').send({ type: 'PASS' }));
+  partsOfEntities.get(claims)?.indexFields(['country', 'contry']);
+  await expect(world.ids(claims.list({ where: { contry: 'UK' } }))).rejects.toThrow('no entity has this field');
+  counting = new Promise((resolve) => (release = resolve));
+  expect(await world.ids(claims.list({ where: { country: 'DE' } }))).toEqual([]);
+  expect(await world.ids(claims.list({ where: { country: 'UK' } }))).toEqual(['0']);
+  expect(world.logs).toEqual([]);
+  release();
+  await world.settle(world.sleep(100));
+  expect(world.logs).toMatchObject([{ code: 'ENTITY_QUERY_INCOMPLETE' }]);
 });
 
 test('migrateAll records its caller, and counts the entities whose fields fail', async () => {

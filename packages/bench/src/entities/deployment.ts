@@ -9,7 +9,7 @@ import type { OrderServerConfig, OrderStoreName } from './types.ts';
 const READY_MS = 120_000;
 
 export interface DeploymentOptions
-  extends Pick<OrderServerConfig, 'databaseUrl' | 'leaseMs' | 'idleMs' | 'hasHistory'> {
+  extends Pick<OrderServerConfig, 'databaseUrl' | 'leaseMs' | 'idleMs' | 'hasHistory' | 'hasCustomers'> {
   /** Creates an empty folder with a unique name, and returns its path. */
   folder(): string;
 }
@@ -31,7 +31,7 @@ export class OrderDeployment {
 
   /** Starts the processes, and waits until each has its shards. */
   async start(): Promise<this> {
-    const { databaseUrl, leaseMs, idleMs, hasHistory } = this.#options;
+    const { databaseUrl, leaseMs, idleMs, hasHistory, hasCustomers } = this.#options;
     const ports: Record<string, number> = {};
     for (let at = 1; at <= this.instances; at++) ports[`n${at}`] = await freeLoopbackPort();
     const shared = {
@@ -41,6 +41,7 @@ export class OrderDeployment {
       leaseMs,
       idleMs,
       hasHistory,
+      hasCustomers,
       schema: `bench${basename(this.#folder)}`,
     };
     this.servers = await Promise.all(
@@ -54,7 +55,7 @@ export class OrderDeployment {
   }
 
   /** Runs a measurement in the first server. */
-  async probe<T>(name: 'history' | 'queries', size: number): Promise<T> {
+  async probe<T>(name: 'history' | 'queries' | 'lists', size: number): Promise<T> {
     const response = await fetch(`${this.servers[0]?.url}/${name}`, { method: 'POST', body: `${size}` });
     if (!response.ok) throw new Error(await response.text());
     return (await response.json()) as T;

@@ -17,6 +17,8 @@ export interface EntitiesBenchPlan extends DeploymentOptions {
   /** In ascending order. */
   readonly subscribers: readonly number[];
   readonly records: number;
+  /** The orders in the smaller store of the part `lists`. */
+  readonly listed: number;
   readonly rounds: number;
   readonly seconds: number;
   progress(text: string): void;
@@ -24,6 +26,8 @@ export interface EntitiesBenchPlan extends DeploymentOptions {
 
 const INSTANCES = { baseline: [1], postgres: [1, 3], local: [1], replicated: [3] } as const;
 const COPIES_PER_COMMIT = 512;
+/** The first rounds of lists build the index and warm up the code. */
+const WARM_LIST_ROUNDS = 5;
 
 function measureRound(load: OrderLoad, clients: number, plan: EntitiesBenchPlan): Promise<Round> {
   const { servers, store } = load.deployment;
@@ -113,6 +117,39 @@ const largestMb = ({ servers }: OrderDeployment, field: string): number =>
     ),
   ) / 1_000;
 
+/** Copies the order `template` until the load has `stored` orders. */
+const storeCopies = (load: OrderLoad, stored: number): Promise<void> =>
+  load.deployment.withClients(2, async (connection) => {
+    while (load.ids < stored) {
+      const from = load.ids;
+      load.ids = Math.min(stored, from + COPIES_PER_COMMIT);
+      await connection.request('POST', '/copies', JSON.stringify([from, load.ids]));
+    }
+  });
+
+/** Compares a list by a field to the same list among ten times the orders, in alternating turns. */
+export async function measureEntityLists(plan: EntitiesBenchPlan) {
+  const rows = [];
+  for (const store of plan.stores) {
+    const start = async (stored: number) => {
+      plan.progress(`${store}: storing ${stored} orders`);
+      const deployment = await new OrderDeployment(store, INSTANCES[store][0], { ...plan, hasCustomers: true }).start();
+      await deployment.withClients(1, (connection) => connection.request('PUT', '/template'));
+      await storeCopies(new OrderLoad(deployment, 0), stored);
+      const measure = () => deployment.probe<number>('lists', stored);
+      for (let round = 0; round < WARM_LIST_ROUNDS; round++) await measure();
+      return { deployment, measure, times: [] as number[] };
+    };
+    const [few, many] = [await start(plan.listed), await start(10 * plan.listed)];
+    for (let round = 0; round < plan.rounds; round++)
+      for (const { measure, times } of round % 2 ? [few, many] : [many, few]) times.push(await measure());
+    await Promise.all([few.deployment.stop(), many.deployment.stop()]);
+    const listRatio = median(many.times.map((ms, at) => ms / (few.times[at] as number)));
+    rows.push({ store, stored: plan.listed, listMs: median(few.times), tenfoldMs: median(many.times), listRatio });
+  }
+  return rows;
+}
+
 /** The time from the start of the processes until 64 stored orders have taken a step, and the memory of an instance at that point. */
 export async function measureEntityScale(plan: EntitiesBenchPlan) {
   const rows = [];
@@ -122,13 +159,7 @@ export async function measureEntityScale(plan: EntitiesBenchPlan) {
     await deployment.withClients(1, (connection) => connection.request('PUT', '/template'));
     for (const stored of plan.sizes) {
       plan.progress(`${store}: storing ${stored} orders`);
-      await deployment.withClients(2, async (connection) => {
-        while (load.ids < stored) {
-          const from = load.ids;
-          load.ids = Math.min(stored, from + COPIES_PER_COMMIT);
-          await connection.request('POST', '/copies', JSON.stringify([from, load.ids]));
-        }
-      });
+      await storeCopies(load, stored);
       const rounds = [];
       for (let round = 0; round < plan.rounds; round++) {
         await deployment.stop();

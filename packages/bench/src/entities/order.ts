@@ -22,3 +22,7 @@ export const benchOrderMachine = setup({
     review: { on: { EDIT: { target: 'cart', actions: 'count' } } },
   },
 });
+
+export const ORDERS_PER_CUSTOMER = 20;
+
+export const customerOf = (id: string): number => Math.floor(Number(id) / ORDERS_PER_CUSTOMER);

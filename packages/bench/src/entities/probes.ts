@@ -6,7 +6,7 @@ import { runInNewContext } from 'node:vm';
 import { type Entities, type EntityTable, exportEntities } from '@synod/entities';
 import type { System } from '@synod/runtime';
 import { median } from 'simple-statistics';
-import { type benchOrderMachine, ORDER_EVENTS } from './order.ts';
+import { type benchOrderMachine, ORDER_EVENTS, ORDERS_PER_CUSTOMER } from './order.ts';
 
 type Orders = Pick<Entities<typeof benchOrderMachine>, 'get' | 'list' | 'count'>;
 
@@ -15,6 +15,7 @@ const STEPS_AT_ONCE = 500;
 /** An estimate may lack recent writes, and so all orders of a smaller store. */
 const ESTIMATED_FROM = 100_000;
 const ESTIMATE_ATTEMPTS = 300;
+const LISTS = 50;
 const MEMORY_SAMPLE_BYTES = 4_000_000;
 
 async function timed(work: () => Promise<unknown>): Promise<number> {
@@ -36,6 +37,22 @@ export async function probeLongHistory(orders: Orders, records: number): Promise
   for (let turn = 0; turn < SHORT_HISTORY; turn++)
     for (const { step, times } of [long, short]) times.push(await timed(step));
   return median(long.times) / median(short.times);
+}
+
+/** The median time of a list of one customer's orders, read to its end as the HTTP handler does. */
+export async function probeLists(orders: Orders, stored: number): Promise<number> {
+  // The handler's call has no public import.
+  const { partsOfEntities } = await import(new URL('observe/parts.js', import.meta.resolve('@synod/entities')).href);
+  const list = async (customer: number) => {
+    partsOfEntities.get(orders).indexFields(['customer']);
+    let found = 0;
+    for await (const _ of orders.list({ where: { customer }, status: 'active' })) found++;
+    if (found !== ORDERS_PER_CUSTOMER) throw new Error(`the customer ${customer} has ${found} orders`);
+  };
+  const times: number[] = [];
+  for (let left = LISTS; left > 0; left--)
+    times.push(await timed(() => list(Math.floor(Math.random() * Math.floor(stored / ORDERS_PER_CUSTOMER)))));
+  return median(times);
 }
 
 /** A store on disk has no estimate until it has checked its file, so this waits for the first one. */

@@ -15,7 +15,7 @@ const service =
 async function respond(method: string, id: string, body: string): Promise<unknown> {
   if (id === 'ready') return service.isReady();
   if (id === 'copies') return service.copy?.(...(JSON.parse(body) as [number, number]));
-  if (id === 'history' || id === 'queries') return service.probe?.(id, Number(body));
+  if (id === 'history' || id === 'queries' || id === 'lists') return service.probe?.(id, Number(body));
   const { value, context } = await (method === 'PUT' ? service.create(id) : service.send(id, JSON.parse(body)));
   return { value, context };
 }

@@ -3,7 +3,7 @@ import { type EntitiesStatus, type EntityStore, type EntityTable, entities } fro
 import { murmur3 } from '@synod/quorum/internal';
 import { createLmdbStorage, createSystem, createWebSocketTransport } from '@synod/runtime';
 import pg from 'pg';
-import { benchOrderMachine } from './order.ts';
+import { benchOrderMachine, customerOf } from './order.ts';
 import type { OrderServerConfig, OrderService } from './types.ts';
 
 const COPY_ATTEMPTS = 10;
@@ -63,9 +63,11 @@ export async function startEntitiesService(config: OrderServerConfig): Promise<O
         table,
         orders.status,
         Array.from({ length: to - from }, (_, at) => `${from + at}`),
+        config.hasCustomers,
       ),
     async probe(name, size) {
-      const { probeLongHistory, probeQueries } = await import('./probes.ts');
+      const { probeLists, probeLongHistory, probeQueries } = await import('./probes.ts');
+      if (name === 'lists') return probeLists(orders, size);
       return name === 'history' ? probeLongHistory(orders, size) : probeQueries(system, orders, table, size);
     },
     close: () => system.shutdown().then(() => pool.end()),
@@ -76,6 +78,7 @@ async function copyTemplate(
   table: EntityTable,
   status: () => EntitiesStatus,
   wanted: readonly string[],
+  hasCustomers = false,
 ): Promise<void> {
   const [row] = await table.load(['template']);
   if (!row) throw new Error('the template is not stored');
@@ -84,7 +87,17 @@ async function copyTemplate(
     ids = await table.commit(
       ids.map((id) => {
         const shard = murmur3(id) % table.shards;
-        return { ...row, data: new Uint8Array(row.data), id, shard, revision: 1, token: shards[shard]?.token ?? 0 };
+        const details = hasCustomers &&
+          row.details && { details: { ...row.details, fields: { customer: customerOf(id) } } };
+        return {
+          ...row,
+          ...details,
+          data: new Uint8Array(row.data),
+          id,
+          shard,
+          revision: 1,
+          token: shards[shard]?.token ?? 0,
+        };
       }),
     );
     if (ids.length === 0) return;

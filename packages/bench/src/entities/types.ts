@@ -15,6 +15,8 @@ export interface OrderServerConfig {
   readonly idleMs: number;
   /** Whether the orders have history and fields. */
   readonly hasHistory?: boolean | undefined;
+  /** Whether each copied order has the field `customer`. */
+  readonly hasCustomers?: boolean | undefined;
 }
 
 type Answer = Promise<{ readonly value: unknown; readonly context: unknown }>;
@@ -28,6 +30,6 @@ export interface OrderService {
   /** Stores copies of the order `template`, with the ids in `[from, to)`. */
   copy?(from: number, to: number): Promise<void>;
   /** Runs a measurement of `probes.ts`. */
-  probe?(name: 'history' | 'queries', size: number): Promise<unknown>;
+  probe?(name: 'history' | 'queries' | 'lists', size: number): Promise<unknown>;
   close(): Promise<void>;
 }

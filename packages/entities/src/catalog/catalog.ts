@@ -4,6 +4,7 @@ import type { EntityCalls } from '../client/calls.ts';
 import { OwnerDirectory } from '../client/directory.ts';
 import { entityInvalidError, storeUnavailableError } from '../errors.ts';
 import { checkEntityId, rowIdOf } from '../ids.ts';
+import type { EntitiesParts } from '../observe/parts.ts';
 import type { Ownership } from '../ownership.ts';
 import { refusalInList } from '../releases/queries.ts';
 import { withoutClients } from '../routing/members.ts';
@@ -16,6 +17,7 @@ import { migrateEntities } from './migrate.ts';
 import { countsOfGroups, listedEntityOf } from './results.ts';
 import { correctedPages, type Rollback } from './rollback.ts';
 import { countUnknownRows, groupPages, groupRows, pagesOfRows, type QueriedTable } from './rows.ts';
+import { servedFields } from './served-fields.ts';
 import type { EntityListQuery } from './types.ts';
 
 /** A look for rows that lack a column reads the whole table, so its result is kept for this many milliseconds. */
@@ -47,7 +49,7 @@ async function checkState({ machine, name, warn }: EntitySettings, rows: Queried
 export function catalogOf(
   settings: EntitySettings,
   parts: { table: BatchedTable; opened: EntityTable; ownership: Ownership; calls: EntityCalls },
-): Pick<Entities, 'list' | 'count' | 'migrateAll'> {
+): Pick<Entities, 'list' | 'count' | 'migrateAll'> & Pick<EntitiesParts, 'indexFields'> {
   const { clock, name, warn } = settings;
   const { table, opened, ownership } = parts;
   const rows = queriedTableOf(table, opened);
@@ -83,7 +85,9 @@ export function catalogOf(
     return { name, table, rows, running };
   }
 
+  const served = servedFields(opened, rows, (filter) => countUnknown(filter, false));
   return {
+    indexFields: served.index,
     async *list({ after, ...query } = {}) {
       const filter = filterOfQuery(query);
       const refusal = refusalInList(needsDetails(filter), refuseCondition);
@@ -92,9 +96,13 @@ export function catalogOf(
       const from = after && rowIdOf(after);
       const rollback = await findRollback(filter.status === 'parked');
       const pages = rollback ? correctedPages(rollback, filter, from) : pagesOfRows(rows, filter, from);
-      for await (const page of pages) for (const row of page) yield listedEntityOf(row, filter.state);
+      let hasFound = false;
+      for await (const page of pages) {
+        hasFound ||= page.length > 0;
+        for (const row of page) yield listedEntityOf(row, filter.state);
+      }
       await checkState(settings, rows, filter);
-      await countUnknown(filter, false);
+      await served.reportUnknown(filter, hasFound);
     },
     async count(query = {}) {
       if (typeof query !== 'object' || !query)

@@ -36,13 +36,14 @@ export async function* pagesOfRows(
   size = PAGE,
 ): AsyncGenerator<readonly EntitySummary[], void> {
   await checkSupport(table, filter);
-  const { state, status } = filter;
+  const { state, status, where, lacks } = filter;
+  const hint = (where ?? lacks) && { hint: { where, lacks } };
   const search = needsDetails(filter) ? table.search?.bind(table) : undefined;
   const passes = predicateOf(filter);
-  for (let after = from, limit = search ? Math.min(size, FIRST_SEARCH_PAGE) : size; ; limit = size) {
+  for (let after = from, limit = search || where ? Math.min(size, FIRST_SEARCH_PAGE) : size; ; limit = size) {
     const page = await (search
       ? search({ ...filter, after: after === undefined ? after : { id: after }, limit })
-      : table.list({ state, status, after, limit }));
+      : table.list({ state, status, after, limit, ...hint }));
     yield search ? page : page.filter(passes);
     if (page.length < limit) return;
     after = page.at(-1)?.id;

@@ -4,6 +4,7 @@ import type { TableReader } from '@synod/runtime/internal';
 import { checkDiskSpace } from '../../full-disk.ts';
 import type { EntityStore, EntityTable, StorePart } from '../../store.ts';
 import { dumpTables } from '../sorted/dump.ts';
+import { FieldIndexes } from '../sorted/field-indexes.ts';
 import { withSweeps } from '../sorted/history-sweeper.ts';
 import { numberEntry, numberIn, tolerantReader } from '../sorted/keys.ts';
 import {
@@ -52,6 +53,7 @@ const open: EntityStore['open'] = async ({ system, name, shards: wanted }) => {
     last = result.catch(() => {});
     return result;
   };
+  const indexes = new FieldIndexes();
   const calls: EntityTable = {
     shards,
     ...rowQueries(
@@ -59,6 +61,7 @@ const open: EntityStore['open'] = async ({ system, name, shards: wanted }) => {
       shards,
       (query) => serially(() => read(query)),
       () => ownership,
+      indexes,
     ),
     updateOwnership: (update) =>
       serially(() => {
@@ -73,11 +76,18 @@ const open: EntityStore['open'] = async ({ system, name, shards: wanted }) => {
         if (plan.addsData && plan.growth + extra.growth > 0) checkDiskSpace(system);
         if (changes.length === 0) return refused;
         const current = ownership.members[0]?.version ?? 0;
-        await table.write(current > version ? [...changes, numberEntry(VERSION_KEY, current)] : changes);
+        try {
+          await table.write(current > version ? [...changes, numberEntry(VERSION_KEY, current)] : changes);
+        } catch (error) {
+          // The write may have taken effect.
+          indexes.clear();
+          throw error;
+        }
+        indexes.committed(writes, refused);
         version = Math.max(version, current);
         return refused;
       }),
-    close: () => serially(() => {}),
+    close: () => serially(() => indexes.clear()),
   };
   return withSweeps(system, calls, () => table.reader());
 };

@@ -17,6 +17,7 @@ export const postgresDatabase = (connections: PostgresConnections, schemaName: s
   leaseQuery: createPostgresQuery(connections, 'lease', timeoutMs),
   /** For queries without values that may read a whole table. Each kind has its own queue. */
   scanQueries: { search: createScanQuery(connections, timeoutMs), groups: createScanQuery(connections, timeoutMs) },
+  maintain: (text: string, signal: AbortSignal) => maintain(connections, timeoutMs, text, signal),
   begin: (system: System, mode: string) => beginTransaction(connections, timeoutMs, system, mode),
 });
 export type PostgresDatabase = ReturnType<typeof postgresDatabase>;
@@ -44,6 +45,26 @@ function createScanQuery(connections: PostgresConnections, timeoutMs: number): P
       waiting.shift()?.();
     }
   };
+}
+
+/** The time limit of `maintain`, in milliseconds. */
+const MAINTAIN_MS = 6 * 3_600_000;
+
+/** Runs a long statement outside a transaction. `signal` closes its connection, so that the app can end its pool. */
+async function maintain(connections: PostgresConnections, timeoutMs: number, text: string, signal: AbortSignal) {
+  const client = await connections.connect('scan', timeoutMs);
+  let onAbort = () => {};
+  try {
+    signal.throwIfAborted();
+    await new Promise((resolve, reject) => {
+      onAbort = () => reject(signal.reason);
+      signal.addEventListener('abort', onAbort);
+      connections.abandoned.query(client, MAINTAIN_MS, text, []).then(resolve, reject);
+    });
+  } finally {
+    signal.removeEventListener('abort', onAbort);
+    client.release(true);
+  }
 }
 
 /** A transaction ends after this many milliseconds without a query. It holds a connection, and keeps vacuum from removing rows. */

@@ -8,6 +8,7 @@ import type { EntityStore } from '../../store.ts';
 import { warnOfHiddenEntities } from '../sorted/node-data.ts';
 import { postgresDatabase } from './database.ts';
 import { dumpPostgres } from './dump.ts';
+import { postgresFieldIndexes } from './field-indexes.ts';
 import { joinHeartbeats, postgresOwnership } from './ownership.ts';
 import { restorePostgres } from './restore.ts';
 import { postgresRows } from './rows.ts';
@@ -72,6 +73,7 @@ function createStore(pool: PostgresPool, schema: string, timeoutMs: number): Ent
           await query(schemaSql).then(() => schemaNumberOf(query, schema));
         const set = await PostgresSet.open(database, { name, shards, warn, onReset });
         const update = postgresOwnership(set, sendHeartbeat);
+        const closed = new AbortController();
         let migrating: Promise<void> | undefined;
         return {
           shards: set.stored.shards,
@@ -79,6 +81,7 @@ function createStore(pool: PostgresPool, schema: string, timeoutMs: number): Ent
           timeoutMs: 2 * timeoutMs,
           ...postgresRows(set),
           ...postgresSearch(set),
+          index: postgresFieldIndexes(set, closed.signal),
           limitation: () => (set.stored.identity ? undefined : schema1Limitation(schema)),
           async updateOwnership(change) {
             const isFirst = !migrating;
@@ -88,7 +91,10 @@ function createStore(pool: PostgresPool, schema: string, timeoutMs: number): Ent
             if (isFirst && migrating) await migrating;
             return update(change);
           },
-          close: () => Promise.resolve(migrating).then(release),
+          close() {
+            closed.abort();
+            return Promise.resolve(migrating).then(release);
+          },
         };
       } catch (error) {
         release();

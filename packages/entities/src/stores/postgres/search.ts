@@ -3,9 +3,10 @@ import { MAX_GROUPS, OTHER_ERRORS } from '../../catalog/filter.ts';
 import { entitiesSql } from '../../releases/postgres.ts';
 import type { EntityTable, RowFilter, RowGroup, SearchQuery } from '../../store.ts';
 import { decodeSummary, SUMMARY_JSON, type SummaryJson } from './columns.ts';
+import { fieldSql, hashSql } from './field-indexes.ts';
 import type { PostgresSet } from './set.ts';
 
-// Searches use plain SQL instead of stored routines, so the server plans each with its values, and can use an index that the app has added.
+// Searches use plain SQL instead of stored routines, so the server plans each with its values, and can use the index of a field.
 
 /** A search sorts the rows of its states if they are fewer than this. Otherwise it reads an index in the order of the ids. */
 const MAX_SORTED = 10_000;
@@ -22,16 +23,26 @@ const stateSql = ({ state, status }: RowFilter): string =>
   (status === undefined ? 'status IS NOT NULL' : `status = ${sqlText(status)}`) +
   (state === undefined ? '' : ` AND ${sqlText(state)} = ANY (states)`);
 
+/** The first condition suits an index of the app, and the second one the store's own. */
+function equalsSql([name, value]: [string, unknown]): string {
+  const json = sqlText(JSON.stringify(value));
+  return `${fieldSql(name)} = ${json} AND ${hashSql(fieldSql(name))} = ${hashSql(json)}`;
+}
+
+/** A row without details has no fields either. */
+const lacksSql = (names: readonly string[]): string =>
+  names.map((name) => `${hashSql(fieldSql(name))} IS NULL`).join(' OR ') || 'version IS NULL';
+
 function detailConditions(filter: RowFilter): string[] {
   const { state, where = {}, version, error, updatedBefore, updatedAfter, enteredBefore, lacks } = filter;
   return [
-    ...Object.entries(where).map(([name, value]) => `fields->${sqlText(name)} = ${sqlText(JSON.stringify(value))}`),
+    ...Object.entries(where).map(equalsSql),
     version !== undefined && `version = ${sqlNumber(version)}`,
     error !== undefined && `error = ${sqlText(error)}`,
     updatedBefore !== undefined && `updated_at < ${sqlNumber(updatedBefore)}`,
     updatedAfter !== undefined && `updated_at > ${sqlNumber(updatedAfter)}`,
     enteredBefore !== undefined && `version IS NOT NULL AND ${entrySql(state)} < ${sqlNumber(enteredBefore)}`,
-    lacks !== undefined && `(version IS NULL OR NOT coalesce(fields, '{}') ?& ARRAY[${lacks.map(sqlText)}]::text[])`,
+    lacks !== undefined && `(${lacksSql(lacks)})`,
   ].filter((condition) => condition !== false);
 }
 

@@ -23,6 +23,7 @@ import { withNodeData } from '../sorted/restore.ts';
 import { type PausableGroup, pauseWaiter } from './commit-pause.ts';
 import { replicaHealth } from './health.ts';
 import { nodesOf, replicaErrors } from './identity.ts';
+import { IndexFeed } from './index-feed.ts';
 import { openStoreMembers } from './members.ts';
 import { RowTables, rowChunkSchema, rowKeySchema, sendableBytes } from './row-tables.ts';
 import { RowWriter } from './row-writer.ts';
@@ -95,12 +96,13 @@ export function replicatedStore(options: ReplicatedStoreOptions): ReplicatedEnti
 async function openGroup(system: System, name: string, { peers, join = false, raft }: ReplicatedStoreOptions) {
   const { clock } = internalsOf(system).host;
   const tables = new RowTables(system, name);
+  const feed = new IndexFeed();
   const members = await openStoreMembers(system, name, { peers, join });
   const hasLocalEntities = await checkLocalTable(system, name, members.hasLog);
   // With peers, the node keeps running, so that it can stop them from founding an empty store.
   if (hasLocalEntities && members.start.peers.length === 0) throw localEntitiesError(name, system.node);
   const replica: TableReplica = await startReplica(
-    entityTableMachine(tables),
+    feed.watch(entityTableMachine(tables)),
     {
       system,
       clock,
@@ -112,6 +114,7 @@ async function openGroup(system: System, name: string, { peers, join = false, ra
     },
     { hasOtherData: hasLocalEntities },
   );
+  replica.actor.snapshots$.subscribe(() => feed.advanceTo(replica.state));
   const source = rowsActorOf(name);
   const writer = new RowWriter({
     replica,
@@ -133,9 +136,10 @@ async function openGroup(system: System, name: string, { peers, join = false, ra
   );
   members.follow(replica);
   const close = async () => {
+    feed.indexes.clear();
     await Promise.all([writer.close(), handler.stop(), replica.close()]);
   };
-  return { system, name, replica, tables, writer, close };
+  return { system, name, replica, tables, feed, writer, close };
 }
 
 const nameMissingError = (system: System, name: string, node: string) =>
@@ -151,7 +155,7 @@ const sendable = <T extends { readonly data: Uint8Array | null }>(item: T): T =>
 const sendableWrite = (write: EntityWrite): EntityWrite =>
   sendable(write.history ? { ...write, history: { ...write.history, put: write.history.put.map(sendable) } } : write);
 
-function tableOn({ system, name, replica, tables, writer }: OpenGroup, shards: number) {
+function tableOn({ system, name, replica, tables, feed, writer }: OpenGroup, shards: number) {
   const health = replicaHealth(system, name, replica);
   const layerBytes = replica.context.settings.snapshotBytes / LAYERS_PER_SNAPSHOT;
   let isStarting = true;
@@ -189,8 +193,13 @@ function tableOn({ system, name, replica, tables, writer }: OpenGroup, shards: n
     ...rowQueries(
       system,
       shards,
-      (query) => pausable.catchUp().then(() => query(tables.reader(replica.state.rows))),
+      async (query) => {
+        await pausable.catchUp();
+        feed.advanceTo(replica.state);
+        return query(tables.reader(replica.state.rows));
+      },
       () => replica.state.ownership,
+      feed.indexes,
     ),
     updateOwnership: (update) =>
       health.renew(update.member, async (member) => {

@@ -1,8 +1,10 @@
 import type { OwnershipTable } from '@synod/machines/internal/shard-ownership';
 import type { StorageTable, System } from '@synod/runtime';
 import type { TableReader } from '@synod/runtime/internal';
+import { sortableKey } from '@synod/runtime/internal/hosting';
 import { shardOfRow } from '../../ids.ts';
 import type { DueQuery, DueRow, EntityRow, EntitySummary, EntityTable, SummaryQuery } from '../../store.ts';
+import type { FieldIndexes } from './field-indexes.ts';
 import { historyPage } from './history.ts';
 import { firstInOrder, NUMBER_DIGITS, nextTurn, successor, tolerantReader } from './keys.ts';
 import { isDamaged, readRow, STATUSES, statePrefix, statusPrefix, timePrefix, wakeKey } from './rows.ts';
@@ -56,12 +58,26 @@ function indexedIds(reader: TableReader, prefixes: readonly string[], from: stri
   return lists.length > 1 ? firstInOrder(lists.flat(), count) : (lists[0] ?? []);
 }
 
-async function listRows(system: System, read: StorageTable['read'], query: SummaryQuery): Promise<EntitySummary[]> {
-  const { state, after, limit } = query;
+/** Each list has the first `count` ids of one condition. The one that reaches furthest skips the most rows. */
+function furthestOf(lists: readonly string[][], count: number): string[] {
+  return lists.reduce((best, ids) => {
+    if (best.length < count || ids.length < count) return ids.length < best.length ? ids : best;
+    return sortableKey(ids.at(-1) ?? '') > sortableKey(best.at(-1) ?? '') ? ids : best;
+  });
+}
+
+async function listRows(
+  system: System,
+  read: StorageTable['read'],
+  indexes: FieldIndexes,
+  query: SummaryQuery,
+): Promise<EntitySummary[]> {
+  const { state, after, limit, hint = {} } = query;
   const rows: EntitySummary[] = [];
   /** Adds the matching rows among `count` ids, and returns the id at which to continue, if any. */
   const scan = (reader: TableReader, from: string, count: number): string | undefined => {
-    const ids = indexedIds(reader, listPrefixes(query), from, count);
+    const byState = indexedIds(reader, listPrefixes(query), from, count);
+    const ids = furthestOf([byState, ...indexes.candidates(hint, from, count)], count);
     let bytes = 0;
     for (const id of ids) {
       if (bytes > SCAN_BYTES) return id;
@@ -104,7 +120,8 @@ export const rowQueries = (
   shards: number,
   read: StorageTable['read'],
   ownership: () => OwnershipTable | null | undefined,
-): Pick<EntityTable, 'load' | 'history' | 'due' | 'list' | 'estimate'> => ({
+  indexes: FieldIndexes,
+): Pick<EntityTable, 'load' | 'history' | 'due' | 'list' | 'index' | 'estimate'> => ({
   load: (ids, _postpone, check) =>
     read((reader) => {
       check?.found({ tokens: check.shards.map((shard) => ownership()?.shards[shard]?.token) });
@@ -112,6 +129,7 @@ export const rowQueries = (
     }),
   history: (query) => read((reader) => historyPage(reader, query)),
   due: (query) => read((reader) => dueRows(tolerantReader(reader), query)),
-  list: (query) => listRows(system, read, query),
+  list: (query) => listRows(system, read, indexes, query),
+  index: (field) => void indexes.build(system, read, field),
   estimate: () => estimateStates(system, read),
 });
