@@ -94,7 +94,7 @@ test('a query reports the entities that lack a new field, until migrateAll has f
 });
 
 test('a served list does not wait for the count of entities that lack its field, but fails if it is misspelt', async () => {
-  const { world, deploy } = await threeClaims({});
+  const { world, deploy } = await threeClaims({ store: localStore() });
   let [counting, release] = [Promise.resolve(), () => {}];
   const store: EntityStore = {
     ...localStore(),

@@ -38,6 +38,7 @@ export async function startEntitiesService(config: OrderServerConfig): Promise<O
       return table;
     },
   };
+  const templateFields = config.hasCustomers ? (): Record<string, number | null> => ({ customer: null }) : undefined;
   const orders = await entities({
     system,
     name: 'order',
@@ -46,7 +47,9 @@ export async function startEntitiesService(config: OrderServerConfig): Promise<O
     leaseMs,
     idleMs,
     historyMs: config.hasHistory ? 90 * 86_400_000 : undefined,
-    fields: config.hasHistory ? ({ context }) => ({ items: context.items.length, steps: context.steps }) : undefined,
+    fields: config.hasHistory
+      ? ({ context }): Record<string, number | null> => ({ items: context.items.length, steps: context.steps })
+      : templateFields,
     url: hasDisk ? null : undefined,
   });
   return {

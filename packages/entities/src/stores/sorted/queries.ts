@@ -76,8 +76,10 @@ async function listRows(
   const rows: EntitySummary[] = [];
   /** Adds the matching rows among `count` ids, and returns the id at which to continue, if any. */
   const scan = (reader: TableReader, from: string, count: number): string | undefined => {
-    const byState = indexedIds(reader, listPrefixes(query), from, count);
-    const ids = furthestOf([byState, ...indexes.candidates(hint, from, count)], count);
+    const byFields = indexes.candidates(hint, from, count);
+    const ids =
+      byFields.find(({ length }) => length < count) ??
+      furthestOf([indexedIds(reader, listPrefixes(query), from, count), ...byFields], count);
     let bytes = 0;
     for (const id of ids) {
       if (bytes > SCAN_BYTES) return id;
