@@ -185,7 +185,7 @@ export interface EntityTable {
   search?(query: SearchQuery): Promise<readonly EntitySummary[]>;
   /** Without this method, Synod counts the pages of `list`. */
   groups?(filter: RowFilter): Promise<readonly RowGroup[]>;
-  /** Asks for an index of a field, to be built in the background. It precedes each served list, so a repeat must be cheap. */
+  /** Starts to build an index of a field. It precedes each served list, so a repeat must be cheap. */
   index?(field: string): void;
   /** Quickly counts the entities in each state, for the dashboard. It may lack recent writes, and omit states. */
   estimate?(): Promise<readonly (readonly [state: string, count: number])[]>;

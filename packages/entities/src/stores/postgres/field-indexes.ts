@@ -1,4 +1,4 @@
-// Creates an index for each field of a served list. The indexes are no part of the schema: queries are right without them.
+// Creates an index for each field of a served list. Queries are right without these indexes.
 
 import { createHash } from 'node:crypto';
 import { describeError } from '@synod/protocol/internal';

@@ -6,7 +6,7 @@ import { decodeSummary, SUMMARY_JSON, type SummaryJson } from './columns.ts';
 import { fieldSql, hashSql } from './field-indexes.ts';
 import type { PostgresSet } from './set.ts';
 
-// Searches use plain SQL instead of stored routines, so the server plans each with its values, and can use the index of a field.
+// Searches use plain SQL, not stored routines, so the server plans each with its values, and can use a field's index.
 
 /** A search sorts the rows of its states if they are fewer than this. Otherwise it reads an index in the order of the ids. */
 const MAX_SORTED = 10_000;

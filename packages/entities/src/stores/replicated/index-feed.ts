@@ -10,7 +10,7 @@ interface Step {
   readonly refused: readonly string[];
 }
 
-/** Keeps the indexes of fields in step with a replica. `apply` only notes its writes, because Raft may discard its result. */
+/** Keeps the indexes in step with a replica. `apply` only notes its writes, because Raft may discard its result. */
 export class IndexFeed {
   readonly indexes = new FieldIndexes();
   /** The step that has led to each state that the indexes have not reached. */
