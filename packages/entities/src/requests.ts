@@ -16,6 +16,9 @@ export const MAX_BATCH_REQUESTS = 64;
 /** How long an owner holds a `poll` before it answers that nothing has changed, in milliseconds. */
 export const LONG_POLL_MS = 5_000;
 
+/** The most entities that streams may follow on one instance. They stay in memory, so they must leave room for others. */
+export const maxServedOf = ({ maxActive }: { readonly maxActive: number }): number => Math.ceil(maxActive / 2);
+
 export const countSchema = v.custom<number>((value) => Number.isSafeInteger(value) && (value as number) >= 0);
 export const textSchema = v.custom<string>((value) => typeof value === 'string' && value.length <= 1_024);
 const bytes = v.custom<Uint8Array>((value) => value instanceof Uint8Array);
@@ -42,8 +45,10 @@ const operation = v.object({
   epoch: v.exactOptional(textSchema),
   /** Makes a `read` store the migrated entity. */
   isMigration: v.exactOptional(v.boolean()),
-  /** The last revision that a `poll` has seen. */
+  /** The last revision that a `poll` has seen, or the only one at which a `send` may happen. Relays of 0.4.0 would drop a new field. */
   after: v.exactOptional(countSchema),
+  /** Whether a `poll` serves a stream of `serveEntities`. These have their own limit. */
+  isServed: v.exactOptional(v.boolean()),
   /** The caller's span, if it is sampled. */
   traceparent: v.exactOptional(textSchema),
 });

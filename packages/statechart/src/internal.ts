@@ -103,6 +103,7 @@ export {
 } from './open/rebuild.ts';
 export { silenced } from './open/silenced.ts';
 export { firstSnapshot, type StartingPoint } from './open/starting-point.ts';
+export { guardOperatorOf } from './operator-of.ts';
 export { persistedSnapshotOf, restoredSnapshotOf } from './persisted.ts';
 export * from './play/player.ts';
 export * from './play/steps.ts';

@@ -215,7 +215,9 @@ export abstract class ActorCell extends Cell implements ActorHost {
 
   protected take(entry: ArrivedMessage): void {
     this.host.tracer.tick();
-    const by = (entry.receipt as JournalReceipt | undefined)?.by;
+    const receipt = entry.receipt as JournalReceipt | undefined;
+    const [by, refusal] = [receipt?.by, receipt?.refusal?.()];
+    if (refusal) return receipt?.reject(refusal);
     const received = withSender(entry.message, entry.from, this.host.clock.now(), this.#hostFields);
     const event = by === undefined ? received : withCaller(received, by);
     this.trace?.taking(event, entry);

@@ -22,10 +22,10 @@ const MAX_RETRY_MS = 250;
 
 const READS = ['read', 'watch', 'poll'];
 
-type CallKind = 'requests' | 'messages' | 'watches';
+type CallKind = 'requests' | 'messages' | 'watches' | 'served';
 
-const kindOf = ({ type, sender }: EntityOperation): CallKind =>
-  type === 'poll' ? 'watches' : sender ? 'messages' : 'requests';
+const kindOf = ({ type, sender, isServed }: EntityOperation): CallKind =>
+  type === 'poll' ? (isServed ? 'served' : 'watches') : sender ? 'messages' : 'requests';
 
 /** Tries a batch once. It never rejects. */
 export type SendBatch = (batch: EntityBatch, delivery: RequestDelivery) => Promise<EntityResult[]>;
@@ -35,7 +35,12 @@ export class EntityCalls {
   readonly #settings: EntitySettings;
   readonly #send: SendBatch;
   /** Each kind has its own limit and its own queues, so that none can starve the others. */
-  readonly #pending = { requests: new CallList(), messages: new CallList(), watches: new CallList() };
+  readonly #pending = {
+    requests: new CallList(),
+    messages: new CallList(),
+    watches: new CallList(),
+    served: new CallList(),
+  };
   /** By the id of the entity. */
   readonly #queues = { requests: new Map<string, PendingCall[]>(), messages: new Map<string, PendingCall[]>() };
   /** The requests with the default timeout expire in order, so they share one timer. */
@@ -64,7 +69,8 @@ export class EntityCalls {
     const kind = kindOf(operation);
     if (kind !== 'messages') this.#onRefused?.();
     if (this.#isClosed) return Promise.reject(entitiesClosedError());
-    if (this.#pending[kind].size >= maxPending)
+    // The handlers limit the watches that they serve.
+    if (kind !== 'served' && this.#pending[kind].size >= maxPending)
       return Promise.reject(entityBusyError(`${maxPending} open ${kind} (maxPending)`));
     return new Promise((resolve, reject) => {
       const call = new PendingCall(id, operation, ++this.#sequence, timeoutMs, clock);
@@ -140,7 +146,7 @@ export class EntityCalls {
 
   #enqueue(call: PendingCall, kind: CallKind): void {
     // A poll waits for a change, and a message may wait for a newer version. Neither may hold up other calls.
-    const isAlone = kind === 'watches' || (call.operation.version ?? 0) > this.#settings.version;
+    const isAlone = kind === 'watches' || kind === 'served' || (call.operation.version ?? 0) > this.#settings.version;
     const queues = isAlone ? undefined : this.#queues[kind];
     const queue = queues?.get(call.id);
     if (queue) queue.push(call);

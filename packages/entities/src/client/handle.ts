@@ -22,6 +22,9 @@ import { SnapshotCopy } from './snapshot-copy.ts';
 
 const MAX_KEY_LENGTH = 256;
 
+/** The key of an option of `send` that only `serveEntities` passes: the revision that the entity must have. */
+export const AT_REVISION = Symbol.for('synod.atRevision');
+
 /** The errors that a watcher outlasts, and its pause after one in milliseconds. */
 const OUTAGES = ['ENTITY_STORE_UNAVAILABLE', 'ENTITY_TIMEOUT'];
 const WATCH_RETRY_MS = 250;
@@ -175,6 +178,7 @@ export class EntityHandle {
       // The keys of messages between entities begin with "m".
       operation.key = `k${key}`;
     }
+    if (AT_REVISION in Object(options)) operation.after = Reflect.get(options, AT_REVISION);
     if (by !== undefined && operation.type !== 'read') operation.by = packCaller(this.#settings.name, by);
   }
 }

@@ -4,7 +4,7 @@ import { storeUnavailableError } from '../errors.ts';
 import { rowIdOf, shardOfRow } from '../ids.ts';
 import type { EntityServer } from '../owner/shards/server.ts';
 import type { Ownership } from '../ownership.ts';
-import { checksVersions, refusalOfBy, usesBundles } from '../releases/hosts.ts';
+import { checksVersions, refusalOfBy, refusalOfRevision, usesBundles } from '../releases/hosts.ts';
 import type { EntityBatch, EntityResult } from '../requests.ts';
 import { type BatchTry, OwnerLink } from '../routing/link.ts';
 import { isHostMember, newestStayingVersion } from '../routing/members.ts';
@@ -17,6 +17,9 @@ const RECOVERY_MS = 1_500;
 
 /** The most instances through which an owner that does not answer is tried. */
 const MAX_RELAYS = 3;
+
+const requiresRevision = ({ operation }: EntityBatch['requests'][number]): boolean =>
+  operation.type === 'send' && operation.after !== undefined;
 
 /** Carries batches of requests to the owners of their entities. An owner with too old a version never handles one. */
 export class EntityRouter {
@@ -64,7 +67,9 @@ export class EntityRouter {
       if (node === system.node) return notHandled(batch, `its owner is another process with the node name ${node}.`);
       if (!internals.transport) return notHandled(batch, `its owner is ${node}, and this system has no transport.`);
       if (checksVersions(link.owner) || link.owner.version >= version) {
-        const refusal = batch.requests.some(({ operation }) => operation.by) && refusalOfBy(link.owner);
+        const refusal =
+          (batch.requests.some(({ operation }) => operation.by) && refusalOfBy(link.owner)) ||
+          (batch.requests.some(requiresRevision) && refusalOfRevision(link.owner));
         return refusal ? notHandled(batch, refusal) : void link.send(attempt);
       }
     }

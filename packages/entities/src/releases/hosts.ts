@@ -1,11 +1,11 @@
 import type { OwnershipMember } from '@synod/machines/internal/shard-ownership';
 
-// The rules for instances of 0.3.0, which run beside later ones during a deployment.
+// The rules for instances of 0.3.0 and 0.4.0, which run beside later ones during a deployment.
 
 type Instance = Pick<OwnershipMember, 'id'>;
 
-/** Ends the id of each instance since 0.4.0. The id carries it, because a custom store may drop unknown fields of a member. */
-export const RELEASE_MARK = '.2';
+/** Ends the id of each instance. 0.4.0 has `.2`. The id carries it, because a custom store may drop unknown fields of a member. */
+export const RELEASE_MARK = '.3';
 
 const isMarked = ({ id }: Instance): boolean => id.includes('.');
 
@@ -29,6 +29,12 @@ export const refusalOfBy = (owner: OwnershipMember): string | undefined =>
   isMarked(owner)
     ? undefined
     : `its owner ${owner.node} runs Synod 0.3.0, which would ignore the option "by"; upgrade that host.`;
+
+/** Says why an event that requires a revision must not go to an owner. */
+export const refusalOfRevision = (owner: OwnershipMember): string | undefined =>
+  Number(owner.id.split('.')[1]) >= 3
+    ? undefined
+    : `its owner ${owner.node} runs Synod 0.4.0 or earlier, which would ignore If-Match; upgrade that host.`;
 
 /** An owner of 0.3.0 replaces results that are too large by null, and appends their last snapshot. */
 export const resultOrLast = <Result, Snapshot>(result: Result | null, last: Snapshot) =>

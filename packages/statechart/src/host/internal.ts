@@ -31,6 +31,6 @@ export type { ActorRecord } from './record.ts';
 export { restoreActor } from './restore.ts';
 export { type ActorTree, saveActor } from './save.ts';
 export type { HostedTimer } from './scheduler.ts';
-export { hasEscape } from './storable.ts';
+export { hasEscape, RESERVED } from './storable.ts';
 export { traitsByKey, type ValueTraits } from './traits.ts';
 export { StepTransaction, type StepTrigger } from './transaction.ts';

@@ -108,7 +108,10 @@ it.each([
   const types = { ...nullable.types, events: new Map([['SET', { kind: 'object', fields } as const]]) };
   const isPlaced = (wall?: { col: number }) => wall?.col === 2;
   const guard: Read = ({ event }) => isPlaced(event.walls.find((wall: { id: string }) => wall.id === 'steps'));
-  const machine = createMachine({ initial: 'a', states: { a: { on: { SET: { guard, target: 'b' } } }, b: {} } });
+  const machine = createMachine({
+    initial: 'a',
+    states: { a: { on: { SET: { guard: guard as never, target: 'b' } } }, b: {} },
+  });
   expect((await searchMachine(machine, { cases: { types } })).failures).toEqual([]);
 });
 

@@ -3,7 +3,7 @@ import { entityBusyError } from '../../errors.ts';
 import type { SpaceRules } from '../../full-disk.ts';
 import { rowIdOf, shardOfRow } from '../../ids.ts';
 import type { ShardServer } from '../../ownership.ts';
-import type { EntityBatch, EntityResult } from '../../requests.ts';
+import { type EntityBatch, type EntityResult, maxServedOf } from '../../requests.ts';
 import { WAKE_SCAN_MS } from '../../row/retention.ts';
 import type { DueRow } from '../../store.ts';
 import type { EntityHost, OwnerContext } from '../context.ts';
@@ -33,7 +33,7 @@ export class EntityServer implements ShardServer, EntityHost {
   readonly waker: EntityWaker;
   readonly keptSweeper: KeptSweeper;
   readonly detachedCalls: EntityHost['detachedCalls'] = new Set();
-  readonly #pending = { requests: 0, polls: 0 };
+  readonly #pending = { requests: 0, polls: 0, served: 0 };
   readonly #failures: StoreFailures;
   readonly #stalled: StalledSenders;
   /** The number of each caller's oldest open request. */
@@ -72,7 +72,8 @@ export class EntityServer implements ShardServer, EntityHost {
     const { caller, requests, oldestOpen = 0 } = batch;
     if (requests.length === 0) return Promise.resolve([]);
     // Polls are counted apart, so that watchers cannot crowd out requests.
-    const kind = requests[0]?.operation.type === 'poll' ? 'polls' : 'requests';
+    const first = requests[0]?.operation;
+    const kind = first?.type !== 'poll' ? 'requests' : first.isServed ? 'served' : 'polls';
     const activation = this.#admit(batch, kind);
     if (!(activation instanceof EntityActivation)) return Promise.resolve(requests.map(() => activation));
     if (this.#oldestOpen.size > MAX_CALLERS) this.#oldestOpen.clear();
@@ -202,13 +203,15 @@ export class EntityServer implements ShardServer, EntityHost {
   }
 
   /** Returns the entity of a batch, or the result for all its requests. */
-  #admit({ id, requests }: EntityBatch, kind: 'polls' | 'requests'): EntityActivation | EntityResult {
+  #admit({ id, requests }: EntityBatch, kind: 'polls' | 'requests' | 'served'): EntityActivation | EntityResult {
     const { shards, maxPending, maxActive, system, clock } = this.context;
     const rowId = rowIdOf(id);
     const loaded = this.#active.byRowId.get(rowId);
     const shard = loaded?.row.location.shard ?? shardOfRow(rowId, shards);
     if (!this.serves(shard)) return { retry: `${system.node} does not serve its shard.`, definite: true };
-    if (this.#pending[kind] >= maxPending)
+    if (kind === 'served' && this.#pending.served >= maxServedOf(this.context))
+      return { error: entityBusyError(`${this.#pending.served} live entities at ${system.node} (half of maxActive)`) };
+    if (kind !== 'served' && this.#pending[kind] >= maxPending)
       return { error: entityBusyError(`${maxPending} ${kind} at ${system.node} (maxPending)`) };
     const pause = this.#failures.resultFor(rowId);
     if (pause && !requests.every(({ operation }) => this.spaceRulesOf(rowId).skipsPause(operation))) return pause;

@@ -107,10 +107,27 @@ function send({ row, machine }: LoadedEntity, event: Message, origin: Partial<St
     const by = request?.operation.by && unpackArgument(request.operation.by);
     const resolve = () => answer(withUnsent(storedSnapshotOf(cause.state as EntityState, cause.outcome), row.outbox));
     const reject = (error: unknown) => fail(isSynodError(error) ? errorOfEvent(row, error) : error);
-    const cause: StepCause = { request, undelivered, by, state: undefined, outcome: undefined, resolve, reject };
+    const required = request?.operation.after;
+    // Timers and promises may take steps until the event's turn comes.
+    const refusal = required === undefined ? undefined : () => changedError(row, required);
+    const cause: StepCause = {
+      request,
+      undelivered,
+      by,
+      state: undefined,
+      outcome: undefined,
+      resolve,
+      reject,
+      refusal,
+    };
     machine.cell?.dispatch(event, cause, isAlone);
   });
 }
+
+const changedError = ({ state, label }: CachedRow, required: number): SynodError | undefined =>
+  state.revision === required
+    ? undefined
+    : new SynodError('ENTITY_CHANGED', `The entity ${label} is no longer at revision ${required}; read it again.`);
 
 function inactiveError({ state, label }: CachedRow): SynodError | undefined {
   if (!state.actor) return entityNotFoundError(label);
