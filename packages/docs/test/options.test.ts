@@ -42,6 +42,8 @@ const UNCHECKED: Readonly<Record<string, string>> = {
   createEntityClient: SMALL_BUNDLE,
   LiveEntities: SMALL_BUNDLE,
   useEntity: SMALL_BUNDLE,
+  useEntityList: SMALL_BUNDLE,
+  createEntityList: SMALL_BUNDLE,
 };
 
 /** The functions that set up a node or a server, or a part of one. */

@@ -9,8 +9,14 @@ export const READ_HEADER = 'synod-read';
 /** The most ids of one stream. */
 export const MAX_STREAM_IDS = 1_000;
 
-/** A stream sends a comment, and checks its caller again, at this interval in milliseconds. */
+/** The most items of one page of a list. */
+export const MAX_PAGE_ITEMS = 100;
+
+/** A stream checks its caller again at this interval in milliseconds. A handler of 0.4.0 sends nothing in between. */
 export const HEARTBEAT_MS = 15_000;
+
+/** Begins each idempotency key of the client. See `idempotencyKeysOf`. */
+export const KEY_PREFIX = 'synod-';
 
 /** An entity as one caller sees it. */
 export interface ViewedEntity<TView = unknown, TCan extends string = string> {
@@ -37,10 +43,21 @@ export interface EntityProblem {
   readonly docs: string;
 }
 
-/** The data of one Server-Sent Event, on one line. Each message replaces the earlier ones of its id. An error without an id ends the stream. */
-export type StreamMessage =
+/** One page of a list. `next` is the cursor of the next page. `error` says that an item could not be shown. */
+export interface EntityPage {
+  readonly items: readonly (ViewedEntity & { readonly id: string })[];
+  readonly next?: string | undefined;
+  readonly error?: EntityProblem;
+}
+
+/**
+ * The data of one Server-Sent Event, on one line. Each message replaces the earlier ones of its id. An error without an id
+ * ends the stream. Only the streams of `serveKinds` name the `kind`.
+ */
+export type StreamMessage = { readonly kind?: string } & (
   | (ViewedEntity & { readonly id: string })
-  | { readonly id?: string; readonly error: EntityProblem };
+  | { readonly id?: string; readonly error: EntityProblem }
+);
 
 /** The types that a client takes from `typeof api`. */
 export interface ServedTypes {
@@ -51,6 +68,8 @@ export interface ServedTypes {
   readonly can: string;
   /** The body of a creation. It is undefined without a schema. */
   readonly create: unknown;
+  /** The names of the lists. */
+  readonly list?: string;
 }
 
 /** A handler, as far as a client knows it. */

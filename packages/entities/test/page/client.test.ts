@@ -4,7 +4,7 @@ import { setImmediate } from 'node:timers/promises';
 import { gzipSync } from 'node:zlib';
 import { derived, get } from 'svelte/store';
 import { describe, expect, expectTypeOf, it, onTestFinished, vi } from 'vitest';
-import { createEntityClient } from '../../src/web/client/index.ts';
+import { createEntityClient, createEntityList } from '../../src/web/client/index.ts';
 import { type Api, bundle, serveNotes } from './notes.ts';
 
 type Fault = (forward: () => Promise<Response>) => Promise<Response>;
@@ -30,7 +30,7 @@ function gate() {
 }
 
 /** A client and the real handler, on fake time. Each request takes the next fault of its kind. */
-async function start(ids = ['1']) {
+async function start(ids = ['1'], clientOptions = {}) {
   const server = await serveNotes(...ids);
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'Date'] });
   onTestFinished(() => void vi.useRealTimers());
@@ -43,6 +43,7 @@ async function start(ids = ['1']) {
   };
   const [streams, writes] = [[] as Request[], [] as Request[]];
   const client = createEntityClient<Api>('http://localhost/notes/', {
+    ...clientOptions,
     headers: async () => ({ authorization: net.user }),
     async fetch(url, init) {
       const [request, isStream] = [new Request(url, init), url.endsWith('/-')];
@@ -134,6 +135,30 @@ describe('writes', () => {
     expect(warn).toHaveBeenCalledWith(expect.stringContaining('The session store is down.'));
   });
 
+  it.each(['30', 'Fri, 01 Jan 2100 00:00:30 GMT'])('wait for Retry-After: %s, as streams do', async (after) => {
+    const { net, watch, until, pass, writes, streams } = await start();
+    vi.setSystemTime(Date.UTC(2100, 0));
+    const busy = async () => new Response('', { status: 429, headers: { 'retry-after': after } });
+    Object.assign(net, { writes: [busy], streams: [busy] });
+    const note = watch('1');
+    void note.send(add('a'));
+    await pass(28_000);
+    expect([writes.length, streams.length]).toEqual([1, 1]);
+    await until(() => note.isLive() && note.seen.includes('a'), 50);
+  });
+
+  it('with a revision take effect only at that revision, and not at a handler of 0.4.0', async () => {
+    const { api, watch, until, writes, stored } = await start();
+    const note = watch('1');
+    await until(note.isLive);
+    const ifRevision = note.getState().revision;
+    await note.send(add('a'), { ifRevision });
+    await expect(note.send(add('b'), { ifRevision })).rejects.toMatchObject({ code: 'ENTITY_CHANGED', status: 412 });
+    expect(writes[0]?.headers.get('idempotency-key')).toMatch(/^"[\w-]+"$/);
+    const ignoring = { method: 'POST', headers: { authorization: 'ann' }, body: JSON.stringify([add('c')]) };
+    expect([(await api(new Request('http://localhost/notes/1', ignoring))).status, await stored()]).toEqual([400, 'a']);
+  });
+
   it('do not overtake one that the server has failed to handle', async () => {
     const { options, client, stored } = await start();
     vi.spyOn(console, 'warn').mockImplementation(() => {});
@@ -222,6 +247,45 @@ describe('the stream', () => {
     net.flowing = Promise.resolve();
     await until(note.isLive, 500);
     expect(note.seen).toEqual(['', 'a']);
+  });
+
+  it('stops being live if a new request does not confirm its views', async () => {
+    const { net, watch, until, pass } = await start(['1', '2']);
+    const note = watch('1');
+    await until(note.isLive);
+    net.streams = [hang];
+    watch('2');
+    await pass(11_000);
+    expect(note.getState()).toMatchObject({ connection: 'reconnecting', snapshot: { text: '' } });
+  });
+
+  it('stays live while its token is renewed', async () => {
+    const { net, options, client, until, notes, watch } = await start();
+    options.caller.mockImplementation(async ({ headers }) =>
+      headers.get('authorization') === net.user ? 'ann' : undefined,
+    );
+    const [note, states] = [watch('1'), new Set<string>()];
+    await until(note.isLive);
+    onTestFinished(
+      client
+        .get('1')
+        .subscribe(({ connection, snapshot, error }) => states.add(`${connection} ${!!snapshot} ${error}`)),
+    );
+    for (const text of ['a', 'aa', 'aaa']) {
+      net.user = text;
+      await notes.get('1').send({ type: 'ADD', text: 'a' });
+      await until(() => note.seen.includes(text));
+    }
+    expect([...states]).toEqual(['live true undefined']);
+  });
+
+  it.each([false, true])('in a hidden tab is live only with liveWhenHidden: %s', async (liveWhenHidden) => {
+    const { watch, until } = await start(['1'], { liveWhenHidden });
+    vi.stubGlobal('document', { hidden: true });
+    onTestFinished(() => void vi.unstubAllGlobals());
+    const note = watch('1');
+    await until(() => note.getState().connection !== 'connecting');
+    expect(note.isLive()).toBe(liveWhenHidden);
   });
 
   it('delivers while the ids change faster than it opens', async () => {
@@ -447,8 +511,84 @@ describe('the view', () => {
   });
 });
 
-it('the bundle of the hook has only the client, in 5 kB', async () => {
-  const { code, moduleIds } = await bundle('../../src/web/client/react.ts', { minify: true, external: ['react'] });
-  expect(moduleIds.filter((id) => !/web\/(client\/|wire)/.test(id))).toEqual([]);
-  expect(gzipSync(code).length).toBeLessThan(5_000);
+describe('a list', () => {
+  async function startList(ids: string[], options = {}) {
+    const all = await start(ids);
+    const list = createEntityList(all.client, 'all', options);
+    const stop = list.subscribe(() => {});
+    onTestFinished(stop);
+    const shown = () =>
+      list
+        .getState()
+        .items?.map(({ id, snapshot }) => id + snapshot.text)
+        .join();
+    await all.until(() => list.getState().connection === 'live');
+    return { ...all, list, shown, stop };
+  }
+
+  it("has live items, and finds new ones after the page's writes and at an interval", async () => {
+    const { client, list, notes, shown, until, pass } = await startList(['1', '2']);
+    await notes.get('2').send({ type: 'ADD', text: 'a' });
+    await until(() => shown() === '1,2a');
+    await notes.get('1').send({ type: 'GIVE', to: 'bob' });
+    await until(() => shown() === '2a');
+    await client.get('3').create();
+    await until(() => shown() === '2a,3');
+    await notes.get('4').create();
+    await pass(9_000);
+    expect(shown()).toBe('2a,3');
+    await until(() => shown() === '2a,3,4');
+    expect((await list.getState().items?.[0]?.send(add('b')))?.text).toBe('ab');
+  });
+
+  it('grows page by page, beyond the limit of one request', async () => {
+    const ids = Array.from({ length: 130 }, (_, index) => `${1000 + index}`);
+    const { list, shown, until } = await startList(ids, { pageSize: 110 });
+    expect([shown(), list.getState().hasMore]).toEqual([ids.slice(0, 110).join(), true]);
+    list.loadMore();
+    await until(() => shown() === ids.join());
+    expect(list.getState().hasMore).toBe(false);
+  });
+
+  it('keeps its members during an outage, and says so', async () => {
+    const { net, list, shown, until } = await startList(['1']);
+    net.writes = [html(502)];
+    await until(() => list.getState().error, 50);
+    expect([shown(), list.getState().connection]).toEqual(['1', 'reconnecting']);
+    await until(() => list.getState().connection === 'live', 50);
+  });
+
+  it('shows nothing of the previous user after a reset, and stops with its last subscriber', async () => {
+    const { net, client, list, shown, stop, until, pass, writes } = await startList(['1']);
+    const late = gate();
+    net.writes = [late.delay];
+    list.loadMore();
+    await pass(20);
+    net.user = 'bob';
+    client.reset();
+    expect(shown()).toBeUndefined();
+    const seen = new Set<unknown>();
+    const stopToo = list.subscribe(() => seen.add(shown()));
+    late.open();
+    await until(() => shown() === '');
+    expect([...seen]).toEqual([undefined, '']);
+    stop();
+    stopToo();
+    const { length } = writes;
+    await pass(30_000);
+    expect(writes).toHaveLength(length);
+  });
+});
+
+it('the bundle of the hook has only the client, in 5 kB, and a list adds less than 1 kB', async () => {
+  const sizes = [];
+  for (const names of ['useEntity', 'useEntity, useEntityList']) {
+    const source = `export { ${names} } from '@synod/entities/react';`;
+    const plugins = [{ name: 'hooks', load: (id: string) => (id.endsWith('app.ts') ? source : null) }];
+    const { code, moduleIds } = await bundle('app.ts', { minify: true, external: ['react'], plugins });
+    expect(moduleIds.filter((id) => !/web\/(client\/|wire)|app.ts/.test(id))).toEqual([]);
+    sizes.push(gzipSync(code).length);
+  }
+  expect(sizes[0]).toBeLessThan(5_000);
+  expect(sizes[1]).toBeLessThan(6_000);
 });

@@ -38,6 +38,7 @@ export async function serveNotes(...ids: string[]) {
     view: vi.fn(({ context }: { context: ContextFrom<typeof machine> }, user: string) =>
       user === context.owner ? { text: context.text, since: new Date(0) } : undefined,
     ),
+    lists: { all: () => ({}) },
     create: { input: () => ({}) },
   };
   return { notes, api: serveEntities(notes, options), options, clock };
@@ -56,7 +57,7 @@ export async function bundle(
     external,
     plugins,
   });
-  const { output } = await build.generate({ minify });
+  const { output } = await build.generate({ minify, comments: !minify });
   await build.close();
   return output[0];
 }

@@ -282,6 +282,8 @@ it('serveEntities checks its options, and infers the types of a client', async (
   const open = { caller: () => 'ann', view: () => ({}) };
   // @ts-expect-error The event needs a payload.
   serveEntities(claims, { ...open, events: { ADD: true } });
+  // @ts-expect-error The field has another type.
+  serveEntities(claims, { ...open, events: { ADD: v.object({ cents: v.string() }) } });
   // @ts-expect-error The machine has no such event.
   serveEntities(claims, { ...open, events: { LEAVE: true, APROVE: true } });
 });

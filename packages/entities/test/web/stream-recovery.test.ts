@@ -1,7 +1,7 @@
 import { createSystem } from '@synod/runtime';
 import { expect, it, onTestFinished } from 'vitest';
 import { entities } from '../../src/index.ts';
-import { TestInstances } from '../instances.ts';
+import { range, TestInstances } from '../instances.ts';
 import { ADD, claimMachine, claimsApi, messagesOf, requestOf } from './served-claims.ts';
 
 const streamRequest = () => requestOf('ann', 'POST -', { ids: ['1'] });
@@ -59,4 +59,65 @@ it('one stream takes the room of another whose end arrives late', async () => {
   void world.sleep(100).then(() => old.body?.cancel());
   const answers = await world.settle(Promise.all([api(streamRequest()), api(streamRequest())]));
   expect(answers.map(({ status }) => status)).toEqual([200, 429]);
+});
+
+it('a stream reports an entity whose owner does not answer, and then its current view', async () => {
+  const world = new TestInstances();
+  const claims = await world.open('a', claimMachine);
+  await world.settle(claims.get('1').create({ owner: 'ann' }));
+  const next = messagesOf(await claimsApi(await world.open('web', claimMachine, { host: false })).api(streamRequest()));
+  await world.settle(next());
+  world.deliveries = () => [];
+  world.storeFault = (node) => (node === 'web' ? 'refused' : undefined);
+  expect(await world.settle(next())).toMatchObject({ id: '1', error: { code: expect.any(String) } });
+  await world.settle(claims.get('1').send(ADD));
+  world.deliveries = () => [1];
+  world.storeFault = () => undefined;
+  expect((await world.settle(next())).view).toEqual({ cents: 5 });
+});
+
+it('streams do not count against maxPending, and leave room in memory', async () => {
+  const world = new TestInstances();
+  const claims = await world.open('a', claimMachine, { maxPending: 2, maxActive: 8 });
+  const { api } = claimsApi(claims, { caller: ({ headers }) => headers.get('user'), view: ({ context }) => context });
+  const open = (id: string) => world.settle(api(requestOf(id, 'POST -', { ids: [id] })));
+  const streams = [];
+  for (const id of 'abcd') {
+    await world.settle(claims.get(id).create({ owner: id }));
+    streams.push(messagesOf(await open(id)));
+    await world.settle(streams.at(-1)?.() as Promise<unknown>);
+  }
+  expect(await (await open('e')).json()).toMatchObject({ status: 503, code: 'ENTITY_BUSY' });
+  await world.settle(claims.get('e').create({ owner: 'e' }));
+  for (const [at, id] of [...'abcd'].entries()) {
+    await world.settle(claims.get(id).send(ADD));
+    expect(await world.settle(streams[at]?.() as Promise<unknown>)).toMatchObject({ view: { cents: 5 } });
+  }
+  expect(world.logs).toMatchObject([{ code: 'ENTITY_BUSY' }]);
+});
+
+it('callers with their full share leave room for others', async () => {
+  const world = new TestInstances();
+  const options = { caller: ({ headers }: Request) => headers.get('user'), maxSubscriptions: 100 };
+  const { api } = claimsApi(await world.open('a', claimMachine), options);
+  const open = async (user: number, count: number) =>
+    (await world.settle(api(requestOf(`${user}`, 'POST -', { ids: range(count).map(String) })))).status;
+  const statuses = [];
+  for (const user of range(12)) statuses.push(await open(user, 10));
+  expect(statuses).toEqual([...Array(5).fill(200), ...Array(7).fill(429)]);
+  expect(await open(12, 1)).toBe(200);
+});
+
+it('a quiet stream sends a comment every five seconds, unless its caller hangs', async () => {
+  const world = new TestInstances();
+  let caller: unknown = 'ann';
+  const { api } = claimsApi(await world.open('a', claimMachine), { caller: () => caller });
+  const comments: unknown[] = [];
+  const count = (chunk: Uint8Array) => void (Buffer.from(chunk).toString().startsWith(':') && comments.push(chunk));
+  void (await api(streamRequest())).body?.pipeTo(new WritableStream({ write: count }));
+  await world.clock.advance(21_000);
+  expect(comments).toHaveLength(5);
+  caller = new Promise(() => {});
+  await world.clock.advance(60_000);
+  expect(comments).toHaveLength(6);
 });

@@ -2,21 +2,33 @@ import type { ServedApi } from '../wire.ts';
 import { Entry, firstState } from './entry.ts';
 import type { Endpoint } from './http.ts';
 import { Stream } from './stream.ts';
-import type { EntityClientOptions, LiveEntities, LiveEntity, LiveEntityOptions } from './types.ts';
+import type { EntityClientOptions, LiveEntities, LiveEntity, LiveEntityOptions, LiveWriteOptions } from './types.ts';
 import { prepareWrite } from './write.ts';
 
 /** The most unused entities whose last revision the client remembers. */
 const MAX_IDLE = 1_000;
+
+/** Each is called after a write of any client, and with the endpoint of a client that is reset. */
+export const changeListeners = new Set<(reset?: Endpoint) => void>();
+
+export interface Client extends LiveEntities {
+  readonly endpoint: Endpoint;
+}
 
 /** Creates a client for the handler of `serveEntities` at `url`. It is connected only while it has subscribers. */
 export function createEntityClient<TApi extends ServedApi = ServedApi>(
   url: string,
   options: EntityClientOptions = {},
 ): LiveEntities<TApi['~types']> {
-  return clientOf({ url, options }) as LiveEntities<TApi['~types']>;
+  const { fetch, headers } = options;
+  return clientOf({
+    url,
+    options,
+    user: [fetch, headers?.constructor === Object ? JSON.stringify(headers) : headers],
+  }) as unknown as LiveEntities<TApi['~types']>;
 }
 
-export function clientOf(endpoint: Endpoint): LiveEntities {
+export function clientOf(endpoint: Endpoint): Client {
   const entries = new Map<string, Entry>();
   const watched = () => [...entries].filter(([, entry]) => entry.listeners.size > 0);
   let timer: ReturnType<typeof setTimeout> | undefined;
@@ -43,6 +55,11 @@ export function clientOf(endpoint: Endpoint): LiveEntities {
     });
   }
 
+  function answered(): void {
+    reconcileSoon();
+    for (const listener of changeListeners) listener();
+  }
+
   function get(id: string, { initial }: LiveEntityOptions = {}): LiveEntity {
     const [createdAt, loading, rendered] = [resets, firstState(), firstState(initial)];
     const usableInitial = () =>
@@ -57,11 +74,11 @@ export function clientOf(endpoint: Endpoint): LiveEntities {
       const viewed = usableInitial();
       if (viewed) entry.show(viewed);
     };
-    const write = (method: 'POST' | 'PUT') => (value?: unknown) => {
+    const write = (method: 'POST' | 'PUT') => (value?: unknown, options?: LiveWriteOptions) => {
       const entry = use();
       seed(entry);
-      const written = entry.write(prepareWrite(endpoint, method, id, value), method === 'PUT');
-      written.then(reconcileSoon, reconcileSoon);
+      const written = entry.write(prepareWrite(endpoint, method, id, value, options?.ifRevision), method === 'PUT');
+      written.then(answered, answered);
       return written;
     };
     const subscribe: LiveEntity['subscribe'] = (listener) => {
@@ -83,7 +100,8 @@ export function clientOf(endpoint: Endpoint): LiveEntities {
     resets++;
     stream.reopen();
     for (const entry of entries.values()) entry.reset();
+    for (const listener of changeListeners) listener(endpoint);
   }
 
-  return { get, reset };
+  return { get, reset, endpoint };
 }

@@ -4,10 +4,16 @@ import type { Watcher } from './stream.ts';
 import type { EntityClientError, LiveEntityState } from './types.ts';
 import type { WriteResult } from './write.ts';
 
+/** A view stops being live if a new request has not confirmed it within this many milliseconds. */
+const CONFIRM_MS = 10_000;
+
 const NO_EVENTS = Object.freeze({});
+
+const NO_VIEW = { snapshot: undefined, revision: undefined, can: NO_EVENTS };
 
 export const firstState = (viewed?: ViewedEntity | null): LiveEntityState => ({
   snapshot: viewed?.view,
+  revision: viewed?.revision,
   can: viewed?.can ?? NO_EVENTS,
   connection: 'connecting',
   pending: 0,
@@ -16,6 +22,19 @@ export const firstState = (viewed?: ViewedEntity | null): LiveEntityState => ({
 
 /** Returns the old value if the new one has the same content, so that a page need not render it again. */
 const stable = <T>(old: T, next: T): T => (JSON.stringify(old) === JSON.stringify(next) ? old : next);
+
+export function callListeners(listeners: Iterable<() => void>): void {
+  for (const listener of listeners) {
+    try {
+      listener();
+    } catch (error) {
+      // The page reports the error, and the stream and the other listeners go on.
+      setTimeout(() => {
+        throw error;
+      });
+    }
+  }
+}
 
 /** The client's knowledge of one entity. It merges the stream with the answers to writes, which can overtake each other. */
 export class Entry {
@@ -34,6 +53,7 @@ export class Entry {
   #writeError: EntityClientError | undefined;
   #queue: Promise<unknown> = Promise.resolve();
   #writes = new AbortController();
+  #unconfirmed: ReturnType<typeof setTimeout> | undefined;
 
   constructor(requestRead: () => void) {
     this.#requestRead = requestRead;
@@ -46,13 +66,18 @@ export class Entry {
 
   show({ revision, view, can }: ViewedEntity, change?: Partial<LiveEntityState>): void {
     this.#revision = revision;
-    this.#update({ snapshot: stable(this.state.snapshot, view), can: stable(this.state.can, can), ...change });
+    this.#update({
+      revision,
+      snapshot: stable(this.state.snapshot, view),
+      can: stable(this.state.can, can),
+      ...change,
+    });
   }
 
   /** Drops the view, which nothing keeps current. The revision stays, to recognise an outdated `initial`. */
   release(): void {
     if (this.#readError && deniesAccess(this.#readError)) this.#revision++;
-    this.#readError = this.#writeError = undefined;
+    this.#readError = this.#writeError = this.#unconfirmed = void clearTimeout(this.#unconfirmed);
     this.#publish({ ...firstState(), pending: this.state.pending });
   }
 
@@ -69,6 +94,9 @@ export class Entry {
     const wasOvertaken = () => answers !== this.#answers;
     let streamed: number | undefined;
     return {
+      opened: () => {
+        this.#unconfirmed ??= setTimeout(() => this.#update({ connection: 'reconnecting' }), CONFIRM_MS);
+      },
       next: (viewed) => {
         if (rereads !== this.#rereads) return;
         const { revision } = viewed;
@@ -128,7 +156,7 @@ export class Entry {
     if (error) return;
     if (!viewed) {
       this.#revision++;
-      this.#update({ snapshot: undefined, can: NO_EVENTS });
+      this.#update(NO_VIEW);
       return;
     }
     const isNewer = viewed.revision > this.#revision || this.state.snapshot === undefined;
@@ -159,10 +187,11 @@ export class Entry {
     const matters =
       error && (!isTransient(error) || isOverLimit(error) || (this.state.snapshot === undefined && !this.#readError));
     if (matters && error.message !== this.#readError?.message) this.#readError = error;
-    this.#update({ connection, ...(isDenied && { snapshot: undefined, can: NO_EVENTS }) });
+    this.#update({ connection, ...(isDenied && NO_VIEW) });
   }
 
   #update(change: Partial<LiveEntityState>): void {
+    if (change.connection) this.#unconfirmed = void clearTimeout(this.#unconfirmed);
     const next = { ...this.state, ...change, error: this.#writeError ?? this.#readError };
     if (Object.entries(next).every(([key, value]) => value === this.state[key as keyof LiveEntityState])) return;
     this.#publish(next);
@@ -170,15 +199,6 @@ export class Entry {
 
   #publish(state: LiveEntityState): void {
     this.state = state;
-    for (const listener of this.listeners) {
-      try {
-        listener();
-      } catch (error) {
-        // The page reports the error, and the stream and the other listeners go on.
-        setTimeout(() => {
-          throw error;
-        });
-      }
-    }
+    callListeners(this.listeners);
   }
 }

@@ -22,16 +22,37 @@ export function idError(id: unknown): EntityClientError | undefined {
   return clientError('ENTITY_INVALID', 'The id must be text of 1 to 1,024 bytes.', { status: 400 });
 }
 
+/** The pauses that `Retry-After` has asked for, in milliseconds. */
+const delays = new WeakMap<object, number>();
+
+/** Timers overflow after 24 days. */
+const MAX_DELAY_MS = 1e9;
+
 /** The error for a response with a problem, or for one of a proxy or another route. */
-export function responseError(status: number, body: unknown): EntityClientError {
+export function responseError(
+  { status, headers }: { readonly status: number; readonly headers?: Pick<Headers, 'get'> },
+  body?: unknown,
+): EntityClientError {
   const problem = body as EntityProblem | undefined;
-  if (typeof problem?.definite === 'boolean') return problemError(problem);
-  return clientError(
-    'ENTITY_RESPONSE_UNEXPECTED',
-    `Unexpected response with status ${status}; check the URL and the proxy.`,
-    { status, definite: status >= 400 && status < 500 },
-  );
+  const error =
+    typeof problem?.definite === 'boolean'
+      ? problemError(problem)
+      : clientError(
+          'ENTITY_RESPONSE_UNEXPECTED',
+          `Unexpected response with status ${status}; check the URL and the proxy.`,
+          {
+            status,
+            definite: status >= 400 && status < 500,
+          },
+        );
+  const after = headers?.get('retry-after') ?? '';
+  delays.set(error, Math.min(Number(after) * 1_000 || Math.max(Date.parse(after) - Date.now(), 0), MAX_DELAY_MS));
+  return error;
 }
+
+/** The pause before the next try. The random part keeps the pages of a restarted server from returning all at once. */
+export const retryDelayOf = (failures: number, error: object = {}): number =>
+  (delays.get(error) || 0) + Math.min(250 * 2 ** failures, 10_000) * (1 - Math.random() / 2);
 
 /** Whether the same request may succeed later. The handler's own 500 means a bug, but proxies use 500 for outages. */
 export const isTransient = ({ status, code }: EntityClientError): boolean =>

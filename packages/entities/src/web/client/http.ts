@@ -6,27 +6,37 @@ export interface Endpoint {
   options: EntityClientOptions;
   /** Whether another user has taken over, whose credentials a request could carry. */
   isRetired?: boolean;
+  /** Clients may share a connection if these values are the same. */
+  readonly user: readonly unknown[];
+  /** The handler's name in `serveKinds`, as its last stream has shown. */
+  kind?: string | undefined;
 }
 
+/** Longer than the default `timeoutMs` of entities, so that the server's own answer comes first. */
+export const ATTEMPT_MS = 20_000;
+
+export const browser = globalThis as Partial<EventTarget> & { document?: { hidden: boolean } };
+
+/** All tabs share six connections to an HTTP/1.1 host, so hidden tabs give theirs up. */
+export const isAsleep = ({ options }: Endpoint): boolean | undefined =>
+  !options.liveWhenHidden && browser.document?.hidden;
+
 export interface Call {
-  readonly method: 'POST' | 'PUT';
-  /** A stream has no id. */
+  readonly method: 'GET' | 'POST' | 'PUT';
+  /** A stream or a list has no id. */
   readonly id?: string;
-  readonly headers: Readonly<Record<string, string>>;
-  readonly body: string | undefined;
+  readonly query?: string;
+  readonly headers?: Readonly<Record<string, string>>;
+  readonly body?: string | undefined;
 }
 
 /** Routers and proxies rewrite slashes and dots in a path, so only plain ids go there. React Native's `URLSearchParams` would damage the query. */
-function urlOf(base: string, id: string | undefined): string {
+function urlOf(base: string, { id, query }: Call): string {
   const [path = '', search = ''] = base.split('?');
-  const isPlain = id !== undefined && /^\w[\w-]*$/.test(id);
-  const fields = search.split('&');
-  const all =
-    id === undefined || isPlain
-      ? fields
-      : [...fields.filter((each) => !/^id(=|$)/.test(each)), `id=${encodeURIComponent(id)}`];
-  const query = all.filter(Boolean).join('&');
-  return `${path.replace(/\/$/, '')}/${isPlain ? id : NO_ID}${query && `?${query}`}`;
+  const isPlain = id && /^\w[\w-]*$/.test(id);
+  const own = id && !isPlain ? `id=${encodeURIComponent(id)}` : query;
+  const all = [...search.split('&').filter((each) => !(own && /^id(=|$)/.test(each))), own].filter(Boolean).join('&');
+  return `${path.replace(/\/$/, '')}/${isPlain ? id : NO_ID}${all && `?${all}`}`;
 }
 
 /** Returns the arguments of `fetch` for a call. */
@@ -38,14 +48,16 @@ export async function prepare(
   const headers = new Headers(typeof options.headers === 'function' ? await options.headers() : options.headers);
   // The headers may belong to the next user by now.
   if (signal.aborted) throw signal.reason;
-  headers.set('content-type', 'application/json');
-  for (const [name, value] of Object.entries(call.headers)) headers.set(name, value);
-  return [urlOf(url, call.id), { method: call.method, headers, body: call.body ?? null, signal }];
+  for (const [name, value] of Object.entries({ 'content-type': 'application/json', ...call.headers }))
+    headers.set(name, value);
+  return [urlOf(url, call), { method: call.method, headers, body: call.body ?? null, signal }];
 }
 
 export async function request(endpoint: Endpoint, call: Call, signal: AbortSignal): Promise<Response> {
-  const prepared = await prepare(endpoint, call, signal);
-  return (endpoint.options.fetch ?? fetch)(...prepared);
+  const send = async () => (endpoint.options.fetch ?? fetch)(...(await prepare(endpoint, call, signal)));
+  const response = await send();
+  // A token can expire on its way.
+  return response.status === 401 && typeof endpoint.options.headers === 'function' ? send() : response;
 }
 
 /** Returns undefined for a body that is not JSON. */
@@ -89,6 +101,3 @@ export function withTimeout<T>(
 /** Resolves after `ms`, or when the signal aborts. */
 export const pause = (ms: number, signal: AbortSignal): Promise<unknown> =>
   withTimeout(ms, signal, () => new Promise(() => {})).catch(() => {});
-
-/** The random part keeps the pages of a restarted server from returning all at once. */
-export const backOffMs = (failures: number): number => Math.min(250 * 2 ** failures, 10_000) * (1 - Math.random() / 2);

@@ -1,1 +1,2 @@
 export { createEntityClient } from './client.ts';
+export { createEntityList } from './list.ts';

@@ -1,25 +1,27 @@
 import { useEffect, useInsertionEffect, useMemo, useRef, useSyncExternalStore } from 'react';
 import type { ServedApi, ServedTypes } from '../wire.ts';
-import { clientOf } from './client.ts';
+import { type Client, clientOf } from './client.ts';
 import { firstState } from './entry.ts';
-import type { Endpoint } from './http.ts';
+import { createEntityList } from './list.ts';
 import type {
   EntityClientOptions,
-  LiveEntities,
   LiveEntityOptions,
   LiveEntityState,
   LiveEntityWrites,
+  LiveList,
+  LiveListOptions,
+  LiveListState,
 } from './types.ts';
 
-interface UseEntityOptions<TTypes extends ServedTypes> extends EntityClientOptions, LiveEntityOptions<TTypes> {
+interface HookOptions extends EntityClientOptions {
   /** Identifies the signed-in user. A change drops the views and writes of the previous one. The server never gets it. */
   readonly user?: string | number | undefined | null;
 }
 
+interface UseEntityOptions<TTypes extends ServedTypes> extends HookOptions, LiveEntityOptions<TTypes> {}
+
 /** The client of all hooks with the same URL and user. */
-interface Shared {
-  readonly endpoint: Endpoint;
-  readonly client: LiveEntities;
+interface Shared extends Client {
   /** The handles of the mounted hooks. */
   readonly mounted: Set<object>;
 }
@@ -36,8 +38,9 @@ const ownerOf = (initial: object, previous: object | undefined) =>
   (previous && JSON.stringify(previous) === JSON.stringify(initial) ? owners.get(previous) : undefined);
 
 function sharedClient(url: string, user: unknown): Shared {
-  const [key, endpoint] = [JSON.stringify([url, user]), { url, options: {} }];
-  const shared = clients.get(key) ?? { endpoint, client: clientOf(endpoint), mounted: new Set<object>() };
+  const key = JSON.stringify([url, user]);
+  // The first value keeps hooks from sharing the connection of a client with other credentials.
+  const shared = clients.get(key) ?? { ...clientOf({ url, options: {}, user: [0, user] }), mounted: new Set<object>() };
   // A server keeps nothing between requests.
   if ('window' in globalThis) clients.set(key, shared);
   return shared;
@@ -48,10 +51,10 @@ function retireReplaced(url: string): void {
   const rivals = [...used].filter(({ endpoint }) => endpoint.url === url);
   if (rivals.every(({ mounted }) => mounted.size === 0)) return;
   for (const shared of rivals) {
-    const { endpoint, client, mounted } = shared;
+    const { endpoint, mounted } = shared;
     endpoint.isRetired = mounted.size === 0;
     // The same commit may mount the client again, and an insertion effect must not cause updates.
-    queueMicrotask(() => endpoint.isRetired && used.delete(shared) && client.reset());
+    queueMicrotask(() => endpoint.isRetired && used.delete(shared) && shared.reset());
   }
 }
 
@@ -65,10 +68,22 @@ function mount(shared: Shared, handle: object): () => void {
   };
 }
 
-/** Follows an entity of the handler at `url`. All hooks with the same `url` and `user` share one connection. */
+function useMount(shared: Shared, handle: object, options: EntityClientOptions): void {
+  // React runs this before other effects, so a child that sends from its own effect has the options.
+  useInsertionEffect(() => {
+    shared.endpoint.options = options;
+  });
+  useInsertionEffect(() => mount(shared, handle), [shared, handle]);
+  // React can skip the cleanup of an insertion effect in a hidden tree.
+  useEffect(() => mount(shared, handle), [shared, handle]);
+}
+
+const subscribeToNothing = () => () => {};
+
+/** Follows an entity of the handler at `url`. It waits while `id` is undefined or null. */
 export function useEntity<TApi extends ServedApi = ServedApi>(
   url: string,
-  id: string,
+  id: string | undefined | null,
   { initial, user, ...options }: UseEntityOptions<TApi['~types']> = {},
 ): LiveEntityState<TApi['~types']> & LiveEntityWrites<TApi['~types']> {
   const shared = useMemo(() => sharedClient(url, user), [url, user]);
@@ -78,18 +93,31 @@ export function useEntity<TApi extends ServedApi = ServedApi>(
   const [entity, rendered] = useMemo(() => {
     // Props can lag behind a change of the id or the user.
     const own = initial && (ownerOf(initial, previous.current) ?? owner) === owner ? initial : undefined;
-    return [shared.client.get(id, { initial: own }), firstState(initial)] as const;
+    return [shared.get(id as string, { initial: own }), firstState(initial)] as const;
   }, [shared, id]);
-  // React runs this before other effects, so a child that sends from its own effect has the options.
+  useMount(shared, entity, options);
   useInsertionEffect(() => {
-    shared.endpoint.options = options;
     if (!initial) return;
     owners.set(initial, ownerOf(initial, previous.current) ?? owner);
     previous.current = initial;
   });
-  useInsertionEffect(() => mount(shared, entity), [shared, entity]);
-  // React can skip the cleanup of an insertion effect in a hidden tree.
-  useEffect(() => mount(shared, entity), [shared, entity]);
-  const state = useSyncExternalStore(entity.subscribe, entity.getState, () => rendered);
+  const subscribe = id === undefined || id === null ? subscribeToNothing : entity.subscribe;
+  const state = useSyncExternalStore(subscribe, entity.getState, () => rendered);
   return { ...(state as LiveEntityState<TApi['~types']>), send: entity.send, create: entity.create };
+}
+
+/** Follows a list that the handler at `url` offers. */
+export function useEntityList<TApi extends ServedApi = ServedApi>(
+  url: string,
+  name: NonNullable<TApi['~types']['list']>,
+  { user, pageSize, refreshMs, ...options }: HookOptions & LiveListOptions = {},
+): LiveListState<TApi['~types']> & Pick<LiveList, 'loadMore'> {
+  const shared = useMemo(() => sharedClient(url, user), [url, user]);
+  const list = useMemo(
+    () => createEntityList(shared, name, { pageSize, refreshMs }),
+    [shared, name, pageSize, refreshMs],
+  );
+  useMount(shared, list, options);
+  const state = useSyncExternalStore(list.subscribe, list.getState, list.getState);
+  return { ...(state as LiveListState<TApi['~types']>), loadMore: list.loadMore };
 }

@@ -1,23 +1,22 @@
-import { HEARTBEAT_MS, MAX_STREAM_IDS, type StreamMessage, type ViewedEntity } from '../wire.ts';
-import { idError, isOverLimit, problemError, unreachableError } from './errors.ts';
-import { backOffMs, type Endpoint, withTimeout } from './http.ts';
-import { EVENT_STREAM, followText } from './streamed-text.ts';
+import { HEARTBEAT_MS, MAX_STREAM_IDS, type ViewedEntity } from '../wire.ts';
+import { type Reader, readStream } from './connection.ts';
+import { idError, isOverLimit, problemError, retryDelayOf } from './errors.ts';
+import { browser, type Endpoint, isAsleep } from './http.ts';
 import type { EntityClientError } from './types.ts';
 
-const SILENCE_MS = 2 * HEARTBEAT_MS + 5_000;
 /** The time after a stream's first message for which new ids wait for its slower entities. */
 const LOADING_MS = 1_000;
 
 /** The receiver of one entity's messages, for one request. */
 export interface Watcher {
+  /** A request for the entity begins. */
+  opened(): void;
   next(viewed: ViewedEntity): void;
   /** The server refuses this entity. */
   refused(error: EntityClientError): void;
   /** The whole stream has ended. */
   ended(error?: EntityClientError): void;
 }
-
-const browser = globalThis as Partial<EventTarget> & { document?: { hidden: boolean } };
 
 /** Keeps one stream open for all watched entities. */
 export class Stream {
@@ -85,8 +84,7 @@ export class Stream {
     for (const type of ['online', 'visibilitychange'])
       browser[watchers.length > 0 ? 'addEventListener' : 'removeEventListener']?.(type, this.reopen);
     const loads: Promise<void>[] = [];
-    // All tabs share six connections to an HTTP/1.1 host, so hidden tabs give theirs up.
-    if (browser.document?.hidden) for (const [, watcher] of watchers) watcher.ended();
+    if (isAsleep(this.#endpoint)) for (const [, watcher] of watchers) watcher.ended();
     else
       while (watchers.length > 0)
         loads.push(new Promise((resolve) => void this.#follow(new Map(watchers.splice(0, MAX_STREAM_IDS)), resolve)));
@@ -97,47 +95,29 @@ export class Stream {
     const [{ signal }, openedAt] = [this.#current, Date.now()];
     const unread = new Set(watchers.keys());
     let loading: ReturnType<typeof setTimeout> | undefined;
-    const error = await this.#read([...unread], signal, (id, message) => {
+    const opened = () => {
+      for (const watcher of watchers.values()) watcher.opened();
+    };
+    const receive: Reader['receive'] = (id, message) => {
       this.#admitted.add(id);
       loading ??= setTimeout(onLoaded, LOADING_MS);
       if (unread.delete(id) && unread.size === 0) onLoaded();
       if ('error' in message) watchers.get(id)?.refused(problemError(message.error));
       else watchers.get(id)?.next(message);
-    });
+    };
+    const error = await readStream({ endpoint: this.#endpoint, ids: [...unread], opened, receive }, signal);
     clearTimeout(loading);
     if (signal.aborted) return;
-    if (Date.now() - openedAt > HEARTBEAT_MS) {
-      // The server ends healthy streams from time to time, to get new credentials.
-      if (!error) return this.reopen();
-      this.#failures = 0;
-    }
-    this.#timer ??= setTimeout(() => this.#openWhenLoaded(), backOffMs(this.#failures++));
+    const isOld = Date.now() - openedAt > HEARTBEAT_MS;
+    // The server ends a healthy stream when it is old, or its token has expired. Fresh headers may be accepted.
+    if (error ? error.status === 401 && loading : isOld) return this.reopen();
+    if (isOld) this.#failures = 0;
+    this.#timer ??= setTimeout(() => this.#openWhenLoaded(), retryDelayOf(this.#failures++, error));
     // The ids that had room go on without the new ones, until the next try.
     const kept = new Map([...watchers].filter(([id]) => this.#admitted.has(id)));
     const goesOn = isOverLimit(error) && kept.size > 0 && kept.size < watchers.size;
     if (goesOn) void this.#follow(kept, onLoaded);
     else onLoaded();
     for (const [id, watcher] of watchers) if (!goesOn || !kept.has(id)) watcher.ended(error);
-  }
-
-  /** Reads one stream to its end, and returns the error that has ended it. */
-  #read(ids: string[], closed: AbortSignal, receive: (id: string, message: StreamMessage) => void) {
-    const call = { method: 'POST', headers: { accept: EVENT_STREAM }, body: JSON.stringify({ ids }) } as const;
-    let rest = '';
-    return withTimeout(SILENCE_MS, closed, (signal, extend) =>
-      followText(this.#endpoint, call, signal, (text) => {
-        extend();
-        // The handler writes each message as one line.
-        const lines = (rest + text).split('\n');
-        rest = lines.pop() ?? '';
-        for (const line of lines) {
-          if (signal.aborted || !line.startsWith('data:')) continue;
-          const message: StreamMessage = JSON.parse(line.slice('data:'.length));
-          if (message.id !== undefined) receive(message.id, message);
-          else if ('error' in message) return problemError(message.error);
-        }
-        return undefined;
-      }),
-    ).catch(unreachableError);
   }
 }

@@ -10,6 +10,8 @@ export interface EntityClientOptions {
   readonly fetch?: ((url: string, init: RequestInit) => Promise<Response>) | undefined;
   /** The time after a call of `send` or `create` in which the client repeats it. Default 300,000. */
   readonly timeoutMs?: number | undefined;
+  /** True: a hidden tab keeps its connection. Default false. */
+  readonly liveWhenHidden?: boolean | undefined;
 }
 
 /** A refusal of the server, or a failure to reach it. */
@@ -26,6 +28,8 @@ export interface EntityClientError extends Error {
 export interface LiveEntityState<TTypes extends ServedTypes = ServedTypes> {
   /** The server's view. It is undefined while it loads, and if the entity is missing or hidden. */
   readonly snapshot: TTypes['view'] | undefined;
+  /** The revision of the view, for `ifRevision`. */
+  readonly revision?: number | undefined;
   /** For each event without a payload, whether the entity would take it. It is empty without a view. */
   readonly can: Readonly<Partial<Record<TTypes['can'], boolean>>>;
   readonly connection: 'connecting' | 'live' | 'reconnecting';
@@ -35,9 +39,14 @@ export interface LiveEntityState<TTypes extends ServedTypes = ServedTypes> {
   readonly error: EntityClientError | undefined;
 }
 
+export interface LiveWriteOptions {
+  /** Unless the entity still has this revision, the write fails with `ENTITY_CHANGED`. */
+  readonly ifRevision?: number | undefined;
+}
+
 /** Writes resolve with the view in the server's answer. A failure also appears in `error`, so you need not catch it. */
 export interface LiveEntityWrites<TTypes extends ServedTypes = ServedTypes> {
-  readonly send: (event: TTypes['event']) => Promise<TTypes['view'] | undefined>;
+  readonly send: (event: TTypes['event'], options?: LiveWriteOptions) => Promise<TTypes['view'] | undefined>;
   /** Needs the handler's option `create`. */
   readonly create: (
     ...body: undefined extends TTypes['create'] ? [body?: TTypes['create']] : [body: TTypes['create']]
@@ -62,4 +71,38 @@ export interface LiveEntities<TTypes extends ServedTypes = ServedTypes> {
   get(id: string, options?: LiveEntityOptions<TTypes>): LiveEntity<TTypes>;
   /** Forgets all views, cancels all writes, and reconnects. Call it when the user changes. */
   reset(): void;
+}
+
+/** An entity in a list. */
+export interface LiveListItem<TTypes extends ServedTypes = ServedTypes>
+  extends LiveEntityState<TTypes>,
+    Pick<LiveEntityWrites<TTypes>, 'send'> {
+  readonly id: string;
+  readonly snapshot: TTypes['view'];
+}
+
+/** A list as a page shows it. Each change gives a new object. */
+export interface LiveListState<TTypes extends ServedTypes = ServedTypes> {
+  /** In the order of their ids. Undefined while the list loads, and if the user may not read it. */
+  readonly items: readonly LiveListItem<TTypes>[] | undefined;
+  readonly hasMore: boolean;
+  /** `live` if the last read of the members has succeeded, and all items are live. */
+  readonly connection: LiveEntityState['connection'];
+  /** Why the list is missing, outdated or incomplete. */
+  readonly error: EntityClientError | undefined;
+}
+
+export interface LiveListOptions {
+  /** The number of items at first, and for each call of `loadMore`. Default 20. */
+  readonly pageSize?: number | undefined;
+  /** The time between two reads of the members. Default 10,000. */
+  readonly refreshMs?: number | undefined;
+}
+
+/** A handle of one list, and a store for Svelte. */
+export interface LiveList<TTypes extends ServedTypes = ServedTypes> {
+  readonly getState: () => LiveListState<TTypes>;
+  /** Calls the listener at once, and after each change. Returns a function that unsubscribes. */
+  readonly subscribe: (listener: (state: LiveListState<TTypes>) => void) => () => void;
+  readonly loadMore: () => void;
 }

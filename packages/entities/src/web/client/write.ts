@@ -1,10 +1,16 @@
-import { READ_HEADER, type ViewedEntity } from '../wire.ts';
-import { cancelledError, clientError, idError, isTransient, responseError, unreachableError } from './errors.ts';
-import { backOffMs, type Call, type Endpoint, jsonOf, pause, request, withTimeout } from './http.ts';
+import { KEY_PREFIX, READ_HEADER, type ViewedEntity } from '../wire.ts';
+import {
+  cancelledError,
+  clientError,
+  idError,
+  isTransient,
+  responseError,
+  retryDelayOf,
+  unreachableError,
+} from './errors.ts';
+import { ATTEMPT_MS, type Call, type Endpoint, jsonOf, pause, request, withTimeout } from './http.ts';
 import type { EntityClientError } from './types.ts';
 
-/** Longer than the default `timeoutMs` of entities, so that the server's own answer comes first. */
-const ATTEMPT_MS = 20_000;
 const DEFAULT_TIMEOUT_MS = 300_000;
 
 /** A write that takes away its caller's access succeeds without a view. */
@@ -20,24 +26,35 @@ const newKey = () =>
 async function attempt(endpoint: Endpoint, call: Call, signal: AbortSignal): Promise<WriteResult> {
   const response = await request(endpoint, call, signal);
   // A redirect can turn a write into a GET, whose answer looks like a success.
-  if (response.redirected || response.headers.has(READ_HEADER)) return { error: responseError(302, undefined) };
+  if (response.redirected || response.headers.has(READ_HEADER)) return { error: responseError({ status: 302 }) };
   if (response.status === 204) return {};
   const body = jsonOf(await response.text()) as ViewedEntity | undefined;
   return response.ok && typeof body?.revision === 'number'
     ? { viewed: body }
-    : { error: responseError(response.status, body) };
+    : { error: responseError(response, body) };
 }
 
 /** Fixes the body, key and deadline of a write. The returned function repeats it until it has an answer, and never rejects. */
-export function prepareWrite(endpoint: Endpoint, method: Call['method'], id: string, value: unknown) {
+export function prepareWrite(
+  endpoint: Endpoint,
+  method: Call['method'],
+  id: string,
+  value: unknown,
+  revision?: number,
+) {
   let body: string | undefined;
   let invalid = idError(id);
   try {
-    body = JSON.stringify(value);
+    // A handler of 0.4.0 would ignore If-Match, but refuses an event in an array.
+    body = JSON.stringify(revision === undefined ? value : [value]);
   } catch (cause) {
     invalid = clientError('ENTITY_INVALID', `The body is not JSON: ${cause}`, { status: 400 });
   }
-  const call = { method, id, body, headers: { 'idempotency-key': newKey() } };
+  const headers = {
+    'idempotency-key': `"${KEY_PREFIX}${newKey()}"`,
+    ...(revision !== undefined && { 'if-match': `"${revision}"` }),
+  };
+  const call = { method, id, body, headers };
   // Timers stop while a device sleeps. The time of day does not, so a write cannot outlive its key.
   const deadline = Date.now() + (endpoint.options.timeoutMs ?? DEFAULT_TIMEOUT_MS);
   const bounded = (ms: number) => Math.max(0, Math.min(ms, deadline - Date.now()));
@@ -55,7 +72,7 @@ export function prepareWrite(endpoint: Endpoint, method: Call['method'], id: str
       // The server records this outcome under the key, so it holds for all attempts.
       definite = error.code === 'EVENT_NOT_TAKEN' || (definite && error.definite);
       if (!isTransient(error)) break;
-      await pause(bounded(backOffMs(failures)), cancelled);
+      await pause(bounded(retryDelayOf(failures, error)), cancelled);
     }
     return { error: Object.assign(cancelled.aborted ? cancelledError(cancelled.reason) : error, { definite }) };
   };

@@ -10,6 +10,7 @@ const ANSWERS: Readonly<Record<string, readonly [status: number, detail: string]
   ENTITY_DONE: [409, 'The entity has finished, and takes no more events.'],
   ENTITY_PARKED: [409, 'The entity has failed, and takes no events until it is resumed.'],
   EVENT_REFUSED: [409, 'The entity has refused the request.'],
+  ENTITY_CHANGED: [412, 'The entity has changed in the meantime; read it again.'],
   ENTITY_TOO_LARGE: [413, 'The request or the entity is too large.'],
   ENTITY_HANDLER_FAILED: [500, 'The server has failed; its log has the cause.'],
   ENTITY_READ_ONLY: [500, 'This server can only read the entities.'],

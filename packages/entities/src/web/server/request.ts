@@ -1,16 +1,24 @@
 // Reads and checks the parts of an untrusted request.
 
 import type { StandardSchemaV1 } from '@standard-schema/spec';
+import { isPlainObject } from '@synod/protocol/internal';
+import { RESERVED } from '@synod/statechart/internal/host';
 import { isEntityId } from '../../ids.ts';
 import { fieldOfIssue } from '../../schemas.ts';
-import { NO_ID } from '../wire.ts';
+import { KEY_PREFIX, NO_ID } from '../wire.ts';
 import { HttpRefusal, invalidField, invalidFields } from './problems.ts';
 import { callApp } from './service.ts';
 
 const MAX_DEPTH = 64;
 const MAX_ISSUES = 20;
 
-/** Returns undefined for the path of streams. */
+/** A request, and the second argument with which the app has passed it to the handler. */
+export interface Incoming {
+  readonly request: Request;
+  readonly context: unknown;
+}
+
+/** Returns undefined for the path of streams and lists. */
 export function entityIdOf(request: Request): string | undefined {
   const { pathname, searchParams } = new URL(request.url);
   const segment = pathname.slice(pathname.lastIndexOf('/') + 1);
@@ -38,10 +46,20 @@ export function refuseCrossSite({ headers, url }: Request, origins: readonly str
   );
 }
 
-export function idempotencyKeyOf({ headers }: Request): string | undefined {
-  const key = headers.get('idempotency-key') ?? undefined;
-  if (key === undefined || (key.length > 0 && key.length <= 256)) return key;
-  throw new HttpRefusal(400, 'ENTITY_INVALID', 'The header Idempotency-Key must have 1 to 256 characters.');
+/**
+ * Returns the request's key, and the form under which a handler of 0.4.0 would have stored it, if that differs. Such a
+ * handler keeps the quotes. So do all handlers for the client's own keys, whose retries may reach either.
+ */
+export function idempotencyKeysOf({ headers }: Request): readonly [key?: string, earlier?: string] {
+  const header = headers.get('idempotency-key');
+  if (header === null) return [];
+  // A String of RFC 8941, whose parameters have no meaning here.
+  const quoted = /^"((?:[^"\\]|\\["\\])*)"(?:;.*)?$/.exec(header)?.[1];
+  const text = quoted?.replace(/\\(.)/g, '$1') ?? header;
+  if (text.length === 0 || text.length > 256)
+    throw new HttpRefusal(400, 'ENTITY_INVALID', 'The header Idempotency-Key must have 1 to 256 characters.');
+  const key = text.startsWith(KEY_PREFIX) ? `"${text}"` : text;
+  return key === header ? [key] : [key, header];
 }
 
 /** An empty body is undefined. */
@@ -94,8 +112,20 @@ export async function checkPayload(rule: StandardSchemaV1 | true, payload: unkno
   throw invalidFields(fields.includes('type') ? typed.issues : plain.issues);
 }
 
+/** The path of a field whose name no entity can store, such as `toJSON`. */
+function reservedFieldIn(value: unknown, depth: number): string[] | undefined {
+  if (depth > MAX_DEPTH || !(Array.isArray(value) || isPlainObject(value))) return undefined;
+  for (const [key, each] of Object.entries(value)) {
+    const path = RESERVED.has(key) ? [] : reservedFieldIn(each, depth + 1);
+    if (path) return [key, ...path];
+  }
+  return undefined;
+}
+
 async function runSchema(schema: StandardSchemaV1, value: unknown) {
   const result = await callApp('A schema', () => schema['~standard'].validate(value));
+  const reserved = result.issues ? undefined : reservedFieldIn(result.value, 0);
+  if (reserved) throw invalidField(reserved.join('.'), 'This name is not allowed.');
   if (!result.issues) return { value: result.value };
   const issues = result.issues.slice(0, MAX_ISSUES);
   return { issues: issues.map((issue) => ({ field: fieldOfIssue(issue), message: issue.message })) };

@@ -1,6 +1,6 @@
 import type { StandardSchemaV1 } from '@standard-schema/spec';
 import { SynodError } from '@synod/protocol';
-import { checkNodeOptions, describeError, type OptionLog } from '@synod/protocol/internal';
+import { checkNodeOptions, describeError } from '@synod/protocol/internal';
 import { withCaller } from '@synod/statechart/internal';
 import { entityInvalidError } from '../../errors.ts';
 import { type EntitiesParts, partsOfEntities } from '../../observe/parts.ts';
@@ -9,11 +9,13 @@ import type { EntitySnapshot } from '../../snapshot-types.ts';
 import type { Entities } from '../../types.ts';
 import type { EntityProblem, ViewedEntity } from '../wire.ts';
 import { HttpRefusal, publicProblemOf } from './problems.ts';
+import { refusingGuardsOf } from './reasons.ts';
+import type { Incoming } from './request.ts';
 import type { ServeOptions } from './types.ts';
 
-const OPTIONS = 'caller view events create origins maxBodyBytes maxSubscriptions';
+const OPTIONS = 'caller view events reasons lists create origins maxBodyBytes maxSubscriptions';
 
-const appError = (what: string, cause: unknown) =>
+export const appError = (what: string, cause: unknown) =>
   new SynodError('ENTITY_HANDLER_FAILED', `${what} has failed in serveEntities: ${describeError(cause)}`, { cause });
 
 /** Runs the app's code. Its errors must not pass for those of the requested entity. */
@@ -31,13 +33,35 @@ export function isDenial(result: unknown): boolean {
   return !result || result instanceof Error || (typeof status === 'number' && typeof headers?.get === 'function');
 }
 
-function checkServeOptions(options: ServeOptions, log: OptionLog): void {
+/** Names the kind of a value if JSON would lose its content. `toJSON` has already run. */
+function lossyKindOf(value: unknown): string | undefined {
+  if (typeof value === 'number') return Number.isFinite(value) ? undefined : String(value);
+  if (typeof value === 'function' || typeof value === 'symbol') return `a ${typeof value}`;
+  const tag = typeof value === 'object' && value ? Object.prototype.toString.call(value).slice(8, -1) : 'Object';
+  return tag === 'Object' || tag === 'Array' ? undefined : `an instance of ${tag}`;
+}
+
+function checkServeOptions(options: ServeOptions, log: OwnerContext): void {
   checkNodeOptions('serveEntities', options, OPTIONS, { within: { create: 'schema input' }, log });
   const check = (isValid: unknown, option: string, advice: string) => {
     if (!isValid) throw entityInvalidError(`option ${option} of serveEntities`, advice);
   };
   for (const name of ['caller', 'view'] as const) check(typeof options?.[name] === 'function', name, 'give a function');
-  const { events = {}, create, origins = [] } = options;
+  const { events = {}, reasons = {}, lists = {}, create, origins = [] } = options;
+  for (const [name, value] of Object.entries({ reasons, lists }))
+    check(typeof value === 'object' && value !== null && !Array.isArray(value), name, 'give an object');
+  for (const [name, list] of Object.entries(lists))
+    check(typeof list === 'function', `lists.${name}`, 'give a function');
+  const guards = refusingGuardsOf(log.machine);
+  for (const [name, reason] of Object.entries(reasons)) {
+    check(['string', 'function'].includes(typeof reason), `reasons.${name}`, 'give a text or a function');
+    // The machine of another version may have the guard.
+    if (name !== '*' && !guards.has(name))
+      log.warn(
+        'OPTION_UNKNOWN',
+        `The option reasons of serveEntities names "${name}", but no transition has this guard; use one of: ${[...guards.keys(), '*'].join(', ')}.`,
+      );
+  }
   for (const [type, rule] of Object.entries<StandardSchemaV1 | true>(events)) {
     check(rule === true || rule?.['~standard'], `events.${type}`, 'give a Standard Schema, or true');
     check(!/^xstate\.|\*$/.test(type), `events.${type}`, 'list no wildcard, and no event of XState itself');
@@ -57,6 +81,7 @@ export class EntityService {
   readonly events: ReadonlyMap<unknown, StandardSchemaV1 | true>;
   readonly #plainEvents: readonly string[];
   readonly #parts: EntitiesParts;
+  readonly #losses = new Set<string>();
 
   constructor(entities: Entities, options: ServeOptions) {
     const parts = partsOfEntities.get(entities);
@@ -69,17 +94,21 @@ export class EntityService {
     this.#plainEvents = Object.keys(options.events ?? {}).filter((type) => this.events.get(type) === true);
   }
 
-  /** The running instance. A hot reload replaces it. */
+  /** The parts of the running instance. A hot reload replaces it. */
+  get parts(): EntitiesParts {
+    return this.#parts.newest?.() ?? this.#parts;
+  }
+
   get instance(): OwnerContext {
-    return (this.#parts.newest?.() ?? this.#parts).owner;
+    return this.parts.owner;
   }
 
-  findCaller(request: Request): Promise<unknown> {
-    return callApp('The option "caller"', () => this.options.caller(request));
+  findCaller({ request, context }: Incoming): Promise<unknown> {
+    return callApp('The option "caller"', () => this.options.caller(request, context));
   }
 
-  async authenticate(request: Request): Promise<unknown> {
-    const caller = await this.findCaller(request).catch((error: unknown) => {
+  async authenticate(incoming: Incoming): Promise<unknown> {
+    const caller = await this.findCaller(incoming).catch((error: unknown) => {
       // The usual cause is an outage of the session store, so the client should try again.
       const { code, detail } = this.report(error);
       throw new HttpRefusal(503, code, detail);
@@ -104,7 +133,7 @@ export class EntityService {
         throw new Error('it must not be async; load the rights of a user in "caller".');
       }
       const can = Object.fromEntries(this.#plainEvents.map((type) => [type, this.#can(snapshot, type, caller)]));
-      return { revision: snapshot.revision, view: JSON.parse(JSON.stringify(view)), can };
+      return { revision: snapshot.revision, view: JSON.parse(JSON.stringify(view, this.#warnOfLoss)), can };
     } catch (error) {
       throw appError('The option "view"', error);
     }
@@ -117,6 +146,17 @@ export class EntityService {
       this.instance.warn(problem.code, error instanceof Error ? error.message : describeError(error), error);
     return problem;
   }
+
+  readonly #warnOfLoss = (key: string, value: unknown): unknown => {
+    const kind = lossyKindOf(value);
+    // An index or a key of a record would give each entry its own line in the log.
+    if (kind && !this.#losses.has(kind)) {
+      this.#losses.add(kind);
+      const text = `The view of "${this.entities.name}" has ${kind} in the field "${key}", whose content JSON loses; use an array or a plain object.`;
+      this.instance.warn('ENTITY_VIEW_NOT_JSON', text);
+    }
+    return value;
+  };
 
   /** A guard may throw, and a newer host may be in a state that this machine lacks. Neither hides the view. */
   #can(snapshot: EntitySnapshot, type: string, caller: unknown): boolean {

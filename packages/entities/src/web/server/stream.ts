@@ -3,11 +3,15 @@ import type { Timer } from '@synod/runtime';
 import { fingerprint } from '../../ids.ts';
 import { HEARTBEAT_MS, type StreamMessage } from '../wire.ts';
 import { NOT_VISIBLE, publicProblemOf } from './problems.ts';
+import type { Incoming } from './request.ts';
 import type { EntityService } from './service.ts';
 import type { SharedWatch } from './watch.ts';
 
 /** The age at which a stream ends. This frees the subscriptions of a reader that is stuck or gone. */
 const LIFETIME_MS = 300_000;
+
+/** A quiet stream sends a comment at this interval. Bun closes a connection after ten idle seconds. */
+const PING_MS = 5_000;
 
 /** A chunk takes no further message once it has this many characters. */
 const CHUNK_LENGTH = 65_536;
@@ -19,6 +23,9 @@ const NOT_FOUND = publicProblemOf(NOT_VISIBLE);
 
 const encoder = new TextEncoder();
 
+/** The request of a stream, and the kind that its messages name. */
+type StreamRequest = Incoming & { readonly kind: string | undefined };
+
 const eventText = (message: StreamMessage): string => `data: ${JSON.stringify(message)}\n\n`;
 
 /** The Server-Sent Events of one request. It notes which ids have changed, and computes their views when the reader has room. */
@@ -27,6 +34,7 @@ export class ViewStream {
   readonly #service: EntityService;
   readonly #watches: ReadonlyMap<string, SharedWatch>;
   readonly #onEnd: () => void;
+  readonly #kind: string | undefined;
   /** For each id that this stream has read, the fingerprint of its last message. */
   readonly #sent = new Map<string, string>();
   readonly #changed = new Set<string>();
@@ -34,14 +42,20 @@ export class ViewStream {
   /** Undefined after the end. */
   #controller: ReadableStreamDefaultController<Uint8Array> | undefined;
   #timer: Timer | undefined;
-  #isBeatDue = false;
+  #isPingDue = false;
   #isReading = false;
   #wake = () => {};
 
-  constructor(service: EntityService, request: Request, watches: ReadonlyMap<string, SharedWatch>, onEnd: () => void) {
+  constructor(
+    service: EntityService,
+    request: StreamRequest,
+    watches: ReadonlyMap<string, SharedWatch>,
+    onEnd: () => void,
+  ) {
     this.#service = service;
     this.#watches = watches;
     this.#onEnd = onEnd;
+    this.#kind = request.kind;
     this.body = new ReadableStream({
       start: (controller) => {
         this.#controller = controller;
@@ -52,7 +66,7 @@ export class ViewStream {
     for (const watch of watches.values()) watch.listeners.add(this.#onChange);
     // Some servers send the headers only with the first bytes.
     this.#write(':\n\n');
-    this.#beat(LIFETIME_MS);
+    this.#tick(0);
     this.#pump(request).catch((error: unknown) => this.end(error));
   }
 
@@ -81,16 +95,16 @@ export class ViewStream {
     if (text) this.#controller?.enqueue(encoder.encode(text));
   }
 
-  #beat(leftMs: number): void {
-    if (!this.#isReading) void this.#readAll();
-    this.#timer = this.#service.instance.clock.setTimer(() => {
-      if (leftMs <= HEARTBEAT_MS) return this.end();
-      this.#isBeatDue = true;
+  #tick(ageMs: number): void {
+    if (ageMs >= LIFETIME_MS) return this.end();
+    this.#timer = this.#service.instance.clock.setTimer(() => this.#tick(ageMs + PING_MS), PING_MS);
+    this.#isPingDue = ageMs > 0;
+    if (ageMs % HEARTBEAT_MS === 0) {
+      if (!this.#isReading) void this.#readAll();
       // The caller's rights may have changed.
       for (const id of this.#sent.keys()) this.#changed.add(id);
-      this.#wake();
-      this.#beat(leftMs - HEARTBEAT_MS);
-    }, HEARTBEAT_MS);
+    }
+    this.#wake();
   }
 
   /** Reads each entity once, and again if it is not followed. */
@@ -113,14 +127,17 @@ export class ViewStream {
     this.#isReading = false;
   }
 
-  /** One loop serves the whole stream, so that `caller` always runs in the async context of its own request. */
-  async #pump(request: Request): Promise<void> {
+  /**
+   * One loop serves the whole stream, so that `caller` always runs in the async context of its own request. If `caller`
+   * hangs, the comments stop too, and the client gives the stream up.
+   */
+  async #pump(request: Incoming): Promise<void> {
     const { instance } = this.#service;
     while (this.#controller) {
-      if ((this.#controller.desiredSize ?? 0) > 0 && (this.#isBeatDue || this.#changed.size > 0)) {
+      if ((this.#controller.desiredSize ?? 0) > 0 && (this.#isPingDue || this.#changed.size > 0)) {
         // After a hot reload, the client reconnects to the new code.
         if (instance !== this.#service.instance) return this.end();
-        this.#flush(await this.#service.authenticate(request));
+        this.#flush(this.#changed.size > 0 ? await this.#service.authenticate(request) : undefined);
       } else
         await new Promise<void>((resolve) => {
           this.#wake = resolve;
@@ -130,12 +147,12 @@ export class ViewStream {
 
   #flush(caller: unknown): void {
     const hadAccess = this.#visible.size > 0;
-    let chunk = this.#isBeatDue ? ':\n\n' : '';
-    this.#isBeatDue = false;
+    let chunk = this.#isPingDue ? ':\n\n' : '';
+    this.#isPingDue = false;
     for (const id of this.#changed) {
       if (chunk.length >= CHUNK_LENGTH) break;
       this.#changed.delete(id);
-      const text = eventText(this.#messageOf(id, caller));
+      const text = eventText({ ...(this.#kind !== undefined && { kind: this.#kind }), ...this.#messageOf(id, caller) });
       const print = fingerprint(text);
       if (print !== this.#sent.get(id)) chunk += text;
       this.#sent.set(id, print);

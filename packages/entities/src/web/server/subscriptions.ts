@@ -2,10 +2,11 @@ import { processWide } from '@synod/protocol/internal';
 import { internalsOf } from '@synod/runtime/internal/hosting';
 import { entitiesClosedError } from '../../errors.ts';
 import { isEntityId } from '../../ids.ts';
+import { maxServedOf } from '../../requests.ts';
 import { MAX_STREAM_IDS } from '../wire.ts';
 import { callerIdentity } from './keys.ts';
 import { HttpRefusal, invalidField, PRIVATE_HEADERS } from './problems.ts';
-import { readJsonBody } from './request.ts';
+import { type Incoming, readJsonBody } from './request.ts';
 import type { EntityService } from './service.ts';
 import { ViewStream } from './stream.ts';
 import { SharedWatches } from './watch.ts';
@@ -33,8 +34,13 @@ function streamsOf({ instance }: EntityService): Set<ViewStream> {
   return streams;
 }
 
-async function streamIdsOf(request: Request): Promise<string[]> {
-  const { ids } = Object(await readJsonBody(request, MAX_IDS_BYTES));
+export const responseOfStream = (body: ReadableStream): Response =>
+  new Response(body, { headers: { ...STREAM_HEADERS } });
+
+export const readStreamBody = async (request: Request): Promise<{ ids?: unknown; kinds?: object }> =>
+  Object(await readJsonBody(request, MAX_IDS_BYTES));
+
+export function streamIdsOf(ids: unknown): string[] {
   if (Array.isArray(ids) && ids.length > 0 && ids.length <= MAX_STREAM_IDS && ids.every(isEntityId))
     return [...new Set(ids)];
   throw invalidField('ids', `List 1 to ${MAX_STREAM_IDS} ids of 1 to 1,024 bytes each.`);
@@ -65,23 +71,22 @@ export class StreamSubscriptions {
     void service.instance.system.closed.then(close);
   }
 
-  async open(request: Request): Promise<Response> {
-    const { signal } = request;
+  async open(incoming: Incoming, readIds: () => Promise<string[]>, kind?: string): Promise<ReadableStream> {
+    const { signal } = incoming.request;
     const siblings = streamsOf(this.#service);
-    const identity = callerIdentity(await this.#service.authenticate(request));
-    const ids = await streamIdsOf(request);
+    const identity = callerIdentity(await this.#service.authenticate(incoming));
+    const ids = await readIds();
     for (let waitedMs = 0; waitedMs < REPLACE_MS; waitedMs += RECHECK_MS) {
-      const held = this.#countsByCaller.get(identity) ?? 0;
-      const fitsAsReplacement = !this.#refusalOf(identity, ids.length - held);
-      if (!this.#refusalOf(identity, ids.length) || !fitsAsReplacement) break;
+      const fitsAsReplacement = !this.#refusalOf(identity, ids, this.#countsByCaller.get(identity));
+      if (!this.#refusalOf(identity, ids) || !fitsAsReplacement) break;
       await new Promise<void>((resolve) => this.#service.instance.clock.setTimer(resolve, RECHECK_MS));
     }
-    const refusal = this.#refusalOf(identity, ids.length);
+    const refusal = this.#refusalOf(identity, ids);
     if (refusal) throw refusal;
     this.#add(identity, ids.length);
     const watches = new Map(ids.map((id) => [id, this.watches.watchOf(id)]));
     const abort = () => stream.end();
-    const stream: ViewStream = new ViewStream(this.#service, request, watches, () => {
+    const stream: ViewStream = new ViewStream(this.#service, { ...incoming, kind }, watches, () => {
       signal.removeEventListener('abort', abort);
       this.#streams.delete(stream);
       siblings.delete(stream);
@@ -93,18 +98,26 @@ export class StreamSubscriptions {
     const isReloaded = siblings !== streamsOf(this.#service);
     if (signal.aborted || isReloaded) abort();
     else signal.addEventListener('abort', abort);
-    return new Response(stream.body, { headers: { ...STREAM_HEADERS } });
+    return stream.body;
   }
 
-  #refusalOf(identity: string, wanted: number): Error | undefined {
-    const { maxSubscriptions = 50_000 } = this.#service.options;
-    const share = Math.ceil(maxSubscriptions / 10);
+  /** `freed` counts the subscriptions that the caller is about to end. */
+  #refusalOf(identity: string, ids: readonly string[], freed = 0): Error | undefined {
     if (this.#isClosed) return entitiesClosedError();
-    if ((this.#countsByCaller.get(identity) ?? 0) + wanted > share)
-      return new HttpRefusal(429, 'ENTITY_BUSY', `One caller may have ${share} subscriptions; close some pages.`);
-    if (this.#count + wanted > maxSubscriptions)
-      return new HttpRefusal(503, 'ENTITY_BUSY', 'The server has reached maxSubscriptions; try again later.');
-    return undefined;
+    const { maxSubscriptions = 50_000 } = this.#service.options;
+    const held = this.#countsByCaller.get(identity) ?? 0;
+    const [own, all] = [held + ids.length - freed, this.#count + ids.length - freed];
+    // A few callers with their full share must leave room for many ordinary ones.
+    const share = Math.ceil(maxSubscriptions / (all > maxSubscriptions / 2 ? 100 : 10));
+    const maxEntities = maxServedOf(this.#service.instance);
+    const added = ids.filter((id) => !this.watches.has(id)).length;
+    const entities = added > 0 ? this.watches.size + added - freed : 0;
+    if (own > share || (entities > maxEntities / 2 && own > Math.ceil(maxEntities / 100)))
+      return new HttpRefusal(429, 'ENTITY_BUSY', 'You follow too many entities at once; close some pages.');
+    if (all <= maxSubscriptions && entities <= maxEntities) return undefined;
+    const limit = all > maxSubscriptions ? 'maxSubscriptions' : 'half of maxActive';
+    this.#service.instance.warn('ENTITY_BUSY', `serveEntities refuses streams, because it has reached ${limit}.`);
+    return new HttpRefusal(503, 'ENTITY_BUSY', `The server has reached ${limit}; try again later.`);
   }
 
   #add(identity: string, change: number): void {

@@ -1,6 +1,8 @@
 import type { StandardSchemaV1 } from '@standard-schema/spec';
 import type { AnyStateMachine, EventFrom, InputFrom } from 'xstate';
+import type { EntityListQuery } from '../../catalog/types.ts';
 import type { EntitySnapshot } from '../../snapshot-types.ts';
+import type { EntityFields } from '../../store.ts';
 import type { ServedApi, ServedTypes, ViewedEntity } from '../wire.ts';
 
 type Awaitable<T> = T | Promise<T>;
@@ -9,10 +11,40 @@ type Denial = undefined | null | false | 0 | '';
 
 type RuleOf<TPayload> = StandardSchemaV1<unknown, TPayload> | (Record<never, never> extends TPayload ? true : never);
 
+type PayloadOf<TEvent, TType> = TEvent extends { readonly type: infer TTypes }
+  ? TType extends TTypes
+    ? Omit<TEvent, 'type'>
+    : never
+  : never;
+
+type Fields<TPayload> = TPayload extends unknown ? keyof TPayload & string : never;
+
+type OutputOf<TRule> = TRule extends StandardSchemaV1 ? StandardSchemaV1.InferOutput<TRule> : Record<never, never>;
+
+type FieldOf<TValue, TField> = TField extends keyof TValue ? TValue[TField] : undefined;
+
+/** The fields of a payload that the output of a rule lacks, or has with another type. */
+type Misfits<TPayload, TOutput> = {
+  [TField in Fields<TPayload>]: FieldOf<TOutput, TField> extends FieldOf<TPayload, TField> ? never : TField;
+}[Fields<TPayload>];
+
+/** A rule that fits its event. Any other becomes a text, which the compiler's error then shows. */
+type Checked<TRule, TType extends string, TPayload> = [TPayload] extends [never]
+  ? `The machine has no event ${TType}`
+  : TRule extends RuleOf<TPayload> | undefined
+    ? TRule
+    : [Misfits<TPayload, OutputOf<TRule>>] extends [never]
+      ? `The schema of ${TType} does not fit this event of the machine`
+      : `The event ${TType} needs a schema that gives the field ${Misfits<TPayload, OutputOf<TRule>>} the machine's type`;
+
 /** For each accepted event, the schema of its fields with or without `type`, or true if it needs none. */
-export type EventRules<TMachine extends AnyStateMachine> = {
-  readonly [TEvent in EventFrom<TMachine> as TEvent['type']]?: RuleOf<Omit<TEvent, 'type'>>;
+type EventRules<TMachine extends AnyStateMachine, TEvents> = {
+  readonly [TType in keyof TEvents]: Checked<TEvents[TType], TType & string, PayloadOf<EventFrom<TMachine>, TType>>;
 };
+
+type Reason<TMachine extends AnyStateMachine, TCaller> =
+  | string
+  | ((snapshot: EntitySnapshot<TMachine>, caller: TCaller, event: EventFrom<TMachine>) => string | Denial);
 
 /** The options of `serveEntities`. */
 export interface ServeOptions<
@@ -21,11 +53,29 @@ export interface ServeOptions<
   TEvents = Readonly<Record<string, StandardSchemaV1 | true>>,
   TView = unknown,
   TSchema extends StandardSchemaV1 = StandardSchemaV1,
+  TContext extends [context?: unknown] = [context: unknown],
+  TList extends string = string,
+  TFields = EntityFields,
 > {
-  /** Returns the user of a request, or undefined for 401. Idempotency keys belong to its `id`, or else to its whole value. */
-  readonly caller: (request: Request) => Awaitable<TCaller | undefined | null>;
+  /**
+   * Returns the user of a request, or undefined for 401. It also gets the handler's second argument. Idempotency keys belong
+   * to the user's `id`, or else to its whole value.
+   */
+  readonly caller: (request: Request, ...context: TContext) => Awaitable<TCaller | undefined | null>;
   /** The accepted events. Default: none. */
-  readonly events?: TEvents & Record<Exclude<keyof TEvents, EventFrom<TMachine>['type']>, never>;
+  readonly events?: string extends keyof TEvents
+    ? TEvents
+    : TEvents extends EventRules<TMachine, TEvents>
+      ? TEvents
+      : EventRules<TMachine, TEvents>;
+  /** The texts that callers get for refused events, by the name of the refusing guard. `*` stands for any other refusal. */
+  readonly reasons?: Readonly<Record<string, Reason<TMachine, TCaller>>> | undefined;
+  /** The lists that callers may read. Each returns a query of `list` for a caller, or a falsy value for 403. Default: none. */
+  readonly lists?:
+    | Readonly<
+        Record<TList, (caller: TCaller) => Awaitable<Omit<EntityListQuery<TMachine, TFields>, 'after'> | Denial>>
+      >
+    | undefined;
   /** Returns the JSON value that a caller may see, or a falsy value for 404. It must not be async, or change the snapshot. */
   readonly view: (snapshot: EntitySnapshot<TMachine>, caller: TCaller, id: string) => TView;
   /** Lets callers create entities. */
@@ -43,7 +93,7 @@ export interface ServeOptions<
   readonly origins?: readonly string[] | undefined;
   /** The largest body of a write. Default 100,000. */
   readonly maxBodyBytes?: number | undefined;
-  /** The most ids in all open streams of this handler. One caller may have a tenth of them. Default 50,000. */
+  /** The most ids in all open streams of this handler. One caller may have a tenth, or a hundredth once half are taken. Default 50,000. */
   readonly maxSubscriptions?: number | undefined;
 }
 
@@ -54,7 +104,7 @@ type AsJson<T> = T extends { toJSON(): infer TJson }
     : T;
 
 /** The types of a client, from those of the options. */
-export interface TypesOf<TEvents, TView, TSchema extends StandardSchemaV1> {
+export interface TypesOf<TEvents, TView, TSchema extends StandardSchemaV1, TList extends string = never> {
   readonly view: AsJson<Exclude<TView, Denial>>;
   readonly event: {
     [TType in keyof TEvents & string]: { readonly type: TType } & (TEvents[TType] extends StandardSchemaV1
@@ -63,15 +113,20 @@ export interface TypesOf<TEvents, TView, TSchema extends StandardSchemaV1> {
   }[keyof TEvents & string];
   readonly can: { [TType in keyof TEvents]: TEvents[TType] extends true ? TType : never }[keyof TEvents] & string;
   readonly create: StandardSchemaV1.InferInput<TSchema>;
+  readonly list: TList;
 }
 
 /** Answers the HTTP requests for one kind of entities. */
-export interface EntitiesHandler<TTypes extends ServedTypes = ServedTypes, TCaller = unknown>
-  extends ServedApi<TTypes> {
-  (request: Request): Promise<Response>;
+export interface EntitiesHandler<
+  TTypes extends ServedTypes = ServedTypes,
+  TCaller = unknown,
+  TContext extends [context?: unknown] = [],
+> extends ServedApi<TTypes> {
+  (request: Request, ...context: TContext): Promise<Response>;
   /** Returns the body of a `GET`, for rendering on the server. It is undefined if there is no caller, entity or view. */
   read(
     id: string,
     from: Request | TCaller | undefined | null,
+    context?: TContext[number],
   ): Promise<ViewedEntity<TTypes['view'], TTypes['can']> | undefined>;
 }

@@ -1,13 +1,17 @@
 import { isSynodError } from '@synod/protocol';
 import type { Timer } from '@synod/runtime';
-import type { Subscription } from 'rxjs';
+import { Subscription } from 'rxjs';
+import { SnapshotCopy } from '../../client/snapshot-copy.ts';
 import { rowIdOf } from '../../ids.ts';
+import { LONG_POLL_MS } from '../../requests.ts';
 import { stateIfReadable } from '../../row/state.ts';
 import type { EntitySnapshot } from '../../snapshot-types.ts';
-import type { Entity } from '../../types.ts';
 import type { EntityService } from './service.ts';
 
 const ROUND_MS = 1_000;
+
+/** An owner answers a poll at least every five seconds. After this many milliseconds without, the view counts as outdated. */
+const OVERDUE_MS = 2 * LONG_POLL_MS;
 
 /** The most rows in a round. The rows of finished entities may be large, and seldom change. */
 const ROUND_ROWS = { missing: 256, finished: 16 };
@@ -17,60 +21,88 @@ export class SharedWatch {
   readonly listeners = new Set<(id: string) => void>();
   /** Undefined while the entity is missing, or after a failure. */
   snapshot: EntitySnapshot | undefined;
+  /** Why the entity's changes do not arrive at present. */
   failure: unknown;
   /** When a stream last read the entity, by the system's clock. */
   readAt = 0;
-  readonly #entity: Entity;
-  #upstream: Subscription | undefined;
+  readonly #service: EntityService;
+  readonly #id: string;
+  #following: Subscription | undefined;
   #revision = 0;
   #changes = 0;
 
-  constructor(entity: Entity) {
-    this.#entity = entity;
+  constructor(service: EntityService, id: string) {
+    this.#service = service;
+    this.#id = id;
   }
 
   /** A missing or finished entity cannot be followed, so only `refresh` finds its creation or deletion. */
   get isFollowing(): boolean {
-    return this.#upstream?.closed === false;
+    return this.#following?.closed === false;
   }
 
-  /** Whether the entity is known to be missing or finished. */
+  /** Whether the entity is missing or finished, or its last read has failed. */
   get isDormant(): boolean {
-    return this.#changes > 0 && !this.isFollowing && !this.failure;
+    return this.#changes > 0 && !this.isFollowing;
   }
 
   /** Reads the entity, and follows it from there. It never rejects. */
   async refresh(): Promise<void> {
     const changes = this.#changes;
     try {
-      const snapshot = await this.#entity.getSnapshot();
+      const snapshot = await this.#service.entities.get(this.#id).getSnapshot();
       const revision = snapshot?.revision ?? 0;
-      const isOvertaken = changes !== this.#changes && revision <= this.#revision;
+      const isOvertaken = changes !== this.#changes && !this.failure && revision <= this.#revision;
       if (isOvertaken || this.listeners.size === 0) return;
       // The entity was deleted, or its store was restored.
       if (revision < this.#revision) this.stop();
       if (this.isFollowing && revision === this.#revision) return;
       this.#set(snapshot);
-      if (snapshot && snapshot.status !== 'done' && !this.isFollowing) this.#follow();
+      if (snapshot && snapshot.status !== 'done' && !this.isFollowing) void this.#follow();
     } catch (error) {
       if (!this.isFollowing) this.#set(undefined, error);
     }
   }
 
   stop(): void {
-    this.#upstream?.unsubscribe();
+    this.#following?.unsubscribe();
   }
 
-  #follow(): void {
-    this.#upstream = this.#entity.snapshots$.subscribe({
-      next: (snapshot) => snapshot.revision >= this.#revision && this.#set(snapshot),
-      error: (error: unknown) => this.#set(undefined, isSynodError(error, 'ENTITY_NOT_FOUND') ? undefined : error),
-      complete: () => {
-        if (this.snapshot?.status === 'done') return;
-        this.#set(undefined);
-        void this.refresh();
-      },
-    });
+  /** Unlike `snapshots$`, which waits through an outage, this reports each poll that fails. */
+  async #follow(): Promise<void> {
+    const following = new Subscription();
+    this.#following = following;
+    while (!following.closed) {
+      try {
+        await this.#poll(following);
+      } catch (error) {
+        if (following.closed) return;
+        if (isSynodError(error, 'SYSTEM_STOPPED')) return this.#restart();
+        if (!this.failure) this.#set(undefined, error);
+        if (isSynodError(error, 'ENTITY_BUSY')) this.#service.instance.warn(error.code, error.message);
+        await new Promise<void>((resolve) => this.#service.instance.clock.setTimer(resolve, ROUND_MS));
+      }
+    }
+  }
+
+  async #poll(following: Subscription): Promise<void> {
+    const { calls, owner } = this.#service.parts;
+    // After a failure, the poll asks for the known revision again, which the owner answers at once.
+    const after = this.#revision - (this.failure ? 1 : 0);
+    const snapshots = await calls.request(this.#id, { type: 'poll', after, isServed: true }, OVERDUE_MS, following);
+    const last = snapshots.at(-1);
+    if (following.closed || (last === undefined && !this.failure)) return;
+    if (!last || last.revision < after) return this.#restart();
+    if (last.revision < this.#revision) return;
+    this.#set(new SnapshotCopy(owner.machine, last) as EntitySnapshot);
+    if (last.status === 'done') this.stop();
+  }
+
+  /** Begins with a new read, after a deletion, a restore of the store, a hot reload or a shutdown. */
+  async #restart(): Promise<void> {
+    this.stop();
+    await this.refresh();
+    for (const listener of this.listeners) listener(this.#id);
   }
 
   #set(snapshot: EntitySnapshot | undefined, failure?: unknown): void {
@@ -79,7 +111,7 @@ export class SharedWatch {
     this.failure = failure;
     this.#revision = snapshot?.revision ?? this.#revision;
     this.#changes++;
-    if (!isSame) for (const listener of this.listeners) listener(this.#entity.id);
+    if (!isSame) for (const listener of this.listeners) listener(this.#id);
   }
 }
 
@@ -95,8 +127,16 @@ export class SharedWatches {
     this.#service = service;
   }
 
+  get size(): number {
+    return this.#watches.size;
+  }
+
+  has(id: string): boolean {
+    return this.#watches.has(id);
+  }
+
   watchOf(id: string): SharedWatch {
-    const watch = this.#watches.get(id) ?? new SharedWatch(this.#service.entities.get(id));
+    const watch = this.#watches.get(id) ?? new SharedWatch(this.#service, id);
     this.#watches.set(id, watch);
     this.#timer ??= this.#service.instance.clock.setTimer(() => this.#poll(), ROUND_MS);
     return watch;
@@ -133,7 +173,8 @@ export class SharedWatches {
     this.#reading.add(watch);
     try {
       const state = stateIfReadable(await this.#service.instance.table.load(rowIdOf(id)));
-      if ((state?.actor ? state.revision : undefined) !== watch.snapshot?.revision) await watch.refresh();
+      if (watch.failure || (state?.actor ? state.revision : undefined) !== watch.snapshot?.revision)
+        await watch.refresh();
     } catch {
       // The read at the next heartbeat reports a lasting outage.
     }

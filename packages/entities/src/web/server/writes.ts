@@ -1,43 +1,71 @@
-import { isSynodError, type SynodError } from '@synod/protocol';
+import { isSynodError, SynodError } from '@synod/protocol';
 import type { EventObject } from 'xstate';
+import { AT_REVISION } from '../../client/handle.ts';
 import { withDefinite } from '../../errors.ts';
 import type { EntitySnapshot } from '../../snapshot-types.ts';
 import { packCaller } from '../../values.ts';
 import type { ViewedEntity } from '../wire.ts';
 import { callerKey, storedReceipt } from './keys.ts';
+import { Preconditions } from './preconditions.ts';
 import { HttpRefusal, invalidField, NOT_VISIBLE } from './problems.ts';
-import { checkPayload, idempotencyKeyOf, readJsonBody } from './request.ts';
-import { callApp, type EntityService, isDenial } from './service.ts';
+import { reasonFor } from './reasons.ts';
+import { checkPayload, type Incoming, idempotencyKeysOf, readJsonBody } from './request.ts';
+import { appError, callApp, type EntityService, isDenial } from './service.ts';
 
 type HttpWrite = Readonly<Awaited<ReturnType<typeof readHttpWrite>>>;
 
 /** Undefined if the write has taken effect, and its caller has no view now. */
 type Written = ViewedEntity | undefined;
 
-export async function readHttpWrite(service: EntityService, request: Request, id: string) {
-  const by = await service.authenticate(request);
+const NOT_TAKEN = 'The entity does not take this event from you in its current state.';
+
+export async function readHttpWrite(service: EntityService, incoming: Incoming, id: string) {
+  const { request } = incoming;
+  const by = await service.authenticate(incoming);
   await callApp('Storing the caller', () => packCaller(service.entities.name, by));
-  const key = idempotencyKeyOf(request);
+  const [key, earlier] = idempotencyKeysOf(request).map((each) => callerKey(by, request.method, each as string));
+  const conditions = new Preconditions(request);
   const body = await readJsonBody(request, service.options.maxBodyBytes ?? 100_000);
-  return { id, by, body, key: key && callerKey(by, request.method, key) };
+  const isEarlier = earlier !== undefined && (await storedReceipt(service.instance, id, earlier)) !== undefined;
+  return { id, by, body, conditions, key: isEarlier ? earlier : key };
 }
 
-export async function sendForCaller(service: EntityService, { id, by, key, body }: HttpWrite): Promise<Written> {
+export async function sendForCaller(service: EntityService, write: HttpWrite): Promise<Written> {
+  const { id, by, key, body, conditions } = write;
   const before = await service.read(id, by);
   let event: EventObject;
   try {
     if (!before) throw NOT_VISIBLE;
-    event = await checkedEvent(service, body);
+    // The client puts a conditional event in an array, so that a handler of 0.4.0 refuses it instead of ignoring If-Match.
+    event = await checkedEvent(service, conditions.isPresent && Array.isArray(body) ? body[0] : body);
+    if (!(await isRepeatedConditional(service, write))) conditions.check(before.revision);
   } catch (error) {
     // An earlier try of this request may have removed the view, or passed an earlier schema.
     const receipt = key && (await storedReceipt(service.instance, id, key));
     if (receipt && (receipt.outcome ?? true) === true) return service.read(id, by);
     throw error;
   }
-  const snapshot = await service.entities.get(id).send(event, { by, key });
+  // The entity may change between the read and the step, so its owner compares the revision again.
+  const options = { by, key, ...(conditions.namesRevisions && { [AT_REVISION]: before.revision }) };
+  const snapshot = await service.entities.get(id).send(event, options);
   if (snapshot.outcome?.taken === false)
-    throw new HttpRefusal(409, 'EVENT_NOT_TAKEN', 'The entity does not take this event from you in its current state.');
+    throw new HttpRefusal(409, 'EVENT_NOT_TAKEN', refusalText(service, snapshot, by, event));
   return showWritten(service, id, by, snapshot);
+}
+
+/** The first try of a request has changed the revision that its repetition requires. */
+const isRepeatedConditional = async (service: EntityService, { id, key, conditions }: HttpWrite) =>
+  conditions.isPresent && key !== undefined && (await storedReceipt(service.instance, id, key)) !== undefined;
+
+/** A failure of the app's function must not hide the refusal. */
+function refusalText(service: EntityService, ...refused: [EntitySnapshot, unknown, EventObject]): string {
+  const { reasons } = service.options;
+  try {
+    return (reasons && reasonFor(service.instance.machine, reasons, refused)) ?? NOT_TAKEN;
+  } catch (error) {
+    service.report(appError('The option "reasons"', error));
+    return NOT_TAKEN;
+  }
 }
 
 async function checkedEvent(service: EntityService, body: unknown): Promise<EventObject> {
@@ -48,7 +76,8 @@ async function checkedEvent(service: EntityService, body: unknown): Promise<Even
   return { ...((await checkPayload(rule, payload, type)) as object), type };
 }
 
-export async function createForCaller(service: EntityService, { id, by, key, body }: HttpWrite): Promise<Written> {
+export async function createForCaller(service: EntityService, write: HttpWrite): Promise<Written> {
+  const { id, by, key, body, conditions } = write;
   const { create } = service.options;
   // `create.input` may refuse a second time, for example because of a quota.
   if (key && (await storedReceipt(service.instance, id, key))) return service.read(id, by);
@@ -56,11 +85,19 @@ export async function createForCaller(service: EntityService, { id, by, key, bod
   const checked = await checkPayload(create?.schema ?? true, body);
   const input = await callApp('The option "create"', () => create?.input(checked, by, id));
   if (isDenial(input)) throw forbidden();
+  const before = conditions.isPresent ? await service.read(id, by) : undefined;
+  conditions.check(before?.revision);
+  // A creation must not follow a deletion that the precondition has not seen.
+  if (before) throw new SynodError('ENTITY_EXISTS', 'The entity exists.');
   try {
     return showWritten(service, id, by, await service.entities.get(id).create(input, { by, key }));
   } catch (error) {
     const exists = isSynodError(error) && error.definite && ['ENTITY_EXISTS', 'ENTITY_PARKED'].includes(error.code);
-    throw exists && !(await service.read(id, by)) ? forbidden() : error;
+    if (!exists) throw error;
+    const shown = await service.read(id, by);
+    if (!shown) throw forbidden();
+    conditions.check(shown.revision);
+    throw error;
   }
 }
 

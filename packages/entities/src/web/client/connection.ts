@@ -1,0 +1,111 @@
+import { followText } from '#streamed-text';
+import { HEARTBEAT_MS, type StreamMessage } from '../wire.ts';
+import { problemError, retryDelayOf, unreachableError } from './errors.ts';
+import { type Endpoint, withTimeout } from './http.ts';
+import { EVENT_STREAM } from './streamed-text.ts';
+import type { EntityClientError } from './types.ts';
+
+// Carries the streams of a page's clients. Those of one `serveKinds` handler and one user share a request.
+
+const SILENCE_MS = HEARTBEAT_MS + 5_000;
+
+/** Some ids of one client. */
+export interface Reader {
+  readonly endpoint: Endpoint;
+  readonly ids: readonly string[];
+  /** Called for each request that carries the ids. */
+  opened(): void;
+  receive(id: string, message: StreamMessage): void;
+}
+
+interface Part extends Reader {
+  extend(): void;
+  end(error: EntityClientError | undefined): void;
+  /** The request that carries it. */
+  request?: AbortController;
+  /** Set after a shared request was refused. Only separate ones show which kind the server refuses. */
+  isApart?: boolean;
+}
+
+const parts = new Set<Part>();
+
+const routeOf = ({ url, kind }: Endpoint) => kind && url.replace(`/${kind}`, '');
+
+/** The part, and one part of each other kind that can share its request. */
+function groupOf(part: Part): Part[] {
+  const { endpoint } = part;
+  const group = new Map<unknown, Part>();
+  for (const other of [...parts, part])
+    if (
+      other === part ||
+      (endpoint.kind &&
+        !(part.isApart || other.isApart) &&
+        routeOf(other.endpoint) === routeOf(endpoint) &&
+        other.endpoint.user.every((each, at) => each === endpoint.user[at]))
+    )
+      group.set(other.endpoint.kind, other);
+  return [...group.values()];
+}
+
+function abortIfUnused(request: AbortController | undefined): void {
+  if (![...parts].some((part) => part.request === request)) request?.abort();
+}
+
+async function connect(first: Part): Promise<void> {
+  const [group, request] = [groupOf(first), new AbortController()];
+  const carried = () => group.filter((part) => parts.has(part) && part.request === request);
+  const isShared = group.length > 1;
+  for (const part of group) {
+    const previous = part.request;
+    part.request = request;
+    part.opened();
+    abortIfUnused(previous);
+  }
+  const kinds = Object.fromEntries(group.map(({ endpoint, ids }) => [endpoint.kind, ids]));
+  const body = JSON.stringify(isShared ? { kinds } : { ids: first.ids });
+  let rest: string | undefined;
+  const take = (text: string) => {
+    // The handler writes each message as one line.
+    const lines = ((rest ?? '') + text).split('\n');
+    rest = lines.pop();
+    for (const part of carried()) part.extend();
+    for (const line of lines) {
+      if (!line.startsWith('data:')) continue;
+      const message: StreamMessage = JSON.parse(line.slice('data:'.length));
+      const { id, kind } = message;
+      if (id === undefined && 'error' in message) return problemError(message.error);
+      for (const part of carried()) {
+        if (id === undefined || (isShared && part.endpoint.kind !== kind)) continue;
+        part.receive(id, message);
+        if (kind === part.endpoint.kind) continue;
+        part.endpoint.kind = kind;
+        if (parts.has(part) && groupOf(part).length > 1) void connect(part);
+      }
+    }
+    return undefined;
+  };
+  const call = { method: 'POST', headers: { accept: EVENT_STREAM }, body } as const;
+  const error = await followText(first.endpoint, call, request.signal, take).catch(unreachableError);
+  for (const part of carried()) {
+    part.isApart = isShared && rest === undefined && !!error?.status;
+    if (part.isApart) {
+      part.endpoint.kind = undefined;
+      setTimeout(() => parts.has(part) && connect(part), retryDelayOf(0, error));
+    } else part.end(error);
+  }
+}
+
+/** Reads one stream to its end, and returns the error that has ended it. */
+export function readStream(reader: Reader, closed: AbortSignal): Promise<EntityClientError | undefined> {
+  return withTimeout<EntityClientError | undefined>(
+    SILENCE_MS,
+    closed,
+    (signal, extend) =>
+      new Promise((end) => {
+        const part: Part = { ...reader, extend, end };
+        signal.addEventListener('abort', () => parts.delete(part) && abortIfUnused(part.request));
+        parts.add(part);
+        void connect(part);
+      }),
+  ).catch(unreachableError);
+}

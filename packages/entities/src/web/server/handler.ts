@@ -1,0 +1,98 @@
+import type { StandardSchemaV1 } from '@standard-schema/spec';
+import type { AnyStateMachine } from 'xstate';
+import { isEntityId } from '../../ids.ts';
+import type { EntityFields } from '../../store.ts';
+import type { Entities } from '../../types.ts';
+import { READ_HEADER, type ViewedEntity } from '../wire.ts';
+import { streamOpeners } from './kinds.ts';
+import { readPage } from './lists.ts';
+import { entityTagOf, Preconditions } from './preconditions.ts';
+import { HttpRefusal, NOT_VISIBLE, PRIVATE_HEADERS, responseOfProblem } from './problems.ts';
+import { entityIdOf, type Incoming, refuseCrossSite } from './request.ts';
+import { EntityService, isDenial } from './service.ts';
+import { readStreamBody, responseOfStream, StreamSubscriptions, streamIdsOf } from './subscriptions.ts';
+import type { EntitiesHandler, ServeOptions, TypesOf } from './types.ts';
+import { createForCaller, readHttpWrite, sendForCaller } from './writes.ts';
+
+const READ_HEADERS = { ...PRIVATE_HEADERS, [READ_HEADER]: '1' };
+
+const headersOf = (shown: ViewedEntity, others: object) => ({ ...others, etag: entityTagOf(shown.revision) });
+
+async function answerRead(service: EntityService, incoming: Incoming, id: string | undefined): Promise<Response> {
+  const { request } = incoming;
+  const [caller, conditions] = [await service.authenticate(incoming), new Preconditions(request)];
+  if (id === undefined) {
+    // A page has no tag.
+    conditions.check(undefined);
+    const page = await readPage(service, new URL(request.url).searchParams, caller);
+    return Response.json(page, { headers: { ...READ_HEADERS } });
+  }
+  const shown = await service.read(id, caller);
+  if (!shown) throw NOT_VISIBLE;
+  const headers = headersOf(shown, READ_HEADERS);
+  if (conditions.excludes(shown.revision)) return new Response(null, { status: 304, headers });
+  return Response.json(shown, { headers });
+}
+
+/**
+ * Returns an HTTP handler through which callers read, follow and change entities. Mount it on a route whose last segment is the id.
+ * @throws SynodError `ENTITY_INVALID`.
+ */
+export function serveEntities<
+  TMachine extends AnyStateMachine,
+  TCaller,
+  TView,
+  const TEvents extends Readonly<Record<string, StandardSchemaV1 | true | undefined>> = Record<never, never>,
+  TSchema extends StandardSchemaV1 = StandardSchemaV1<undefined>,
+  TContext extends [context?: unknown] = [],
+  TList extends string = never,
+  TFields = EntityFields,
+>(
+  entities: Pick<Entities<TMachine, TFields>, 'get'> & Partial<Pick<Entities<TMachine, TFields>, 'list'>>,
+  options: ServeOptions<TMachine, TCaller, TEvents, TView, TSchema, TContext, TList, TFields>,
+): EntitiesHandler<TypesOf<TEvents, TView, TSchema, TList>, TCaller, TContext> {
+  const service = new EntityService(entities as unknown as Entities, options as unknown as ServeOptions);
+  const subscriptions = new StreamSubscriptions(service);
+  const openStream = async (incoming: Incoming, readIds: () => Promise<string[]>, kind?: string) => {
+    refuseCrossSite(incoming.request, options.origins);
+    new Preconditions(incoming.request).check(undefined);
+    return subscriptions.open(incoming, readIds, kind);
+  };
+  const handle = async (request: Request, context?: unknown) => {
+    const incoming = { request, context };
+    let methods = ['POST', ...(options.lists ? ['GET', 'HEAD'] : [])];
+    try {
+      const id = entityIdOf(request);
+      if (id !== undefined) methods = ['GET', 'HEAD', 'POST', ...(options.create ? ['PUT'] : [])];
+      if (!methods.includes(request.method))
+        throw new HttpRefusal(405, 'ENTITY_METHOD_NOT_ALLOWED', `This path supports only ${methods.join(', ')}.`);
+      if (request.method === 'GET' || request.method === 'HEAD') return await answerRead(service, incoming, id);
+      if (id === undefined)
+        return responseOfStream(
+          await openStream(incoming, async () => streamIdsOf((await readStreamBody(request)).ids)),
+        );
+      refuseCrossSite(request, options.origins);
+      const [perform, status] = request.method === 'PUT' ? [createForCaller, 201] : [sendForCaller, 200];
+      const shown = await perform(service, await readHttpWrite(service, incoming, id));
+      subscriptions.watches.noteWrite(id);
+      if (shown) return Response.json(shown, { status, headers: headersOf(shown, PRIVATE_HEADERS) });
+      return new Response(null, { status: 204, headers: { ...PRIVATE_HEADERS } });
+    } catch (error) {
+      return responseOfProblem(service.report(error), methods.join(', '));
+    }
+  };
+  const read = async (id: string, from: unknown, context?: unknown) => {
+    const caller = isRequest(from) ? await service.findCaller({ request: from, context }) : await from;
+    return !isDenial(caller) && isEntityId(id) ? service.read(id, caller) : undefined;
+  };
+  streamOpeners.set(handle, (request, context, ids, kind) =>
+    openStream({ request, context }, async () => ids, kind).catch((error: unknown) => {
+      service.report(error);
+      throw error;
+    }),
+  );
+  return Object.assign(handle, { read }) as never;
+}
+
+/** Adapters replace the global `Request`, so `instanceof` could take a request for a caller. */
+const isRequest = (value: unknown): value is Request => typeof (value as Request | null)?.headers?.get === 'function';

@@ -1,0 +1,81 @@
+import type { EntityListQuery } from '../../catalog/types.ts';
+import { isEntityId } from '../../ids.ts';
+import { type EntityPage, type EntityProblem, MAX_PAGE_ITEMS } from '../wire.ts';
+import { HttpRefusal, invalidField } from './problems.ts';
+import { appError, callApp, type EntityService, isDenial } from './service.ts';
+
+/** The most entities without a view that one page skips. A cursor must not name a hidden entity, so the page fails then. */
+const MAX_HIDDEN = 1_000;
+
+type Item = EntityPage['items'][number];
+
+async function queryOf(service: EntityService, name: string, caller: unknown): Promise<EntityListQuery> {
+  const { lists = {} } = service.options;
+  if (!Object.hasOwn(lists, name)) throw invalidField('list', 'The server offers no such list.');
+  const query = await callApp(`The list "${name}"`, () => lists[name]?.(caller));
+  if (isDenial(query)) throw new HttpRefusal(403, 'ENTITY_FORBIDDEN', 'You may not read this list.');
+  if (typeof query !== 'object' || Array.isArray(query))
+    throw appError(`The list "${name}"`, 'it must return a query of list, such as { where: { owner: user.id } }.');
+  return query as EntityListQuery;
+}
+
+/** Yields the ids of a list. Only a failure of the store is temporary; any other is a mistake in the app's query. */
+async function* idsOf(service: EntityService, name: string, query: EntityListQuery): AsyncGenerator<string, void> {
+  service.parts.indexFields(Object.keys(query.where ?? {}));
+  try {
+    for await (const { id } of service.entities.list(query)) yield id;
+  } catch (error) {
+    const { code } = Object(error);
+    throw code === 'ENTITY_STORE_UNAVAILABLE' || code === 'SYSTEM_STOPPED'
+      ? error
+      : appError(`The list "${name}"`, error);
+  }
+}
+
+async function take(ids: AsyncGenerator<string, void>, count: number): Promise<string[]> {
+  const taken: string[] = [];
+  while (taken.length < count) {
+    const { done, value } = await ids.next();
+    if (done) break;
+    taken.push(value);
+  }
+  return taken;
+}
+
+/** Answers `GET BASE/-?list=NAME`. The cursor is the id of the page's last item, which its caller may see. */
+export async function readPage(service: EntityService, search: URLSearchParams, caller: unknown): Promise<EntityPage> {
+  const [name, after, limit] = [search.get('list') ?? '', search.get('after'), Number(search.get('limit') ?? 20)];
+  if (!Number.isInteger(limit) || limit < 1 || limit > MAX_PAGE_ITEMS)
+    throw invalidField('limit', `Use a whole number from 1 to ${MAX_PAGE_ITEMS}.`);
+  if (after !== null && !isEntityId(after)) throw invalidField('after', 'Pass the "next" of an earlier page.');
+  const ids = idsOf(service, name, { ...(await queryOf(service, name, caller)), after: after ?? undefined });
+  const items: Item[] = [];
+  let error: EntityProblem | undefined;
+  const itemOf = async (id: string): Promise<Item | undefined> => {
+    try {
+      const shown = await service.read(id, caller);
+      return shown && { id, ...shown };
+    } catch (cause) {
+      // One damaged entity, or one on which `view` throws, must not take the others with it.
+      error = service.report(cause);
+      if (error.status !== 500) throw cause;
+      return undefined;
+    }
+  };
+  try {
+    // One further item shows whether there is a next page.
+    for (let read = 0, isOver = false; !isOver && items.length <= limit; ) {
+      if (read - items.length > MAX_HIDDEN)
+        throw appError(`The list "${name}"`, `"view" hides over ${MAX_HIDDEN} of its entities; narrow its query.`);
+      const wanted = Math.max(limit + 1 - items.length, Math.min(read, MAX_PAGE_ITEMS));
+      const batch = await take(ids, wanted);
+      items.push(...(await Promise.all(batch.map(itemOf))).filter((item) => item !== undefined));
+      read += batch.length;
+      isOver = batch.length < wanted;
+    }
+  } finally {
+    await ids.return();
+  }
+  const next = items.length > limit ? items[limit - 1]?.id : undefined;
+  return { items: items.slice(0, limit), ...(next !== undefined && { next }), ...(error && { error }) };
+}

@@ -1,0 +1,54 @@
+import { guardName, guardOperatorOf, guardsByTransition, withCaller } from '@synod/statechart/internal';
+import type { AnyStateMachine, EventObject } from 'xstate';
+import { evaluateGuard } from 'xstate/guards';
+import type { EntitySnapshot } from '../../snapshot-types.ts';
+import type { ServeOptions } from './types.ts';
+
+// Finds the app's text for a refused event. An outcome names a combined guard as a whole, as in `isOpen and not isFull`.
+
+type Guard = Parameters<typeof evaluateGuard>[0];
+
+const operatorOf = (guard: Guard) => (Object(guard).guards ? guardOperatorOf(guard) : undefined);
+
+const partsOf = (guard: Guard): readonly Guard[] => (operatorOf(guard) === 'not' ? [] : (Object(guard).guards ?? []));
+
+const withParts = (guard: Guard): Guard[] => [guard, ...partsOf(guard).flatMap(withParts)];
+
+/** The guards of a machine's transitions and their parts, by name. */
+export function refusingGuardsOf(machine: AnyStateMachine): ReadonlyMap<string, Guard> {
+  const guards = [...guardsByTransition(machine).values()].flatMap((guard) => (guard ? withParts(guard as Guard) : []));
+  return new Map(guards.map((guard) => [guardName(guard), guard]));
+}
+
+/** The name of a false guard, followed by those of the parts that make it false. */
+function blamedNames(guard: Guard, passes: (guard: Guard) => boolean): string[] {
+  const parts = partsOf(guard);
+  // A later part of `and` may rely on the earlier ones.
+  const failing = operatorOf(guard) === 'and' ? parts.find((part) => !passes(part)) : undefined;
+  const blamed = operatorOf(guard) === 'or' ? parts : failing ? [failing] : [];
+  return [guardName(guard), ...blamed.flatMap((part) => blamedNames(part, passes))];
+}
+
+/** Returns undefined if the app has no text. It may throw. */
+export function reasonFor(
+  machine: AnyStateMachine,
+  reasons: NonNullable<ServeOptions['reasons']>,
+  [snapshot, caller, event]: readonly [EntitySnapshot, unknown, EventObject],
+): string | undefined {
+  const { value, context, outcome } = snapshot;
+  const guards = refusingGuardsOf(machine);
+  const passes = (guard: Guard) =>
+    evaluateGuard(guard, context, withCaller(event, caller), machine.resolveState({ value, context }));
+  const names = (outcome.guards as string[]).flatMap((name) => {
+    const guard = guards.get(name);
+    return guard ? blamedNames(guard, passes) : name;
+  });
+  for (const name of [...names, '*']) {
+    const reason = Object.hasOwn(reasons, name) ? reasons[name] : undefined;
+    const text: unknown = typeof reason === 'function' ? reason(snapshot, caller, event) : reason;
+    if (text instanceof Promise) text.catch(() => {});
+    if (text && typeof text !== 'string') throw new Error('it must return a text, and not be async.');
+    if (text) return text as string;
+  }
+  return undefined;
+}

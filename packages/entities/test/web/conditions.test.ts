@@ -1,0 +1,165 @@
+import * as v from 'valibot';
+import { describe, expect, it } from 'vitest';
+import { and, assign, not, or, setup } from 'xstate';
+import { AT_REVISION } from '../../src/client/handle.ts';
+import { callerOf } from '../../src/index.ts';
+import { refusalOfRevision } from '../../src/releases/hosts.ts';
+import { serveEntities } from '../../src/web/server/index.ts';
+import { callerKey } from '../../src/web/server/keys.ts';
+import { range, TestInstances } from '../instances.ts';
+import { ADD, claimMachine, claimsApi, requestOf, servedClaims, throwSecret } from './served-claims.ts';
+
+const ANN = { id: 'ann', role: 'clerk' };
+
+describe('a precondition', () => {
+  it.each<[string, Record<string, string>, number]>([
+    ['POST 1', { 'if-match': '"1"' }, 200],
+    ['POST 1', { 'if-match': '"7", "1"' }, 200],
+    ['POST 1', { 'if-match': '*' }, 200],
+    ['POST 1', { 'if-match': '"2"' }, 412],
+    ['POST 1', { 'if-match': 'W/"1"' }, 412],
+    ['POST 1', { 'if-match': '1' }, 400],
+    ['POST 1', { 'if-match': '' }, 400],
+    ['POST 1', { 'if-none-match': '*' }, 412],
+    ['POST 1', { 'if-none-match': 'W/"1"' }, 412],
+    ['POST 1', { 'if-none-match': '"2"' }, 200],
+    ['POST 1', { 'if-unmodified-since': 'Sat, 29 Oct 1994 19:43:31 GMT' }, 400],
+    ['POST 2', { 'if-match': '"1"' }, 404],
+    ['PUT 1', { 'if-none-match': '*' }, 412],
+    ['PUT 1', { 'if-match': '"1"' }, 409],
+    ['PUT 2', { 'if-none-match': '*' }, 201],
+    ['PUT 2', { 'if-match': '*' }, 412],
+    ['GET 1', { 'if-match': '"2"' }, 412],
+    ['GET 1', { 'if-none-match': '"1"' }, 304],
+    ['POST -', { 'if-match': '"1"' }, 412],
+  ])('of %s with %o gives %i', async (line, headers, status) => {
+    const { call } = await servedClaims();
+    const body = line.startsWith('POST') ? ADD : undefined;
+    expect((await call('ann', line, body, headers)).status).toBe(status);
+    expect((await call('ann', 'GET 1')).view.cents).toBe(body && status === 200 ? 5 : 0);
+  });
+
+  it('lets one of many writers at two instances win, and repeats its answer', async () => {
+    const world = new TestInstances();
+    const [a, b] = [await world.open('a', claimMachine), await world.open('b', claimMachine)];
+    await world.settle(a.get('1').create({ owner: 'ann' }));
+    const apis = [claimsApi(a).api, claimsApi(b).api];
+    const write = (key: number) =>
+      apis[key % 2]?.(requestOf('ann', 'POST 1', ADD, { 'if-match': '"1"', 'idempotency-key': `${key}` }));
+    const statuses = async () => (await world.settle(Promise.all(range(8).map(write)))).map((each) => each?.status);
+    const first = await statuses();
+    expect(first.toSorted()).toEqual([200, ...Array(7).fill(412)]);
+    expect(await statuses()).toEqual(first);
+    const read = await world.settle(apis[0]?.(requestOf('ann', 'GET 1')) as Promise<Response>);
+    expect([read.headers.get('etag'), await read.json()]).toMatchObject(['"2"', { view: { cents: 5 } }]);
+  });
+
+  it('sees the step of an earlier event in the same commit', async () => {
+    const { claims } = await servedClaims();
+    const sent = range(3).map(() => claims.get('1').send(ADD, { [AT_REVISION]: 1 } as never));
+    const results = await Promise.allSettled(sent);
+    expect(results.map((each) => Object(each).reason?.code)).toEqual([undefined, 'ENTITY_CHANGED', 'ENTITY_CHANGED']);
+  });
+
+  it('goes to no owner that would ignore it', () => {
+    const isRefused = (id: string) => refusalOfRevision({ id, node: 'b' } as never) !== undefined;
+    expect(['abc', 'abc.2', 'abc-.2', 'abc.3'].map(isRefused)).toEqual([true, true, true, false]);
+  });
+});
+
+describe('an idempotency key', () => {
+  it('is the same with and without quotes', async () => {
+    const { call } = await servedClaims();
+    for (const key of ['a"b', '"a\\"b"', '"a\\"b";x=1', 'synod-1', '"synod-1"'])
+      await call('ann', 'POST 1', ADD, { 'idempotency-key': key });
+    expect((await call('ann', 'GET 1')).view.cents).toBe(10);
+    expect((await call('ann', 'POST 1', ADD, { 'idempotency-key': '""' })).status).toBe(400);
+  });
+
+  it.each(['1-2-3-4', '"abc"', '"synod-1"'])('matches %s as a handler of 0.4.0 has stored it', async (header) => {
+    const { call, claims } = await servedClaims();
+    await claims.get('1').send(ADD, { key: callerKey(ANN, 'POST', header) });
+    expect((await call('ann', 'POST 1', ADD, { 'idempotency-key': header })).view.cents).toBe(5);
+  });
+
+  it('of the client is stored as a handler of 0.4.0 would look it up', async () => {
+    const { call, claims } = await servedClaims();
+    await call('ann', 'POST 1', ADD, { 'idempotency-key': '"synod-1"' });
+    expect((await claims.get('1').send(ADD, { key: callerKey(ANN, 'POST', '"synod-1"') })).context.cents).toBe(5);
+  });
+});
+
+describe('a reason', () => {
+  const machine = setup({
+    guards: {
+      isTurn: ({ event }) => callerOf<{ id: string }>(event)?.id === 'ann',
+      hasCard: ({ event }) => event.card === 7,
+      isOver: () => true,
+      isSecret: () => false,
+    },
+    actions: { act: assign({}) },
+  }).createMachine({
+    id: 'game',
+    on: {
+      PLAY: { guard: and(['isTurn', 'hasCard']), actions: 'act' },
+      DRAW: { guard: or(['isSecret', not('isOver')]), actions: 'act' },
+      PEEK: { guard: 'isSecret', actions: 'act' },
+    },
+  });
+  async function refusals(reasons: object) {
+    const world = new TestInstances();
+    const games = await world.open('a', machine);
+    await world.settle(games.get('1').create());
+    const events = { PLAY: v.object({ card: v.number() }), DRAW: true, PEEK: true, PASS: true } as const;
+    const caller = ({ headers }: Request) => ({ id: headers.get('user') });
+    const api = serveEntities(games, { caller, events, view: () => ({}), reasons: reasons as never });
+    const detail = async (user: string, event: object) =>
+      (await (await world.settle(api(requestOf(user, 'POST 1', event)))).json()).detail;
+    return { detail, logs: world.logs };
+  }
+
+  it('belongs to the part of a guard that was false', async () => {
+    const hasCard = (_: unknown, user: { id: string }, { card }: { card: number }) => `${user.id} has no ${card}.`;
+    const { detail } = await refusals({ isTurn: 'Not your turn.', hasCard, 'not isOver': 'Over.', '*': 'No.' });
+    expect(await detail('bob', { type: 'PLAY', card: 1 })).toBe('Not your turn.');
+    expect(await detail('ann', { type: 'PLAY', card: 1 })).toBe('ann has no 1.');
+    const others = await Promise.all(['DRAW', 'PEEK', 'PASS'].map((type) => detail('ann', { type })));
+    expect(others).toEqual(['Over.', 'No.', 'No.']);
+  });
+
+  it('is logged if it is misspelt or throws, and the refusal stays', async () => {
+    const { detail, logs } = await refusals({ isTrun: 'Not your turn.', isSecret: throwSecret });
+    expect(await detail('ann', { type: 'PEEK' })).toMatch(/^The entity does not take/);
+    expect(logs.map(({ code }) => code)).toEqual(['OPTION_UNKNOWN', 'ENTITY_HANDLER_FAILED']);
+  });
+});
+
+it('a value that cannot be stored gets 400 with its field', async () => {
+  const schema = v.record(v.string(), v.unknown());
+  const { call } = await servedClaims({ events: { ADD: schema }, create: { schema, input: (body) => body } });
+  const bad = { items: [{ toJSON: 1 }] };
+  for (const answer of [await call('ann', 'POST 1', { ...ADD, ...bad }), await call('ann', 'PUT 2', bad)])
+    expect(answer).toMatchObject({ status: 400, details: { field: 'items.0.toJSON' } });
+  expect((await call('ann', 'POST 1', { ...ADD, note: '😀\0'.slice(1) })).status).toBe(200);
+});
+
+it('a view that JSON changes is logged once', async () => {
+  const { call, logs } = await servedClaims({
+    view: () => ({ at: new Date(0), none: undefined, cards: new Set([1]) }),
+  });
+  for (const _ of range(2)) await call('ann', 'GET 1');
+  expect(logs).toMatchObject([
+    { code: 'ENTITY_VIEW_NOT_JSON', text: expect.stringMatching(/Set in the field "cards"/) },
+  ]);
+});
+
+it("caller gets the handler's second argument", async () => {
+  const { claims } = await servedClaims();
+  const api = serveEntities(claims, {
+    caller: (_, { user }: { user?: string }) => user,
+    view: (_, user) => ({ user }),
+  });
+  const request = requestOf('', 'GET 1');
+  expect([(await api(request, {})).status, (await api(request, { user: 'ann' })).status]).toEqual([401, 200]);
+  expect((await api.read('1', request, { user: 'ann' }))?.view).toEqual({ user: 'ann' });
+});

@@ -1,0 +1,80 @@
+import { setImmediate } from 'node:timers/promises';
+import { describe, expect, it } from 'vitest';
+import { range, TestInstances } from '../instances.ts';
+import { claimMachine, claimsApi, requestOf, throwSecret } from './served-claims.ts';
+
+/** Ann owns the claims with even numbers, and Bob the others. */
+async function servedLists(count: number, options = {}) {
+  const world = new TestInstances();
+  const fields = ({ context }: { context: { owner: string } }) => ({ owner: context.owner });
+  const claims = await world.open('a', claimMachine, { fields });
+  const create = (at: number) => claims.get(`c${`${at}`.padStart(4, '0')}`).create({ owner: at % 2 ? 'bob' : 'ann' });
+  await world.settle(Promise.all(range(count).map(create)));
+  const lists = {
+    mine: ({ id }: { id: string }) => ({ where: { owner: id } }),
+    all: () => ({}),
+    staff: () => false,
+    misspelt: () => ({ where: { onwer: 'ann' } }),
+    nobody: () => ({ where: { owner: undefined } }),
+    sloppy: () => true,
+  };
+  const { api } = claimsApi(claims, { lists, ...options } as never);
+  async function get(user: string, query: string) {
+    let response: Response | undefined;
+    void api(requestOf(user, `GET -?${query}`)).then((answer) => {
+      response = answer;
+    });
+    // A long list waits for turns of the real event loop.
+    while (!response) await setImmediate().then(() => world.clock.advance(5));
+    const body = await response.json();
+    return { ...body, status: response.status, ids: body.items?.map(({ id }: { id: string }) => Number(id.slice(1))) };
+  }
+  return { get, logs: world.logs };
+}
+
+describe('a list', () => {
+  it.each(['mine', 'all'])('%s has pages of the visible entities, and its cursor names no other', async (list) => {
+    const { get } = await servedLists(10);
+    const first = await get('ann', `list=${list}&limit=3`);
+    expect(first).toMatchObject({ ids: [0, 2, 4], next: 'c0004' });
+    expect(first.items[0]).toEqual({ id: 'c0000', revision: 1, view: { cents: 0 }, can: expect.any(Object) });
+    const last = await get('ann', `list=${list}&limit=2&after=${first.next}`);
+    expect([last.ids, last.next]).toEqual([[6, 8], undefined]);
+  });
+
+  it.each([
+    ['', 'list=mine', 401],
+    ['ann', 'list=staff', 403],
+    ['ann', 'list=constructor', 400],
+    ['ann', 'list=mine&limit=101', 400],
+    ['ann', 'list=mine&after=', 400],
+    ['ann', 'list=nobody', 500],
+    ['ann', 'list=sloppy', 500],
+  ])('of "%s" with %s gets %i', async (user, query, status) => {
+    const { get, logs } = await servedLists(2);
+    expect((await get(user, query)).status).toBe(status);
+    expect(logs).toHaveLength(status === 500 ? 1 : 0);
+  });
+
+  it('by a misspelt field is reported', async () => {
+    const { get, logs } = await servedLists(2);
+    for (const _ of range(2)) await get('ann', 'list=misspelt');
+    expect(logs[0]?.text).toContain('"onwer"');
+  });
+
+  it('is not offered by default', async () => {
+    expect((await (await servedLists(1, { lists: undefined })).get('ann', 'list=all')).status).toBe(405);
+  });
+
+  it('shows the other items if the view of one fails, and says so', async () => {
+    const view = (_: unknown, __: unknown, id: string) => (id === 'c0001' ? throwSecret() : {});
+    const { get } = await servedLists(3, { view });
+    expect(await get('ann', 'list=all')).toMatchObject({ ids: [0, 2], error: { status: 500 } });
+  });
+
+  it('fails instead of reading ever more hidden entities', { tags: 'exhaustive' }, async () => {
+    const { get, logs } = await servedLists(1_200, { view: () => false });
+    expect((await get('ann', 'list=all')).status).toBe(500);
+    expect(logs[0]?.text).toContain('narrow its query');
+  });
+});
