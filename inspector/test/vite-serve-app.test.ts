@@ -55,7 +55,7 @@ it('loads the module at the start and after an edit, without a request', async (
 });
 
 it('neither serves nor watches a storage, in any folder', async () => {
-  const stored = ['orders/a/data.mdb', 'orders/a/redo.log'];
+  const stored = ['orders/a/data.mdb', 'orders/a/redo.log', 'orders/a/1.sock', 'orders/a/witness'];
   const files = Object.fromEntries([...stored, 'orders/a/z.txt'].map((name) => [name, 'text']));
   const { root, ask, watched } = await start({ ...files, 'app.js': 'export default () => {};' });
   for (const name of stored)
@@ -73,7 +73,15 @@ it('keeps the files that Vite or the config denies', async () => {
   const denied = async (config: InlineConfig) => (await resolved(config)).server.fs.deny;
   const plugins = [serveApp('app.js')];
   expect(await denied({ plugins })).toEqual(expect.arrayContaining(await denied({})));
-  expect(await denied({ plugins, server: { fs: { deny: ['mine'] } } })).toEqual(['mine', '*.mdb', 'redo.log']);
+  expect(await denied({ plugins, server: { fs: { deny: ['mine'] } } })).toEqual([
+    'mine',
+    '*.mdb',
+    '*.mdb-lock',
+    '*.sock',
+    'redo.log',
+    'lock',
+    'witness',
+  ]);
 });
 
 it('does nothing in a build or under Vitest', async () => {

@@ -8,6 +8,9 @@ import { isDevelopment } from './client.ts';
 /** Vite drops its own list when a config has one, so the plugin repeats it. */
 const DENIED_BY_VITE = ['.env', '.env.*', '*.{crt,pem,key,p12,pfx,cer,der}', '.npmrc', '.yarnrc.yml', '**/.git/**'];
 
+/** The files of a data directory. Vite would exit if it tried to read the socket. */
+const STORAGE_FILES = ['*.mdb', '*.mdb-lock', '*.sock', 'redo.log', 'lock', 'witness'];
+
 const isOfStorage = (path: string, stats?: Stats): boolean =>
   !!stats && !stats.isDirectory() && (stats.isSocket() || /(\.mdb(-lock)?|[\\/](redo\.log|witness))$/.test(path));
 
@@ -40,7 +43,7 @@ export function serveApp(path: string, options: { readonly prefix?: string } = {
     apply: isDevelopment,
     config: ({ server }) => ({
       server: {
-        fs: { deny: [...(server?.fs?.deny ? [] : DENIED_BY_VITE), '*.mdb', 'redo.log'] },
+        fs: { deny: [...(server?.fs?.deny ? [] : DENIED_BY_VITE), ...STORAGE_FILES] },
         ...(server?.watch !== null && { watch: { ignored: [isOfStorage] } }),
       },
     }),

@@ -154,6 +154,8 @@ describe('writes', () => {
     const ifRevision = note.getState().revision;
     await note.send(add('a'), { ifRevision });
     await expect(note.send(add('b'), { ifRevision })).rejects.toMatchObject({ code: 'ENTITY_CHANGED', status: 412 });
+    for (const options of [{ ifRevision: undefined }, { ifrevision: 3 } as never])
+      await expect(note.send(add('b'), options)).rejects.toMatchObject({ status: 412 });
     expect(writes[0]?.headers.get('idempotency-key')).toMatch(/^"[\w-]+"$/);
     const ignoring = { method: 'POST', headers: { authorization: 'ann' }, body: JSON.stringify([add('c')]) };
     expect([(await api(new Request('http://localhost/notes/1', ignoring))).status, await stored()]).toEqual([400, 'a']);
@@ -548,6 +550,20 @@ describe('a list', () => {
     list.loadMore();
     await until(() => shown() === ids.join());
     expect(list.getState().hasMore).toBe(false);
+  });
+
+  it('is not live and empty while its stream is refused', async () => {
+    const { net, list, watch, until } = await startList(['1', '2']);
+    net.streams = Array(20).fill(html(403));
+    watch('3');
+    await until(() => list.getState().items?.length === 0);
+    expect(list.getState()).toMatchObject({ connection: 'reconnecting', error: { status: 403 } });
+  });
+
+  it.each([0, Infinity, null])('has no interval with refreshMs %s', async (refreshMs) => {
+    const { pass, writes } = await startList(['1'], { refreshMs });
+    await pass(30_000);
+    expect(writes).toHaveLength(1);
   });
 
   it('keeps its members during an outage, and says so', async () => {

@@ -101,5 +101,6 @@ it('a shared stream gets the checks of each kind, and frees all if one refuses',
   expect(await status('notes/-', both)).toBe(401);
   await pass(100);
   expect(kinds.notes.notes.status().pending).toBe(0);
+  await expect(net.api({} as never)).rejects.toThrow('c.req.raw');
   expect(() => serveKinds({ notes: async () => new Response() })).toThrow('Invalid kind "notes"');
 });

@@ -127,6 +127,12 @@ describe('a reason', () => {
     expect(others).toEqual(['Over.', 'No.', 'No.']);
   });
 
+  it('is not given to a caller who has lost the view meanwhile', async () => {
+    const { api } = await servedClaims({ reasons: { '*': 'secret' } });
+    const answers = await Promise.all(['LEAVE', 'APPROVE'].map((type) => api(requestOf('ann', 'POST 1', { type }))));
+    expect(await answers[1]?.json()).toMatchObject({ status: 409, detail: expect.not.stringContaining('secret') });
+  });
+
   it('is logged if it is misspelt or throws, and the refusal stays', async () => {
     const { detail, logs } = await refusals({ isTrun: 'Not your turn.', isSecret: throwSecret });
     expect(await detail('ann', { type: 'PEEK' })).toMatch(/^The entity does not take/);

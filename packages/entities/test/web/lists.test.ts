@@ -17,6 +17,8 @@ async function servedLists(count: number, options = {}) {
     misspelt: () => ({ where: { onwer: 'ann' } }),
     nobody: () => ({ where: { owner: undefined } }),
     sloppy: () => true,
+    flat: () => ({ owner: 'ann' }),
+    unset: () => ({ where: undefined }),
   };
   const { api } = claimsApi(claims, { lists, ...options } as never);
   async function get(user: string, query: string) {
@@ -50,6 +52,8 @@ describe('a list', () => {
     ['ann', 'list=mine&after=', 400],
     ['ann', 'list=nobody', 500],
     ['ann', 'list=sloppy', 500],
+    ['ann', 'list=flat', 500],
+    ['ann', 'list=unset', 500],
   ])('of "%s" with %s gets %i', async (user, query, status) => {
     const { get, logs } = await servedLists(2);
     expect((await get(user, query)).status).toBe(status);

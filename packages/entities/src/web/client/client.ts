@@ -77,7 +77,7 @@ export function clientOf(endpoint: Endpoint): Client {
     const write = (method: 'POST' | 'PUT') => (value?: unknown, options?: LiveWriteOptions) => {
       const entry = use();
       seed(entry);
-      const written = entry.write(prepareWrite(endpoint, method, id, value, options?.ifRevision), method === 'PUT');
+      const written = entry.write(prepareWrite(endpoint, method, id, value, options), method === 'PUT');
       written.then(answered, answered);
       return written;
     };

@@ -26,7 +26,7 @@ export function idError(id: unknown): EntityClientError | undefined {
 const delays = new WeakMap<object, number>();
 
 /** Timers overflow after 24 days. */
-const MAX_DELAY_MS = 1e9;
+export const MAX_DELAY_MS = 1e9;
 
 /** The error for a response with a problem, or for one of a proxy or another route. */
 export function responseError(

@@ -1,7 +1,7 @@
 import { type EntityPage, MAX_PAGE_ITEMS, type ServedTypes } from '../wire.ts';
 import { type Client, changeListeners } from './client.ts';
 import { callListeners } from './entry.ts';
-import { deniesAccess, problemError, responseError, retryDelayOf, unreachableError } from './errors.ts';
+import { deniesAccess, MAX_DELAY_MS, problemError, responseError, retryDelayOf, unreachableError } from './errors.ts';
 import { ATTEMPT_MS, type Endpoint, isAsleep, jsonOf, request, withTimeout } from './http.ts';
 import type { EntityClientError, LiveEntities, LiveEntity, LiveList, LiveListOptions, LiveListState } from './types.ts';
 
@@ -90,7 +90,8 @@ class List {
     const { page, error } = this.#result;
     const all = [...this.#members].map(([id, [{ getState, send }]]) => ({ ...getState(), id, send }));
     const items = all.filter(({ snapshot }) => snapshot !== undefined);
-    const late = items.find(({ connection }) => connection !== 'live');
+    // An item whose whole stream is refused has no view either.
+    const late = all.find(({ connection }) => connection !== 'live');
     this.state = {
       items: page && items,
       hasMore: !!page?.next,
@@ -110,7 +111,7 @@ export function createEntityList<TTypes extends ServedTypes>(
   name: NonNullable<TTypes['list']>,
   { pageSize = 20, refreshMs = 10_000 }: LiveListOptions = {},
 ): LiveList<TTypes> {
-  const list = new List(client as unknown as Client, name, refreshMs);
+  const list = new List(client as unknown as Client, name, Math.min(refreshMs || MAX_DELAY_MS, MAX_DELAY_MS));
   const { listeners, refresh } = list;
   list.count = pageSize;
   // A render on the server has unsubscribed by the time of the update.

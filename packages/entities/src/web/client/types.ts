@@ -40,8 +40,8 @@ export interface LiveEntityState<TTypes extends ServedTypes = ServedTypes> {
 }
 
 export interface LiveWriteOptions {
-  /** Unless the entity still has this revision, the write fails with `ENTITY_CHANGED`. */
-  readonly ifRevision?: number | undefined;
+  /** Unless the entity still has this revision, the write fails with `ENTITY_CHANGED`. So it does for undefined. */
+  readonly ifRevision: number | undefined;
 }
 
 /** Writes resolve with the view in the server's answer. A failure also appears in `error`, so you need not catch it. */
@@ -95,7 +95,7 @@ export interface LiveListState<TTypes extends ServedTypes = ServedTypes> {
 export interface LiveListOptions {
   /** The number of items at first, and for each call of `loadMore`. Default 20. */
   readonly pageSize?: number | undefined;
-  /** The time between two reads of the members. Default 10,000. */
+  /** The time between two reads of the members. 0 or `Infinity` turns the interval off. Default 10,000. */
   readonly refreshMs?: number | undefined;
 }
 

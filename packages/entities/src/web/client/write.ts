@@ -9,7 +9,7 @@ import {
   unreachableError,
 } from './errors.ts';
 import { ATTEMPT_MS, type Call, type Endpoint, jsonOf, pause, request, withTimeout } from './http.ts';
-import type { EntityClientError } from './types.ts';
+import type { EntityClientError, LiveWriteOptions } from './types.ts';
 
 const DEFAULT_TIMEOUT_MS = 300_000;
 
@@ -40,19 +40,21 @@ export function prepareWrite(
   method: Call['method'],
   id: string,
   value: unknown,
-  revision?: number,
+  options?: LiveWriteOptions,
 ) {
+  // A missing or misspelt revision gives a tag that never matches. A caller such as `forEach` passes other values.
+  const tag = options?.constructor === Object && `"${options.ifRevision}"`;
   let body: string | undefined;
   let invalid = idError(id);
   try {
     // A handler of 0.4.0 would ignore If-Match, but refuses an event in an array.
-    body = JSON.stringify(revision === undefined ? value : [value]);
+    body = JSON.stringify(tag ? [value] : value);
   } catch (cause) {
     invalid = clientError('ENTITY_INVALID', `The body is not JSON: ${cause}`, { status: 400 });
   }
   const headers = {
     'idempotency-key': `"${KEY_PREFIX}${newKey()}"`,
-    ...(revision !== undefined && { 'if-match': `"${revision}"` }),
+    ...(tag && { 'if-match': tag }),
   };
   const call = { method, id, body, headers };
   // Timers stop while a device sleeps. The time of day does not, so a write cannot outlive its key.

@@ -8,7 +8,7 @@ import { streamOpeners } from './kinds.ts';
 import { readPage } from './lists.ts';
 import { entityTagOf, Preconditions } from './preconditions.ts';
 import { HttpRefusal, NOT_VISIBLE, PRIVATE_HEADERS, responseOfProblem } from './problems.ts';
-import { entityIdOf, type Incoming, refuseCrossSite } from './request.ts';
+import { entityIdOf, type Incoming, isRequest, refuseCrossSite } from './request.ts';
 import { EntityService, isDenial } from './service.ts';
 import { readStreamBody, responseOfStream, StreamSubscriptions, streamIdsOf } from './subscriptions.ts';
 import type { EntitiesHandler, ServeOptions, TypesOf } from './types.ts';
@@ -93,6 +93,3 @@ export function serveEntities<
   );
   return Object.assign(handle, { read }) as never;
 }
-
-/** Adapters replace the global `Request`, so `instanceof` could take a request for a caller. */
-const isRequest = (value: unknown): value is Request => typeof (value as Request | null)?.headers?.get === 'function';

@@ -1,7 +1,7 @@
 import { processWide } from '@synod/protocol/internal';
 import { entityInvalidError } from '../../errors.ts';
 import { HttpRefusal, invalidField, publicProblemOf, responseOfProblem } from './problems.ts';
-import { entityIdOf } from './request.ts';
+import { entityIdOf, isRequest } from './request.ts';
 import { readStreamBody, responseOfStream, streamIdsOf } from './subscriptions.ts';
 
 /** Opens a stream with all the checks of one handler. Its messages name their `kind`. */
@@ -62,6 +62,8 @@ export function serveKinds<THandlers extends Readonly<Record<string, Handler>>>(
     throw refusal.reason;
   };
   return async (request, ...context) => {
+    if (!isRequest(request))
+      throw entityInvalidError('argument of the handler', 'pass a standard Request, such as c.req.raw in Hono');
     try {
       const kind = new URL(request.url).pathname.split('/').at(-2) ?? '';
       const handler = kinds.get(kind);

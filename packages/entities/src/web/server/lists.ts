@@ -1,3 +1,4 @@
+import { CONDITIONS } from '../../catalog/conditions.ts';
 import type { EntityListQuery } from '../../catalog/types.ts';
 import { isEntityId } from '../../ids.ts';
 import { type EntityPage, type EntityProblem, MAX_PAGE_ITEMS } from '../wire.ts';
@@ -7,6 +8,8 @@ import { appError, callApp, type EntityService, isDenial } from './service.ts';
 /** The most entities without a view that one page skips. A cursor must not name a hidden entity, so the page fails then. */
 const MAX_HIDDEN = 1_000;
 
+const KEYS = CONDITIONS.split(' ');
+
 type Item = EntityPage['items'][number];
 
 async function queryOf(service: EntityService, name: string, caller: unknown): Promise<EntityListQuery> {
@@ -14,8 +17,13 @@ async function queryOf(service: EntityService, name: string, caller: unknown): P
   if (!Object.hasOwn(lists, name)) throw invalidField('list', 'The server offers no such list.');
   const query = await callApp(`The list "${name}"`, () => lists[name]?.(caller));
   if (isDenial(query)) throw new HttpRefusal(403, 'ENTITY_FORBIDDEN', 'You may not read this list.');
-  if (typeof query !== 'object' || Array.isArray(query))
+  if (typeof query !== 'object' || !query || Array.isArray(query))
     throw appError(`The list "${name}"`, 'it must return a query of list, such as { where: { owner: user.id } }.');
+  // `list` would go on without such a condition.
+  const [wrong] =
+    Object.entries(query).find(([key, value]) => !KEYS.includes(key) || (key === 'where' && value === undefined)) ?? [];
+  if (wrong !== undefined)
+    throw appError(`The list "${name}"`, `its condition "${wrong}" is unknown or undefined; use ${KEYS.join(', ')}.`);
   return query as EntityListQuery;
 }
 

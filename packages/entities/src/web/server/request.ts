@@ -18,6 +18,10 @@ export interface Incoming {
   readonly context: unknown;
 }
 
+/** Adapters replace the global `Request`, so `instanceof` could take a request for a caller. */
+export const isRequest = (value: unknown): value is Request =>
+  typeof (value as Request | null)?.headers?.get === 'function';
+
 /** Returns undefined for the path of streams and lists. */
 export function entityIdOf(request: Request): string | undefined {
   const { pathname, searchParams } = new URL(request.url);

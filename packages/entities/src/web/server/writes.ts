@@ -49,7 +49,7 @@ export async function sendForCaller(service: EntityService, write: HttpWrite): P
   const options = { by, key, ...(conditions.namesRevisions && { [AT_REVISION]: before.revision }) };
   const snapshot = await service.entities.get(id).send(event, options);
   if (snapshot.outcome?.taken === false)
-    throw new HttpRefusal(409, 'EVENT_NOT_TAKEN', refusalText(service, snapshot, by, event));
+    throw new HttpRefusal(409, 'EVENT_NOT_TAKEN', refusalText(service, id, snapshot, by, event));
   return showWritten(service, id, by, snapshot);
 }
 
@@ -58,10 +58,12 @@ const isRepeatedConditional = async (service: EntityService, { id, key, conditio
   conditions.isPresent && key !== undefined && (await storedReceipt(service.instance, id, key)) !== undefined;
 
 /** A failure of the app's function must not hide the refusal. */
-function refusalText(service: EntityService, ...refused: [EntitySnapshot, unknown, EventObject]): string {
+function refusalText(service: EntityService, id: string, ...refused: [EntitySnapshot, unknown, EventObject]): string {
   const { reasons } = service.options;
   try {
-    return (reasons && reasonFor(service.instance.machine, reasons, refused)) ?? NOT_TAKEN;
+    // The caller may have lost its view just before the event.
+    if (!reasons || !service.show(id, refused[0], refused[1])) return NOT_TAKEN;
+    return reasonFor(service.instance.machine, reasons, refused) ?? NOT_TAKEN;
   } catch (error) {
     service.report(appError('The option "reasons"', error));
     return NOT_TAKEN;
