@@ -38,6 +38,29 @@ describe('the shop example', { tags: 'exhaustive' }, () => {
     for (const id of ['cart', 'paying']) await expect.poll(() => json('GET', id)).toMatchObject(PAID);
   });
 
+  it("lists each user's own orders, and gives a reason for each refusal", async () => {
+    const folder = await shopFolder();
+    const withBob = read(`${SHOP}/users.ts`).replace('[ann, max]', "[ann, max, { ...ann, id: 'bob' }]");
+    await writeFile(join(folder, 'users.ts'), withBob);
+    const { json } = await startShop(folder);
+    const as = (user: string) => ({ authorization: `Bearer ${user}` });
+    await json('PUT', '1');
+    await json('PUT', '2', undefined, as('bob'));
+    for (const [user, ids] of Object.entries({ ann: ['1'], bob: ['2'], max: ['1', '2'] }))
+      expect(await json('GET', '-?list=mine', undefined, as(user))).toMatchObject({ items: ids.map((id) => ({ id })) });
+
+    const reasonFor = async (event: object, user = 'ann') => (await json('POST', '1', event, as(user))).detail;
+    expect(await reasonFor(PAY)).toBe('The cart is empty.');
+    expect(await reasonFor(PAY, 'max')).toBe('Only the customer can change or pay this order.');
+    expect(await reasonFor({ type: 'REMOVE', item: 'tea' })).toBe('That item is not in the cart.');
+    expect(await reasonFor({ type: 'NOTE', text: '' })).toBe('Only a manager can do that.');
+    expect(await reasonFor({ type: 'RETRY' })).toBe('Only a stalled payment can be retried.');
+    expect(await reasonFor({ type: 'REFUND' }, 'max')).toBe('Only a paid order can be refunded.');
+    await json('POST', '1', { type: 'ADD', item: 'tea' });
+    await json('POST', '1', PAY);
+    expect(await reasonFor(PAY)).toBe('The order has already left the cart.');
+  });
+
   it('gives stored orders the edited code in development, and does not serve its data as files', async () => {
     const folder = await shopFolder();
     const vite = shell(folder, 'DATABASE_URL= node node_modules/vite/bin/vite.js --port 0');

@@ -7,6 +7,11 @@ import { ann, userOf } from './users.ts';
 
 type Host = Pick<EntitiesOptions<typeof orderMachine>, 'system' | 'store'>;
 
+const TOO_EARLY_OR_LATE: Record<string, string> = {
+  RETRY: 'Only a stalled payment can be retried.',
+  REFUND: 'Only a paid order can be refunded.',
+};
+
 export async function createApi(host: Host, machine = orderMachine) {
   const orders = await entities({
     ...host,
@@ -17,7 +22,7 @@ export async function createApi(host: Host, machine = orderMachine) {
     migrate: {
       1: { context: (old) => ({ ...emptyOrder, customer: ann.id, ...old }), children: { '0.order.paying': null } },
     },
-    // The operator's dashboard shows these columns and a week of steps, but no card.
+    // Lists filter by these fields. The operator's dashboard shows them and a week of steps, but no card.
     fields: ({ context }) => ({ customer: context.customer, cents: totalOf(context.items) }),
     historyMs: 7 * 86_400_000,
     redact: ['card'],
@@ -34,7 +39,16 @@ export async function createApi(host: Host, machine = orderMachine) {
       RETRY: true,
       REFUND: true,
     },
-    // Only this value leaves the server.
+    // A refused event gets the text of the guard that was false.
+    reasons: {
+      isCustomer: 'Only the customer can change or pay this order.',
+      isManager: 'Only a manager can do that.',
+      isInCart: 'That item is not in the cart.',
+      isPayable: ({ context }) => (context.items.length > 0 ? 'An item is no longer sold.' : 'The cart is empty.'),
+      '*': (_order, _user, { type }) => TOO_EARLY_OR_LATE[type] ?? 'The order has already left the cart.',
+    },
+    lists: { mine: (user) => (user.role === 'manager' ? {} : { where: { customer: user.id } }) },
+    // Only this value leaves the server, also for each item of a list.
     view: ({ value, status, context: { customer, items, receipt, declines, card, note } }, user) => {
       const shared = { state: value, status, items, cents: totalOf(items), receipt, declines };
       if (user.role === 'manager') return { ...shared, note, card: undefined };

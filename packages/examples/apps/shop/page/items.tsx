@@ -2,7 +2,7 @@ import { productOf, products } from '../catalog.ts';
 import { Button } from './button.tsx';
 import type { OrderProps } from './use-order.ts';
 
-const money = (cents: number) => (cents / 100).toLocaleString('en', { style: 'currency', currency: 'EUR' });
+export const money = (cents: number) => (cents / 100).toLocaleString('en', { style: 'currency', currency: 'EUR' });
 
 type Props = OrderProps & { editable: boolean };
 

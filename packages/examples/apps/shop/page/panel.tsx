@@ -4,9 +4,9 @@ import { Checkout, Management } from './forms.tsx';
 import { Items } from './items.tsx';
 import { type OrderProps, useOrder, type View } from './use-order.ts';
 
-const CONNECTIONS = { connecting: 'Connecting', live: 'Live', reconnecting: 'Reconnecting' };
+export const CONNECTIONS = { connecting: 'Connecting', live: 'Live', reconnecting: 'Reconnecting' };
 
-const STATES: Record<View['state'], [title: string, detail: string]> = {
+export const STATES: Record<View['state'], [title: string, detail: string]> = {
   cart: ['In the cart', 'An unpaid order expires after a day.'],
   paying: ['Paying', 'The bank is charging the card.'],
   waiting: ['Waiting for the bank', 'The bank did not answer. The next try follows shortly.'],
