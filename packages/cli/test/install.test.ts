@@ -76,7 +76,7 @@ async function app(source: string, ...flags: string[]): Promise<string> {
   await cp(join(ROOT, 'packages/cli/test/fixtures/embedding.ts'), join(folder, 'embedding.ts'));
   await cp(join(ROOT, 'packages/cli/test/fixtures/entity-page.ts.txt'), join(folder, 'hook.ts'));
   const web = fencedBlocksOf(await readFile(join(ROOT, 'packages/entities/WEB.md'), 'utf8'));
-  const pages = ['page.ts', 'expense.tsx'];
+  const pages = ['page.ts', 'expense.tsx', 'expenses.tsx'];
   await writeFile(join(folder, 'server.ts'), `${web[0]?.text}\nexport { api };`);
   for (const name of pages) await writeFile(join(folder, name), web.find(({ info }) => info === name)?.text ?? name);
   const compilerOptions = {

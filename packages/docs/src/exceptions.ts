@@ -29,7 +29,7 @@ export const BLOCKS_TESTED_ELSEWHERE: readonly SnippetRule[] = [
   [/^runtime\/README/, /^nginx/, 'inspector/test/websocket-listeners.test.ts'],
   [/^packages\/entities\/STORES/, /^sql.*GRANT/s, 'packages/entities/test/stores/postgres.test.ts'],
   [/^packages\/entities\/STORES/, /^sql/, 'packages/entities/test/stores/postgres-data.test.ts'],
-  [/^packages\/entities\/WEB/, /^tsx? (page|expense)\./, 'packages/entities/test/page/react.browser.test.ts'],
+  [/^packages\/entities\/WEB/, /^tsx? (page|expenses?)\./, 'packages/entities/test/page/react.browser.test.ts'],
   [/^packages\/entities\/WEB/, /^nginx/, 'packages/docs/test/shop-nginx.test.ts'],
   [/^packages\/transactions\/POSTGRES/, /^ts/, 'packages/transactions/test/postgres-host.test.ts'],
   [/^packages\/kv\/API/, /^ts/, 'packages/kv/test/api/manual.test.ts'],

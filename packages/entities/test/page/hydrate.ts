@@ -1,6 +1,7 @@
+import { createElement, StrictMode } from 'react';
 import { flushSync } from 'react-dom';
-import { hydrateRoot } from 'react-dom/client';
-import { app, type Props } from './app.ts';
+import { createRoot, hydrateRoot } from 'react-dom/client';
+import { app, type Props, screens } from './app.ts';
 
 declare const notes: Props[];
 
@@ -14,6 +15,10 @@ Object.assign(window, {
   change(props: Partial<Props>) {
     flushSync(() => root.render(app([{ ...(notes[0] as Props), ...props }])));
     return document.querySelector('button')?.textContent;
+  },
+  show(name: keyof typeof screens) {
+    const screen = createRoot(document.body.appendChild(document.createElement('div')));
+    screen.render(createElement(StrictMode, null, createElement(screens[name])));
   },
   hide(value: boolean) {
     Object.defineProperty(document, 'hidden', { value, configurable: true });

@@ -10,19 +10,19 @@ import { useBrowser } from '@synod/test-support/browser';
 import { fencedBlocksOf } from '@synod/test-support/command/walkthrough';
 import { renderToString } from 'react-dom/server';
 import * as v from 'valibot';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished, type TestContext } from 'vitest';
 import { assign, createMachine } from 'xstate';
 import { entities } from '../../src/index.ts';
-import { serveEntities } from '../../src/web/server/index.ts';
-import { app } from './app.ts';
+import { serveEntities, serveKinds } from '../../src/web/server/index.ts';
+import { app, type screens } from './app.ts';
 import { bundle, serveNotes } from './notes.ts';
 
 const open = useBrowser();
 
-/** Serves a page and its script, and passes writes and streams to `api`. Returns the page's URL. */
+/** Serves a page and its script, and passes other requests to `api`. Returns the page's URL. */
 async function serve(html: string, code: string, api: (request: Request) => unknown): Promise<string> {
   const route = (request: Request) => {
-    if (request.method !== 'GET') return api(request);
+    if (!['/', '/page.js', '/favicon.ico'].includes(new URL(request.url).pathname)) return api(request);
     const page = `<!doctype html>${html}<script type="module" src="/page.js"></script>`;
     const [body, type] = request.url.endsWith('/page.js') ? [code, 'javascript'] : [page, 'html'];
     return new Response(body, { headers: { 'content-type': `text/${type}; charset=utf-8` } });
@@ -31,6 +31,15 @@ async function serve(html: string, code: string, api: (request: Request) => unkn
   onTestFinished(() => server.close().closeAllConnections());
   await once(server, 'listening');
   return `http://127.0.0.1:${(server.address() as AddressInfo).port}/`;
+}
+
+/** Opens one of the screens of app.ts. */
+async function openScreen(context: TestContext, name: keyof typeof screens, api: (request: Request) => unknown) {
+  const { code } = await bundle('./hydrate.ts');
+  const url = await serve('<main></main><script>const notes = []</script>', `${code}\nwindow.show('${name}');`, api);
+  const { page, complaints } = await open(context, url);
+  const shows = (selector: string, text: string) => expect.poll(() => page.textContent(selector)).toBe(text);
+  return { url, page, complaints, shows };
 }
 
 it('renders on a server without sharing views between requests', async () => {
@@ -86,7 +95,93 @@ it('hydrates 100 hooks in StrictMode on one connection, and follows the id and t
   expect(complaints).toEqual([]);
 });
 
-it('runs the client and the component of the manual', { tags: 'exhaustive' }, async (context) => {
+it('keeps typed text through five renewals of tokens that last ten seconds', {
+  tags: 'exhaustive',
+}, async (context) => {
+  const { api, notes, options, clock } = await serveNotes('1');
+  // A token is the time of its expiry.
+  options.caller.mockImplementation(async ({ headers }) =>
+    Number(headers.get('authorization')) > clock.now() ? 'ann' : undefined,
+  );
+  const streamTokens = new Set<string | null>();
+  const { page, complaints, shows } = await openScreen(context, 'Editor', (request) => {
+    if (request.url.endsWith('/token')) return new Response(`${clock.now() + 10_000}`);
+    if (request.url.endsWith('/-')) streamTokens.add(request.headers.get('authorization'));
+    return api(request);
+  });
+  await shows('p', ' live');
+  await page.focus('input');
+  for (const renewal of [1, 2, 3, 4, 5]) {
+    await page.keyboard.type(`${renewal}`);
+    await clock.advance(10_000);
+    await notes.get('1').send({ type: 'ADD', text: '+' });
+    await shows('p', `${'+'.repeat(renewal)} live`);
+    expect(streamTokens.size).toBe(renewal + 1);
+  }
+  expect(await page.inputValue('input:focus')).toBe('12345');
+  await page.locator('input').blur();
+  await shows('p', '+++++12345 live');
+  expect(complaints).toEqual([]);
+});
+
+it('loads nothing while the id is undefined', { tags: 'exhaustive' }, async (context) => {
+  const { api, notes } = await serveNotes('1');
+  await notes.get('1').send({ type: 'ADD', text: 'a' });
+  const requests: Request[] = [];
+  const { page, complaints, shows } = await openScreen(context, 'Chooser', (request) => {
+    requests.push(request.clone());
+    return api(request);
+  });
+  await shows('button', 'waiting connecting');
+  await page.click('button');
+  await shows('button', 'a live');
+  await page.click('button');
+  await shows('button', 'waiting connecting');
+  await expect.poll(() => notes.status().pending).toBe(0);
+  expect(await Promise.all(requests.map((request) => request.json()))).toEqual([{ ids: ['1'] }]);
+  expect(complaints).toEqual([]);
+});
+
+it('keeps a list live, loads more, and reads it again after a write', { tags: 'exhaustive' }, async (context) => {
+  const { api, notes } = await serveNotes('1', '2', '3', '4');
+  await notes.get('2').send({ type: 'GIVE', to: 'bob' });
+  const { page, complaints, shows } = await openScreen(context, 'List', api);
+  await shows('p', '1,3 live');
+  await notes.get('3').send({ type: 'ADD', text: 'a' });
+  await shows('p', '1,3a live');
+  await page.getByText('More').click();
+  await shows('p', '1,3a,4 live');
+  expect(await page.getByText('More').count()).toBe(0);
+  await page.getByText('Create').click();
+  await shows('p', '0,1,3a,4 live');
+  await notes.get('1').send({ type: 'GIVE', to: 'bob' });
+  await shows('p', '0,3a,4 live');
+  expect(complaints).toEqual([]);
+});
+
+it('answers the writes of three windows that follow three kinds over HTTP/1.1', {
+  tags: 'exhaustive',
+}, async (context) => {
+  const [a, b, c] = [await serveNotes('1'), await serveNotes('1'), await serveNotes('1')];
+  // The path /api/a has the name of its kind twice.
+  const api = serveKinds({ a: a.api, b: b.api, c: c.api });
+  const streams: AbortSignal[] = [];
+  const { url, page, complaints } = await openScreen(context, 'Kinds', (request) => {
+    if (request.url.endsWith('/-')) streams.push(request.signal);
+    return api(request);
+  });
+  const others = [await page.context().newPage(), await page.context().newPage()];
+  await Promise.all(others.map((other) => other.goto(url)));
+  const windows = [page, ...others];
+  const texts = async () => (await Promise.all(windows.map((each) => each.locator('button').allTextContents()))).flat();
+  await expect.poll(texts).toEqual(Array(9).fill(' live'));
+  await expect.poll(() => streams.filter(({ aborted }) => !aborted).length).toBe(3);
+  for (const each of windows) for (const button of await each.locator('button').all()) await button.click();
+  await expect.poll(texts).toEqual(Array(9).fill('+++ live'));
+  expect(complaints).toEqual([]);
+});
+
+it('runs the client and the components of the manual', { tags: 'exhaustive' }, async (context) => {
   const machine = createMachine({
     context: { cents: 0 },
     initial: 'draft',
@@ -103,14 +198,16 @@ it('runs the client and the component of the manual', { tags: 'exhaustive' }, as
     events: { SUBMIT: v.object({ cents: v.number() }), APPROVE: true },
     view: ({ value, context }) => ({ state: value, cents: context.cents }),
     create: { input: () => ({}) },
+    lists: { mine: () => ({}) },
   });
   const blocks = fencedBlocksOf(await readFile(new URL('../../WEB.md', import.meta.url), 'utf8'));
   const textOf = (name: string) => blocks.find(({ info }) => info === name)?.text;
-  const source = `${textOf('expense.tsx')}${textOf('page.ts')?.replace(/^import type.*/m, '')}
+  const source = `${['expense.tsx', 'expenses.tsx', 'page.ts'].map(textOf).join('')}
     import { createRoot } from 'react-dom/client';
-    createRoot(document.querySelector('main')).render(<Expense id="17" />);`
+    createRoot(document.querySelector('main')).render(<><Expense id="17" /><MyExpenses /></>);`
+    .replace(/^import type.*/gm, '')
     .replace('synod/entities/client', '../../src/web/client/index.ts')
-    .replace('synod/entities/react', '../../src/web/client/react.ts');
+    .replaceAll('synod/entities/react', '../../src/web/client/react.ts');
   const manual = {
     name: 'manual',
     resolveId: (id: string) => (id.endsWith('manual.tsx') ? id : null),
@@ -120,6 +217,7 @@ it('runs the client and the component of the manual', { tags: 'exhaustive' }, as
   const { page, complaints } = await open(context, await serve('<main></main>', code, api));
   await page.getByRole('button').click();
   await page.getByText('950 cents, approved (live)').waitFor();
+  await expect.poll(() => page.locator('li').allTextContents()).toEqual(['950 cents, approved']);
   expect([await page.title(), await page.getByRole('button').isDisabled(), complaints]).toEqual([
     '950 cents',
     true,
