@@ -29,7 +29,8 @@ interface Part extends Reader {
 
 const parts = new Set<Part>();
 
-const routeOf = ({ url, kind }: Endpoint) => kind && url.replace(`/${kind}`, '');
+/** The URL without its kind. The host or an earlier segment may begin with the same name. */
+const routeOf = ({ url, kind }: Endpoint) => kind && url.replace(RegExp(`(.*)/${kind}`), '$1');
 
 /** The part, and one part of each other kind that can share its request. */
 function groupOf(part: Part): Part[] {
