@@ -1,0 +1,123 @@
+/** @module-tag slow */
+
+// The real client against the real handler, on virtual time. Each seed gives one run with all kinds of faults.
+
+import { fuzzRuns } from '@synod/test-support/fuzz';
+import { describe, expect, it } from 'vitest';
+import { range } from '../instances.ts';
+import { Balancer } from './live/balancer.ts';
+import { type End, faultsOf } from './live/faults.ts';
+import { Operator } from './live/operator.ts';
+import { Page, type Subject } from './live/page.ts';
+import { EntityRecord, EVERYONE, type Note } from './live/record.ts';
+import { KINDS, NODES, Servers } from './live/servers.ts';
+import { World } from './live/world.ts';
+
+const STEP_MS = 500;
+
+/** The time between the beginnings of two faults. Some faults last longer, so they overlap. */
+const FAULT_MS = 25_000;
+
+/** After the last fault and the last write, each page must be live and current within this time. */
+const RECOVERY_MS = 45_000;
+
+const USERS = ['ann', 'bob'];
+
+const REQUIRED = [
+  ...['maxSubscriptions', 'maxActive', 'maxPending'].map((limit) => `refusal with a small ${limit}`),
+  ...['cut connection', 'stalled connection', 'silent network', 'lost answer'],
+  ...['expired token', 'caller throws', 'caller hangs'],
+  ...['kill', 'restart', 'partition', 'store outage', 'deletion and re-creation', 'change of owner'],
+  ...['write', 'write with ifRevision', 'outdated ifRevision', 'definite failure', 'indefinite failure'],
+  ...['live view', 'reconnecting view', 'list with members'],
+];
+
+async function run(world: World): Promise<void> {
+  const servers = new Servers(world);
+  const [balancer, operator] = [new Balancer(world, servers), new Operator(world, servers)];
+  const subjects: Subject[] = KINDS.flatMap((kind) =>
+    range(4).map((at) => ({ kind, id: `n${at}`, record: new EntityRecord(`${kind}/n${at}`, USERS) })),
+  );
+  const anyOwner = () => world.pick([...USERS, EVERYONE, EVERYONE]);
+  for (const node of NODES) await servers.start(node);
+  for (const subject of subjects) await world.settle(operator.create(subject, anyOwner()));
+  const pages = USERS.flatMap((user) =>
+    ['joined', 'single'].map((route) => new Page(world, balancer, subjects, user, route)),
+  );
+  for (const page of pages) {
+    for (const subject of subjects) if (world.random() < 0.6) page.toggleEntity(subject);
+    page.toggleList();
+  }
+
+  async function step(): Promise<void> {
+    await world.clock.advance(STEP_MS);
+    for (const page of pages) page.check();
+    expect(pages.flatMap(({ faults }) => faults)).toEqual([]);
+  }
+
+  async function expectWithin(ms: number, remaining: () => unknown[]): Promise<void> {
+    for (const end = Date.now() + ms; Date.now() < end && remaining().length > 0; ) await step();
+    expect(remaining()).toEqual([]);
+  }
+
+  function act(): void {
+    const every = (ms: number) => world.random() < STEP_MS / ms;
+    if (every(2_000)) void world.pick(pages).write();
+    if (every(5_000)) world.pick(pages).toggleEntity();
+    if (every(40_000)) world.pick(pages).toggleList();
+    if (every(3_000)) void operator.write(world.pick(subjects));
+    if (every(40_000)) void operator.write(world.pick(subjects), anyOwner());
+    if (every(60_000)) void operator.recreate(world.pick(subjects), anyOwner());
+  }
+
+  const [faults, lasting] = [faultsOf(world, servers, balancer, pages), new Map<End, number>()];
+  for (let nextAt = 0; faults.length > 0 || lasting.size > 0; await step()) {
+    act();
+    for (const [end, at] of lasting) if (at <= Date.now() && lasting.delete(end)) await end();
+    if (Date.now() < nextAt) continue;
+    nextAt = Date.now() + FAULT_MS;
+    const end = await faults.splice(world.between(0, faults.length - 1), 1)[0]?.();
+    if (end) lasting.set(end, Date.now() + world.pick([5_000, 20_000, 70_000]));
+  }
+
+  // Writes end, and each has taken effect as its answer said.
+  await expectWithin(120_000, () => [...operator.busy, ...pages.filter(({ pending }) => pending > 0)]);
+  const stored = new Map<Subject, Note>();
+  for (const subject of subjects) stored.set(subject, await world.settle(operator.read(subject)));
+  for (const [{ record }, note] of stored) record.checkStored(note);
+
+  await expectWithin(RECOVERY_MS, () => pages.flatMap((page) => page.differencesFrom(stored)));
+
+  // Closed pages leave nothing behind.
+  for (const page of pages) page.close();
+  const statuses = () =>
+    [...servers.running.values()].flatMap(({ kinds }) => KINDS.map((kind) => kinds[kind].status()));
+  await expectWithin(60_000, () => [
+    ...[...balancer.connections].map(({ request }) => request.url),
+    ...[...world.pageTimers].map(() => 'a timer of a page'),
+    ...statuses().filter(({ active, pending }) => active + pending > 0),
+  ]);
+  for (const node of NODES) await world.shutdown(node);
+  await world.clock.advance(60_000);
+  expect(world.clock.pending, 'timers of the servers').toBe(0);
+}
+
+describe('pages under faults', () => {
+  const { numRuns, seed: first } = fuzzRuns(10);
+  const seeds = range(Math.ceil(numRuns)).map((at) => first + at);
+  const covered = new Map<string, number>();
+  const cover = (what: string) => void covered.set(what, (covered.get(what) ?? 0) + 1);
+
+  it.for(seeds)('tell the truth, and recover, with the seed %i', { timeout: 120_000 }, async (seed) => {
+    await run(new World(seed, cover)).catch((error: Error) => {
+      error.message += `\nTo repeat: FUZZ=1 FUZZ_SEED=${seed} npm run fuzz -- live.fuzz`;
+      throw error;
+    });
+  });
+
+  it('have met each kind of fault', () => {
+    const counts = [...covered].map(([what, count]) => `${what}: ${count}`).sort();
+    process.stdout.write(`${seeds.length} runs covered ${counts.join(', ')}\n`);
+    expect(REQUIRED.filter((what) => !covered.has(what))).toEqual([]);
+  });
+});
