@@ -281,6 +281,15 @@ describe('the stream', () => {
     expect([...states]).toEqual(['live true undefined']);
   });
 
+  it('keeps its view if the token expires before the first message of a new stream', async () => {
+    const { options, until, watch } = await start(['1', '2']);
+    const note = watch('1');
+    await until(note.isLive);
+    options.caller.mockResolvedValueOnce('ann').mockResolvedValueOnce(undefined);
+    await until(watch('2').isLive);
+    expect(note.seen).toEqual(['']);
+  });
+
   it.each([false, true])('in a hidden tab is live only with liveWhenHidden: %s', async (liveWhenHidden) => {
     const { watch, until } = await start(['1'], { liveWhenHidden });
     vi.stubGlobal('document', { hidden: true });

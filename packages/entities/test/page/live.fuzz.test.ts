@@ -3,7 +3,7 @@
 // The real client against the real handler, on virtual time. Each seed gives one run with all kinds of faults.
 
 import { fuzzRuns } from '@synod/test-support/fuzz';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { range } from '../instances.ts';
 import { Balancer } from './live/balancer.ts';
 import { type End, faultsOf } from './live/faults.ts';
@@ -32,6 +32,10 @@ const REQUIRED = [
   ...['live view', 'reconnecting view', 'list with members'],
 ];
 
+function expectNone(faults: readonly string[]): void {
+  if (faults.length > 0) expect.fail(faults.join('\n'));
+}
+
 async function run(world: World): Promise<void> {
   const servers = new Servers(world);
   const [balancer, operator] = [new Balancer(world, servers), new Operator(world, servers)];
@@ -44,6 +48,11 @@ async function run(world: World): Promise<void> {
   const pages = USERS.flatMap((user) =>
     ['joined', 'single'].map((route) => new Page(world, balancer, subjects, user, route)),
   );
+  // The clients of a process share state, so the pages of a failed run would disturb the next one.
+  onTestFinished(async () => {
+    for (const page of pages) page.close();
+    await world.clock.advance(STEP_MS);
+  });
   for (const page of pages) {
     for (const subject of subjects) if (world.random() < 0.6) page.toggleEntity(subject);
     page.toggleList();
@@ -52,12 +61,12 @@ async function run(world: World): Promise<void> {
   async function step(): Promise<void> {
     await world.clock.advance(STEP_MS);
     for (const page of pages) page.check();
-    expect(pages.flatMap(({ faults }) => faults)).toEqual([]);
+    expectNone(pages.flatMap(({ faults }) => faults));
   }
 
-  async function expectWithin(ms: number, remaining: () => unknown[]): Promise<void> {
+  async function expectWithin(ms: number, remaining: () => string[]): Promise<void> {
     for (const end = Date.now() + ms; Date.now() < end && remaining().length > 0; ) await step();
-    expect(remaining()).toEqual([]);
+    expectNone(remaining());
   }
 
   function act(): void {
@@ -81,7 +90,10 @@ async function run(world: World): Promise<void> {
   }
 
   // Writes end, and each has taken effect as its answer said.
-  await expectWithin(120_000, () => [...operator.busy, ...pages.filter(({ pending }) => pending > 0)]);
+  await expectWithin(120_000, () => [
+    ...[...operator.busy].map(({ record }) => `The change of ${record.name} has not ended`),
+    ...pages.filter(({ pending }) => pending > 0).map(() => 'A write of a page has not ended'),
+  ]);
   const stored = new Map<Subject, Note>();
   for (const subject of subjects) stored.set(subject, await world.settle(operator.read(subject)));
   for (const [{ record }, note] of stored) record.checkStored(note);
@@ -93,9 +105,11 @@ async function run(world: World): Promise<void> {
   const statuses = () =>
     [...servers.running.values()].flatMap(({ kinds }) => KINDS.map((kind) => kinds[kind].status()));
   await expectWithin(60_000, () => [
-    ...[...balancer.connections].map(({ request }) => request.url),
-    ...[...world.pageTimers].map(() => 'a timer of a page'),
-    ...statuses().filter(({ active, pending }) => active + pending > 0),
+    ...[...balancer.connections].map(({ request }) => `A connection to ${request.url} is left`),
+    ...[...world.pageTimers].map(() => 'A timer of a page is left'),
+    ...statuses()
+      .filter(({ active, pending }) => active + pending > 0)
+      .map(({ active, pending }) => `${active} active entities and ${pending} requests are left`),
   ]);
   for (const node of NODES) await world.shutdown(node);
   await world.clock.advance(60_000);

@@ -15,6 +15,8 @@ export interface Reader {
   readonly ids: readonly string[];
   /** Called for each request that carries the ids. */
   opened(): void;
+  /** Called for each text of a request that the server has accepted. */
+  accepted(): void;
   receive(id: string, message: StreamMessage): void;
 }
 
@@ -69,7 +71,10 @@ async function connect(first: Part): Promise<void> {
     // The handler writes each message as one line.
     const lines = ((rest ?? '') + text).split('\n');
     rest = lines.pop();
-    for (const part of carried()) part.extend();
+    for (const part of carried()) {
+      part.extend();
+      part.accepted();
+    }
     for (const line of lines) {
       if (!line.startsWith('data:')) continue;
       const message: StreamMessage = JSON.parse(line.slice('data:'.length));
