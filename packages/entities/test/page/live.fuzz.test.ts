@@ -2,7 +2,6 @@
 
 // The real client against the real handler, on virtual time. Each seed gives one run with all kinds of faults.
 
-import { fuzzRuns } from '@synod/test-support/fuzz';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { range } from '../instances.ts';
 import { Balancer } from './live/balancer.ts';
@@ -45,17 +44,20 @@ async function run(world: World): Promise<void> {
   const anyOwner = () => world.pick([...USERS, EVERYONE, EVERYONE]);
   for (const node of NODES) await servers.start(node);
   for (const subject of subjects) await world.settle(operator.create(subject, anyOwner()));
-  const pages = USERS.flatMap((user) =>
-    ['joined', 'single'].map((route) => new Page(world, balancer, subjects, user, route)),
-  );
+  const open = (user: string, route: string, tokenMs: number) =>
+    new Page(world, balancer, subjects, { user, route, tokenMs });
+  const busy = [open('ann', 'joined', 10_000), open('bob', 'single', 10_000), open('bob', 'joined', 60_000)];
+  // Each new stream reads its entities again. Only the streams of an idle page depend on the server's watches for long.
+  const idle = USERS.map((user) => open(user, 'single', 3_600_000));
+  const pages = [...busy, ...idle];
   // The clients of a process share state, so the pages of a failed run would disturb the next one.
   onTestFinished(async () => {
     for (const page of pages) page.close();
     await world.clock.advance(STEP_MS);
   });
   for (const page of pages) {
-    for (const subject of subjects) if (world.random() < 0.6) page.toggleEntity(subject);
-    page.toggleList();
+    for (const subject of subjects) if (idle.includes(page) || world.random() < 0.6) page.toggleEntity(subject);
+    if (busy.includes(page)) page.toggleList();
   }
 
   async function step(): Promise<void> {
@@ -71,9 +73,9 @@ async function run(world: World): Promise<void> {
 
   function act(): void {
     const every = (ms: number) => world.random() < STEP_MS / ms;
-    if (every(2_000)) void world.pick(pages).write();
-    if (every(5_000)) world.pick(pages).toggleEntity();
-    if (every(40_000)) world.pick(pages).toggleList();
+    if (every(2_000)) void world.pick(busy).write();
+    if (every(5_000)) world.pick(busy).toggleEntity();
+    if (every(40_000)) world.pick(busy).toggleList();
     if (every(3_000)) void operator.write(world.pick(subjects));
     if (every(40_000)) void operator.write(world.pick(subjects), anyOwner());
     if (every(60_000)) void operator.recreate(world.pick(subjects), anyOwner());
@@ -86,7 +88,7 @@ async function run(world: World): Promise<void> {
     if (Date.now() < nextAt) continue;
     nextAt = Date.now() + FAULT_MS;
     const end = await faults.splice(world.between(0, faults.length - 1), 1)[0]?.();
-    if (end) lasting.set(end, Date.now() + world.pick([5_000, 20_000, 70_000]));
+    if (end) lasting.set(end, Date.now() + (end.isLong ? 70_000 : world.pick([5_000, 20_000, 70_000])));
   }
 
   // Writes end, and each has taken effect as its answer said.
@@ -117,12 +119,12 @@ async function run(world: World): Promise<void> {
 }
 
 describe('pages under faults', () => {
-  const { numRuns, seed: first } = fuzzRuns(10);
-  const seeds = range(Math.ceil(numRuns)).map((at) => first + at);
+  const { FUZZ = 1, FUZZ_SEED = 1 } = process.env;
+  const seeds = range(2 * Number(FUZZ)).map((at) => Number(FUZZ_SEED) + at);
   const covered = new Map<string, number>();
   const cover = (what: string) => void covered.set(what, (covered.get(what) ?? 0) + 1);
 
-  it.for(seeds)('tell the truth, and recover, with the seed %i', { timeout: 120_000 }, async (seed) => {
+  it.for(seeds)('tell the truth, and recover, with the seed %i', async (seed) => {
     await run(new World(seed, cover)).catch((error: Error) => {
       error.message += `\nTo repeat: FUZZ=1 FUZZ_SEED=${seed} npm run fuzz -- live.fuzz`;
       throw error;

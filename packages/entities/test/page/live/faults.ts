@@ -6,7 +6,10 @@ import type { World } from './world.ts';
 
 /** Begins a fault, and may return the function that ends it. Both may let time run. */
 type Fault = () => Promise<End | undefined> | End | undefined;
-export type End = () => unknown;
+export type End = (() => unknown) & { readonly isLong?: boolean };
+
+/** A silent fault must last longer than a live view may lag. */
+const long = (end: End): End => Object.assign(end, { isLong: true });
 
 /** Returns all faults. Several may last at the same time. */
 export function faultsOf(world: World, servers: Servers, balancer: Balancer, pages: readonly object[]): Fault[] {
@@ -67,7 +70,7 @@ export function faultsOf(world: World, servers: Servers, balancer: Balancer, pag
   function partition(): End {
     const node = world.pick(NODES);
     isolated.add(node);
-    return () => isolated.delete(node);
+    return long(() => isolated.delete(node));
   }
 
   /** The browser keeps finding networks that carry nothing. Each time, its clients begin a new request. */
@@ -80,7 +83,7 @@ export function faultsOf(world: World, servers: Servers, balancer: Balancer, pag
     };
     void announce();
     world.cover('silent network');
-    return () => balancer.silentPages.delete(page);
+    return long(() => balancer.silentPages.delete(page));
   }
 
   function loseAnswers(): End {

@@ -11,6 +11,12 @@ export interface Subject {
   readonly record: EntityRecord;
 }
 
+interface PageOptions {
+  readonly user: string;
+  readonly route: string;
+  readonly tokenMs: number;
+}
+
 /** A page of one user, whose `headers` function renews a token once it has expired. */
 export class Page {
   /** The broken promises that the page has seen. */
@@ -25,12 +31,11 @@ export class Page {
   readonly #lists = new Map<Kind, { list: LiveList<Api['~types']>; stop(): void }>();
   #writes = 0;
 
-  constructor(world: World, balancer: Balancer, subjects: readonly Subject[], user: string, route: string) {
+  constructor(world: World, balancer: Balancer, subjects: readonly Subject[], { user, route, tokenMs }: PageOptions) {
     this.#world = world;
-    this.#name = `${user}/${route}`;
+    this.#name = `${user}/${route}/${tokenMs}`;
     this.#user = user;
     this.#subjects = subjects;
-    const tokenMs = world.pick([10_000, 60_000, 600_000]);
     let expiry = 0;
     const options = {
       timeoutMs: 60_000,
