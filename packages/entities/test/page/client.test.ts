@@ -290,6 +290,17 @@ describe('the stream', () => {
     expect(note.seen).toEqual(['']);
   });
 
+  it('is not live for an entity that has a pending write, but no subscriber', async () => {
+    const { net, until, pass, watch } = await start();
+    const note = watch('1');
+    await until(note.isLive);
+    net.writes = [hang];
+    void note.send(add('a'));
+    note.stop();
+    await pass(100);
+    expect(watch('1').isLive()).toBe(false);
+  });
+
   it.each([false, true])('in a hidden tab is live only with liveWhenHidden: %s', async (liveWhenHidden) => {
     const { watch, until } = await start(['1'], { liveWhenHidden });
     vi.stubGlobal('document', { hidden: true });

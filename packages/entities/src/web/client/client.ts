@@ -42,6 +42,9 @@ export function clientOf(endpoint: Endpoint): Client {
   function releaseIdle(): void {
     const idle = [...entries].filter(([, entry]) => entry.listeners.size + entry.state.pending === 0);
     for (const [, entry] of idle) entry.release();
+    // A pending write keeps its view, but no stream keeps that current.
+    for (const entry of entries.values())
+      if (entry.listeners.size === 0 && entry.state.connection === 'live') entry.watch().ended();
     for (const [id] of idle.slice(0, -MAX_IDLE)) entries.delete(id);
   }
 
