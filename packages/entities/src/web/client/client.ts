@@ -44,7 +44,7 @@ export function clientOf(endpoint: Endpoint): Client {
     for (const [, entry] of idle) entry.release();
     // A pending write keeps its view, but no stream keeps that current.
     for (const entry of entries.values())
-      if (entry.listeners.size === 0 && entry.state.connection === 'live') entry.watch().ended();
+      if (!entry.listeners.size && entry.state.connection === 'live') entry.watch().ended();
     for (const [id] of idle.slice(0, -MAX_IDLE)) entries.delete(id);
   }
 

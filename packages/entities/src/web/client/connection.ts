@@ -15,8 +15,6 @@ export interface Reader {
   readonly ids: readonly string[];
   /** Called for each request that carries the ids. */
   opened(): void;
-  /** Called for each text of a request that the server has accepted. */
-  accepted(): void;
   receive(id: string, message: StreamMessage): void;
 }
 
@@ -71,10 +69,7 @@ async function connect(first: Part): Promise<void> {
     // The handler writes each message as one line.
     const lines = ((rest ?? '') + text).split('\n');
     rest = lines.pop();
-    for (const part of carried()) {
-      part.extend();
-      part.accepted();
-    }
+    for (const part of carried()) part.extend();
     for (const line of lines) {
       if (!line.startsWith('data:')) continue;
       const message: StreamMessage = JSON.parse(line.slice('data:'.length));
@@ -97,7 +92,10 @@ async function connect(first: Part): Promise<void> {
     if (part.isApart) {
       part.endpoint.kind = undefined;
       setTimeout(() => parts.has(part) && connect(part), retryDelayOf(0, error));
-    } else part.end(error);
+    } else {
+      // A 401 within a stream means an expired token. Only the refusal of a new request takes views away.
+      part.end(rest !== undefined && error?.status === 401 ? unreachableError(error) : error);
+    }
   }
 }
 

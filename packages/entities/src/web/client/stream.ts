@@ -1,6 +1,6 @@
 import { HEARTBEAT_MS, MAX_STREAM_IDS, type ViewedEntity } from '../wire.ts';
 import { type Reader, readStream } from './connection.ts';
-import { idError, isOverLimit, problemError, retryDelayOf, unreachableError } from './errors.ts';
+import { idError, isOverLimit, problemError, retryDelayOf } from './errors.ts';
 import { browser, type Endpoint, isAsleep } from './http.ts';
 import type { EntityClientError } from './types.ts';
 
@@ -95,10 +95,6 @@ export class Stream {
     const [{ signal }, openedAt] = [this.#current, Date.now()];
     const unread = new Set(watchers.keys());
     let loading: ReturnType<typeof setTimeout> | undefined;
-    let isAccepted = false;
-    const accepted = () => {
-      isAccepted = true;
-    };
     const opened = () => {
       for (const watcher of watchers.values()) watcher.opened();
     };
@@ -109,14 +105,12 @@ export class Stream {
       if ('error' in message) watchers.get(id)?.refused(problemError(message.error));
       else watchers.get(id)?.next(message);
     };
-    let error = await readStream({ endpoint: this.#endpoint, ids: [...unread], opened, accepted, receive }, signal);
+    const error = await readStream({ endpoint: this.#endpoint, ids: [...unread], opened, receive }, signal);
     clearTimeout(loading);
     if (signal.aborted) return;
     const isOld = Date.now() - openedAt > HEARTBEAT_MS;
     // The server ends a healthy stream when it is old, or its token has expired. Fresh headers may be accepted.
-    if (error ? error.status === 401 && loading : isOld) return this.reopen();
-    // A token can also expire before the first view. Only the refusal of a new request takes views away.
-    if (error?.status === 401 && isAccepted) error = unreachableError(error);
+    if (error ? (error.cause as EntityClientError | undefined)?.status === 401 && loading : isOld) return this.reopen();
     if (isOld) this.#failures = 0;
     this.#timer ??= setTimeout(() => this.#openWhenLoaded(), retryDelayOf(this.#failures++, error));
     // The ids that had room go on without the new ones, until the next try.
