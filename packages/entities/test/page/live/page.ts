@@ -81,7 +81,7 @@ export class Page {
     const seen = this.#world.random() < 0.3 ? entity.getState() : undefined;
     this.pending++;
     try {
-      await entity.send({ type: 'ADD', mark }, { ifRevision: seen?.revision });
+      await entity.send({ type: 'ADD', mark }, seen?.snapshot && { ifRevision: seen.revision });
       subject.record.acknowledge(mark, seen?.snapshot?.marks.length);
       this.#world.cover(seen?.snapshot ? 'write with ifRevision' : 'write');
     } catch (error) {
