@@ -586,6 +586,20 @@ describe('a list', () => {
     expect(writes).toHaveLength(1);
   });
 
+  it('without items is not live in a hidden tab', async () => {
+    const { list, until } = await startList([]);
+    vi.stubGlobal('document', { hidden: true });
+    onTestFinished(() => void vi.unstubAllGlobals());
+    await until(() => list.getState().connection === 'reconnecting', 100);
+  });
+
+  it('that is refused is read less and less often', async () => {
+    const { net, pass, writes } = await startList([]);
+    net.writes = Array(99).fill(html(403));
+    await pass(70_000);
+    expect(writes.length).toBeLessThan(20);
+  });
+
   it('keeps its members during an outage, and says so', async () => {
     const { net, list, shown, until } = await startList(['1']);
     net.writes = [html(502)];

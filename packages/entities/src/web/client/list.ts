@@ -39,6 +39,7 @@ class List {
   #result: Result = {};
   #reading: AbortController | undefined;
   #isDue = false;
+  #failures = 0;
   #timer: ReturnType<typeof setTimeout> | undefined;
 
   constructor(client: Client, name: string, refreshMs: number) {
@@ -66,10 +67,14 @@ class List {
       this.#reading = undefined;
       // The members stay during an outage.
       this.#show({ page: result.error && deniesAccess(result.error) ? undefined : this.#result.page, ...result });
-    }
+    } else this.#publish();
     const { error } = this.#result;
+    if (!error) this.#failures = 0;
     clearTimeout(this.#timer);
-    this.#timer = setTimeout(this.refresh, error ? retryDelayOf(3, error) : this.#isDue ? 0 : this.#refreshMs);
+    this.#timer = setTimeout(
+      this.refresh,
+      error ? retryDelayOf(this.#failures++, error) : this.#isDue ? 0 : this.#refreshMs,
+    );
   };
 
   #show(result: Result): void {
@@ -92,10 +97,11 @@ class List {
     const items = all.filter(({ snapshot }) => snapshot !== undefined);
     // An item whose whole stream is refused has no view either.
     const late = all.find(({ connection }) => connection !== 'live');
+    const isStopped = error || isAsleep(this.#client.endpoint);
     this.state = {
       items: page && items,
       hasMore: !!page?.next,
-      connection: error ? 'reconnecting' : (late?.connection ?? (page ? 'live' : 'connecting')),
+      connection: isStopped ? 'reconnecting' : (late?.connection ?? (page ? 'live' : 'connecting')),
       error: error ?? (page?.error && problemError(page.error)) ?? late?.error,
     };
     callListeners(this.listeners);
