@@ -31,6 +31,8 @@ const operation = v.object({
   /** The caller, packed like an input. */
   by: v.exactOptional(bytes),
   key: v.exactOptional(textSchema),
+  /** Another spelling of `key`. A use of either counts for both. An owner of 0.4.0 ignores it. */
+  alias: v.exactOptional(textSchema),
   /** The name and id of the entity whose outbox holds the event. */
   sender: v.exactOptional(v.tuple([textSchema, textSchema])),
   /** The version of the receiver's machine on the instance that stored the message. */
@@ -53,6 +55,8 @@ const operation = v.object({
   traceparent: v.exactOptional(textSchema),
 });
 export type EntityOperation = v.InferOutput<typeof operation>;
+
+export const keysOf = ({ key, alias }: EntityOperation): string[] => [key, alias].filter((each) => each !== undefined);
 
 export const argumentBytesOf = ({ event, input, by }: EntityOperation): number =>
   (event?.length ?? 0) + (input?.length ?? 0) + (by?.length ?? 0);

@@ -22,8 +22,15 @@ import { SnapshotCopy } from './snapshot-copy.ts';
 
 const MAX_KEY_LENGTH = 256;
 
-/** The key of an option of `send` that only `serveEntities` passes: the revision that the entity must have. */
-export const AT_REVISION = Symbol.for('synod.atRevision');
+/** The key of the options of a write that only `serveEntities` passes. */
+export const SERVED = Symbol.for('synod.servedWrite');
+
+export interface ServedWrite {
+  /** The revision that the entity must have. */
+  readonly revision?: number | undefined;
+  /** Another spelling of the key. */
+  readonly alias?: string | undefined;
+}
 
 /** The errors that a watcher outlasts, and its pause after one in milliseconds. */
 const OUTAGES = ['ENTITY_STORE_UNAVAILABLE', 'ENTITY_TIMEOUT'];
@@ -178,7 +185,9 @@ export class EntityHandle {
       // The keys of messages between entities begin with "m".
       operation.key = `k${key}`;
     }
-    if (AT_REVISION in Object(options)) operation.after = Reflect.get(options, AT_REVISION);
+    const served: ServedWrite | undefined = Object(options)[SERVED];
+    if (served?.revision !== undefined) operation.after = served.revision;
+    if (served?.alias !== undefined) operation.alias = `k${served.alias}`;
     if (by !== undefined && operation.type !== 'read') operation.by = packCaller(this.#settings.name, by);
   }
 }

@@ -261,6 +261,38 @@ describe('the stream', () => {
     expect(note.getState()).toMatchObject({ connection: 'reconnecting', snapshot: { text: '' } });
   });
 
+  it('is replaced when a slow link has fallen behind', async () => {
+    const { net, watch, until, notes, pass } = await start();
+    const slow = new TransformStream(
+      {
+        transform: (chunk, out) => new Promise((resolve) => setTimeout(resolve, 3_000)).then(() => out.enqueue(chunk)),
+      },
+      { highWaterMark: 1_000 },
+    );
+    net.streams = [(forward) => forward().then((whole) => new Response(whole.body?.pipeThrough(slow), whole))];
+    const note = watch('1');
+    await until(note.isLive, 50);
+    for (let count = 1; count <= 50; count++) {
+      await notes.get('1').send({ type: 'ADD', text: 'a' });
+      await pass(1_000);
+      if (note.isLive()) expect(note.seen.at(-1)?.length).toBeGreaterThan(count - 25);
+    }
+    expect(note.seen.at(-1)).toHaveLength(50);
+  });
+
+  it('is not live while `view` throws', async () => {
+    const { options, watch, until, notes } = await start();
+    vi.spyOn(console, 'warn').mockImplementation(() => {});
+    const note = watch('1');
+    await until(note.isLive);
+    options.view.mockImplementationOnce(() => JSON.parse('a bug'));
+    await notes.get('1').send({ type: 'ADD', text: 'a' });
+    await until(() => note.getState().error);
+    expect(note.isLive()).toBe(false);
+    await until(note.isLive, 50);
+    await Promise.all([add('b')].map(note.send));
+  });
+
   it('stays live while its token is renewed', async () => {
     const { net, options, client, until, notes, watch } = await start();
     options.caller.mockImplementation(async ({ headers }) =>

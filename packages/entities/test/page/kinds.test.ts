@@ -77,6 +77,17 @@ it('a kind whose handler refuses the user does not take the others with it', asy
   expect([note.shown(), memo.shown()]).toEqual(['live,a', 'reconnecting,401']);
 });
 
+it('a kind whose caller hangs is not live, and the others go on', async () => {
+  const { kinds, watch, pass, add } = await start();
+  vi.spyOn(console, 'warn').mockImplementation(() => {});
+  const [note, memo] = [watch('notes'), watch('memos')];
+  await pass(100);
+  kinds.memos.options.caller.mockReturnValue(new Promise(() => {}));
+  await Promise.all([add('notes', 'a'), add('memos', 'b')]);
+  await pass(30_000);
+  expect([note.shown(), memo.shown()]).toEqual(['live,a', 'reconnecting,']);
+});
+
 it('a page goes on after a rollback to separate routes', async () => {
   const { kinds, net, watch, pass, add, open } = await start();
   const [note, memo] = [watch('notes'), watch('memos')];

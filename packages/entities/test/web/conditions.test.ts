@@ -1,7 +1,7 @@
 import * as v from 'valibot';
 import { describe, expect, it } from 'vitest';
 import { and, assign, not, or, setup } from 'xstate';
-import { AT_REVISION } from '../../src/client/handle.ts';
+import { SERVED } from '../../src/client/handle.ts';
 import { callerOf } from '../../src/index.ts';
 import { refusalOfRevision } from '../../src/releases/hosts.ts';
 import { serveEntities } from '../../src/web/server/index.ts';
@@ -56,7 +56,7 @@ describe('a precondition', () => {
 
   it('sees the step of an earlier event in the same commit', async () => {
     const { claims } = await servedClaims();
-    const sent = range(3).map(() => claims.get('1').send(ADD, { [AT_REVISION]: 1 } as never));
+    const sent = range(3).map(() => claims.get('1').send(ADD, { [SERVED]: { revision: 1 } } as never));
     const results = await Promise.allSettled(sent);
     expect(results.map((each) => Object(each).reason?.code)).toEqual([undefined, 'ENTITY_CHANGED', 'ENTITY_CHANGED']);
   });
@@ -82,10 +82,22 @@ describe('an idempotency key', () => {
     expect((await call('ann', 'POST 1', ADD, { 'idempotency-key': header })).view.cents).toBe(5);
   });
 
-  it('of the client is stored as a handler of 0.4.0 would look it up', async () => {
-    const { call, claims } = await servedClaims();
-    await call('ann', 'POST 1', ADD, { 'idempotency-key': '"synod-1"' });
-    expect((await claims.get('1').send(ADD, { key: callerKey(ANN, 'POST', '"synod-1"') })).context.cents).toBe(5);
+  it.each(['abc', '"abc"', 'synod-1', '"synod-1"'])(
+    '%s is stored as a handler of 0.4.0 looks it up',
+    async (header) => {
+      const { call, claims } = await servedClaims();
+      await call('ann', 'POST 1', ADD, { 'idempotency-key': header });
+      expect((await claims.get('1').send(ADD, { key: callerKey(ANN, 'POST', header) })).context.cents).toBe(5);
+    },
+  );
+
+  it('takes effect once if both spellings arrive together, or long after each other', async () => {
+    const { api, call } = await servedClaims();
+    const write = (key: string) => api(requestOf('ann', 'POST 1', ADD, { 'idempotency-key': key }));
+    await Promise.all(['a', '"a"', '"b"', 'b'].map(write));
+    for (const key of range(20)) await write(`"${key}"`);
+    for (const key of range(20)) await write(`${key}`);
+    expect((await call('ann', 'GET 1')).view.cents).toBe(22 * 5);
   });
 });
 

@@ -108,16 +108,17 @@ it('callers with their full share leave room for others', async () => {
   expect(await open(12, 1)).toBe(200);
 });
 
-it('a quiet stream sends a comment every five seconds, unless its caller hangs', async () => {
+it('a quiet stream sends a comment every five seconds, and ends if its caller hangs', async () => {
   const world = new TestInstances();
   let caller: unknown = 'ann';
   const { api } = claimsApi(await world.open('a', claimMachine), { caller: () => caller });
   const comments: unknown[] = [];
   const count = (chunk: Uint8Array) => void (Buffer.from(chunk).toString().startsWith(':') && comments.push(chunk));
-  void (await api(streamRequest())).body?.pipeTo(new WritableStream({ write: count }));
+  const piped = (await api(streamRequest())).body?.pipeTo(new WritableStream({ write: count }));
   await world.clock.advance(21_000);
   expect(comments).toHaveLength(5);
   caller = new Promise(() => {});
   await world.clock.advance(60_000);
-  expect(comments).toHaveLength(6);
+  await piped;
+  expect([comments.length, world.logs[0]?.text]).toEqual([6, expect.stringContaining('took over 10000 ms')]);
 });

@@ -1,4 +1,4 @@
-import type { EntityOperation, NumberedRequest, StoredOutcome } from '../../requests.ts';
+import { type EntityOperation, keysOf, type NumberedRequest, type StoredOutcome } from '../../requests.ts';
 import {
   type CallerRecord,
   type EntityDraft,
@@ -30,9 +30,12 @@ export function classifyRequest(state: EntityState, request: NumberedRequest, no
 /** Records the key of a request. */
 export const withKey = (
   receipts: readonly KeyReceipt[],
-  { key, sender }: EntityOperation,
+  { key, alias, sender }: EntityOperation,
   result?: Pick<KeyReceipt, 'code' | 'outcome'>,
-) => (key === undefined ? receipts : [...receipts, { key, ...(sender && { sender }), ...result }]);
+): readonly KeyReceipt[] => {
+  const all = key === undefined ? receipts : [...receipts, { key, ...(sender && { sender }), ...result }];
+  return alias === undefined ? all : [...all, { key: alias, ...result }];
+};
 
 /** Records that `draft` is the result of a request. Without `isFirst`, an earlier step has recorded its key. */
 export function recordRequest(
@@ -75,7 +78,7 @@ export const withoutReceipt = (
   state: EntityState,
   { caller, sequence, operation }: NumberedRequest,
 ): Partial<EntityState> => ({
-  receipts: state.receipts.filter(({ key }) => key !== operation.key),
+  receipts: state.receipts.filter(({ key }) => !keysOf(operation).includes(key)),
   callers: state.callers.map((each) =>
     each.caller === caller && each.applied.includes(sequence)
       ? { ...each, revision: 0, applied: each.applied.filter((number) => number !== sequence) }

@@ -32,6 +32,7 @@ const canShareTurn = ({ request: a }: QueuedWork, { request: b }: QueuedWork): b
   a?.operation.type === 'send' &&
   b?.operation.type === 'send' &&
   (a.caller !== b.caller || a.sequence < b.sequence) &&
+  (a.operation.alias ?? b.operation.alias) === undefined &&
   (a.operation.key === undefined || a.operation.key !== b.operation.key);
 
 /** Removes the work of the next turn from a queue. Only a running machine takes several events in one turn. */

@@ -23,6 +23,7 @@ export async function prepareTurn(entity: LoadedEntity, turn: readonly QueuedWor
   const lookUp = async (work: QueuedWork) => {
     const operation = work.request?.operation;
     work.receipt = operation && (await findReceipt(entity.row, operation));
+    if (operation?.alias) work.receipt ??= await findReceipt(entity.row, { ...operation, key: operation.alias });
     work.isOutdated = !!operation?.epoch && operation.epoch !== entity.row.epoch;
   };
   await Promise.all(turn.map(lookUp));

@@ -43,7 +43,7 @@ export function clientOf(endpoint: Endpoint): Client {
     const idle = [...entries].filter(([, entry]) => entry.listeners.size + entry.state.pending === 0);
     for (const [, entry] of idle) entry.release();
     // A pending write keeps its view, but no stream keeps that current.
-    for (const entry of entries.values())
+    for (const [, entry] of entries)
       if (!entry.listeners.size && entry.state.connection === 'live') entry.watch().ended();
     for (const [id] of idle.slice(0, -MAX_IDLE)) entries.delete(id);
   }
@@ -102,7 +102,7 @@ export function clientOf(endpoint: Endpoint): Client {
   function reset(): void {
     resets++;
     stream.reopen();
-    for (const entry of entries.values()) entry.reset();
+    for (const [, entry] of entries) entry.reset();
     for (const listener of changeListeners) listener(endpoint);
   }
 

@@ -12,15 +12,14 @@ const SILENCE_MS = HEARTBEAT_MS + 5_000;
 /** Some ids of one client. */
 export interface Reader {
   readonly endpoint: Endpoint;
-  readonly ids: readonly string[];
-  /** Called for each request that carries the ids. */
-  opened(): void;
-  receive(id: string, message: StreamMessage): void;
+  /** By id. `opened` is called for each request that carries it. */
+  readonly watchers: ReadonlyMap<string, { opened(): void }>;
+  next(id: string, message: StreamMessage): void;
 }
 
 interface Part extends Reader {
   extend(): void;
-  end(error: EntityClientError | undefined): void;
+  ended(error: EntityClientError | undefined): void;
   /** The request that carries it. */
   request?: AbortController;
   /** Set after a shared request was refused. Only separate ones show which kind the server refuses. */
@@ -30,7 +29,7 @@ interface Part extends Reader {
 const parts = new Set<Part>();
 
 /** The URL without its kind. The host or an earlier segment may begin with the same name. */
-const routeOf = ({ url, kind }: Endpoint) => kind && url.replace(RegExp(`(.*)/${kind}`), '$1');
+const routeOf = ({ url, kind }: Endpoint) => url.replace(RegExp(`(.*)/${kind}`), '$1');
 
 /** The part, and one part of each other kind that can share its request. */
 function groupOf(part: Part): Part[] {
@@ -53,17 +52,17 @@ function abortIfUnused(request: AbortController | undefined): void {
 }
 
 async function connect(first: Part): Promise<void> {
-  const [group, request] = [groupOf(first), new AbortController()];
+  const [group, request, openedAt] = [groupOf(first), new AbortController(), Date.now()];
   const carried = () => group.filter((part) => parts.has(part) && part.request === request);
   const isShared = group.length > 1;
   for (const part of group) {
     const previous = part.request;
     part.request = request;
-    part.opened();
+    for (const [, watcher] of part.watchers) watcher.opened();
     abortIfUnused(previous);
   }
-  const kinds = Object.fromEntries(group.map(({ endpoint, ids }) => [endpoint.kind, ids]));
-  const body = JSON.stringify(isShared ? { kinds } : { ids: first.ids });
+  const kinds = Object.fromEntries(group.map(({ endpoint, watchers }) => [endpoint.kind, [...watchers.keys()]]));
+  const body = JSON.stringify(isShared ? { kinds } : { ids: [...first.watchers.keys()] });
   let rest: string | undefined;
   const take = (text: string) => {
     // The handler writes each message as one line.
@@ -73,11 +72,13 @@ async function connect(first: Part): Promise<void> {
     for (const line of lines) {
       if (!line.startsWith('data:')) continue;
       const message: StreamMessage = JSON.parse(line.slice('data:'.length));
-      const { id, kind } = message;
+      const { id, kind, ms } = message;
+      // A link that is slower than the changes delivers ever older views. A handler of 0.4.0 sends no age.
+      if (Date.now() - openedAt - (ms as number) > SILENCE_MS) return unreachableError('timed out');
       if (id === undefined && 'error' in message) return problemError(message.error);
       for (const part of carried()) {
         if (id === undefined || (isShared && part.endpoint.kind !== kind)) continue;
-        part.receive(id, message);
+        part.next(id, message);
         if (kind === part.endpoint.kind) continue;
         part.endpoint.kind = kind;
         if (parts.has(part) && groupOf(part).length > 1) void connect(part);
@@ -94,7 +95,7 @@ async function connect(first: Part): Promise<void> {
       setTimeout(() => parts.has(part) && connect(part), retryDelayOf(0, error));
     } else {
       // A 401 within a stream means an expired token. Only the refusal of a new request takes views away.
-      part.end(rest !== undefined && error?.status === 401 ? unreachableError(error) : error);
+      part.ended(rest !== undefined && error?.status === 401 ? unreachableError(error) : error);
     }
   }
 }
@@ -105,8 +106,8 @@ export function readStream(reader: Reader, closed: AbortSignal): Promise<EntityC
     SILENCE_MS,
     closed,
     (signal, extend) =>
-      new Promise((end) => {
-        const part: Part = { ...reader, extend, end };
+      new Promise((ended) => {
+        const part: Part = { ...reader, extend, ended };
         signal.addEventListener('abort', () => parts.delete(part) && abortIfUnused(part.request));
         parts.add(part);
         void connect(part);

@@ -7,14 +7,12 @@ import type { WriteResult } from './write.ts';
 /** A view stops being live if a new request has not confirmed it within this many milliseconds. */
 const CONFIRM_MS = 10_000;
 
-const NO_EVENTS = Object.freeze({});
-
-const NO_VIEW = { snapshot: undefined, revision: undefined, can: NO_EVENTS };
+const NO_VIEW = { snapshot: undefined, revision: undefined, can: {} };
 
 export const firstState = (viewed?: ViewedEntity | null): LiveEntityState => ({
   snapshot: viewed?.view,
   revision: viewed?.revision,
-  can: viewed?.can ?? NO_EVENTS,
+  can: viewed?.can ?? NO_VIEW.can,
   connection: 'connecting',
   pending: 0,
   error: undefined,
@@ -120,7 +118,7 @@ export class Entry {
           if (wasOvertaken() && streamed === undefined) return;
           streamed = undefined;
         }
-        this.#fail(error, isTransient(error) ? 'reconnecting' : 'live');
+        this.#fail(error, deniesAccess(error) ? 'live' : 'reconnecting');
       },
       ended: (error) => this.#fail(error, 'reconnecting'),
     };

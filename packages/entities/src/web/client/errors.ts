@@ -5,8 +5,7 @@ import type { EntityClientError } from './types.ts';
 export const clientError = (code: string, message: string, fields?: Partial<EntityClientError>): EntityClientError =>
   Object.assign(new Error(message), { code, definite: true, details: {} }, fields);
 
-export const problemError = ({ code, detail, status, definite, details }: EntityProblem) =>
-  clientError(code, detail, { status, definite, details });
+export const problemError = (problem: EntityProblem) => clientError(problem.code, problem.detail, problem);
 
 export const unreachableError = (cause: unknown) =>
   clientError('SERVER_UNREACHABLE', `The request failed: ${cause}`, { cause, definite: false });
@@ -21,9 +20,6 @@ export function idError(id: unknown): EntityClientError | undefined {
     return undefined;
   return clientError('ENTITY_INVALID', 'The id must be text of 1 to 1,024 bytes.', { status: 400 });
 }
-
-/** The pauses that `Retry-After` has asked for, in milliseconds. */
-const delays = new WeakMap<object, number>();
 
 /** Timers overflow after 24 days. */
 export const MAX_DELAY_MS = 1e9;
@@ -45,14 +41,16 @@ export function responseError(
             definite: status >= 400 && status < 500,
           },
         );
-  const after = headers?.get('retry-after') ?? '';
-  delays.set(error, Math.min(Number(after) * 1_000 || Math.max(Date.parse(after) - Date.now(), 0), MAX_DELAY_MS));
-  return error;
+  return Object.assign(error, { retryAfter: headers?.get('retry-after') });
 }
 
 /** The pause before the next try. The random part keeps the pages of a restarted server from returning all at once. */
-export const retryDelayOf = (failures: number, error: object = {}): number =>
-  (delays.get(error) || 0) + Math.min(250 * 2 ** failures, 10_000) * (1 - Math.random() / 2);
+export function retryDelayOf(failures: number, error?: EntityClientError): number {
+  // The header has seconds or a date.
+  const after = (error as { retryAfter?: string } | undefined)?.retryAfter as string;
+  const askedMs = +after * 1_000 || Date.parse(after) - Date.now() || 0;
+  return Math.max(0, Math.min(askedMs, MAX_DELAY_MS)) + Math.min(250 * 2 ** failures, 10_000) * (1 - Math.random() / 2);
+}
 
 /** Whether the same request may succeed later. The handler's own 500 means a bug, but proxies use 500 for outages. */
 export const isTransient = ({ status, code }: EntityClientError): boolean =>

@@ -95,17 +95,14 @@ export class Stream {
     const [{ signal }, openedAt] = [this.#current, Date.now()];
     const unread = new Set(watchers.keys());
     let loading: ReturnType<typeof setTimeout> | undefined;
-    const opened = () => {
-      for (const watcher of watchers.values()) watcher.opened();
-    };
-    const receive: Reader['receive'] = (id, message) => {
+    const next: Reader['next'] = (id, message) => {
       this.#admitted.add(id);
       loading ??= setTimeout(onLoaded, LOADING_MS);
       if (unread.delete(id) && unread.size === 0) onLoaded();
       if ('error' in message) watchers.get(id)?.refused(problemError(message.error));
       else watchers.get(id)?.next(message);
     };
-    const error = await readStream({ endpoint: this.#endpoint, ids: [...unread], opened, receive }, signal);
+    const error = await readStream({ endpoint: this.#endpoint, watchers, next }, signal);
     clearTimeout(loading);
     if (signal.aborted) return;
     const isOld = Date.now() - openedAt > HEARTBEAT_MS;

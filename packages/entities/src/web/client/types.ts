@@ -46,7 +46,10 @@ export interface LiveWriteOptions {
 
 /** Writes resolve with the view in the server's answer. A failure also appears in `error`, so you need not catch it. */
 export interface LiveEntityWrites<TTypes extends ServedTypes = ServedTypes> {
-  readonly send: (event: TTypes['event'], options?: LiveWriteOptions) => Promise<TTypes['view'] | undefined>;
+  readonly send: {
+    (event: TTypes['event'], options: LiveWriteOptions | undefined): Promise<TTypes['view'] | undefined>;
+    (event: TTypes['event']): Promise<TTypes['view'] | undefined>;
+  };
   /** Needs the handler's option `create`. */
   readonly create: (
     ...body: undefined extends TTypes['create'] ? [body?: TTypes['create']] : [body: TTypes['create']]

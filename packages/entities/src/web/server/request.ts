@@ -51,10 +51,10 @@ export function refuseCrossSite({ headers, url }: Request, origins: readonly str
 }
 
 /**
- * Returns the request's key, and the form under which a handler of 0.4.0 would have stored it, if that differs. Such a
- * handler keeps the quotes. So do all handlers for the client's own keys, whose retries may reach either.
+ * Returns the request's key, and that key without its quotes. The first is stored as it is, because a retry may reach a
+ * handler of 0.4.0. The client's own keys need no second spelling, because they are always stored with quotes.
  */
-export function idempotencyKeysOf({ headers }: Request): readonly [key?: string, earlier?: string] {
+export function idempotencyKeysOf({ headers }: Request): readonly [key?: string, alias?: string] {
   const header = headers.get('idempotency-key');
   if (header === null) return [];
   // A String of RFC 8941, whose parameters have no meaning here.
@@ -62,8 +62,9 @@ export function idempotencyKeysOf({ headers }: Request): readonly [key?: string,
   const text = quoted?.replace(/\\(.)/g, '$1') ?? header;
   if (text.length === 0 || text.length > 256)
     throw new HttpRefusal(400, 'ENTITY_INVALID', 'The header Idempotency-Key must have 1 to 256 characters.');
-  const key = text.startsWith(KEY_PREFIX) ? `"${text}"` : text;
-  return key === header ? [key] : [key, header];
+  if (text.startsWith(KEY_PREFIX) && text !== header) return [`"${text}"`];
+  if (text.startsWith(KEY_PREFIX)) return [text, `"${text}"`];
+  return text === header ? [header] : [header, text];
 }
 
 /** An empty body is undefined. */

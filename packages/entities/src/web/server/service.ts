@@ -15,6 +15,8 @@ import type { ServeOptions } from './types.ts';
 
 const OPTIONS = 'caller view events reasons lists create origins maxBodyBytes maxSubscriptions';
 
+const CALLER_MS = 10_000;
+
 export const appError = (what: string, cause: unknown) =>
   new SynodError('ENTITY_HANDLER_FAILED', `${what} has failed in serveEntities: ${describeError(cause)}`, { cause });
 
@@ -116,6 +118,19 @@ export class EntityService {
     if (isDenial(caller))
       throw new HttpRefusal(401, 'ENTITY_UNAUTHENTICATED', 'The request has no valid session; sign in.');
     return caller;
+  }
+
+  /** A stream must not wait longer. The other kinds on its connection would keep the page from noticing. */
+  authenticateInTime(incoming: Incoming): Promise<unknown> {
+    return new Promise((resolve, reject) => {
+      const timer = this.instance.clock.setTimer(() => {
+        const { code, detail } = this.report(appError('The option "caller"', `it took over ${CALLER_MS} ms.`));
+        reject(new HttpRefusal(503, code, detail));
+      }, CALLER_MS);
+      this.authenticate(incoming)
+        .then(resolve, reject)
+        .finally(() => timer.cancel());
+    });
   }
 
   async read(id: string, caller: unknown): Promise<ViewedEntity | undefined> {

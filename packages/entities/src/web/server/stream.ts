@@ -35,6 +35,7 @@ export class ViewStream {
   readonly #watches: ReadonlyMap<string, SharedWatch>;
   readonly #onEnd: () => void;
   readonly #kind: string | undefined;
+  readonly #openedAt: number;
   /** For each id that this stream has read, the fingerprint of its last message. */
   readonly #sent = new Map<string, string>();
   readonly #changed = new Set<string>();
@@ -56,6 +57,7 @@ export class ViewStream {
     this.#watches = watches;
     this.#onEnd = onEnd;
     this.#kind = request.kind;
+    this.#openedAt = service.instance.clock.now();
     this.body = new ReadableStream({
       start: (controller) => {
         this.#controller = controller;
@@ -127,17 +129,14 @@ export class ViewStream {
     this.#isReading = false;
   }
 
-  /**
-   * One loop serves the whole stream, so that `caller` always runs in the async context of its own request. If `caller`
-   * hangs, the comments stop too, and the client gives the stream up.
-   */
+  /** One loop serves the whole stream, so that `caller` always runs in the async context of its own request. */
   async #pump(request: Incoming): Promise<void> {
     const { instance } = this.#service;
     while (this.#controller) {
       if ((this.#controller.desiredSize ?? 0) > 0 && (this.#isPingDue || this.#changed.size > 0)) {
         // After a hot reload, the client reconnects to the new code.
         if (instance !== this.#service.instance) return this.end();
-        this.#flush(this.#changed.size > 0 ? await this.#service.authenticate(request) : undefined);
+        this.#flush(this.#changed.size > 0 ? await this.#service.authenticateInTime(request) : undefined);
       } else
         await new Promise<void>((resolve) => {
           this.#wake = resolve;
@@ -146,6 +145,7 @@ export class ViewStream {
   }
 
   #flush(caller: unknown): void {
+    const ms = Math.round(this.#service.instance.clock.now() - this.#openedAt);
     const hadAccess = this.#visible.size > 0;
     let chunk = this.#isPingDue ? ':\n\n' : '';
     this.#isPingDue = false;
@@ -154,7 +154,7 @@ export class ViewStream {
       this.#changed.delete(id);
       const text = eventText({ ...(this.#kind !== undefined && { kind: this.#kind }), ...this.#messageOf(id, caller) });
       const print = fingerprint(text);
-      if (print !== this.#sent.get(id)) chunk += text;
+      if (print !== this.#sent.get(id)) chunk += `data: {"ms":${ms},${text.slice('data: {'.length)}`;
       this.#sent.set(id, print);
     }
     this.#write(chunk);

@@ -74,7 +74,7 @@ export class StreamSubscriptions {
   async open(incoming: Incoming, readIds: () => Promise<string[]>, kind?: string): Promise<ReadableStream> {
     const { signal } = incoming.request;
     const siblings = streamsOf(this.#service);
-    const identity = callerIdentity(await this.#service.authenticate(incoming));
+    const identity = callerIdentity(await this.#service.authenticateInTime(incoming));
     const ids = await readIds();
     for (let waitedMs = 0; waitedMs < REPLACE_MS; waitedMs += RECHECK_MS) {
       const fitsAsReplacement = !this.#refusalOf(identity, ids, this.#countsByCaller.get(identity));

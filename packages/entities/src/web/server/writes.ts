@@ -1,6 +1,6 @@
 import { isSynodError, SynodError } from '@synod/protocol';
 import type { EventObject } from 'xstate';
-import { AT_REVISION } from '../../client/handle.ts';
+import { SERVED } from '../../client/handle.ts';
 import { withDefinite } from '../../errors.ts';
 import type { EntitySnapshot } from '../../snapshot-types.ts';
 import { packCaller } from '../../values.ts';
@@ -23,39 +23,41 @@ export async function readHttpWrite(service: EntityService, incoming: Incoming, 
   const { request } = incoming;
   const by = await service.authenticate(incoming);
   await callApp('Storing the caller', () => packCaller(service.entities.name, by));
-  const [key, earlier] = idempotencyKeysOf(request).map((each) => callerKey(by, request.method, each as string));
+  const [key, alias] = idempotencyKeysOf(request).map((each) => callerKey(by, request.method, each as string));
   const conditions = new Preconditions(request);
   const body = await readJsonBody(request, service.options.maxBodyBytes ?? 100_000);
-  const isEarlier = earlier !== undefined && (await storedReceipt(service.instance, id, earlier)) !== undefined;
-  return { id, by, body, conditions, key: isEarlier ? earlier : key };
+  return { id, by, body, conditions, key, alias };
+}
+
+/** The receipt of an earlier try of a write. */
+async function earlierReceipt({ instance }: EntityService, { id, key, alias }: HttpWrite) {
+  const find = async (each: string | undefined) => (each === undefined ? undefined : storedReceipt(instance, id, each));
+  return (await find(key)) ?? (await find(alias));
 }
 
 export async function sendForCaller(service: EntityService, write: HttpWrite): Promise<Written> {
-  const { id, by, key, body, conditions } = write;
+  const { id, by, key, alias, body, conditions } = write;
   const before = await service.read(id, by);
   let event: EventObject;
   try {
     if (!before) throw NOT_VISIBLE;
     // The client puts a conditional event in an array, so that a handler of 0.4.0 refuses it instead of ignoring If-Match.
     event = await checkedEvent(service, conditions.isPresent && Array.isArray(body) ? body[0] : body);
-    if (!(await isRepeatedConditional(service, write))) conditions.check(before.revision);
+    // The first try of a request has changed the revision that its repetition requires.
+    if (conditions.isPresent && !(await earlierReceipt(service, write))) conditions.check(before.revision);
   } catch (error) {
     // An earlier try of this request may have removed the view, or passed an earlier schema.
-    const receipt = key && (await storedReceipt(service.instance, id, key));
+    const receipt = await earlierReceipt(service, write);
     if (receipt && (receipt.outcome ?? true) === true) return service.read(id, by);
     throw error;
   }
   // The entity may change between the read and the step, so its owner compares the revision again.
-  const options = { by, key, ...(conditions.namesRevisions && { [AT_REVISION]: before.revision }) };
+  const options = { by, key, [SERVED]: { alias, revision: conditions.namesRevisions ? before.revision : undefined } };
   const snapshot = await service.entities.get(id).send(event, options);
   if (snapshot.outcome?.taken === false)
     throw new HttpRefusal(409, 'EVENT_NOT_TAKEN', refusalText(service, id, snapshot, by, event));
   return showWritten(service, id, by, snapshot);
 }
-
-/** The first try of a request has changed the revision that its repetition requires. */
-const isRepeatedConditional = async (service: EntityService, { id, key, conditions }: HttpWrite) =>
-  conditions.isPresent && key !== undefined && (await storedReceipt(service.instance, id, key)) !== undefined;
 
 /** A failure of the app's function must not hide the refusal. */
 function refusalText(service: EntityService, id: string, ...refused: [EntitySnapshot, unknown, EventObject]): string {
@@ -79,10 +81,10 @@ async function checkedEvent(service: EntityService, body: unknown): Promise<Even
 }
 
 export async function createForCaller(service: EntityService, write: HttpWrite): Promise<Written> {
-  const { id, by, key, body, conditions } = write;
+  const { id, by, key, alias, body, conditions } = write;
   const { create } = service.options;
   // `create.input` may refuse a second time, for example because of a quota.
-  if (key && (await storedReceipt(service.instance, id, key))) return service.read(id, by);
+  if (await earlierReceipt(service, write)) return service.read(id, by);
   const forbidden = () => new HttpRefusal(403, 'ENTITY_FORBIDDEN', 'You may not create an entity with this id.');
   const checked = await checkPayload(create?.schema ?? true, body);
   const input = await callApp('The option "create"', () => create?.input(checked, by, id));
@@ -91,8 +93,9 @@ export async function createForCaller(service: EntityService, write: HttpWrite):
   conditions.check(before?.revision);
   // A creation must not follow a deletion that the precondition has not seen.
   if (before) throw new SynodError('ENTITY_EXISTS', 'The entity exists.');
+  const options = { by, key, [SERVED]: { alias } };
   try {
-    return showWritten(service, id, by, await service.entities.get(id).create(input, { by, key }));
+    return showWritten(service, id, by, await service.entities.get(id).create(input, options));
   } catch (error) {
     const exists = isSynodError(error) && error.definite && ['ENTITY_EXISTS', 'ENTITY_PARKED'].includes(error.code);
     if (!exists) throw error;

@@ -56,13 +56,16 @@ export class Balancer {
       });
       const relay = async () => {
         const response = await this.#forward(connection);
-        const reader = response.body?.getReader();
+        const [reader, limit] = [response.body?.getReader(), this.#servers.running.get(connection.node)?.limit];
         const body = new ReadableStream({
           start: (controller) => {
             fail = (error) => controller.error(error);
           },
           pull: async (controller) => {
             const chunk = await reader?.read();
+            // A refusal is the body of an answer, or a message in a stream.
+            if (limit && chunk?.value && Buffer.from(chunk.value).includes('ENTITY_BUSY'))
+              this.#world.cover(`refusal with a small ${limit}`);
             await this.#travel(connection);
             if (chunk?.value) controller.enqueue(chunk.value);
             else controller.close();
@@ -79,8 +82,6 @@ export class Balancer {
     const instance = this.#servers.running.get(connection.node);
     if (!instance) return new Response('Bad Gateway', { status: 502 });
     const response = await instance.handle(connection.request);
-    if (instance.limit && response.status >= 429 && (await response.clone().text()).includes('ENTITY_BUSY'))
-      this.#world.cover(`refusal with a small ${instance.limit}`);
     if (this.#world.random() < this.lossRate) {
       this.#world.cover('lost answer');
       connection.cut();
