@@ -280,6 +280,20 @@ describe('the stream', () => {
     expect(note.seen.at(-1)).toHaveLength(50);
   });
 
+  it('shows a view that has taken long to arrive, but not as live', async () => {
+    const { net, watch, until } = await start();
+    const trickle = new TransformStream({
+      async transform(chunk, out) {
+        for (const byte of chunk)
+          await new Promise((resolve) => setTimeout(resolve, 300)).then(() => out.enqueue(Uint8Array.of(byte)));
+      },
+    });
+    net.streams = [(forward) => forward().then((whole) => new Response(whole.body?.pipeThrough(trickle), whole)), hang];
+    const note = watch('1');
+    await until(() => note.seen.length, 100);
+    expect(note.isLive()).toBe(false);
+  });
+
   it('is not live while `view` throws', async () => {
     const { options, watch, until, notes } = await start();
     vi.spyOn(console, 'warn').mockImplementation(() => {});

@@ -73,8 +73,6 @@ async function connect(first: Part): Promise<void> {
       if (!line.startsWith('data:')) continue;
       const message: StreamMessage = JSON.parse(line.slice('data:'.length));
       const { id, kind, ms } = message;
-      // A link that is slower than the changes delivers ever older views. A handler of 0.4.0 sends no age.
-      if (Date.now() - openedAt - (ms as number) > SILENCE_MS) return unreachableError('timed out');
       if (id === undefined && 'error' in message) return problemError(message.error);
       for (const part of carried()) {
         if (id === undefined || (isShared && part.endpoint.kind !== kind)) continue;
@@ -83,6 +81,8 @@ async function connect(first: Part): Promise<void> {
         part.endpoint.kind = kind;
         if (parts.has(part) && groupOf(part).length > 1) void connect(part);
       }
+      // A link that is slower than the changes delivers ever older views. A handler of 0.4.0 sends no age.
+      if (Date.now() - openedAt - (ms as number) > SILENCE_MS) return unreachableError('timed out');
     }
     return undefined;
   };

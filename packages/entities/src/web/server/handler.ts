@@ -8,10 +8,10 @@ import { streamOpeners } from './kinds.ts';
 import { readPage } from './lists.ts';
 import { entityTagOf, Preconditions } from './preconditions.ts';
 import { HttpRefusal, NOT_VISIBLE, PRIVATE_HEADERS, responseOfProblem } from './problems.ts';
-import { entityIdOf, type Incoming, isRequest, refuseCrossSite } from './request.ts';
+import { entityIdOf, isRequest, refuseCrossSite } from './request.ts';
 import { EntityService, isDenial } from './service.ts';
 import { readStreamBody, responseOfStream, StreamSubscriptions, streamIdsOf } from './subscriptions.ts';
-import type { EntitiesHandler, ServeOptions, TypesOf } from './types.ts';
+import type { EntitiesHandler, Incoming, ServeOptions, TypesOf } from './types.ts';
 import { createForCaller, readHttpWrite, sendForCaller } from './writes.ts';
 
 const READ_HEADERS = { ...PRIVATE_HEADERS, [READ_HEADER]: '1' };

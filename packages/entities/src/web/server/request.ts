@@ -12,12 +12,6 @@ import { callApp } from './service.ts';
 const MAX_DEPTH = 64;
 const MAX_ISSUES = 20;
 
-/** A request, and the second argument with which the app has passed it to the handler. */
-export interface Incoming {
-  readonly request: Request;
-  readonly context: unknown;
-}
-
 /** Adapters replace the global `Request`, so `instanceof` could take a request for a caller. */
 export const isRequest = (value: unknown): value is Request =>
   typeof (value as Request | null)?.headers?.get === 'function';

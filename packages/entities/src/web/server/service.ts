@@ -10,8 +10,7 @@ import type { Entities } from '../../types.ts';
 import type { EntityProblem, ViewedEntity } from '../wire.ts';
 import { HttpRefusal, publicProblemOf } from './problems.ts';
 import { refusingGuardsOf } from './reasons.ts';
-import type { Incoming } from './request.ts';
-import type { ServeOptions } from './types.ts';
+import type { Incoming, ServeOptions } from './types.ts';
 
 const OPTIONS = 'caller view events reasons lists create origins maxBodyBytes maxSubscriptions';
 

@@ -3,8 +3,8 @@ import type { Timer } from '@synod/runtime';
 import { fingerprint } from '../../ids.ts';
 import { HEARTBEAT_MS, type StreamMessage } from '../wire.ts';
 import { NOT_VISIBLE, publicProblemOf } from './problems.ts';
-import type { Incoming } from './request.ts';
 import type { EntityService } from './service.ts';
+import type { Incoming } from './types.ts';
 import type { SharedWatch } from './watch.ts';
 
 /** The age at which a stream ends. This frees the subscriptions of a reader that is stuck or gone. */

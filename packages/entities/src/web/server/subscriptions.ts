@@ -6,9 +6,10 @@ import { maxServedOf } from '../../requests.ts';
 import { MAX_STREAM_IDS } from '../wire.ts';
 import { callerIdentity } from './keys.ts';
 import { HttpRefusal, invalidField, PRIVATE_HEADERS } from './problems.ts';
-import { type Incoming, readJsonBody } from './request.ts';
+import { readJsonBody } from './request.ts';
 import type { EntityService } from './service.ts';
 import { ViewStream } from './stream.ts';
+import type { Incoming } from './types.ts';
 import { SharedWatches } from './watch.ts';
 
 const MAX_IDS_BYTES = 1_048_576;

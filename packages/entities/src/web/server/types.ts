@@ -5,6 +5,12 @@ import type { EntitySnapshot } from '../../snapshot-types.ts';
 import type { EntityFields } from '../../store.ts';
 import type { ServedApi, ServedTypes, ViewedEntity } from '../wire.ts';
 
+/** A request, and the second argument with which the app has passed it to the handler. */
+export interface Incoming {
+  readonly request: Request;
+  readonly context: unknown;
+}
+
 type Awaitable<T> = T | Promise<T>;
 
 type Denial = undefined | null | false | 0 | '';

@@ -9,8 +9,9 @@ import { callerKey, storedReceipt } from './keys.ts';
 import { Preconditions } from './preconditions.ts';
 import { HttpRefusal, invalidField, NOT_VISIBLE } from './problems.ts';
 import { reasonFor } from './reasons.ts';
-import { checkPayload, type Incoming, idempotencyKeysOf, readJsonBody } from './request.ts';
+import { checkPayload, idempotencyKeysOf, readJsonBody } from './request.ts';
 import { appError, callApp, type EntityService, isDenial } from './service.ts';
+import type { Incoming } from './types.ts';
 
 type HttpWrite = Readonly<Awaited<ReturnType<typeof readHttpWrite>>>;
 
