@@ -14,7 +14,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 
 const CHECKOUT = fileURLToPath(new URL('../../examples/src/checkout.ts', import.meta.url));
 const MAIN = fileURLToPath(new URL('../dist/main.js', import.meta.url));
-const README = fileURLToPath(new URL('../README.md', import.meta.url));
+const MANUAL = fileURLToPath(new URL('../FILES.md', import.meta.url));
 
 let home: string;
 let trace: string;
@@ -62,7 +62,7 @@ const SIGNS: Readonly<Record<string, RegExp>> = {
 
 describe('synod inspect --export', () => {
   it('runs each example of the readme', async () => {
-    const commands = [...(await readFile(README, 'utf8')).matchAll(/`synod (inspect [^`]* --export [^`]*)`/g)];
+    const commands = [...(await readFile(MANUAL, 'utf8')).matchAll(/`synod (inspect [^`]* --export [^`]*)`/g)];
     const formats = commands.map(([, command]) => /--export (\S+)/.exec(command ?? '')?.[1] ?? '');
     expect(new Set(formats)).toEqual(new Set(Object.keys(SIGNS)));
     const directory = await emptyDirectory();
@@ -213,7 +213,7 @@ describe('synod inspect --export', () => {
       ['T', '--export', 'svg-spacetime'],
       /^EXPORT_TOO_LONG: .*more than 1000 events\. Only the first \d+ records fit\. Select fewer records by range/,
     ],
-    ['a place that cannot be written', ['T', '--export', 'otel', '--out', join(README, 'x')], /^FILE_UNWRITABLE: /],
+    ['a place that cannot be written', ['T', '--export', 'otel', '--out', join(MANUAL, 'x')], /^FILE_UNWRITABLE: /],
   ] as const)('refuses %s with a message and status 2', async (_, args, says) => {
     const outcome = await refused('inspect', ...args.map((arg) => (arg === 'T' ? trace : arg)));
     expect(outcome.says).toMatch(says);

@@ -7,7 +7,7 @@ import { describeIssues } from '@synod/protocol/internal';
 import * as v from 'valibot';
 import { countSchema, timeSchema, trackedRecords } from './tracked/records.ts';
 
-// The file of a run, as packages/cli/README.md describes it: a header, then a record per line. All times are milliseconds after the start.
+// The file of a run, as packages/cli/TORTURE.md describes it: a header, then a record per line. All times are milliseconds after the start.
 
 const key = v.string();
 /**

@@ -61,7 +61,7 @@ describe('synod torture kv --shards', () => {
     expect(faultKindsFor('all', 4, 8)).toEqual(expect.arrayContaining(['kill', 'move', 'upgrade']));
     expect([...faultKindsFor('all', 3, 8), ...faultKindsFor('all', 5, 1)]).not.toContain('move');
     expect(() => faultKindsFor('move', 3, 8)).toThrow('--nodes 4');
-    const readme = await readFile(new URL('../../cli/README.md', import.meta.url), 'utf8');
+    const readme = await readFile(new URL('../../cli/TORTURE.md', import.meta.url), 'utf8');
     for (const [name, { about }] of Object.entries(SHARD_FAULTS))
       expect(readme).toContain(`| \`${name}\` | ${about} |`);
   });

@@ -256,7 +256,7 @@ describe('the faults of a tortured cluster', () => {
   });
 
   it('are all documented in the readme and in --help', async () => {
-    const readme = await readFile(new URL('../../cli/README.md', import.meta.url), 'utf8');
+    const readme = await readFile(new URL('../../cli/TORTURE.md', import.meta.url), 'utf8');
     const { out } = await synod('torture', 'kv', '--help');
     for (const [name, { about }] of Object.entries(FAULTS)) {
       expect(readme).toContain(`| \`${name}\` | ${about} |`);

@@ -1,4 +1,5 @@
-// Defines properties as CHECK.md does. The oracles and their imports may not use the code of testgen.
+// Defines properties as PROPERTIES.md and CHECK.md do.
+// The oracles and their imports may not use the code of testgen.
 import type { streamOf } from '@synod/protocol';
 import type { AnyEventObject } from 'xstate';
 
