@@ -196,8 +196,8 @@ function testScans(): void {
 
 function testViews(): void {
   test('the SQL of the manual finds sums and an approver, and lists use its index', async () => {
-    const manual = readFileSync(new URL('../../STORES.md', import.meta.url), 'utf8');
-    const [sums = '', approver = '', index = ''] = manual.split('### Views')[1]?.match(/(?<=```sql)[^`]+/g) ?? [];
+    const manual = readFileSync(new URL('../../POSTGRES.md', import.meta.url), 'utf8');
+    const [sums = '', approver = '', index = ''] = manual.split('## Views')[1]?.match(/(?<=```sql)[^`]+/g) ?? [];
     const machine = createMachine({
       context: ({ input }) => input as { country: string; total: number },
       initial: 'review',
