@@ -117,8 +117,8 @@ const forbidden = Object.entries(ALLOWED_IMPORTS).map(([folder, allowed]) => ({
   to: { path: pattern(all.filter((other) => other !== folder && !allowed.includes(other))) },
 }));
 
-/** The folders of `packages/testgen/src`, in the order of the table in its readme. */
-const TESTGEN_LAYERS = readFileSync(`${__dirname}/packages/testgen/README.md`, 'utf8').match(
+/** The folders of `packages/testgen/src`, in the order of the table in its DESIGN.md. */
+const TESTGEN_LAYERS = readFileSync(`${__dirname}/packages/testgen/DESIGN.md`, 'utf8').match(
   /(?<=^\| `)[a-z-]+(?=\/` \|)/gm,
 );
 
@@ -141,12 +141,12 @@ const testgenLayers = [
   },
 ];
 
-/** The folders of an entity's owner, in the order of the table in ARCHITECTURE.md. */
-const OWNER_LAYERS = readFileSync(`${__dirname}/ARCHITECTURE.md`, 'utf8').match(/(?<=^\| `)(row|owner\/\w+)(?=\/`)/gm);
+/** The folders of an entity's owner, in the order of the table in packages/entities/DESIGN.md. */
+const OWNER_LAYERS = readFileSync(`${__dirname}/packages/entities/DESIGN.md`, 'utf8').match(/(?<=^\| `)(row|owner\/\w+)(?=\/`)/gm);
 
 const ownerLayers = OWNER_LAYERS.map((folder, index) => ({
   name: `entities-${folder.replace('/', '-')}-imports`,
-  comment: 'a folder of the owner imports only from the rows above it in ARCHITECTURE.md',
+  comment: 'a folder of the owner imports only from the rows above it in packages/entities/DESIGN.md',
   severity: 'error',
   from: { path: `^packages/entities/src/${folder}/` },
   to: { path: '^packages/entities/src/owner/[^/]+/', pathNot: `/src/(${OWNER_LAYERS.slice(0, index + 1).join('|')})/` },

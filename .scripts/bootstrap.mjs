@@ -4,6 +4,7 @@ import { existsSync } from 'node:fs';
 import { mkdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
+import { manualFiles } from './manual.mjs';
 import { PNPM, phase, root, run } from './run.mjs';
 import { filesBelow, packages, publishedPackages, SITE, UNCOMPILED_PACKAGES } from './workspace.mjs';
 
@@ -92,7 +93,7 @@ export async function whenPackageIsStale(work) {
   const folders = await packages();
   const inputs = [
     ...folders.flatMap((folder) => [`${folder}/src`, `${folder}/package.json`]),
-    ...['inspector/page', 'inspector/elements', 'packages/cli/ERRORS.md', '.scripts', 'pnpm-workspace.yaml'],
+    ...['inspector/page', 'inspector/elements', '.scripts', 'pnpm-workspace.yaml'],
   ];
   await withLock('package.lock', async () =>
     whenStale('package', await sources(inputs), ['.package/cli/dist/main.js'], 'building the package', work),
@@ -101,7 +102,7 @@ export async function whenPackageIsStale(work) {
 
 /** Calls `work` to write the tarball at `path`, if one of its files has changed. */
 export async function whenTarballIsStale(path, work) {
-  const inputs = await sources(['.package', 'package.json', 'README.md', 'LICENSE']);
+  const inputs = await sources(['.package', 'package.json', 'LICENSE', ...manualFiles()]);
   await whenStale('tarball', inputs, [path], 'packing the package', work);
 }
 

@@ -20,7 +20,7 @@ for (const name of specificationNames()) {
     messages: messageTable(await readFile(new URL('messages.ts', folder), 'utf8')),
   });
   if (name === 'entity-activation')
-    await write(new URL('../packages/entities/README.md', machines), charts(Object.entries(specification.charts)));
+    await write(new URL('../packages/entities/DESIGN.md', machines), charts(Object.entries(specification.charts)));
   protocols.push({ name, title: specification.title, readme });
 }
 await write(new URL('README.md', machines), protocolTables(protocols));

@@ -4,6 +4,7 @@ import { cp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { basename, dirname, join, relative } from 'node:path';
 import { isBundled, isInternal } from './bundle/entries.mjs';
 import { BUNDLED_LIBRARIES } from './bundle/libraries.mjs';
+import { manualPatterns } from './manual.mjs';
 import { root } from './run.mjs';
 import { filesBelow, publishedPackages } from './workspace.mjs';
 
@@ -132,7 +133,7 @@ export async function mergedManifest() {
   const command = all.find(({ manifest }) => manifest.bin);
   return {
     bin: { synod: `./${command.to}/${command.manifest.bin.synod}` },
-    files: [OUT],
+    files: [OUT, ...manualPatterns()],
     exports: { ...sorted(exported), './package.json': './package.json' },
     // TypeScript ignores `exports` under the resolution `node10`, which projects with ts-jest use.
     typesVersions: {

@@ -1,5 +1,6 @@
 import { assert } from '@synod/protocol';
 import type { Command, Help } from 'commander';
+import { manualPathOf } from './manual.ts';
 
 /** The width of help in a pipe, and its largest width in a terminal. */
 const HELP_WIDTH = 100;
@@ -45,8 +46,8 @@ const EXAMPLES = `Examples:
   synod property ./checkout.ts --runs 1000
   synod check ./checkout.ts`;
 
-const FOOTER = `Exit status: 0 success, 1 failure or violation, 2 invalid input, 3 undecided, 4 unreachable.
-Manual: packages/cli/README.md in Synod's repository; "npm run site:serve" there serves all docs.`;
+const footer = () => `Exit status: 0 success, 1 failure or violation, 2 invalid input, 3 undecided, 4 unreachable.
+Manual: ${manualPathOf('README.md')}; by task: ${manualPathOf('AGENTS.md')}`;
 
 /** Formats `synod --help`. */
 export function formatOverview(_program: Command, help: Help): string {
@@ -56,7 +57,7 @@ export function formatOverview(_program: Command, help: Help): string {
     [heading, ...Object.entries(commands).map(([name, about]) => help.formatItem(name, width, about, help))].join('\n'),
   );
   const usage = 'Usage: synod [--version] [--help] <command> [options]';
-  return `${[usage, machines, EXAMPLES, ...others, FOOTER].join('\n\n')}\n`;
+  return `${[usage, machines, EXAMPLES, ...others, footer()].join('\n\n')}\n`;
 }
 
 /**

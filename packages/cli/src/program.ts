@@ -25,6 +25,7 @@ import { addTortureCommand } from './commands/torture.ts';
 import { addValidateCommand } from './commands/validate.ts';
 import { addWorkerCommand } from './commands/worker.ts';
 import { formatOverview, helpWidthOf } from './help.ts';
+import { manualOfCommand } from './manual.ts';
 
 /** The `synod` command with all its subcommands. It throws on invalid arguments and prints nothing itself. */
 export function createProgram(): Command {
@@ -58,6 +59,8 @@ export function createProgram(): Command {
   addExperimentCommand(program);
   addEntitiesCommand(program);
   addExplainCommand(program);
+  for (const command of program.commands)
+    command.addHelpText('after', () => `\nManual: ${manualOfCommand(command.name())}`);
   addKvCommand(program);
   addFaultCommand(program);
   // Set last, so that no subcommand inherits it. The overview omits the short forms, but typos of them get suggestions.

@@ -3,11 +3,11 @@ import { Output } from '@synod/terminal/output';
 import { synod, synodJson } from '@synod/test-support/command/synod';
 import { expect, it, onTestFinished, vi } from 'vitest';
 
-it('explains a code in upper or lower case, with its remedy and its URL', async () => {
+it('explains a code in upper or lower case, with its remedy and the file of all codes', async () => {
   const { code, out } = await synod('explain', 'kv_timeout');
   expect([code, out]).toEqual([
     0,
-    expect.stringMatching(/^KV_TIMEOUT: .+\nWhat to do: .+\n.+errors\.html#KV_TIMEOUT\n$/),
+    expect.stringMatching(/^KV_TIMEOUT: .+\nWhat to do: .+\nAll codes: \S*packages\/cli\/ERRORS\.md\n$/),
   ]);
 });
 

@@ -30,7 +30,7 @@ describe('synod --help', () => {
     expect(out.trimEnd().split('\n').length).toBeLessThanOrEqual(40);
     expect(wideLines(out)).toEqual([]);
     expect(out).toMatch(/^Usage: .*\n\n.*your XState machines:\n {2}generate /);
-    expect(out).toMatch(/^Manual: packages\/cli\/README\.md/m);
+    expect(out).toMatch(/^Manual: \S*README\.md; by task: \S*AGENTS\.md$/m);
   });
 
   it('lists every command except the short forms', () => {

@@ -77,7 +77,7 @@ async function followsReadme(app: string): Promise<void> {
     expect.soft(output.startsWith('failed'), `${text}${output}`).toBe(info === 'fails');
     outputs.push(output);
   }
-  expect.soft(outputs.join('')).toMatch(/^17$.*Tests +\d+ passed.*Gets shipped/ms);
+  expect.soft(outputs.join('')).toMatch(/Tests +\d+ passed.*Gets shipped.*^17$/ms);
 }
 
 /** Runs the tests that compare the compiler with XState, on the installed package. */

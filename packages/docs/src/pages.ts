@@ -15,10 +15,10 @@ const languageOf = (file: string): string => /\.(tsx?|m?js|json|ya?ml|html|css)$
 const withThemedImages = (page: string): string =>
   page.replace(/^<picture>.*?srcset="(.*?)".*?alt="(.*?)" src="(.*?)".*?<\/picture>/gms, '![$2]($3)![$2]($1)');
 
-/** Replaces each line `<!-- include: PATH#PART -->` by the section or source code that it names. */
+/** Replaces each line `See [TEXT](PATH#PART). <!-- include -->` by the section or source code that it links. */
 export function withIncludes(file: string, page: string): string {
   return mapProse(withThemedImages(page), (prose) =>
-    prose.replace(/^<!-- include: ([^#\s]+)(?:#(\S+))? -->$/gm, (line, path: string, part?: string) => {
+    prose.replace(/^.*\]\(([^#\s]+?)(?:#(\S+?))?\)\.? <!-- include -->$/gm, (line, path: string, part?: string) => {
       const from = resolved(file, path);
       const text = existsSync(join(ROOT, from)) ? included(from, part) : undefined;
       if (text === undefined) throw new Error(`${file}: there is nothing to include for ${line}`);

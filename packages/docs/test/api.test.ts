@@ -67,7 +67,8 @@ describe('deprecated names', () => {
     const offered = new Set([...current.values()].flat());
     const hidden = new Set([...deprecated.values()].flat().filter((name) => !offered.has(name)));
     // These pages describe Synod's own code, its history, or messages and fields with the same names.
-    const others = /^(ARCHITECTURE|CHANGELOG|machines\/src\/|packages\/(files\/|kv\/API))/;
+    const others =
+      /DESIGN.md$|^(ARCHITECTURE|CHANGELOG|packages\/docs\/(PACKAGE|guides\/upgrade-from)|machines\/src\/|packages\/(files\/|kv\/API))/;
     const files = pageFiles().filter((file) => !others.test(file));
     expect(files).toContain('packages/entities/STORES.md');
     const found = files.flatMap((file) =>

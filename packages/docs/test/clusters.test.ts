@@ -26,7 +26,7 @@ const SECURE_STORE = [
 /** Setup commands that a page assumes have run. */
 const BEFORE: Record<string, readonly string[]> = {
   'packages/kv/API.md': [STORE],
-  'packages/kv/README.md': [STORE],
+  'packages/kv/BACKUPS.md': [STORE],
   'packages/kv/OBSERVE.md': [...SECURE_STORE, 'synod kv init --name traced --data traced', STORE],
 };
 

@@ -1,11 +1,12 @@
+import { existsSync, readdirSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { join, posix } from 'node:path';
 import { emptyDirectory } from '@synod/test-support/command/synod';
 import { expect, it } from 'vitest';
 import { brokenLinks } from '../src/links.ts';
-import { declarationOf, sectionOf } from '../src/markdown.ts';
+import { declarationOf, headingsOf, mapLinks, sectionOf } from '../src/markdown.ts';
 import { read, withIncludes, withRepositoryUrl, withSiteLinks } from '../src/pages.ts';
-import { pageFiles } from '../src/paths.ts';
+import { ERRORS_FILE, pageFiles, ROOT } from '../src/paths.ts';
 
 it('rewrites repository links to site URLs, and leaves code alone', () => {
   const linked = new Set<string>();
@@ -19,8 +20,9 @@ it('rewrites repository links to site URLs, and leaves code alone', () => {
 });
 
 it('includes a section and adjusts its relative links', () => {
-  const include = (part: string) => withIncludes('packages/docs/index.md', `<!-- include: ../../README.md#${part} -->`);
-  expect(include('limits')).toContain('](../../SECURITY.md)');
+  const include = (part: string) =>
+    withIncludes('packages/docs/index.md', `See [this](../../README.md#${part}). <!-- include -->`);
+  expect(include('speed-and-limits')).toContain('](../../SECURITY.md)');
   expect(() => include('gone')).toThrow(/nothing to include/);
 });
 
@@ -31,8 +33,60 @@ it('fills the repository URL into commands', () => {
   );
 });
 
+it('each link leads to a file, and to a heading of a page', () => {
+  const dead: string[] = [];
+  let count = 0;
+  for (const file of pageFiles())
+    mapLinks(read(file), (path, anchor) => {
+      const target = path === '' ? file : posix.join(posix.dirname(file), path);
+      // A repeated heading gets a number.
+      const hasAnchor = () =>
+        headingsOf(read(target)).some(
+          (each) => anchor.replace(/(-\d)?$/, '') === `#${each.anchor}`.replace(/(-\d)?$/, ''),
+        );
+      const isAlive = existsSync(join(ROOT, target)) && (!anchor || !target.endsWith('.md') || hasAnchor());
+      if (!isAlive) dead.push(`${file}: ${path}${anchor}`);
+      count++;
+      return path;
+    });
+  expect([dead, count > 1_000]).toEqual([[], true]);
+});
+
+it('a page has at most 3,000 words, and the README at most 120 columns', () => {
+  const limited = pageFiles().filter((file) => file !== ERRORS_FILE && file !== 'CHANGELOG.md');
+  expect(limited.filter((file) => read(file).trim().split(/\s+/).length > 3_000)).toEqual([]);
+  expect(read('README.md').match(/^.{121,}$/gm)).toBeNull();
+});
+
+it('a release fits on two screens of the changelog', () => {
+  const releases = read('CHANGELOG.md').split(/^## /m).slice(1);
+  const linesOf = (text: string) =>
+    text.split('\n').reduce((sum, line) => sum + Math.ceil((line.length || 1) / 120), 0);
+  expect(Math.max(...releases.map(linesOf))).toBeLessThanOrEqual(80);
+});
+
+it('the README, the package and the site have one pitch', () => {
+  const { description } = JSON.parse(read('package.json'));
+  expect(read('README.md')).toContain(`\n${description}. `);
+  expect(read('packages/docs/index.md').toLowerCase()).toContain(description.replace('Synod ', '').toLowerCase());
+});
+
+it('packages/README.md lists each package', () => {
+  const listed = read('packages/README.md').match(/(?<=^\| \[`)[\w-]+/gm);
+  const folders = readdirSync(join(ROOT, 'packages')).filter((name) =>
+    existsSync(join(ROOT, 'packages', name, 'package.json')),
+  );
+  expect(listed?.toSorted()).toEqual(folders.toSorted());
+});
+
 it('pages import from synod/…, never from @synod/…', () => {
-  const explainBothNames = ['ARCHITECTURE.md', 'CHANGELOG.md', 'CONTRIBUTING.md'];
+  const explainBothNames = [
+    'ARCHITECTURE.md',
+    'CHANGELOG.md',
+    'CONTRIBUTING.md',
+    'packages/docs/PACKAGE.md',
+    'packages/rpc/DESIGN.md',
+  ];
   const wrong = pageFiles().filter((file) =>
     (explainBothNames.includes(file) ? /from '@synod\// : /@synod\//).test(read(file)),
   );

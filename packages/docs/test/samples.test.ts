@@ -24,8 +24,8 @@ describe('documented sample output matches the real output', () => {
   });
 
   it('for the story of a run', { tags: 'exhaustive' }, async () => {
-    const [, command = ''] = /`synod (sim .* --story)` prints/.exec(read('inspector/README.md')) ?? [];
-    const lines = samplesOf('inspector/README.md').join('').trimEnd().split('\n');
+    const [, command = ''] = /`synod (sim .* --story)` prints/.exec(read('inspector/EXPLANATIONS.md')) ?? [];
+    const lines = samplesOf('inspector/EXPLANATIONS.md').join('').trimEnd().split('\n');
     const { out } = await synod(...command.split(' '), '--no-save');
     expect(out.split('\n').filter((line) => lines.includes(line))).toEqual(lines);
   });

@@ -98,9 +98,10 @@ describe('in a browser', () => {
         .evaluateAll((all: HTMLImageElement[]) =>
           all.map(({ src, naturalWidth }) => naturalWidth > 0 && src.split('/').at(-1)),
         );
-    await expect.poll(shown, PATIENCE).toEqual(['inspector-light.webp', 'shop-light.webp']);
+    const plain = ['machine-page.webp', 'why-app.webp'];
+    await expect.poll(shown, PATIENCE).toEqual([...plain, 'shop-light.webp', 'inspector-light.webp']);
     await page.getByRole('switch', { name: /dark theme/ }).click();
-    await expect.poll(shown, PATIENCE).toEqual(['inspector-dark.webp', 'shop-dark.webp']);
+    await expect.poll(shown, PATIENCE).toEqual([...plain, 'shop-dark.webp', 'inspector-dark.webp']);
     expect(complaints).toEqual([]);
   });
 

@@ -2,12 +2,13 @@
 
 import { existsSync } from 'node:fs';
 import { cp, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { join, posix, resolve } from 'node:path';
 import { lacksPostgres } from '@synod/test-support/postgres';
 import { afterAll, describe, expect, it } from 'vitest';
 import { BLOCKS_TESTED_ELSEWHERE, COMMANDS_TESTED_ELSEWHERE } from '../src/exceptions.ts';
+import { mapLinks } from '../src/markdown.ts';
 import { read } from '../src/pages.ts';
-import { ROOT } from '../src/paths.ts';
+import { pageFiles, ROOT } from '../src/paths.ts';
 import { type Snippet, snippets } from '../src/snippets.ts';
 import { commandWords, withSmallBounds } from './support/commands.ts';
 import { followPage, needsDatabase, typeErrors } from './support/play.ts';
@@ -66,7 +67,8 @@ describe('a simulated reader of the docs', { tags: 'exhaustive' }, () => {
       ]);
       const host = new SnippetHost(!REAL_TIME.test(snippet.file + snippet.text));
       const remote = REMOTE_SETUPS.find(([code]) => code.test(snippet.text));
-      const scope = await (remote ? remote[1](host, context) : PAGE_SETUPS[snippet.file]?.(host, snippet.text));
+      const setUp = PAGE_SETUPS[snippet.file] ?? PAGE_SETUPS[posix.join(posix.dirname(snippet.file), 'README.md')];
+      const scope = await (remote ? remote[1](host, context) : setUp?.(host, snippet.text));
       await host.evaluate(snippet.text, scope ?? {});
     });
 
@@ -102,6 +104,21 @@ describe('a simulated reader of the docs', { tags: 'exhaustive' }, () => {
         await (sign ? runsUntil(folder, text, sign) : runsBounded(folder, text));
       }
     });
+});
+
+it('the installed package has each page, and all that it links', { tags: 'exhaustive' }, async () => {
+  const folder = await installedApp();
+  const wanted = new Set(pageFiles());
+  for (const file of pageFiles())
+    mapLinks(read(file), (path) => {
+      if (path) wanted.add(posix.join(posix.dirname(file), path));
+      return path;
+    });
+  expect([...wanted].filter((file) => !existsSync(join(folder, 'node_modules/synod', file)))).toEqual([]);
+  const node = shell(folder, 'synod --help; synod check --help; synod explain ENTITY_CROSS_SITE');
+  expect(await node.status, node.output).toBe(0);
+  const named = node.output.match(/[\w./@+-]+\.md\b/g) ?? [];
+  expect(named.map((file) => existsSync(resolve(folder, file)))).toEqual(Array(5).fill(true));
 });
 
 it('the installed package exports every value that a snippet imports from it', { tags: 'exhaustive' }, async () => {

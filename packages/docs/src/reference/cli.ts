@@ -30,7 +30,7 @@ function sections(command: Command, above: readonly string[], below = command.co
   command.outputHelp();
   return [
     `${words.length > 2 ? '###' : '##'} ${words.join(' ')}`,
-    codeBlock('text', help),
+    codeBlock('text', help.replace(/\n*^Manual: .*$/m, '')),
     ...below.flatMap((each) => sections(each, words)),
   ];
 }

@@ -1,4 +1,4 @@
-// The variables that each readme's snippets use without defining them.
+// The variables that snippets use without defining them. A page without an entry has those of its folder's readme.
 import { createReadStream } from 'node:fs';
 import { join } from 'node:path';
 import type { System } from '@synod/runtime';
@@ -90,8 +90,8 @@ export const PAGE_SETUPS: Record<string, (host: SnippetHost, code: string) => Pr
   'packages/kv/README.md': store,
   'packages/kv/OBSERVE.md': store,
   'packages/entities/README.md': async (host) => ({ system: await host.system('n1'), chargeCard: async () => {} }),
-  'packages/entities/DEPLOY.md': async (host, code) =>
-    code.includes('migrateAll') ? orders(host) : { machine, store: undefined },
+  'packages/entities/DEPLOY.md': () => ({ machine, store: undefined }),
+  'packages/entities/VERSIONS.md': orders,
   'packages/entities/MONEY.md': async (host) => ({
     system: await host.system('n1'),
     bank: { pay: async () => {}, settle: async () => true },

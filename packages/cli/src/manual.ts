@@ -1,0 +1,32 @@
+import { isAbsolute, relative } from 'node:path';
+import { fileURLToPath } from 'node:url';
+
+/** The file of a page, given by its path in the repository. The installed package has its pages at the same paths. */
+export const manualFileOf = (page: string): string => fileURLToPath(new URL(`../../../${page}`, import.meta.url));
+
+/** The same file as a user would type it. */
+export function manualPathOf(page: string): string {
+  const file = manualFileOf(page);
+  const path = relative(process.cwd(), file);
+  return path.startsWith('..') || isAbsolute(path) ? file : path;
+}
+
+/** The pages of the commands that have their own. */
+const PAGES: Readonly<Record<string, string>> = {
+  check: 'packages/testgen/CHECK.md',
+  entities: 'packages/entities/OPERATE.md',
+  experiment: 'packages/experiments/README.md',
+  explain: 'packages/cli/ERRORS.md',
+  generate: 'packages/testgen/README.md',
+  inspect: 'inspector/README.md',
+  history: 'packages/cli/HISTORY.md',
+  run: 'packages/cli/CLUSTERS.md',
+  status: 'packages/cli/CLUSTERS.md',
+  stop: 'packages/cli/CLUSTERS.md',
+  torture: 'packages/cli/TORTURE.md',
+  mutate: 'packages/testgen/MUTANTS.md',
+  property: 'packages/testgen/PROPERTIES.md',
+  validate: 'packages/validator/README.md',
+};
+
+export const manualOfCommand = (name: string): string => manualPathOf(PAGES[name] ?? 'packages/cli/README.md');
