@@ -2,6 +2,7 @@ import { SynodError } from '@synod/protocol';
 import { isPlainObject } from '@synod/protocol/internal';
 import type { AppOptions } from '@synod/testgen';
 import type { PayloadSource } from '@synod/testgen/internal';
+import { asRecord } from '../as-record.ts';
 import { withDefaultEvidence } from '../diagnosis/app-evidence.ts';
 import { loadPropertySource, type PropertySource, type PropertySourceOptions } from '../property/source.ts';
 
@@ -19,7 +20,7 @@ export async function loadAppSource(reference: string, given: PropertySourceOpti
   const loaded = (payloads as PayloadSource).options;
   const cases = { ...check.cases, ...loaded };
   const ignoresCases =
-    given.cases === undefined && Object.keys(Object(beside.cases)).some((key) => !(key in Object(loaded)));
+    given.cases === undefined && Object.keys(asRecord(beside.cases)).some((key) => !(key in asRecord(loaded)));
   if (check.properties && beside.properties && check.properties !== beside.properties)
     throw new SynodError(
       'CHECK_OPTIONS',

@@ -12,6 +12,7 @@ import {
 import type { MachineProperty } from '@synod/testgen';
 import { type AppSnapshot, stateBefore, validateProperties } from '@synod/testgen/internal';
 import type { StateValue } from 'xstate';
+import { asRecord } from '../as-record.ts';
 import { describeValue, isSameValue } from './values.ts';
 
 const MAX_VALUES = 5;
@@ -59,7 +60,7 @@ function redactRead(root: object, path: readonly string[], value: unknown): unkn
   for (const key of path) {
     const inner: unknown = Reflect.get(holder, key);
     if (isCredentialField(holder, key, inner)) return SECRET_PLACEHOLDER;
-    holder = Object(inner);
+    holder = asRecord(inner);
   }
   return redactValue(value);
 }
@@ -120,7 +121,7 @@ function readsOf(property: MachineProperty, ...[first, second, stimulus]: Proper
       other &&
       isCut &&
       path.join() !== 'value' &&
-      redactValue(path.reduce((holder, key) => holder?.[key], Object(other)));
+      redactValue(path.reduce<unknown>((holder, key) => asRecord(holder)[key], other));
     const parts = old ? changedParts(whole, shown, old) : [];
     return (parts.length > 0 && parts.length <= MAX_VALUES ? parts : [whole]).map((read) => ({
       ...read,
@@ -134,8 +135,8 @@ function changedParts({ path, label }: Omit<PropertyRead, 'text'>, value: unknow
   if (isSameValue(value, other)) return [];
   if (![value, other].every((each) => isObject(each) && isPlain(each)))
     return [{ path, label, text: describeValue(value) }];
-  return Object.entries(Object(value)).flatMap(([key, item]) => {
+  return Object.entries(asRecord(value)).flatMap(([key, item]) => {
     const part = { path: [...path, key], label: Array.isArray(value) ? `${label}[${key}]` : `${label}.${key}` };
-    return changedParts(part, item, Object(other)[key]);
+    return changedParts(part, item, asRecord(other)[key]);
   });
 }

@@ -10,6 +10,7 @@ import {
   type StepProperty,
   unlessThrown,
 } from '@synod/protocol/internal';
+import { asRecord } from '../as-record.ts';
 import type { RunStates, ViewChange } from './run-states.ts';
 import { describeDifferences, describeValue, isSameValue, partOf } from './values.ts';
 
@@ -30,7 +31,7 @@ const MAX_IN_SUMMARY = 3;
 const MAX_UNDONE = 8;
 
 const read = (view: NodeView, field: Field): unknown =>
-  field === STATE ? (view.up ? describeState(view.value) : 'down') : Reflect.get(Object(view.context), field);
+  field === STATE ? (view.up ? describeState(view.value) : 'down') : Reflect.get(asRecord(view.context), field);
 const labelOf = (field: Field): string => (field === STATE ? 'state' : field);
 
 /** Evaluates a predicate, and returns the fields that it read of each view. */
@@ -181,7 +182,7 @@ export function evidenceOfStep(
     ? fieldsRead([before, view], ([old, now]) => property.holds(old as NodeView, now as NodeView)).flatMap((each) => [
         ...each,
       ])
-    : [STATE, ...Object.keys(Object(view.context))];
+    : [STATE, ...Object.keys(asRecord(view.context))];
   // A restart is compared with the values from before the crash.
   const past = before.up ? before : { ...before, context: (previous?.previous?.view ?? before).context };
   const facts = [...new Set(fields)].flatMap((field): DescribedFact[] => {

@@ -1,5 +1,6 @@
 import { Sequence } from '@synod/protocol';
 import { canonical, isAddress, isObject, SECRET_PLACEHOLDER, truncateText } from '@synod/protocol/internal';
+import { asRecord } from '../as-record.ts';
 
 const MAX_ITEMS = 6;
 const MAX_INNER_TEXT = 20;
@@ -106,7 +107,7 @@ interface Part {
 }
 
 function partsOf(value: unknown, shown: object): Map<string, Part> {
-  const entries = entriesOf(Object(value));
+  const entries = entriesOf(asRecord(value));
   return new Map(
     entriesOf(shown).map(([name, item], at) => {
       const [key, inner] = entries[at] ?? [name, item];

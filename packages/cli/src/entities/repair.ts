@@ -12,6 +12,7 @@ import { interruptible } from '@synod/terminal/interrupt';
 import { usageError } from '@synod/terminal/options';
 import { EXIT, formatCount, Output } from '@synod/terminal/output';
 import { createStatusLine } from '@synod/terminal/progress';
+import { asRecord } from '../as-record.ts';
 import { type FilterFlags, printQueryWarnings, queryOf } from './list.ts';
 import { withStore } from './store.ts';
 import { entitiesText, printWarning } from './text.ts';
@@ -76,7 +77,7 @@ export function runResume(name: string, id: string | undefined, flags: RepairFla
 }
 
 const isOptions = (value: unknown): value is EntitiesOptions =>
-  typeof Object(value).name === 'string' && 'machine' in Object(value);
+  typeof asRecord(value).name === 'string' && 'machine' in asRecord(value);
 
 export async function runMigrate(module: string, flags: RepairFlags): Promise<void> {
   const { exportOf, loadModule, referenceOf } = await import('@synod/files/internal/modules');

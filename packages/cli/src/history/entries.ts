@@ -1,4 +1,5 @@
 import * as v from 'valibot';
+import { asRecord } from '../as-record.ts';
 import { EdnReader, invalidLineError } from './edn.ts';
 import { assertRegisterHistory, type RawJepsenEntry } from './models.ts';
 
@@ -47,7 +48,7 @@ export function parseJepsenEntries(text: string): readonly JepsenEntry[] {
 /** The clients' entries in a `history.edn`, or in the same maps as JSON. */
 function* entriesOfMaps(text: string, isJson: boolean): Generator<RawJepsenEntry> {
   for (const { value, line } of new EdnReader(text, 1, isJson).items()) {
-    const entry = Object(value) as Readonly<Record<string, unknown>>;
+    const entry = asRecord(value);
     if (entry.process === 'nemesis' || entry.process === ':nemesis') continue;
     yield { ...entry, line, atMs: Number(entry.time ?? Number.NaN) / 1e6 };
   }

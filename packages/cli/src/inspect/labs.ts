@@ -4,6 +4,7 @@ import { formatCompact, type Model, withMutant } from '@synod/protocol/internal'
 import type { ReplayFile } from '@synod/simulator';
 import { behaviourOf, firstDifference } from '@synod/trace';
 import type { TraceDifference } from '@synod/trace/internal';
+import { asRecord } from '../as-record.ts';
 import { type FaultOptions, faultArguments, withFaults } from '../check/faults.ts';
 import { mutationOf } from '../diagnosis/diagnose.ts';
 import type { CounterexampleFile } from '../saved-runs/counterexample-file.ts';
@@ -41,7 +42,7 @@ export function labOfReplay(specification: Specification, file: ReplayFile): Sim
 function withoutPathDependence(records: readonly TraceRecord[], ignored: readonly string[] = []): TraceRecord[] {
   const values = new Map<string, string>();
   const news = (actor: string, fields: unknown) =>
-    Object.entries(Object(fields)).flatMap(([name, value]) => {
+    Object.entries(asRecord(fields)).flatMap(([name, value]) => {
       const [key, text] = [`${actor} ${name}`, formatCompact(value)];
       if (ignored.includes(name) || values.get(key) === text) return [];
       values.set(key, text);

@@ -7,6 +7,7 @@ import { describeError } from '@synod/protocol/internal';
 import { EXIT } from '@synod/terminal/output';
 import { exitCommand, writeErr } from '@synod/terminal/stdout';
 import { type AnyAdapter, mismatchOf, type PropertyFailure, realTime, StepTimer } from '@synod/testgen/internal';
+import { asRecord } from '../as-record.ts';
 import { askForPatience, interruptPipe } from '../supervise.ts';
 
 const BEAT_MS = 250;
@@ -102,7 +103,10 @@ function reportAndExit(report: () => number, stop: () => unknown): void {
   let status: number = EXIT.usage;
   try {
     // Output that a pipe does not take at once would wait for the event loop.
-    for (const stream of [process.stdout, process.stderr]) Object(stream)._handle?.setBlocking?.(true);
+    for (const stream of [process.stdout, process.stderr]) {
+      const handle = asRecord(asRecord(stream)._handle);
+      if (typeof handle.setBlocking === 'function') handle.setBlocking(true);
+    }
     status = report();
   } catch (error) {
     writeErr(`${describeError(error)}\n`);

@@ -14,6 +14,7 @@ import {
   writeSystemTest,
 } from '@synod/testgen/internal';
 import { loadAdapter } from '@synod/testgen/load';
+import { asRecord } from '../as-record.ts';
 import { loadCases } from '../generate/cases.ts';
 import { destinationOf, fileFormatOf, importPath, relativeImportOf } from '../generate/run.ts';
 import { withAdapter } from '../property/adapter.ts';
@@ -79,7 +80,7 @@ export async function testOfMachineRun(
   }
   const exported: Record<string, { module: string; name: string }> = {};
   const settings = { ...file.settings };
-  const ignoresCases = Object.keys(Object(beside.cases)).some((key) => !(key in Object(options.cases)));
+  const ignoresCases = Object.keys(asRecord(beside.cases)).some((key) => !(key in asRecord(options.cases)));
   if (file.command !== 'property' && isPlainObject(beside.check))
     exported.check = { module: machine.module, name: 'check' };
   for (const key of ['properties', 'cases'] as const) {

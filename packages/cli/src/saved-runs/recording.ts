@@ -5,6 +5,7 @@ import { SynodError, type TraceRecord } from '@synod/protocol';
 import { type ActorLike, describeLogic, unlessThrown } from '@synod/protocol/internal';
 import { type AppFailure, inspectPropertyRun, inspectRun, type PropertyRun } from '@synod/testgen/internal';
 import type { AnyStateMachine, InspectionEvent } from 'xstate';
+import { asRecord } from '../as-record.ts';
 import { type PropertyRead, withReadListener } from '../diagnosis/app-evidence.ts';
 import { loadMachineRun } from './machine-run.ts';
 import { recordRace } from './race-recording.ts';
@@ -46,7 +47,7 @@ export async function recordMachineRun(saved: PropertyFile, module: string | und
     const node = nodeOfMachine(name || subject.machine.id);
     if (!nodes.has(node)) nodes.set(node, recordApp(node, add));
     // The stand-in of the machine's parent has no actor system.
-    if (!Object(event.actorRef).system) return;
+    if (!asRecord(event.actorRef).system) return;
     nodes.get(node)?.(event);
     const { machine } = describeLogic(event.actorRef as ActorLike);
     if (machine && !machines.has(node)) machines.set(node, machine);

@@ -7,6 +7,7 @@ import type { SourcePosition } from '@synod/protocol/internal';
 import { unlessThrown } from '@synod/protocol/internal';
 import { ChartSource, partNamedIn } from '@synod/testgen/internal';
 import type { AnyStateMachine } from 'xstate';
+import { asRecord } from '../as-record.ts';
 import type { PropertyRead } from '../diagnosis/app-evidence.ts';
 
 /** The node that stands for a machine in the recording of a run. */
@@ -21,8 +22,9 @@ function factOf({ path, label, text }: PropertyRead, records: readonly TraceReco
   let [record, before] = [records.indexOf(root), ''];
   for (const [at, each] of records.entries()) {
     if (!(each === root || each.type === 'transition') || !('state' in each) || each.actor !== root.actor) continue;
-    const fields = Object(each.type === 'spawn' ? each.context : each.changed);
-    const value = part === 'value' ? each.state : inner.reduce((holder, key) => holder?.[key] ?? holder, fields);
+    const fields = asRecord(each.type === 'spawn' ? each.context : each.changed);
+    const value =
+      part === 'value' ? each.state : inner.reduce<unknown>((holder, key) => asRecord(holder)[key] ?? holder, fields);
     const isWritten = part === 'value' || Object.keys(fields).some((key) => key === (inner[0] ?? key));
     if (isWritten && JSON.stringify(value) !== before) [record, before] = [at, JSON.stringify(value)];
   }
@@ -54,8 +56,8 @@ export function breakingEvent(
     records.findLastIndex((each) => each.type === 'transition' && each.transitions.length > 0),
   ];
   const cause = candidates.find((index) => index >= from) ?? -1;
-  const actor = Object(records[cause]).actor;
-  const isOwn = (each: TraceRecord, type: string) => each.type === type && Object(each).actor === actor;
+  const actor = asRecord(records[cause]).actor;
+  const isOwn = (each: TraceRecord, type: string) => each.type === type && asRecord(each).actor === actor;
   if (records[cause]?.type === 'drop') return { at: [cause, cause + 1], facts };
   const start = records.findLastIndex((each, at) => at <= cause && isOwn(each, 'receive'));
   if (start < from) return { at: [Math.min(from, records.length - 1), records.length], facts };

@@ -4,6 +4,7 @@ import { distance } from 'fastest-levenshtein';
 import type { AnyStateMachine } from 'xstate';
 import { actionTitle } from '../influence/actions.ts';
 import { actorTitle } from '../targets/titles.ts';
+import { asRecord } from '../values/as-record.ts';
 import type { App } from './app.ts';
 import { allChoices } from './choices.ts';
 import { counted } from './describe.ts';
@@ -92,7 +93,9 @@ function isMisspelling(one: string, other: string): boolean {
 
 /** Lists the named actors that a machine invokes, or has spawned in some run. */
 function usedActorNamesOf({ coverage }: App, machine: AnyStateMachine): ReadonlySet<string> {
-  const spawned = coverage.sampleActors.filter(({ ref }) => Object(parentOf(ref)).logic?.config === machine.config);
+  const spawned = coverage.sampleActors.filter(
+    ({ ref }) => asRecord(asRecord(parentOf(ref)).logic).config === machine.config,
+  );
   const sources: unknown[] = [...invocationsOf(machine), ...spawned.map(({ ref }) => ref)].map(({ src }) => src);
   return new Set(sources.filter((src): src is string => typeof src === 'string' && !src.startsWith('xstate.')));
 }

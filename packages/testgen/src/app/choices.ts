@@ -1,12 +1,13 @@
 import { canonical, fitsDescriptor, unlessThrown } from '@synod/protocol/internal';
 import { activeStates, type PureActorState, parentOf, pathOf } from '@synod/statechart/internal';
 import type { EventObject } from 'xstate';
-import { parseFunction } from '../code/source.ts';
+import { type Callable, parseFunction } from '../code/source.ts';
 import { stimulusOf } from '../explore/stimuli.ts';
 import { canReachActor } from '../influence/actions.ts';
 import { eventTypesOf } from '../payloads/sent-events.ts';
 import type { AppStep } from '../steps/app-step.ts';
 import { sendStepsOf } from '../steps/step.ts';
+import { asRecord } from '../values/as-record.ts';
 import { memoizeWeak } from '../values/memoize.ts';
 import { withActorPaths } from '../values/refs.ts';
 import { typesTaken } from '../world/subject.ts';
@@ -123,7 +124,7 @@ function variantsOf(app: App, state: AppState, member: AppMember, step: AppStep)
   });
 }
 
-const writtenTypesOf = memoizeWeak((logic: object) => [...new Set(eventTypesOf(Object(logic).config))]);
+const writtenTypesOf = memoizeWeak((logic: object) => [...new Set(eventTypesOf(asRecord(logic).config))]);
 
 /** Whether a callback has access to `sendBack` or to other actors. */
 function canSend(callback: () => unknown): boolean {
@@ -149,10 +150,10 @@ function stepsOfActor(at: ActorInState): readonly AppStep[] {
   const { kind, ref, path } = actor;
   if (kind === 'machine') return outsideEventsOf(at, typesTaken);
   if (kind === 'transition') return [];
-  const code = Object(ref.logic).config;
+  const code = asRecord(ref.logic).config;
   const args = [{ input: ref.options.input, self: ref, system: ref.system }];
   const hasRelays = hasCases(member, actor, 'relay');
-  if (typeof code === 'function' && !hasRelays && canReachActor(code, args))
+  if (typeof code === 'function' && !hasRelays && canReachActor(code as Callable, args))
     app.gaps.add(
       `The code of ${titleOfActor(actor)} can send to an actor, and is not run; give the events for its parent as "relay" cases, or [] if it sends none.`,
     );
@@ -212,7 +213,8 @@ function inferredRelaysOf(at: ActorInState, typesOf: typeof typesTaken): readonl
   const { state, member, world, actor } = at;
   const { ref, kind } = actor;
   const parent =
-    (kind === 'events' || (kind === 'callback' && canSend(Object(ref.logic).config))) && parentIn(world, ref);
+    (kind === 'events' || (kind === 'callback' && canSend(asRecord(ref.logic).config as () => unknown))) &&
+    parentIn(world, ref);
   if (!parent) return [];
   const accepted = typesOf(activeStates(parent.snapshot));
   const fits = (descriptors: readonly string[]) => (type: string) =>

@@ -5,6 +5,7 @@ import { describePropertyExplanation } from '../properties/explain.ts';
 import { statesIn } from '../properties/state-names.ts';
 import type { AppStep } from '../steps/app-step.ts';
 import { actorTitle, eventTitle, withoutInternalIds } from '../targets/titles.ts';
+import { asRecord } from '../values/as-record.ts';
 import { displayValueOnOneLine } from '../values/literal.ts';
 import { withActorPaths } from '../values/refs.ts';
 import { activeActorsOf } from './member.ts';
@@ -21,12 +22,12 @@ function showEvent(event: EventObject): string {
 
 /** Flags and empty values are no secrets. */
 const isSecretField = (holder: unknown, field: string, value: unknown): boolean =>
-  typeof value !== 'boolean' && (value ?? '') !== '' && isCredentialField(Object(holder), field, value);
+  typeof value !== 'boolean' && (value ?? '') !== '' && isCredentialField(asRecord(holder), field, value);
 
 /** Hides the texts in a line that the contexts of `state` have as credentials, such as a promise's bare result. */
 const withoutCopies = (line: string, { worlds }: AppState): string =>
   [...worlds.values()]
-    .flatMap(({ open }) => [...open.actors.values()].map(({ snapshot }) => Object(snapshot.context)))
+    .flatMap(({ open }) => [...open.actors.values()].map(({ snapshot }) => asRecord(snapshot.context)))
     .flatMap((context) => Object.entries(context).filter((entry) => isSecretField(context, ...entry)))
     .filter(([, value]) => typeof value === 'string')
     .reduce((shown, [, value]) => shown.replaceAll(show(value), show(SECRET_PLACEHOLDER)), line);
@@ -101,10 +102,10 @@ function tellStep(
   if ('relay' in step) return `${showPath(step.relay)} sends ${showEvent(step.event)}`;
   if ('next' in step) return `${showPath(step.next)} yields ${show(step.value)}`;
   // A fake decides how its promise settles.
-  const { kind, path, output, error } = Object(taken?.input.action);
+  const { kind, path, output, error } = asRecord(taken?.input.action);
   const world = taken && before?.worlds.get(taken.member);
   const actor = world && activeActorsOf(world).filter((each) => each.path === path)[step.nth ?? 0];
-  const call = `${showPath(path)}${actor?.input === undefined ? '' : ` (${show(actor.input)})`}`;
+  const call = `${showPath(path as string)}${actor?.input === undefined ? '' : ` (${show(actor.input)})`}`;
   const [ends, fails] =
     actor?.kind === 'promise' || actor?.kind === 'other' ? ['resolves', 'rejects'] : ['completes', 'fails'];
   return kind === 'done' ? `${call} ${ends}${withValue(output)}` : `${call} ${fails}${withValue(error)}`;
@@ -136,11 +137,11 @@ export const isSameValue = (a: unknown, b: unknown): boolean =>
 
 /** Returns the fields in which two objects differ. */
 export const differingFields = (a: unknown, b: unknown): readonly string[] =>
-  Object.keys({ ...Object(a), ...Object(b) }).filter((key) => !isSameValue(Object(a)[key], Object(b)[key]));
+  Object.keys({ ...asRecord(a), ...asRecord(b) }).filter((key) => !isSameValue(asRecord(a)[key], asRecord(b)[key]));
 
 const changedFields = (before: unknown, after: unknown): readonly string[] =>
-  Object.entries(Object(after))
-    .filter(([field, value]) => !isSameValue(value, Object(before)[field]))
+  Object.entries(asRecord(after))
+    .filter(([field, value]) => !isSameValue(value, asRecord(before)[field]))
     .map(([field, value]) => `${field} = ${show(isSecretField(after, field, value) ? SECRET_PLACEHOLDER : value)}`);
 
 /** Formats the numbered steps of a run. */

@@ -29,6 +29,15 @@ import {
   type MessageInFlight,
 } from './state.ts';
 
+/** The message that `sendToEntity` sends to `ENTITY_OUTBOX`. */
+interface EntityMessage extends EventObject {
+  readonly name: string;
+  readonly id: string;
+  readonly event: EventObject;
+  readonly input?: unknown;
+  readonly isOptional?: true;
+}
+
 export const NO_STOPPED_RECEIVERS = 'No event is sent to a stopped actor';
 
 /** The maximum of equal messages, and of equal abandoned calls. Retries would otherwise pile them up without end. */
@@ -179,7 +188,7 @@ export class AppDraft {
   }
 
   #send(from: AppMember, address: string, message: EventObject, received: string | undefined): void {
-    const forEntity = address === ENTITY_OUTBOX ? Object(message) : undefined;
+    const forEntity = address === ENTITY_OUTBOX ? (message as EntityMessage) : undefined;
     const to = forEntity ? this.#app.entity(forEntity.name, forEntity.id) : this.#app.members.get(address);
     const name = forEntity?.name ?? address;
     if (!to)

@@ -1,4 +1,5 @@
 import { isMachine } from '@synod/statechart/internal';
+import { asRecord } from '../values/as-record.ts';
 import { structuralKey } from '../values/identity.ts';
 import { entryOf } from '../values/memoize.ts';
 import type { App } from './app.ts';
@@ -42,7 +43,7 @@ function* decidingFieldsOf({ main, relevance }: App, state: AppState): Generator
   for (const { ref, snapshot } of actorsIn(state)) {
     const { logic } = ref;
     if (!isMachine(logic)) continue;
-    for (const [name, value] of Object.entries(Object(relevance.keptPartOf(logic, snapshot.context))))
+    for (const [name, value] of Object.entries(asRecord(relevance.keptPartOf(logic, snapshot.context))))
       yield [logic === main.machine ? name : `${logic.id}: ${name}`, value];
   }
 }

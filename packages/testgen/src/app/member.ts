@@ -12,6 +12,7 @@ import {
 import type { AnyStateMachine } from 'xstate';
 import type { CheckPayloads } from '../payloads/create.ts';
 import { chartIndexOf } from '../targets/chart-index.ts';
+import { asRecord } from '../values/as-record.ts';
 import { memoizeWeak } from '../values/memoize.ts';
 import { MachineModel, type ModelInput } from '../world/model.ts';
 import type { LazySubjectState } from '../world/world.ts';
@@ -88,7 +89,7 @@ export class AppMember extends MachineModel<MemberInput> {
     if (copy.kind === 'send') return { ...copy, event: withSender(copy.event, sender as Address, atMs) };
     if (copy.kind !== 'start' || !isPlainObject(copy.input ?? {})) return copy;
     if (copy.input === undefined && !/\bself\b|\bseed\b/.test(String(this.machine.config.context))) return copy;
-    const given = Object(copy.input);
+    const given = asRecord(copy.input);
     const hidden = Object.entries({ self: this.name, seed: seedFrom(this.name) }).filter(
       ([field]) => !(field in given),
     );

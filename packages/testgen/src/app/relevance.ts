@@ -23,6 +23,7 @@ import {
   valueOfForm,
 } from '../influence/value.ts';
 import { predicatesOf } from '../payloads/callers/analyse.ts';
+import { asRecord } from '../values/as-record.ts';
 import { orderedKey } from '../values/identity.ts';
 import { entryOf, memoizeWeak } from '../values/memoize.ts';
 import type { StateKeys } from '../world/key.ts';
@@ -137,7 +138,7 @@ export class Relevance {
     const parts = new Map(
       [...this.#projections].map(([machine, each]) => [machine, memoizeWeak((context) => each.of(context))]),
     );
-    const partOf = (machine: AnyStateMachine, context: unknown) => parts.get(machine)?.(Object(context)) ?? context;
+    const partOf = (machine: AnyStateMachine, context: unknown) => parts.get(machine)?.(asRecord(context)) ?? context;
     const restricted = memoizeWeak((keys: StateKeys) => keys.restrictedTo(partOf, this.#needs(INPUTS)));
     this.keyOf = flows.length > 0 ? (world) => world.keyBy(restricted(world.keys)) : ({ key }) => key;
     return true;

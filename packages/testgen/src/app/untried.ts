@@ -1,6 +1,7 @@
 import { truncateText } from '@synod/protocol/internal';
 import type { Decision } from '@synod/statechart/internal';
 import type { StepCause } from '../steps/app-step.ts';
+import { asRecord } from '../values/as-record.ts';
 import { structuralKey } from '../values/identity.ts';
 import type { App } from './app.ts';
 import { followSteps, lastOf } from './confirm.ts';
@@ -85,12 +86,12 @@ const isOpen = ({ outcomes, fields, types }: ConditionRecord): boolean =>
 
 /** Whether an event has no fields, because none of its handlers reads one. It may still be passed on whole. */
 const isBare = ({ isEvent, tried }: ChosenPayload): boolean =>
-  isEvent && tried.every((event) => Object.keys(Object(event)).length === 1);
+  isEvent && tried.every((event) => Object.keys(asRecord(event)).length === 1);
 
 const isTyped = ({ member, type }: ChosenPayload): boolean => member.payloads.options?.types?.events.has(type) === true;
 
 const lacksField = ({ payload, examples }: ConditionRecord): boolean =>
-  examples.some(({ call }) => [...payload].some((field) => Object(call.args.event)[field] === undefined));
+  examples.some(({ call }) => [...payload].some((field) => asRecord(call.args.event)[field] === undefined));
 
 const placeOf = ({ member, cases, type }: ChosenPayload): string => `${member.name} ${cases} ${type}`;
 

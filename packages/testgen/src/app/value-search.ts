@@ -14,6 +14,7 @@ import type { Condition } from '../payloads/decisions/conditions.ts';
 import { type DecisionTrace, traceDecision } from '../payloads/decisions/trace.ts';
 import { ordersOf } from '../payloads/orders.ts';
 import { hintsIn, leavesOf, substitutionsOf, variationsOf } from '../payloads/vary.ts';
+import { asRecord } from '../values/as-record.ts';
 import { distinctByValue, structuralKey } from '../values/identity.ts';
 import { entryOf } from '../values/memoize.ts';
 import {
@@ -146,7 +147,7 @@ export class ValueSearch {
     const names = new Set(related.flatMap(({ text }) => text.match(/[\w$]+/g) ?? []));
     const constants = [
       ...constantsUsedBy(related.map(({ fn }) => fn)),
-      ...[...new Set([...fields, ...names])].map((field) => Object(examples.at(-1)?.call.args.context)[field]),
+      ...[...new Set([...fields, ...names])].map((field) => asRecord(examples.at(-1)?.call.args.context)[field]),
     ].flatMap((each) => hintsIn(each));
     const areRelated = related.some(({ isRelation }) => isRelation);
     // Untyped samples can mix numbers and texts.
@@ -164,9 +165,9 @@ export class ValueSearch {
     const constants = [
       // An `enqueueActions` can check any named guard.
       ...constantsUsedBy([condition.fn, ...(collect ? Object.values(machine.implementations.guards) : [])]),
-      Object(guard).params,
+      asRecord(guard).params,
       ...(member.callers?.known ?? []),
-      ...examples.flatMap(({ call }) => [...fields].map((field) => Object(call.args.context)[field])),
+      ...examples.flatMap(({ call }) => [...fields].map((field) => asRecord(call.args.context)[field])),
       ...constantsUsedBy(type === INIT ? [contextFactoryOf(member.machine)] : handlers.map(({ fn }) => fn)),
     ];
     const hints = constants.flatMap((each) => hintsIn(each));
@@ -177,8 +178,10 @@ export class ValueSearch {
       ...distinctByValue([...tried, ...proposals], typesOf).slice(1, BASES),
     ];
     // A field that the machine only passes on is missing in the samples.
-    const missing = isEvent ? [...payload].filter((field) => field !== ANY_FIELD && !(field in Object(tried[0]))) : [];
-    const extended = missing.map((field) => ({ ...Object(bases[0]), [field]: undefined }));
+    const missing = isEvent
+      ? [...payload].filter((field) => field !== ANY_FIELD && !(field in asRecord(tried[0])))
+      : [];
+    const extended = missing.map((field) => ({ ...asRecord(bases[0]), [field]: undefined }));
     const names = new Set([...membersUsedBy(member.machine), ...payload]);
     yield* possibleAmong(substitutionsOf(bases, constants, names), chosen, most);
     yield* possibleAmong(variationsOf([...bases, ...extended], hints, names), chosen, most);
@@ -196,7 +199,7 @@ export class ValueSearch {
           this.#storesCopies !== false && isMadeOf(part, isPlain(part) ? [value, payload.context] : [value]);
     const supposed = stored.flatMap((each) =>
       examples.map(({ call }) =>
-        traceDecision({ ...call, args: { ...call.args, context: { ...Object(call.args.context), ...each } } }),
+        traceDecision({ ...call, args: { ...call.args, context: { ...asRecord(call.args.context), ...each } } }),
       ),
     );
     // An earlier transition may have taken the event.
@@ -257,8 +260,8 @@ function takeTrialStep({ member, state, inputWith }: ChosenPayload, value: unkno
   if (!world || world.status === 'error') return { evaluations, others };
   const changes = [...world.open.actors.values()].flatMap<object>(({ ref, snapshot }) => {
     if (snapshot.machine?.id !== decision.machine.id) return [];
-    const old = Object(before?.open.actors.get(ref)?.snapshot.context);
-    const changed = Object.entries(Object(snapshot.context)).filter(([field, part]) => part !== old[field]);
+    const old = asRecord(before?.open.actors.get(ref)?.snapshot.context);
+    const changed = Object.entries(asRecord(snapshot.context)).filter(([field, part]) => part !== old[field]);
     return Object.fromEntries<unknown>(changed);
   });
   return { evaluations, others, changes };

@@ -1,4 +1,5 @@
 import type { AnyNode } from 'acorn';
+import { asRecord } from '../values/as-record.ts';
 import { memoizeWeak } from '../values/memoize.ts';
 import { internFunction } from '../values/refs.ts';
 import { withBindings } from './bind.ts';
@@ -37,8 +38,8 @@ function outerNamesIn(node: AnyNode, outer: VariableBindings, isCalled = false):
   const path = pathOf(node);
   if (path) return outer.has(path[0] as string) ? [] : [{ path, isCalled }];
   const locals = withBindings(outer, patternsDeclaredIn(node));
-  const { computed, object, value } = Object(node);
-  const children: readonly AnyNode[] = computed === false ? [object ?? value].filter(Boolean) : astChildren(node);
+  const { computed, object, value } = asRecord(node);
+  const children = computed === false ? ([object ?? value].filter(Boolean) as AnyNode[]) : astChildren(node);
   return children.flatMap((child) =>
     outerNamesIn(child, locals, node.type === 'CallExpression' && child === node.callee),
   );
@@ -77,7 +78,7 @@ const hasNativePrivateFields: (type: object) => boolean = memoizeWeak(
 /** Returns what a function has captured or bound, or the private fields of an instance. Undefined if it has no readable ones. */
 export function hiddenPartsOf(value: object): readonly unknown[] | undefined {
   if (typeof value !== 'function')
-    return hasNativePrivateFields(Object(value.constructor)) ? internalsOf(value) : undefined;
+    return hasNativePrivateFields(asRecord(value.constructor)) ? internalsOf(value) : undefined;
   const fn = value as Callable;
   if (isMock(fn)) return undefined;
   if (isBound(fn)) return internalsOf(fn);

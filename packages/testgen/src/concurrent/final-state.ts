@@ -5,6 +5,7 @@ import { accumulate, MAX_POLL_INTERVAL_MS, StepObserver } from '../play/observer
 import type { PlayedSteps } from '../play/play.ts';
 import type { AnyImplementation } from '../steps/implementation.ts';
 import type { Expectation } from '../steps/test-case.ts';
+import { asRecord } from '../values/as-record.ts';
 import { realTime } from '../values/real-time.ts';
 import { withActorPaths } from '../values/refs.ts';
 import type { Order } from './orders.ts';
@@ -61,7 +62,7 @@ export class FinalObserver {
     const [{ system, sightings }, expected] = [this.#played, expectationAfter(order)];
     const observe = async (wanted?: Expectation) => {
       if (observesAgain)
-        this.observed = accumulate(this.observed ?? {}, Object((await system.observe?.(wanted)) ?? NO_RECORD));
+        this.observed = accumulate(this.observed ?? {}, asRecord((await system.observe?.(wanted)) ?? NO_RECORD));
       const { ids } = order.ids.matchObservation(expected, { context: this.observed?.context ?? {} });
       return withEffectsAsIn(ids.forSystem(expected), this.observed ?? {});
     };
@@ -82,7 +83,7 @@ const expectationAfter = ({ world, seen }: Order): Expectation => ({
   state: world.value,
   status: world.status,
   output: withActorPaths(world.output),
-  context: Object(withActorPaths(world.context)),
+  context: asRecord(withActorPaths(world.context)),
   actors: world.actors.slice(1).map(({ path }) => ({ path })),
   ...Object.fromEntries(EFFECTS.map((field) => [field, seen.flatMap<unknown>((each) => each[field] ?? [])])),
 });
@@ -98,7 +99,7 @@ function withEffectsAsIn(expected: Expectation, observed: Expectation): Expectat
     const wanted: readonly unknown[] = expected[field] ?? [];
     const equal = wanted.map((each) => take(each, canonical));
     // An effect with a new id equals none, so it is paired by its type.
-    const sorted = equal.flatMap((found, at) => found ?? take(wanted[at], (each) => Object(each).type) ?? []);
+    const sorted = equal.flatMap((found, at) => found ?? take(wanted[at], (each) => asRecord(each).type) ?? []);
     return [field, [...sorted, ...left]];
   });
   return { ...observed, ...Object.fromEntries(lists) };

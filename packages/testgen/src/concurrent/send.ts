@@ -1,5 +1,6 @@
 import type { Outcome } from '../play/results.ts';
 import type { ClientCommand } from '../steps/race.ts';
+import { asRecord } from '../values/as-record.ts';
 import { deepCopy } from '../values/deep-copy.ts';
 import { realTime } from '../values/real-time.ts';
 
@@ -13,7 +14,7 @@ export interface Call {
 
 /** Whether an error, or its cause, is that of `AbortSignal.timeout`, Playwright or a client that follows their convention. */
 export const isTimeout = (error: unknown): boolean =>
-  [error, Object(error).cause].some((each) => Object(each).name === 'TimeoutError');
+  [error, asRecord(error).cause].some((each) => asRecord(each).name === 'TimeoutError');
 
 /** Sends the commands of all clients, and records their calls. */
 export class CallLog {
@@ -39,7 +40,7 @@ export class CallLog {
         try {
           const value = send(command);
           // Awaiting a synchronous result would record an overlap that did not happen.
-          call.outcome = { threw: false, value: typeof Object(value).then === 'function' ? await value : value };
+          call.outcome = { threw: false, value: typeof asRecord(value).then === 'function' ? await value : value };
         } catch (value) {
           if (isTimeout(value)) return;
           call.outcome = { threw: true, value };

@@ -4,6 +4,7 @@ import type { AnyStateMachine } from 'xstate';
 import * as xstate from 'xstate';
 import { chartIndexOf } from '../targets/chart-index.ts';
 import { titleOfRef } from '../targets/titles.ts';
+import { asRecord } from '../values/as-record.ts';
 import { type ConditionListener, instrumentConditions, type SourceCondition } from './instrument.ts';
 
 /** A condition in the guard of one transition, or a comparison in an action. */
@@ -90,7 +91,7 @@ export function withGuardListeners(
 /** Returns a copy of an `assign`, `emit` or `enqueueActions` that reports its `<`, `<=`, `>` and `>=`. Other actions are unchanged. */
 function withActionListeners(action: unknown, listen: (condition: SourceCondition) => ConditionListener): unknown {
   if (typeof action !== 'function') return action;
-  const { type, event } = Object(action);
+  const { type, event } = asRecord(action);
   const [create, code] =
     type === 'xstate.emit'
       ? [xstate.emit, typeof event === 'function' && event]

@@ -1,6 +1,7 @@
 import { isPlainObject } from '@synod/protocol/internal';
 import { leafPathsOf } from '@synod/statechart/internal/host';
 import type { ArmedTimer, SubjectState } from '../steps/subject.ts';
+import { asRecord } from '../values/as-record.ts';
 import { memoizeWeak } from '../values/memoize.ts';
 import { type ModelEdge, waitOf } from './graph.ts';
 import { partsOfPayload, partsOfValue, type ValuePart } from './parts.ts';
@@ -37,7 +38,7 @@ function sizeOf(value: unknown): number {
 /** Describes a step by its transitions, and by the fields of the context that grow, shrink or change otherwise. */
 export const effectOfEdge = memoizeWeak(({ label, from, taken }: ModelEdge): string => {
   const changes = Object.entries(taken.seen.context ?? {}).map(
-    ([field, value]) => `${field}:${Math.sign(sizeOf(value) - sizeOf(Object(from.context)[field]))}`,
+    ([field, value]) => `${field}:${Math.sign(sizeOf(value) - sizeOf(asRecord(from.context)[field]))}`,
   );
   return `${label} ${changes}`;
 });
@@ -93,8 +94,8 @@ const traitsOf = memoizeWeak((edge: ModelEdge) => {
   );
   const payload = partsOfPayload(stimulus);
   const ids = payload.map(({ value }) => value).filter((value) => value && typeof value === 'string');
-  const shape = shapeOfContext(Object(from.context));
-  const references = ids.length === 0 ? [] : referencesTo(ids, Object(from.context));
+  const shape = shapeOfContext(asRecord(from.context));
+  const references = ids.length === 0 ? [] : referencesTo(ids, asRecord(from.context));
   const distances = edge.comparisons.flatMap(({ comparison, distance }) =>
     distance ? combine(hash(comparison.id), Math.sign(distance) * Math.ceil(Math.log(Math.abs(distance)))) : [],
   );
@@ -135,7 +136,7 @@ export function addStepFeatures(
   add(0.3 * share, label, together(exact));
   add(0.5 * share, effect, together(shape), together(references));
   for (const each of shape) add(share, behaviour, each);
-  for (const each of lengthsOfLists(Object(edge.from.context))) add(0.3 * share, effect, each);
+  for (const each of lengthsOfLists(asRecord(edge.from.context))) add(0.3 * share, effect, each);
   // A limit or a rule often depends on a choice, so each choice should meet each boundary.
   for (const { field, value } of choices) add(8 * share, effect, hash(`${field} ${value}`));
   for (const each of references) add(8 * share, effect, each);

@@ -6,6 +6,7 @@ import { LINGER_MS, UncaughtError, UncaughtGuard } from '../play/uncaught.ts';
 import type { MachineViolation } from '../properties/property.ts';
 import type { AnyAdapter } from '../steps/implementation.ts';
 import type { FailedRace } from '../steps/race.ts';
+import { asRecord } from '../values/as-record.ts';
 import { realTime } from '../values/real-time.ts';
 import { StepTimer } from './step-timer.ts';
 
@@ -98,6 +99,6 @@ const differencesOf = ({ message }: StepFailed): string =>
 
 /** Describes an error with its cause. The message of `fetch` alone is only "fetch failed". */
 function withCause(error: unknown): string {
-  const { cause } = Object(error);
-  return [describeError(error), cause && (describeError(cause) || cause.code)].filter(Boolean).join(': ');
+  const { cause } = asRecord(error);
+  return [describeError(error), cause && (describeError(cause) || asRecord(cause).code)].filter(Boolean).join(': ');
 }

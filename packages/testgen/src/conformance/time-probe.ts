@@ -1,5 +1,6 @@
 import { canonical } from '@synod/protocol/internal';
 import { leastWait, WAITS } from '../search/clock.ts';
+import { asRecord } from '../values/as-record.ts';
 import { memoizeWeak } from '../values/memoize.ts';
 import { lastEdgeOf, type ModelEdge, type ModelGraph, type ModelPath, pathBefore, stimuliOfPath } from './graph.ts';
 import { partsOfValue } from './parts.ts';
@@ -18,7 +19,7 @@ const MAX_TIMER_TRANSITIONS = 200;
 const MAX_WAIT = Math.max(...WAITS);
 
 const resultsOf = memoizeWeak(({ taken: { seen, world } }: ModelEdge) =>
-  [seen.emitted, [seen.output], world.context].flatMap((each) => partsOfValue(Object(each))),
+  [seen.emitted, [seen.output], world.context].flatMap((each) => partsOfValue(asRecord(each))),
 );
 
 function shapeOf(value: unknown): unknown {

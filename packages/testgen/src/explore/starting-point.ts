@@ -3,6 +3,7 @@ import { describeError, invocationsOf, isMachine, isObject, snapshotOf } from '@
 import { activeStates, type StartingPoint } from '@synod/statechart/internal';
 import type { AnyMachineSnapshot, AnyStateMachine, Snapshot, StateValue } from 'xstate';
 import type { Payloads, TestSubject } from '../steps/subject.ts';
+import { asRecord } from '../values/as-record.ts';
 import { withStartingPoint } from '../values/guarded-input.ts';
 import { distinctByValue } from '../values/identity.ts';
 import { displayValueOnOneLine } from '../values/literal.ts';
@@ -55,7 +56,7 @@ export function startingFrom<T extends Payloads>(from: RunStart | undefined, sub
 /** Names the fields of a valid starting point that no initial context has. They are no error, because a field may be optional. */
 export function startNotes(from: RunStart | undefined, subject: TestSubject, payloads: Payloads): readonly string[] {
   if (!from || 'status' in from || !from.context) return [];
-  const known = payloads.inputs.flatMap((input) => Object.keys(Object(subject.start(input).world.context)));
+  const known = payloads.inputs.flatMap((input) => Object.keys(asRecord(subject.start(input).world.context)));
   return Object.keys(from.context)
     .filter((key) => !known.includes(key))
     .map((key) => `The starting point adds a field. In the initial context, ${describeUnknown('field', key, known)}`);

@@ -5,6 +5,7 @@ import type { TakenRun } from '../app/confirm.ts';
 import { isSameValue } from '../app/describe.ts';
 import { wordsOf } from '../payloads/names.ts';
 import type { AppStep } from '../steps/app-step.ts';
+import { asRecord } from '../values/as-record.ts';
 import { typesTaken } from '../world/subject.ts';
 import { listNames, type PromiseProbe, type Suspicion, transitionsOf } from './probe.ts';
 
@@ -50,7 +51,8 @@ export function findDroppedEvent(probe: PromiseProbe): Suspicion | undefined {
   return first && { run: first, subjects, message };
 }
 
-const eventOf = (step: AppStep | undefined): EventObject | undefined => Object(step).send ?? Object(step).event;
+const eventOf = (step: AppStep | undefined): EventObject | undefined =>
+  (asRecord(step).send ?? asRecord(step).event) as EventObject | undefined;
 
 const isHandledByOwner = (probe: PromiseProbe, run: TakenRun): boolean =>
   transitionsOf(run).some(({ actor }) => actor === probe.ownerAfter(probe.run)?.path);

@@ -14,6 +14,7 @@ import { lastOf, type TakenRun } from '../app/confirm.ts';
 import type { MemberStep } from '../app/state.ts';
 import type { ChartPart, SourceLine } from '../load/chart-source.ts';
 import type { MachineViolation } from '../properties/property.ts';
+import { asRecord } from '../values/as-record.ts';
 import { invocationOf } from './probe.ts';
 
 /** The violations that concern the state in which a run stays. */
@@ -101,7 +102,7 @@ const INVOKE_EVENTS = { onDone: 'done.actor', onError: 'error.actor', onSnapshot
 
 /** Returns the keys under which a state's config has the transitions for an event. */
 function keysOfEvent({ config, invoke, after }: AnyStateNode, event: string): ChartPart['keys'] {
-  if (event in Object(config.on)) return ['on', event];
+  if (event in asRecord(config.on)) return ['on', event];
   for (const [key, type] of Object.entries(INVOKE_EVENTS)) {
     const index = invoke.findIndex(({ id }) => event === `xstate.${type}.${id}`);
     if (index >= 0) return ['invoke', index, key];

@@ -4,6 +4,7 @@ import { differingFields, isSameValue } from '../app/describe.ts';
 import { isCallable } from '../code/source.ts';
 import { summaryOf } from '../influence/summary.ts';
 import { atStart } from '../payloads/contexts.ts';
+import { asRecord } from '../values/as-record.ts';
 import { type PromiseProbe, type Suspicion, transitionsOf } from './probe.ts';
 
 /** Finds a run in which a promise's input changes, and the result for the old input is applied. */
@@ -63,7 +64,7 @@ function startsAgain(probe: PromiseProbe, run: TakenRun): boolean {
 
 /** Returns the fields of a new context that would give the promise another input. */
 function changedInputFields(probe: PromiseProbe, context: unknown): readonly string[] {
-  const old = Object(probe.contextAfter(probe.run));
+  const old = asRecord(probe.contextAfter(probe.run));
   const input = inputFor(probe, old);
   if (!isSameValue(input, inputFor(probe, old))) return [];
   // A promise that gets the whole context depends only on the fields that it names.
@@ -75,13 +76,13 @@ function changedInputFields(probe: PromiseProbe, context: unknown): readonly str
     .flatMap((fn) => [...summaryOf(fn).reads.keys()]);
   const isRead = (field: string) => !isWhole || reads.some(({ origin, key }) => origin === 'argument' && key === field);
   return differingFields(old, context).filter(
-    (field) => isRead(field) && !isSameValue(input, inputFor(probe, { ...old, [field]: Object(context)[field] })),
+    (field) => isRead(field) && !isSameValue(input, inputFor(probe, { ...old, [field]: asRecord(context)[field] })),
   );
 }
 
 /** Computes an invocation's input from a context, and from the event that started it. Undefined if that throws. */
 function inputFor(probe: PromiseProbe, context: unknown): unknown {
-  const action = Object(probe.run[probe.startedAt]?.members[0]?.input.action);
+  const action = asRecord(probe.run[probe.startedAt]?.members[0]?.input.action);
   const args = { context, event: action.event ?? { type: '', ...action }, self: probe.ownerAfter(probe.run)?.ref };
   const compute = probe.invocation?.definition?.input as (args: object) => unknown;
   return unlessThrown(() => atStart(() => compute(args)));

@@ -6,6 +6,7 @@ import { repeatsUnderXState } from '../app/real-run.ts';
 import type { AppState } from '../app/state.ts';
 import type { ChartPart } from '../load/chart-source.ts';
 import type { AppStep } from '../steps/app-step.ts';
+import { asRecord } from '../values/as-record.ts';
 import { findDroppedEvent } from './dropped-event.ts';
 import { invocationOf, listNames, PromiseProbe, type Suspicion } from './probe.ts';
 import { findStaleResult } from './stale-result.ts';
@@ -49,7 +50,7 @@ export class PromiseSamples {
         const samples = this.#byPromise.get(key) ?? [];
         if (samples.length >= MAX_SAMPLES) continue;
         const steps = stepsTo();
-        const similarity = JSON.stringify([owner?.snapshot.value, Object(steps.at(-1)).send?.type]);
+        const similarity = JSON.stringify([owner?.snapshot.value, asRecord(asRecord(steps.at(-1)).send).type]);
         if (samples.filter((each) => each.similarity === similarity).length < MAX_SIMILAR)
           this.#byPromise.set(key, [...samples, { input, steps, member, index, similarity }]);
       }

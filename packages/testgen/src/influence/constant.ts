@@ -1,5 +1,6 @@
 import { isPlainObject } from '@synod/protocol/internal';
 import { tryReadProperty } from '../code/term.ts';
+import { asRecord } from '../values/as-record.ts';
 import { entryOf, memoizeWeak } from '../values/memoize.ts';
 import { isActorRef } from '../values/refs.ts';
 import { EACH, type Key } from './place.ts';
@@ -55,7 +56,7 @@ export class Constant extends Container {
 }
 
 const isModule = (value: object): boolean =>
-  Object(value)[Symbol.toStringTag] === 'Module' || Object.hasOwn(value, '__esModule');
+  asRecord(value)[Symbol.toStringTag] === 'Module' || Object.hasOwn(value, '__esModule');
 
 const isProxy: (value: object) => boolean =
   globalThis.process?.getBuiltinModule?.('node:util').types.isProxy ?? (() => false);
@@ -69,7 +70,7 @@ const hasHooks = (value: object): boolean =>
 /** Whether all methods of an instance are those of a global class, such as `Map`, `Error` or `File`. */
 function isOfGlobalClass(value: object): boolean {
   const type = Object.getPrototypeOf(value);
-  if (type === null || Object(globalThis)[type.constructor?.name]?.prototype === type) return true;
+  if (type === null || asRecord(asRecord(globalThis)[type.constructor?.name]).prototype === type) return true;
   return Reflect.ownKeys(type).length === 1 && Object.hasOwn(type, 'constructor') && isOfGlobalClass(type);
 }
 

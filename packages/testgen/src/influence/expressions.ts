@@ -1,5 +1,6 @@
 import type { AnyNode } from 'acorn';
 import { isFunctionNode, propertyKeyName } from '../code/source.ts';
+import { asRecord } from '../values/as-record.ts';
 import { callBuiltIn } from './built-ins.ts';
 import { valueOfConstant } from './constant.ts';
 import { SPREAD } from './created.ts';
@@ -238,7 +239,7 @@ export abstract class ExpressionInterpreter {
   #call(node: NodeOf<'CallExpression' | 'NewExpression'>, scope: Scope): Value {
     const { callee } = node;
     // esbuild wraps functions in `__name` to keep their names.
-    if (Object(callee).name === '__name' && node.arguments[0]) return this.evaluate(node.arguments[0], scope);
+    if (asRecord(callee).name === '__name' && node.arguments[0]) return this.evaluate(node.arguments[0], scope);
     const member = node.type === 'CallExpression' && callee.type === 'MemberExpression' ? callee : undefined;
     const isOptional = node.type === 'CallExpression' && node.optional;
     const target = this.#link(this.evaluate(member?.object ?? callee, scope), member?.optional ?? isOptional);

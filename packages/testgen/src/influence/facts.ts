@@ -1,5 +1,6 @@
 import type { AnyNode } from 'acorn';
 import { propertyKeyName } from '../code/source.ts';
+import { asRecord } from '../values/as-record.ts';
 import { BuiltIn, type Scope } from './scope.ts';
 import { type Kind, NULLISH, PRIMITIVE } from './value.ts';
 
@@ -45,10 +46,10 @@ function factsOfEquality(
   isEqual: boolean,
   scope: Scope,
 ): readonly Fact[] {
-  const { value, raw, name, operator: prefix } = Object(right);
+  const { value, raw, name, operator: prefix } = asRecord(right);
   if (left.type === 'UnaryExpression' && left.operator === 'typeof')
-    return /^(string|number|boolean|undefined|object)$/.test(value ?? '')
-      ? hasKind(left.argument, value === 'object' ? [...OBJECTS, 'null'] : [value], isEqual, scope)
+    return /^(string|number|boolean|undefined|object)$/.test(String(value ?? ''))
+      ? hasKind(left.argument, value === 'object' ? [...OBJECTS, 'null'] : [value as Kind], isEqual, scope)
       : [];
   const kind = raw === 'null' ? 'null' : name === 'undefined' || prefix === 'void' ? 'undefined' : undefined;
   return kind ? hasKind(left, operator.length === 2 ? NULLISH : [kind], isEqual, scope) : [];
@@ -57,7 +58,7 @@ function factsOfEquality(
 const isArrayTest = (callee: AnyNode, scope: Scope): boolean =>
   callee.type === 'MemberExpression' &&
   propertyKeyName(callee.property) === 'isArray' &&
-  scope.read(Object(callee.object).name) === BuiltIn.named('Array');
+  scope.read(asRecord(callee.object).name as string) === BuiltIn.named('Array');
 
 function hasKind(node: AnyNode, kinds: readonly Kind[], isTrue: boolean, scope: Scope): readonly Fact[] {
   const excluded = isTrue ? EXACT.filter((kind) => !kinds.includes(kind)) : kinds;

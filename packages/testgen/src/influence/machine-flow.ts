@@ -9,6 +9,7 @@ import {
 } from '@synod/statechart/internal';
 import type { AnyStateMachine, AnyStateNode, EventObject } from 'xstate';
 import { ANY_FIELD } from '../code/source.ts';
+import { asRecord } from '../values/as-record.ts';
 import { entryOf } from '../values/memoize.ts';
 import { mayRun } from './actions.ts';
 import { outlineOf, valueOfConstant } from './constant.ts';
@@ -179,7 +180,7 @@ export class MachineFlow {
 
   #addParts(parts: Parameters<typeof functionsIn>[1], descriptor: string): void {
     if (parts.guard === undefined && parts.actions.length === 0) return;
-    for (const part of [parts.guard, ...parts.actions]) this.#add('none', { fn: Object(part).params }, descriptor);
+    for (const part of [parts.guard, ...parts.actions]) this.#add('none', { fn: asRecord(part).params }, descriptor);
     for (const action of parts.actions) this.#addConstants(action);
     // `functionsIn` lists a function once, but two actions can use it differently.
     const singles = [{ guard: parts.guard, actions: [] }, ...parts.actions.map((action) => ({ actions: [action] }))];
@@ -197,7 +198,7 @@ export class MachineFlow {
   #addConstants(action: unknown): void {
     const { actions } = this.machine.implementations;
     const assignment = assignmentOf(
-      Object(typeof action === 'function' ? action : actions[Object(action).type ?? action]),
+      asRecord(typeof action === 'function' ? action : actions[(asRecord(action).type ?? action) as string]),
     );
     for (const [field, value] of Object.entries(assignment ?? {}))
       if (typeof value !== 'function') this.#growField(field, valueOfConstant(value));

@@ -1,6 +1,7 @@
 import type { AnyNode } from 'acorn';
 import { closureBindings } from '../code/called.ts';
 import { astChildren, type Callable, type FunctionNode, nodesIn } from '../code/source.ts';
+import { asRecord } from '../values/as-record.ts';
 import { entryOf, memoizeWeak } from '../values/memoize.ts';
 import { valueOfConstant } from './constant.ts';
 import { Created } from './created.ts';
@@ -36,7 +37,7 @@ const valueOfCaptured = (value: unknown): Value =>
 
 const capturedBy = memoizeWeak(
   (fn: Callable) =>
-    new Map([...closureBindings(fn)].map(([name, term]) => [name, valueOfCaptured(Object(term).value)])),
+    new Map([...closureBindings(fn)].map(([name, term]) => [name, valueOfCaptured(asRecord(term).value)])),
 );
 
 /** Keeps the objects and variables of one piece of code, so that evaluating it again creates no new ones. */

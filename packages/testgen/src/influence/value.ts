@@ -65,9 +65,9 @@ const KINDS = [
 ] as const;
 
 /** The values that have one kind, and no sources. */
-export const FORMS: Readonly<Record<(typeof KINDS)[number], Value>> = Object(
-  Object.fromEntries(KINDS.map((kind) => [kind, valueOfForm({ kind })])),
-);
+export const FORMS = Object.fromEntries(KINDS.map((kind) => [kind, valueOfForm({ kind })])) as Readonly<
+  Record<(typeof KINDS)[number], Value>
+>;
 
 /** Adds one part of each value to a set. Makes at most one copy, and none if the first set with items has them all. */
 function union<K extends keyof Value>(start: Value[K], values: readonly Value[], part: K): Value[K] {

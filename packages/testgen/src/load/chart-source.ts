@@ -1,6 +1,7 @@
 import type { AnyNode, ObjectExpression } from 'acorn';
 import type { AnyStateNode } from 'xstate';
 import { astChildren, isFunctionNode, propertyKeyName } from '../code/source.ts';
+import { asRecord } from '../values/as-record.ts';
 import { entryOf } from '../values/memoize.ts';
 import { calledNameOf, calleeOf, lineOf, ModuleSyntax } from './module-syntax.ts';
 
@@ -46,7 +47,7 @@ export class ChartSource {
       const inner = code && this.#part(code, key, value);
       if (!inner) break;
       code = inner;
-      value = typeof key === 'number' ? [value].flat()[key] : Object(value)[key];
+      value = typeof key === 'number' ? [value].flat()[key] : asRecord(value)[key];
     }
     return code ? { file: code.syntax.file, line: lineOf(code.node) } : { file: this.#file, line: 1 };
   }
@@ -110,7 +111,7 @@ export class ChartSource {
     const { syntax, node } = this.#resolve(code);
     const properties: ObjectExpression['properties'] =
       node.type === 'ObjectExpression' && depth < MAX_REFERENCES ? node.properties : [];
-    const keys = Object.keys(Object(value));
+    const keys = Object.keys(asRecord(value));
     // JavaScript sorts the keys that are integers.
     const isInOrder = keys.length === properties.length && (keys.length === 1 || !/^\d+$/.test(keys[0] ?? ''));
     return new Map(

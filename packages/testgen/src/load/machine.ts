@@ -15,6 +15,7 @@ import { isMachine, loadInVirtualTime } from '@synod/protocol/internal';
 import { isXState4, isXState6 } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import type { AnyAdapter } from '../steps/implementation.ts';
+import { asRecord } from '../values/as-record.ts';
 import { isLikelyFactory, machineOfExport } from './factory.ts';
 import { isMachineConfig, type MachineRecipe, machineIn } from './to-machine.ts';
 
@@ -127,7 +128,7 @@ async function withVariable(file: string, name: string, exported: ModuleExports)
 
 /** The kinds of export that give a machine. A kind counts only if a module has none of the earlier kinds. */
 const KINDS: readonly ((value: unknown, name: string) => unknown)[] = [
-  (value) => isMachine(value) || isXState4(value) || (isXState6(value) && 'root' in Object(value)),
+  (value) => isMachine(value) || isXState4(value) || (isXState6(value) && 'root' in asRecord(value)),
   (value) => isLikelyFactory(value, ''),
   machineIn,
   isMachineConfig,

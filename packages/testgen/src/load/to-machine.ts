@@ -11,6 +11,7 @@ import {
   xstate6Error,
 } from '@synod/statechart/internal';
 import { type AnyStateMachine, createMachine } from 'xstate';
+import { asRecord } from '../values/as-record.ts';
 import { deepCopy } from '../values/deep-copy.ts';
 
 /** How an export becomes a machine: it is called if there are `args`, and then passed to `toMachine`. */
@@ -62,7 +63,7 @@ function fromConfig(config: unknown, what: string): AnyStateMachine {
   const machine = rebuildMachine(createMachine(config as never), {
     state: (state, id) => {
       const { initial, states } = state;
-      if (typeof initial !== 'string' || initial in Object(states)) return state;
+      if (typeof initial !== 'string' || initial in asRecord(states)) return state;
       throw new Error(`the initial state "${initial}" of ${id} does not exist`);
     },
     transition: (transition, { ref }) => {
@@ -82,7 +83,7 @@ function fromConfig(config: unknown, what: string): AnyStateMachine {
 
 /** Returns a value if it is a machine, or else the machine that it holds. It may be one of XState 6. */
 export function machineIn(value: unknown): AnyStateMachine | undefined {
-  const { logic, machine } = Object(value) as { readonly logic?: unknown; readonly machine?: unknown };
+  const { logic, machine } = asRecord(value);
   return [value, logic, machine].find((each) => isMachine(each) || isXState6(each)) as AnyStateMachine | undefined;
 }
 

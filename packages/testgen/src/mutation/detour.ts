@@ -2,6 +2,7 @@ import type { AnyStateMachine } from 'xstate';
 import * as xstate from 'xstate';
 import { stateNodesOf } from '../code/machine-parts.ts';
 import { chartIndexOf, type IndexedState, selfAndAncestors } from '../targets/chart-index.ts';
+import { asRecord } from '../values/as-record.ts';
 import { type Formula, formulaOf } from './formula.ts';
 import { type MachineMutant, wrongTarget } from './mutants.ts';
 
@@ -41,8 +42,9 @@ function passageOf(machine: AnyStateMachine, { state }: IndexedState, to: Indexe
 
 function formulaOfGuard(machine: AnyStateMachine, guard: unknown): Formula | undefined {
   if (typeof guard === 'string') return formulaOfGuard(machine, machine.implementations.guards[guard]);
-  const { check, guards } = Object(guard);
+  const { check, guards } = asRecord(guard);
   if (!check) return formulaOf(guard);
-  const inner = check === Object(xstate.not(() => true)).check ? formulaOfGuard(machine, guards[0]) : undefined;
+  const isNot = check === asRecord(xstate.not(() => true)).check;
+  const inner = isNot ? formulaOfGuard(machine, asRecord(guards)[0]) : undefined;
   return inner && { ...inner, isNegated: !inner.isNegated };
 }

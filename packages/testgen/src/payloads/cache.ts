@@ -1,5 +1,6 @@
 import type { ContextLookup } from '../code/lens.ts';
 import { encodeFieldPath } from '../code/term.ts';
+import { asRecord } from '../values/as-record.ts';
 import type { ValueInterner } from '../values/interner.ts';
 import type { Ranking } from './choose.ts';
 
@@ -39,9 +40,9 @@ export class PayloadCache {
     const ids = this.#contexts;
     if (!fields || context === undefined) return ids.of(context);
     let key = 0;
-    for (const field of fields) key = ids.ofPair(key, ids.of(Object(context)[field]));
+    for (const field of fields) key = ids.ofPair(key, ids.of(asRecord(context)[field]));
     for (const [field = '*'] of this.#parts.values())
-      key = ids.ofPair(key, ids.of(field === '*' ? context : Object(context)[field]));
+      key = ids.ofPair(key, ids.of(field === '*' ? context : asRecord(context)[field]));
     return key;
   }
 

@@ -10,11 +10,12 @@ import type { AnyStateMachine } from 'xstate';
 import { typesWrittenIn } from '../code/event-types.ts';
 import { type LiteralFields, literalFieldsOf } from '../code/literal-fields.ts';
 import { actorCodeOf, actorLogicsOf, allActionsOf } from '../code/machine-parts.ts';
-import { nodesIn, parseFunction } from '../code/source.ts';
+import { type Callable, nodesIn, parseFunction } from '../code/source.ts';
 import { tryReadProperty } from '../code/term.ts';
 import { sendOrdersOf } from '../influence/send-order.ts';
 import { summaryOf } from '../influence/summary.ts';
 import type { ActorView } from '../steps/subject.ts';
+import { asRecord } from '../values/as-record.ts';
 import { memoizeWeak } from '../values/memoize.ts';
 import { eventDescriptorsOf } from '../world/unhandled.ts';
 
@@ -23,8 +24,9 @@ export type SentEventTypes = Readonly<Record<'self' | 'up' | 'down' | 'remote', 
 
 /** Returns the type of an event, or the literal event types in a function. */
 export function eventTypesOf(event: unknown): readonly string[] {
-  if (typeof event !== 'function') return typeof Object(event).type === 'string' ? [Object(event).type] : [];
-  return typesWrittenIn(event);
+  if (typeof event === 'function') return typesWrittenIn(event);
+  const { type } = asRecord(event);
+  return typeof type === 'string' ? [type] : [];
 }
 
 /** Returns the event types that a machine's callbacks pass to `sendBack`, also in helpers. */
@@ -41,7 +43,7 @@ export const sentEventTypesOf = memoizeWeak((machine: AnyStateMachine): SentEven
       for (const [receiver, event] of sendsOf(action)) sent[receiver].push(...eventTypesOf(event));
   for (const logic of actorLogicsOf(machine))
     if (['callback', 'events'].includes(logicKindOf(logic as never)))
-      sent.self.push(...eventTypesOf(Object(logic).config));
+      sent.self.push(...eventTypesOf(asRecord(logic).config));
   return sent;
 });
 
@@ -85,14 +87,14 @@ export const writtenEventsOf = (root: AnyStateMachine): readonly LiteralFields[]
   });
 
 function* sendsOf(action: object): Generator<readonly [keyof SentEventTypes, unknown]> {
-  const { type, to, event, collect, expressions, messages } = Object(action);
-  if (expressions) yield ['remote', messages?.[0] ?? expressions[1]];
+  const { type, to, event, collect, expressions, messages } = asRecord(action);
+  if (expressions) yield ['remote', asRecord(messages)[0] ?? asRecord(expressions)[1]];
   else if (type === 'xstate.raise') yield ['self', event];
   else if (type === 'xstate.sendTo') {
     if (to === PARENT || typeof to !== 'string') yield ['up', event];
     if (to !== PARENT) yield ['down', event];
   } else if (collect || type === undefined) {
-    const code = collect ?? action;
+    const code = (collect ?? action) as Callable;
     // A computed event may have any type that its function names.
     for (const [way, types] of summaryOf(code).sends)
       for (const type of [...types].flatMap((each) => each ?? typesWrittenIn(code)))

@@ -1,4 +1,4 @@
-import { isPlain, isPlainObject } from '@synod/protocol/internal';
+import { isObject, isPlain, isPlainObject } from '@synod/protocol/internal';
 import { deepCopy } from '../values/deep-copy.ts';
 import { FORMATS } from './defaults.ts';
 import { collectionKeys, collectionValues } from './lookup.ts';
@@ -87,7 +87,7 @@ const pairsOf = <T>(values: readonly T[]): readonly (readonly [T, T])[] =>
 
 /** Returns the primitive parts of a value that `variationsOf` would change. */
 export const leavesOf = (value: unknown, names: ReadonlySet<string>): readonly Part[] =>
-  namedPartsOf(value, names).filter((each) => Object(each.value) !== each.value);
+  namedPartsOf(value, names).filter((each) => !isObject(each.value) && typeof each.value !== 'function');
 
 /** Returns a value and its parts. Of an object, it enters the fields in `names`, or all if it has none of them. */
 export const namedPartsOf = (value: unknown, names: ReadonlySet<string>, depth = MAX_DEPTH): readonly Part[] =>

@@ -5,6 +5,7 @@ import { checkSupported } from '@synod/protocol/internal';
 import { type AnyStateMachine, type AnyStateNode, matchesState, type StateValue } from 'xstate';
 import { stateNodesOf } from '../code/machine-parts.ts';
 import type { AnyAdapter, AnyImplementation, StateAssertion } from '../steps/implementation.ts';
+import { asRecord } from '../values/as-record.ts';
 import { describeUnknown } from '../values/unknown-name.ts';
 
 /** An assertion with its name for messages. */
@@ -70,7 +71,7 @@ export const isForModel = (adapter: AnyAdapter<never>): boolean => boundAdapters
 export const runsMetaTests = (adapter: AnyAdapter<never>): boolean => boundAdapters.get(adapter) === true;
 
 /** Does not read the member, which may be a getter for something that `start` creates. */
-export const hasTestContext = (system: AnyImplementation): boolean => 'testContext' in Object(system);
+export const hasTestContext = (system: AnyImplementation): boolean => 'testContext' in asRecord(system);
 
 export const statesOf = (system: AnyImplementation | undefined) => (!system?.observe && system?.states) || {};
 

@@ -1,6 +1,7 @@
 import { canonical, describeError } from '@synod/protocol/internal';
 import type { AnyImplementation, ModelStep } from '../steps/implementation.ts';
 import type { Expectation } from '../steps/test-case.ts';
+import { asRecord } from '../values/as-record.ts';
 import { displayCompared } from '../values/literal.ts';
 import { realTime } from '../values/real-time.ts';
 import { assertionsIn } from './assertions.ts';
@@ -56,8 +57,8 @@ export class StepObserver {
       let { ids } = this;
       try {
         const latest = this.source.observe ? await this.source.observe(forSystem) : {};
-        observed = observed ? accumulate(observed, Object(latest)) : latest;
-        const matched = ids.matchObservation(whole, Object(observed));
+        observed = observed ? accumulate(observed, asRecord(latest)) : latest;
+        const matched = ids.matchObservation(whole, asRecord(observed));
         ids = matched.ids;
         const mismatches = [...this.sightings.losses(whole, observed), ...this.checker.judge(expected, matched.actual)];
         if (mismatches.length > 0) throw mismatchError(mismatches, step, where());

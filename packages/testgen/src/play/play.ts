@@ -3,6 +3,7 @@ import { eventWithCaller, isSynodError } from '@synod/statechart/internal';
 import type { AnyAdapter, AnyImplementation } from '../steps/implementation.ts';
 import { stimulusOfStep } from '../steps/step.ts';
 import type { Expectation, GuardResults, Stimulus, TestCase, TestStep } from '../steps/test-case.ts';
+import { asRecord } from '../values/as-record.ts';
 import { deepCopy } from '../values/deep-copy.ts';
 import { splitInput } from '../values/guarded-input.ts';
 import { anything } from '../values/instance.ts';
@@ -185,7 +186,7 @@ function assertComplete(implementation: AnyImplementation | undefined): asserts 
 }
 
 /** Whether an adapter explicitly returned `state: undefined`. */
-const hasLostState = (observed: Expectation): boolean => 'state' in Object(observed) && observed.state === undefined;
+const hasLostState = (observed: Expectation): boolean => 'state' in asRecord(observed) && observed.state === undefined;
 
 function seesNothingError({ compared }: ExpectationChecker, last: unknown): SynodError {
   const what =

@@ -5,6 +5,7 @@ import type { Implementation, ModelStep } from '../steps/implementation.ts';
 import type { SendStep } from '../steps/step.ts';
 import type { SubjectState, SubjectStep } from '../steps/subject.ts';
 import type { AnyEvent } from '../steps/test-case.ts';
+import { asRecord } from '../values/as-record.ts';
 import { onOneLine } from '../values/constants.ts';
 import { deepCopy } from '../values/deep-copy.ts';
 import { hasClassOf, isError, matches, withIteratorsRead } from '../values/equality.ts';
@@ -37,8 +38,8 @@ export async function outcomeOf(call: () => unknown): Promise<Outcome> {
 export const modelStepOf = (from: SubjectState, step: SendStep, taken: SubjectStep): ModelStep => ({
   event: eventWithCaller(step),
   accepted: taken.transitions.length > 0,
-  before: { state: from.value, context: Object(from.context) },
-  after: { state: taken.world.value, context: Object(taken.world.context) },
+  before: { state: from.value, context: asRecord(from.context) },
+  after: { state: taken.world.value, context: asRecord(taken.world.context) },
   emitted: taken.seen.emitted ?? [],
 });
 
@@ -58,7 +59,7 @@ export function expectedOutcome(system: Pick<Implementation, 'expectedResult'>, 
       { cause },
     );
   }
-  if (typeof Object(value).then !== 'function') return { threw: isError(value), value };
+  if (typeof asRecord(value).then !== 'function') return { threw: isError(value), value };
   Promise.resolve(value).catch(() => {});
   throw new SynodError('ADAPTER_FAILED', 'The adapter\'s "expectedResult" returned a promise; make it synchronous.');
 }
@@ -104,7 +105,7 @@ const keysOf = (error: Error): string[] => [
 
 /** Reads the fields that an error has, such as `code`, from a value. */
 const fieldsOf = (error: Error, from: unknown): object =>
-  Object.fromEntries(keysOf(error).map((key) => [key, Object(from)[key]]));
+  Object.fromEntries(keysOf(error).map((key) => [key, asRecord(from)[key]]));
 
 export function describeOutcome({ threw, value }: Outcome): string {
   const prefix = threw ? 'a thrown ' : '';

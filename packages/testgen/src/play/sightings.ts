@@ -1,5 +1,6 @@
 import { canonical } from '@synod/protocol/internal';
 import type { Expectation } from '../steps/test-case.ts';
+import { asRecord } from '../values/as-record.ts';
 import type { FieldMismatch } from './compare.ts';
 
 const FIELDS = ['state', 'context'] as const;
@@ -47,7 +48,7 @@ export class Sightings {
 
 /** The fields that `observe` returns without a value. A field that it leaves out is not missing. */
 const missingIn = (observed: Expectation | undefined): readonly Field[] =>
-  observed ? FIELDS.filter((field) => field in Object(observed) && (observed[field] ?? null) === null) : FIELDS;
+  observed ? FIELDS.filter((field) => field in asRecord(observed) && (observed[field] ?? null) === null) : FIELDS;
 
 /** Whether a value is empty, or may be a flag or a status such as "deleted". */
 const mayMarkRemoval = (value: unknown): boolean =>

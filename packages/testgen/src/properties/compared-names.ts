@@ -4,6 +4,7 @@ import { calledWith, followCall } from '../code/called.ts';
 import { unbound } from '../code/captured.ts';
 import { astChildren, isFunctionNode, nodesIn, propertyKeyName } from '../code/source.ts';
 import { constantTerm, fieldTerm, memberTerm, type SymbolicTerm, type VariableBindings } from '../code/term.ts';
+import { asRecord } from '../values/as-record.ts';
 import { memoizeWeak } from '../values/memoize.ts';
 
 /** A text with which a property compares a state's `status`, its `value`, or a region of that. */
@@ -69,7 +70,7 @@ function namesOf(state: SymbolicTerm, name: SymbolicTerm): readonly ComparedName
 
 /** Resolves only expressions whose value is certain. The guesses of `resolveTerm` would refuse valid properties. */
 function termOf(node: Operand, names: VariableBindings): SymbolicTerm {
-  const constantOf = (part: Operand): unknown => Object(termOf(part, names)).value;
+  const constantOf = (part: Operand): unknown => asRecord(termOf(part, names)).value;
   switch (node?.type) {
     case 'Identifier':
       return names.get(node.name);
@@ -80,7 +81,9 @@ function termOf(node: Operand, names: VariableBindings): SymbolicTerm {
     case 'ChainExpression':
       return termOf(node.expression, names);
     case 'CallExpression':
-      return /^(String|Object)$/.test(Object(node.callee).name) ? termOf(node.arguments[0], names) : undefined;
+      return /^(String|Object)$/.test(String(asRecord(node.callee).name))
+        ? termOf(node.arguments[0], names)
+        : undefined;
     case 'MemberExpression': {
       const key = node.computed ? constantOf(node.property) : propertyKeyName(node.property);
       return memberTerm(termOf(node.object, names), String(key ?? '*'));

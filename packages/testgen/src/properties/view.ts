@@ -1,5 +1,6 @@
 import { snapshotOf, VirtualEnvironment } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
+import { asRecord } from '../values/as-record.ts';
 import type { LazySubjectState } from '../world/world.ts';
 import { namesComparedBy } from './compared-names.ts';
 import type { MachineProperty, MachineState } from './property.ts';
@@ -30,7 +31,7 @@ export class MachineView implements MachineState {
   static assertComparedNames(property: MachineProperty, state: MachineState): void {
     const functions = property.kind === 'leadsTo' ? [property.when, property.holds] : [property.holds];
     for (const { field, path, isDeployed } of functions.flatMap(namesComparedBy)) {
-      const view = isDeployed ? Object.values(Object(state).machines ?? {})[0] : state;
+      const view = isDeployed ? Object.values(asRecord(state).machines ?? {})[0] : state;
       if (field === 'status') assertKnownStatus(path.join('.'));
       else if (view instanceof MachineView) assertPossibleValue(path, view.#machines);
     }

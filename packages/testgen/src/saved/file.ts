@@ -6,6 +6,7 @@ import type { AppOptions } from '../app/options.ts';
 import type { MachineViolation } from '../properties/property.ts';
 import { APP_STEP_SCHEMA, type AppStep } from '../steps/app-step.ts';
 import { type FailedRace, MAX_CLIENTS } from '../steps/race.ts';
+import { asRecord } from '../values/as-record.ts';
 import { decodeReplayValue, encodeReplayValue } from '../values/encode.ts';
 
 const SAVED_RUN_VERSION = 2;
@@ -148,7 +149,7 @@ const fromVersion1 = ({ run, ...file }: Record<string, unknown>) =>
 
 /** Reads a saved run of any release. @throws SynodError `PROPERTY_REPLAY_INVALID`, naming the part; `REPLAY_VERSION`. */
 export function parseSavedRun(json: string): SavedRun {
-  const value = Object(parseJson(json, 'The replay file', 'PROPERTY_REPLAY_INVALID'));
+  const value = asRecord(parseJson(json, 'The replay file', 'PROPERTY_REPLAY_INVALID'));
   if (typeof value.version === 'number' && ![1, SAVED_RUN_VERSION].includes(value.version))
     throw new SynodError(
       'REPLAY_VERSION',

@@ -12,6 +12,7 @@ import {
 } from '@synod/statechart/internal/host';
 import type { AnyStateMachine } from 'xstate';
 import type { PayloadOptions } from '../payloads/options.ts';
+import { asRecord } from '../values/as-record.ts';
 import { judgeStep } from './judge.ts';
 import type { Release } from './repeat.ts';
 import { reasonOfFailure, restorerOf, started, upgradeFailed } from './restore.ts';
@@ -221,8 +222,9 @@ export async function checkEntityUpgrade(
 ): Promise<EntityUpgradeReport> {
   checkVersions(options);
   const { entities, signal, onProgress } = options;
-  const read: (() => AsyncIterable<StoredEntity | StoredSender | StoredMessage>) | undefined =
-    Object(entities)[STORED_ENTITIES];
+  const read = asRecord(entities)[STORED_ENTITIES] as
+    | (() => AsyncIterable<StoredEntity | StoredSender | StoredMessage>)
+    | undefined;
   if (!read)
     throw new SynodError(
       'UPGRADE_UNCHECKED',

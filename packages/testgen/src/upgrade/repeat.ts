@@ -14,6 +14,7 @@ import {
   type Versions,
 } from '@synod/statechart/internal/host';
 import type { AnyEventObject, AnyMachineSnapshot, AnyStateMachine, InspectionEvent } from 'xstate';
+import { asRecord } from '../values/as-record.ts';
 import { deepCopy } from '../values/deep-copy.ts';
 import { IDLE_HOST, type Restored, started } from './restore.ts';
 import type { StoredEvent, StoredStep } from './stored.ts';
@@ -109,7 +110,7 @@ function deliverAll(restored: Restored, before: ActorRecord, step: StoredStep): 
     const [stored] = before.timers
       .filter(({ event, target }) => event.type === step.event?.type && String(target) === String(step.target))
       .sort((a, b) => a.dueAt - b.dueAt);
-    const timer = stored && actor.timers.find((each) => Object(each).order === before.timers.indexOf(stored));
+    const timer = stored && actor.timers.find((each) => asRecord(each).order === before.timers.indexOf(stored));
     return timer ? actor.fire(timer, () => withReceiptTime(timer.event)) : actor.transact(() => {});
   }
   return actor.transact(() => {

@@ -12,6 +12,7 @@ import type { AnyNode } from 'acorn';
 import type { AnyStateMachine, AnyStateNode } from 'xstate';
 import { astChildren, type Callable, isFunctionNode, parseFunction, propertyKeyName } from '../code/source.ts';
 import { withHelpers } from '../influence/used.ts';
+import { asRecord } from '../values/as-record.ts';
 import { mapTexts } from '../values/map-fields.ts';
 import { memoizeWeak } from '../values/memoize.ts';
 import type { Release, RepeatedStep } from './repeat.ts';
@@ -62,7 +63,7 @@ function functionsOfStep({ seen, snapshotsBefore }: RepeatedStep): readonly Mach
   const snapshots = [...snapshotsBefore, ...seen.flatMap((each) => ('snapshot' in each ? each.snapshot : []))];
   const nodes = [...new Set(snapshots.flatMap((each) => activeStates(each)))];
   const types = new Set(seen.flatMap((each) => ('event' in each ? each.event.type : [])));
-  const born = seen.map((each) => each.type === '@xstate.actor' && Object(each.actorRef).logic).filter(isMachine);
+  const born = seen.map((each) => each.type === '@xstate.actor' && asRecord(each.actorRef).logic).filter(isMachine);
   const all = born.flatMap(functionsAtStart);
   for (const { machine, transitions, always = [] } of nodes) {
     all.push(...always.flatMap((each) => functionsIn(machine, each)));
@@ -119,7 +120,7 @@ const fieldUsesOf = memoizeWeak((root: Callable) => {
 const isEmptyConstant = (node: AnyNode): boolean =>
   node.type === 'Literal'
     ? (node.value ?? '') === ''
-    : Object(node).operator === 'void' || Object(node).name === 'undefined';
+    : asRecord(node).operator === 'void' || asRecord(node).name === 'undefined';
 
 const variableOf = (pattern: AnyNode): string => (pattern.type === 'Identifier' ? pattern.name : EXAMINED);
 

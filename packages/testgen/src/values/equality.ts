@@ -1,4 +1,5 @@
 import { builtInStateOf, canonical, isPlain, unlessThrown } from '@synod/protocol/internal';
+import { asRecord } from './as-record.ts';
 import { anything, instance, maskIgnoredValues } from './instance.ts';
 import { mapFields } from './map-fields.ts';
 import { memoizeWeak } from './memoize.ts';
@@ -11,7 +12,7 @@ export const isError = (value: unknown): value is Error => value instanceof Erro
 export const isBuffer = (value: unknown): value is ArrayBuffer => tagOf(value).endsWith('ArrayBuffer');
 
 const isIterator = (value: unknown): value is IterableIterator<unknown> =>
-  /(Iterator|^Generator)/.test(tagOf(value)) && Symbol.iterator in Object(value);
+  /(Iterator|^Generator)/.test(tagOf(value)) && Symbol.iterator in asRecord(value);
 
 function prototypesOf(value: object): object[] {
   const prototype = Object.getPrototypeOf(value);
@@ -62,23 +63,23 @@ class Comparison {
     if (isBuffer(expected)) return isBuffer(actual) && this.matches(new Uint8Array(expected), new Uint8Array(actual));
     if (isError(expected)) return isError(actual) && this.#error(expected, actual);
     if (this.#onOpaque && isOpaque(expected)) this.#onOpaque(expected);
-    const other = Object(actual);
+    const other: object = asRecord(actual);
     const state = builtInStateOf(expected);
     if (state.length > 0 && /^(Blob|File|Request|Response)$/.test(tagOf(actual)))
       return this.matches(state, builtInStateOf(other));
     if (Symbol.iterator in expected && Symbol.iterator in other)
-      return this.#items(expected as Iterable<unknown>, [...other]);
+      return this.#items(expected as Iterable<unknown>, [...(other as Iterable<unknown>)]);
     return 'toJSON' in expected || this.#fields(expected, actual);
   }
 
   #fields(expected: object, actual: unknown): boolean {
-    return Object.entries(expected).every(([key, part]) => this.matchesRest(part, Object(actual)[key]));
+    return Object.entries(expected).every(([key, part]) => this.matchesRest(part, asRecord(actual)[key]));
   }
 
   #items(expected: Iterable<unknown>, actual: readonly unknown[]): boolean {
     const unordered = /^(Map|Set)\{/.exec(canonical(expected))?.[1];
     if (!unordered) return [...expected].every((item, at) => this.matchesRest(item, actual[at]));
-    const keyOf = (item: unknown) => canonical(unordered === 'Map' ? Object(item)[0] : item);
+    const keyOf = (item: unknown) => canonical(unordered === 'Map' ? asRecord(item)[0] : item);
     const byKey = new Map<string, unknown[]>(actual.map((item) => [keyOf(item), []]));
     for (const item of actual) byKey.get(keyOf(item))?.push(item);
     return [...expected].every((item) => {
@@ -92,7 +93,7 @@ class Comparison {
     if (this.#errorsAround.includes(expected)) return true;
     this.#errorsAround.push(expected);
     const hasFields = Object.entries(expected).every(
-      ([key, part]) => key === 'stack' || !isData(part) || this.matches(part, Object(actual)[key]),
+      ([key, part]) => key === 'stack' || !isData(part) || this.matches(part, asRecord(actual)[key]),
     );
     this.#errorsAround.pop();
     return hasFields && hasClassOf(expected, actual) && expected.message === actual.message;

@@ -1,4 +1,5 @@
 import type { StartingPoint } from '@synod/statechart/internal';
+import { asRecord } from './as-record.ts';
 
 /** The results of guards that the app provides later, by name. */
 export type GuardResults = Readonly<Record<string, boolean>>;
@@ -11,7 +12,7 @@ export const withGuards = (guards: GuardResults, input?: unknown): unknown => ({
 
 /** The inverse of `withGuards`. Any other input has no `guards`. */
 export function splitGuardedInput(given: unknown): { readonly input: unknown; readonly guards?: GuardResults } {
-  const { [GUARDS]: guards } = Object(given) as { readonly [GUARDS]?: GuardResults };
+  const { [GUARDS]: guards } = asRecord(given) as { readonly [GUARDS]?: GuardResults };
   return guards ? { guards, input: (given as { readonly input?: unknown }).input } : { input: given };
 }
 
@@ -26,6 +27,6 @@ export const withStartingPoint = (from: StartingPoint, input: unknown): unknown 
 /** Splits a test's input into the machine's input, the results of guards, and the starting point. */
 export function splitInput(given: unknown): ReturnType<typeof splitGuardedInput> & { readonly from?: StartingPoint } {
   const outer = splitGuardedInput(given);
-  const inner = Object(outer.input);
-  return Object.hasOwn(inner, FROM) ? { ...outer, from: inner[FROM], input: inner.input } : outer;
+  const inner = asRecord(outer.input);
+  return Object.hasOwn(inner, FROM) ? { ...outer, from: inner[FROM] as StartingPoint, input: inner.input } : outer;
 }

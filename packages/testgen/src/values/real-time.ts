@@ -1,14 +1,17 @@
 // Synod's own timers. A test may install fake timers for its system, even before it imports Synod.
 
+import { asRecord } from './as-record.ts';
+
 /** The global object outside the sandbox of a test runner. Inside Jest's sandbox, `process` is a copy that gets no events. */
 export const hostGlobal: typeof globalThis =
   globalThis.process?.getBuiltinModule?.('node:vm').runInThisContext('globalThis') ?? globalThis;
 
 /** Vitest and Jest use `@sinonjs/fake-timers`. Each of its fakes refers to a clock, which keeps the original. */
 function original<Name extends keyof typeof globalThis>(name: Name): (typeof globalThis)[Name] {
-  let value = hostGlobal[name];
-  while (Object(value).clock?.[`_${name}`]) value = Object(value).clock[`_${name}`];
-  return value;
+  const replacedBy = (fake: unknown) => asRecord(asRecord(fake).clock)[`_${name}`];
+  let value: unknown = hostGlobal[name];
+  while (replacedBy(value)) value = replacedBy(value);
+  return value as (typeof globalThis)[Name];
 }
 
 const setTimeout = original('setTimeout');

@@ -1,4 +1,5 @@
 import { type ActorTreeState, isObject, type PureStepResult } from '@synod/protocol/internal';
+import { asRecord } from '../values/as-record.ts';
 import { memoizeWeak } from '../values/memoize.ts';
 import { realTime } from '../values/real-time.ts';
 import { sizeOf } from '../values/size.ts';
@@ -66,7 +67,7 @@ export function addWorkOfStep(
   addWork(WORK.step + WORK.actor * world.actors.size + WORK.transition * (transitions.length + guards.length));
   if (!current || (++current.steps * GOLDEN_RATIO) % 1 > 1 / SAMPLING) return;
   for (const { ref, snapshot } of world.actors.values()) {
-    const was = Object(before?.actors.get(ref)?.snapshot.context);
+    const was = asRecord(before?.actors.get(ref)?.snapshot.context);
     for (const [field, value] of Object.entries(snapshot.context ?? {}))
       if (isObject(value))
         addWork(SAMPLING * valuesIn(value) * (value === was[field] ? WORK.keptValue : WORK.changedValue));

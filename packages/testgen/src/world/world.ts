@@ -3,6 +3,7 @@ import { transitionRefs } from '@synod/statechart/internal';
 import type { AnyMachineSnapshot, AnyStateMachine, AnyStateNode, StateValue } from 'xstate';
 import type { ActorView, ArmedTimer, SubjectState, SubjectStep } from '../steps/subject.ts';
 import type { Expectation } from '../steps/test-case.ts';
+import { asRecord } from '../values/as-record.ts';
 import { memoizeWeak } from '../values/memoize.ts';
 import { withActorPaths } from '../values/refs.ts';
 import type { StateKeys } from './key.ts';
@@ -135,8 +136,8 @@ const viewOf = ({ path, kind, src, input, snapshot }: PureActorState): ActorView
 
 /** A rebuilt machine has the long form, `{ target: undefined }`. */
 const forbids = (given: unknown = { target: undefined }): boolean =>
-  'target' in Object(given) &&
-  Object.values(Object(given))
+  'target' in asRecord(given) &&
+  Object.values(asRecord(given))
     .flat()
     .every((part) => part === undefined);
 

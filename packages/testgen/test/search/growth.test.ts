@@ -50,7 +50,7 @@ it.each([
   expect(seen.largest).toBeLessThan(1e6);
 });
 
-it('leaves such a step out of a check, and says so', async () => {
+it('leaves a step that builds too long a text out of a check, and says so', async () => {
   expect(await searchMachine(text().machine, {})).toMatchObject({
     verdict: 'unknown',
     gaps: expect.arrayContaining([expect.stringContaining('more than 100,000 items or characters')]),

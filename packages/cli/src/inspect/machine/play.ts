@@ -24,6 +24,7 @@ import {
   withoutInternalIds,
 } from '@synod/testgen/internal';
 import { type AppSource, loadAppSource } from '../../app/source.ts';
+import { asRecord } from '../../as-record.ts';
 import { loadMachineSource } from '../../generate/source.ts';
 import { choiceIdOf, hasPayload, payloadOf, preview, readValue, sampleOf, stepOfChoice, withPayload } from './steps.ts';
 import {
@@ -225,7 +226,7 @@ function showMachines(state: AppState, before: AppState | undefined): readonly S
   return machinesIn(state).map(({ id, name, chart, actor: { ref, snapshot } }) => {
     const was = earlier.find(({ actor }) => actor.ref === ref)?.actor.snapshot;
     const changed = was ? differingFields(was.context, snapshot.context) : [];
-    const context = Object.entries(Object(snapshot.context)).map(([field, value]) => ({
+    const context = Object.entries(asRecord(snapshot.context)).map(([field, value]) => ({
       field,
       text: truncateText(displayValue(withActorPaths(value)), MAX_FIELD_LENGTH),
       isChanged: changed.includes(field),

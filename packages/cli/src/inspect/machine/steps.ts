@@ -10,6 +10,7 @@ import {
   PAYLOAD_FIELDS,
   withActorPaths,
 } from '@synod/testgen/internal';
+import { asRecord } from '../../as-record.ts';
 
 const fieldOf = (step: AppStep) => Object.entries(PAYLOAD_FIELDS).find(([kind]) => kind in step)?.[1];
 
@@ -21,7 +22,7 @@ export function payloadOf(step: AppStep): unknown {
   const field = fieldOf(step);
   const value: unknown = field && Reflect.get(step, field);
   if (field !== 'send' && field !== 'event') return value;
-  const { type: _, ...fields } = Object(value);
+  const { type: _, ...fields } = asRecord(value);
   return Object.keys(fields).length > 0 ? fields : undefined;
 }
 
@@ -30,8 +31,8 @@ export function withPayload(step: AppStep, payload: unknown): AppStep {
   const field = fieldOf(step);
   if (field === undefined) return step;
   if (field !== 'send' && field !== 'event') {
-    const { [field]: _, ...bare } = Object(step);
-    return payload === undefined ? bare : { ...bare, [field]: payload };
+    const { [field]: _, ...bare } = asRecord(step);
+    return (payload === undefined ? bare : { ...bare, [field]: payload }) as AppStep;
   }
   if (payload !== undefined && !isPlainObject(payload))
     throw new SynodError('USAGE', 'The payload of an event must be a JSON object, such as {"count": 1}.');

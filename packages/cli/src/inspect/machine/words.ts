@@ -26,6 +26,7 @@ import {
   titleOfActor,
   withoutInternalIds,
 } from '@synod/testgen/internal';
+import { asRecord } from '../../as-record.ts';
 import { preview } from './steps.ts';
 
 type Actor = ReturnType<typeof actorsIn>[number];
@@ -172,7 +173,7 @@ export function outcomeOf(app: App, before: AppState, taken: AppTransition, call
 
 /** Names a guard that was false, and the values that it has read. */
 function explainRefusal({ roots }: App, { decision, args, params }: GuardCall): string {
-  const name: unknown = typeof decision.guard === 'string' ? decision.guard : Object(decision.guard).type;
+  const name: unknown = typeof decision.guard === 'string' ? decision.guard : asRecord(decision.guard).type;
   const owner = roots.flatMap(machineAndDescendants).find(({ id }) => id === decision.machine.id);
   const guard: unknown = typeof name === 'string' ? owner?.implementations.guards[name] : decision.guard;
   const { context, event } = args;

@@ -1,6 +1,7 @@
 import { basename, dirname, parse } from 'node:path';
 import type { AnyNode } from 'acorn';
 import { isFunctionNode, propertyKeyName } from '../../code/source.ts';
+import { asRecord } from '../../values/as-record.ts';
 import { memoizeWeak } from '../../values/memoize.ts';
 import { calledNameOf, calleeOf, dottedNameOf, lineOf, ModuleSyntax } from '../module-syntax.ts';
 import { holderOf, type MachineHolder } from './holder.ts';
@@ -113,7 +114,7 @@ const usesOf = (syntax: ModuleSyntax, name: string): readonly AnyNode[] =>
   syntax.nodes.filter((node) => {
     if (dottedNameOf(node) !== name) return false;
     const around = syntax.ancestorsOf(node);
-    const { key, value, property } = Object(around[0]);
+    const { key, value, property } = asRecord(around[0]);
     const own = syntax.declarationOf(name);
     return own && !around.includes(own) && node !== property && (node !== key || node === value);
   });

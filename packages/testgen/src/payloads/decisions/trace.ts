@@ -5,6 +5,7 @@ import { writtenCallbacks } from '../../in-place/as-assign.ts';
 import { ContextCheckpoint } from '../../in-place/checkpoint.ts';
 import { mayMutate } from '../../influence/summary.ts';
 import { membersUsedByFunction } from '../../influence/used.ts';
+import { asRecord } from '../../values/as-record.ts';
 import { memoizeWeak } from '../../values/memoize.ts';
 import { atStart } from '../contexts.ts';
 import { type Condition, type ConditionTap, type DecisionCode, tapConditions } from './conditions.ts';
@@ -61,9 +62,15 @@ const tracerOf = memoizeWeak((decision: Decision) => {
   };
 });
 
+/** A guard as a function. Those that XState builds, such as `and()`, are evaluated through their `check`. */
+interface GuardFunction {
+  (args: object): unknown;
+  readonly check?: (snapshot: unknown, args: object, guard: GuardFunction) => unknown;
+}
+
 function tappedCopyOf({ machine, guard, collect }: Decision, tap: ConditionTap) {
   if (!collect) {
-    const copy = Object(mapGuardConditions(machine, guard, (fn) => tapConditions(fn, true, tap) as typeof fn));
+    const copy = mapGuardConditions(machine, guard, (fn) => tapConditions(fn, true, tap) as typeof fn) as GuardFunction;
     return ({ snapshot }: DecisionCall, args: object) =>
       Boolean(copy.check ? copy.check(snapshot, args, copy) : copy(args));
   }
@@ -71,8 +78,9 @@ function tappedCopyOf({ machine, guard, collect }: Decision, tap: ConditionTap) 
   const copy = tapConditions(written, false, tap);
   return (call: DecisionCall, args: object) => {
     const check = (each: unknown) => {
-      const mapped = Object(mapGuardConditions(machine, each, (fn) => (_, params) => fn(args, params)));
-      return typeof mapped === 'function' && !mapped.check ? mapped(args) : Object(call.args).check(mapped);
+      const mapped: unknown = asRecord(mapGuardConditions(machine, each, (fn) => (_, params) => fn(args, params)));
+      if (typeof mapped === 'function' && !(mapped as GuardFunction).check) return mapped(args);
+      return (call.args as typeof call.args & { check(guard: unknown): boolean }).check(mapped);
     };
     const checkpoint = mayMutate(written) ? new ContextCheckpoint(call.args.context as object) : undefined;
     try {
