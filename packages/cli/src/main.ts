@@ -3,7 +3,10 @@ import type { SynodError } from '@synod/protocol';
 import { prepareForMachine } from './start-up.ts';
 import { isSupervised, supervise } from './supervise.ts';
 
-/** Commands that run the user's machine on the main thread, where a signal cannot be handled until the current step ends. */
+/**
+ * Commands that run the user's machine on the main thread, where a signal cannot be handled until the current step
+ * ends.
+ */
 const COMPUTING = ['generate', 'mutate', 'property'];
 const LOADING_MACHINES = [...COMPUTING, 'check', 'sim'];
 

@@ -87,7 +87,10 @@ export async function listSpecifications(
   );
 }
 
-/** Loads all built-in protocols. One that cannot be loaded is returned with its error message, so that the others stay usable. */
+/**
+ * Loads all built-in protocols.
+ * One that cannot be loaded is returned with its error message, so that the others stay usable.
+ */
 export function loadAllSpecifications(): Promise<
   readonly (Specification | { readonly name: string; readonly refused: string })[]
 > {

@@ -27,8 +27,8 @@ export function askForPatience(): void {
 }
 
 /**
- * Runs this command in a child process, and kills the child if it does not respond after Ctrl-C or SIGTERM: a machine may take for ever to
- * compute a step.
+ * Runs this command in a child process, and kills the child if it does not respond after Ctrl-C or SIGTERM: a machine
+ * may take for ever to compute a step.
  */
 export async function supervise(): Promise<void> {
   const child = fork(MAIN, process.argv.slice(2), {

@@ -8,7 +8,8 @@ import { fencedBlocksOf } from '@synod/test-support/command/walkthrough';
 import { lacksPostgres, startPostgres } from '@synod/test-support/postgres';
 import { expect, it } from 'vitest';
 
-// Installs Synod with the lowest version of XState and of each peer dependency that package.json allows. Needs the registry and PostgreSQL.
+// Installs Synod with the lowest version of XState and of each peer dependency that package.json allows.
+// Needs the registry and PostgreSQL.
 
 const manifest: {
   dependencies: { xstate: string };

@@ -60,7 +60,10 @@ describe('the checker finds each mutant that a bounded model can expose', () => 
   });
 });
 
-/** Seeds that are known to find a mutant. Its search starts there, and tries all its other seeds if that one no longer does. */
+/**
+ * Seeds that are known to find a mutant.
+ * Its search starts there, and tries all its other seeds if that one no longer does.
+ */
 const KNOWN_SEEDS: Readonly<Record<string, number>> = {
   'multi-paxos answers-rivals': 194,
   'multi-paxos breaks-promise': 15,

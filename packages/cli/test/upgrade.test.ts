@@ -23,7 +23,7 @@ withOldReleases('a cluster of $version under load', { tags: 'exhaustive' }, (rel
     await cluster.upgrade('n2');
     await cluster.whileLeads('n1', () => cluster.expectEqual('n2'));
 
-    // Only a node of the new build can lead while n1 lacks entries. The last comparison covers the snapshot that n1 gets.
+    // Only a node of the new build can lead while n1 lacks entries. The last comparison covers the snapshot sent to n1.
     await cluster.restartBehind('n1', 'old');
     await cluster.upgrade('n1');
     await cluster.judge();

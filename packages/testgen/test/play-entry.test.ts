@@ -3,7 +3,10 @@
 import { execFileSync } from 'node:child_process';
 import { expect, it } from 'vitest';
 
-/** Returns the URLs of the modules that an import of the built package loads. For CommonJS packages, only the entry is listed. */
+/**
+ * Returns the URLs of the modules that an import of the built package loads.
+ * For CommonJS packages, only the entry is listed.
+ */
 function loadedBy(specifier: string): string {
   const hook = `import { writeSync } from 'node:fs';
     export const load = (url, context, next) => (writeSync(1, url + '\\n'), next(url, context));`;

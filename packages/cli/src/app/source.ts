@@ -12,7 +12,7 @@ export interface AppSource extends PropertySource {
   readonly ignoresCases: boolean;
 }
 
-/** Loads a machine with the options of its check: the exports `check`, `properties` and `cases`, and the machine's types. */
+/** Loads a machine with the options of its check: the exports `check`, `properties` and `cases`, and its types. */
 export async function loadAppSource(reference: string, given: PropertySourceOptions): Promise<AppSource> {
   const source = await loadPropertySource(reference, 1, given);
   const { beside, properties, payloads } = source;

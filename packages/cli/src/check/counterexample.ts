@@ -3,7 +3,9 @@ import { forTerminal } from '@synod/terminal/escape';
 import { paint } from '@synod/terminal/output';
 import { renderDiagram } from './diagram.ts';
 
-/** Renders the run behind a verdict as a diagram whose times are step numbers. `last` limits it to that many final rows. */
+/**
+ * Renders the run behind a verdict as a diagram whose times are step numbers. `last` limits it to that many final rows.
+ */
 export function describeCounterexample(
   { name, trace }: { readonly name: string; readonly trace?: Omit<Counterexample, 'tracks'> },
   last?: number,

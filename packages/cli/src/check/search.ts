@@ -46,7 +46,7 @@ export async function searchModel(
   return heap.signal.aborted ? { ...result, stopped: 'memory' } : result;
 }
 
-/** The part of the heap that a search may fill. Beyond the heap limit, Node.js would end the process without a result. */
+/** The part of the heap that a search may fill. Beyond the heap limit, Node.js ends the process without a result. */
 const HEAP_PART = 0.85;
 
 /** `--max-memory` limits only the search tables. New actor states are objects on the heap. */

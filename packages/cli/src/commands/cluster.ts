@@ -10,7 +10,7 @@ import { collectRepeated, parseDirectory, wholeNumber } from '@synod/terminal/op
 import { Output } from '@synod/terminal/output';
 import type { Command } from 'commander';
 
-/** Timeout for stopping a cluster, in milliseconds. Its launcher kills a node that has not stopped after five seconds. */
+/** Timeout for stopping a cluster, in ms. Its launcher kills a node that has not stopped after five seconds. */
 const STOP_MS = 15_000;
 
 /** Adds the options of commands that act on a running cluster. */

@@ -158,7 +158,7 @@ async function inspectRun(named: string, options: InspectCommandOptions, output:
   await inspectPath(named, options, output);
 }
 
-/** Opens the inspector of the running cluster. If there is none and none was asked for, starts an inspector for apps. */
+/** Opens the inspector of the running cluster. If none runs and none was asked for, starts an inspector for apps. */
 async function inspectCluster(options: InspectCommandOptions, output: Output): Promise<void> {
   const content = { faults: options.look !== true };
   const cluster = await inspectedCluster(options);

@@ -10,7 +10,9 @@ const MAX_THREADS = 64;
 export const NATS_EXIT_STATUS_HELP =
   '\n  4  the NATS server does not respond, refuses this client, or has no JetStream';
 
-/** Parses `--workers`, for commander. A URL is checked later: commander would repeat an invalid one, with its password. */
+/**
+ * Parses `--workers`, for commander. A URL is checked later: commander would repeat an invalid one, with its password.
+ */
 export function parseThreadsOrUrl(text: string): number | string {
   if (/[:@]/.test(text)) return text;
   if (/^\d+$/.test(text)) return wholeNumber(1, MAX_THREADS)(text);

@@ -18,7 +18,10 @@ import { describeValue, isSameValue } from './values.ts';
 const MAX_VALUES = 5;
 const MAX_CHARACTERS = 60;
 
-/** Copies a snapshot into plain objects, whose reads can be tracked. Those of `synod property` lack the fields of an app. */
+/**
+ * Copies a snapshot into plain objects, whose reads can be tracked.
+ * Those of `synod property` lack the fields of an app.
+ */
 function plainSnapshot(snapshot: Partial<AppSnapshot>) {
   const copy = (state: Partial<AppSnapshot>) => {
     const { actors, atMs, matches, hasTag } = state;

@@ -126,8 +126,8 @@ function evidenceOf(
 }
 
 /**
- * Finds the earlier step that conflicts with the last one. To do so, it undoes the steps of the other actors, the latest
- * first, until the property holds again.
+ * Finds the earlier step that conflicts with the last one.
+ * To do so, it undoes the steps of the other actors, the latest first, until the property holds again.
  */
 function conflictingStep(property: StateProperty, { views, changes }: RunStates): number | undefined {
   const undone = new Map(views.map((view) => [view.actor, view]));

@@ -52,7 +52,9 @@ function fieldsRead(views: readonly NodeView[], holds: (views: NodeView[]) => un
   return all;
 }
 
-/** Whether a predicate reads a view once the others of its role are holes in the list, which `every` and `filter` skip. */
+/**
+ * Whether a predicate reads a view once the others of its role are holes in the list, which `every` and `filter` skip.
+ */
 function isReadAlone(views: readonly NodeView[], at: number, holds: (views: NodeView[]) => unknown): boolean {
   const reads = fieldsRead(views, (watched) => {
     for (const [other, { role }] of views.entries())
@@ -170,7 +172,10 @@ function factsOfField(
   }));
 }
 
-/** The evidence for a step that violates a property. An oracle cannot be asked again, so its evidence is all that the step changed. */
+/**
+ * The evidence for a step that violates a property.
+ * An oracle cannot be asked again, so its evidence is all that the step changed.
+ */
 export function evidenceOfStep(
   check: StepProperty | Oracle,
   { previous, view, record, event }: ViewChange,

@@ -46,7 +46,7 @@ export function decidingStepOfModel(browser: ModelBrowser, run: ModelRun, proper
   };
 }
 
-/** The limits of the search for a passing simulation. They do not depend on time, so every computer finds the same run. */
+/** The limits of the search for a passing simulation. They do not use time, so every computer finds the same run. */
 const MAX_RUNS = 40;
 const MAX_EVENTS = 200_000;
 

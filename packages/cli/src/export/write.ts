@@ -21,8 +21,8 @@ function* gathered(pieces: Iterable<string>): Generator<string> {
 }
 
 /**
- * Writes pieces to a file and creates its directories. Without a path, writes to stdout and respects backpressure. Removes the file if
- * writing fails halfway.
+ * Writes pieces to a file and creates its directories.
+ * Without a path, writes to stdout and respects backpressure. Removes the file if writing fails halfway.
  * @throws SynodError `FILE_UNWRITABLE`, and any error that `pieces` throws.
  */
 export async function writeExport(path: string | undefined, pieces: Iterable<string>): Promise<void> {

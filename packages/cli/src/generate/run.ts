@@ -101,7 +101,10 @@ export function hasTests(tests: readonly unknown[], leftOut: readonly unknown[],
 const missingIn = ({ thrown }: GeneratedSuite): ReadonlySet<string> =>
   new Set(thrown.flatMap(({ error }) => missingGlobalAdvice(error) ?? []));
 
-/** The runner, language and adapter of the file. The adapter's module is not loaded, because it may start the system under test. */
+/**
+ * The runner, language and adapter of the file.
+ * The adapter's module is not loaded, because it may start the system under test.
+ */
 export function fileFormatOf(
   { runner = 'vitest', adapter, out }: Partial<GenerateCommandOptions>,
   flag = '--out',

@@ -91,7 +91,10 @@ async function exportOf(text: string, { seed, cases }: MachineSourceOptions): Pr
 
 const EXPORTS = 'properties cases check';
 
-/** Warns about a misspelt export. A module may export anything else, so only names that are close to a missing export count. */
+/**
+ * Warns about a misspelt export.
+ * A module may export anything else, so only names that are close to a missing export count.
+ */
 function checkExports(file: string, exports: ModuleExports): void {
   const missing = EXPORTS.split(' ').filter((name) => !(name in exports));
   const misspelt = Object.entries(exports).filter(

@@ -1,4 +1,5 @@
-// The library edn-data is not used: it reports no line numbers, silently accepts truncated files, and rounds large integers.
+// The library edn-data is not used: it reports no line numbers, silently accepts truncated files,
+// and rounds large integers.
 import { SynodError } from '@synod/protocol';
 
 /**
@@ -17,8 +18,8 @@ export const invalidLineError = (line: number, what: string): SynodError =>
   new SynodError('HISTORY_INVALID', `Line ${line} ${what}.`, { details: { line } });
 
 /**
- * Reads EDN as plain data. Keywords, symbols and integers too large for a number become strings, sets become sorted lists, and tags are dropped.
- * Its methods throw SynodError `HISTORY_INVALID`.
+ * Reads EDN as plain data. Keywords, symbols and integers too large for a number become strings, sets become sorted
+ * lists, and tags are dropped. Its methods throw SynodError `HISTORY_INVALID`.
  */
 export class EdnReader {
   readonly #tokens: Iterator<RegExpExecArray>;

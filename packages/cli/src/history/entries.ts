@@ -24,7 +24,7 @@ export interface JepsenEntry extends v.InferOutput<typeof fields> {
   readonly atMs: number;
 }
 
-/** Matches the start of an EDN history: optional comments, brackets and a tag, then a map whose first key is a keyword. */
+/** The start of an EDN history: optional comments, brackets and a tag, then a map whose first key is a keyword. */
 const EDN = /^(?:[\s[(]|;.*\n)*(?:#[\w./-]+\s*)?\{\s*:/;
 const JSON_OBJECTS = /^[\s[]*\{\s*"/;
 

@@ -75,8 +75,8 @@ function inOrder(entries: readonly JepsenEntry[], isTimed: boolean): readonly Je
 }
 
 /**
- * Whether the `:ok` entries of writes hold acknowledgements, such as `true`, instead of the written values. This is so if clients have
- * seen a value that only an invocation has, and none that only an `:ok` entry has.
+ * Whether the `:ok` entries of writes hold acknowledgements, such as `true`, instead of the written values.
+ * This is so if clients have seen a value that only an invocation has, and none that only an `:ok` entry has.
  */
 function areAcknowledgements(calls: readonly KeyedCall[]): boolean {
   const seen = new Set(

@@ -7,7 +7,10 @@ import { stepEndIndexes, stepSpans } from './spans.ts';
 /** A run of the checker. Old files have no `tracks`. */
 export type CheckerRun = Omit<Counterexample, 'tracks'> & Partial<Pick<Counterexample, 'tracks'>>;
 
-/** The verdicts on a run of the checker. `searched`: the verdicts of the search. `shows`: the property that this run violates or reaches. */
+/**
+ * The verdicts on a run of the checker.
+ * `searched`: the verdicts of the search. `shows`: the property that this run violates or reaches.
+ */
 export function verdictsOfRun(run: CheckerRun, searched: readonly PropertyVerdict[], shows?: string): Verdicts {
   const { steps, trace, cycleFrom, tracks = [] } = run;
   const spans = stepSpans(trace, steps.length);

@@ -9,8 +9,8 @@ const MOST_SHOWN = 2_000;
 const BOUNDS = { maxSeconds: 5, explainSeconds: 2 };
 
 /**
- * The operations of a run's clients, with the linearizability verdict. Undefined if there were none. Without an `object`, linearizability
- * is not checked.
+ * The operations of a run's clients, with the linearizability verdict.
+ * Undefined if there were none. Without an `object`, linearizability is not checked.
  */
 export function clientHistory(
   records: readonly TraceRecord[],

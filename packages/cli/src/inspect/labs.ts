@@ -59,7 +59,10 @@ function withoutPathDependence(records: readonly TraceRecord[], ignored: readonl
   });
 }
 
-/** Returns the lab if its run equals the recorded one. Otherwise the inspector would show another run than the one in the file. */
+/**
+ * Returns the lab if its run equals the recorded one.
+ * Otherwise the inspector would show another run than the one in the file.
+ */
 function repeating<L extends Lab>(
   lab: L,
   compare: (records: readonly TraceRecord[]) => TraceDifference | undefined,

@@ -187,7 +187,7 @@ function choicesFor<T extends Step>(step: Step, choices: readonly T[]): T[] {
 /** Maximum number of dead ends that `follow` backs out of. */
 const MAX_DEAD_ENDS = 2_000;
 
-/** Takes the steps of a saved run. Several choices may have the same text, for example if they differ only in secrets. */
+/** Takes the steps of a saved run. Several choices may have the same text, as when they differ only in secrets. */
 function follow(browser: ModelBrowser, { steps, property, isSameTrace }: Saved): ModelRun {
   const isSaved = ({ trace, tracks }: Counterexample) => {
     const track = tracks.find(({ name, kind }) => name === property && kind !== 'eventually' && kind !== 'leadsTo');

@@ -2,8 +2,8 @@ import type { RecordRange } from '@synod/inspector/internal';
 import type { TraceRecord } from '@synod/protocol';
 
 /**
- * The range of records of each step. The time of a record is the number of its step, starting at 1; records with time 0 belong to the
- * initial state.
+ * The range of records of each step.
+ * The time of a record is the number of its step, starting at 1; records with time 0 belong to the initial state.
  */
 export function stepSpans(records: readonly TraceRecord[], steps: number): readonly RecordRange[] {
   const spans: RecordRange[] = [];

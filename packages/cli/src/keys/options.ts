@@ -21,7 +21,10 @@ export const parseLeaseId = wholeNumber(1, Number.MAX_SAFE_INTEGER);
 
 const UNITS = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000, d: 86_400_000 } as const;
 
-/** Parses a length of time as milliseconds, for commander. It needs a unit: etcd counts in seconds, and the API in milliseconds. */
+/**
+ * Parses a length of time as milliseconds, for commander.
+ * It needs a unit: etcd counts in seconds, and the API in milliseconds.
+ */
 export function parseDuration(text: string): number {
   const [, number, unit] = /^(\d{1,9}(?:\.\d+)?)(ms|[smhd])$/.exec(text) ?? [];
   if (unit) return Math.round(Number(number) * UNITS[unit as keyof typeof UNITS]);

@@ -25,7 +25,8 @@ interface PoolOptions {
 type Add = (job: MutantJob, finding: MutantFinding) => void;
 
 /**
- * Runs jobs until all are done or the signal is aborted, and writes their files. Returns the finished jobs, in the order of `jobs`.
+ * Runs jobs until all are done or the signal is aborted, and writes their files.
+ * Returns the finished jobs, in the order of `jobs`.
  * @throws SynodError the error of a job.
  */
 export async function runMutantJobs(jobs: readonly MutantJob[], options: PoolOptions): Promise<readonly FinishedJob[]> {

@@ -16,7 +16,9 @@ const BOUNDS = { maxStates: 3_000_000, maxSeconds: 120 } as const;
 /** The bounds for shrinking a failing run. */
 const SHRINKING = { runs: 200, wallSeconds: 10 } as const;
 
-/** The result of a job, or a `SynodError` as data: only the message of an error survives the transfer between threads. */
+/**
+ * The result of a job, or a `SynodError` as data: only the message of an error survives the transfer between threads.
+ */
 export type MutantJobReply = MutantFinding | { readonly refused: { readonly code: string; readonly message: string } };
 
 /** Runs a job in a worker thread. */
@@ -85,7 +87,10 @@ function simulateMany(specification: Specification, mutant: Mutant | undefined, 
   return { runs: to - from + 1, seconds: since() };
 }
 
-/** Whether the mutant declares this violation. The linearizability check has no property of its own, so it is matched by name. */
+/**
+ * Whether the mutant declares this violation.
+ * The linearizability check has no property of its own, so it is matched by name.
+ */
 const isMeant = ({ kind, property }: Violation, { violates }: Mutant): boolean =>
   kind === 'assertion' ||
   violates.includes(property) ||

@@ -19,7 +19,7 @@ interface Supervision {
   onWarning?(text: string): void;
 }
 
-/** Checks a machine in a process of its own, because its module may change globals, end the process, or never return. */
+/** Checks a machine in a process of its own, because its module may change globals, exit, or never return. */
 export function checkInOwnProcess(
   task: MachineTask,
   { types, signal, patienceSeconds, onProgress, onWarning }: Supervision,

@@ -13,7 +13,10 @@ interface Browser {
 
 const PLAYWRIGHT_PACKAGES = ['@playwright/test', 'playwright', 'playwright-core'];
 
-/** Loads an adapter for the duration of `work`. An adapter that has a parameter gets a new page of Playwright for each run. */
+/**
+ * Loads an adapter for the duration of `work`.
+ * An adapter that has a parameter gets a new page of Playwright for each run.
+ */
 export async function withAdapter<T>(reference: string, work: (adapter: AnyAdapter) => Promise<T>): Promise<T> {
   const adapter = await loadAdapter(reference);
   if (adapter.length === 0) return work(adapter);

@@ -65,7 +65,10 @@ export function describeExploreResult(explored: ExploreResult, wallSeconds: numb
   ].join('\n');
 }
 
-/** A lost timer is an id, after the path of its actor. XState's id for `after` has the delay and the id of the state. */
+/**
+ * Names a lost timer, which is given as an id after the path of its actor.
+ * XState's id for `after` has the delay and the id of the state.
+ */
 const titleOfTimer = (timer: string): string =>
   timer
     .replace(/xstate\.after\.([^.]+)\.(.+)$/, (_, delay, state) => `after ${delay} in ${withoutInternalIds(state)}`)

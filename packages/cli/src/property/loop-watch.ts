@@ -1,4 +1,5 @@
-// No timer and no signal handler runs during an endless loop. So a second thread interrupts the main one through Node's inspector.
+// No timer and no signal handler runs during an endless loop.
+// So a second thread interrupts the main one through Node's inspector.
 
 import { closeSync } from 'node:fs';
 import { runInNewContext } from 'node:vm';
@@ -31,10 +32,16 @@ setInterval(() => {
   session.disconnect();
 }, ${BEAT_MS});`;
 
-/** Prints a blocked run synchronously, and returns the exit status. A step that is not overdue was interrupted by Ctrl-C. */
+/**
+ * Prints a blocked run synchronously, and returns the exit status.
+ * A step that is not overdue was interrupted by Ctrl-C.
+ */
 export type LoopReporter = (failure: Omit<PropertyFailure, 'path'>, isOverdue: boolean) => number;
 
-/** Runs `work`. If a step blocks the process beyond its time limit, or after Ctrl-C, reports the run and ends the process. */
+/**
+ * Runs `work`.
+ * If a step blocks the process beyond its time limit, or after Ctrl-C, reports the run and ends the process.
+ */
 export async function watchForLoops<T>(
   adapter: AnyAdapter,
   report: LoopReporter,

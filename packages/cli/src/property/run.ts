@@ -38,8 +38,9 @@ export async function runProperty(machine: string, options: PropertyCommandOptio
     `${forTerminal(source.subject.machine.id, process.stderr)}: ${runs} runs of at most ${length} steps, seed ${seed}`,
   );
   const begun = realTime.now();
-  // Skip the checks of errors and persistence for a model of another system, which is never deployed, and for protocols: their
-  // assertions reject events that no host would deliver, and hosts persist their durable fields instead of snapshots.
+  // Skip the checks of errors and persistence for a model of another system, which is never deployed, and for
+  // protocols: their assertions reject events that no host would deliver, and hosts persist their durable fields
+  // instead of snapshots.
   const isApp = !source.isProtocol && adapter === undefined;
   const wanted = {
     ...{ runs, length, seed, real },
@@ -90,7 +91,10 @@ interface ReportContext {
   readonly begun: number;
 }
 
-/** Saves the failures, and prints the result. Returns the exit code. It is synchronous, because it also runs during an endless loop. */
+/**
+ * Saves the failures, and prints the result.
+ * Returns the exit code. It is synchronous, because it also runs during an endless loop.
+ */
 function report(
   explored: ExploreResult,
   verdict: Verdict,

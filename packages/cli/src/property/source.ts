@@ -16,7 +16,7 @@ export interface PropertySourceOptions extends Omit<Options, 'seed'> {
   readonly properties?: string;
 }
 
-/** Loads the machine named on the command line, with the given properties or else the export `properties` of its module. */
+/** Loads the machine named on the command line, with the given properties or else its module's `properties`. */
 export async function loadPropertySource(
   text: string,
   seed: number,

@@ -14,7 +14,10 @@ import type { PropertyFile } from './run-file.ts';
 
 export type MachineRun = Awaited<ReturnType<typeof loadMachineRun>>;
 
-/** Reads the saved run of a machine, and loads the machine with its properties. `module` replaces the one that the file names. */
+/**
+ * Reads the saved run of a machine, and loads the machine with its properties.
+ * `module` replaces the one that the file names.
+ */
 export async function loadMachineRun({ path, text }: PropertyFile, module: string | undefined) {
   const file = inFile(path, () => parseSavedRun(text));
   const app = file.command === 'property' ? undefined : await loadAppSource(module ?? file.module, file);

@@ -2,7 +2,7 @@ import type { ClientHistory, ClientOperation } from '@synod/inspector/internal';
 import type { TraceRecord } from '@synod/protocol';
 import { type FailedRace, labelOfOperation } from '@synod/testgen/internal';
 
-/** Continues the recording of a run with its concurrent commands. Each call and each answer becomes a step with a note. */
+/** Continues the recording of a run with its concurrent commands. Each call and answer becomes a step with a note. */
 export function recordRace(
   { history, failed, repeats }: FailedRace,
   before: readonly TraceRecord[],

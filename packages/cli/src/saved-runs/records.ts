@@ -9,8 +9,8 @@ export interface SavedRun {
 }
 
 /**
- * Opens a saved run and validates each record. A trace is read lazily, and again for each iteration, because a long one does not fit into
- * memory. Other files are read at once.
+ * Opens a saved run and validates each record. A trace is read lazily, and again for each iteration, because a long one
+ * does not fit into memory. Other files are read at once.
  * @throws SynodError as `readAnyRun`; during iteration, `TRACE_INVALID` for a line that is not a record.
  */
 export async function openSavedRun(path: string, module: string | undefined): Promise<SavedRun> {

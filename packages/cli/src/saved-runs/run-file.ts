@@ -21,7 +21,8 @@ export type RunFile =
 
 /**
  * Reads the file of a run of any kind.
- * @throws SynodError `FILE_UNREADABLE`, `RUN_FILE_UNKNOWN` for any other kind of file, and the errors of the format's parser.
+ * @throws SynodError `FILE_UNREADABLE`, `RUN_FILE_UNKNOWN` for any other kind of file,
+ * and the errors of the format's parser.
  */
 export function readAnyRun(path: string): RunFile | PropertyFile {
   const trace = openTraceFile(path);

@@ -14,7 +14,7 @@ export function fileNameOf({ subject: { machine }, subjects: { module, name } }:
   return safe(machine.config.id) || safe(`${relative('', module).replace(/\.\w+$/, '')}-${name}`.slice(-150));
 }
 
-/** Writes a run. Runs after the first get a number. Returns the path, or null if a file cannot store the run's values. */
+/** Writes a run. Runs after the first get a number. Returns the path, or null if a file cannot store its values. */
 export function saveMachineRun(first: string, index: number, run: SavedRun, output: Output): string | null {
   const { dir, name, ext } = parse(first);
   const path = join(dir, `${name}${index === 0 ? '' : `-${index + 1}`}${ext}`);

@@ -4,7 +4,10 @@ import { unwritable } from '@synod/files/internal';
 /** Minimum characters per write. */
 const CHUNK = 256 * 1024;
 
-/** Writes a trace to a file, one record per line. It writes continuously, because the trace of a long run does not fit into memory. */
+/**
+ * Writes a trace to a file, one record per line.
+ * It writes continuously, because the trace of a long run does not fit into memory.
+ */
 export class TraceWriter {
   readonly #path: string;
   readonly #file: number;

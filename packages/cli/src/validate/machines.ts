@@ -11,8 +11,9 @@ import { isSpecificationName, loadNamedSpecification, specificationNames } from 
 const STORE = 'kv';
 
 /**
- * Loads the machines to validate a trace against. A name is a built-in protocol, `kv` for the store of `synod run kv`, a module that exports
- * `specification`, or `MODULE#EXPORT` for a specification, protocol or machine. `about` is the header of the trace, which may name the machine.
+ * Loads the machines to validate a trace against. A name is a built-in protocol, `kv` for the store of `synod run kv`,
+ * a module that exports `specification`, or `MODULE#EXPORT` for a specification, protocol or machine. `about` is the
+ * header of the trace, which may name the machine.
  * @throws SynodError `USAGE`, `SPECIFICATION_NOT_FOUND`, and as `loadMachine`.
  */
 export async function loadValidationMachines(

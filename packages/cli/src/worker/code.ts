@@ -11,7 +11,10 @@ export interface LocalProtocol {
   readonly reference: SpecificationReference;
 }
 
-/** The fingerprint of simulator and checker. It leaves out their libraries, whose patch versions differ between installations. */
+/**
+ * The fingerprint of simulator and checker.
+ * It leaves out their libraries, whose patch versions differ between installations.
+ */
 export const toolsFingerprint = (): string =>
   fingerprintOf({ module: THREAD_MODULE.href }, (specifier) => /^(\.|@?synod(\/|$))/.test(specifier));
 

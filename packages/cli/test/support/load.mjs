@@ -1,4 +1,5 @@
-// The clients of `synod torture kv`, as a process that can run on another host. Its parent sends the APIs of the nodes, and at last `end`.
+// The clients of `synod torture kv`, as a process that can run on another host.
+// Its parent sends the APIs of the nodes, and at last `end`.
 import { once } from 'node:events';
 import { setTimeout } from 'node:timers/promises';
 

@@ -10,7 +10,7 @@ import { expect, vi } from 'vitest';
 const BOOT = fileURLToPath(new URL('boot.sh', import.meta.url));
 const PATH = '/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
 
-/** Why no machine with systemd and these programs can be booted here; undefined if one can. CI must have the programs. */
+/** Why no machine with systemd and these programs can boot here; undefined if one can. CI must have the programs. */
 export function machineLacks(...programs: string[]): string | undefined {
   const isMissing = (program: string) =>
     spawnSync('/bin/sh', ['-c', `command -v ${program}`], { env: { PATH } }).status;

@@ -30,7 +30,10 @@ interface Running extends StartedCommand {
   readonly api: string;
 }
 
-/** Three processes of `synod node`, each of the old or the current build, under the load of the clients of `synod torture kv`. */
+/**
+ * Three processes of `synod node`, each of the old or the current build,
+ * under the load of the clients of `synod torture kv`.
+ */
 export class MixedCluster {
   readonly #home: string;
   readonly #mains: Readonly<Record<Build, string>>;
@@ -113,8 +116,8 @@ export class MixedCluster {
   }
 
   /**
-   * Makes `node` the leader of a store of one shard, until the clients have written and read under it and `work` has run under it. An election
-   * does not undo what was done before it.
+   * Makes `node` the leader of a store of one shard, until the clients have written and read under it and `work` has
+   * run under it. An election does not undo what was done before it.
    */
   async whileLeads(node: string, work?: () => Promise<unknown>): Promise<void> {
     const { operations } = this.#recorder;
@@ -141,7 +144,10 @@ export class MixedCluster {
     await this.progress();
   }
 
-  /** Stops a node, and writes until the others have compacted what it lacks. Restarted as `build`, it must get a snapshot in several parts. */
+  /**
+   * Stops a node, and writes until the others have compacted what it lacks.
+   * Restarted as `build`, it must get a snapshot in several parts.
+   */
   async restartBehind(node: string, build: Build): Promise<void> {
     // If the node was catching up when it stopped, the leader keeps 14 MiB of entries or more for it.
     const hasInstalled = (await this.#missWrites(node, build, 32)) || (await this.#missWrites(node, build, 96));
@@ -154,7 +160,7 @@ export class MixedCluster {
     const prefix = `large/${this.#written.length}/`;
     const { revision } = await this.#client.put(`${prefix}0`, '');
     for (let count = 0; count < writes; count++) await this.#write(`${prefix}${1 + (count % 4)}`, 400_000);
-    // The others restart, so that neither their send queues nor their histories of changes have what the node has missed.
+    // The others restart, so that neither their send queues nor their change histories have what the node has missed.
     const [first, second] = NODES.filter((each) => each !== node) as [string, string];
     for (const [other, running] of [
       [first, second],
@@ -173,7 +179,10 @@ export class MixedCluster {
     );
   }
 
-  /** Has `node` compare the replicas until it reaches all nodes whose build can compare. They must be equal in each shard. */
+  /**
+   * Has `node` compare the replicas until it reaches all nodes whose build can compare.
+   * They must be equal in each shard.
+   */
   async expectEqual(node: string): Promise<void> {
     const admin = createKvAdmin({ endpoints: [this.#node(node).api] });
     const results = await vi.waitUntil(async () => {

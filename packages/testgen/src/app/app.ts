@@ -46,7 +46,10 @@ export class App {
   readonly undecided = new Map<string, string>();
   gaps = new Set<string>();
   readonly assumptions = new Assumptions();
-  /** Set when the app sends an event that was already sent from outside, or when a value is added, so that the search must start again. */
+  /**
+   * Set when the app sends an event that was already sent from outside, or when a value is added,
+   * so that the search must start again.
+   */
   isStale = false;
   /** Is told of each state that the search expands. */
   visited?: { add(state: AppState, stepsTo: () => readonly AppStep[]): void; clear(): void };
@@ -105,7 +108,10 @@ export class App {
     if (to.outside.markInternal(type, path)) this.isStale = true;
   }
 
-  /** Decides again which parts of the contexts the keys leave out. If that changes, returns true, and all earlier keys are invalid. */
+  /**
+   * Decides again which parts of the contexts the keys leave out.
+   * If that changes, returns true, and all earlier keys are invalid.
+   */
   updateKeys(): boolean {
     const hasChanged = this.relevance.update();
     this.isStale ||= hasChanged;

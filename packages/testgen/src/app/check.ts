@@ -19,7 +19,8 @@ import { settleGuesses } from './without-guesses.ts';
 
 /**
  * Searches all orders of a machine's outside events, promises, callbacks and timers, and returns what it found.
- * @throws SynodError `CHECK_OPTIONS`, `PROPERTY_INVALID`, `PROPERTY_THREW`, `CONTEXT_MUTATED`, or an error of `createPayloads`.
+ * @throws SynodError `CHECK_OPTIONS`, `PROPERTY_INVALID`, `PROPERTY_THREW`, `CONTEXT_MUTATED`,
+ * or an error of `createPayloads`.
  */
 export async function searchMachine<TMachine extends AnyStateMachine, TShared>(
   machine: TMachine,

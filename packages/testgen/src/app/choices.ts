@@ -109,7 +109,7 @@ function causesTransition(app: App, state: AppState, member: AppMember, step: Ap
   return input !== undefined && taken?.result.transitions.length !== 0;
 }
 
-/** Repeats a step for each result of the guards that the app provides later, and for each sequence of random numbers. */
+/** Repeats a step for each result of the guards that the app provides later, and each sequence of random numbers. */
 function variantsOf(app: App, state: AppState, member: AppMember, step: AppStep): readonly AppStep[] {
   const { draws = 1 } = app.options;
   const world = state.worlds.get(member);

@@ -50,7 +50,10 @@ export const reportOf = (run: TakenRun) => ({
 const skippedEffectsOf = ({ members }: App): number =>
   [...members.values()].reduce((sum, { skippedEffects }) => sum + skippedEffects, 0);
 
-/** Gives each step of a suspect a time, and repeats the run under XState. If the violation does not occur again, records a gap. */
+/**
+ * Gives each step of a suspect a time, and repeats the run under XState.
+ * If the violation does not occur again, records a gap.
+ */
 export function confirmSuspect(app: App, { violation, input, steps, isStuck, seed }: Suspect): AppFailure | undefined {
   const untimed = followSteps(app, input, steps);
   // A run can be stuck for lack of an event that any later step would send.

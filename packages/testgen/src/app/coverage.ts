@@ -32,7 +32,10 @@ export class AppCoverage {
   readonly decisions = new Map<Decision, DecisionRecord>();
   /** For each state node and actor, the first expanded state in which it is active. */
   readonly landmarks = new Set<AppState>();
-  /** The delays of the timers and time limits that have run beside another, by event type or property. Undefined if a delay varies. */
+  /**
+   * The delays of the timers and time limits that have run beside another, by event type or property.
+   * Undefined if a delay varies.
+   */
   readonly competingDelays = new Map<unknown, number | undefined>();
   /** One actor for each logic that has run. */
   readonly #actors = new Map<unknown, PureActorState>();

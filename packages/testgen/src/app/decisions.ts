@@ -56,7 +56,9 @@ export function recordCondition(
 const overlap = (a: ReadonlySet<string>, b: ReadonlySet<string>): boolean =>
   (a.has(ANY_FIELD) && b.size > 0) || [...a].some((each) => b.has(each) || b.has(ANY_FIELD));
 
-/** Returns a condition and those that share a field with it, directly or through others. They can keep a value from it. */
+/**
+ * Returns a condition and those that share a field with it, directly or through others. They can keep a value from it.
+ */
 export function relatedTo({ condition, fields, payload }: ConditionRecord, seen: ReadonlyMap<Condition, Reads>) {
   // A stored value may come from any field of its event.
   const found = new Map([[condition, { fields, payload: payload.size > 0 ? payload : new Set([ANY_FIELD]) }]]);

@@ -14,7 +14,10 @@ const delayFunctionsOf = memoizeWeak((machine: AnyStateMachine) =>
   functionsOf(machine).flatMap(({ role, fn }) => (role === 'delay' ? fn : [])),
 );
 
-/** Adds values that put a computed delay below, at and above each fixed delay that competes with another. Returns whether any was missing. */
+/**
+ * Adds values that put a computed delay below, at and above each fixed delay that competes with another.
+ * Returns whether any was missing.
+ */
 export function addDelayValues(app: App, mayAdd: boolean): boolean {
   const { competingDelays, landmarks } = app.coverage;
   const fixed = [...new Set(competingDelays.values())].filter((each) => each !== undefined);
@@ -52,7 +55,10 @@ function candidatesOf({ space, tried, member, type }: ChosenPayload, numbers: re
   );
 }
 
-/** Takes a step with a value, and says where each delay then lies among the fixed ones: that of a timer, or what a context would give. */
+/**
+ * Takes a step with a value, and says where each delay then lies among the fixed ones: that of a timer,
+ * or what a context would give.
+ */
 function sidesOf({ member, state, inputWith }: ChosenPayload, value: unknown, fixed: readonly number[]): string[] {
   const open = unlessThrown(() => member.take(state?.worlds.get(member), inputWith(value)).world.open);
   if (!open) return [];

@@ -234,7 +234,10 @@ export class AppDraft {
     this.state.calls = [...this.state.calls, shared ? call : { ...call, outcome: this.#runFake(call, shared) }];
   }
 
-  /** Detaches the calls whose actors are gone. Stopping an actor does not undo its request, so they can still have their effect. */
+  /**
+   * Detaches the calls whose actors are gone.
+   * Stopping an actor does not undo its request, so they can still have their effect.
+   */
   #abandonCalls(member: AppMember, active: readonly PureActorState[]): void {
     const kept: FakeCall[] = [];
     for (const call of this.state.calls) {

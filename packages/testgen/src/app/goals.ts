@@ -11,7 +11,10 @@ import type { AppState, AppTransition, MemberStep } from './state.ts';
 export const NO_DEADLOCK = 'No deadlock';
 export const NO_LOOPS = 'No endless loops';
 
-/** Something that the app must still achieve. It is violated in a state from which no sequence of helpful steps achieves it. */
+/**
+ * Something that the app must still achieve.
+ * It is violated in a state from which no sequence of helpful steps achieves it.
+ */
 export interface Goal {
   readonly violation: MachineViolation;
   readonly helpful: readonly StepCause[];

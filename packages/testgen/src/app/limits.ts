@@ -7,7 +7,9 @@ const DEFAULT_WORK = 500_000;
 /** Once there is a violation, these lower defaults end the search for others. */
 export const AFTER_VIOLATION = { states: DEFAULT_MAX_STATES / 10, work: DEFAULT_WORK / 10 };
 
-/** A time limit replaces the limit on work, and a higher `maxStates` raises it. Random runs are limited by their number. */
+/**
+ * A time limit replaces the limit on work, and a higher `maxStates` raises it. Random runs are limited by their number.
+ */
 export function budgetOf({ maxSeconds, maxStates = 0, seeds }: AppOptions): Budget {
   if (maxSeconds !== undefined) return new Budget({ seconds: maxSeconds });
   return new Budget(seeds ? {} : { work: DEFAULT_WORK * Math.max(1, maxStates / DEFAULT_MAX_STATES) });

@@ -13,8 +13,8 @@ import type { AppState } from './state.ts';
 const MAX_STATES = 2_000;
 
 /**
- * Returns a function that decides the goals which a search or a run has left open. It says whether a state has a way to its goal.
- * Otherwise the property gets a suspect, or becomes undecided.
+ * Returns a function that decides the goals which a search or a run has left open.
+ * It says whether a state has a way to its goal. Otherwise the property gets a suspect, or becomes undecided.
  */
 export function lookaheadOf(app: App, suspects: Map<string, Suspect>) {
   const known = new Map<string, KnownWays>();
@@ -54,7 +54,10 @@ function describeUndecided({ worlds }: AppState, property: string, seed: number 
   return `"${property}" is undecided: ${run} may be stuck in ${where}. No way out was found, but further states, times or random numbers may have one.`;
 }
 
-/** Searches on from the end of a run, for at most `most` states. Returns the violation of `property`, with the whole run. */
+/**
+ * Searches on from the end of a run, for at most `most` states.
+ * Returns the violation of `property`, with the whole run.
+ */
 export function searchOn(app: App, run: TakenRun, property: string, most: number): Suspect | undefined {
   app.updateKeys();
   for (;;) {
@@ -113,7 +116,8 @@ interface Attempt {
 
 /**
  * Searches for helpful steps that achieve a goal, without a bound on events.
- * All moves get an equal share of the states, so a growing context cannot use them up. A move is repeated ever more often, so counters reach far values.
+ * All moves get an equal share of the states, so a growing context cannot use them up.
+ * A move is repeated ever more often, so counters reach far values.
  */
 function searchWayOut(app: App, start: AppState, first: Goal, maxStates: number, known: KnownWays) {
   const { property } = first.violation;

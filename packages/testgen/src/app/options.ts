@@ -38,11 +38,16 @@ interface PropertyOf<TKind, TArgs extends unknown[]> extends NamedProperty<TArgs
   holds(...args: TArgs): boolean;
 }
 
-/** The work of a promise as one synchronous step. It may change `shared`, and returns the output or throws the error. */
+/**
+ * The work of a promise as one synchronous step. It may change `shared`, and returns the output or throws the error.
+ */
 // biome-ignore lint/suspicious/noExplicitAny: each fake has its own type of input
 export type PromiseFake<TShared = unknown> = (call: { readonly input: any; readonly shared: TShared }) => unknown;
 
-/** A machine that runs under Synod's runtime: an actor with an address, or an entity. An entity without `id` only declares its kind. */
+/**
+ * A machine that runs under Synod's runtime: an actor with an address, or an entity.
+ * An entity without `id` only declares its kind.
+ */
 export type DeployedMachine = {
   /** Default: the checked machine. */
   readonly machine?: AnyStateMachine;

@@ -57,8 +57,9 @@ function mayBeCopy(value: Value, fn: Callable): boolean {
 }
 
 /**
- * Returns the chosen types whose payloads can influence some fields and events. True means that no operator or other field is between.
- * `chosen` has the types whose payloads the search chooses; the app makes all others. Fields of different machines are not told apart.
+ * Returns the chosen types whose payloads can influence some fields and events. True means that no operator or other
+ * field is between. `chosen` has the types whose payloads the search chooses; the app makes all others. Fields of
+ * different machines are not told apart.
  */
 export function originsOf({ roots, coverage }: App, chosen: Names, fields: Names, types: Names = new Set()) {
   const unlisted = coverage.unlistedIn(roots);

@@ -74,7 +74,7 @@ export class OutsideEvents {
     return isOffered;
   }
 
-  /** Records that the app has sent an event type. Returns whether the search has wrongly sent that type from outside. */
+  /** Records that the app sent an event type. Returns whether the search has wrongly sent that type from outside. */
   markInternal(type: string, path: string): boolean {
     this.#internal[levelOf(path)].add(type);
     return !this.#listed && this.#offered[levelOf(path)].delete(type);

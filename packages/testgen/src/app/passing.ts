@@ -21,7 +21,10 @@ const MAX_FINISHING_STEPS = 20;
 const LOOKAHEAD = 100;
 const SHOWN_STEPS = 3;
 
-/** Lists replacements for the rest of a run, which is `step` and then `later`. `pending` are the steps that the app can take by itself. */
+/**
+ * Lists replacements for the rest of a run, which is `step` and then `later`.
+ * `pending` are the steps that the app can take by itself.
+ */
 type Variation = (step: AppStep, later: readonly AppStep[], pending: readonly AppStep[]) => (readonly AppStep[])[];
 
 const isOtherOutcome = (other: AppStep, step: AppStep): boolean =>

@@ -37,7 +37,7 @@ class AppView extends MachineView implements AppSnapshot {
   }
 }
 
-/** Converts a step for `step` properties. Those that a single machine cannot have appear as the time that has passed. */
+/** Converts a step for `step` properties. A step that a single machine cannot have appears as elapsed time. */
 function stimulusOfAppStep(step: AppStep, wait: number): Stimulus {
   if ('deliver' in step) return { send: step.deliver };
   return 'send' in step || 'done' in step || 'fail' in step || 'relay' in step || 'next' in step

@@ -18,8 +18,9 @@ const MAX_CHANGE_POINTS = 3;
 const LOOKAHEAD = 100;
 
 /**
- * Takes random runs by probabilistic concurrency testing (Burckhardt et al., 2010). Each promise, timer and channel has a random priority.
- * The highest goes first, and drops to the lowest at a few random steps. So one answer can be late for a whole run.
+ * Takes random runs by probabilistic concurrency testing (Burckhardt et al., 2010). Each promise, timer and channel has
+ * a random priority. The highest goes first, and drops to the lowest at a few random steps. So one answer can be late
+ * for a whole run.
  */
 export class RandomAppRuns {
   readonly suspects = new Map<string, Suspect>();

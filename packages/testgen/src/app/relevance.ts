@@ -36,7 +36,8 @@ const MAX_MACHINES = 40;
 
 /**
  * Finds the parts of an app's contexts that can influence a guard, an effect, an error or a property.
- * The result holds for events with the shapes seen so far. So a search must call `update` at its end, and start again if that returns true.
+ * The result holds for events with the shapes seen so far.
+ * So a search must call `update` at its end, and start again if that returns true.
  */
 export class Relevance {
   readonly #options: AppOptions;

@@ -17,8 +17,8 @@ import { propertyNamesOf } from './summary.ts';
 const LOOKAHEAD = 3_000;
 
 /**
- * Takes those steps of a run that are still possible, and then lets the pending promises, timers and messages finish in every order.
- * Returns the violation of the run's property, if there is one.
+ * Takes those steps of a run that are still possible, and then lets the pending promises, timers and messages finish in
+ * every order. Returns the violation of the run's property, if there is one.
  * @throws SynodError `NOTHING_JUDGED` if no step is possible, `CHECK_INCOMPLETE`, or an error of `searchMachine`.
  */
 export function replayRun(machine: AnyStateMachine, run: AppRun, options: AppOptions = {}): AppFailure | undefined {

@@ -66,7 +66,10 @@ interface OpenGoal {
 
 export const violationKey = ({ property, place = '' }: MachineViolation): string => `${property}\n${place}`;
 
-/** Takes a step. The result is not certain if the step was left out as a gap, or may depend on the clock or a random number. */
+/**
+ * Takes a step.
+ * The result is not certain if the step was left out as a gap, or may depend on the clock or a random number.
+ */
 export function tryAppStep(
   app: App,
   state: AppState,
@@ -178,7 +181,10 @@ export class AppSearch {
     return node;
   }
 
-  /** After a complete search, calls `decide` for each doubtful state without a known way to its goal. Yields before each call. */
+  /**
+   * After a complete search, calls `decide` for each doubtful state without a known way to its goal.
+   * Yields before each call.
+   */
   *settleDoubts(decide: (state: AppState, goal: Goal, steps: () => AppStep[]) => boolean): Generator<void> {
     const settled = withEarlier(this.#goals.filter(({ hasExit }) => hasExit));
     for (const open of this.#goals) {
@@ -188,7 +194,10 @@ export class AppSearch {
     }
   }
 
-  /** Adds a suspect for each goal that some state can no longer achieve. A state that is not expanded yet may achieve any. */
+  /**
+   * Adds a suspect for each goal that some state can no longer achieve.
+   * A state that is not expanded yet may achieve any.
+   */
   findStuck(): void {
     const hopeful = withEarlier(this.#goals.filter(({ hasExit, doubtful, node }) => hasExit || doubtful || node.state));
     const stuck = this.#goals.filter((open) => !hopeful.has(open));

@@ -78,7 +78,7 @@ const distinctCauses = (app: App, suspects: readonly Suspect[]): readonly Suspec
     },
   );
 
-/** Returns one warning for each property and guess. An empty id or a repair counts once, whichever cases it concerns. */
+/** Returns one warning per property and guess. An empty id or a repair counts once, whichever cases it concerns. */
 function warningsOfGuesses(app: App, suspects: readonly Suspect[]): readonly AppWarning[] {
   const keyOf = ({ violation, guess }: Suspect) =>
     violation.property + (guess?.choice ? guess.text : guess?.text.split(';')[0]);

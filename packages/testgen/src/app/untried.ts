@@ -95,7 +95,7 @@ const lacksField = ({ payload, examples }: ConditionRecord): boolean =>
 
 const placeOf = ({ member, cases, type }: ChosenPayload): string => `${member.name} ${cases} ${type}`;
 
-/** Returns the event types that no machine sends. If a stuck run cannot get one, no other payload can arrive inside it. */
+/** The event types that no machine sends. If a stuck run cannot get one, no other payload can arrive inside it. */
 function foreignTypesOf({ members }: App): readonly string[] {
   const all = [...members.values()].map(({ outside }) => outside);
   const internal = new Set(all.flatMap((each) => each.internal));
@@ -103,8 +103,8 @@ function foreignTypesOf({ members }: App): readonly string[] {
 }
 
 /**
- * Searches for values for the conditions that have had only one outcome, although they depend on samples. Returns the outcomes
- * that are still missing. `causes` are those of the steps of a search that did not begin at the start.
+ * Searches for values for the conditions that have had only one outcome, although they depend on samples. Returns the
+ * outcomes that are still missing. `causes` are those of the steps of a search that did not begin at the start.
  */
 function* settleOutcomes(app: App, coverage: AppCoverage, mayAdd: boolean, causes?: readonly StepCause[]) {
   const decisions = [...coverage.decisions.values()];
@@ -184,7 +184,10 @@ function addValues(app: App, payloads: readonly ChosenPayload[], found: ValueSea
   }
 }
 
-/** Chooses a few states for each payload. It prefers those in which a sample affects the condition, and then those that evaluate it. */
+/**
+ * Chooses a few states for each payload.
+ * It prefers those in which a sample affects the condition, and then those that evaluate it.
+ */
 function promisingOf(
   payloads: readonly ChosenPayload[],
   search: ValueSearch,

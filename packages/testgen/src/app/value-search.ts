@@ -45,7 +45,7 @@ interface Trial {
   readonly hasFailed: boolean;
   /** An evaluation in the step itself that has the wanted outcome. */
   readonly real: DecisionTrace | undefined;
-  /** An earlier evaluation that would have the wanted outcome with the step's event, or with its changes to the context. */
+  /** An earlier evaluation that would have the wanted outcome with the step's event, or with its context changes. */
   readonly supposed: DecisionTrace | undefined;
 }
 
@@ -100,7 +100,9 @@ export class ValueSearch {
     return trials.some(({ isRelevant }) => isRelevant);
   }
 
-  /** Tries all proposals and up to `most` variations, and yields after each. Returns whether a step has had the outcome. */
+  /**
+   * Tries all proposals and up to `most` variations, and yields after each. Returns whether a step has had the outcome.
+   */
   *run(payload: ChosenPayload, most: number): Generator<void, boolean> {
     const seen = new Set(payload.tried.map(structuralKey));
     const failing: unknown[] = [];
@@ -121,7 +123,10 @@ export class ValueSearch {
     return failing.length > 0;
   }
 
-  /** Records the conditions that follow the wanted outcome. Returns whether the machine's guards give a new combination of outcomes. */
+  /**
+   * Records the conditions that follow the wanted outcome.
+   * Returns whether the machine's guards give a new combination of outcomes.
+   */
   #note(trace: DecisionTrace, { state }: ChosenPayload): boolean {
     const { call, conditions, outcome } = trace;
     this.#isPossible = true;
@@ -242,8 +247,8 @@ const typesOf = (value: unknown): string =>
   isPlainObject(value) ? `{${Object.values(value).map(typesOf)}}` : typeof value;
 
 /**
- * Takes a step with a value. Returns its calls of one decision, and those of its machine's other guards. Unless the step fails,
- * `changes` has the changed context fields of each actor with that decision.
+ * Takes a step with a value. Returns its calls of one decision, and those of its machine's other guards.
+ * Unless the step fails, `changes` has the changed context fields of each actor with that decision.
  */
 function takeTrialStep({ member, state, inputWith }: ChosenPayload, value: unknown, { decision }: DecisionCall) {
   const evaluations: DecisionTrace[] = [];

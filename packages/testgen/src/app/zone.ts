@@ -8,7 +8,10 @@ export interface Deadline {
   readonly lateMs?: number;
 }
 
-/** When a step happens: at the deadline with the index `fires`, at least `afterMs` after the last step, or at the time `atMs`. */
+/**
+ * When a step happens: at the deadline with the index `fires`, at least `afterMs` after the last step,
+ * or at the time `atMs`.
+ */
 export interface StepTiming {
   readonly fires?: number | undefined;
   readonly afterMs?: number | undefined;
@@ -22,8 +25,8 @@ export const effectiveDelay = (ms: number): number => Math.max(1, Math.trunc(ms)
 const [START, NOW, FIRST] = [0, 1, 2];
 
 /**
- * All possible times of the last step and of the deadlines, in whole milliseconds, as a difference-bound matrix (Dill, 1989). One zone
- * stands for every way in which time can have passed between the steps of a run.
+ * All possible times of the last step and of the deadlines, in whole milliseconds, as a difference-bound matrix (Dill,
+ * 1989). One zone stands for every way in which time can have passed between the steps of a run.
  */
 export class TimeZone {
   static readonly initial = new TimeZone([], [0, 0, 0, 0]);
@@ -43,7 +46,10 @@ export class TimeZone {
     return 0 - this.#bound(START, NOW);
   }
 
-  /** Identifies the zone without the time since the start, and without how late the last step can have been. Neither affects later steps. */
+  /**
+   * Identifies the zone without the time since the start, and without how late the last step can have been.
+   * Neither affects later steps.
+   */
   get key(): string {
     let key = '';
     for (let a = FIRST; a < this.#size; a++) for (let b = NOW; b < this.#size; b++) key += `${this.#bound(a, b)},`;
@@ -73,7 +79,10 @@ export class TimeZone {
     return isPossible ? next : undefined;
   }
 
-  /** How many milliseconds the deadline that `fires` must precede another of its owner: 1 if the other wins a tie, otherwise 0. */
+  /**
+   * How many milliseconds the deadline that `fires` must precede another of its owner: 1 if the other wins a tie,
+   * otherwise 0.
+   */
   marginBefore(index: number, fires: number | undefined): number | undefined {
     const [other, firing] = [this.deadlines[index], this.deadlines[fires ?? -1]];
     if (!other || !firing || other.owner === undefined || other.owner !== firing.owner) return undefined;

@@ -29,7 +29,10 @@ export interface ExpectedMessage {
 export interface ClusterExpectation {
   /** The expected state. If omitted, the state must be unchanged. */
   readonly state?: StateValue;
-  /** The changed context fields; `undefined` marks a removed one. After a restart, changes are relative to the first start. */
+  /**
+   * The changed context fields; `undefined` marks a removed one.
+   * After a restart, changes are relative to the first start.
+   */
   readonly context?: Readonly<Record<string, unknown>>;
   /** All messages that the actor sends, in order. */
   readonly sends?: readonly ExpectedMessage[];
@@ -48,7 +51,10 @@ export interface ClusterStart extends Omit<ClusterExpectation, 'context'> {
   readonly state: StateValue;
 }
 
-/** A test of several machines. Only the listed steps happen: a message stays in flight until a step delivers or drops it. */
+/**
+ * A test of several machines.
+ * Only the listed steps happen: a message stays in flight until a step delivers or drops it.
+ */
 export interface ClusterCase {
   readonly name: string;
   readonly start: readonly ClusterStart[];

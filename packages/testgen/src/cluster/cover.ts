@@ -18,8 +18,8 @@ export interface WeightedSet {
 const MAX_BRANCHES = 50_000;
 
 /**
- * Solves minimum set cover by branch and bound, deterministically. If the search is cut off, returns the best cover found and a lower
- * bound.
+ * Solves minimum set cover by branch and bound, deterministically.
+ * If the search is cut off, returns the best cover found and a lower bound.
  */
 export function minimumSetCover(candidates: readonly WeightedSet[]): SetCover {
   const sets = candidates.map(({ covers }) => covers);

@@ -26,8 +26,8 @@ interface InFlightMessage {
 }
 
 /**
- * Replays a checker run on the bare machines with frozen time, and records the expectations. The script ends at the first step that cannot
- * be reproduced, which happens if it depends on a field that the model ignores.
+ * Replays a checker run on the bare machines with frozen time, and records the expectations. The script ends at the
+ * first step that cannot be reproduced, which happens if it depends on a field that the model ignores.
  */
 export function dryRunCluster(cluster: ClusterUnderTest, run: readonly RunStep[]): DryRunScript {
   const dryRun = new DryRun(cluster);

@@ -1,6 +1,8 @@
 import { SynodError } from '@synod/protocol';
 
-/** Thrown when a step of a cluster test has an unexpected result. Test runners show a diff of `expected` and `actual`. */
+/**
+ * Thrown when a step of a cluster test has an unexpected result. Test runners show a diff of `expected` and `actual`.
+ */
 export class ClusterStepFailed extends SynodError {
   /** The step number, counted from 1; 0 is the start. */
   readonly step: number;

@@ -26,11 +26,11 @@ import { type CandidateTrace, testsFromTraces } from './tests.ts';
 const MAX_NEARBY_STATES = 4_000;
 
 /**
- * Generates tests of several machines from the state graphs of their models. It selects the fewest candidate traces that take each
- * transition, deliver each message in each state where it can arrive, recover each durable field after a crash, and satisfy each
- * `sometimes` property. The result is deterministic.
- * @throws SynodError `MODEL_UNKNOWN`, `MODEL_SIZE`; `CLUSTER_SHARED_NODE` or `CLUSTER_SLOW_DISKS` for an explicitly requested model; or an
- * error of the checker.
+ * Generates tests of several machines from the state graphs of their models. It selects the fewest candidate traces
+ * that take each transition, deliver each message in each state where it can arrive, recover each durable field after a
+ * crash, and satisfy each `sometimes` property. The result is deterministic.
+ * @throws SynodError `MODEL_UNKNOWN`, `MODEL_SIZE`; `CLUSTER_SHARED_NODE` or `CLUSTER_SLOW_DISKS` for an explicitly
+ * requested model; or an error of the checker.
  */
 export function generateClusterTests(specification: Specification, options: ClusterTestOptions = {}): GeneratedCluster {
   checkOptions('generateClusterTests', options, 'models maxSteps maxWorlds');
@@ -38,7 +38,7 @@ export function generateClusterTests(specification: Specification, options: Clus
   return generation.result([...generation.explore()]);
 }
 
-/** Like `generateClusterTests`, but yields to the event loop after each model. Returns undefined if `signal` aborts it. */
+/** Like `generateClusterTests`, but yields to the event loop after each model. Returns undefined if `signal` aborts. */
 export async function generateClusterTestsAsync(
   specification: Specification,
   options: ClusterTestOptions & {
@@ -98,7 +98,10 @@ class Generation {
     this.#maxSteps = maxSteps;
   }
 
-  /** Explores each model with its timing assumptions. If targets remain, explores it again with timers firing at any time. */
+  /**
+   * Explores each model with its timing assumptions.
+   * If targets remain, explores it again with timers firing at any time.
+   */
   *explore(): Generator<ExploredModel> {
     const { models, simulations } = this.#specification;
     for (const { name } of this.#asked ? [] : simulations)
@@ -145,7 +148,10 @@ class Generation {
     return model;
   }
 
-  /** Continues a truncated search from the end of each run that found a new target. Returns the number of states visited. */
+  /**
+   * Continues a truncated search from the end of each run that found a new target.
+   * Returns the number of states visited.
+   */
   #searchOn(explorer: Explorer, found: Map<string, ExploredRun>, wanted: ReadonlySet<string>): number {
     const isOpen = () => [...wanted].some((label) => !found.has(label));
     const queue = [...found.values()].sort((a, b) => b.steps.length - a.steps.length);
@@ -185,7 +191,10 @@ class Generation {
     return targetsCoveredBy(step, roles[step.role] as never).filter((id) => this.#targets.has(id));
   }
 
-  /** Builds traces for the targets that this model adds, farthest first, and extends each trace to other uncovered targets. */
+  /**
+   * Builds traces for the targets that this model adds, farthest first,
+   * and extends each trace to other uncovered targets.
+   */
   #trace(model: ModelPass, cluster: ClusterUnderTest, explorer: Explorer, runs: Map<string, ExploredRun>): void {
     const open = new Set(runs.keys());
     const make = (run: readonly RunStep[]): CandidateTrace => {

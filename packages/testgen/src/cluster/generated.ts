@@ -8,9 +8,14 @@ export interface ModelSelection {
 }
 
 export interface ClusterTestOptions {
-  /** The models and simulations to explore, in order. Default: all models, then all simulations whose name no model has. */
+  /**
+   * The models and simulations to explore, in order. Default: all models, then all simulations whose name no model has.
+   */
   readonly models?: readonly ModelSelection[];
-  /** Maximum states to explore per model. A truncated search explores as many again near the targets that it found. Default 50,000. */
+  /**
+   * Maximum states to explore per model.
+   * A truncated search explores as many again near the targets that it found. Default 50,000.
+   */
   readonly maxWorlds?: number;
   /** Maximum steps per test, unless a target needs more. Default 24. */
   readonly maxSteps?: number;
@@ -55,7 +60,8 @@ export interface GeneratedCluster {
   /** The models and simulations that cannot run as cluster tests, with the reasons. */
   readonly leftOut: readonly { readonly model: string; readonly text: string }[];
   /**
-   * The number of candidate traces, and a lower bound on how many are needed. The bound equals the test count if that is proven minimal.
+   * The number of candidate traces, and a lower bound on how many are needed.
+   * The bound equals the test count if that is proven minimal.
    */
   readonly choice: { readonly candidates: number; readonly atLeast: number };
 }

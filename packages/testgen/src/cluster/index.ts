@@ -1,4 +1,5 @@
-// The entry point `synod/testgen/play-cluster`, imported by generated cluster tests. It loads the runtime but not the generator.
+// The entry point `synod/testgen/play-cluster`, imported by generated cluster tests.
+// It loads the runtime but not the generator.
 
 export { actor, anything, instance } from '../values/instance.ts';
 export { returns } from '../values/returns.ts';

@@ -16,7 +16,7 @@ import { startOf } from './dry-run-actor.ts';
 import { awaitWithDeadline, createTestTransport, type ScriptingProxy } from './proxy.ts';
 import { ScriptedClock } from './scripted-clock.ts';
 
-/** A running test node: an actor system with one actor, its storage, its clock, and a transport connected to the proxy. */
+/** A running test node: an actor system with one actor, its storage, its clock, and a transport to the proxy. */
 export class RunningTestNode {
   readonly member: Member;
   readonly name: string;

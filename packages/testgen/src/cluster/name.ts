@@ -26,8 +26,8 @@ export function withRoutes(start: readonly ClusterStart[], steps: readonly Clust
 const MAX_PARTS = 4;
 
 /**
- * Names a test after its steps: `n1 becomes candidate, follower on n2 takes RequestVote, n1 becomes leader`. Prefers steps that cover a
- * target or change a state.
+ * Names a test after its steps: `n1 becomes candidate, follower on n2 takes RequestVote, n1 becomes leader`.
+ * Prefers steps that cover a target or change a state.
  */
 export function clusterTestName({ start, steps, covers }: DryRunScript, wanted: ReadonlySet<string>): string {
   const states = new Map(start.map(({ at, state }) => [nodeOf(at), formatState(state)]));

@@ -23,8 +23,8 @@ export interface PlayedCluster {
 }
 
 /**
- * Runs a cluster test. Each member has its own actor system and connects over loopback WebSockets to a proxy, which holds each message
- * until the test delivers it.
+ * Runs a cluster test. Each member has its own actor system and connects over loopback WebSockets to a proxy, which
+ * holds each message until the test delivers it.
  * @throws SynodError `CLUSTER_STEP_FAILED` (a `ClusterStepFailed`) at the first mismatch, `CLUSTER_STEP_IMPOSSIBLE`,
  * `CLUSTER_MEMBER_FAILED`, or `CLUSTER_TEST_TIMEOUT`.
  */

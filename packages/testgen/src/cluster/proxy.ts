@@ -17,9 +17,10 @@ export const createTestTransport = (peers: (peer: string) => string | undefined)
   });
 
 /**
- * The network between the nodes of a test. The proxy impersonates every peer of every node: it listens on one socket per pair, performs the
- * handshake and acknowledges frames. It holds each message until the test releases it in a frame of its own. Connections therefore last as
- * long as their nodes, and messages in flight outlive their sender, as in the model.
+ * The network between the nodes of a test. The proxy impersonates every peer of every node: it listens on one socket
+ * per pair, performs the handshake and acknowledges frames. It holds each message until the test releases it in a frame
+ * of its own. Connections therefore last as long as their nodes, and messages in flight outlive their sender, as in the
+ * model.
  */
 export class ScriptingProxy {
   readonly #sockets = new Map<string, WebSocketTransport>();

@@ -1,8 +1,8 @@
 import type { Clock, Timer } from '@synod/runtime';
 
 /**
- * A frozen clock whose timers fire when the test says so, regardless of their delays. This matches the checker, which tries timers in every
- * order. The host's own timers have no name and never fire.
+ * A frozen clock whose timers fire when the test says so, regardless of their delays.
+ * This matches the checker, which tries timers in every order. The host's own timers have no name and never fire.
  */
 export class ScriptedClock implements Clock {
   /** The callbacks of the armed timers, by id. */

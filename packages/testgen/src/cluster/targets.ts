@@ -32,7 +32,10 @@ export const sometimesTargetId = (name: string): string => `sometimes ${name}`;
 const restartId = (role: string, field?: string): string =>
   field === undefined ? `${role} starts again` : `${role} starts again with ${field}`;
 
-/** Returns the targets of a cluster: those of its roles, a restart of each role that can crash, and the `sometimes` properties. */
+/**
+ * Returns the targets of a cluster: those of its roles, a restart of each role that can crash,
+ * and the `sometimes` properties.
+ */
 export function clusterTargets({ configuration, roles }: ClusterUnderTest): readonly ClusterTarget[] {
   const { faults, members, properties } = configuration;
   const names = [...new Set(members.map(({ role }) => role))];

@@ -42,7 +42,10 @@ export function isCallerCall({ callee }: CallExpression, names: VariableBindings
   return term?.kind === 'known' && isCallerOf(keys.reduce(tryReadProperty, term.value));
 }
 
-/** Calls `work` with the callee of a call. Returns undefined if the callee is unknown or recursive, or a limit is reached. */
+/**
+ * Calls `work` with the callee of a call.
+ * Returns undefined if the callee is unknown or recursive, or a limit is reached.
+ */
 export function followCall<T>(
   node: CallExpression,
   names: VariableBindings,

@@ -75,7 +75,10 @@ const hasNativePrivateFields: (type: object) => boolean = memoizeWeak(
     (String(type).includes('this.#') || hasNativePrivateFields(Object.getPrototypeOf(type))),
 );
 
-/** Returns what a function has captured or bound, or the private fields of an instance. Undefined if it has no readable ones. */
+/**
+ * Returns what a function has captured or bound, or the private fields of an instance.
+ * Undefined if it has no readable ones.
+ */
 export function hiddenPartsOf(value: object): readonly unknown[] | undefined {
   if (typeof value !== 'function')
     return hasNativePrivateFields(asRecord(value.constructor)) ? internalsOf(value) : undefined;

@@ -14,8 +14,8 @@ interface Scope {
 }
 
 /**
- * Returns the values of `names` in a function's closure. JavaScript cannot read a closure, so this uses V8's inspector in-process. The
- * result is empty if Node has no inspector.
+ * Returns the values of `names` in a function's closure. JavaScript cannot read a closure, so this uses V8's inspector
+ * in-process. The result is empty if Node has no inspector.
  */
 export function closureOf(fn: (...args: never[]) => unknown, names: readonly string[]): ReadonlyMap<string, unknown> {
   const seen = new Map<string, unknown>();
@@ -31,7 +31,7 @@ export function closureOf(fn: (...args: never[]) => unknown, names: readonly str
   return seen;
 }
 
-/** Returns the private fields of an instance, or the target, the `this` and the list of arguments of a bound function. */
+/** Returns the private fields of an instance, or the target, the `this` and the argument list of a bound function. */
 export const internalsOf = (target: object): readonly unknown[] | undefined =>
   inspect(target, ({ internalProperties = [], privateProperties = [] }) => ({
     functionDeclaration: RECEIVE,
@@ -41,7 +41,7 @@ export const internalsOf = (target: object): readonly unknown[] | undefined =>
     ].map(({ value = {} }) => value),
   }));
 
-/** Gets the properties of `target`, makes the call that `callOf` describes, and returns the values that it hands over. */
+/** Gets the properties of `target`, makes the call that `callOf` describes, and returns the values it hands over. */
 function inspect(target: object, callOf: (properties: Properties) => object): readonly unknown[] | undefined {
   const request: { readonly target: object; values?: unknown[] } = { target };
   // The inspector evaluates in the main context. Under Jest, this module runs in another.

@@ -24,8 +24,8 @@ export const isFunctionNode = (node: AnyNode | undefined): node is FunctionNode 
   node?.type === 'FunctionDeclaration';
 
 /**
- * Parses a function's source code. Returns undefined for built-ins, bound functions and classes. A method is not a valid expression, so it
- * is parsed inside an object literal.
+ * Parses a function's source code. Returns undefined for built-ins, bound functions and classes.
+ * A method is not a valid expression, so it is parsed inside an object literal.
  */
 export const parseFunction = memoizeWeak((fn: Callable): FunctionNode | undefined => {
   const text = Function.prototype.toString.call(fn);

@@ -67,7 +67,7 @@ export function elementTerm(term: SymbolicTerm): SymbolicTerm {
   return items.find((item) => item?.kind === 'field' && item.root !== 'context') ?? items[0];
 }
 
-/** Evaluates a member access. An event's `type` becomes a constant if it is known, and an index of a field becomes `*`. */
+/** Evaluates a member access. An event's `type` becomes a constant if known, and an index of a field becomes `*`. */
 export function memberTerm(term: SymbolicTerm, key: string): SymbolicTerm {
   if (term?.kind === 'shape') return term.fields.get(key);
   if (term?.kind === 'known') return constantTerm(tryReadProperty(term.value, key));

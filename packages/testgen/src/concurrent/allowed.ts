@@ -16,7 +16,10 @@ export type CommandRules = Pick<AnyImplementation, 'refusals' | 'idFields'>;
 /** Why commands may not be sent together. */
 export type Obstacle = 'model' | 'refusal' | 'id' | 'size';
 
-/** The system may take commands in any order, so each order must be a valid sequential test. Returns undefined if it is. */
+/**
+ * Finds what keeps commands from being sent together, or returns undefined.
+ * The system may take them in any order, so each order must be a valid sequential test.
+ */
 export function findObstacle(
   { graph, mixer }: { readonly graph: ModelGraph; readonly mixer?: PayloadMixer },
   start: SubjectState,

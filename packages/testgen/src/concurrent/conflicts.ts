@@ -35,7 +35,10 @@ const changesState = ({ from, taken }: ModelEdge): boolean => from.key !== taken
 const isRead = (edge: ModelEdge): boolean => !edge.isRefused && !changesState(edge);
 const isCommand = (stimulus: Stimulus): boolean => 'send' in stimulus && !stimulus.to && !stimulus.guards;
 
-/** Chooses where to cut a run, and which commands to send there. It prefers the conflicts that earlier runs have tried least. */
+/**
+ * Chooses where to cut a run, and which commands to send there.
+ * It prefers the conflicts that earlier runs have tried least.
+ */
 export class ConflictChooser {
   readonly #survey: ModelSurvey;
   readonly #random: RandomStream;

@@ -59,7 +59,7 @@ export function historyOf(
 export const labelOfOperation = ({ operation, input }: Operation): string =>
   `#${operation + 1} ${typeof input === 'string' ? input : displayValueOnOneLine(input)}`;
 
-/** Formats the concurrent part of a failure: the commands with their results, their intervals, and how often they fail. */
+/** Formats the concurrent part of a failure: the commands with their results and intervals, and how often they fail. */
 export function describeRace({ history, repeats, failed }: FailedRace): readonly string[] {
   const bars = history.map(({ output: _, ...each }) => ({ ...each, input: { type: `#${each.operation + 1}` } }));
   const lines = history.map((each) => {

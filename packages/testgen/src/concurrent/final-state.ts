@@ -44,7 +44,10 @@ export class FinalObserver {
     }
   }
 
-  /** One observation usually serves all orders. But `observe` may use its argument to decide what to read, so each order then gets its own. */
+  /**
+   * Compares the system with each order. One observation usually serves all orders.
+   * But `observe` may use its argument to decide what to read, so each order then gets its own.
+   */
   async #compareAll(orders: readonly Order[]): Promise<StateAfterRun> {
     const results: StateAfterRun[] = [];
     for (const [at, order] of [...orders, ...(this.#played.system.observe ? orders.slice(1) : [])].entries()) {
@@ -105,7 +108,10 @@ function withEffectsAsIn(expected: Expectation, observed: Expectation): Expectat
   return { ...observed, ...Object.fromEntries(lists) };
 }
 
-/** Whether the adapter may be unable to look up a thing, because the command that made it has timed out without returning its id. */
+/**
+ * Whether the adapter may be unable to look up a thing, because the command that made it has timed out without
+ * returning its id.
+ */
 export function lacksId({ observe }: AnyImplementation, { calls, ids, world }: Order): boolean {
   if (observe?.length === 0 || calls.every(({ outcome }) => outcome)) return false;
   return ids.fields.inContext(world).some(({ id, kind }) => !ids.has(id, kind));

@@ -35,8 +35,8 @@ type Results = Pick<AnyImplementation, 'expectedResult'>;
 const OBSERVE = -1;
 
 /**
- * Finds the orders of the calls that respect real time and explain all results, one for each distinct outcome. A call that has timed out
- * may be missing from an order. `misfit` is where the longest of the other orders fails.
+ * Finds the orders of the calls that respect real time and explain all results, one for each distinct outcome.
+ * A call that has timed out may be missing from an order. `misfit` is where the longest of the other orders fails.
  */
 export function findOrders(
   subject: TestSubject,

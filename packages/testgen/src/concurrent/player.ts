@@ -55,8 +55,8 @@ interface Progress {
 const QUICK_DEADLINE_MS = 5;
 
 /**
- * Plays a race on a new instance of a system, and judges it. A quick run waits only a short time for a final state that fits, so its
- * failure needs a confirmation.
+ * Plays a race on a new instance of a system, and judges it.
+ * A quick run waits only a short time for a final state that fits, so its failure needs a confirmation.
  */
 export async function playRace(player: SystemPlayer, race: Race, isQuick = false): Promise<RaceResult> {
   const { subject, adapter, series } = player;

@@ -8,7 +8,10 @@ import { playRace, type Race } from './player.ts';
 import { REPEATS, repeatRace } from './shrink.ts';
 import { RaceTally } from './tally.ts';
 
-/** A race that passes is repeated this often in all. One that fails in 5 % of its runs is then missed in under 1 % of the replays. */
+/**
+ * A race that passes is repeated this often in all.
+ * One that fails in 5 % of its runs is then missed in under 1 % of the replays.
+ */
 const MAX_REPEATS = 100;
 
 /** Repeats a saved race with the current model. @throws SynodError `NOTHING_JUDGED` if the repeats say nothing. */

@@ -12,7 +12,10 @@ export interface Call {
   outcome?: Outcome;
 }
 
-/** Whether an error, or its cause, is that of `AbortSignal.timeout`, Playwright or a client that follows their convention. */
+/**
+ * Whether an error, or its cause, is that of `AbortSignal.timeout`,
+ * Playwright or a client that follows their convention.
+ */
 export const isTimeout = (error: unknown): boolean =>
   [error, asRecord(error).cause].some((each) => asRecord(each).name === 'TimeoutError');
 

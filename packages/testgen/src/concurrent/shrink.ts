@@ -128,7 +128,10 @@ function renumbered(ids: IdRenumberer, start: ModelPath, { edges }: ModelPath, {
   });
 }
 
-/** Starts each pair of commands together. The others may have served only to delay one of the two, or to prepare their state. */
+/**
+ * Starts each pair of commands together.
+ * The others may have served only to delay one of the two, or to prepare their state.
+ */
 function pairsOf({ prefix, commands }: Race): readonly Partial<Race>[] {
   const pairs = commands.flatMap((a) => commands.flatMap((b) => (a.client === b.client ? [] : [[a, b]])));
   return (commands.length > 2 ? pairs : []).flatMap((pair) => {

@@ -17,7 +17,10 @@ interface Approach {
 export interface BoundarySide {
   readonly comparison: GuardComparison;
   readonly outcome: boolean;
-  /** The run nearest to the boundary in which the comparison has this outcome. Runs in which it decides the step are preferred. */
+  /**
+   * The run nearest to the boundary in which the comparison has this outcome.
+   * Runs in which it decides the step are preferred.
+   */
   witness?: Approach;
   /** The nearest run with either outcome. The search continues from it. */
   nearest?: Approach;
@@ -39,8 +42,8 @@ const MAX_NUDGED_FIELDS = 4;
 const MAX_LENGTH = 5_000;
 
 /**
- * Drives each comparison to both sides of its boundary by hill climbing (Korel, *Automated Software Test Data Generation*). It changes
- * the numbers and lengths in a run's payloads, and repeats or removes steps.
+ * Drives each comparison to both sides of its boundary by hill climbing (Korel, *Automated Software Test Data
+ * Generation*). It changes the numbers and lengths in a run's payloads, and repeats or removes steps.
  */
 export class BoundarySearch {
   readonly #graph: ModelGraph;
@@ -78,7 +81,10 @@ export class BoundarySearch {
       }
   }
 
-  /** Improves the runs to one side until it is reached, or no change helps. `alternatives` lists stimuli to try in place of a last step. */
+  /**
+   * Improves the runs to one side until it is reached, or no change helps.
+   * `alternatives` lists stimuli to try in place of a last step.
+   */
   climb(
     side: BoundarySide,
     alternatives: (before: ModelPath, last: ModelEdge, random: RandomStream) => readonly Stimulus[],
@@ -115,7 +121,10 @@ export class BoundarySearch {
     }
   }
 
-  /** Changes the payload of a step so that one of its comparisons is at the boundary in this context, or somewhere on the way there. */
+  /**
+   * Changes the payload of a step so that one of its comparisons is at the boundary in this context,
+   * or somewhere on the way there.
+   */
   nudge({ from, stimulus, comparisons }: ModelEdge, random: RandomStream): Stimulus | undefined {
     for (const resize of random.shuffle(stimulusResizers(stimulus)).slice(0, MAX_NUDGED_FIELDS)) {
       const unit = random.pick([1, -1]);
@@ -186,7 +195,10 @@ const fieldResizers = (value: object, isVaried: (key: string) => boolean): reado
     isVaried(key) ? resizers(part).map((resize) => (by: number) => ({ ...value, [key]: resize(by) })) : [],
   );
 
-/** Returns one function for each number, date and length in a value. It returns a copy in which that part is larger by some amount. */
+/**
+ * Returns one function for each number, date and length in a value.
+ * It returns a copy in which that part is larger by some amount.
+ */
 function resizers(value: unknown): readonly Resize[] {
   if (typeof value === 'number') return [(by) => value + by];
   if (typeof value === 'bigint') return [(by) => value + BigInt(by)];

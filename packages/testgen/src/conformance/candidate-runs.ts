@@ -110,7 +110,10 @@ function* accessRules(survey: ModelSurvey): CandidateSearch {
   }
 }
 
-/** Whether an event changes nothing. A forbidden event (`on: { PAY: undefined }`) takes a transition, and is covered as one. */
+/**
+ * Whether an event changes nothing.
+ * A forbidden event (`on: { PAY: undefined }`) takes a transition, and is covered as one.
+ */
 const isIgnored = ({ isRefused, stimulus }: ModelEdge): boolean => isRefused && 'send' in stimulus && !stimulus.to;
 
 /** Appends a step that the model accepts, to show that the refused events have left the system working. */
@@ -182,7 +185,10 @@ const HISTORY_RUNS = 100;
 const HISTORY_LENGTH = 40;
 const HISTORY_REPETITIONS = 4;
 
-/** Takes each step after different earlier transitions, and several times in one run. The targets are those that biased runs reach. */
+/**
+ * Takes each step after different earlier transitions, and several times in one run.
+ * The targets are those that biased runs reach.
+ */
 function* history({ survey, seed, previous }: SuiteRequest, chosen: Iterable<CandidateRun>): CandidateSearch {
   for (const [at, { path, cause, isTimed }] of survey.dependencies.entries()) {
     const title = `${titleOf(path.edges.at(-1) as ModelEdge)}, ${isTimed ? 'after a wait and' : 'with data from'} ${titleOf(cause)}`;

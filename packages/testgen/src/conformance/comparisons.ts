@@ -88,7 +88,10 @@ export function withGuardListeners(
   return mapGuardConditions(machine, guard, (fn) => instrumentConditions(fn, (each) => listen(each, count++)));
 }
 
-/** Returns a copy of an `assign`, `emit` or `enqueueActions` that reports its `<`, `<=`, `>` and `>=`. Other actions are unchanged. */
+/**
+ * Returns a copy of an `assign`, `emit` or `enqueueActions` that reports its `<`, `<=`, `>` and `>=`.
+ * Other actions are unchanged.
+ */
 function withActionListeners(action: unknown, listen: (condition: SourceCondition) => ConditionListener): unknown {
   if (typeof action !== 'function') return action;
   const { type, event } = asRecord(action);

@@ -67,7 +67,10 @@ export class ContinuationSource {
     ];
   }
 
-  /** Now and then, draws waits before a step that reads the clock. A wait alone changes nothing, so it would lose to other continuations. */
+  /**
+   * Now and then, draws waits before a step that reads the clock.
+   * A wait alone changes nothing, so it would lose to other continuations.
+   */
   timed(path: ModelPath): readonly ModelPath[] {
     const { graph, clock, eventTypes, longestDelayMs } = this.#survey;
     // The waits for a model's delays already change its timestamps.
@@ -88,7 +91,10 @@ export class ContinuationSource {
     return this.repeat(path, edges.slice(at));
   }
 
-  /** Repeats steps, with other payloads where the same ones have another effect now. Ends before a step that is no longer accepted. */
+  /**
+   * Repeats steps, with other payloads where the same ones have another effect now.
+   * Ends before a step that is no longer accepted.
+   */
   repeat(from: ModelPath, edges: readonly ModelEdge[]): ModelPath {
     const { graph, boundaries, mixer } = this.#survey;
     let path = from;
@@ -107,7 +113,10 @@ export class ContinuationSource {
     return path;
   }
 
-  /** Changes an earlier payload of a run or inserts a detour, and repeats the rest. The shortest runs all have the same data. */
+  /**
+   * Changes an earlier payload of a run or inserts a detour, and repeats the rest.
+   * The shortest runs all have the same data.
+   */
   variant(path: ModelPath): ModelPath {
     const { graph, mixer } = this.#survey;
     const at = this.#random.integer(0, path.edges.length - 1);
@@ -137,7 +146,10 @@ export class ContinuationSource {
     return items.length === 0 ? [] : [this.#random.pick(items)];
   }
 
-  /** Returns waits that expose a timer which fires early or late, is not cancelled by `exit`, or is wrongly restarted or kept by `between`. */
+  /**
+   * Returns waits that expose a timer which fires early or late, is not cancelled by `exit`,
+   * or is wrongly restarted or kept by `between`.
+   */
   #waits(path: ModelPath, between: readonly Stimulus[], exit: readonly Stimulus[]): readonly ModelPath[] {
     const { longestDelayMs, graph } = this.#survey;
     if (longestDelayMs === 0) return [];

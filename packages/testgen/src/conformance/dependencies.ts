@@ -16,8 +16,9 @@ const MAX_RUNS = 200;
 const MAX_CYCLE = 4;
 
 /**
- * Finds steps that depend on data which an earlier step has changed, as in data flow testing. A system with a stale copy of that data
- * gets them wrong. Each of `changes` is combined with each of `uses`, to see whether the last step then has another result.
+ * Finds steps that depend on data which an earlier step has changed, as in data flow testing. A system with a stale
+ * copy of that data gets them wrong. Each of `changes` is combined with each of `uses`, to see whether the last step
+ * then has another result.
  */
 export function* findDependencies(
   graph: ModelGraph,
@@ -71,7 +72,10 @@ function withSameTransitions(graph: ModelGraph, from: ModelPath, edges: readonly
   return path;
 }
 
-/** Names the comparison or the effect in which two steps differ. With `cause`, it must involve a field that `cause` has changed. */
+/**
+ * Names the comparison or the effect in which two steps differ.
+ * With `cause`, it must involve a field that `cause` has changed.
+ */
 function differenceOf(earlier: ModelEdge, edge: ModelEdge, cause: ModelEdge | undefined): string | undefined {
   const flipped = edge.comparisons.find(({ comparison, outcome }, at) => {
     const before = earlier.comparisons[at];

@@ -106,7 +106,7 @@ const traitsOf = memoizeWeak((edge: ModelEdge) => {
 
 const together = (hashes: readonly number[]): number => hashes.reduce((sum, each) => combine(sum, each), 1);
 
-/** Adds the features of the step `at` of a run: its behaviour, alone and with its payload, its context and its history. */
+/** Adds the features of the step `at` of a run: its behaviour, alone and with its payload, context and history. */
 export function addStepFeatures(
   features: StepFeatures,
   edges: readonly ModelEdge[],

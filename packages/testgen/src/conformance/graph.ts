@@ -76,7 +76,10 @@ const MAX_RESULTS = 100;
 /** The cache of steps is emptied when it has this many states. */
 const MAX_CACHED_STATES = 20_000;
 
-/** The state graph of a model, computed on demand with instrumented guards. It only plans runs: expectations come from the original. */
+/**
+ * The state graph of a model, computed on demand with instrumented guards.
+ * It only plans runs: expectations come from the original.
+ */
 export class ModelGraph {
   readonly subject: TestSubject;
   readonly comparisons: GuardComparison[] = [];

@@ -15,7 +15,10 @@ export interface SourceCondition {
   readonly isClamp?: boolean;
 }
 
-/** Receives a condition's result, and returns the result to use. `distance` is left minus right, if the operands are ordered. */
+/**
+ * Receives a condition's result, and returns the result to use.
+ * `distance` is left minus right, if the operands are ordered.
+ */
 export type ConditionListener = (outcome: boolean, distance: number | undefined) => boolean;
 
 const COMPARISONS = new Set(['<', '<=', '>', '>=', '==', '===', '!=', '!==']);
@@ -24,8 +27,8 @@ const MAX_DEPTH = 2;
 const MAX_HELPER_LENGTH = 1_500;
 
 /**
- * Compiles a copy of a function and its helpers, in which each condition reports to the listener that `listen` returns for it. Returns the
- * function itself if it has no conditions or cannot be compiled.
+ * Compiles a copy of a function and its helpers, in which each condition reports to the listener that `listen` returns
+ * for it. Returns the function itself if it has no conditions or cannot be compiled.
  */
 export function instrumentConditions<F extends Callable>(
   fn: F,
@@ -61,7 +64,7 @@ export function instrumentConditions<F extends Callable>(
   }, fn);
 }
 
-/** Replaces a function, or the used functions of an object. Compilers turn imported helpers into members of an object. */
+/** Replaces a function, or an object's used functions. Compilers turn imported helpers into members of an object. */
 function withHelpers(value: unknown, members: Iterable<string> = [], helper: (value: unknown) => unknown): unknown {
   if (!isObject(value)) return helper(value);
   const changed = [...members].flatMap((name) => {
@@ -84,7 +87,7 @@ function distanceOf(operator: string, operands: readonly unknown[]): number | un
 
 const sourceOf = (fn: Callable): string => Function.prototype.toString.call(fn);
 
-/** Compiles the rewritten source of a function once. `create` binds it to a reporter and to the values of its closure. */
+/** Compiles a function's rewritten source once. `create` binds it to a reporter and to the values of its closure. */
 const templateOf = memoizeWeak((fn: Callable) => {
   const syntax = parseFunction(fn);
   if (!syntax) return undefined;

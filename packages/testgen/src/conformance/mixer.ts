@@ -9,8 +9,8 @@ import { partsOfPayload, type ValuePart, withPart } from './parts.ts';
 const MAX_VALUES = 32;
 
 /**
- * Makes new payloads from known ones. The inferred payloads suffice to cover the model's guards, but a system may also fail on a
- * combination of fields, a number between two boundaries, a fifth id, or an id that it has seen before.
+ * Makes new payloads from known ones. The inferred payloads suffice to cover the model's guards, but a system may also
+ * fail on a combination of fields, a number between two boundaries, a fifth id, or an id that it has seen before.
  */
 export class PayloadMixer {
   readonly #given: GivenValues;
@@ -51,8 +51,8 @@ export class PayloadMixer {
   }
 
   /**
-   * Whether a step accepts a fraction that the system may rightly refuse. The type `number` often stands for integers, unless the field
-   * has had other fractions, or the model tests for integers where it needs them.
+   * Whether a step accepts a fraction that the system may rightly refuse. The type `number` often stands for integers,
+   * unless the field has had other fractions, or the model tests for integers where it needs them.
    */
   hasDoubtfulFraction(edges: readonly ModelEdge[]): boolean {
     const isDoubtful = ({ field, value }: ValuePart) => isFraction(value) && !this.#fractional.has(field);
@@ -62,7 +62,7 @@ export class PayloadMixer {
     );
   }
 
-  /** Changes some parts of a payload for the next step of `path`, as far as the user's cases, schemas and types allow. */
+  /** Changes parts of a payload for the next step of `path`, as far as the user's cases, schemas and types allow. */
   vary(stimulus: Stimulus, path: ModelPath, random: RandomStream): Stimulus {
     let varied = stimulus;
     for (let left = random.integer(1, 3); left > 0 && partsOfPayload(varied).length > 0; left--) {
@@ -95,7 +95,10 @@ export class PayloadMixer {
 
 const isFraction = (value: unknown): boolean => Number.isFinite(value) && !Number.isInteger(value);
 
-/** Returns another text of the same format. It replaces the last digit, or else the last letter of a word or of a mailbox. */
+/**
+ * Returns another text of the same format.
+ * It replaces the last digit, or else the last letter of a word or of a mailbox.
+ */
 const similarText = (text: string, random: RandomStream): string =>
   /\d$/.test(text)
     ? text.slice(0, -1) + random.integer(1, 9)

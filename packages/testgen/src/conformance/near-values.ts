@@ -13,8 +13,9 @@ interface SurveyTools {
 }
 
 /**
- * Finds the boundaries that are not comparisons of numbers, such as a regular expression or `trim()`. It changes each field of an accepted
- * event slightly, and returns the steps in which the model takes other transitions or treats the value as the same.
+ * Finds the boundaries that are not comparisons of numbers, such as a regular expression or `trim()`. It changes each
+ * field of an accepted event slightly, and returns the steps in which the model takes other transitions or treats the
+ * value as the same.
  */
 export function stepsWithNearValues({ graph, given }: SurveyTools, edge: ModelEdge): readonly ModelEdge[] {
   const { from, stimulus, label, taken } = edge;

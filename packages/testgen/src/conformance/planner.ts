@@ -13,12 +13,15 @@ import { BiasedWalker } from './walker.ts';
 /** The bounds of each phase of the search. */
 const BOUNDS = { ...DEFAULT_BOUNDS, work: DEFAULT_SEARCH_WORK };
 
-/** How many parts of the search precede the first run. A part is, for example, all steps from one state. The number doubles with each run. */
+/**
+ * How many parts of the search precede the first run.
+ * A part is, for example, all steps from one state. The number doubles with each run.
+ */
 const FIRST_PARTS = 200;
 
 /**
- * Rating steps pays while some sequences of three behaviours have not occurred. So a model gets one rated run for this many such
- * sequences, but at least `MIN_RATED_RUNS`. Of the later runs, one in `RATED_INTERVAL` is rated.
+ * Rating steps pays while some sequences of three behaviours have not occurred. So a model gets one rated run for this
+ * many such sequences, but at least `MIN_RATED_RUNS`. Of the later runs, one in `RATED_INTERVAL` is rated.
  */
 const SEQUENCES_PER_RUN = 300;
 const MIN_RATED_RUNS = 3;
@@ -40,7 +43,10 @@ interface PlannerOptions {
   readonly onSearch?: (worlds: number) => void;
 }
 
-/** Plans the random runs that are played on a system, and searches the model between them. The same seed gives the same runs. */
+/**
+ * Plans the random runs that are played on a system, and searches the model between them.
+ * The same seed gives the same runs.
+ */
 export class RunPlanner {
   /** The states and runs that the search has found so far. */
   readonly survey: ModelSurvey;

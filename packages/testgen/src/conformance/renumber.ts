@@ -27,8 +27,8 @@ export class IdRenumberer {
   }
 
   /**
-   * Follows `edges` without `size` steps from `at`, and without the steps that refer to what those have made. Without the first
-   * creation, the second thing gets the first id, so the steps that refer to it change too.
+   * Follows `edges` without `size` steps from `at`, and without the steps that refer to what those have made.
+   * Without the first creation, the second thing gets the first id, so the steps that refer to it change too.
    */
   without(start: ModelPath, edges: readonly ModelEdge[], at: number, size: number): ModelPath {
     const renamed = new Map<string, Id | undefined>();
@@ -55,7 +55,8 @@ export class IdRenumberer {
 
   /**
    * Replaces most unknown ids by ids that the run has made. Payloads are inferred from the model's code, so an id that
-   * only `expectedResult` reads would rarely name a record. Every second run keeps its planned states, so that it still reaches its goals.
+   * only `expectedResult` reads would rarely name a record.
+   * Every second run keeps its planned states, so that it still reaches its goals.
    */
   withKnownIds(given: GivenValues, planned: ModelPath, { seed, run }: { seed: number; run: number }): ModelPath {
     if (!this.isNeeded) return planned;

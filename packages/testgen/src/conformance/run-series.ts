@@ -12,8 +12,9 @@ const MAX_TRACING_MS = 10_000;
 type Run = () => Promise<SystemMismatch | undefined>;
 
 /**
- * Plays runs one after another, and traces an uncaught error to its run. Runs do not wait for their background work until the first
- * such error. That error may thus come from an earlier run, so the recent runs are repeated, each with a wait.
+ * Plays runs one after another, and traces an uncaught error to its run. Runs do not wait for their background work
+ * until the first such error. That error may thus come from an earlier run, so the recent runs are repeated, each with
+ * a wait.
  */
 export class RunSeries {
   /** How long each run must wait for its background work. */

@@ -13,7 +13,10 @@ const [MAX_TRIES, MAX_WAIT_TRIES] = [400, 100];
 /** Plays something on the system. */
 type Attempt<T> = (candidate: T) => Promise<SystemMismatch | undefined>;
 
-/** Replaces a failure by its first candidate that fails too, until none does. Returns all these failures, the last one first. */
+/**
+ * Replaces a failure by its first candidate that fails too, until none does.
+ * Returns all these failures, the last one first.
+ */
 export async function descend<T>(
   found: SystemMismatch,
   candidatesOf: (failure: SystemMismatch) => Iterable<readonly [key: string, candidate: T]>,

@@ -33,8 +33,8 @@ export class StepTimer {
   }
 
   /**
-   * The timer of the latest run, unless the model is computing the next one. No timer fires during an endless loop, so the command
-   * reads this from an interrupt.
+   * The timer of the latest run, unless the model is computing the next one.
+   * No timer fires during an endless loop, so the command reads this from an interrupt.
    */
   static get latest(): StepTimer | undefined {
     const timer = StepTimer.#latest;

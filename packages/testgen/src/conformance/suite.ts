@@ -13,7 +13,7 @@ import { stepOrErrorCode } from '../world/try-step.ts';
 import { type CandidateRun, claimTargets, RUNS_BY_KIND, type SuiteRequest, validRuns } from './candidate-runs.ts';
 import { keyOfPath, stimuliOfPath } from './graph.ts';
 
-/** Runs stimuli on a model, and returns them as a test. Skips the stimuli that are not possible or make the model throw. */
+/** Runs stimuli on a model, and returns them as a test. Skips stimuli that are impossible or make the model throw. */
 export function recordModelRun(subject: TestSubject, input: unknown, stimuli: readonly Stimulus[], mayFail = false) {
   const start = subject.start(input);
   const steps: SearchStep[] = [];
@@ -48,7 +48,10 @@ export class ConformanceSuite {
       }
   }
 
-  /** Adds tests with waits if the model reads the clock. They are separate, so that an adapter without `wait` keeps all the others. */
+  /**
+   * Adds tests with waits if the model reads the clock.
+   * They are separate, so that an adapter without `wait` keeps all the others.
+   */
   *collectTimed(request: SuiteRequest): Generator<void> {
     const { survey, kinds, previous } = request;
     const { graph, clock } = survey;
@@ -77,7 +80,10 @@ export class ConformanceSuite {
     return [...this.#candidates.values()].flatMap(({ targets }) => targets);
   }
 
-  /** Returns `others`, followed by this suite's tests with names that differ from theirs. Adds what they cover to `coverage`. */
+  /**
+   * Returns `others`, followed by this suite's tests with names that differ from theirs.
+   * Adds what they cover to `coverage`.
+   */
   appendTo(
     others: readonly GeneratedTest[],
     subject: TestSubject,

@@ -78,8 +78,8 @@ export class ModelSurvey {
   }
 
   /**
-   * Explores from the initial states and from the runs of a coverage search. Yields after each unit of work. With `endsEarly`, it expands
-   * states only while they show something new.
+   * Explores from the initial states and from the runs of a coverage search.
+   * Yields after each unit of work. With `endsEarly`, it expands states only while they show something new.
    */
   *explore(known: Iterable<SearchNode>, { endsEarly = false } = {}): Generator<void> {
     for (const start of this.starts) this.#reach(start, '');
@@ -153,13 +153,18 @@ export class ModelSurvey {
     return this.handledIn(from).filter((each) => stimulusKind(each, from) === kind);
   }
 
-  /** Like `handledIn`, with more payloads but only for some event types. Inferring payloads for a new context is slow. */
+  /**
+   * Like `handledIn`, with more payloads but only for some event types. Inferring payloads for a new context is slow.
+   */
   sampleIn(world: SubjectState, types: readonly string[]): readonly Stimulus[] {
     const subject: TestSubject = { ...this.graph.subject, accepts: () => types };
     return possibleStimuli(subject, this.#payloads, world, 4 * this.#bounds.values);
   }
 
-  /** Returns events of a type that the model accepts in some state. A system that checks only the payload would accept them anywhere. */
+  /**
+   * Returns events of a type that the model accepts in some state.
+   * A system that checks only the payload would accept them anywhere.
+   */
   validEvents(type: string, world: SubjectState): readonly Stimulus[] {
     const accepted = this.#accepted.get(type);
     return accepted ? [...accepted.values()] : stimuliFor(this.#payloads, world, 1, type);

@@ -6,12 +6,15 @@ import type { ModelSurvey } from './survey.ts';
 
 /** How many stimuli are tried for one step. */
 const TRIES = 8;
-/** The share of the runs that keep their lists filled. Otherwise, most steps of a model with many ways to remove find nothing to remove. */
+/**
+ * The share of the runs that keep their lists filled.
+ * Otherwise, most steps of a model with many ways to remove find nothing to remove.
+ */
 const FILLING_RUNS = 0.4;
 
 /**
- * Draws the steps of one run without rating them. It favours some event types for a while, so that lists fill and empty again (Groce et
- * al., *Swarm Testing*).
+ * Draws the steps of one run without rating them.
+ * It favours some event types for a while, so that lists fill and empty again (Groce et al., *Swarm Testing*).
  */
 export class SwarmSteps {
   readonly #survey: ModelSurvey;

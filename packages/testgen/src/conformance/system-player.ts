@@ -19,7 +19,7 @@ export class SystemPlayer {
   readonly adapter: AnyAdapter;
   /** The latest instance. Only an instance tells the system's ids and refusals, and whether it can wait. */
   instance: AnyImplementation | undefined;
-  /** The error of a run that has compared nothing. An adapter with assertions for only some states may have such runs. */
+  /** The error of a run that has compared nothing. An adapter with assertions for only some states can cause it. */
   blind: unknown;
   /** The longest time that the system has taken to show a result in a race. */
   lagMs = 0;

@@ -28,8 +28,8 @@ export interface SystemMismatch {
 const STOP_TIMEOUT_MS = 5_000;
 
 /**
- * Plays a run on a new instance of the system. A step that throws or hangs counts as a difference, and so does an uncaught error up to
- * `lingerMs` after the run. An aborted run does not.
+ * Plays a run on a new instance of the system. A step that throws or hangs counts as a difference, and so does an
+ * uncaught error up to `lingerMs` after the run. An aborted run does not.
  * @throws SynodError `ADAPTER_FAILED` if the system does not start or stop, and the coded errors of `play`.
  */
 export async function findMismatch(

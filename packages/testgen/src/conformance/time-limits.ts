@@ -25,7 +25,10 @@ const MAX_BURST = 20;
 /** The wait before a step that has no limit. It changes a timestamp in seconds too. */
 const TICK_MS = 1_001;
 
-/** Plans the waits for a model that reads the clock. Unlike a delay, such a limit has no timer that tells how long to wait. */
+/**
+ * Plans the waits for a model that reads the clock.
+ * Unlike a delay, such a limit has no timer that tells how long to wait.
+ */
 export class TimeLimits {
   /** Whether the system can wait. Otherwise no waits are planned. */
   mayWait = false;
@@ -48,7 +51,7 @@ export class TimeLimits {
     return this.#lengths.size > 0;
   }
 
-  /** Keeps a run for `explore` if its last step reads the clock, or may judge a time that an earlier step has stored. */
+  /** Keeps a run for `explore` if its last step reads the clock, or may judge a time that an earlier step stored. */
   record(path: ModelPath): void {
     if (!this.#graph.readsClock) return;
     const { readsClock, comparisons, taken, decision } = lastEdgeOf(path);
@@ -65,7 +68,10 @@ export class TimeLimits {
     this.#waiting.push(path);
   }
 
-  /** Probes the kept runs, and yields the runs to the new limits of each. `eventsAfter` lists the events to try halfway to a limit. */
+  /**
+   * Probes the kept runs, and yields the runs to the new limits of each.
+   * `eventsAfter` lists the events to try halfway to a limit.
+   */
   *explore(eventsAfter: (path: ModelPath) => readonly Stimulus[]): Generator<readonly ModelPath[]> {
     for (const path of this.mayWait ? this.#waiting.splice(0) : []) {
       const probe = new TimeProbe(this.#graph, path);

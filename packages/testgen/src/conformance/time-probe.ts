@@ -28,14 +28,20 @@ function shapeOf(value: unknown): unknown {
   return typeof value === 'boolean' || value === null ? value : typeof value;
 }
 
-/** The outcome of a step, without the values that may be timestamps. The shapes reveal the conditions that are not instrumented. */
+/**
+ * The outcome of a step, without the values that may be timestamps.
+ * The shapes reveal the conditions that are not instrumented.
+ */
 const outcomeOf = (edge: ModelEdge): string =>
   `${edge.label} ${edge.comparisons.map(({ outcome }) => outcome)} ${resultsOf(edge).map(({ value }) => shapeOf(value))}`;
 
 const valuesOf = (edge: ModelEdge): readonly unknown[] =>
   resultsOf(edge).map(({ value }) => (/^(number|string)$/.test(typeof value) ? value : undefined));
 
-/** Finds the waits that change the last step of a run. It bisects, so the model may count in any unit and round in any way. */
+/**
+ * Finds the waits that change the last step of a run.
+ * It bisects, so the model may count in any unit and round in any way.
+ */
 export class TimeProbe {
   readonly #graph: ModelGraph;
   readonly #path: ModelPath;
@@ -64,7 +70,10 @@ export class TimeProbe {
     return path.edges.length > this.#path.edges.length ? path : undefined;
   }
 
-  /** Returns the first `most` limits at which the step decides otherwise. It looks at `waits`, and between those that differ. */
+  /**
+   * Returns the first `most` limits at which the step decides otherwise.
+   * It looks at `waits`, and between those that differ.
+   */
   decisions(most: number, waits: Iterable<number> = WAITS): readonly TimeLimit[] {
     // If a comparison is in milliseconds or seconds, its distance gives the limit away.
     const hints = lastEdgeOf(this.#path).comparisons.flatMap(({ distance = 0 }) => Math.ceil(Math.abs(distance)) || []);

@@ -24,7 +24,10 @@ const RARE_SAMPLE = 8;
 
 const isAlike = (a: ModelEdge, b: ModelEdge): boolean => effectOfEdge(a) === effectOfEdge(b) && !a.isUnhandled;
 
-/** Includes the effect, because a step that happens to change nothing does not show whether the system has accepted it. */
+/**
+ * This feature includes the effect, because a step that happens to change nothing does not show whether the system has
+ * accepted it.
+ */
 const exactStep = memoizeWeak(
   (edge: ModelEdge) => `${edge.decision} ${effectOfEdge(edge)} ${stimulusKey(edge.stimulus)}`,
 );
@@ -39,8 +42,8 @@ function showsDependency({ edges }: ModelPath, { path, cause, isTimed }: StepDep
 }
 
 /**
- * Takes random runs of a model. Steps of the model cost little next to requests to a real system, so it draws several continuations each
- * time, and takes the one whose features earlier runs have shown least.
+ * Takes random runs of a model. Steps of the model cost little next to requests to a real system, so it draws several
+ * continuations each time, and takes the one whose features earlier runs have shown least.
  */
 export class BiasedWalker {
   readonly #survey: ModelSurvey;
@@ -99,7 +102,7 @@ export class BiasedWalker {
     return path;
   }
 
-  /** Like `next`, but many times faster. The run goes straight to a goal, and continues with steps that are not rated. */
+  /** Like `next`, but many times faster. The run goes straight to a goal, and continues with unrated steps. */
   nextUnrated(length: number): ModelPath {
     const { starts, clock } = this.#survey;
     const source = this.#continuations;
@@ -123,7 +126,7 @@ export class BiasedWalker {
     return path;
   }
 
-  /** Takes the best of several continuations, if the run can go on. Prefers those that repeat the effect of `wanted`. */
+  /** Takes the best of several continuations, if the run can go on. Prefers those repeating the effect of `wanted`. */
   *#advance(path: ModelPath, length: number, wanted?: ModelEdge): Generator<ModelPath> {
     const from = path.edges.length;
     if (from >= length || this.#isOver(path)) return;
@@ -164,7 +167,7 @@ export class BiasedWalker {
     return path;
   }
 
-  /** Starts with a run to a dependency or a goal that no run has reached, to a rare transition, or in an initial state. */
+  /** Starts with a run to a dependency or a goal not yet reached, to a rare transition, or in an initial state. */
   #opening(maxLength: number): ModelPath {
     const random = this.#random;
     const timed = this.#runs % 2 === 0 && this.#survey.clock.nextOpening();

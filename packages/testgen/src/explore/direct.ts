@@ -9,7 +9,10 @@ export const NO_CHILD_EVENTS: DirectChildEvents = new Map();
 /** A pseudo event type that makes the child machine fail, as if one of its actions had thrown. */
 export const CHILD_FAILURE_EVENT_TYPE = 'xstate.error';
 
-/** Returns the events for the untaken transitions of child machines, and failures for their parents' untaken `onError` transitions. */
+/**
+ * Returns the events for the untaken transitions of child machines,
+ * and failures for their parents' untaken `onError` transitions.
+ */
 export const missingChildEvents = (coverage: CoverageTracker): DirectChildEvents =>
   byChild(
     coverage.missed.flatMap(({ actor, transition: { kind, event } }) => {

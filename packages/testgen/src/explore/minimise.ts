@@ -1,7 +1,10 @@
 /** Maximum runs to try while shrinking. */
 const MAX_TRIES = 500;
 
-/** Removes unnecessary steps, in chunks of decreasing size, starting at the end. `fails` returns whether a shorter run still fails. */
+/**
+ * Removes unnecessary steps, in chunks of decreasing size, starting at the end.
+ * `fails` returns whether a shorter run still fails.
+ */
 export function minimiseSteps<T>(steps: readonly T[], fails: (steps: readonly T[]) => boolean): readonly T[] {
   let kept = steps;
   let tries = 0;

@@ -3,7 +3,7 @@ import { realTime } from '../values/real-time.ts';
 
 const YIELD_INTERVAL_MS = 50;
 
-/** Runs a task to its end. At intervals, it reports the last value that the task yielded and lets the event loop run. */
+/** Runs a task to its end. At intervals, it reports the last value that it yielded and lets the event loop run. */
 export async function runPaced<TProgress, TResult>(
   task: Iterator<TProgress, TResult>,
   onProgress?: (progress: TProgress) => void,

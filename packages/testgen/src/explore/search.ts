@@ -17,7 +17,7 @@ export class StateSearch<TNode> {
   readonly known = new Map<string, TNode>();
   readonly queue = new BucketQueue<TNode>();
 
-  /** Returns the first node with this key. Only a new node is passed to `costOf`; without a cost, it is not expanded. */
+  /** Gets the first node with this key. Only a new node is passed to `costOf`; without a cost, it is not expanded. */
   reach(key: string, node: TNode, costOf: (node: TNode) => number | undefined = () => 0): TNode {
     const known = this.known.get(key);
     if (known) return known;

@@ -26,7 +26,8 @@ interface AnySnapshot {
 const invalid = (problem: string): SynodError => new SynodError('START_INVALID', `The starting point ${problem}.`);
 
 /**
- * Returns payloads whose runs begin at `from`. The starting point becomes part of each input, so tests and saved runs contain it.
+ * Returns payloads whose runs begin at `from`.
+ * The starting point becomes part of each input, so tests and saved runs contain it.
  * @throws SynodError `START_INVALID`, or the error that the machine throws when it starts.
  */
 export function startingFrom<T extends Payloads>(from: RunStart | undefined, subject: TestSubject, payloads: T): T {
@@ -42,7 +43,7 @@ export function startingFrom<T extends Payloads>(from: RunStart | undefined, sub
   };
   const starts = payloads.inputs.map((input) => {
     const point = pointFor(input);
-    // The adapter needs the state after eventless transitions. With placeholder guards, that state differs between runs.
+    // The adapter needs the state after eventless transitions. With placeholder guards, it differs between runs.
     if (subject.inputVariants) return { input, point };
     const { status, value, context, historyValue } = snapshotAfter(withStartingPoint(point, input));
     if (status !== 'active') throw invalid('ends the machine at once; choose one from which it can take a step');
@@ -53,7 +54,10 @@ export function startingFrom<T extends Payloads>(from: RunStart | undefined, sub
   return { ...payloads, inputs };
 }
 
-/** Names the fields of a valid starting point that no initial context has. They are no error, because a field may be optional. */
+/**
+ * Names the fields of a valid starting point that no initial context has.
+ * They are no error, because a field may be optional.
+ */
 export function startNotes(from: RunStart | undefined, subject: TestSubject, payloads: Payloads): readonly string[] {
   if (!from || 'status' in from || !from.context) return [];
   const known = payloads.inputs.flatMap((input) => Object.keys(asRecord(subject.start(input).world.context)));

@@ -1,4 +1,7 @@
-/** Extends a run by at most `most` moves, and yields each. A strategy lists its moves lazily, best first; a run ends without one. */
+/**
+ * Extends a run by at most `most` moves, and yields each.
+ * A strategy lists its moves lazily, best first; a run ends without one.
+ */
 export function* walk<T>(start: T, most: number, movesAfter: (last: T) => Iterable<T>): Generator<T> {
   for (let [last, count] = [start, 0]; count < most; count++) {
     const [move] = movesAfter(last);

@@ -9,12 +9,15 @@ import { asRecord } from '../values/as-record.ts';
 import { typesTaken } from '../world/subject.ts';
 import { listNames, type PromiseProbe, type Suspicion, transitionsOf } from './probe.ts';
 
-/** The names of events that come while a user types or picks. A page usually disables its commands, but not its inputs. */
+/** The names of events sent while a user types or picks. A page usually disables its commands, but not its inputs. */
 const INPUT = /\b(typ|input|chang|edit|search|query|filter|sort|select|set|toggl)(e|t?ed|t?ing)?\b/;
 /** The names of events that usually come from a server, which does not wait for a promise. */
 const NOTIFICATION = /(receiv|creat|updat|delet|remov|add)ed$/;
 
-/** Finds events with data that a machine accepts before and after a promise, but has no handler for while the promise runs. */
+/**
+ * Finds events with data that a machine accepts before and after a promise,
+ * but has no handler for while the promise runs.
+ */
 export function findDroppedEvent(probe: PromiseProbe): Suspicion | undefined {
   const { run, startedAt } = probe;
   const earlier = run.slice(0, startedAt).map((_, index) => run.slice(0, index + 1));

@@ -88,7 +88,10 @@ function inputFor(probe: PromiseProbe, context: unknown): unknown {
   return unlessThrown(() => atStart(() => compute(args)));
 }
 
-/** The last step of `both` has spawned the promise again with another input. The older result then replaces the newer one. */
+/**
+ * The last step of `both` has spawned the promise again with another input.
+ * The older result then replaces the newer one.
+ */
 function afterNewerCall(probe: PromiseProbe, both: TakenRun): Suspicion | undefined {
   const newer = probe.callsAfter(both).at(-1);
   if (!newer || isSameValue(newer.input, probe.promise.input)) return undefined;

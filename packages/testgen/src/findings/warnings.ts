@@ -37,7 +37,10 @@ interface Sample {
   readonly similarity: string;
 }
 
-/** Keeps the first states of a search in which each promise runs. They are probed afterwards, so the search stays the same. */
+/**
+ * Keeps the first states of a search in which each promise runs.
+ * They are probed afterwards, so the search stays the same.
+ */
 export class PromiseSamples {
   readonly #byPromise = new Map<object, Sample[]>();
 
@@ -103,7 +106,8 @@ function probeSample(app: App, kind: WarningKind, { input, steps, member, index 
     const repeats = run.length === found.run.length && repeatsUnderXState(run);
     return repeats ? { ...found, run, kind, promise: probe.title, part: probe.invocation } : undefined;
   } catch (error) {
-    // A probe can go beyond the bounds of the search, where a property or a fake may throw. That must not change the verdict.
+    // A probe can go beyond the bounds of the search, where a property or a fake may throw.
+    // That must not change the verdict.
     if (isSynodError(error)) return undefined;
     throw error;
   }

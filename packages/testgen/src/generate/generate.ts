@@ -50,11 +50,17 @@ export interface GenerateOptions {
    * from the machine.
    */
   readonly payloads?: Payloads;
-  /** Whether tests may send a child machine the events that no actor sends it. The adapter then needs `sendTo`. Default false. */
+  /**
+   * Whether tests may send a child machine the events that no actor sends it.
+   * The adapter then needs `sendTo`. Default false.
+   */
   readonly sendToChildren?: boolean;
-  /** Whether tests may fire a timer late, if that changes the result of a guard. The adapter then needs `waitLate`. Default false. */
+  /**
+   * Whether tests may fire a timer late, if that changes the result of a guard.
+   * The adapter then needs `waitLate`. Default false.
+   */
   readonly lateTimers?: boolean;
-  /** The text of the file that these tests replace. Its tests are kept while they are valid. Give it to `writeTests` too. */
+  /** The text of the file that these tests replace. Its tests are kept while valid. Give it to `writeTests` too. */
   readonly previous?: string | undefined;
 }
 
@@ -167,7 +173,8 @@ function kindsOf(wanted: readonly CoverageKind[]): readonly CoverageKind[] {
 }
 
 const INCLUDED_KINDS: Readonly<Partial<Record<CoverageKind, readonly CoverageKind[]>>> = {
-  // Edge-pair coverage includes all paths of up to two transitions (Ammann and Offutt, *Introduction to Software Testing*).
+  // Edge-pair coverage includes all paths of up to two transitions (Ammann and Offutt,
+  // *Introduction to Software Testing*).
   pairs: ['transitions', 'effects'],
   // These kinds start from the runs to each transition.
   refusals: ['transitions'],

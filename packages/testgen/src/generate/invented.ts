@@ -7,7 +7,7 @@ import type { TestSubject } from '../steps/subject.ts';
 import { toPureStepInput } from '../world/subject.ts';
 import { runOf } from '../world/try-step.ts';
 
-/** Returns the keys of `cases` for the values of a run that the machine reads, and that have neither cases nor a schema. */
+/** Returns the keys of `cases` for the values of a run that the machine reads, and that have no cases or schema. */
 export function inventedCasesOf(
   subject: TestSubject,
   { options = {} }: Pick<PayloadSource, 'options'>,

@@ -52,7 +52,10 @@ export function keepPreviousTests(
     .sort((a, b) => order.indexOf(a.target.id) - order.indexOf(b.target.id));
 }
 
-/** Returns the tests that still do what their titles say, with values that the search would try. Their expectations are computed anew. */
+/**
+ * Returns the tests that still do what their titles say, with values that the search would try.
+ * Their expectations are computed anew.
+ */
 function validTests(previous: readonly PreviousTest[], fresh: readonly GeneratedTest[], generation: Generation) {
   const { subject, payloads, coverage, bounds } = generation;
   const keysOf = ({ steps }: TestCase) => steps.map((step) => stimulusKey(stimulusOfStep(step)));

@@ -11,8 +11,9 @@ import { isAssignmentInTests } from './direct.ts';
 import { callsOnlyHarmlessMethods } from './user-methods.ts';
 
 /**
- * Rewrites actions that mutate the context so that they assign a copy. XState tolerates such mutations, but the search shares one context
- * between many states. A custom action that only mutates the context becomes an `assign()`, so it runs, unlike other custom actions.
+ * Rewrites actions that mutate the context so that they assign a copy. XState tolerates such mutations, but the search
+ * shares one context between many states. A custom action that only mutates the context becomes an `assign()`, so it
+ * runs, unlike other custom actions.
  */
 export function mutationsAsAssigns(machine: AnyStateMachine, isApp = false, runsActions = false): AnyStateMachine {
   const purpose = isApp ? 'app' : runsActions ? 'run' : 'test';
@@ -54,8 +55,8 @@ let isWatched = false;
 const NOTHING = new ContextCheckpoint({});
 
 /**
- * Runs `ask`, which evaluates many assignments, without changing the context. Mutations are rare, so it tries a single checkpoint first. If
- * the context changed, it rolls back and runs again with one checkpoint per assignment.
+ * Runs `ask`, which evaluates many assignments, without changing the context. Mutations are rare, so it tries a single
+ * checkpoint first. If the context changed, it rolls back and runs again with one checkpoint per assignment.
  */
 export function withContextRollback<T>(context: unknown, ask: () => T): T {
   const checkpoint = new ContextCheckpoint([context]);

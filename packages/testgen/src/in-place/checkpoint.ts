@@ -8,8 +8,8 @@ interface Part {
 }
 
 /**
- * Records the contents of a value and all nested objects, so that mutations can be rolled back. Immer's drafts would not work: they are
- * proxies, which are not `===` to the constants that a machine compares them with.
+ * Records the contents of a value and all nested objects, so that mutations can be rolled back. Immer's drafts would
+ * not work: they are proxies, which are not `===` to the constants that a machine compares them with.
  */
 export class ContextCheckpoint {
   readonly #parts = new Map<object, Part>();

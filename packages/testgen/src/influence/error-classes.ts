@@ -3,7 +3,8 @@ import type { AnyStateMachine } from 'xstate';
 import { mapFields } from '../values/map-fields.ts';
 import { errorClassesUsedBy } from './used.ts';
 
-// A module need not export the classes that its guards name. So a test has a plain `Error` whose field `instanceOf` names the class.
+// A module need not export the classes that its guards name.
+// So a test has a plain `Error` whose field `instanceOf` names the class.
 
 /** Creates the error that stands for an instance of a class in tests, with the fields of `value`. */
 export function errorOfClass(className: string, value?: unknown): Error {
@@ -15,7 +16,10 @@ export function errorOfClass(className: string, value?: unknown): Error {
 /** Errors are looked for down to this depth of a payload. */
 const MAX_DEPTH = 6;
 
-/** Replaces the errors from `errorOfClass` in a payload with instances of the machine's classes. No constructor is called. */
+/**
+ * Replaces the errors from `errorOfClass` in a payload with instances of the machine's classes.
+ * No constructor is called.
+ */
 export function withErrorClasses<T>(machine: AnyStateMachine, value: T, depth = MAX_DEPTH): T {
   if (typeof value !== 'object' || (depth === MAX_DEPTH && errorClassesUsedBy(machine).size === 0)) return value;
   if (value instanceof Error && 'instanceOf' in value) {

@@ -13,7 +13,7 @@ export type ContextFieldSet = ReadonlySet<string> | 'all';
 export interface RelevantFieldOptions {
   /** Additional fields of the root machine to treat as relevant. */
   readonly also?: ContextFieldSet | undefined;
-  /** Whether to assume that assignments change nothing in place. This suffices to order a search, but not for proofs. */
+  /** Whether to assume that assignments change nothing in place. This suffices to order a search, not for proofs. */
   readonly isGuess?: boolean;
 }
 
@@ -24,7 +24,10 @@ const flowOfUnknownData = memoizeWeak((machine: AnyStateMachine): MachineFlow =>
   return flow;
 });
 
-/** A cheaper analysis. If nothing changes in place, functions do not affect each other, and those whose results no machine gets do not matter. */
+/**
+ * A cheaper analysis. If nothing changes in place, functions do not affect each other, and those whose results no
+ * machine gets do not matter.
+ */
 const guessedFlowOf = memoizeWeak((machine: AnyStateMachine): MachineFlow => {
   const flow = new MachineFlow(machine, FORMS.data);
   for (const each of flow.functions)
@@ -40,7 +43,10 @@ function fieldsBehind(flow: MachineFlow, values: readonly Value[]): ContextField
   return !places.has(EVERYTHING) && names.every((name) => typeof name === 'string') ? new Set(names) : 'all';
 }
 
-/** For a machine and each descendant machine, returns the context fields that can affect transitions. Errors do not count. */
+/**
+ * For a machine and each descendant machine, returns the context fields that can affect transitions.
+ * Errors do not count.
+ */
 export function relevantContextFields(
   machine: AnyStateMachine,
   { also = new Set(), isGuess = false }: RelevantFieldOptions = {},

@@ -34,7 +34,10 @@ export class FunctionFlow {
     this.#interpreter = new Interpreter(this.effects);
   }
 
-  /** Calls the function as XState does, with `{ context, event, self, … }`. The result for one `field` is wrapped in an object. */
+  /**
+   * Calls the function as XState does, with `{ context, event, self, … }`.
+   * The result for one `field` is wrapped in an object.
+   */
   resultFor(fields: Readonly<Record<string, Value>>, field: string | undefined): Value {
     for (const [at, [name, value]] of Object.entries(fields).entries()) this.#args.define(TOOL_COUNT + at, name, value);
     const { args } = this.effects;

@@ -32,7 +32,7 @@ import {
 const MAX_DEPTH = 10;
 const MAX_CALLS = 200;
 
-/** The functions of the packages uuid, nanoid, ulid and cuid2. They work on buffers, which the analysis cannot follow. */
+/** The functions of uuid, nanoid, ulid and cuid2. They work on buffers, which the analysis cannot follow. */
 export const ID_GENERATORS = /^(v[147]|nanoid|ulid|createId|randomUUID)$/;
 
 /** One call of a function. */

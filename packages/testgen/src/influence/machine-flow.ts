@@ -33,7 +33,10 @@ import {
   without,
 } from './value.ts';
 
-/** Where the result of a function goes. `input` is for actors that are not machines, and `output` is that of the whole machine. */
+/**
+ * Where the result of a function goes.
+ * `input` is for actors that are not machines, and `output` is that of the whole machine.
+ */
 export type Use = 'test' | 'effect' | 'context' | 'update' | 'input' | 'output' | 'emit' | 'action' | 'none';
 
 export interface UsedFunction {

@@ -33,7 +33,10 @@ export const computing =
       ? callNative(call, result)
       : derived(result, call.effects.convert(call.receiver, ...call.args));
 
-/** Calls the callback for the items of a list, with `before` as its first arguments. Its results can end the loop, or order it. */
+/**
+ * Calls the callback for the items of a list, with `before` as its first arguments.
+ * Its results can end the loop, or order it.
+ */
 function visit({ effects, receiver, args, invoke, site }: Call, before: readonly Value[] = [], canStop = false): Value {
   const results = site.keep('results', () => new Cell());
   const length = keysOf(receiver);
@@ -106,7 +109,10 @@ const ARRAY = modelsOf({
   reverse: (call) => change(call, []),
 });
 
-/** Models a method that throws only for invalid arguments. Constants that match `valid` are safe; the default is a locale. */
+/**
+ * Models a method that throws only for invalid arguments.
+ * Constants that match `valid` are safe; the default is a locale.
+ */
 const formatting =
   (result: Value, valid = /^[a-z]{2}(-[A-Z]{2})?$/): Model =>
   (call) => {

@@ -18,7 +18,10 @@ const SENDER = /^0($|\.(sendBack|self|system|\*))/;
 const SCHEDULER = /^((window|globalThis)\.)?(setTimeout|setImmediate|queueMicrotask|requestAnimationFrame)$/;
 const PROMISE_METHOD = /^(then|catch|finally)$/;
 
-/** The event types that a callback and its helpers pass to `sendBack`. Empty unless each use of `sendBack` is understood. */
+/**
+ * The event types that a callback and its helpers pass to `sendBack`.
+ * Empty unless each use of `sendBack` is understood.
+ */
 export const sendOrdersOf = memoizeWeak((logic: object): ReadonlyMap<string, SendOrder> => {
   const callback = tryReadProperty(logic, 'config');
   const syntax = isCallable(callback) && parseFunction(callback);

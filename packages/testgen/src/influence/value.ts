@@ -15,7 +15,10 @@ export interface Form {
   readonly text?: string;
 }
 
-/** What an expression can evaluate to in any run, and what the result depends on. The parts of an object have their own sources. */
+/**
+ * What an expression can evaluate to in any run, and what the result depends on.
+ * The parts of an object have their own sources.
+ */
 export interface Value {
   readonly forms: ReadonlySet<Form>;
   readonly sources: ReadonlySet<Place>;

@@ -9,7 +9,10 @@ import { returns } from '../values/returns.ts';
 import { dottedNameOf } from './module-syntax.ts';
 import type { MachineFactory } from './to-machine.ts';
 
-/** Returns lists of arguments to try on a factory: from its types, from its use of its parameters, and none. Defaults stay in force. */
+/**
+ * Returns lists of arguments to try on a factory: from its types, from its use of its parameters, and none.
+ * Defaults stay in force.
+ */
 export async function inferFactoryArguments(
   factory: MachineFactory,
   file: string,

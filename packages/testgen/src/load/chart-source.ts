@@ -25,7 +25,10 @@ interface Code {
 const MAX_MODULES = 100;
 const MAX_REFERENCES = 20;
 
-/** Finds the parts of a machine and of its children in the source code. XState records no positions, so configs are recognised by their keys. */
+/**
+ * Finds the parts of a machine and of its children in the source code.
+ * XState records no positions, so configs are recognised by their keys.
+ */
 export class ChartSource {
   readonly #file: string;
   readonly #name: string;
@@ -134,7 +137,10 @@ export class ChartSource {
   }
 }
 
-/** Returns the node of the same module from which a node takes its value. A function stands for its result, and a machine for its config. */
+/**
+ * Returns the node of the same module from which a node takes its value.
+ * A function stands for its result, and a machine for its config.
+ */
 function originOf({ syntax, node }: Code): AnyNode | null | undefined {
   if (isFunctionNode(node)) return node.body;
   switch (node.type) {

@@ -5,7 +5,10 @@ import type { AnyStateMachine } from 'xstate';
 import { displayValueOnOneLine } from '../values/literal.ts';
 import { callFactory, type MachineFactory, type MachineRecipe, toMachine } from './to-machine.ts';
 
-/** Whether a function seems to create a machine, by its source code or its name. Only such a function is called without being named. */
+/**
+ * Whether a function seems to create a machine, by its source code or its name.
+ * Only such a function is called without being named.
+ */
 export function isLikelyFactory(value: unknown, name: string): boolean {
   if (typeof value !== 'function' || /^use[A-Z]/.test(value.name)) return false;
   const source = Function.prototype.toString.call(value);
@@ -16,7 +19,8 @@ export function isLikelyFactory(value: unknown, name: string): boolean {
 }
 
 /**
- * Returns the machine of an export. A factory is called with `given`, or else with the first inferred arguments that it accepts.
+ * Returns the machine of an export.
+ * A factory is called with `given`, or else with the first inferred arguments that it accepts.
  * @throws SynodError `FACTORY_FAILED`, and as `toMachine`.
  */
 export async function machineOfExport(

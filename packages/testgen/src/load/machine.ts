@@ -33,7 +33,10 @@ export interface LoadedMachine {
   readonly isOnly: boolean;
   /** Whether `name` is a variable or a field, and not an export. */
   readonly isLocal?: boolean;
-  /** Whether the module reads the time, the time zone or random numbers while loading. If so, tests load it with `inVirtualTime`. */
+  /**
+   * Whether the module reads the time, the time zone or random numbers while loading.
+   * If so, tests load it with `inVirtualTime`.
+   */
   readonly inVirtualTime: boolean;
   /** Whether the module was loaded with the globals of a browser. */
   readonly needsDom?: boolean;
@@ -45,11 +48,11 @@ export interface LoadedMachine {
 const readsTimeOnLoad = new Set<string>();
 
 /**
- * Loads a machine from a path or URL such as `./checkout.ts#checkoutMachine` or `./chart.json`. The name is optional if the module has only
- * one machine. The export may also be a config, an actor or a factory. A factory is called with `args`, or with the JSON values after its
- * name, as in `./retry.ts#createRetry(3)`, or else with inferred arguments.
- * @throws SynodError `MODULE_NOT_FOUND`, `MODULE_INVALID`, `MODULE_THREW`, `EXPORT_NOT_FOUND`, `NOT_A_MACHINE`, `MACHINE_V4`,
- * `MACHINE_V6`, `MACHINE_SCXML`, `FACTORY_FAILED`, `FILE_UNREADABLE`.
+ * Loads a machine from a path or URL such as `./checkout.ts#checkoutMachine` or `./chart.json`. The name is optional if
+ * the module has only one machine. The export may also be a config, an actor or a factory. A factory is called with
+ * `args`, or with the JSON values after its name, as in `./retry.ts#createRetry(3)`, or else with inferred arguments.
+ * @throws SynodError `MODULE_NOT_FOUND`, `MODULE_INVALID`, `MODULE_THREW`, `EXPORT_NOT_FOUND`, `NOT_A_MACHINE`,
+ * `MACHINE_V4`, `MACHINE_V6`, `MACHINE_SCXML`, `FACTORY_FAILED`, `FILE_UNREADABLE`.
  */
 export async function loadMachine(from: string | URL, args?: readonly unknown[]): Promise<LoadedMachine> {
   const text = referenceText(from);
@@ -87,7 +90,10 @@ export async function loadAdapter(from: string | URL): Promise<AnyAdapter<unknow
   );
 }
 
-/** Whether a module exports a machine and no specification of a protocol. @throws SynodError if the module cannot be loaded. */
+/**
+ * Whether a module exports a machine and no specification of a protocol.
+ * @throws SynodError if the module cannot be loaded.
+ */
 export async function exportsMachine(path: string): Promise<boolean> {
   const { file } = referenceOf(path);
   const exports = await withDomIfNeeded(file, () => exportsOf(file));
@@ -120,7 +126,10 @@ async function isVariable(file: string, name: string): Promise<boolean> {
   return /^(module\.)?exports\./.test(name) || ModuleSyntax.of(file)?.declarationOf(root) !== undefined;
 }
 
-/** Loads a variable as if it were exported. If the module exports a machine, its properties and cases belong to that one. */
+/**
+ * Loads a variable as if it were exported.
+ * If the module exports a machine, its properties and cases belong to that one.
+ */
 async function withVariable(file: string, name: string, exported: ModuleExports): Promise<ModuleExports> {
   const { value } = await loadInVirtualTime(() => loadWithVariable(file, name));
   return machinesOf(exported).length > 0 ? { [name]: value[name] } : value;

@@ -36,7 +36,9 @@ export const exportNameOf = (target = ''): string | undefined =>
 
 export const lineOf = (node: AnyNode): number => node.loc?.start.line ?? 1;
 
-/** The syntax of a user's module, which is not run. It is compiled to CommonJS, so it has no types, JSX or path aliases. */
+/**
+ * The syntax of a user's module, which is not run. It is compiled to CommonJS, so it has no types, JSX or path aliases.
+ */
 export class ModuleSyntax {
   readonly file: string;
   /** All nodes, in source order. */
@@ -96,7 +98,7 @@ export class ModuleSyntax {
     return this.nodes.flatMap((node) => specifierOf(node) ?? []).flatMap((each) => this.#resolve(each) ?? []);
   }
 
-  /** Returns the project's files that the module exports with `export *`, for which the compiler loops over their keys. */
+  /** The project's files that the module exports with `export *`, for which the compiler loops over their keys. */
   reexportedFiles(): readonly string[] {
     return this.nodes.flatMap((node) => {
       const isLoop = node.type === 'CallExpression' && dottedNameOf(node.callee) === 'Object.keys';

@@ -27,7 +27,10 @@ type MachineOwner = new (...args: never[]) => unknown;
 /** The length of a delay that a config only names. */
 const NAMED_DELAY_MS = 1_000;
 
-/** Calls a machine's factory, or constructs its class, with virtual time and seeded random numbers. The arguments may be stubs. */
+/**
+ * Calls a machine's factory, or constructs its class, with virtual time and seeded random numbers.
+ * The arguments may be stubs.
+ */
 export const callFactory = (factory: MachineFactory | MachineOwner, args: readonly unknown[]): unknown =>
   withVirtualEnvironment(new VirtualEnvironment({ now: 0 }, 0, 'factory'), () =>
     /^class\b/.test(String(factory))
@@ -36,7 +39,8 @@ export const callFactory = (factory: MachineFactory | MachineOwner, args: readon
   );
 
 /**
- * Returns the machine of a config, of an actor, or of an object with the field `machine`. `what` names the value in errors.
+ * Returns the machine of a config, of an actor, or of an object with the field `machine`.
+ * `what` names the value in errors.
  * @throws SynodError `NOT_A_MACHINE`, `MACHINE_V4`, `MACHINE_V6`, `XSTATE_TOO_OLD`.
  */
 export function toMachine(value: unknown, what = 'The value'): AnyStateMachine {

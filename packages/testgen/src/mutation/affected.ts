@@ -2,7 +2,10 @@ import { assignmentOf } from '@synod/protocol/internal';
 import type { AnyStateMachine } from 'xstate';
 import { type ContextFieldSet, fieldsAssignedBy, withDerivedFields } from '../influence/fields.ts';
 
-/** Returns the context fields that dropping an action can affect: the fields that it assigns, and the fields derived from them. */
+/**
+ * Returns the context fields that dropping an action can affect: the fields that it assigns,
+ * and the fields derived from them.
+ */
 export const fieldsAffectedBy = (machine: AnyStateMachine, action: unknown): ContextFieldSet =>
   withDerivedFields(machine, writtenBy(machine, action));
 

@@ -7,8 +7,9 @@ import { type Formula, formulaOf } from './formula.ts';
 import { type MachineMutant, wrongTarget } from './mutants.ts';
 
 /**
- * Proves that a wrong target is only a detour. If two states lead to each other by eventless transitions with opposite guards, the guards
- * decide where a step ends, whichever state it enters first. This holds for every context, so it needs no search.
+ * Proves that a wrong target is only a detour. If two states lead to each other by eventless transitions with opposite
+ * guards, the guards decide where a step ends, whichever state it enters first. This holds for every context, so it
+ * needs no search.
  */
 export function isDetour(machine: AnyStateMachine, { operator, place }: MachineMutant): boolean {
   if (operator !== 'retarget' || !('transition' in place)) return false;

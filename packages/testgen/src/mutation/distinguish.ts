@@ -30,7 +30,8 @@ export interface DistinguishOptions {
   /** Maximum state pairs to explore before the verdict is `undecided`. */
   readonly limit: number;
   /**
-   * The context fields that the mutation can affect. States are merged if they agree on these and on all fields that affect transitions.
+   * The context fields that the mutation can affect.
+   * States are merged if they agree on these and on all fields that affect transitions.
    */
   readonly differing: ContextFieldSet;
   readonly direct?: DirectChildEvents;

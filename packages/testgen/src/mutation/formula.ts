@@ -3,7 +3,10 @@ import { firstVariablesOf, pathOf } from '../code/captured.ts';
 import { astChildren, type Callable, parseFunction, propertyKeyName } from '../code/source.ts';
 import { tryReadProperty } from '../code/term.ts';
 
-/** What a function computes from its argument. Functions with the same `text` do the same operations, apart from a final `!`. */
+/**
+ * What a function computes from its argument.
+ * Functions with the same `text` do the same operations, apart from a final `!`.
+ */
 export interface Formula {
   readonly text: string;
   readonly isNegated: boolean;
@@ -18,7 +21,10 @@ interface Scope {
 const ARGUMENT = '$';
 const MAX_DEPTH = 6;
 
-/** Returns undefined unless a function and its helpers only apply operators to literals and to parts of the argument. */
+/**
+ * Returns the formula of a function.
+ * Returns undefined unless the function and its helpers only apply operators to literals and to parts of the argument.
+ */
 export function formulaOf(fn: unknown): Formula | undefined {
   const reader = new FormulaReader();
   const result = reader.call(fn, [ARGUMENT], 0);

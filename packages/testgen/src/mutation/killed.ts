@@ -20,7 +20,7 @@ export function recordTests<T extends TestCase>(
   return tests.map((test) => ({ test, seen: [...observationsOf(subject, test)] }));
 }
 
-/** Returns the first test that a machine fails and the failing step (0 is the start), or undefined if it passes all tests. */
+/** Returns the first test that a machine fails and the failing step (0 is the start), or undefined if all pass. */
 export function killedBy<T extends TestCase>(
   machine: AnyStateMachine | TestSubject,
   recordings: readonly TestRecording<T>[],

@@ -48,7 +48,10 @@ interface Mutation extends Omit<MachineMutant, 'machine'> {
   make(machine: AnyStateMachine): AnyStateMachine;
 }
 
-/** Returns the mutants of a machine in document order. Child machines are not mutated. Mutations that XState rejects are skipped. */
+/**
+ * Returns the mutants of a machine in document order.
+ * Child machines are not mutated. Mutations that XState rejects are skipped.
+ */
 export function mutantsOf(
   machine: AnyStateMachine,
   { operators = MUTATION_OPERATORS }: MutantOptions = {},
@@ -149,7 +152,10 @@ function shiftedGuards(machine: AnyStateMachine, guard: unknown): readonly { wha
 /** Maximum extra transitions for each state. All pairs of a state and an event would outnumber the other mutants. */
 const EXTRA_TRANSITIONS = 2;
 
-/** Lets each atomic state handle events that it should ignore, with the target and actions that they have in another state. */
+/**
+ * Lets each atomic state handle events that it should ignore, with the target and actions that they have in another
+ * state.
+ */
 function extraTransitions(byEvent: ReadonlyMap<string, TransitionConfig>, index: ChartIndex): readonly Mutation[] {
   return [...index.states.values()].flatMap((indexed) => {
     const { state, order } = indexed;

@@ -72,7 +72,10 @@ export interface MutationReport {
   readonly equivalent: readonly MachineMutant[];
   /** Surviving mutants of transitions that are dead or that throw. They are excluded from the scores. */
   readonly idle: readonly MachineMutant[];
-  /** The distinct errors of nondeterministic transitions. These transitions are excluded from tests, and their mutants from scores. */
+  /**
+   * The distinct errors of nondeterministic transitions.
+   * These transitions are excluded from tests, and their mutants from scores.
+   */
   readonly leftOut: readonly string[];
   /** One score per kind of coverage. */
   readonly scores: readonly KindScore[];

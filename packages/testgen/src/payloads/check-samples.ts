@@ -83,7 +83,9 @@ export class CheckSamples {
     ]);
   }
 
-  /** Keeps the first event with an id of the context for all states, because an event can come after its item has gone. */
+  /**
+   * Keeps the first event with an id of the context for all states, because an event can come after its item has gone.
+   */
   #keepId(values: readonly unknown[], context: unknown): void {
     if (this.#hasId || !this.#slot.isEvent || !this.#slot.model.usesContext) return;
     const held = hintsIn(context).filter(Boolean);
@@ -113,7 +115,10 @@ export class CheckSamples {
 const rankWithoutLookAhead = ({ eventOf, evaluators }: PayloadSlot, values: readonly unknown[], context: unknown) =>
   rankPayloads(values, eventOf, { ...evaluators, later: [] }, context);
 
-/** Guessed errors have every field that the code reads. Records a plain error as left out if the code throws without these fields. */
+/**
+ * Guessed errors have every field that the code reads.
+ * Records a plain error as left out if the code throws without these fields.
+ */
 function notePlainError(slot: PayloadSlot, sample: unknown, context: unknown): void {
   const { model, leftOut } = slot;
   if (leftOut.size > 0 || model.fields.every(({ path: [field = 'message'] }) => field === 'message')) return;

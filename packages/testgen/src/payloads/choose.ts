@@ -23,8 +23,8 @@ export interface Ranking {
 }
 
 /**
- * Sorts values for the search: the simplest first, then values with new guard outcomes, then values that change new parts of the context,
- * then the rest. Drops values that make a guard or assignment throw, unless all values do.
+ * Sorts values for the search: the simplest first, then values with new guard outcomes, then values that change new
+ * parts of the context, then the rest. Drops values that make a guard or assignment throw, unless all values do.
  */
 export function rankPayloads<T>(
   values: readonly T[],
@@ -91,7 +91,10 @@ const allGuardsOf = memoizeWeak((machine: AnyStateMachine) => evaluatorsOn(machi
 /** Longer arrays are too slow to build for every context. */
 const LONG = 5_000;
 
-/** Wraps an assignment so that it runs only once for an event that makes it build a long array, as in `Array(event.size ** 2)`. */
+/**
+ * Wraps an assignment so that it runs only once for an event that makes it build a long array, as in
+ * `Array(event.size ** 2)`.
+ */
 function skipCostlyEvents(assign: MachineEvaluator): MachineEvaluator {
   const costly = new Set<string>();
   const ask: MachineEvaluator = (context, event) => {
@@ -107,7 +110,10 @@ function skipCostlyEvents(assign: MachineEvaluator): MachineEvaluator {
 
 /** Maximum guard evaluations per value during look-ahead. */
 const MAX_LATER = 40;
-/** Look-ahead drops a guard that throws for this many values and never answers. It needs a payload, and throwing is slow. */
+/**
+ * Look-ahead drops a guard that throws for this many values and never answers.
+ * It needs a payload, and throwing is slow.
+ */
 const MAX_THROWS = 8;
 
 /** Returns the indices of the events whose assignments give a later guard a new outcome. */
@@ -163,7 +169,10 @@ type Update = Fields | undefined | typeof THREW;
 type Updates = readonly (readonly Update[])[];
 type Fields = Readonly<Record<string | symbol, unknown>>;
 
-/** Wraps a guard for look-ahead. It runs again only if a context field that it read has changed; most assignments change other fields. */
+/**
+ * Wraps a guard for look-ahead.
+ * It runs again only if a context field that it read has changed; most assignments change other fields.
+ */
 const laterAnswerOf = memoizeWeak((guard: MachineEvaluator) => {
   let read: (readonly [field: string | symbol, value: unknown])[] = [];
   let answer: string | undefined;
@@ -208,7 +217,10 @@ function byPlaces(shown: readonly number[], updates: Updates, context: unknown):
 
 const COMPARED_DEPTH = 2;
 
-/** Adds the changed paths of a context to `paths`, such as each field of a form. The path of an array has its new length. */
+/**
+ * Adds the changed paths of a context to `paths`, such as each field of a form.
+ * The path of an array has its new length.
+ */
 function addChangedPaths(before: unknown, after: unknown, paths: string[], name: string, depth: number): void {
   if (Object.is(before, after)) return;
   if (Array.isArray(after)) paths.push(`${name}:${after.length}`);

@@ -38,8 +38,8 @@ export const withFieldValues = (base: unknown, fields: FieldValues): unknown =>
   composePayload(new Map(), new Map([['', base], ...fields]));
 
 /**
- * Like `withFieldValues`, but replaces placeholder array elements with copies of the element in `base`. A guard that needs
- * `questions.length === 2` then gets two valid questions.
+ * Like `withFieldValues`, but replaces placeholder array elements with copies of the element in `base`.
+ * A guard that needs `questions.length === 2` then gets two valid questions.
  */
 export const withFilledFields = (base: unknown, fields: FieldValues): unknown =>
   withFieldValues(base, new Map([...fields].map(([key, value]) => [key, filled(value, base, key)])));

@@ -8,8 +8,8 @@ import { collectionKeys } from './lookup.ts';
 const MAX_COMBINATIONS = 24;
 
 /**
- * Combines existing ids from the context for payloads with several id fields, such as the voter and the candidate of a vote. Each round
- * uses all ids for the first field, and shifts the other fields by one.
+ * Combines existing ids from the context for payloads with several id fields, such as the voter and the candidate of a
+ * vote. Each round uses all ids for the first field, and shifts the other fields by one.
  */
 export function combineContextIds({ ways }: PayloadModel, look: ContextLookup): readonly FieldValues[] {
   const pools = new Map<string, Set<unknown>>();

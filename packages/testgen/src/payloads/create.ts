@@ -25,10 +25,10 @@ export interface PayloadSource extends Payloads {
 }
 
 /**
- * Creates values for the events, inputs and actors of a machine. It uses given cases first, then schemas or fast-check arbitraries, then
- * types and the source code of guards and actions. The result is deterministic.
- * @throws SynodError `SCHEMA_INVALID`, `SCHEMA_ASYNC`, `SCHEMA_FAILED`, `SCHEMA_OPAQUE`, `PAYLOAD_UNKNOWN`, `PAYLOAD_INVALID`,
- * `PAYLOAD_REFUSED`.
+ * Creates values for the events, inputs and actors of a machine. It uses given cases first, then schemas or fast-check
+ * arbitraries, then types and the source code of guards and actions. The result is deterministic.
+ * @throws SynodError `SCHEMA_INVALID`, `SCHEMA_ASYNC`, `SCHEMA_FAILED`, `SCHEMA_OPAQUE`, `PAYLOAD_UNKNOWN`,
+ * `PAYLOAD_INVALID`, `PAYLOAD_REFUSED`.
  */
 export function createPayloads(machine: AnyStateMachine, options: PayloadOptions = {}): PayloadSource {
   checkSupported(machine);
@@ -41,7 +41,7 @@ export interface CheckPayloads extends PayloadSource {
   readonly inputSpace: SampleSpace | undefined;
 }
 
-/** Like `createPayloads`. With `isBounded`, only a few values are derived from earlier ones, so that a search can end. */
+/** Like `createPayloads`. With `isBounded`, only a few values are derived from earlier ones, so a search can end. */
 export function createCheckPayloads(
   machine: AnyStateMachine,
   options: PayloadOptions,

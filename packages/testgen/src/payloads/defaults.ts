@@ -71,7 +71,7 @@ function ofUnknownType(name: string): readonly unknown[] {
   return [text, '', 1, 0, true, false, other, 1_000, ...FORMATS];
 }
 
-/** Whether a value matches one of the field's inferred types. Absent values, stubs and `USE_DEFAULT_VALUE` match any. */
+/** Whether a value matches an inferred type of the field. Absent values, stubs and `USE_DEFAULT_VALUE` match any. */
 export function matchesInferredType(value: unknown, { kinds }: Field): boolean {
   const kind = kindOf(value);
   if (kinds.size === 0) return true;

@@ -15,8 +15,8 @@ import { collectionKeys, collectionValues } from './lookup.ts';
 const MAX_DERIVED = 4;
 
 /**
- * Limits the values that a model derives from stored payloads. For `event.id !== context.id`, it would otherwise derive a new id from each
- * stored one. Values that the context already holds do not count.
+ * Limits the values that a model derives from stored payloads. For `event.id !== context.id`, it would otherwise derive
+ * a new id from each stored one. Values that the context already holds do not count.
  */
 export function withFiniteValues(model: PayloadModel, machine: AnyStateMachine, ids: ValueInterner): PayloadModel {
   const fields = fieldsWithPayloads(machine);
@@ -37,7 +37,9 @@ export function withFiniteValues(model: PayloadModel, machine: AnyStateMachine, 
   return { ...model, ways: model.ways.map((solutions) => solutions.map((solution) => solution.map(cached))) };
 }
 
-/** Draws the values of a constraint. A derived value joins the pool. If the pool is full, its members replace the value. */
+/**
+ * Draws the values of a constraint. A derived value joins the pool. If the pool is full, its members replace the value.
+ */
 function drawFromPool(
   { draw }: FieldConstraint,
   look: ContextLookup,

@@ -1,6 +1,6 @@
 /**
- * Likely values for a field, chosen by the words in its name: a default and an alternative. The first match wins, so a `returnDate` is
- * later than a `departDate`. Libraries for this need megabytes of data.
+ * Likely values for a field, chosen by the words in its name: a default and an alternative.
+ * The first match wins, so a `returnDate` is later than a `departDate`. Libraries for this need megabytes of data.
  */
 const TEXTS: readonly (readonly [words: RegExp, plain: string, other: string])[] = [
   [/\be? ?mails?\b/, 'ada@example.com', 'alan@example.com'],

@@ -20,7 +20,7 @@ import type { MachineTypes } from './types/shape.ts';
 /** Where values come from: a list of them, a Standard Schema, or a fast-check arbitrary. */
 export type ValueSource = readonly unknown[] | PayloadSchema | fc.Arbitrary<unknown>;
 
-/** Values for an actor: its outputs, its errors, the events that it sends to its parent, and the values that it yields. */
+/** Values for an actor: its outputs, its errors, the events it sends to its parent, and the values it yields. */
 export interface ActorSources {
   readonly done?: ValueSource;
   readonly fail?: ValueSource;
@@ -52,7 +52,10 @@ export const PAYLOAD_OPTIONS = 'seed inputs events callers actors schemas types'
 export const payloadOptionsOf = (options: PayloadOptions): PayloadOptions =>
   Object.fromEntries(Object.entries(options).filter(([name]) => PAYLOAD_OPTIONS.split(' ').includes(name)));
 
-/** @throws SynodError `PAYLOAD_UNKNOWN` for an unknown field if callers are inferred, because it may hold the intended ones. */
+/**
+ * @throws SynodError `PAYLOAD_UNKNOWN` for an unknown field if callers are inferred,
+ * because it may hold the intended ones.
+ */
 export function checkPayloadFields(options: PayloadOptions, infersCallers: boolean): void {
   const refuse = ({ key, advice }: UnknownOption) => {
     if (infersCallers) throw new SynodError('PAYLOAD_UNKNOWN', `The cases have the unknown field "${key}"; ${advice}.`);
@@ -116,7 +119,10 @@ function schemaOf(value: unknown, what: string): PayloadSchema {
   );
 }
 
-/** Merges the machine's schemas with the given ones, which take precedence. XState does not validate `schemas`, so it may hold anything. */
+/**
+ * Merges the machine's schemas with the given ones, which take precedence.
+ * XState does not validate `schemas`, so it may hold anything.
+ */
 export function schemasOf(machine: AnyStateMachine, given: MachineSchemas = {}): MachineSchemas {
   const own = (machine.schemas ?? {}) as MachineSchemas;
   return {

@@ -6,8 +6,8 @@ type Point = number | string;
 const MAX_FIELDS = 6;
 
 /**
- * Yields copies of `bases` whose numbers, or texts, are in each order relative to `constants`. With `areRelated`, they are also in each order
- * relative to each other. Only the fields in `names` change, unless an object has none of them.
+ * Yields copies of `bases` whose numbers, or texts, are in each order relative to `constants`. With `areRelated`, they
+ * are also in each order relative to each other. Only the fields in `names` change, unless an object has none of them.
  */
 export function* ordersOf(
   bases: readonly unknown[],

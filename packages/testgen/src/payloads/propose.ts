@@ -26,8 +26,8 @@ const DRAWN = 40;
 type FieldOf = PayloadModel['fields'][number];
 
 /**
- * Proposes payloads, deterministically, in this order: the default, values that satisfy or fail one condition, values for two conditions at
- * once, the default with one field changed, and random values.
+ * Proposes payloads, deterministically, in this order: the default, values that satisfy or fail one condition, values
+ * for two conditions at once, the default with one field changed, and random values.
  */
 export function proposePayloads(
   model: PayloadModel,

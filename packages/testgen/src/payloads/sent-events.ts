@@ -19,7 +19,10 @@ import { asRecord } from '../values/as-record.ts';
 import { memoizeWeak } from '../values/memoize.ts';
 import { eventDescriptorsOf } from '../world/unhandled.ts';
 
-/** The event types that the source code of one machine sends, by receiver. An unknown receiver counts as both `up` and `down`. */
+/**
+ * The event types that the source code of one machine sends, by receiver.
+ * An unknown receiver counts as both `up` and `down`.
+ */
 export type SentEventTypes = Readonly<Record<'self' | 'up' | 'down' | 'remote', readonly string[]>>;
 
 /** Returns the type of an event, or the literal event types in a function. */
@@ -58,8 +61,8 @@ export const childEventTypesOf = memoizeWeak(
 );
 
 /**
- * Returns the event types that an actor may send to its parent: the types in its source code that the machine handles. If there are none,
- * returns all types that the machine handles.
+ * Returns the event types that an actor may send to its parent: the types in its source code that the machine handles.
+ * If there are none, returns all types that the machine handles.
  */
 export function eventTypesSentToParent(machine: AnyStateMachine, { path, src }: ActorView): readonly string[] {
   const family = machineAndDescendants(machine);

@@ -5,7 +5,9 @@ import { withoutType } from './events.ts';
 import type { TypeShape } from './types/shape.ts';
 import { type VariantHints, valueVariants } from './types/variants.ts';
 
-/** Creates variants of typed values. `shapeAt` looks up a type by event type, or by a key such as `done pay` for actors. */
+/**
+ * Creates variants of typed values. `shapeAt` looks up a type by event type, or by a key such as `done pay` for actors.
+ */
 export function createPayloadVariants(
   machine: AnyStateMachine,
   input: TypeShape | undefined,

@@ -21,8 +21,8 @@ interface Part {
 }
 
 /**
- * Yields copies of `bases` in which one part has another value of its type. The new values come from `hints` first. Only the fields in
- * `names` change, unless an object has none of them. A part that is undefined can get any type.
+ * Yields copies of `bases` in which one part has another value of its type. The new values come from `hints` first.
+ * Only the fields in `names` change, unless an object has none of them. A part that is undefined can get any type.
  */
 export function* variationsOf(
   bases: readonly unknown[],
@@ -43,7 +43,10 @@ export function* variationsOf(
     }
 }
 
-/** Yields copies of `bases` in which a list or object is replaced by one within `constants` that has its fields, such as a puzzle's solution. */
+/**
+ * Yields copies of `bases` in which a list or object is replaced by one within `constants` that has its fields, such as
+ * a puzzle's solution.
+ */
 export function* substitutionsOf(
   bases: readonly unknown[],
   constants: readonly unknown[],

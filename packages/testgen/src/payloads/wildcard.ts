@@ -7,8 +7,8 @@ import { analyseWildcardHandlers } from './infer/model.ts';
 import type { PayloadOptions } from './options.ts';
 
 /**
- * Returns the event types for `*` or `key.*`: the user's, if any match. Otherwise it infers them: types that the code tests for, types
- * that children handle if the event is forwarded, declared TypeScript types, and one made-up type.
+ * Returns the event types for `*` or `key.*`: the user's, if any match. Otherwise it infers them: types that the code
+ * tests for, types that children handle if the event is forwarded, declared TypeScript types, and one made-up type.
  */
 export function wildcardTypesOf(machine: AnyStateMachine, options: PayloadOptions, descriptor: string): string[] {
   const given = Object.keys(options.events ?? {}).filter((type) => fitsDescriptor(type, descriptor));

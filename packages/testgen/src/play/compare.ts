@@ -17,8 +17,8 @@ export const EFFECTS = ['actions', 'emitted', 'told'] as const;
 type Comparison = readonly [field: string, expected: unknown, actual: unknown, isShown?: boolean];
 
 /**
- * Compares observations with the accumulated expectations of a test. Each expectation lists only changes; everything else must stay the
- * same. Fields that the implementation does not report are not checked.
+ * Compares observations with the accumulated expectations of a test. Each expectation lists only changes; everything
+ * else must stay the same. Fields that the implementation does not report are not checked.
  */
 export class ExpectationChecker {
   /** The expected context; undefined until an expectation mentions it. */

@@ -5,11 +5,12 @@ import { type PlayOptions, play as playUnguarded, type UnnamedTestCase } from '.
 import { UncaughtGuard } from './uncaught.ts';
 
 /**
- * Runs a test: starts the implementation, performs each step, and compares the observations with the expectations by value. It always stops
- * the implementation afterwards. With an adapter from `forModel`, an uncaught error or an unhandled rejection also fails the test.
+ * Runs a test: starts the implementation, performs each step, and compares the observations with the expectations by
+ * value. It always stops the implementation afterwards. With an adapter from `forModel`, an uncaught error or an
+ * unhandled rejection also fails the test.
  * @throws StepFailed at the first mismatch that lasts until the deadline.
- * @throws SynodError `ADAPTER_INCOMPLETE` if a step needs a method that the implementation lacks, `ADAPTER_SEES_NOTHING` if the test
- * compared nothing.
+ * @throws SynodError `ADAPTER_INCOMPLETE` if a step needs a method that the implementation lacks,
+ * `ADAPTER_SEES_NOTHING` if the test compared nothing.
  */
 export async function play(
   adapter: AnyAdapter<never>,

@@ -40,7 +40,10 @@ const anyWordOf = (ids: readonly Id[]): string =>
     .sort((a, b) => b.length - a.length)
     .join('|')})(?![a-zA-Z\\d])`;
 
-/** Restores `expected` where `actual` contains it with the system's ids. A word such as `1` may be an id or a count, so both fit. */
+/**
+ * Restores `expected` where `actual` contains it with the system's ids.
+ * A word such as `1` may be an id or a count, so both fit.
+ */
 export function withModelIds(expected: string, actual: string, bindings: readonly Binding[]): string {
   if (bindings.length === 0) return actual;
   const systemIds = (word: string) => bindings.filter(({ model }) => `${model}` === word).map(({ system }) => system);

@@ -5,7 +5,10 @@ export interface Binding {
   readonly kind: string;
   readonly model: Id;
   readonly system: Id;
-  /** `key`: seen only as the key of a record, so its type is unknown. `invented`: sent in place of an id that the system has not made. */
+  /**
+   * `key`: seen only as the key of a record, so its type is unknown.
+   * `invented`: sent in place of an id that the system has not made.
+   */
   readonly origin: 'value' | 'key' | 'invented';
 }
 

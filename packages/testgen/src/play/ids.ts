@@ -34,7 +34,10 @@ type IdOptions = Pick<Implementation, 'idFields' | 'unknownId'>;
 const FIRST_INVENTED = 2_000_000_000;
 const SAMPLE_UUID = '00000000-0000-4000-8000-000000000000';
 
-/** An immutable one-to-one relation between the ids of a model and those of a system. Private methods change only new copies. */
+/**
+ * An immutable one-to-one relation between the ids of a model and those of a system.
+ * Private methods change only new copies.
+ */
 export class IdBindings {
   readonly fields: IdFields;
   readonly #options: IdOptions;
@@ -91,7 +94,10 @@ export class IdBindings {
     return { ...expected, ...this.fields.map(dataOfExpectation(expected), [], (id, kind) => ids.#toSystem(id, kind)) };
   }
 
-  /** Binds the new ids that stand at the same places, and gives `actual` the model's ids. Keep `ids` only if the values then agree. */
+  /**
+   * Binds the new ids that stand at the same places, and gives `actual` the model's ids.
+   * Keep `ids` only if the values then agree.
+   */
   match<T>(
     expected: unknown,
     actual: T,
@@ -127,7 +133,7 @@ export class IdBindings {
     return { actual: { ...observed, ...actual }, ids };
   }
 
-  /** Returns a line for the message of a failure, or empty text. Of many ids, it prefers those that occur in `message`. */
+  /** Returns a line for a failure's message, or empty text. Of many ids, it prefers those that occur in `message`. */
   describe(message = ''): string {
     if (this.#byModel.size === 0) return '';
     const guesses = describeGuesses([...this.#sentGuesses, ...this.#ties.flat()]);

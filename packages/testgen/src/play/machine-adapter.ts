@@ -46,7 +46,10 @@ withPatchedGlobals(() => {});
 export interface MachineAdapterOptions {
   /** Whether custom actions are executed as well as recorded. Default false, so that tests need no network or DOM. */
   readonly runActions?: boolean;
-  /** Set this for a protocol's machine, which expects a timestamp `at` on every event, including timer events. Default false. */
+  /**
+   * Set this for a protocol's machine, which expects a timestamp `at` on every event, including timer events.
+   * Default false.
+   */
   readonly hosted?: boolean;
   /** Receives XState's inspection events. */
   readonly inspect?: (event: InspectionEvent) => void;
@@ -57,7 +60,10 @@ interface MachineRunOptions extends MachineAdapterOptions {
   readonly clock?: VirtualTimers;
 }
 
-/** An adapter that runs a machine under XState in virtual time. Child machines are real; all other actors are replaced by stand-ins. */
+/**
+ * An adapter that runs a machine under XState in virtual time.
+ * Child machines are real; all other actors are replaced by stand-ins.
+ */
 export const machineAdapter = (machine: AnyStateMachine, options: MachineAdapterOptions = {}): Adapter => {
   checkOptions('machineAdapter', options, 'hosted inspect runActions');
   checkSupported(machine);
@@ -190,7 +196,7 @@ export class MachineRun implements Implementation {
     this.#environment = new VirtualEnvironment(this.#clock, drawn);
   }
 
-  /** Takes over the time, the random state and the numbering of actors from the run whose snapshot this one restores. */
+  /** Takes over the time, the random state and the actor numbering from the run whose snapshot this one restores. */
   continue(other: MachineRun): void {
     this.setEnvironment(other.#clock.now, other.drawn);
     for (const [kind, count] of other.#unnamed) this.#unnamed.set(kind, count);

@@ -14,7 +14,10 @@ const { now, sleep } = realTime;
 
 export const MAX_POLL_INTERVAL_MS = 50;
 
-/** Checks the steps of one test. It observes the system repeatedly until it shows the expected result, or the deadline passes. */
+/**
+ * Checks the steps of one test.
+ * It observes the system repeatedly until it shows the expected result, or the deadline passes.
+ */
 export class StepObserver {
   readonly checker = new ExpectationChecker();
   /** The accepted observation of each step. */
@@ -98,7 +101,10 @@ export class StepObserver {
   }
 }
 
-/** Joins two observations of one step. `observe` reports each action and event only once, and an omitted field keeps its value. */
+/**
+ * Joins two observations of one step.
+ * `observe` reports each action and event only once, and an omitted field keeps its value.
+ */
 export function accumulate(earlier: Expectation, later: Expectation): Expectation {
   const lists = EFFECTS.flatMap((field) =>
     earlier[field] ? [[field, [...earlier[field], ...(later[field] ?? [])]]] : [],

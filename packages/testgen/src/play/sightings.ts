@@ -15,8 +15,9 @@ interface Sighting {
 }
 
 /**
- * Finds a state or context that the system has lost during a run. `context: undefined` alone proves nothing, because a correct system has no
- * record before its creation or after its deletion. It is a loss if the system has shown the field while the model was in a like situation.
+ * Finds a state or context that the system has lost during a run. `context: undefined` alone proves nothing, because a
+ * correct system has no record before its creation or after its deletion. It is a loss if the system has shown the
+ * field while the model was in a like situation.
  */
 export class Sightings {
   readonly #all: Sighting[] = [];

@@ -24,7 +24,10 @@ export interface ActionRecorder {
   prepare(event: EventObject): EventObject;
 }
 
-/** Wraps a machine so that its custom actions are recorded. Built-in actions (timers, emits, messages, children) run normally. */
+/**
+ * Wraps a machine so that its custom actions are recorded.
+ * Built-in actions (timers, emits, messages, children) run normally.
+ */
 export function withRecordedActions(machine: AnyStateMachine, calls: ActionRecorder): AnyActorLogic {
   const logic = withExecutor(machine, (action, proceed) => {
     const { type, params, exec, info } = action;

@@ -37,12 +37,18 @@ const countPending = (): number =>
 /** Node has no public way to ask whether a timer has ended. */
 type Timer = NodeJS.Timeout & { readonly _destroyed?: boolean };
 
-/** Receives all uncaught errors and unhandled rejections of the process until `close`, and aborts with the first. Guards may overlap. */
+/**
+ * Receives all uncaught errors and unhandled rejections of the process until `close`, and aborts with the first.
+ * Guards may overlap.
+ */
 export class UncaughtGuard extends AbortController {
   /** The first error. */
   error: UncaughtError | undefined;
   readonly #pendingBefore = countPending();
-  /** The timers that were set since the guard was created. A count would miss one whenever an older timer ends, such as a test runner's. */
+  /**
+   * The timers that were set since the guard was created.
+   * A count would miss one whenever an older timer ends, such as a test runner's.
+   */
   #timers: Timer[] = [];
   #pruneAt = 100;
   readonly #hook = host

@@ -22,7 +22,10 @@ export const headingOf = ({ kind, title }: CoverageTarget): string => withoutInt
 
 const NOTHING: PreviousFile = { tests: [], names: new Map() };
 
-/** Reads the tests of a generated file. Returns none unless it can read all, because a part would be completed differently. */
+/**
+ * Reads the tests of a generated file.
+ * Returns none unless it can read all, because a part would be completed differently.
+ */
 export function readPreviousFile(source = ''): PreviousFile {
   if (/^(\/\/| \*) Not written/m.test(source)) return NOTHING;
   const code = source.replaceAll(/^import [^'"]*['"].*| satisfies \w+(?=;?$)/gm, '').replaceAll('\r\n', '\n');

@@ -14,7 +14,10 @@ const FUNCTIONS = new Map<string, unknown>([
 ]);
 const CLASSES = /^(Date|URL|Map|Set|\w*Error|\w+\d\w*Array)$/;
 
-/** The inverse of `literal`. It reads the values of a generated file without running the file, and throws on any other code. */
+/**
+ * The inverse of `literal`.
+ * It reads the values of a generated file without running the file, and throws on any other code.
+ */
 export class ValueReader {
   /** For the key of each object in the file: the name of its constant, if it has one. */
   readonly names = new Map<string, string | undefined>();

@@ -11,7 +11,7 @@ export type AwaitedProperties = ReadonlyMap<MachineProperty, number>;
 /** The data of a run, besides its last step, that the evaluation of properties needs. */
 interface JudgedRun {
   readonly awaited: AwaitedProperties;
-  /** Whether the last step only marks a deadline or is an ignored event, and so does not count towards `withinSteps`. */
+  /** Whether the last step only marks a deadline or is an ignored event, so it does not count towards `withinSteps`. */
   readonly isIdle?: boolean;
   /** Whether the `withinMs` of an awaited property has passed. */
   isOverdue(property: LeadsToProperty): boolean;
@@ -59,7 +59,10 @@ export function judgeProperties(
   return { awaited: awaited.size + run.awaited.size === 0 ? run.awaited : awaited, violations };
 }
 
-/** Follows the properties along one run with concrete times. A violated property is reported once and then no longer evaluated. */
+/**
+ * Follows the properties along one run with concrete times.
+ * A violated property is reported once and then no longer evaluated.
+ */
 export class MachinePropertyMonitor {
   /** Names of the properties that this run has satisfied or violated at least once. */
   readonly decided = new Set<string>();
@@ -119,7 +122,8 @@ export class MachinePropertyMonitor {
 
 /**
  * Evaluates a property.
- * @throws SynodError `PROPERTY_THREW`, `PROPERTY_UNKNOWN_STATE`, or `PROPERTY_INVALID` for a promise, which would count as true.
+ * @throws SynodError `PROPERTY_THREW`, `PROPERTY_UNKNOWN_STATE`, or `PROPERTY_INVALID` for a promise,
+ * which would count as true.
  */
 export function evaluateProperty(name: string, ask: () => unknown): boolean {
   let answer: unknown;

@@ -40,15 +40,18 @@ export interface MachineStepProperty<TContext = unknown>
   holds(before: MachineState<TContext>, after: MachineState<TContext>, stimulus: Stimulus): boolean;
 }
 
-/** A property that should hold in some state of some run. It is never violated; if no run satisfies it, it is reported as not seen. */
+/**
+ * A property that should hold in some state of some run.
+ * It is never violated; if no run satisfies it, it is reported as not seen.
+ */
 export interface SometimesProperty<TContext = unknown> extends NamedProperty<[state: MachineState<TContext>]> {
   readonly kind: 'sometimes';
   holds(state: MachineState<TContext>): boolean;
 }
 
 /**
- * A property that must hold at some time in every run. Only a finished run can violate it: the machine is done, or no step is possible. A
- * run that was cut off decides nothing.
+ * A property that must hold at some time in every run. Only a finished run can violate it: the machine is done, or no
+ * step is possible. A run that was cut off decides nothing.
  */
 export interface EventuallyProperty<TContext = unknown> extends NamedProperty<[state: MachineState<TContext>]> {
   readonly kind: 'eventually';
@@ -56,8 +59,9 @@ export interface EventuallyProperty<TContext = unknown> extends NamedProperty<[s
 }
 
 /**
- * Whenever `when` is true, `holds` must be true in that state or a later one, optionally within a number of steps or virtual milliseconds.
- * The property is violated if the bound passes or the run finishes first. A run that was cut off earlier decides nothing.
+ * Whenever `when` is true, `holds` must be true in that state or a later one, optionally within a number of steps or
+ * virtual milliseconds. The property is violated if the bound passes or the run finishes first. A run that was cut off
+ * earlier decides nothing.
  */
 export interface LeadsToProperty<TContext = unknown> extends NamedProperty<[state: MachineState<TContext>]> {
   readonly kind: 'leadsTo';

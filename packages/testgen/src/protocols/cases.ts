@@ -18,7 +18,10 @@ const MAX_INPUTS = 4;
 const MAX_RECOVERED = 16;
 /** The number of values per event that are synthesised instead of recorded from members. */
 const SYNTHESISED_VALUES = 3;
-/** Events are synthesised for this many contexts per state value and then reused, because a protocol's guards are slow to evaluate. */
+/**
+ * Events are synthesised for this many contexts per state value and then reused,
+ * because a protocol's guards are slow to evaluate.
+ */
 const MAX_SYNTHESISED_CONTEXTS = 4;
 
 /** The input for generating tests of one role of a protocol. */
@@ -30,8 +33,9 @@ export interface ProtocolCases {
 }
 
 /**
- * Collects inputs and events for one role of a protocol. They come from the specification's own cases and from runs of its models and
- * simulations with faults, with `from` and `at` set as by a host. Events recorded in a context similar to the current one are tried first.
+ * Collects inputs and events for one role of a protocol. They come from the specification's own cases and from runs of
+ * its models and simulations with faults, with `from` and `at` set as by a host. Events recorded in a context similar
+ * to the current one are tried first.
  * @throws SynodError `ROLE_UNKNOWN`.
  */
 export function casesOf(specification: Specification, role: string): ProtocolCases {

@@ -15,7 +15,7 @@ export interface CandidateEvent extends Omit<RecordedRoleEvent, 'contexts'> {
 export const serialiseFields = (context: Fields): ReadonlyMap<string, string> =>
   new Map(Object.entries(context).map(([key, value]) => [key, canonical(value)]));
 
-/** Returns the events that a member received, plus those of other members of its role with the two addresses swapped. */
+/** Returns the events a member received, plus those of other members of its role with the two addresses swapped. */
 export function candidateEventsOf(
   { events }: RoleRecording,
   self: Address | undefined,

@@ -18,9 +18,10 @@ export const EXPLORE_OPTIONS = `adapter clients deadlineMs errors from length pa
   runs seed values`;
 
 /**
- * Checks a machine's properties on random runs, and shrinks one failing run for each violated property. The result is deterministic.
- * With `adapter`, it also compares a real system with the machine.
- * @throws SynodError `PROPERTY_INVALID`, `PROPERTY_THREW`, `CONTEXT_GROWS`, or an error from starting the machine or from `createPayloads`.
+ * Checks a machine's properties on random runs, and shrinks one failing run for each violated property.
+ * The result is deterministic. With `adapter`, it also compares a real system with the machine.
+ * @throws SynodError `PROPERTY_INVALID`, `PROPERTY_THREW`, `CONTEXT_GROWS`, or an error from starting the machine or
+ * from `createPayloads`.
  */
 export async function explore(
   machine: AnyStateMachine | TestSubject,

@@ -17,7 +17,10 @@ export interface ExploreOptions {
   /** Where the runs begin: a snapshot, or a state and fields of the context. Default: the initial state. */
   readonly from?: RunStart;
   readonly properties?: readonly MachineProperty[];
-  /** The number of random runs. Default: 100; with an adapter, up to 500 for a large model; with `clients`, three times as many. */
+  /**
+   * The number of random runs.
+   * Default: 100; with an adapter, up to 500 for a large model; with `clients`, three times as many.
+   */
   readonly runs?: number;
   /** Maximum steps per run. Default: 50. */
   readonly length?: number;
@@ -29,7 +32,7 @@ export interface ExploreOptions {
   readonly real?: boolean;
   /** Whether a thrown or unhandled error counts as a violation. Default: true. */
   readonly errors?: boolean;
-  /** Whether the machine must survive being persisted as JSON and restored, in every state that is visited. Default: true. */
+  /** Whether the machine must survive being persisted as JSON and restored, in every visited state. Default: true. */
   readonly roundTrip?: boolean;
   /** Values for events, inputs and actors. Missing values are inferred. */
   readonly values?: PayloadOptions;
@@ -80,7 +83,8 @@ export interface ExploreResult {
   /** The first of `failures`. */
   readonly failure?: PropertyFailure;
   /**
-   * One failure per violated property: the user's properties first, then errors, then persistence. Within a group, shorter runs come first.
+   * One failure per violated property: the user's properties first, then errors, then persistence.
+   * Within a group, shorter runs come first.
    */
   readonly failures: readonly PropertyFailure[];
   /** The given properties that some run has satisfied or violated. */

@@ -8,7 +8,10 @@ import { deepCopy } from '../values/deep-copy.ts';
 import { withStartingPoint } from '../values/guarded-input.ts';
 import type { LazySubjectState } from '../world/world.ts';
 
-/** A method also accepts functions with a narrower parameter. In `xstate/graph`, the event of `{ type: 'A' | 'B' }` has the type `never`. */
+/**
+ * This is the type of a method, because a method also accepts functions with a narrower parameter.
+ * In `xstate/graph`, the event of `{ type: 'A' | 'B' }` has the type `never`.
+ */
 interface Executor<Step> {
   execute(step: Step): unknown;
 }
@@ -32,7 +35,8 @@ const INIT = 'xstate.init';
 const incomplete = (message: string): SynodError => new SynodError('ADAPTER_INCOMPLETE', message);
 
 /**
- * Turns a suite into an adapter. The adapter follows each run on the model, because the suite's functions take snapshots.
+ * Turns a suite into an adapter.
+ * The adapter follows each run on the model, because the suite's functions take snapshots.
  * @throws SynodError `ADAPTER_INCOMPLETE`, `ADAPTER_STATE_UNKNOWN`.
  */
 export function graphAdapter(subject: TestSubject, suite: GraphSuite): AnyAdapter {

@@ -30,7 +30,10 @@ export interface RunGuess {
   readonly mayBlock: boolean;
 }
 
-/** Undefined if the values are no guesses, because they come from a protocol or from the user's own subject or payloads. */
+/**
+ * Returns the app for the options of a walk.
+ * Undefined if the values are no guesses, because they come from a protocol or from the user's own subject or payloads.
+ */
 const appOf = memoizeWeak(({ subject, payloads }: PropertyWalkOptions): App | undefined => {
   const { options } = payloads as Partial<PayloadSource>;
   if (!options || subject.hosted || !modelOf(subject)) return undefined;
@@ -83,7 +86,10 @@ function impossibleFailureIn(app: App, run: TakenRun): string | undefined {
   return `a failure of ${titleOfActor(invented.actor)}, which its code does not show; if it can fail, give the cases ${invented.cases}`;
 }
 
-/** Returns a run with a text in place of each empty id that was inferred, and without the impossible events of callbacks. */
+/**
+ * Returns a run with a text in place of each empty id that was inferred,
+ * and without the impossible events of callbacks.
+ */
 export function withoutGuesses(settings: PropertyWalkOptions, { input, stimuli }: StimulusScript): StimulusScript {
   const app = appOf(settings);
   const { run = [], impossible = [] } = (app && unlessThrown(() => followInApp(app, { input, stimuli }))) ?? {};

@@ -26,7 +26,8 @@ interface PropertyTestOptions<TMachine extends AnyStateMachine, Fixtures>
  * it('satisfies its properties', () => propertyTest(checkoutMachine, { properties, runs: 200 }));
  * ```
  * @throws Error listing each violated property with its steps, or an error from `explore`.
- * @throws SynodError `NOTHING_JUDGED` if no run took a step (with an adapter, a transition), or no run decided one of the properties.
+ * @throws SynodError `NOTHING_JUDGED` if no run took a step (with an adapter, a transition),
+ * or no run decided one of the properties.
  */
 export async function propertyTest<TMachine extends AnyStateMachine, Fixtures = void>(
   machine: TMachine | TestSubject,

@@ -146,7 +146,10 @@ class PropertyRuns {
     };
   }
 
-  /** Returns a run that has the violation and no guess. A long run often has an empty id by chance, so it is repeated without. */
+  /**
+   * Returns a run that has the violation and no guess.
+   * A long run often has an empty id by chance, so it is repeated without.
+   */
   #withoutGuess(found: ViolatingRun, walk: PropertyWalk): ViolatingRun | undefined {
     const settings = this.#settings;
     const guess = guessIn(settings, found);

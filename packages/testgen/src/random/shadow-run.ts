@@ -80,7 +80,7 @@ export class XStateShadowRun {
 const runOf = (subject: TestSubject, snapshot?: unknown) =>
   new MachineRun(subject.machine, snapshot, modelOf(subject) ?? subject);
 
-/** Compares the restored twin's step with the original's. Waits are skipped, because persisted snapshots have no timers. */
+/** Compares the restored twin's step with the original's. Waits are skipped, as persisted snapshots have no timers. */
 function differenceInStep(twin: MachineRun, stimulus: Stimulus, seen: Expectation, before: SubjectState) {
   if ('wait' in stimulus && before.timers.length > 0) return undefined;
   try {

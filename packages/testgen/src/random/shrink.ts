@@ -20,7 +20,10 @@ export interface FirstViolation extends ViolatingRun {
   readonly opening: StimulusScript | undefined;
 }
 
-/** Takes a run that looks for one violation only, and ignores other errors. `sure` is set if it has the violation without a guess. */
+/**
+ * Takes a run that looks for one violation only, and ignores other errors.
+ * `sure` is set if it has the violation without a guess.
+ */
 export function violationAfter(
   settings: PropertyWalkOptions,
   about: MachineViolation,
@@ -33,7 +36,10 @@ export function violationAfter(
   return { walk, sure: walk.found && !guessIn(settings, walk.found) ? walk.found : undefined };
 }
 
-/** Shrinks a failing run: fast-check simplifies its values, then unnecessary steps are removed. Without `drawn`, the run stays as it is. */
+/**
+ * Shrinks a failing run: fast-check simplifies its values, then unnecessary steps are removed.
+ * Without `drawn`, the run stays as it is.
+ */
 export function shrinkViolation(
   first: FirstViolation,
   settings: PropertyWalkOptions,

@@ -156,7 +156,10 @@ export class PropertyWalk {
     );
   }
 
-  /** Takes a step. A wait beyond a deadline pauses at each timer before it, since that timer may satisfy the property in time. */
+  /**
+   * Takes a step.
+   * A wait beyond a deadline pauses at each timer before it, since that timer may satisfy the property in time.
+   */
   take(stimulus: Stimulus): void {
     this.moves++;
     let rest = stimulus;
@@ -231,7 +234,8 @@ export class PropertyWalk {
       if (!MACHINE_ERRORS.test(code)) throw error;
       const isReported = loop || this.#settings.errors;
       if (isReported) this.#fail(violationOfError(error as SynodError), stimulus);
-      // An unreported error ends the run, as it would stop a real actor. A loop ends it too, because detecting it again is slow.
+      // An unreported error ends the run, as it would stop a real actor.
+      // A loop ends it too, because detecting it again is slow.
       if (loop || !isReported) this.#world = undefined;
       return undefined;
     }

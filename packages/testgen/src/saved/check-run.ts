@@ -10,7 +10,10 @@ import { describeFailure } from '../random/describe.ts';
 import { type PropertyRun, walkAgain } from '../random/replay.ts';
 import { createSubject } from '../world/subject.ts';
 
-/** The run of a regression test. For `synod property`, it has the kind of the violation, and `hosted` for a protocol's machine. */
+/**
+ * The run of a regression test.
+ * For `synod property`, it has the kind of the violation, and `hosted` for a protocol's machine.
+ */
 export type RegressionRun =
   | AppRun
   | (AppRun & { readonly command: 'property'; readonly kind: MachineViolation['kind']; readonly hosted?: boolean });

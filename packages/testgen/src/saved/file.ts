@@ -147,7 +147,10 @@ const schemaOf = (command: unknown) =>
 const fromVersion1 = ({ run, ...file }: Record<string, unknown>) =>
   run === undefined ? { ...file, command: 'property' } : { ...file, command: 'check', steps: run };
 
-/** Reads a saved run of any release. @throws SynodError `PROPERTY_REPLAY_INVALID`, naming the part; `REPLAY_VERSION`. */
+/**
+ * Reads a saved run of any release.
+ * @throws SynodError `PROPERTY_REPLAY_INVALID`, naming the part; `REPLAY_VERSION`.
+ */
 export function parseSavedRun(json: string): SavedRun {
   const value = asRecord(parseJson(json, 'The replay file', 'PROPERTY_REPLAY_INVALID'));
   if (typeof value.version === 'number' && ![1, SAVED_RUN_VERSION].includes(value.version))

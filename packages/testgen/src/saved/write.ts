@@ -17,7 +17,7 @@ import type { RegressionRun } from './check-run.ts';
 export interface RegressionTestOptions extends FileOptions {
   /** Where the options `check`, `properties` and `cases` are exported. */
   readonly exported: Readonly<Record<string, { readonly module: string; readonly name: string }>>;
-  /** Whether the test reads the machine's types, so that its pending promises get the results that the check gave them. */
+  /** Whether the test reads the machine's types, so that its pending promises get the results the check gave them. */
   readonly readsTypes?: boolean;
   /** Further options, as plain data. */
   readonly settings?: AppOptions | undefined;
@@ -71,7 +71,10 @@ export function writeRegressionTest(given: RegressionRun, options: RegressionTes
   return finishFile(lines.join('\n'), options);
 }
 
-/** Formats a run as a generated test for the adapter, or else for the machine itself. @throws SynodError `VALUE_UNWRITABLE`. */
+/**
+ * Formats a run as a generated test for the adapter, or else for the machine itself.
+ * @throws SynodError `VALUE_UNWRITABLE`.
+ */
 export function writeSystemTest(
   model: TestSubject,
   { input, steps }: Pick<PropertyRun, 'input' | 'steps'>,

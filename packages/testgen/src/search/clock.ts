@@ -8,7 +8,7 @@ const HOUR = 3_600_000;
 const DAY = 24 * HOUR;
 const series = (length: number, of: (at: number) => number) => Array.from({ length }, (_, at) => of(at));
 
-/** The waits to try, in ascending order. They reach every hour of a day, every day of a month and every month of a year. */
+/** The waits to try, ascending. They reach every hour of a day, every day of a month and every month of a year. */
 export const WAITS = [
   ...series(16, (at) => 100 * 2 ** at),
   ...series(23, (at) => (at + 1) * HOUR),
@@ -31,7 +31,10 @@ const MAX_PLACES = 3;
 /** The budget of a search, in steps and transitions of timers. */
 const MAX_WORK = 200_000;
 
-/** Finds the waits that change the result of a guard. The search itself only waits for timers, and ignores the time when it compares states. */
+/**
+ * Finds the waits that change the result of a guard.
+ * The search itself only waits for timers, and ignores the time when it compares states.
+ */
 export class ClockProbe {
   readonly #search: SharedSearch;
   #work = 0;
@@ -40,7 +43,7 @@ export class ClockProbe {
     this.#search = search;
   }
 
-  /** Yields the run with one more wait, before a step that reads the clock, for each wait with which it adds coverage. */
+  /** Yields the run with one more wait, before a step that reads the clock, for each wait that adds coverage. */
   *withWaits(input: unknown, stimuli: readonly Stimulus[]): Generator<readonly Stimulus[]> {
     for (const [at, world] of this.#readers(input, stimuli).slice(-MAX_PLACES).reverse())
       for (const wait of this.#waits(world, stimuli.slice(at))) yield stimuli.toSpliced(at, 0, { wait });

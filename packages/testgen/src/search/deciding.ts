@@ -21,8 +21,8 @@ export class RelevantContext {
   }
 
   /**
-   * Returns a state key that ignores context fields which no guard, delay or child machine reads, and the inputs of actors that are not
-   * machines.
+   * Returns a state key that ignores context fields which no guard, delay or child machine reads, and the inputs of
+   * actors that are not machines.
    */
   likeness(world: SubjectState): string {
     if (!this.isPart) return world.key;

@@ -11,8 +11,8 @@ const MANY_CHARACTERS = 10_000;
 const MANY_ACTORS = 50;
 
 /**
- * Classifies how much a step grew the state, for example by using a generated number as an array length. The text in `stimulus` is no
- * flood, because the user may have given a long one.
+ * Classifies how much a step grew the state, for example by using a generated number as an array length.
+ * The text in `stimulus` is no flood, because the user may have given a long one.
  */
 export function classifyStateGrowth(
   before: SubjectState | undefined,
@@ -27,7 +27,10 @@ export function classifyStateGrowth(
   return values > MANY_VALUES || added > MANY_CHARACTERS || actors > MANY_ACTORS ? 'much' : 'little';
 }
 
-/** Counts the values that a step has added to the contexts, such as the items of lists. Removed values count as negative. */
+/**
+ * Counts the values that a step has added to the contexts, such as the items of lists.
+ * Removed values count as negative.
+ */
 export function countAddedValues(before: SubjectState, after: SubjectState): number {
   const { were, are } = changedFields(before, after);
   return sizeOf(are, MAX_VALUES).values - sizeOf(were, MAX_VALUES).values;
@@ -35,7 +38,7 @@ export function countAddedValues(before: SubjectState, after: SubjectState): num
 
 const actorsIn = (world: SubjectState | undefined) => (world as LazySubjectState | undefined)?.open.actors;
 
-/** Returns the old and new values of the changed context fields, in the machine and in the children that it already had. */
+/** Returns the old and new values of the changed context fields, in the machine and the children it already had. */
 function changedFields(before: SubjectState | undefined, after: SubjectState) {
   const [were, are]: [unknown[], unknown[]] = [[], []];
   const compare = (old: unknown, context: unknown) => {

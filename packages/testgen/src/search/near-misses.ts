@@ -86,14 +86,20 @@ export class NearMisses {
     return this.#search.notes.oneSided(this.#timed.keys()).length > 0;
   }
 
-  /** Queues a run that threw. Errors are deduplicated by place and the first words of the cause, since the rest may quote a value. */
+  /**
+   * Queues a run that threw.
+   * Errors are deduplicated by place and the first words of the cause, since the rest may quote a value.
+   */
   threw(script: StimulusScript, { message }: Error): void {
     const key = message.replace(/ threw .*?: (\S*( \S+){0,6}).*/s, ' $1');
     if (!this.#errors.has(key)) this.#waiting.push(script);
     this.#errors.add(key);
   }
 
-  /** Yields the variants of the next near miss that add coverage, and undefined for each other one. The caller must explore each before requesting the next. */
+  /**
+   * Yields the variants of the next near miss that add coverage, and undefined for each other one.
+   * The caller must explore each before requesting the next.
+   */
   *next(): Generator<StimulusScript | undefined> {
     const miss = this.#waiting.shift();
     if (!miss || miss.guards?.every((guard) => this.#isSettled(guard))) return;
@@ -140,7 +146,10 @@ export class NearMisses {
       yield { input: guards ? withGuards(guards, other) : other, stimuli };
   }
 
-  /** Returns the number of steps after which a run adds coverage. A run that now throws a different error becomes a new near miss. */
+  /**
+   * Returns the number of steps after which a run adds coverage.
+   * A run that now throws a different error becomes a new near miss.
+   */
   #stepsToNew(script: StimulusScript, hasThrown: boolean): number | undefined {
     let world: SubjectState | undefined;
     let at = 0;

@@ -13,8 +13,8 @@ import { isNewStep, type SharedSearch } from './run.ts';
 type Move = { readonly stimulus?: Stimulus; readonly taken: SubjectStep };
 
 /**
- * Long random runs for targets too deep for breadth-first search, such as the end of a game. Each run favours a random subset of steps in
- * each state; otherwise a RESET would always come first (Groce et al., "Swarm Testing", 2012).
+ * Long random runs for targets too deep for breadth-first search, such as the end of a game. Each run favours a random
+ * subset of steps in each state; otherwise a RESET would always come first (Groce et al., "Swarm Testing", 2012).
  */
 export class RandomPlayouts {
   readonly #search: SharedSearch;

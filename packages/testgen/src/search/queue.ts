@@ -33,7 +33,9 @@ export class SearchQueue {
   readonly #costs = new WeakMap<SearchNode, number>();
   readonly #explored: SearchNode[] = [];
   readonly #large = new WeakSet<SearchNode>();
-  /** The unexplored states that were the first with their state values, or the first of their input that a wait led to. */
+  /**
+   * The unexplored states that were the first with their state values, or the first of their input that a wait led to.
+   */
   readonly #firsts = new Set<SearchNode>();
   readonly #valuesOf = memoizeWeak((_origin: object) => new Set<string>());
   /** The number of distinct states added, excluding near-duplicates that are still queued. */

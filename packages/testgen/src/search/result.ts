@@ -8,9 +8,9 @@ export interface SearchProgress {
 }
 
 /**
- * Why a search ended: everything is covered, nothing is left to explore, the named bound was reached, or it was aborted.
- * `clock` is like `exhausted`, except that a guard may have another result at a time that was not tried. `slow` means
- * that states were skipped, because their steps took too long.
+ * Why a search ended: everything is covered, nothing is left to explore, the named bound was reached, or it was
+ * aborted. `clock` is like `exhausted`, except that a guard may have another result at a time that was not tried.
+ * `slow` means that states were skipped, because their steps took too long.
  */
 export type SearchEndReason =
   | 'covered'

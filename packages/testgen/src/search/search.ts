@@ -8,9 +8,10 @@ import type { CoverageSearchResult, SearchProgress } from './result.ts';
 import { runPhase } from './slice.ts';
 
 /**
- * Explores a machine until all targets are covered or a bound is reached. The order is breadth-first, but repeats of a state value get
- * lower priority, so an ever-growing context cannot starve other states. States that add coverage come first. With `sendToChildren`, it
- * then sends events directly to child machines. It yields periodically, so that the caller can show progress.
+ * Explores a machine until all targets are covered or a bound is reached. The order is breadth-first, but repeats of a
+ * state value get lower priority, so an ever-growing context cannot starve other states. States that add coverage come
+ * first. With `sendToChildren`, it then sends events directly to child machines. It yields periodically, so that the
+ * caller can show progress.
  */
 export function* searchForCoverage(
   subject: TestSubject,

@@ -10,7 +10,10 @@ import type { SearchBounds } from './bounds.ts';
 const SLICE_UNITS = 200;
 const SLICE_MS = 200;
 
-/** A unit, such as the steps from one state, may take this share of the time limit, or `MIN_UNIT_SECONDS` if that is more, but never more than the limit. */
+/**
+ * A unit of work, such as the steps from one state, may take this share of the time limit, or `MIN_UNIT_SECONDS` if
+ * that is more, but never more than the limit.
+ */
 const UNIT_SHARE = 1 / 6;
 const MIN_UNIT_SECONDS = 10;
 
@@ -50,7 +53,10 @@ export function* runPhase<T>(
 const CALL = new Script('run()');
 let scope: { run?: () => unknown } | undefined;
 
-/** Returns undefined if `run` was interrupted. V8 then skips its `finally` blocks, so this function resets what those would. */
+/**
+ * Returns undefined if `run` was interrupted.
+ * V8 then skips its `finally` blocks, so this function resets what those would.
+ */
 function withTimeout<T>(run: () => T, timeout: number): T | undefined {
   const { stackTraceLimit } = Error;
   scope ??= createContext({});

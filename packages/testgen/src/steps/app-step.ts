@@ -44,7 +44,10 @@ export const APP_STEP_SCHEMA = v.union(
   'expected a step of a run',
 );
 
-/** The cause of a step: a user, a callback or observable, a fault, an abandoned call, or the app's own timers, promises and messages. */
+/**
+ * The cause of a step: a user, a callback or observable, a fault, an abandoned call, or the app's own timers,
+ * promises and messages.
+ */
 export type StepCause = 'outside' | 'source' | 'fault' | 'abandoned' | 'app';
 
 export function causeOf(step: AppStep): StepCause {

@@ -21,20 +21,26 @@ export interface ModelStep<Context = MachineContext, Event = AnyEventObject> {
 export type IdNames = readonly string[] | Readonly<Record<string, readonly string[]>>;
 
 /**
- * The system that a generated test drives: an XState machine or, through a custom adapter, a class, an HTTP service or a page. Only `start`
- * and `observe` are required. A test that needs a missing method fails and names it.
+ * The system that a generated test drives: an XState machine or, through a custom adapter, a class, an HTTP service or
+ * a page. Only `start` and `observe` are required. A test that needs a missing method fails and names it.
  */
 export interface Implementation {
   /** `from` has the state and the whole context, if the run has a starting point. */
   start(input: unknown, from?: StartingPoint): void | Promise<void>;
   /**
-   * Its result is checked only if the implementation has `expectedResult`. `callerOf(event)` is the user to act as. A concurrent command
-   * comes with the number of its `client`, from 0.
+   * Its result is checked only if the implementation has `expectedResult`.
+   * `callerOf(event)` is the user to act as. A concurrent command comes with the number of its `client`, from 0.
    */
   send?(event: EventObject, client?: number): unknown;
-  /** Returns what `send` should return, or throws what it should throw. `anything` matches any returned value. It must be pure. */
+  /**
+   * Returns what `send` should return, or throws what it should throw.
+   * `anything` matches any returned value. It must be pure.
+   */
   expectedResult?(step: ModelStep): unknown;
-  /** The fields that hold ids which the system makes. Each id is bound to the model's when first seen, and replaces it in later steps. */
+  /**
+   * The fields that hold ids which the system makes.
+   * Each id is bound to the model's when first seen, and replaces it in later steps.
+   */
   readonly idFields?: IdNames;
   /** Turns a large number into a well-formed id that no record has. Default: imitates the ids seen so far. */
   unknownId?(serial: number, kind: string): string | number | bigint;
@@ -53,8 +59,9 @@ export interface Implementation {
   relay?(actor: ActorPath, event: EventObject): void | Promise<void>;
   next?(actor: ActorPath, value: unknown): void | Promise<void>;
   /**
-   * Returns the current state, and the actions and events since the last call. Omitted fields are not checked, but a test that compares
-   * nothing fails. `expected` has the whole context; use it to wait for a result, never as the result.
+   * Returns the current state, and the actions and events since the last call. Omitted fields are not checked, but a
+   * test that compares nothing fails. `expected` has the whole context; use it to wait for a result, never as the
+   * result.
    */
   observe(expected?: Expectation): Expectation | Promise<Expectation>;
   /** The first argument of each `meta.test` in the model, such as a page. Without this member, they do not run. */
@@ -72,7 +79,10 @@ export type StateAssertion = (expected: Expectation) => unknown;
 
 /** An implementation with assertions in place of `observe`. */
 interface AssertingImplementation extends Omit<Implementation, 'observe'> {
-  /** Assertions by state, such as `paying.card`. Those of all active states run after each step; `*` runs if there are none. */
+  /**
+   * Assertions by state, such as `paying.card`.
+   * Those of all active states run after each step; `*` runs if there are none.
+   */
   readonly states: Readonly<Record<string, StateAssertion>>;
   readonly observe?: undefined;
 }
@@ -97,7 +107,10 @@ export type AnyImplementation =
   | AssertingImplementation
   | ResultImplementation;
 
-/** Creates a fresh instance of the system under test, once per test. Under Playwright, `fixtures` has `page`, `context` and `request`. */
+/**
+ * Creates a fresh instance of the system under test, once per test.
+ * Under Playwright, `fixtures` has `page`, `context` and `request`.
+ */
 export type Adapter<Fixtures = void> = (fixtures: Fixtures) => Implementation | Promise<Implementation>;
 
 /** An adapter with assertions for each state in place of `observe`. */

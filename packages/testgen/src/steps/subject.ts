@@ -65,27 +65,40 @@ export interface SubjectStep {
 /** An XState v5 machine as a pure transition system. */
 export interface TestSubject {
   readonly machine: AnyStateMachine;
-  /** True for a protocol's machine, which expects a timestamp `at` on every event, including timer events. In tests it is always 0. */
+  /**
+   * True for a protocol's machine, which expects a timestamp `at` on every event, including timer events.
+   * In tests it is always 0.
+   */
   readonly hosted: boolean;
   /** The chart of the machine, and of each child machine that it can invoke, by path. */
   readonly charts: ReadonlyMap<ActorPath, Chart>;
   /**
-   * @throws SynodError, each with the place in the chart: `GUARD_THREW`, `ACTION_THREW`, `CONTEXT_THREW`, `MACHINE_LOOPS`,
-   * `IMPLEMENTATION_MISSING` (a guard or a delay), `ACTOR_MISSING` (the target of an event), `SYSTEM_ID_TAKEN`, `DELAY_INVALID`,
-   * `NOT_DETERMINISTIC` and `CONTEXT_MUTATED` (found by taking each transition's first step twice), `STATE_CYCLIC`.
+   * @throws SynodError, each with the place in the chart: `GUARD_THREW`, `ACTION_THREW`, `CONTEXT_THREW`,
+   * `MACHINE_LOOPS`, `IMPLEMENTATION_MISSING` (a guard or a delay), `ACTOR_MISSING` (the target of an event),
+   * `SYSTEM_ID_TAKEN`, `DELAY_INVALID`, `NOT_DETERMINISTIC` and `CONTEXT_MUTATED` (found by taking each transition's
+   * first step twice), `STATE_CYCLIC`.
    */
   start(input: unknown): SubjectStep;
-  /** Pure: equal arguments give equal results. @throws SynodError as `start`, `ACTOR_NOT_RUNNING` and `EVENT_INVALID`. */
+  /**
+   * Pure: equal arguments give equal results.
+   * @throws SynodError as `start`, `ACTOR_NOT_RUNNING` and `EVENT_INVALID`.
+   */
   step(world: SubjectState, stimulus: Stimulus): SubjectStep;
-  /** Lists what can happen without an external event: the next timer fires, or a running actor finishes, fails or sends something. */
+  /**
+   * Lists what can happen without an external event: the next timer fires, or a running actor finishes,
+   * fails or sends something.
+   */
   pending(world: SubjectState): readonly PendingStimulus[];
   /**
-   * Returns the event types for which an active state has a transition, in document order and ignoring guards. It includes unexpanded
-   * wildcards (`*`, `key.*`) and forbidden events (`HELLO: undefined`). XState's own events (`xstate.*`) are left to `pending`. `actor`
-   * selects a child machine.
+   * Returns the event types for which an active state has a transition, in document order and ignoring guards. It
+   * includes unexpanded wildcards (`*`, `key.*`) and forbidden events (`HELLO: undefined`). XState's own events
+   * (`xstate.*`) are left to `pending`. `actor` selects a child machine.
    */
   accepts(world: SubjectState, actor?: ActorPath): readonly string[];
-  /** Returns a stimulus once for each combination of results of the guards that the app provides later. Absent if there are no such guards. */
+  /**
+   * Returns a stimulus once for each combination of results of the guards that the app provides later.
+   * Absent if there are no such guards.
+   */
   guardVariants?(world: SubjectState, stimulus: Stimulus): readonly Stimulus[];
   /** Like `guardVariants`, for the guards that are evaluated at the start. */
   inputVariants?(input: unknown): readonly unknown[];
@@ -112,7 +125,10 @@ export interface Payloads {
   readonly inputs: readonly unknown[];
   /** Absent if events have no callers. */
   readonly callers?: CallerSource | undefined;
-  /** Returns events of one type, simplest first. They may use values from the context. `to` is the receiving child machine, if any. */
+  /**
+   * Returns events of one type, simplest first.
+   * They may use values from the context. `to` is the receiving child machine, if any.
+   */
   events(type: string, world: SubjectState, limit: number, to?: ActorView): readonly EventObject[];
   /** Returns candidate outputs, errors, sent events or yielded values for an actor, depending on `kind`. */
   values(

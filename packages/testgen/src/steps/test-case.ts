@@ -5,12 +5,15 @@ import type { GuardResults } from '../values/guarded-input.ts';
 
 export type { ActorPath, AnyEvent, GuardResults };
 
-/** The action that a test step performs on the machine. `guards` holds for this step only, and `by` is the caller of `send`. */
+/**
+ * The action that a test step performs on the machine.
+ * `guards` holds for this step only, and `by` is the caller of `send`.
+ */
 export type Stimulus = (ActorStep | WaitStep) & { readonly guards?: GuardResults; readonly by?: unknown };
 
 /**
- * The expected result of a step. If omitted, `state` is not checked; `actions`, `emitted` and `told` must be empty; and `context` and
- * `actors` must be unchanged. Fields that the implementation does not report are not checked.
+ * The expected result of a step. If omitted, `state` is not checked; `actions`, `emitted` and `told` must be empty; and
+ * `context` and `actors` must be unchanged. Fields that the implementation does not report are not checked.
  */
 export interface Expectation {
   readonly state?: StateValue;
@@ -29,7 +32,10 @@ export interface Expectation {
   readonly actors?: readonly { readonly path: ActorPath; readonly input?: unknown }[];
 }
 
-/** A step of a test. `result` is the machine's expected output, because `output` belongs to the actor that a `done` step finishes. */
+/**
+ * A step of a test.
+ * `result` is the machine's expected output, because `output` belongs to the actor that a `done` step finishes.
+ */
 export type TestStep = Stimulus &
   Omit<Expectation, 'output'> & {
     readonly result?: unknown;

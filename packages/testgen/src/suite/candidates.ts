@@ -28,8 +28,8 @@ export function candidateTestOf(
 }
 
 /**
- * Builds candidate tests from the shortest run to each target. Steps that leave a state unchanged are chained, so that one test checks all
- * events that the state ignores.
+ * Builds candidate tests from the shortest run to each target.
+ * Steps that leave a state unchanged are chained, so that one test checks all events that the state ignores.
  */
 export function candidateTests(
   coverage: CoverageTracker,

@@ -2,8 +2,8 @@ import { greedyCover } from '../targets/greedy-cover.ts';
 import type { CandidateTest } from './candidates.ts';
 
 /**
- * Selects few tests that cover all targets, by greedy set cover. Ties go to the shorter test, then to the earlier one. Redundant tests are
- * then removed, and each target is credited to the shortest test that covers it, in `fresh`.
+ * Selects few tests that cover all targets, by greedy set cover. Ties go to the shorter test, then to the earlier one.
+ * Redundant tests are then removed, and each target is credited to the shortest test that covers it, in `fresh`.
  * `order` gives the position of each target.
  */
 export function selectTests(plans: readonly CandidateTest[], order: ReadonlyMap<string, number>) {

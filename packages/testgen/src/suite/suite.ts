@@ -77,7 +77,10 @@ function leading(own: readonly CoverageTarget[], steps: readonly SearchStep[]): 
 /** The smallest time step, in milliseconds. */
 const INSTANT = 1;
 
-/** Splits the suite's first wait for each delayed transition in two, to check that the transition does not fire a millisecond early. */
+/**
+ * Splits the suite's first wait for each delayed transition in two,
+ * to check that the transition does not fire a millisecond early.
+ */
 function waitSplitter(subject: TestSubject) {
   const done = new Set<string>();
   return (before: SubjectState, step: SearchStep): readonly SearchStep[] => {

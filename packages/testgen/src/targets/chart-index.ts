@@ -62,7 +62,8 @@ export class ChartIndex {
   }
 
   /**
-   * Returns the states that are certainly active after a transition. For a targetless one, these are its source and the source's ancestors.
+   * Returns the states that are certainly active after a transition.
+   * For a targetless one, these are its source and the source's ancestors.
    */
   entered(ref: TransitionRef): ReadonlySet<string> {
     return entryOf(this.#entered, ref, () => {
@@ -104,7 +105,10 @@ export const selfAndDescendants = (state: IndexedState): readonly IndexedState[]
   ...state.children.flatMap(selfAndDescendants),
 ];
 
-/** Returns a state and the descendants entered by default: initial children and all regions. For a history state, returns its parent. */
+/**
+ * Returns a state and the descendants entered by default: initial children and all regions.
+ * For a history state, returns its parent.
+ */
 export function defaultEntryStates(at: IndexedState): readonly IndexedState[] {
   if (at.state.kind === 'history') return at.parent ? [at.parent] : [];
   if (at.state.kind === 'parallel') return [at, ...substatesOf(at).flatMap(defaultEntryStates)];

@@ -22,7 +22,10 @@ export interface DeadChartParts {
   readonly transitions: ReadonlyMap<TransitionRef, string>;
 }
 
-/** Finds the unreachable parts of a chart. The analysis is conservative: it never reports a reachable part. `known` lists states that are reached. */
+/**
+ * Finds the unreachable parts of a chart.
+ * The analysis is conservative: it never reports a reachable part. `known` lists states that are reached.
+ */
 export function findDeadChartParts(index: ChartIndex, known: readonly string[] = []): DeadChartParts {
   const dead = new Map<TransitionRef, string>();
   for (const [ref, indexed] of index.transitions) {

@@ -27,7 +27,7 @@ export interface ReachabilityGoal {
  */
 export type TransitionPredecessors = ReadonlyMap<ActorPath, ReadonlyMap<TransitionRef, TransitionRef>>;
 
-/** The chart of one machine, with the parts that the runs have reached, regardless of the requested kinds of coverage. */
+/** The chart of one machine, with the parts that runs have reached, regardless of the requested kinds of coverage. */
 export interface TrackedChart {
   readonly actor: ActorPath;
   readonly index: ChartIndex;
@@ -138,7 +138,7 @@ export class CoverageTracker {
     }
   }
 
-  /** Returns all targets that a step covers, including already covered ones, and the updated history for pair coverage. */
+  /** Returns all targets that a step covers, even those already covered, and the updated history for pair coverage. */
   take(
     trail: TransitionPredecessors,
     stimulus: Stimulus | undefined,

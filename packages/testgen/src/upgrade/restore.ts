@@ -31,7 +31,9 @@ export const IDLE_HOST: ActorHost = {
   inspect() {},
 };
 
-/** Returns a function that restores a record in a machine. It throws if the result cannot be stored, or lacks a field. */
+/**
+ * Returns a function that restores a record in a machine. It throws if the result cannot be stored, or lacks a field.
+ */
 export function restorerOf(
   machine: AnyStateMachine,
   options: Versions & PayloadOptions,

@@ -69,7 +69,8 @@ interface Reached extends RunNode<Stimulus> {
 }
 
 /**
- * Restores each stored entity in the new machine, and repeats its recorded steps there. It runs no effect, and writes nothing.
+ * Restores each stored entity in the new machine, and repeats its recorded steps there.
+ * It runs no effect, and writes nothing.
  * @throws SynodError `UPGRADE_FAILED` if an unfinished entity would not restore, with the report in `details.report`;
  * `UPGRADE_UNCHECKED` if there are no entities; `MIGRATION_INVALID`.
  */

@@ -19,7 +19,7 @@ const MIN_SAVED = 240;
 const TEST_FIELDS = ['input', 'start'];
 const MIN_FIELD_LENGTH = 31;
 
-/** Declares recurring values once. The tests are formatted twice: to count their values, and again after `assignNames`. */
+/** Declares recurring values once. The tests are formatted twice: to count their values, and after `assignNames`. */
 export class FileConstants {
   /** The types that the declarations name. */
   readonly types = new Set<string>();
@@ -59,8 +59,8 @@ export class FileConstants {
   }
 
   /**
-   * Ends the counting. Names are numbered, so none is a keyword. `previous` has the values of the file that is being replaced, by
-   * `constantKey`. They keep their names, or stay in place if they had none.
+   * Ends the counting. Names are numbered, so none is a keyword. `previous` has the values of the file that is being
+   * replaced, by `constantKey`. They keep their names, or stay in place if they had none.
    */
   assignNames(previous: ReadonlyMap<string, string | undefined>): void {
     this.#names = new Map();

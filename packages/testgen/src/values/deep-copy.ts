@@ -1,6 +1,6 @@
 /**
- * Deep-copies arrays, plain objects, maps, sets and dates, so that a machine cannot mutate the original. Other values, such as class
- * instances, are shared because they cannot be copied faithfully.
+ * Deep-copies arrays, plain objects, maps, sets and dates, so that a machine cannot mutate the original.
+ * Other values, such as class instances, are shared because they cannot be copied faithfully.
  */
 export function deepCopy<T>(value: T): T {
   return (copyOfChain(value, MAX_CHAIN) ?? copyOf(value, new Map())) as T;
@@ -8,7 +8,10 @@ export function deepCopy<T>(value: T): T {
 
 const MAX_CHAIN = 4;
 
-/** Copies a short chain of plain objects, such as most events. It has neither cycles nor shared parts. Returns undefined for other values. */
+/**
+ * Copies a short chain of plain objects, such as most events.
+ * It has neither cycles nor shared parts. Returns undefined for other values.
+ */
 function copyOfChain(value: unknown, depth: number): Fields | undefined {
   if (depth === 0 || !value || Object.getPrototypeOf(value) !== Object.prototype) return undefined;
   const copy: Fields = {};

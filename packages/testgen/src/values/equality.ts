@@ -32,8 +32,8 @@ function isOpaque(value: object): boolean {
 }
 
 /**
- * Compares by value. Beyond `canonical`, it honours `anything`, and compares the bytes of buffers and the class and fields of each expected
- * error. `onOpaque` gets each expected object of which only the class was compared.
+ * Compares by value. Beyond `canonical`, it honours `anything`, and compares the bytes of buffers and the class and
+ * fields of each expected error. `onOpaque` gets each expected object of which only the class was compared.
  */
 export function matches(expected: unknown, actual: unknown, onOpaque?: (part: object) => void): boolean {
   return new Comparison(onOpaque).matches(expected, actual);

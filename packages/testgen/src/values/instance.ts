@@ -2,8 +2,8 @@ import { isObject, isPlain, isPlainObject } from '@synod/protocol/internal';
 import { ActorStandIn } from '@synod/statechart/internal';
 
 /**
- * Matches any instance of the named class that has these fields, or these items if it is iterable. With it, a generated test need not
- * import the class.
+ * Matches any instance of the named class that has these fields, or these items if it is iterable.
+ * With it, a generated test need not import the class.
  */
 export function instance(className: string, holds: object): object {
   const prototype = { constructor: { name: className } };
@@ -15,12 +15,15 @@ export function instance(className: string, holds: object): object {
 }
 
 /**
- * Creates a stand-in for an actor reference that is passed to the machine. Events sent to it appear in `told` under `id`. Its snapshot has
- * `context`.
+ * Creates a stand-in for an actor reference that is passed to the machine.
+ * Events sent to it appear in `told` under `id`. Its snapshot has `context`.
  */
 export const actor = (id: string, context?: unknown): object => new ActorStandIn(id, context);
 
-/** Matches any value. Generated tests use it for values that are nondeterministic or cannot be written, such as functions. */
+/**
+ * Matches any value.
+ * Generated tests use it for values that are nondeterministic or cannot be written, such as functions.
+ */
 export const anything: object = Object.freeze({ anything: true });
 
 /** Masks the parts of `actual` where `expected` has `anything`. */

@@ -35,8 +35,8 @@ export interface SourceLiteral {
 
 interface LiteralOptions extends Partial<LiteralPosition> {
   /**
-   * Whether the value is only compared, not passed to the machine. If so, it may use `instance('Card', { … })` for class instances and
-   * `anything` for unwritable parts.
+   * Whether the value is only compared, not passed to the machine.
+   * If so, it may use `instance('Card', { … })` for class instances and `anything` for unwritable parts.
    */
   readonly expected?: boolean;
   /** The constants that replace recurring parts. */
@@ -44,8 +44,8 @@ interface LiteralOptions extends Partial<LiteralPosition> {
 }
 
 /**
- * Formats a value as TypeScript, including dates, maps, sets, bigints, bytes, errors and special numbers. Unwritable parts are listed, and
- * appear as `undefined`, or as `anything` in an expectation.
+ * Formats a value as TypeScript, including dates, maps, sets, bigints, bytes, errors and special numbers.
+ * Unwritable parts are listed, and appear as `undefined`, or as `anything` in an expectation.
  */
 export function literal(value: unknown, options: LiteralOptions = {}): SourceLiteral {
   const { constants, expected = false, indent = 0, before = 0, place = '' } = options;
@@ -55,7 +55,10 @@ export function literal(value: unknown, options: LiteralOptions = {}): SourceLit
   return { text, unwritable: writer.unwritable, helpers: writer.helpers };
 }
 
-/** As a constant, equal parts of one payload would be the same object, and a machine that mutates one row of a board would change all. */
+/**
+ * Keeps the repeated parts of a payload inline. As a constant, equal parts of one payload would be the same object, and
+ * a machine that mutates one row of a board would change all.
+ */
 function keepRepeatedPartsInline(payload: unknown, constants: FileConstants): void {
   const seen = new Set<string>();
   const use: FileConstants['use'] = ({ text, format }) => {
@@ -141,7 +144,9 @@ class Writer extends LiteralWriter {
     return this.#expected ? this.#helper('anything') : 'undefined';
   }
 
-  /** Formats a class instance as an expression that is equal to it by value. ts-jest miscompiles `super` in a `#method`. */
+  /**
+   * Formats a class instance as an expression that is equal to it by value. ts-jest miscompiles `super` in a `#method`.
+   */
   private instance(value: object, at: LiteralPosition): string {
     const name = value.constructor?.name ?? '';
     const flags = value as Readonly<Record<string, unknown>> & Iterable<[unknown, unknown]>;

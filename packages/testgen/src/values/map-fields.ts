@@ -1,6 +1,6 @@
 import { isPlainObject } from '@synod/protocol/internal';
 
-/** Maps the items of an array or the fields of an object into a plain copy. Returns the value itself if none changes. */
+/** Maps an array's items or an object's fields into a plain copy. Returns the value itself if none changes. */
 export function mapFields(value: object, map: (part: unknown) => unknown): object {
   if (Array.isArray(value)) {
     const items = value.map((item) => map(item));

@@ -2,7 +2,10 @@
 
 import { asRecord } from './as-record.ts';
 
-/** The global object outside the sandbox of a test runner. Inside Jest's sandbox, `process` is a copy that gets no events. */
+/**
+ * The global object outside the sandbox of a test runner.
+ * Inside Jest's sandbox, `process` is a copy that gets no events.
+ */
 export const hostGlobal: typeof globalThis =
   globalThis.process?.getBuiltinModule?.('node:vm').runInThisContext('globalThis') ?? globalThis;
 

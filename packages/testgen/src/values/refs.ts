@@ -9,7 +9,10 @@ type AnyFunction = (...args: never) => unknown;
 
 const firstOf = new Map<string, AnyFunction>();
 
-/** Interns functions by name and source, so that closures recreated in each step, like `() => save(context.id)`, compare equal. */
+/**
+ * Interns functions by name and source, so that closures recreated in each step, like `() => save(context.id)`,
+ * compare equal.
+ */
 export const internFunction = memoizeWeak(
   (value: AnyFunction): AnyFunction =>
     isStub(value) ? value : entryOf(firstOf, `${value.name} ${String(value)}`, () => value),
@@ -28,7 +31,7 @@ export function withActorPaths(value: unknown): unknown {
   return mapped === entries ? value : new Map(mapped);
 }
 
-/** Interns all functions nested in a class instance, such as an Observable, so that it can be compared by its fields. */
+/** Interns all functions nested in a class instance, such as an Observable, so that it can be compared by fields. */
 export function withInternedFunctions(value: object, done = new Map<object, object>()): object {
   const known = done.get(value);
   if (known) return known;

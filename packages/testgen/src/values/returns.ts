@@ -17,7 +17,10 @@ const byResult = new Map<string, FunctionStub>();
 const stubs = new Set<unknown>();
 const recording = new ScopedValue<Map<FunctionStub, Set<string>>>();
 
-/** Creates a stub function that returns `result`, or the entry of `except` for its first argument. Equal arguments give the same stub. */
+/**
+ * Creates a stub function that returns `result`, or the entry of `except` for its first argument.
+ * Equal arguments give the same stub.
+ */
 export function returns(result?: unknown, except?: FunctionStub['except']): FunctionStub {
   const key = canonical([result, except]);
   const answer = (first?: unknown): unknown => {

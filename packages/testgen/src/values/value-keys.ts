@@ -70,7 +70,10 @@ export class ValueKeys {
     return id;
   }
 
-  /** Like `of`, but does not cache a copy of an earlier value. Most new contexts are such copies, and a `WeakMap` is slow to fill. */
+  /**
+   * Like `of`, but does not cache a copy of an earlier value.
+   * Most new contexts are such copies, and a `WeakMap` is slow to fill.
+   */
   ofShortLived(value: unknown): number {
     if (this.#recent && this.#recent.value === value) return this.#recent.node.id;
     if (!isPlainObject(value) || this.#nodes.has(value)) return this.of(value);
@@ -108,7 +111,7 @@ export class ValueKeys {
     return isObject(value) ? this.#nodeOf(value).id : this.#values.of(value);
   }
 
-  /** Identifies a function by how it differs from the first with its source. So the modules that both use are not read. */
+  /** Identifies a function by how it differs from the first with its source. So modules that both use are not read. */
   #readFunction(fn: object): number {
     const source = this.#values.of(fn);
     const first = this.#firstFunctions.get(source) ?? fn;

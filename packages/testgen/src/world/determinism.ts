@@ -16,7 +16,8 @@ const placeOf = ({ transitions }: SubjectStep): string => {
 };
 
 /**
- * Returns set keys for a step's transitions. The root's transitions have stable identity; those of children may not, so they use strings.
+ * Returns set keys for a step's transitions.
+ * The root's transitions have stable identity; those of children may not, so they use strings.
  */
 const marksOf = ({ transitions }: SubjectStep, before: unknown): readonly unknown[] =>
   before === undefined
@@ -55,7 +56,10 @@ export class DeterminismCheck {
     return this.#twinning.size > 0;
   }
 
-  /** @throws SynodError `NOT_DETERMINISTIC` if a step has two results, and for each later step with its transitions; `CONTEXT_MUTATED`. */
+  /**
+   * @throws SynodError `NOT_DETERMINISTIC` if a step has two results, and for each later step with its transitions;
+   * `CONTEXT_MUTATED`.
+   */
   check(taken: LazySubjectStep, before: LazySubjectState | undefined, again: () => LazySubjectStep): void {
     // A guard also runs in steps that take no new transition.
     if (before && this.#hasWritingGuard) assertKept(this.#machine, before.open, this.#keys, taken);

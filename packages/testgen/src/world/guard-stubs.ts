@@ -8,7 +8,10 @@ import { ScopedValue } from '../values/scoped.ts';
 
 type Guard = (...args: unknown[]) => boolean;
 
-/** Chooses the result of a stub. `usual` is the constant that its placeholder returns. Undefined leaves the guard as the machine has it. */
+/**
+ * Chooses the result of a stub.
+ * `usual` is the constant that its placeholder returns. Undefined leaves the guard as the machine has it.
+ */
 type Chooser = (name: string, usual: boolean | undefined) => boolean | undefined;
 
 const choose = new ScopedValue<Chooser>();
@@ -47,8 +50,9 @@ export const withGuardResults = <T>(results: GuardResults | undefined, step: () 
 const MAX_COMBINATIONS = 64;
 
 /**
- * Returns the combinations of results for the stubs that a step evaluates, by taking it once for each. A placeholder's own result is not
- * listed; undefined stands for an empty list. Combinations that make the machine loop are dropped, because real guards may exclude them.
+ * Returns the combinations of results for the stubs that a step evaluates, by taking it once for each. A placeholder's
+ * own result is not listed; undefined stands for an empty list. Combinations that make the machine loop are dropped,
+ * because real guards may exclude them.
  */
 export function guardResultsOf(step: () => unknown): readonly (GuardResults | undefined)[] {
   const [found, looping]: [(GuardResults | undefined)[], GuardResults[]] = [[], []];

@@ -43,7 +43,7 @@ interface ModelOptions {
   readonly hosted?: boolean;
   /** For a changed copy of a machine: the original, whose source code names its constants and error classes. */
   readonly original?: AnyStateMachine;
-  /** The id of the root actor in an app. With it, reducers and the custom actions that only log, throw or send are run. */
+  /** The root actor's id in an app. With it, reducers and the custom actions that only log, throw or send are run. */
   readonly appId?: string;
   /** The objects that properties compare by identity. */
   readonly constants?: readonly object[];

@@ -10,7 +10,10 @@ const fieldsOf = (instance: object) =>
     return isPlain(field) ? Object.entries(field).flat() : [field];
   });
 
-/** Notices steps that change private fields in place. Such a change cannot be undone, so it reaches all states with the instance. */
+/**
+ * Notices steps that change private fields in place.
+ * Such a change cannot be undone, so it reaches all states with the instance.
+ */
 export class PrivateFieldWatch {
   /** The names of the classes whose instances have changed. */
   readonly changed = new Set<string>();

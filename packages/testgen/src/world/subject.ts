@@ -18,9 +18,9 @@ import { runningDescendants } from './observe.ts';
 import type { LazySubjectState } from './world.ts';
 
 /**
- * Wraps an XState v5 machine as a pure transition system with virtual time. Child machines run normally, and stand-ins replace all other
- * actors. Custom actions are recorded but not executed, unless they only mutate the context. For a changed copy of a machine, pass the
- * original's subject as the options: its source code names the classes of errors.
+ * Wraps an XState v5 machine as a pure transition system with virtual time. Child machines run normally, and stand-ins
+ * replace all other actors. Custom actions are recorded but not executed, unless they only mutate the context. For a
+ * changed copy of a machine, pass the original's subject as the options: its source code names the classes of errors.
  */
 export function createSubject(
   machine: AnyStateMachine,

@@ -5,8 +5,8 @@ import { maskedContexts } from './masked.ts';
 import type { LazySubjectStep } from './world.ts';
 
 /**
- * Returns whether two results of a step differ only in individual strings and numbers in contexts, such as ids from a module's counter. If
- * so, masks these values with `anything`.
+ * Returns whether two results of a step differ only in individual strings and numbers in contexts, such as ids from a
+ * module's counter. If so, masks these values with `anything`.
  */
 export function maskNondeterminism(one: LazySubjectStep, other: LazySubjectStep, values: ValueInterner): boolean {
   if (canonical(besideContexts(one)) !== canonical(besideContexts(other))) return false;
@@ -38,7 +38,10 @@ const besideContexts = ({ world, transitions, guards, seen }: LazySubjectStep): 
 
 const DIFFERENT = Symbol('different');
 
-/** Returns `a` with `anything` wherever `b` has a different string or number, or `DIFFERENT` if they differ in any other way. */
+/**
+ * Returns `a` with `anything` wherever `b` has a different string or number,
+ * or `DIFFERENT` if they differ in any other way.
+ */
 function commonOf(a: unknown, b: unknown, values: ValueInterner): unknown {
   if (values.of(a) === values.of(b)) return a;
   if (typeof a !== typeof b) return DIFFERENT;

@@ -10,7 +10,8 @@ import type { StateKeys } from './key.ts';
 import { maskedContextOf } from './masked.ts';
 import { observeStep, runningDescendants } from './observe.ts';
 
-// These classes compute their fields lazily: most states that a search reaches are duplicates, and most steps end up in no test.
+// These classes compute their fields lazily: most states that a search reaches are duplicates,
+// and most steps end up in no test.
 
 /** A machine's state, with the internal data needed to take further steps. */
 export class LazySubjectState implements SubjectState {
@@ -148,7 +149,10 @@ const forbiddenIn = ({ config, transitions, states }: AnyStateNode): readonly ob
   ...Object.values(states).flatMap(forbiddenIn),
 ];
 
-/** Names the transitions that forbid an event, such as `PAY: undefined`. `GET: {}` is not one: it accepts an event that only reads. */
+/**
+ * Names the transitions that forbid an event, such as `PAY: undefined`.
+ * `GET: {}` is not one: it accepts an event that only reads.
+ */
 const forbiddenTransitionsOf = memoizeWeak(
   (machine: AnyStateMachine): ReadonlySet<string> => new Set(forbiddenIn(machine.root).map(transitionRefs(machine))),
 );

@@ -59,7 +59,10 @@ export class FilePreamble {
     return [...head, ...this.statements.filter(isMock), loading].join('\n');
   }
 
-  /** Returns the expression by which a test reads a constant of the statements. In CommonJS, those that wait run in a function. */
+  /**
+   * Returns the expression by which a test reads a constant of the statements.
+   * In CommonJS, those that wait run in a function.
+   */
   use(name: string): string {
     if (!this.#syntax.isCommonJs || !this.statements.some((text) => /\bawait /.test(text))) return name;
     this.#awaited.add(name);
@@ -160,6 +163,9 @@ const PATH_SETTINGS: Readonly<Record<string, string>> = {
   jest: 'Jest must know them, too: with moduleNameMapper.',
 };
 
-/** Whether the runner may be unable to import the machine: a variable, JSON with comments, CommonJS in TypeScript, or code for a bundler. */
+/**
+ * Whether the runner may be unable to import the machine: a variable, JSON with comments, CommonJS in TypeScript,
+ * or code for a bundler.
+ */
 const needsLoader = ({ module, runner, isLocal = false }: FileOptions): boolean =>
   isLocal || /\.(cts|jsonc?)$/i.test(module) || (runner === 'node' && /^[./]/.test(module));

@@ -44,7 +44,10 @@ export const timeoutOfTest = ({ steps }: Pick<TestCase, 'steps'>): number =>
     steps.reduce((sum, step) => sum + STEP_MS + ('wait' in step ? Math.ceil(step.wait) : 0), START_MS),
   );
 
-/** Formats a group with one test, which calls `play` with `args`. It has a timeout, and gets fixtures, only with a custom adapter. */
+/**
+ * Formats a group with one test, which calls `play` with `args`.
+ * It has a timeout, and gets fixtures, only with a custom adapter.
+ */
 export function formatTest(runner: RunnerSyntax, heading: string, title: string, args: string, ms?: number): string {
   const { describe, it, fixtures, timeout } = runner;
   const where = ms === undefined ? undefined : timeout;

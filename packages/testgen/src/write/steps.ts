@@ -20,7 +20,10 @@ export class TestSourceWriter {
     this.constants = constants;
   }
 
-  /** Returns the source code that was just formatted for a test, or nothing if the test must pass an unwritable value to the machine. */
+  /**
+   * Returns the source code that was just formatted for a test, or nothing if the test must pass an unwritable value to
+   * the machine.
+   */
   test(name: string, text: string): readonly string[] {
     const unwritable = this.unwritable.splice(0);
     if (unwritable.length === 0) return [text];

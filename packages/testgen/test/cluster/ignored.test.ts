@@ -6,8 +6,8 @@ import { describe, expect, it } from 'vitest';
 import { assign, setup } from 'xstate';
 import { clusterOf } from '../../src/cluster/cluster.ts';
 
-// A model that ignores a field which affects behaviour. The checker then finds an impossible run: it merges `b` after `b.flip` with an
-// earlier `b` in which `luck` was true.
+// A model that ignores a field which affects behaviour.
+// The checker then finds an impossible run: it merges `b` after `b.flip` with an earlier `b` in which `luck` was true.
 
 const go = v.strictObject({ type: v.literal('Go') });
 const ask = v.strictObject({ type: v.literal('Ask') });

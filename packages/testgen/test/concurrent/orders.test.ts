@@ -19,7 +19,10 @@ const subject = toTestSubject(
   }),
 );
 
-/** The oracle: tries every permutation of every subset that has all answered calls. A call returns whether the new number is odd. */
+/**
+ * The oracle: tries every permutation of every subset that has all answered calls.
+ * A call returns whether the new number is odd.
+ */
 function finalNumbers(n: number, left: readonly Call[]): number[] {
   const here = left.every(({ outcome }) => !outcome) ? [n] : [];
   const later = left.flatMap((call) => {

@@ -127,7 +127,7 @@ function missesInRun(
     .map((rule) => `missed: ${json(rule)} in ${json(run)}`);
 }
 
-/** Returns a property that stands for all `step` properties over states: it records each step that a check shows to it. */
+/** Returns a property that stands for all `step` properties over states: it records each step a check shows it. */
 function stepRecorder({ plan, data }: Subject) {
   const seen = new Set<string>();
   // It reads no more of the context than the rules do.

@@ -1,4 +1,4 @@
-// Random source code in which a number from 0 to 2 flows from the field `x` to the field `y`, and from there to a guard.
+// Random source code in which a number from 0 to 2 flows from field `x` to field `y`, and from there to a guard.
 // A check that overlooks one link of the chain merges states with different futures. In each template, `$` is the hole.
 import type { streamOf } from '@synod/protocol';
 import * as xstate from 'xstate';

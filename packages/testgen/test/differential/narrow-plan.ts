@@ -21,7 +21,10 @@ function statesNeeding({ guards, store }: PayloadKind, random: Random): Plan['st
   return { s0: { REPORT, ...(store !== undefined && { SET: [{ action: 'store' }] }) } };
 }
 
-/** Returns a machine whose only way to `s1` needs certain data, or a certain payload. So each wrong reduction changes a verdict. */
+/**
+ * Returns a machine whose only way to `s1` needs certain data, or a certain payload.
+ * So each wrong reduction changes a verdict.
+ */
 export function narrowPlan(seed: number): Plan {
   const random = streamOf(seed, 'narrow');
   const payload = cycle(keysOf(PAYLOADS), seed / 8);

@@ -54,6 +54,6 @@ export const PAYLOADS = {
   },
 } satisfies Record<string, PayloadKind>;
 
-/** Returns the index of the guard that a payload or a context satisfies. Values with one index have the same effects. */
+/** Returns the index of the guard that a payload or a context satisfies. Values with one index have equal effects. */
 export const classOf = ({ guards }: PayloadKind, value: object): number =>
   guards.findIndex((guard) => guard({ event: value, context: value }));

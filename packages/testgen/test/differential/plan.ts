@@ -60,7 +60,10 @@ export interface Plan {
   readonly payload: keyof typeof PAYLOADS;
   /** Whether the tools get the values of the payload. */
   readonly hasCases: boolean;
-  /** `root` has the states `s0` to `s3`. If there is a `group`, it has `s1` and `s2`. A parallel region has `t0` and `t1`. */
+  /**
+   * `root` has the states `s0` to `s3`.
+   * If there is a `group`, it has `s1` and `s2`. A parallel region has `t0` and `t1`.
+   */
   readonly states: Readonly<Record<string, Handlers>>;
   /** What reads the data's `test` in a narrow plan. `delay` and `input` are those of the state `s2`. */
   readonly reader?: 'guard' | 'property' | 'delay' | 'input';

@@ -1,4 +1,5 @@
-// A tool does not show its random numbers, and shows only some steps to properties. So its run can stand for several real ones.
+// A tool does not show its random numbers, and shows only some steps to properties.
+// So its run can stand for several real ones.
 import type { Edge, Oracle, Reading } from './oracle.ts';
 import { classOf } from './payloads.ts';
 import { carrierOf, type Plan, payloadOf, sourceOf } from './plan.ts';

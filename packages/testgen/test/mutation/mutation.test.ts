@@ -8,7 +8,10 @@ import { killedBy, recordTests } from '../../src/mutation/killed.ts';
 import { CHART_OPERATORS } from '../../src/mutation/kinds.ts';
 import { mutantsOf } from '../../src/mutation/mutants.ts';
 
-/** A parcel locker: a guard, a delay by name and one by number, an actor, entry and exit actions, a history state, a dead transition. */
+/**
+ * A parcel locker: a guard, a delay by name and one by number, an actor, entry and exit actions, a history state,
+ * a dead transition.
+ */
 const locker = setup({
   types: {
     context: {} as { readonly code: number; readonly tries: number },

@@ -3,7 +3,7 @@ import { type Implementation, play } from '../../src/play/index.ts';
 
 type Fields = Record<string, unknown>;
 
-/** Shows the contexts `seen` in turn where the model has `context`, and returns the payload that the system then gets. */
+/** Shows the contexts `seen` in turn where the model has `context`, and returns the payload the system then gets. */
 async function sent(ids: unknown, context: Fields, seen: Fields[], payload: Fields = {}, more = {}) {
   const send = vi.fn();
   const deadlineMs = seen.length > 1 ? 10_000 : 0;

@@ -19,7 +19,7 @@ process.on('exit', () => {
   for (const child of running) child.kill('SIGKILL');
 });
 
-/** A process for the user's code, which may change globals, end the process, or never return. It does one task at a time. */
+/** A process for the user's code, which may change globals, exit, or never return. It does one task at a time. */
 export class MachineProcess {
   /** Answers the child's requests for types. Without it, the child reads them itself. */
   types: Pick<TypeProcess, 'read'> | undefined;

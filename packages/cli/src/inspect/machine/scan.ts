@@ -8,7 +8,10 @@ import { unlessThrown } from '@synod/protocol/internal';
 import { findMachines, readSourceFiles } from '@synod/testgen/internal';
 
 const MODULE = /\.[cm]?[jt]sx?$/;
-/** The text also shows imports of types, and those of a file with a syntax error. A false match only watches one more file. */
+/**
+ * Matches imports in source text, including those of types and those of a file with a syntax error.
+ * A false match only watches one more file.
+ */
 const IMPORT = /\b(?:from|import|require)\s*(?:\(\s*)?['"]([^'"\n]+)['"]/g;
 
 /** Lists the machines of a folder, a module or `MODULE#EXPORT`, and the paths whose change can change that list. */

@@ -8,7 +8,10 @@ function stampOf(path: string): string {
   return stats ? [stats.ino, stats.size, stats.mtimeMs, stats.ctimeMs].join() : 'missing';
 }
 
-/** Polls files and folders by their paths. So it also notices a save by rename, a deletion, and a change on a network drive. */
+/**
+ * Polls files and folders by their paths.
+ * So it also notices a save by rename, a deletion, and a change on a network drive.
+ */
 export class PathWatcher {
   #stamps = new Map<string, string>();
   readonly #timer: NodeJS.Timeout;

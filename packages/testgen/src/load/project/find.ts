@@ -75,7 +75,8 @@ function createsMachine(syntax: ModuleSyntax, node: AnyNode): boolean {
   if (imported?.specifier.includes('xstate') && /^(create)?Machine$/.test(imported.name)) return true;
   if (calledNameOf(node) !== 'createMachine') return false;
   if (callee?.type === 'MemberExpression' && /^(setup|extend)$/.test(calledNameOf(callee.object))) return true;
-  // Other functions have this name too, and may order a real machine. So the argument must look like a chart, or the callee's module must use XState.
+  // Other functions have this name too, and may order a real machine.
+  // So the argument must look like a chart, or the callee's module must use XState.
   const [config] = node.arguments;
   if (config?.type === 'ObjectExpression' && config.properties.some(isChartField)) return true;
   const origin = imported?.file === undefined ? syntax : ModuleSyntax.of(imported.file);
@@ -168,7 +169,10 @@ function mayUse(user: SourceFile, { source, name }: Definition): boolean {
   return user === source || user.code.includes(`/${module}`) || (name !== 'default' && user.code.includes(name));
 }
 
-/** Returns the definition that an expression names. An import through an index file is matched by its name, if that is unique. */
+/**
+ * Returns the definition that an expression names.
+ * An import through an index file is matched by its name, if that is unique.
+ */
 function definitionOf(syntax: ModuleSyntax, node: AnyNode, known: readonly Definition[]): Definition | undefined {
   const imported = syntax.importOf(node);
   const { file, name } = imported ?? { file: syntax.file, name: dottedNameOf(node) };

@@ -5,7 +5,7 @@ import type { CallerField } from './uses.ts';
 /** The most callers to infer for one event. */
 const MAX_CALLERS = 64;
 
-/** Combines the values that code can tell apart. `held` has, for each field, the current values of its related fields. */
+/** Combines the values that code can tell apart. `held` has, for each field, its related fields' current values. */
 export function inferCallers(
   fields: readonly CallerField[],
   held: readonly (readonly unknown[])[],

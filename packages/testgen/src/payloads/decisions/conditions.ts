@@ -27,7 +27,10 @@ export interface Condition {
 /** Evaluates a condition, and returns its value. */
 export type ConditionTap = (condition: Condition, evaluate: () => unknown) => unknown;
 
-/** Compiles a copy of a guard or an `enqueueActions` callback whose conditions go through `tap`. An unreadable guard is one condition. */
+/**
+ * Compiles a copy of a guard or an `enqueueActions` callback whose conditions go through `tap`.
+ * An unreadable guard is one condition.
+ */
 export function tapConditions(fn: DecisionCode, isGuard: boolean, tap: ConditionTap): DecisionCode {
   const whole = { text: `${fn.name}(…)`, fn, isSimple: false, isRelation: false, usesEarlierReads: true };
   const untapped: DecisionCode = (args, params) => isGuard && tap(whole, () => fn(args, params));

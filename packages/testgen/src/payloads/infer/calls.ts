@@ -157,7 +157,10 @@ function matches(term: SymbolicTerm, pattern: unknown, want: boolean): Condition
   return [[constrainField(term, () => (want ? texts : ['', '~', 'a', '1', ...texts.map((text) => `${text}~`)]))]];
 }
 
-/** Sampling a pattern with a Unicode class such as `\p{L}` is slow, and the analysis meets the same pattern many times. */
+/**
+ * Caches the samples of patterns.
+ * Sampling a pattern with a Unicode class such as `\p{L}` is slow, and the analysis meets the same pattern many times.
+ */
 const samples = new BoundedMap<string, readonly string[]>();
 
 /** Returns strings that match a pattern, shortest first, or none if fast-check does not support the pattern. */

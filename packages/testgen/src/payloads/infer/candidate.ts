@@ -1,7 +1,10 @@
 /** A placeholder for a field's default value, which is present and truthy. */
 export const USE_DEFAULT_VALUE: unique symbol = Symbol('plain');
 
-/** Numbers to try when the other operand of a comparison is unknown. All are small, because code may use them as array lengths. */
+/**
+ * Numbers to try when the other operand of a comparison is unknown.
+ * All are small, because code may use them as array lengths.
+ */
 export const SAMPLE_NUMBERS: readonly number[] = [1, 0, 2, -1, 10, 100, 1_000, 3];
 
 /** Returns values that are close to `value` but not equal to it. */

@@ -15,7 +15,10 @@ export interface FieldFacts {
   readonly root: FieldRoot;
   readonly path: readonly string[];
   readonly kinds: Set<InferredType>;
-  /** Constants for this field: strings that the code compares it with, and initial values of context fields that it is assigned to. */
+  /**
+   * Constants for this field: strings that the code compares it with,
+   * and initial values of context fields that it is assigned to.
+   */
   readonly shown: Set<unknown>;
 }
 

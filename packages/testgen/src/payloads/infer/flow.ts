@@ -7,7 +7,10 @@ import { reachableAstChildren } from './branches.ts';
 import type { DataFlow } from './facts.ts';
 import { resolveTerm, withLocalVariables } from './resolve.ts';
 
-/** Returns the data flows of a function whose result is assigned to the context path `to`. An empty path means the whole context. */
+/**
+ * Returns the data flows of a function whose result is assigned to the context path `to`.
+ * An empty path means the whole context.
+ */
 export function dataFlowsOf(node: FunctionNode, names: VariableBindings, to: readonly string[]): readonly DataFlow[] {
   const inner = withLocalVariables(node.body, names);
   const results = node.body.type === 'BlockStatement' ? returned(node.body, inner) : [node.body];
@@ -20,7 +23,7 @@ function returned(node: AnyNode, names: VariableBindings): readonly AnyNode[] {
   return isFunctionNode(node) ? [] : reachableAstChildren(node, names).flatMap((part) => returned(part, names));
 }
 
-/** Returns the data flows of an action: those of `enqueue.assign`, and of mutations such as `context.name = event.name`. */
+/** Returns an action's data flows: those of `enqueue.assign`, and of mutations such as `context.name = event.name`. */
 export function actionFlowsOf({ body }: FunctionNode, names: VariableBindings): readonly DataFlow[] {
   const calls = nodesIn(body).filter((node) => node.type === 'CallExpression');
   const enqueued = calls

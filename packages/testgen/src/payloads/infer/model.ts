@@ -44,8 +44,8 @@ export interface PayloadModel {
 export const EMPTY_MODEL: PayloadModel = { fields: [], ways: [], stored: [], usesContext: false, names: false };
 
 /**
- * Infers the model of the value at path `at` in an event: `[]` for the event itself, `['output']` for an actor's output.
- * `predicates` are the functions of properties. Their conditions on the context count like those of guards.
+ * Infers the model of the value at path `at` in an event: `[]` for the event itself, `['output']` for an actor's
+ * output. `predicates` are the functions of properties. Their conditions on the context count like those of guards.
  */
 export function inferEventModel(
   machine: AnyStateMachine,
@@ -101,7 +101,8 @@ function read({ fn, params, field, role, isTarget }: MachineFunction, context: u
     facts.add(analyseFunction(fn, args, to));
     if (isTarget) facts.sentTo(resultOf(fn, facts, type));
   }
-  // If static analysis fails, run the function on a recording proxy to find the fields that it reads. Custom actions are never run.
+  // If static analysis fails, run the function on a recording proxy to find the fields that it reads.
+  // Custom actions are never run.
   if ((!syntax || facts.escapes) && (role === 'guard' || role === 'assign')) {
     const run = fn as unknown as (args: unknown, params: unknown) => unknown;
     const paramsFor = (event: unknown) => (typeof params === 'function' ? params({ context, event }) : params);

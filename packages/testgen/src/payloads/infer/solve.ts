@@ -37,7 +37,8 @@ export function solveCondition(node: AnyNode, names: VariableBindings, want: boo
         : truth(resolveTerm(node, names), want);
     case 'LogicalExpression': {
       if (node.operator === '??') return solveCondition(node.left, names, want);
-      // `a && b` is true if both are true. It is false if `a` is false, or if `a` is true and `b` is false. `a || b` is the dual.
+      // `a && b` is true if both are true.
+      // It is false if `a` is false, or if `a` is true and `b` is false. `a || b` is the dual.
       const and = node.operator === '&&';
       const onward = andSolutions(solveCondition(node.left, names, and), solveCondition(node.right, names, want));
       return want === and ? onward : orSolutions(solveCondition(node.left, names, want), onward);
@@ -67,7 +68,10 @@ export function solveCondition(node: AnyNode, names: VariableBindings, want: boo
   }
 }
 
-/** Solves a call by analysing the callee. The analysis is incomplete, so finding no solution gives undefined, not "unsatisfiable". */
+/**
+ * Solves a call by analysing the callee.
+ * The analysis is incomplete, so finding no solution gives undefined, not "unsatisfiable".
+ */
 function solveFollowed(node: CallExpression, names: VariableBindings, want: boolean): ConditionSolutions | undefined {
   const solutions = followCall(node, names, resolveTerm, (called) => solveBody(called, want));
   return solutions && solutions.length > 0 ? solutions : undefined;

@@ -29,7 +29,10 @@ const COMPARED = words('=== == !== != < <= > >= in instanceof');
 const NUMERIC = words('- * / % **');
 const TESTED = words('IfStatement ConditionalExpression WhileStatement DoWhileStatement ForStatement');
 
-/** Analyses a function that is called with `args`. `to` is the context path that receives its result; `[]` is the whole context. */
+/**
+ * Analyses a function that is called with `args`.
+ * `to` is the context path that receives its result; `[]` is the whole context.
+ */
 export function analyseFunction(fn: Callable, args: readonly SymbolicTerm[], to?: readonly string[]): SourceFacts {
   const walk = new FactCollector();
   const called = calledWith(fn, args);

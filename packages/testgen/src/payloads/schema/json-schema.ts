@@ -14,7 +14,8 @@ type Arbitrary = fc.Arbitrary<unknown>;
 type Keywords = Readonly<Record<string, unknown>>;
 
 /**
- * Converts a JSON Schema to an arbitrary. Keywords that it cannot satisfy by construction, such as `not`, are enforced by later validation.
+ * Converts a JSON Schema to an arbitrary.
+ * Keywords that it cannot satisfy by construction, such as `not`, are enforced by later validation.
  */
 export const jsonSchemaArbitrary = (schema: JsonSchema): Arbitrary => new Generator(schema).of(schema, 0);
 

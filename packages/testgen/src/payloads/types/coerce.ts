@@ -4,8 +4,8 @@ import { fillUnknownParts, samplesOfType } from './samples.ts';
 import type { TypeShape } from './shape.ts';
 
 /**
- * Repairs a value so that it matches a type. For example, the solver may produce an array of the right length with elements of the wrong
- * type. `name` is the field's name.
+ * Repairs a value so that it matches a type. For example, the solver may produce an array of the right length with
+ * elements of the wrong type. `name` is the field's name.
  */
 export function coerceToType(value: unknown, shape: TypeShape, name = ''): unknown {
   if (matchesType(value, shape)) return value;

@@ -74,7 +74,10 @@ function namedTypes(compiler: Compiler, checker: Checker, file: string, wanted: 
   return type ? [type] : [];
 }
 
-/** Returns the type of the named machine, or of the first exported machine. It may be the result of a factory, or the logic of an actor. */
+/**
+ * Returns the type of the named machine, or of the first exported machine.
+ * It may be the result of a factory, or the logic of an actor.
+ */
 function machineType(checker: Checker, types: readonly Type[]): Type | undefined {
   const isAny = (type: Type) => isMachine(type) || isOfXState6(checker, type);
   return (

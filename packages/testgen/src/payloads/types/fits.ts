@@ -3,8 +3,8 @@ import { ActorStandIn } from '@synod/statechart/internal';
 import { constrainsValues, type TypeShape } from './shape.ts';
 
 /**
- * Whether a value matches a type. Extra fields are rejected. With `parts` set to `declared`, so is a part that the type does not
- * describe, such as a field of type `any`.
+ * Whether a value matches a type. Extra fields are rejected.
+ * With `parts` set to `declared`, so is a part that the type does not describe, such as a field of type `any`.
  */
 export function matchesType(value: unknown, shape: TypeShape, parts: 'any' | 'declared' = 'any'): boolean {
   if (parts === 'declared' && (shape.kind === 'actor' || !constrainsValues(shape))) return false;

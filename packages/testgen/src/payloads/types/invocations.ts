@@ -20,7 +20,10 @@ export function inlineInvocationsIn(syntax: Syntax, file: SourceFile): readonly 
   return found;
 }
 
-/** Returns the invocations of a state and its descendants. Like XState, it derives a missing actor id from the state's id. */
+/**
+ * Returns the invocations of a state and its descendants.
+ * Like XState, it derives a missing actor id from the state's id.
+ */
 function ofState(syntax: Syntax, state: Expression, defaultId: string): readonly InlineInvocation[] {
   const fields = fieldsOf(syntax, state);
   const id = textOf(syntax, fields.get('id')) ?? defaultId;

@@ -14,9 +14,9 @@ const TYPESCRIPT = /\.[cm]?tsx?$/;
 const JSDOC = /@(type|typedef|param|satisfies|import)\b/;
 
 /**
- * Reads the types of a machine's events, input and actor outputs, as the compiler infers them. `text` is a reference such as
- * `./checkout.ts#checkoutMachine`. If the types cannot be read, it explains why in `notes` instead of throwing. If `machine` is given, it
- * also reads the types of the functions and methods that the machine uses.
+ * Reads the types of a machine's events, input and actor outputs, as the compiler infers them. `text` is a reference
+ * such as `./checkout.ts#checkoutMachine`. If the types cannot be read, it explains why in `notes` instead of throwing.
+ * If `machine` is given, it also reads the types of the functions and methods that the machine uses.
  * @throws SynodError `MACHINE_V6`.
  */
 export async function loadTypes(from: string | URL, machine?: AnyStateMachine): Promise<MachineTypes> {

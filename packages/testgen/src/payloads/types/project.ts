@@ -27,7 +27,10 @@ export class TypeScriptPrograms {
   }
 }
 
-/** Creates a TypeScript program of one module and its imports, using its tsconfig.json. The rest of the project is not read. */
+/**
+ * Creates a TypeScript program of one module and its imports, using its tsconfig.json.
+ * The rest of the project is not read.
+ */
 function typeScriptProgramOf({ ModuleKind, ModuleResolutionKind }: Compiler, api: API, file: string): Program {
   const config = configOf(api, file);
   // Include the declaration files, which no module imports. They declare `import.meta.env`, for example.
@@ -58,7 +61,10 @@ function pathsOf(own: Options): Pick<Options, 'paths'> {
   return { paths: Object.fromEntries(whole) };
 }
 
-/** Finds the tsconfig that includes the file. It follows references, because the root tsconfig of Vite's templates has nothing else. */
+/**
+ * Finds the tsconfig that includes the file.
+ * It follows references, because the root tsconfig of Vite's templates has nothing else.
+ */
 function configOf(api: API, file: string): ParsedCommandLine | undefined {
   const path = nearest(dirname(file));
   if (path === undefined) return undefined;

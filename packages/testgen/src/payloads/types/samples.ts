@@ -26,8 +26,8 @@ const MAX_NAMED = 256;
 export type FieldUsageLookup = (path: readonly string[]) => { readonly shown?: Set<unknown> } | undefined;
 
 /**
- * Returns sample values of a type, or undefined if it has no finite value. `path` supplies the field's name. Fields that the machine never
- * reads get a single value, except that all literals are included.
+ * Returns sample values of a type, or undefined if it has no finite value. `path` supplies the field's name.
+ * Fields that the machine never reads get a single value, except that all literals are included.
  */
 export function samplesOfType(
   shape: TypeShape,

@@ -33,7 +33,10 @@ export interface PayloadSamples {
   readonly overridden: Map<string, readonly unknown[]>;
 }
 
-/** Returns samples of a type. Parts of unknown type are inferred from the machine's functions. Optional fields that none of them names come last. */
+/**
+ * Returns samples of a type.
+ * Parts of unknown type are inferred from the machine's functions. Optional fields that none of them names come last.
+ */
 export function payloadSamplesOfType(
   shape: TypeShape,
   model: PayloadModel,
@@ -80,7 +83,10 @@ export function payloadsFromType(samples: PayloadSamples, proposals: readonly Pr
   return distinctByValue([plain, ...named, ...sought, ...others]);
 }
 
-/** Combines single-field variations in pairs: `{ mine: false }` and `{ seen: false }` give `{ mine: false, seen: false }`. */
+/**
+ * Combines single-field variations in pairs: `{ mine: false }` and `{ seen: false }` give
+ * `{ mine: false, seen: false }`.
+ */
 function pairsOf(plain: unknown, values: readonly unknown[]): readonly unknown[] {
   if (!isPlainObject(plain)) return [];
   const changes = values

@@ -56,7 +56,10 @@ function search(plan: Deployment, options: AppOptions) {
   return searchApp(new App(deploy[0]?.machine as AnyStateMachine, { ...common, ...options, properties }));
 }
 
-/** Repeats a reported run under the runtime. If the run is said to be stuck, random further moves must not reach the goal. */
+/**
+ * Repeats a reported run under the runtime.
+ * If the run is said to be stuck, random further moves must not reach the goal.
+ */
 async function falseAlarms(
   plan: Deployment,
   random: Random,
@@ -71,7 +74,7 @@ async function falseAlarms(
   return isStuck && message.includes('can make it hold') ? [] : [fault];
 }
 
-/** Compares `check` and `sim` with runs under the runtime. Returns the disagreements, and the names of what was covered. */
+/** Compares `check` and `sim` with runs under the runtime. Returns the disagreements, and names what was covered. */
 export async function compareDeployed(plan: Deployment): Promise<{ faults: string[]; covered: string[] }> {
   const random = streamOf(plan.seed, 'runs');
   const seen = new Set<string>();

@@ -23,7 +23,7 @@ interface Branch {
 export interface Member {
   readonly name: string;
   readonly persist: boolean;
-  /** For each state, a branch by event type, or by `after`, `onDone` and `onError`. A state without branches is final. */
+  /** For each state, a branch by event type, or by `after`, `onDone` and `onError`. A state with none is final. */
   readonly states: Readonly<Record<string, Readonly<Record<string, Branch>>>>;
 }
 
