@@ -23,7 +23,8 @@ async function install() {
   const installed = join(folder, 'node_modules/synod');
   const { bin, files, dependencies } = JSON.parse(await readFile(join(ROOT, 'package.json'), 'utf8'));
   await mkdir(installed, { recursive: true });
-  await runInCleanShell(ROOT, 'cp', '-R', 'package.json', ...files, installed);
+  // The shell expands the patterns in `files`.
+  await runInCleanShell(ROOT, 'sh', '-c', `cp -R --parents package.json ${files.join(' ')} "$0"`, installed);
   for (const name of Object.keys(dependencies)) await link(installed, name, join(ROOT, 'node_modules', name));
   for (const name of ['react', 'react-dom', 'vite'])
     await link(folder, name, join(ROOT, 'inspector/node_modules', name));
