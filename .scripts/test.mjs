@@ -10,6 +10,7 @@ const filters = process.argv.slice(2).filter((argument) => argument !== suite);
 
 const QUICK_CHECKS = [
   ['biome', 'check', '.'],
+  ['node', '.scripts/lint/comment-width.mjs'],
   ['tsc', '-p', 'inspector/page', '--checkers', '1'],
   ['node', '.scripts/manifest.mjs', '--check'],
   ['node', '.scripts/docs.mjs', '--check'],
