@@ -2,10 +2,10 @@ import { existsSync } from 'node:fs';
 import { defineConfig, type Plugin } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 
-/** Benchmarks and examples are not in the bundle. Tests replace exports of `coordination`, which needs Vite's transform. */
+/** Benchmarks and examples are not bundled. Tests replace exports of `coordination`, which needs Vite's transform. */
 const FROM_SOURCE = /\/packages\/(bench|examples|replicated\/src\/coordination)\//;
 
-/** Tests import a source file and get its built module. Node loads that itself, which is faster than Vite's transform. */
+/** Tests import a source file and get its built module. Node loads that itself, faster than Vite's transform. */
 const builtModules: Plugin = {
   name: 'built-modules',
   enforce: 'pre',
@@ -105,7 +105,8 @@ export default defineConfig({
     // Test files share modules, a browser and a process for commands: to load them again for each file costs a minute.
     isolate: false,
     sequence: { sequencer: LongestFirst },
-    // One more than the two cores of a small machine, because some tests wait. Each worker compiles the same modules again.
+    // One more than the two cores of a small machine, because some tests wait.
+    // Each worker compiles the same modules again.
     maxWorkers: 3,
     // Processes and browsers start slowly on a busy machine.
     testTimeout: 300_000,

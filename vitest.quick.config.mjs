@@ -1,4 +1,5 @@
-// `npm test` without a filter: the test files that have no tag. Vitest's own filter would import the others, only to skip them.
+// `npm test` without a filter: the test files that have no tag.
+// Vitest's own filter would import the others, only to skip them.
 import { readFileSync } from 'node:fs';
 import { filesBelow, packages, UNCOMPILED_PACKAGES } from './.scripts/workspace.mjs';
 import config from './vitest.config.ts';

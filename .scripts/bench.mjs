@@ -1,4 +1,5 @@
-// `npm run bench -- NAME`: builds, then runs one bench. Further arguments are passed to the bench, for example `--json`.
+// `npm run bench -- NAME`: builds, then runs one bench.
+// Further arguments are passed to the bench, for example `--json`.
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { bootstrap } from './bootstrap.mjs';

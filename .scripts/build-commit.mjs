@@ -11,8 +11,8 @@ const folder = join(root, '.synod/builds', commit);
 const archive = join(folder, 'source.tar');
 
 /**
- * Replaces pnpm's hard links to LMDB's addon with copies. A process loads a file only once, and the addon has a single read
- * buffer. A test that imports both builds would otherwise read wrong bytes in the build that it loaded first.
+ * Replaces pnpm's hard links to LMDB's addon with copies. A process loads a file only once, and the addon has a single
+ * read buffer. A test that imports both builds would otherwise read wrong bytes in the build that it loaded first.
  */
 async function unshareAddons() {
   const store = join(folder, 'node_modules/.pnpm');
@@ -31,7 +31,8 @@ async function skipTypeCheck() {
   const { compilerOptions } = JSON.parse(await readFile(file, 'utf8'));
   await writeFile(file, JSON.stringify({ compilerOptions: { ...compilerOptions, noCheck: true } }));
   if (!compilerOptions.emitDeclarationOnly) return;
-  // A bundler writes the code of this release, and no test reads its declarations. The compiler needs at least one project.
+  // A bundler writes the code of this release, and no test reads its declarations.
+  // The compiler needs at least one project.
   const references = [{ path: 'packages/statechart' }];
   await writeFile(join(folder, 'tsconfig.json'), JSON.stringify({ files: [], references }));
 }

@@ -36,7 +36,7 @@ function generate(name) {
   return run('node', ['packages/cli/dist/main.js', 'generate', ...args, ...flags], { quiet: true, tolerate: true });
 }
 
-/** Runs the shop's script `generate` in a copy whose imports name the workspace's packages, which needs no installation. */
+/** Runs the shop's script `generate` in a copy whose imports name the workspace's packages, so nothing is installed. */
 async function generateShop() {
   const shop = join(root, FOLDER, 'apps/shop');
   const [, ...args] = JSON.parse(await readFile(join(shop, 'package.json'), 'utf8')).scripts.generate.split(' ');

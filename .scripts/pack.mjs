@@ -6,7 +6,10 @@ import { root, run } from './run.mjs';
 
 const PACKED = '.synod/packed';
 
-/** Puts the tarball of `npm pack` into a folder, and returns its path. It packs again only after a change. Exits if a step fails. */
+/**
+ * Puts the tarball of `npm pack` into a folder, and returns its path. It packs again only after a change.
+ * Exits if a step fails.
+ */
 export async function packInto(folder) {
   const code = await run('node', ['.scripts/prepare.mjs'], { tolerate: true });
   if (code !== 0) process.exit(code);

@@ -1,5 +1,6 @@
-// `node .scripts/readme.mjs [TOOL] [TARBALL]`: installs Synod in an empty app, and runs the README's snippets there. It needs no shell, so
-// it also works on Windows. TOOL is a key of `TOOLS`, and must be on the PATH. Without a tarball, it packs this checkout.
+// `node .scripts/readme.mjs [TOOL] [TARBALL]`: installs Synod in an empty app, and runs the README's snippets there.
+// It needs no shell, so it also works on Windows. TOOL is a key of `TOOLS`, and must be on the PATH.
+// Without a tarball, it packs this checkout.
 import assert from 'node:assert/strict';
 import { on, once } from 'node:events';
 import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
@@ -11,7 +12,7 @@ import { root } from './run.mjs';
 
 const NPM_INSTALL = 'npm install --no-audit --no-fund';
 
-/** What each tool has in place of `npm install`, `npx` and `npx jiti`. None of them downloads a command that is missing. */
+/** What each tool has in place of `npm install`, `npx` and `npx jiti`. None of them downloads a missing command. */
 const TOOLS = {
   npm: { install: NPM_INSTALL, npx: 'npx --no -- ', jiti: 'npx --no -- jiti' },
   pnpm: {

@@ -10,8 +10,8 @@ export const root = fileURLToPath(new URL('..', import.meta.url));
 export const PNPM = 'pnpm@12.21.0';
 
 /**
- * Starts `npm` or `npx`, and needs no installed library. On Windows they are batch files, which Node cannot start without a shell, so this
- * runs the script behind them.
+ * Starts `npm` or `npx`, and needs no installed library.
+ * On Windows they are batch files, which Node cannot start without a shell, so this runs the script behind them.
  */
 export function spawnNpm(name, args, options) {
   const folders =
@@ -23,7 +23,10 @@ export function spawnNpm(name, args, options) {
   return script ? spawn(process.execPath, [script, ...args], options) : spawn(name, args, options);
 }
 
-/** The function that starts a command. Other names than `node`, `npm` and `npx` are in the workspace's node_modules; a path is relative to the root. */
+/**
+ * The function that starts a command.
+ * Other names than `node`, `npm` and `npx` are in the workspace's node_modules; a path is relative to the root.
+ */
 async function starterOf(name) {
   if (name === 'node') return (args, options) => spawn(process.execPath, args, options);
   if (name === 'npm' || name === 'npx') return (args, options) => spawnNpm(name, args, options);

@@ -14,7 +14,8 @@ import { externals, forProduction, requireAsImport, rxjsDeepImports } from './li
 const BASE = 'packages/statechart';
 
 /**
- * Writes the entries and chunks of `parts`, each a package with its `manifest` and its folder `from`, to `dist` in the folder `to`.
+ * Writes the entries and chunks of `parts`, each a package with its `manifest` and its folder `from`, to `dist` in the
+ * folder `to`.
  * `forApps` adds what only the installed package needs.
  */
 export async function bundle(parts, { forApps = false } = {}) {
@@ -106,7 +107,10 @@ const checkOwnPaths = (distPathOf) => ({
   },
 });
 
-/** React Native's Babel preset refuses static blocks. A statement after the class would split the chunks, so each becomes a field. */
+/**
+ * React Native's Babel preset refuses static blocks.
+ * A statement after the class would split the chunks, so each becomes a field.
+ */
 const withoutStaticBlocks = () => ({
   name: 'without-static-blocks',
   renderChunk(code) {

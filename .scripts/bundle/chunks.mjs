@@ -1,7 +1,9 @@
-// Decides which modules share a file. Rolldown's own choice would mix packages, and would split each into dozens of files.
+// Decides which modules share a file.
+// Rolldown's own choice would mix packages, and would split each into dozens of files.
 //
-// Modules share a chunk if they have the same package, the same entries of that package import them, and they have the same needs: the
-// libraries that they import, directly or not. Along an import the entries only grow and the needs only shrink, so chunks form no cycles.
+// Modules share a chunk if they have the same package, the same entries of that package import them, and they have the
+// same needs: the libraries that they import, directly or not.
+// Along an import the entries only grow and the needs only shrink, so chunks form no cycles.
 import { withSlashes } from '../workspace.mjs';
 import { libraryOf } from './libraries.mjs';
 
@@ -29,7 +31,10 @@ const mainEntryOf = (id) =>
     .replace(/\/(internal|deprecated)\.ts$/, '/index.ts')
     .replace(/-deprecated\.ts$/, '.ts');
 
-/** A plugin that reads the graph of modules, and `nameOf`, which then gives each module's chunk as a path without extension. */
+/**
+ * A plugin that reads the graph of modules, and `nameOf`, which then gives each module's chunk as a path without
+ * extension.
+ */
 export function chunksOf({ entries, partOf, distPathOf }) {
   const names = new Map();
   function buildEnd(error) {
@@ -52,7 +57,10 @@ export function chunksOf({ entries, partOf, distPathOf }) {
   return { plugin: { name: 'chunks', buildEnd }, nameOf: (id) => names.get(id) ?? null };
 }
 
-/** For each module, the entries of its own package that import it. The target of an `import()` or of another package is an entry too. */
+/**
+ * For each module, the entries of its own package that import it.
+ * The target of an `import()` or of another package is an entry too.
+ */
 function entriesByModule(entries, modules, partOf) {
   const found = new Map();
   for (const [entry, { importers, dynamicImporters }] of modules) {
@@ -82,7 +90,7 @@ function needs(modules, partOf) {
   };
 }
 
-/** Gives each bundled library a chunk, together with the libraries that it needs, in the first package that imports it. */
+/** Gives each bundled library a chunk, with the libraries that it needs, in the first package that imports it. */
 function nameLibraries(modules, partOf, names) {
   const isBundled = (id) => !partOf(id) && typeof modules.get(id)?.code === 'string';
   const name = (id, chunk) => {

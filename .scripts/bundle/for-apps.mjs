@@ -7,12 +7,15 @@ import { root } from '../run.mjs';
 import { withSlashes } from '../workspace.mjs';
 import { isLibrary } from './libraries.mjs';
 
-/** Initializers that bundlers can drop without an annotation. A wrapper would also cost functions and classes their inferred names. */
+/**
+ * Initializers that bundlers can drop without an annotation.
+ * A wrapper would also cost functions and classes their inferred names.
+ */
 const PLAIN = /Function|Class|^Literal$|^Identifier$/;
 
 /**
- * An app's bundler drops an unused file of a package without side effects, but keeps an unused `const x = f()` in a file that it needs. A chunk
- * has many modules, so this marks their constants as pure.
+ * An app's bundler drops an unused file of a package without side effects, but keeps an unused `const x = f()` in a
+ * file that it needs. A chunk has many modules, so this marks their constants as pure.
  */
 export const pureConstants = () => ({
   name: 'pure-constants',

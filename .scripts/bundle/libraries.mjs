@@ -6,8 +6,9 @@ import { root } from '../run.mjs';
 import { withSlashes } from '../workspace.mjs';
 
 /**
- * The libraries that are copied into the bundle. Each is large, slow to load or hard for an app to bundle, and Synod gives an app no
- * instance of their classes. All other libraries stay dependencies, so that an app shares its own copy with Synod.
+ * The libraries that are copied into the bundle. Each is large, slow to load or hard for an app to bundle, and Synod
+ * gives an app no instance of their classes. All other libraries stay dependencies, so that an app shares its own copy
+ * with Synod.
  */
 export const BUNDLED_LIBRARIES = [
   '@hono/node-server',
@@ -38,8 +39,8 @@ export function externals(parts, partOf) {
 }
 
 /**
- * Turns `require` of Node's modules and of OpenTelemetry into imports, which apps' bundlers can follow. Rolldown's own plugin shares these
- * imports among libraries, so that one library would load another.
+ * Turns `require` of Node's modules and of OpenTelemetry into imports, which apps' bundlers can follow.
+ * Rolldown's own plugin shares these imports among libraries, so that one library would load another.
  */
 export function requireAsImport() {
   const resolveId = (id, importer, { kind }) => {
@@ -59,8 +60,8 @@ export function requireAsImport() {
 }
 
 /**
- * Imports each name of RxJS from its own file: the index loads 223. RxJS exports these files, and they are the same that its index loads, so
- * Synod's observables are instances of the app's `Observable`.
+ * Imports each name of RxJS from its own file: the index loads 223. RxJS exports these files, and they are the same
+ * that its index loads, so Synod's observables are instances of the app's `Observable`.
  */
 export async function rxjsDeepImports() {
   const index = await readFile(join(root, 'runtime/node_modules/rxjs/dist/esm/index.js'), 'utf8');

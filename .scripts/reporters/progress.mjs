@@ -1,4 +1,5 @@
-// A reporter for Vitest that prints how many files have run: in place on a terminal, and otherwise as a line from time to time.
+// A reporter for Vitest that prints how many files have run: in place on a terminal, and otherwise as a line from time
+// to time.
 const LINE_EVERY_MS = process.env.CI ? 60_000 : 10_000;
 const CLEAR_LINE = '\r\x1b[K';
 

@@ -30,7 +30,8 @@ export interface SynodChartElement extends HTMLElement {
   /** An XState v5 machine. */
   machine: AnyStateMachine | undefined;
   /**
-   * A running XState v5 actor. While attached, the element shows its states, latest transitions, guard results and timers.
+   * A running XState v5 actor.
+   * While attached, the element shows its states, latest transitions, guard results and timers.
    * The element uses `actor.system.inspect` and does not subscribe. It evaluates guards again after each step, as
    * `snapshot.can` does.
    */
@@ -89,7 +90,10 @@ export interface SynodSpaceTimeElement extends HTMLElement {
   addRecords(records: readonly TraceRecord[]): void;
   /** The index of the selected record. Setting it fires no event. */
   selected: number | undefined;
-  /** The number of records before the cursor line, which the diagram keeps in view. Set it after the records. Default: all records. */
+  /**
+   * The number of records before the cursor line, which the diagram keeps in view. Set it after the records.
+   * Default: all records.
+   */
   cursor: number | undefined;
   /** Zooms to this range of record indexes on each assignment. Set it after the records. */
   closeUp: readonly [first: number, last: number] | undefined;
@@ -100,7 +104,10 @@ export interface SynodSpaceTimeElement extends HTMLElement {
   unit: 'ms' | 'step';
   /** Also an attribute. Whether each node or each actor gets a lane. Default: `node`. */
   by: 'node' | 'actor';
-  /** Also an attribute. The vertical axis: real time, time with idle periods shortened, or record order. Default: `time`. */
+  /**
+   * The vertical axis: real time, time with idle periods shortened, or record order. Also an attribute.
+   * Default: `time`.
+   */
   axis: 'time' | 'busy' | 'order';
   /** The colour theme. Also an attribute. Default: `auto`. */
   theme: ElementTheme;

@@ -8,7 +8,10 @@ export function keepChartLegible(host: HTMLElement, { width, height }: Drawing):
   host.style.setProperty('--least-height', `${(Math.ceil(height) + 2 * CHART_MARGIN) * MIN_LEGIBLE_SCALE}px`);
 }
 
-/** Centres an active state in the container, unless it is already near the middle. `scrollIntoView` would scroll the page too. */
+/**
+ * Centres an active state in the container, unless it is already near the middle.
+ * `scrollIntoView` would scroll the page too.
+ */
 export function revealActiveState(host: HTMLElement): void {
   const active = host.querySelector('.leaf.active')?.getBoundingClientRect();
   if (!active) return;

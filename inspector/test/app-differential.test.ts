@@ -23,7 +23,10 @@ function print(value: unknown): string {
   return `{${Object.keys(value).map((key) => `${key}: ${print(Object.getOwnPropertyDescriptor(value, key)?.value)}`)}}`;
 }
 
-/** Runs two actors of one machine, of which `observer` sees the first. Returns all that they and their children did, in order. */
+/**
+ * Runs two actors of one machine, of which `observer` sees the first.
+ * Returns all that they and their children did, in order.
+ */
 async function run(seed: number, observer?: AppObserver): Promise<readonly string[]> {
   const outside: Outside = { log: [], calls: new Map() };
   const note = (kind: string) => (value: unknown) => void outside.log.push(`${kind} ${print(value)}`);

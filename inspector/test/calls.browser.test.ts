@@ -9,7 +9,10 @@ import { startInspector } from '../src/index.ts';
 
 const open = useBrowser();
 
-/** A call whose first message is lost and whose procedure takes 100 ms, then one that misses its deadline. The server's clock is an hour ahead. */
+/**
+ * A call whose first message is lost and whose procedure takes 100 ms, then one that misses its deadline.
+ * The server's clock is an hour ahead.
+ */
 async function recorded(): Promise<TraceRecord[]> {
   const clock = createVirtualClock();
   const shop = defineInterface('shop', { order: {} });

@@ -18,7 +18,7 @@ import { observeApp } from './support/observed-app.ts';
 
 const EVENTS = ['A', 'B', 'C', 'D'];
 
-/** A nested machine whose states share three keys. Its `assign` actions, which XState does not report, write to `seen`. */
+/** A nested machine whose states share three keys. Its `assign` actions, unreported by XState, write to `seen`. */
 function randomMachine(seed: number) {
   const numbers = fc.sample(fc.noBias(fc.nat()), { seed, numRuns: 1_000 });
   const below = (count: number) => (numbers.pop() ?? 0) % count;

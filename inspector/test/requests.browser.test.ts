@@ -9,7 +9,10 @@ import { startInspector } from '../src/index.ts';
 
 const open = useBrowser();
 
-/** A put, and then a transaction over two shards, shortened as for a live page. Messages and commits take a millisecond each. */
+/**
+ * A put, and then a transaction over two shards, shortened as for a live page.
+ * Messages and commits take a millisecond each.
+ */
 async function recorded(): Promise<TraceRecord[]> {
   const system = await ShardedTestCluster.create({ shards: 2 });
   const keys = [...system.keysOf(0), ...system.keysOf(1)];

@@ -1,4 +1,5 @@
-// `node /path/to/synod/packages/examples/start.mjs NAME`, in an empty folder: copies the app, installs what it needs, and starts it.
+// `node /path/to/synod/packages/examples/start.mjs NAME`, in an empty folder: copies the app, installs what it needs,
+// and starts it.
 import { cp, readdir, rename } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';

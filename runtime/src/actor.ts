@@ -25,7 +25,10 @@ export interface Actor<TMachine extends AnyStateMachine = AnyStateMachine>
   extends Subscribable<SnapshotFrom<TMachine>>,
     InteropObservable<SnapshotFrom<TMachine>> {
   readonly address: Address;
-  /** Emits the current snapshot, then each new one. A snapshot may not be durable yet; messages and emitted events wait until it is. */
+  /**
+   * Emits the current snapshot, then each new one.
+   * A snapshot may not be durable yet; messages and emitted events wait until it is.
+   */
   readonly snapshots$: Observable<SnapshotFrom<TMachine>>;
   /** The events that the machine emits, each after its step is durable. */
   readonly emitted$: Observable<EmittedFrom<TMachine>>;
@@ -34,12 +37,17 @@ export interface Actor<TMachine extends AnyStateMachine = AnyStateMachine>
   readonly on: EmitSubscriber<TMachine>;
   /** Sends a message whose type is only known at run time. */
   send<const TMessage extends Message>(event: UntypedMessage<TMessage>): void;
-  /** Sends the actor an event from the embedder, for example `client.propose`. Its sender is the node's `system` address. */
+  /**
+   * Sends the actor an event from the embedder, for example `client.propose`.
+   * Its sender is the node's `system` address.
+   */
   // This overload is last, because the compiler reports errors against the last overload.
   send(event: EventOf<TMachine>): void;
   /**
-   * Sends an event, and resolves with the resulting snapshot once that is stored. It does not wait for invoked promises.
-   * @throws SynodError `EVENT_REFUSED`, `ACTOR_CRASHED`, `ACTOR_PARKED`, `ACTOR_UNKNOWN`, `MAILBOX_FULL`, `SYSTEM_STOPPED`.
+   * Sends an event, and resolves with the resulting snapshot once that is stored.
+   * It does not wait for invoked promises.
+   * @throws SynodError `EVENT_REFUSED`, `ACTOR_CRASHED`, `ACTOR_PARKED`, `ACTOR_UNKNOWN`, `MAILBOX_FULL`,
+   * `SYSTEM_STOPPED`.
    */
   dispatch<const TMessage extends Message>(event: UntypedMessage<TMessage>): Promise<SnapshotFrom<TMachine>>;
   dispatch(event: EventOf<TMachine>): Promise<SnapshotFrom<TMachine>>;

@@ -118,7 +118,10 @@ export abstract class Cell {
   /** Releases the machine's resources after it has stopped or failed. */
   protected abstract release(): void;
 
-  /** Recovers the durable state and starts the machine. Rejects when the storage cannot be trusted or the machine throws. */
+  /**
+   * Recovers the durable state and starts the machine.
+   * Rejects when the storage cannot be trusted or the machine throws.
+   */
   async start(): Promise<void> {
     const actor = actorOf(this.address);
     const stored = this.isDurable ? await this.host.storage.recover(actor) : undefined;

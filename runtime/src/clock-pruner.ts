@@ -10,8 +10,9 @@ const QUIET_MS = 600_000;
 const MAX_OTHERS = 32;
 
 /**
- * Drops the entries of nodes that are gone from a vector clock, which every envelope carries. In a cluster, the entry of a node that is no member
- * goes when it is quiet or the clock is crowded. Without a cluster, nothing shows that a node is gone, so both must hold.
+ * Drops the entries of nodes that are gone from a vector clock, which every envelope carries.
+ * In a cluster, the entry of a node that is no member goes when it is quiet or the clock is crowded.
+ * Without a cluster, nothing shows that a node is gone, so both must hold.
  */
 export class ClockPruner {
   /** Set on a node of a cluster. */

@@ -30,8 +30,9 @@ const LONGEST_MS = 2 ** 31 - 1;
 const held = new Set<unknown>();
 
 /**
- * The monotonic clock of the process or page. After a stall, Node fires overdue timers before it reads pending I/O, so a reply that has already arrived
- * would look like a timeout. This clock therefore lets pending I/O run before late timers.
+ * The monotonic clock of the process or page. After a stall, Node fires overdue timers before it reads pending I/O, so
+ * a reply that has already arrived would look like a timeout. This clock therefore lets pending I/O run before late
+ * timers.
  */
 export const systemClock: Clock = {
   now: () => performance.now(),

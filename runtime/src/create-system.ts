@@ -15,8 +15,10 @@ const OPTIONS = `node storage transport rules log clock traceClock seed snapshot
 const WITHIN = { splitBrain: 'strategy stableAfterMs quorumSize role downIfAlone onDown' } as const;
 
 /**
- * Opens storage and transport and returns the system. With `membership`, it also starts to join the cluster. `shutdown` releases everything.
- * @throws SynodError `NAME_INVALID`, `OPTION_INVALID`, `OPTION_MISPLACED`, `CLUSTER_INVALID`, `METADATA_INVALID`, `RULES_INVALID`, `SNAPSHOT_INVALID`, or an error of storage or transport.
+ * Opens storage and transport and returns the system. With `membership`, it also starts to join the cluster.
+ * `shutdown` releases everything.
+ * @throws SynodError `NAME_INVALID`, `OPTION_INVALID`, `OPTION_MISPLACED`, `CLUSTER_INVALID`, `METADATA_INVALID`,
+ * `RULES_INVALID`, `SNAPSHOT_INVALID`, or an error of storage or transport.
  */
 export function createSystem(options: ClusterSystemOptions): Promise<ClusterSystem>;
 export function createSystem(options: SystemOptions): Promise<System>;

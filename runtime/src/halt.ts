@@ -2,8 +2,9 @@ import { type Address, actorOf, SynodError } from '@synod/protocol';
 import { type DurableState, describeError } from '@synod/protocol/internal';
 import type { Storage } from './storage/storage.ts';
 
-// A broken assertion of a protocol with durable fields means that its stored state and its peers disagree. A restart would forget the volatile
-// state that showed this, and could then destroy data. The failure is therefore stored, and keeps the actor from starting until an operator acts.
+// A broken assertion of a protocol with durable fields means that its stored state and its peers disagree.
+// A restart would forget the volatile state that showed this, and could then destroy data.
+// The failure is therefore stored, and keeps the actor from starting until an operator acts.
 
 const FIELD = '$halted';
 

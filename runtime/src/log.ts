@@ -111,7 +111,10 @@ export class Reporter {
     }
   }
 
-  /** Counts an occurrence of a failure, and returns the total. Beyond the limit, the failures with one code count together. */
+  /**
+   * Counts an occurrence of a failure, and returns the total.
+   * Beyond the limit, the failures with one code count together.
+   */
   #count(failure: string, code: string): number {
     const now = this.#clock.now();
     const isNew = !this.#seen.has(failure);

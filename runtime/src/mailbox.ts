@@ -62,7 +62,10 @@ export class Mailbox {
     return this.#entries.length - this.#head;
   }
 
-  /** Adds an entry. Returns the message that was dropped, if any; this may be the new one. An exempt message may exceed the capacity. */
+  /**
+   * Adds an entry. Returns the message that was dropped, if any; this may be the new one.
+   * An exempt message may exceed the capacity.
+   */
   push(entry: MailboxEntry | MailboxTask, isExempt = false): ArrivedMessage | undefined {
     if (entry.kind !== 'message' || isExempt || this.#messages < this.#capacity) {
       this.#add(entry);

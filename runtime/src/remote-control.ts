@@ -6,7 +6,10 @@ const mark = v.pipe(v.string(), v.maxLength(200));
 
 /** The messages with which the `system` actors of two nodes stream an actor's snapshots. */
 export const snapshotControlSchema = v.variant('type', [
-  /** Asks for the next snapshot after `seen`, the version that the reader has. Repeated, so that it survives lost messages and restarts. */
+  /**
+   * Asks for the next snapshot after `seen`, the version that the reader has.
+   * Repeated, so that it survives lost messages and restarts.
+   */
   v.strictObject({ type: v.literal('Observe'), actor: name, seen: mark }),
   v.strictObject({ type: v.literal('Unobserve'), actor: name }),
   /**

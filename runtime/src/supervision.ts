@@ -11,7 +11,10 @@ export type Directive =
   /** Stop the whole system. `system.closed` resolves with the error. */
   | 'escalate';
 
-/** Options for the supervision of an actor. Without them, an app's machine refuses events on which it throws, and is parked if it keeps failing. */
+/**
+ * Options for the supervision of an actor.
+ * Without them, an app's machine refuses events on which it throws, and is parked if it keeps failing.
+ */
 export interface Supervision {
   /** What to do after a failure, or a function that decides from the error. Default `restart`. */
   readonly onFailure?: Directive | ((error: unknown) => Directive);
@@ -20,8 +23,8 @@ export interface Supervision {
   /** The longest delay, in milliseconds. Default 10,000. */
   readonly maxDelayMs?: number;
   /**
-   * Maximum number of restarts within `withinMs`. The next failure is escalated. Restarts because of a full or failing disk do not count: another
-   * actor could not write either. Default 10.
+   * Maximum number of restarts within `withinMs`. The next failure is escalated.
+   * Restarts because of a full or failing disk do not count: another actor could not write either. Default 10.
    */
   readonly maxRestarts?: number;
   /** The window for `maxRestarts`, in milliseconds. Default 60,000. */
@@ -34,8 +37,8 @@ export type SupervisorDecision =
   | { readonly directive: 'restart'; readonly delayMs: number; readonly attempt: number };
 
 /**
- * Decides what happens after failures of one actor. The delay grows exponentially with the restarts in the window. Jitter of up to half
- * the delay prevents actors that failed together from restarting together.
+ * Decides what happens after failures of one actor. The delay grows exponentially with the restarts in the window.
+ * Jitter of up to half the delay prevents actors that failed together from restarting together.
  */
 export class Supervisor {
   readonly #options: Required<Supervision>;

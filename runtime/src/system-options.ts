@@ -1,4 +1,5 @@
-// Checks the names of a system's options. Only other packages of Synod pass `hasExpired` and `delivery`, so no warning offers them.
+// Checks the names of a system's options.
+// Only other packages of Synod pass `hasExpired` and `delivery`, so no warning offers them.
 import { checkNodeOptions, checkOptions, type OptionLog } from '@synod/protocol/internal';
 import type { AskOptions } from './asks.ts';
 import type { LeasedCellOptions } from './cells/types.ts';

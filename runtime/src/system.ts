@@ -26,8 +26,9 @@ export interface SystemOptions {
   /** The node's name. It must be unique in the cluster. */
   readonly node: string;
   /**
-   * A name under which the process keeps this system, for code that a dev server or bundler loads several times. While the system
-   * runs, a call with the same name returns it and ignores the other options. `entities` then replaces the code of an open kind.
+   * A name under which the process keeps this system, for code that a dev server or bundler loads several times.
+   * While the system runs, a call with the same name returns it and ignores the other options.
+   * `entities` then replaces the code of an open kind.
    */
   readonly reuse?: string | undefined;
   /** Connects to other nodes. Without a transport, actors can only reach actors on the same node. */
@@ -47,7 +48,10 @@ export interface SystemOptions {
    * actors. With `false`, they appear only in the trace. Default: the console.
    */
   readonly log?: Log | false;
-  /** Takes snapshots of all nodes together, for example with `chandyLamport()` of `@synod/machines/chandy-lamport`. Needed on each of them. */
+  /**
+   * Takes snapshots of all nodes together, for example with `chandyLamport()` of `@synod/machines/chandy-lamport`.
+   * Needed on each of them.
+   */
   readonly snapshots?: SnapshotRecipe;
   /**
    * A snapshot to start from. Actors spawned under the same names on the same nodes resume their state, then receive
@@ -72,9 +76,15 @@ export interface WatchOptions {
 /** Runs the actors of one node and connects them to actors on other nodes. */
 export interface System {
   readonly node: string;
-  /** The trace from now on. A new subscriber first receives a `spawn` record with the current state of each actor, and the status of each member. */
+  /**
+   * The trace from now on. A new subscriber first receives a `spawn` record with the current state of each actor,
+   * and the status of each member.
+   */
   readonly trace$: Observable<TraceRecord>;
-  /** Resolves when the system has stopped; with the error if a failure was escalated or the node is on the losing side of a partition. */
+  /**
+   * Resolves when the system has stopped; with the error if a failure was escalated or the node is on the losing side
+   * of a partition.
+   */
   readonly closed: Promise<unknown>;
   /** Emits the storage's current condition, then each change. A storage without `condition$` counts as ready. */
   readonly disk$: Observable<StorageCondition>;
@@ -99,8 +109,10 @@ export interface System {
     options?: SpawnOptions,
   ): Promise<Actor<TMachine>>;
   /**
-   * Starts or restores an actor. With `persist`, it resolves when the actor is stored. A protocol's input also has the fields of `HostInput`.
-   * @throws SynodError `NAME_INVALID`, `NAME_TAKEN`, `SNAPSHOT_MISMATCH`, `MIGRATION_INVALID`, `ACTOR_HALTED`, `SYSTEM_STOPPED`, or an error of storage or machine.
+   * Starts or restores an actor. With `persist`, it resolves when the actor is stored.
+   * A protocol's input also has the fields of `HostInput`.
+   * @throws SynodError `NAME_INVALID`, `NAME_TAKEN`, `SNAPSHOT_MISMATCH`, `MIGRATION_INVALID`, `ACTOR_HALTED`,
+   * `SYSTEM_STOPPED`, or an error of storage or machine.
    */
   // This overload is last, because the compiler reports errors against the last overload.
   spawn<TMachine extends AnyStateMachine>(
@@ -109,14 +121,14 @@ export interface System {
     ...options: SpawnArguments<TMachine>
   ): Promise<Actor<TMachine>>;
   /**
-   * Sends a message from the embedder, at most once. `send<Reserve>(…)` checks it against a type. The trace shows an undeliverable message as
-   * `drop`.
+   * Sends a message from the embedder, at most once. `send<Reserve>(…)` checks it against a type.
+   * The trace shows an undeliverable message as `drop`.
    */
   send<TMessage extends Message = AnyMessage>(to: Address, message: TMessage): void;
   /**
    * Sends a message and waits for the first reply.
-   * @throws SynodError `ASK_TIMEOUT` (unless it is `definite`, the receiver may process the message), `ACTOR_UNKNOWN`, `MAILBOX_FULL`, `MESSAGE_UNDELIVERED`,
-   * `EVENT_REFUSED`, `ACTOR_CRASHED`, `ACTOR_PARKED`, `SYSTEM_STOPPED`.
+   * @throws SynodError `ASK_TIMEOUT` (unless it is `definite`, the receiver may process the message), `ACTOR_UNKNOWN`,
+   * `MAILBOX_FULL`, `MESSAGE_UNDELIVERED`, `EVENT_REFUSED`, `ACTOR_CRASHED`, `ACTOR_PARKED`, `SYSTEM_STOPPED`.
    */
   ask<TReply extends Message = Message, TMessage extends Message = AnyMessage>(
     to: Address,
@@ -126,8 +138,8 @@ export interface System {
   /** Another node, or this one, by its name: `system.at('b').actor('order').snapshots$`. */
   at(node: string): RemoteNode;
   /**
-   * Emits once when `actor`, on any node, has ended permanently or does not exist. With membership, it also emits when the actor's node died, left
-   * or restarted.
+   * Emits once when `actor`, on any node, has ended permanently or does not exist.
+   * With membership, it also emits when the actor's node died, left or restarted.
    */
   watch(actor: Address, options?: WatchOptions): Observable<Terminated>;
   /**
@@ -146,7 +158,9 @@ export interface System {
   stored(options?: { readonly prefix?: string }): Promise<StoredMachine[]>;
   /** The actors that are parked. */
   readonly parked: readonly ParkedActor[];
-  /** Restarts a parked actor from its stored state, or lets a halted one be spawned again. Does nothing for other names. */
+  /**
+   * Restarts a parked actor from its stored state, or lets a halted one be spawned again. Does nothing for other names.
+   */
   resume(name: string): Promise<void>;
   /** How many messages of other nodes the option `rules` has refused. */
   readonly forbidden: number;
@@ -165,7 +179,10 @@ export interface System {
   beforeShutdown(work: () => unknown): void;
   /** Leaves the cluster, stops all actors gracefully, then closes transport and storage. Idempotent. */
   shutdown(): Promise<void>;
-  /** Simulates a crash of the node: stops everything at once and loses changes that are not yet durable. Leaves the storage open. */
+  /**
+   * Simulates a crash of the node: stops everything at once and loses changes that are not yet durable.
+   * Leaves the storage open.
+   */
   kill(): Promise<void>;
 }
 

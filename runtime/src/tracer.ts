@@ -78,7 +78,10 @@ export class Tracer {
     return ++this.#own;
   }
 
-  /** Merges a received message's vector clock into this node's, and counts the receive event. With `from`, the clock may be pruned. */
+  /**
+   * Merges a received message's vector clock into this node's, and counts the receive event.
+   * With `from`, the clock may be pruned.
+   */
   receive(stamp: VectorClock, from?: Address): void {
     const pruned = from && this.pruner.prune(this.clock, this.#time.now());
     if (pruned) {

@@ -6,8 +6,9 @@ import type { Clock } from './clock.ts';
 /** A clock that only advances on request, for tests and reproducible runs. */
 export interface VirtualClock extends Clock {
   /**
-   * Advances the time by `ms` milliseconds and fires the timers that become due, ordered by time and then by when they were set. All messages
-   * and promises that need neither time nor I/O settle before each timer. A timer of 10 ms that sets itself again fires ten times within `advance(100)`.
+   * Advances the time by `ms` milliseconds and fires the timers that become due, ordered by time and then by when they
+   * were set. All messages and promises that need neither time nor I/O settle before each timer.
+   * A timer of 10 ms that sets itself again fires ten times within `advance(100)`.
    */
   advance(ms: number): Promise<void>;
   /** Number of timers that are set. */

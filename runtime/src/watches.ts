@@ -25,10 +25,16 @@ type ControlMessage = v.InferOutput<typeof control>;
 /** The sender and receiver of a node's control messages. */
 export const SYSTEM_ACTOR = 'system';
 
-/** Interval at which a watch of a remote actor is renewed, so that it survives lost messages and restarts of the remote node. */
+/**
+ * Interval at which a watch of a remote actor is renewed, so that it survives lost messages and restarts of the remote
+ * node.
+ */
 export const WATCH_RENEWAL_MS = 5_000;
 
-/** A remote watcher may be dropped after this time without a renewal, because nothing reports the end of a node that is no member. */
+/**
+ * A remote watcher may be dropped after this time without a renewal,
+ * because nothing reports the end of a node that is no member.
+ */
 const WATCH_EXPIRY_MS = 600_000;
 
 export interface WatchHost {

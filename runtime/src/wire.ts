@@ -1,4 +1,5 @@
-// The parts of the transports that other packages of Synod build on, without the actor system. They may change in any release.
+// The parts of the transports that other packages of Synod build on, without the actor system.
+// They may change in any release.
 export type { TrackedAskOptions } from './asks.ts';
 export { type Clock, systemClock, type Timer } from './clock.ts';
 export { logOf } from './log-of.ts';

@@ -8,7 +8,8 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import { type AnyActorRef, type AnyMachineSnapshot, createActor } from 'xstate';
 import { type Actor, createMemoryStorage, createSystem, createVirtualClock, type System } from '../src/index.ts';
 
-// Random machines run under `createActor` and under `spawn`, and must agree after each step. SEEDS=5000 runs more of them.
+// Random machines run under `createActor` and under `spawn`, and must agree after each step.
+// SEEDS=5000 runs more of them.
 
 const SEEDS = Number(process.env.SEEDS ?? few([40, 120]).at(-1));
 const input = { seed: 'own', colour: 'red' };

@@ -1,4 +1,5 @@
-// `JournaledCell` is deprecated, but programs for 0.3.0 and 0.4.0 may use it. The snapshots record the behaviour of 0.4.0.
+// `JournaledCell` is deprecated, but programs for 0.3.0 and 0.4.0 may use it.
+// The snapshots record the behaviour of 0.4.0.
 
 import { sendToActor } from '@synod/protocol';
 import { expect, it } from 'vitest';
@@ -6,7 +7,7 @@ import { assign, createMachine, fromPromise } from 'xstate';
 import { type ActorJournal, internalsOf, JournaledCell } from '../src/hosting-deprecated.ts';
 import { crashable, throws } from './support.ts';
 
-/** Adds a cell whose journal takes 10 ms for a write. `lines` has the calls of the journal, the actions and the answers. */
+/** Adds a cell whose journal takes 10 ms for a write. `lines` has the journal's calls, the actions and the answers. */
 async function journaled() {
   const { system, clock, log } = await crashable();
   const lines: string[] = [];

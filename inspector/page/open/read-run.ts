@@ -2,7 +2,7 @@ import { SynodError } from '@synod/protocol';
 import { TRACE_VERSION } from '@synod/protocol/internal';
 import { FILE_LIMITS, type FileLimit, formatOf, LineReader, parseJson } from '@synod/trace/internal';
 
-/** Size limit in bytes for replay files and counterexamples, which are parsed at once. Traces are streamed and have no limit. */
+/** Byte limit for replay files and counterexamples, which are parsed at once. Traces are streamed, with no limit. */
 const MAX_WHOLE_BYTES = 256 * 1024 * 1024;
 
 /** Metadata of the run in a file. */

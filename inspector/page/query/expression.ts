@@ -1,4 +1,4 @@
-/** Returns why a regular expression is rejected, or undefined if it is safe. A browser cannot interrupt a runaway match. */
+/** Why a regular expression is rejected, or undefined if it is safe. A browser cannot interrupt a runaway match. */
 export function regexProblem(source: string): string | undefined {
   try {
     new RegExp(source, 'i');
@@ -24,7 +24,10 @@ export function countQuantifiers(source: string): number {
   return repeats;
 }
 
-/** Whether matching can take exponential time: a repeated group contains a quantifier or alternative, or there is a backreference. */
+/**
+ * Whether matching can take exponential time: a repeated group contains a quantifier or alternative,
+ * or there is a backreference.
+ */
 function isExponential(source: string): boolean {
   /** For each open group, whether it contains a quantifier or an alternative. */
   const groups: boolean[] = [false];

@@ -52,7 +52,10 @@ function wild(pieces: readonly string[], within: boolean): TextMatcher {
   };
 }
 
-/** The text length that fits the step budget. With n characters and r quantifiers, the worst case is n^(r+1) / (r+1)! steps. */
+/**
+ * The text length that fits the step budget.
+ * With n characters and r quantifiers, the worst case is n^(r+1) / (r+1)! steps.
+ */
 function lengthFor(repeats: number): number {
   let ways = MAX_STEPS;
   for (let factor = 2; factor <= repeats + 1; factor++) ways *= factor;

@@ -19,7 +19,9 @@ const POLL_MS = 1_000;
 export const internalActors = new InternalActors();
 export const showsInternalActors = signal(false);
 
-/** The entries of `nodesByEntityType` as JSON. Strings compare by value, so the signal changes only with the content. */
+/**
+ * The entries of `nodesByEntityType` as JSON. Strings compare by value, so the signal changes only with the content.
+ */
 const instancesJson = computed(() => {
   void storedRecordRange.value;
   const found = recording.value ? [] : internalActors.hosts;

@@ -11,7 +11,10 @@ import { findSeenMember } from './matrix.ts';
 export const memberChartOf = ({ chart: { member } }: TracedActor): Chart | undefined =>
   isChart(member) ? member : undefined;
 
-/** An observer's record of a member. No event reports a forgotten member, but it is missing from an untruncated `members` in the context. */
+/**
+ * An observer's record of a member.
+ * No event reports a forgotten member, but it is missing from an untruncated `members` in the context.
+ */
 export function knownMember({ members, context }: TracedActor, node: string): SeenMember | undefined {
   const table = context.members;
   const isForgotten = isRecordObject(table) && !Object.hasOwn(table, node) && !Object.hasOwn(table, '…');

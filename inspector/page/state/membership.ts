@@ -57,8 +57,8 @@ export function partitionLetter(node: string): string | undefined {
 }
 
 /**
- * A computed list that keeps its identity while its items are equal. Records are frequent and membership changes rare, so
- * this avoids most renders.
+ * A computed list that keeps its identity while its items are equal.
+ * Records are frequent and membership changes rare, so this avoids most renders.
  */
 function stableList<T>(compute: () => readonly T[], isSame: (a: T, b: T) => boolean): ReadonlySignal<readonly T[]> {
   let before: readonly T[] = [];

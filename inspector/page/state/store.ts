@@ -26,9 +26,9 @@ export const recording = signal<RecordingHeader | undefined>(undefined);
 /** Whether a recording is still loading. */
 export const loading = signal(false);
 
-// --- Time -------------------------------------------------------------------------------------------------------------
+// --- Time ------------------------------------------------------------------------------------------------------------
 
-/** The records of the current run. Appending does not trigger this signal; subscribe to `storedRecordRange` for that. */
+/** The records of the current run. Appending does not trigger the signal; subscribe to `storedRecordRange` for that. */
 export const trace = signal(new TraceStore());
 /** The range of record indexes in the store. */
 export const storedRecordRange = signal({ first: 0, length: 0 });
@@ -96,7 +96,7 @@ export const cursorTime = computed((): number | undefined => {
   return cursor.value > first ? trace.value.at(cursor.value - 1) : undefined;
 });
 
-// --- Selection --------------------------------------------------------------------------------------------------------
+// --- Selection -------------------------------------------------------------------------------------------------------
 
 export const selectedNode = signal<string | undefined>(undefined);
 /** The address of the selected actor, which is on the selected node. */
@@ -147,7 +147,7 @@ export function goToRecord(to: number, record = to - 1): void {
 const nodeOfActor = (address: string): string | undefined =>
   Object.values(system.value).find(({ actors }) => Object.hasOwn(actors, address))?.node;
 
-// --- Nodes ------------------------------------------------------------------------------------------------------------
+// --- Nodes -----------------------------------------------------------------------------------------------------------
 
 export const nodeNames = computed(() => Object.keys(system.value).sort(byName));
 

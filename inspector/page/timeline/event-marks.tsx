@@ -11,7 +11,10 @@ import { visibleRange } from './zoom.ts';
 /** The width of a mark's button in pixels. */
 const MARK = 24;
 
-/** The outcomes of an app's events above the lanes. Of overlapping marks, the current event and those without effect are kept. */
+/**
+ * The outcomes of an app's events above the lanes.
+ * Of overlapping marks, the current event and those without effect are kept.
+ */
 export function TimelineEventMarks({ width }: { width: number }) {
   const [{ from, to }, current] = [visibleRange.value, currentEvent.value];
   const range = { from: from - timeOrigin.value, to: to - timeOrigin.value };

@@ -16,7 +16,7 @@ import type { ElementSize } from '../ui/element-size.ts';
 import { laneSegments, namedStates } from './segments.ts';
 import { visibleRange } from './zoom.ts';
 
-/** A timeline lane for a node, or for an actor in a single-node run. A node with several shards has a stripe for each. */
+/** A timeline lane for a node, or for an actor in a single-node run. A node with several shards has one stripe each. */
 interface Lane {
   readonly name: string;
   readonly actors: readonly string[];
@@ -29,7 +29,9 @@ export const MAX_NAMED_LANES = 9;
 /** The height in pixels from which an app's lane names its states. */
 export const LABELLED_LANE = 17;
 const MAX_STRIPES = 4;
-/** Minimum time between redraws of many lanes. A few lanes are redrawn every frame, in sync with the bands and flags. */
+/**
+ * Minimum time between redraws of many lanes. A few lanes are redrawn every frame, in sync with the bands and flags.
+ */
 const PAUSE_MS = 250;
 
 function laneOf(view: TracedNode): Lane {

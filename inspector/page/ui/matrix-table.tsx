@@ -31,7 +31,7 @@ export function MatrixTable({ matrix }: { matrix: MembershipMatrix }) {
     <div class="matrix-frame" ref={host}>
       <table
         class="matrix"
-        // biome-ignore lint/a11y/noNoninteractiveElementToInteractiveRole: ARIA's grid may be a table, walked by the arrow keys
+        // biome-ignore lint/a11y/noNoninteractiveElementToInteractiveRole: a table may be an ARIA grid, with arrow keys
         role="grid"
         aria-label="Members as seen by each node"
         onClick={pick}

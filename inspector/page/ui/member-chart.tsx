@@ -3,7 +3,7 @@ import { chosenObserver, membershipMatrix, shownMembershipActorName } from '../s
 import { selectedNode, system } from '../state/store.ts';
 import { ChartSizeSelect, InteractiveChart } from '../views/charts/detailed-chart.tsx';
 
-/** The status chart of the selected member, as one node sees it. Empty if that node's protocol declares no such chart. */
+/** The status chart of the selected member, as one node sees it. Empty if its protocol declares no such chart. */
 export function MemberChart() {
   const member = selectedNode.value;
   if (member === undefined) return null;

@@ -14,7 +14,9 @@ interface Props {
   readonly children: ComponentChildren;
 }
 
-/** A button that opens a list of actions. In a `select`, some systems pick the first option before they show the second. */
+/**
+ * A button that opens a list of actions. In a `select`, some systems pick the first option before they show the second.
+ */
 export function Menu({ label, items, children }: Props) {
   const id = useId();
   if (items.length === 0) return null;

@@ -148,7 +148,7 @@ export function viewInPane(pane: PaneName): PaneView | undefined {
 /** Whether the Entities view is open. It fills the window. */
 export const showsDashboard = computed(() => hasEntities() && viewInPane('middle')?.id === 'entities');
 
-/** Whether the Why? view is open beside the diagram. The evidence then replaces the node list, which other views need. */
+/** Whether Why? is open beside the diagram. The evidence then replaces the node list, which other views need. */
 export const showsWhy = computed(
   () =>
     !isPresenting.value &&

@@ -2,7 +2,10 @@ import { SynodError } from '@synod/protocol';
 import { lostPartOf } from '../pure/app/resend.ts';
 import { decodeWith } from '../pure/app/values.ts';
 
-/** Restores a recorded value that the page sends again. @throws SynodError `EVENT_REFUSED` if the record lacks a part of it. */
+/**
+ * Restores a recorded value that the page sends again.
+ * @throws SynodError `EVENT_REFUSED` if the record lacks a part of it.
+ */
 export function decodeValue(value: unknown): unknown {
   const lost = lostPartOf(value);
   return lost ? refuse(lost) : decode(value);

@@ -143,7 +143,7 @@ export function withTap<T>(tap: DrawTap | undefined, run: () => T): T {
   }
 }
 
-/** Passes each computation of a machine's first or next snapshot through `around`. Returns false for a frozen machine. */
+/** Passes each computation of a machine's first or next snapshot through `around`. False for a frozen machine. */
 export function wrapSteps(
   machine: AnyStateMachine,
   around: <T>(actor: object | undefined, step: () => T, isStart: boolean, args: readonly unknown[]) => T,

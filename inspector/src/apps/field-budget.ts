@@ -2,7 +2,8 @@ import { isObject } from '@synod/protocol/internal';
 
 /**
  * Divides the limit on values among the fields of a context or an event. Each field may use what the earlier ones have
- * left. Beyond the limit, the remaining objects share a reserve equally, so that a large field does not displace small ones.
+ * left. Beyond the limit, the remaining objects share a reserve equally, so that a large field does not displace small
+ * ones.
  */
 export class FieldBudget {
   #left: number;

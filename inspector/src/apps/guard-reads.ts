@@ -38,7 +38,8 @@ function sourceOf(guard: object): GuardSource {
 
 /**
  * Notes the values that a guard reads in its only call. The guard gets a proxy for an object only if its source shows
- * that it just reads the object's fields. It gets any other object as it is, which counts as a read of the whole object.
+ * that it just reads the object's fields.
+ * It gets any other object as it is, which counts as a read of the whole object.
  */
 export const explainGuard: GuardExplainer = ({ condition, args, params }) => {
   const source = sourceOf(condition);

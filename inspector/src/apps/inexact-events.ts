@@ -7,7 +7,7 @@ import { isVueRef, itemsOf, ownValue, readable, vueRefValue } from './quiet-read
 
 const RESTORED = new Set<unknown>([Map, Set, Date, RegExp, URL, ...BUILT_IN_ERRORS].map((each) => each.prototype));
 
-/** Marks a record whose event has a property that the encoding drops without a trace. The page does not send it again. */
+/** Marks a record whose event has a property that the encoding drops without a trace. The page does not resend it. */
 export function markInexact(record: TraceEvent, { untrack }: RecordingOptions): TraceEvent {
   if (record.type !== 'receive' && record.type !== 'drop') return record;
   try {

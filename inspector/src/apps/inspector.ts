@@ -18,7 +18,10 @@ export type { RecordingOptions, ValueLimits } from './options.ts';
 
 /** The options of `createSynodInspector`. */
 export interface SynodInspectorOptions extends RecordingOptions {
-  /** The inspector's `appUrl`, which may include the token. The Vite plugin supplies it. Without it, nothing is recorded. */
+  /**
+   * The inspector's `appUrl`, which may include the token. The Vite plugin supplies it.
+   * Without it, nothing is recorded.
+   */
   readonly url?: string;
   /** The inspector's `appToken`, if it is not in the URL. */
   readonly token?: string;
@@ -27,7 +30,9 @@ export interface SynodInspectorOptions extends RecordingOptions {
    * this name get a number. Default: `app`, or `app-worker` in a Web Worker.
    */
   readonly name?: string;
-  /** Whether users of the inspector may send events to the app's actors. Default: true with the Vite plugin, else false. */
+  /**
+   * Whether users of the inspector may send events to the app's actors. Default: true with the Vite plugin, else false.
+   */
   readonly acceptEvents?: boolean;
 }
 
@@ -52,7 +57,7 @@ interface Connection {
   users: number;
 }
 
-/** The open connections. Calls with the same URL and name share one, because a hot update runs the calling module again. */
+/** The open connections. Calls with the same URL and name share one, because a hot update reruns the calling module. */
 const connections = new Map<string, Connection>();
 const warned = new Set<string>();
 
@@ -71,8 +76,8 @@ const OPTIONS = 'name url token acceptEvents filter guards limits redact seriali
  * Shows a plain XState v5 app in Synod's inspector: `createActor(machine, { inspect: createSynodInspector() })`.
  *
  * It never blocks the app or throws into it. With an invalid option, it warns once and records nothing. Without an
- * inspector, it warns once, retries periodically and buffers only the first 2,000 records. If the inspector is too slow,
- * it skips records and reports how many.
+ * inspector, it warns once, retries periodically and buffers only the first 2,000 records.
+ * If the inspector is too slow, it skips records and reports how many.
  */
 export function createSynodInspector(options: SynodInspectorOptions = {}): SynodInspector {
   checkOptions('createSynodInspector', options, OPTIONS, { within: { limits: 'characters depth items values' } });
@@ -90,7 +95,8 @@ export function createSynodInspector(options: SynodInspectorOptions = {}): Synod
   };
 }
 
-// The Vite plugin's `inspectAll` must share this module's state, and a pre-bundled module offers only its public exports.
+// The Vite plugin's `inspectAll` must share this module's state, and a pre-bundled module offers only its public
+// exports.
 Reflect.set(createSynodInspector, Symbol.for(ATTACH), (options: SynodInspectorOptions) => {
   let inspector: DefaultInspector | undefined;
   const open = () => (inspector ??= openInspector({ ...options, name: nameInScope(options.name) }));

@@ -4,7 +4,7 @@ import { estimateBytes } from './value-size.ts';
 const MAX_PARTS = 2_000;
 const MAX_BYTES = 16_000_000;
 
-/** Copies a text that is small enough to be kept. In V8, a slice keeps its whole source alive; a concatenation ends that. */
+/** Copies a text small enough to keep. In V8, a slice keeps its whole source alive; a concatenation ends that. */
 export const detachedText = (text: string): string => (estimateBytes(text) > MAX_BYTES ? text : ` ${text}`.slice(1));
 
 /**

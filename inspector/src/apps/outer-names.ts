@@ -53,7 +53,7 @@ function partsOf({ entry, exit, transitions, always = [], invoke, output, states
 
 const namesByConfig = new WeakMap<object, readonly string[]>();
 
-/** The variables from outside a machine that the text of its guards and built-in actions names, such as `localStorage`. */
+/** The outer variables that the text of a machine's guards and built-in actions names, such as `localStorage`. */
 export function outerNamesOf({ config, root, implementations: { actions, guards, delays } }: AnyStateMachine) {
   const known = namesByConfig.get(config);
   if (known) return known;

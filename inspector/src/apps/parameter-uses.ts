@@ -42,7 +42,7 @@ function parseFunction(code: string): (AnyNode & FunctionNode) | undefined {
 const keyOf = (key: AnyNode, computed: boolean): Path[number] =>
   key.type === 'Identifier' && !computed ? key.name : ANY_KEY;
 
-/** Follows a parameter through fields and variables. Variables of the same name count as one, which only adds escapes. */
+/** Follows a parameter through fields and variables. Variables with one name count as one, which only adds escapes. */
 class EscapeFinder {
   readonly escapes: Path[] = [];
   readonly #parents = new Map<AnyNode, AnyNode>();

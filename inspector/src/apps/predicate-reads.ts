@@ -25,7 +25,10 @@ class ReadTracker {
   readonly #originals = new Map<unknown, object>();
   readonly #places = new Map<object, Place>();
 
-  /** Wraps a value in a proxy, which notes reads only if it has a `place`. Instances of other classes get no view, because their methods may need private fields. */
+  /**
+   * Wraps a value in a proxy, which notes reads only if it has a `place`.
+   * Instances of other classes get no view, because their methods may need private fields.
+   */
   view(given: unknown, place?: Place): unknown {
     const value = this.#original(given);
     if (!isBuiltIn(value) && !isPlainObject(value)) return value;

@@ -1,5 +1,5 @@
-// The inspector reads values inside `send`, which an effect of Vue or Svelte may have called. These reads run no getter,
-// and add no dependency to such an effect.
+// The inspector reads values inside `send`, which an effect of Vue or Svelte may have called.
+// These reads run no getter, and add no dependency to such an effect.
 
 /** Stands for the value of a field that has a getter. */
 export const GETTER = Symbol('getter');
@@ -18,8 +18,8 @@ export function inheritedValue(holder: unknown, key: PropertyKey): unknown {
 }
 
 /**
- * Whether an object is a `$state` proxy of Svelte, which tracks every kind of read. Such a proxy throws when it is given
- * the prototype that it already has. For an ordinary object, that does nothing.
+ * Whether an object is a `$state` proxy of Svelte, which tracks every kind of read.
+ * Such a proxy throws when it is given the prototype that it already has. For an ordinary object, that does nothing.
  */
 function isSvelteState(value: object): boolean {
   const prototype = Object.getPrototypeOf(value);
@@ -31,7 +31,7 @@ function isSvelteState(value: object): boolean {
   }
 }
 
-/** Returns the object behind Vue's `reactive` and `readonly`, or else the object itself. Vue does not track these keys. */
+/** The object behind Vue's `reactive` and `readonly`, or else the object itself. Vue does not track these keys. */
 function withoutVueProxy(value: { readonly __v_raw?: object; readonly __v_isReadonly?: unknown }): object {
   const raw = typeof value.__v_isReadonly === 'boolean' && value.__v_raw;
   return raw ? withoutVueProxy(raw) : value;

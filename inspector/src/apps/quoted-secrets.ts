@@ -9,7 +9,7 @@ const EXCERPT = 8;
 const MIN_LENGTH = 3;
 const MAX_OBJECTS = 20_000;
 
-/** The texts of errors that quote a hidden value, each with its replacement. An app may copy such a text at any later time. */
+/** The texts of errors that quote a hidden value, each with its replacement. An app may copy such a text later. */
 const replacements = new Map<string, string>();
 
 /** Hides the credentials in a text, and the hidden values that an error has quoted. */
@@ -25,7 +25,10 @@ export function hideValue(value: unknown, { hiddenTexts }: EncodingOptions): str
   return SECRET_PLACEHOLDER;
 }
 
-/** The strings and numbers in a value, without an error's stack. An error's own text does not show that a value is public. */
+/**
+ * The strings and numbers in a value, without an error's stack.
+ * An error's own text does not show that a value is public.
+ */
 function textsIn(root: unknown, readsErrors = false): Set<string> {
   const [texts, all] = [new Set<string>(), new Set<unknown>([root])];
   let objects = 0;

@@ -37,7 +37,10 @@ function errorsIn(record: TraceEvent): readonly unknown[] {
     .flatMap(([key, value]) => (key === field || value instanceof Error ? [value] : []));
 }
 
-/** The values from which a step can take a hidden one, and their encodings: its event, the inputs, and the contexts above it. */
+/**
+ * The values from which a step can take a hidden one, and their encodings: its event, the inputs,
+ * and the contexts above it.
+ */
 function sourcesOf(actor: AnyActor, event: unknown, changed: unknown, options: RecordingOptions) {
   const sources: [path: string[], value: unknown][] = [
     [['event'], event],

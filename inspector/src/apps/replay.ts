@@ -50,7 +50,8 @@ export interface ReplayOptions {
   /** A persisted snapshot to start from. */
   readonly snapshot?: unknown;
   /**
-   * Runs the machine as the entity with this name, such as `order/17`. Then `snapshot` has the stored form, with timers.
+   * Runs the machine as the entity with this name, such as `order/17`.
+   * Then `snapshot` has the stored form, with timers.
    * The name of a child is its path of ids, such as `pay/retry`. A step that fails is undone, and throws.
    */
   readonly entity?: string;
@@ -60,13 +61,17 @@ export interface ReplayOptions {
 
 /**
  * A running machine whose surroundings a test controls. An actor's name refers to the latest actor that started under
- * it, and `name#2` to the second. `task*#2` is the second child that was spawned with the logic `task`, whatever its id.
+ * it, and `name#2` to the second.
+ * `task*#2` is the second child that was spawned with the logic `task`, whatever its id.
  * Without a name, methods apply to the root.
  */
 export interface MachineReplay {
   /** @throws SynodError `REPLAY_DIVERGED` if no such actor has started. */
   actor(name?: string): AnyActorRef;
-  /** Takes a step. `fire` also accepts a timer's id. @throws SynodError `REPLAY_DIVERGED` if its actor or timer is missing. */
+  /**
+   * Takes a step. `fire` also accepts a timer's id.
+   * @throws SynodError `REPLAY_DIVERGED` if its actor or timer is missing.
+   */
   take(step: ActorStep | TimerStep): void;
   /** @deprecated Use `take({ send, to })`. */
   send(event: AnyEventObject, to?: string): void;
@@ -80,7 +85,10 @@ export interface MachineReplay {
   setGuards(results: Readonly<Record<string, boolean>>, owner?: string): void;
   /** Sets fields of an actor's context, for code that changed them in place and does not run in a replay. */
   setContext(fields: object, owner?: string): void;
-  /** Gives the next `take` its random draws and clock readings. When they run out, a clock stands still and draws are real. */
+  /**
+   * Gives the next `take` its random draws and clock readings.
+   * When they run out, a clock stands still and draws are real.
+   */
   setDraws(draws: Draws): void;
   /** Returns an actor's effects in the latest `take`. Before the first `take`, returns those of its start. */
   effects(name?: string): StepEffects;
@@ -90,7 +98,7 @@ export interface MachineReplay {
   withActions(steps: () => void): void;
 }
 
-/** Returns a machine that `setGuards` may change. It has its own state nodes, so a restored history must refer to those. */
+/** A machine that `setGuards` may change. It has its own state nodes, so a restored history must refer to those. */
 function copyOf(machine: AnyStateMachine): AnyStateMachine {
   const copy = machine.provide({});
   const restore = copy.restoreSnapshot.bind(copy);
@@ -226,7 +234,10 @@ class Stage {
     for (const { event } of due) actor.send(event);
   };
 
-  /** XState reports a new actor before it uses the logic. This also reaches inline logic, which `provide` cannot replace. */
+  /**
+   * XState reports a new actor before it uses the logic.
+   * This also reaches inline logic, which `provide` cannot replace.
+   */
   #adopt(actor: AnyActor): void {
     const timers = new Set<string>();
     this.timers.set(actor, timers);

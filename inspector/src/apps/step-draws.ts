@@ -148,7 +148,7 @@ function recordStep<T>(
   }
 }
 
-/** Records the draws of an actor's steps from now on. Returns false if it cannot. A host may wrap the machine in other logic. */
+/** Records an actor's draws from now on. False if it cannot. A host may wrap the machine in other logic. */
 export function watchDraws(actor: AnyActor, options?: RecordingOptions, runsMachine = isMachine(actor.logic)): boolean {
   const logic: AnyStateMachine = actor.logic;
   noteOutput('context', { input: actor.options.input });

@@ -29,7 +29,9 @@ export class StepRecords {
     }
   }
 
-  /** Encodes a record. The result returns that encoding, or a new one if it shows a text that the step has hidden since. */
+  /**
+   * Encodes a record. The result returns that encoding, or a new one if it shows a text that the step has hidden since.
+   */
   encode(record: TraceEvent, options: RecordingOptions, keep: KeepOmitted): () => TraceEvent {
     const encode = () => encodeAppValues(record, { ...options, hiddenTexts: this.#hiddenTexts }, keep);
     const known = this.#hiddenTexts.size;

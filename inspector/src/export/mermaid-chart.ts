@@ -6,16 +6,16 @@ import { triggerText } from './text.ts';
 
 export interface MermaidChartOptions {
   /**
-   * `full` (default) includes actions and targetless transitions. `compact` has only the events and guards of transitions
-   * with a target.
+   * `full` (default) includes actions and targetless transitions.
+   * `compact` has only the events and guards of transitions with a target.
    */
   readonly detail?: 'full' | 'compact';
 }
 
 /**
- * Exports a chart as a Mermaid state diagram (`stateDiagram-v2`). Regions are separated by `--`. Entry and exit actions,
- * invoked actors and targetless transitions become notes. Mermaid has no root or history states, so the root's transitions
- * become notes at their targets, and a history state is named H, or H* if deep.
+ * Exports a chart as a Mermaid state diagram (`stateDiagram-v2`). Regions are separated by `--`. Entry and exit
+ * actions, invoked actors and targetless transitions become notes. Mermaid has no root or history states, so the root's
+ * transitions become notes at their targets, and a history state is named H, or H* if deep.
  */
 export function mermaidChart(chart: Chart, options: MermaidChartOptions = {}): string {
   checkOptions('mermaidChart', options, 'detail');
@@ -143,7 +143,10 @@ class Diagram {
       this.#note(initial ?? states[0]?.id ?? id, [escapeMermaidText(`in every state of ${key}`), ...facts]);
   }
 
-  /** Whether a transition must be a note. Mermaid usually fails to draw arrows to an ancestor or descendant, or to or from a region. */
+  /**
+   * Whether a transition must be a note.
+   * Mermaid usually fails to draw arrows to an ancestor or descendant, or to or from a region.
+   */
   #isNoted(state: ChartState, target: string): boolean {
     if (target === state.id) return state.states.length > 0 || this.#isRegion(target);
     if (this.#isAround(state.id, target) || this.#isAround(target, state.id)) return true;

@@ -3,7 +3,10 @@
 /** Matches the characters to escape, many of which are Mermaid or Markdown syntax. */
 const PLAIN = /[^\p{L}\p{N} .,/()[\]=!?@+'-]/gu;
 
-/** Escapes text for a label. Line breaks and control characters become spaces; possible syntax becomes an entity code such as `#59;`. */
+/**
+ * Escapes text for a label.
+ * Line breaks and control characters become spaces; possible syntax becomes an entity code such as `#59;`.
+ */
 export function escapeMermaidText(text: string): string {
   const line = text
     .replace(/\p{Cs}/gu, '\ufffd')

@@ -1,4 +1,5 @@
-// The parts of OTLP's JSON encoding that are used here: ids as hexadecimal digits, 64-bit numbers as text, enumerations as numbers.
+// The parts of OTLP's JSON encoding that are used here: ids as hexadecimal digits, 64-bit numbers as text, enumerations
+// as numbers.
 
 export interface OtlpSpanIds {
   /** 16 bytes. */

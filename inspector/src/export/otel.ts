@@ -14,7 +14,7 @@ import {
 import { eventName } from './text.ts';
 
 export interface OtelOptions {
-  /** The Unix time in milliseconds at which the trace's clock was 0. Trace times have an arbitrary origin. Default: 0. */
+  /** The Unix time in milliseconds when the trace's clock was 0. Trace times have an arbitrary origin. Default 0. */
   readonly epochMs?: number;
   /** The resources' `service.name`. Default: `synod`. */
   readonly service?: string;
@@ -26,8 +26,9 @@ const BATCH = 500;
 /**
  * Exports a trace as OpenTelemetry spans in OTLP JSON (one `TracesData`), with a resource for each node.
  *
- * `send RequestVote` is a PRODUCER span; `process RequestVote` is its linked CONSUMER child. A step that no message caused
- * is an INTERNAL root span, and a lost message is an error span. Attributes follow the semantic conventions for messaging.
+ * `send RequestVote` is a PRODUCER span; `process RequestVote` is its linked CONSUMER child.
+ * A step that no message caused is an INTERNAL root span, and a lost message is an error span.
+ * Attributes follow the semantic conventions for messaging.
  *
  * A message sent directly by a step is that step's child. A message that waited for the disk may belong to an earlier
  * step, so it starts a new trace with a link to the actor's last step.

@@ -7,11 +7,11 @@ import { eventName, lostMessageText } from './text.ts';
 /**
  * Exports a trace as Chrome trace events, for Perfetto (https://ui.perfetto.dev) and chrome://tracing.
  *
- * A node is a process and an actor is a thread. States are nested slices; steps and sends are slices of one microsecond. A
- * message is a flow from its send to its processing or loss. All other records are instant events.
+ * A node is a process and an actor is a thread. States are nested slices; steps and sends are slices of one
+ * microsecond. A message is a flow from its send to its processing or loss. All other records are instant events.
  *
- * Because slices must nest, simultaneous events on a thread are spaced a microsecond apart. `args.at` has the true time in
- * milliseconds.
+ * Because slices must nest, simultaneous events on a thread are spaced a microsecond apart.
+ * `args.at` has the true time in milliseconds.
  */
 export function* perfetto(records: Iterable<TraceRecord>): Generator<string> {
   const timeline = new Timeline();
@@ -116,7 +116,10 @@ class Timeline {
     }
   }
 
-  /** The first microsecond after a message's send. Undefined if clock skew puts `at` before the send, which is not corrected. */
+  /**
+   * The first microsecond after a message's send.
+   * Undefined if clock skew puts `at` before the send, which is not corrected.
+   */
   #afterSend(id: string | undefined, at: number): number | undefined {
     const sent = id === undefined ? undefined : this.#sent.get(id);
     return sent === undefined || at < sent.at ? undefined : sent.ts + 1;

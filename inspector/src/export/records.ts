@@ -19,7 +19,10 @@ const isPassed = (to: TracePosition | undefined, { at }: TraceRecord, count: num
 /** Whether reading can stop after `to`. Record numbers always increase, but times of different nodes may not. */
 const isLast = (to: TracePosition | undefined): boolean => to !== undefined && 'record' in to;
 
-/** Passes records through, validating their charts, which the trace reader does not do. @throws SynodError `TRACE_INVALID` */
+/**
+ * Passes records through, validating their charts, which the trace reader does not do.
+ * @throws SynodError `TRACE_INVALID`
+ */
 function* checked(records: Records): Generator<TraceRecord> {
   let count = 0;
   for (const record of records) {

@@ -164,8 +164,8 @@ class Document {
   }
 
   /**
-   * A transition's SCXML targets. SCXML always re-enters on a self-transition, so one without `reenter` becomes targetless
-   * or targets the initial child.
+   * A transition's SCXML targets. SCXML always re-enters on a self-transition, so one without `reenter` becomes
+   * targetless or targets the initial child.
    */
   #reach(
     state: ChartState,

@@ -12,8 +12,8 @@ export const SHIVIZ_PATTERN = '(?<host>\\S*) (?<clock>{.*})\\n(?<event>.*)';
  * the second the empty execution delimiter. Each event then has two lines: `host {clock}` and its text.
  *
  * An event covers one tick of a node's vector clock: a step with its effects, or a send. ShiViz requires gapless times
- * from 1 and no hosts without events. Partial traces and restarts leave gaps, so times are renumbered, preserving causal
- * order.
+ * from 1 and no hosts without events.
+ * Partial traces and restarts leave gaps, so times are renumbered, preserving causal order.
  * @throws SynodError `EXPORT_CLOCKS` if a node's clock goes backwards.
  */
 export function* shiviz(records: Records): Generator<string> {

@@ -29,7 +29,7 @@ export interface ConnectionOptions {
   readonly heard?: (text: string, reply: (text: string) => void) => void;
   /** Encodes a record as a line. Default: within the limits for viewers. */
   readonly encode?: (record: TraceRecord) => string;
-  /** Called after each failed attempt to connect, except the first few. `reason` is empty unless the inspector gave one. */
+  /** Called after each failed attempt to connect but the first few. `reason` is empty unless the inspector gave one. */
   readonly failed?: (reason: string) => void;
 }
 

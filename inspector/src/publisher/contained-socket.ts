@@ -1,7 +1,10 @@
 import { describeError } from '@synod/protocol/internal';
 import type { PublisherSocket } from './stream.ts';
 
-/** A socket that never throws into the app. An error of the socket or of a handler closes it, and is the reason of the close event. */
+/**
+ * A socket that never throws into the app.
+ * An error of the socket or of a handler closes it, and is the reason of the close event.
+ */
 export class ContainedSocket implements PublisherSocket {
   onopen: PublisherSocket['onopen'] = null;
   onclose: PublisherSocket['onclose'] = null;

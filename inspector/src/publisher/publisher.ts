@@ -20,7 +20,8 @@ export interface PublishOptions {
   readonly about?: Readonly<Record<string, unknown>>;
   readonly trace$: TraceSource;
   /**
-   * Whether pages may read the system's stored entities. If false, all entities are traced like other actors. Default: true.
+   * Whether pages may read the system's stored entities. If false, all entities are traced like other actors.
+   * Default: true.
    * With `history`, pages may also read their histories. With `actions`, pages that may act can resume them.
    */
   readonly entities?: boolean | { readonly history?: boolean | undefined; readonly actions?: boolean | undefined };

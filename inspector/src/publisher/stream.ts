@@ -26,7 +26,10 @@ const MAX_FRAME = 1_300_000;
 export const MAX_WAITING_CHARACTERS = 16_000_000;
 const OPEN = 1;
 
-/** Batches records into frames, one record per line. After an idle period, the batch is sent right after the current event loop turn. */
+/**
+ * Batches records into frames, one record per line.
+ * After an idle period, the batch is sent right after the current event loop turn.
+ */
 export class LineStream {
   #socket: PublisherSocket | undefined;
   #lines: string[] = [];
@@ -96,7 +99,10 @@ export class LineStream {
   }
 }
 
-/** The backlog above which a record is skipped. Reports of transactions outlast other records, and an empty one is not repeated. */
+/**
+ * The backlog above which a record is skipped.
+ * Reports of transactions outlast other records, and an empty one is not repeated.
+ */
 function backlogLimit(record: TraceRecord): number {
   const report = record.type === 'note' ? record.inDoubt : undefined;
   if (record.type === 'spawn' || report?.parts.length === 0) return Number.POSITIVE_INFINITY;

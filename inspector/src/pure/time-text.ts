@@ -7,7 +7,7 @@ const MINUTE = 60 * SECOND;
 /** Durations above this are formatted in seconds. */
 const SHORT_MS = 500;
 
-/** Formats a time like a stopwatch, with `digits` decimals: `1:56.5`, `2:01:56.500`. In a run without time: `step 12`. */
+/** Formats a time like a stopwatch, with `digits` decimals: `1:56.5`, `2:01:56.500`. In untimed runs: `step 12`. */
 export function formatTime(at: number, unit: TimeUnit = 'ms', digits = 1): string {
   if (unit !== 'ms') return `${unit} ${Math.round(at)}`;
   if (at < 0) return `−${formatTime(-at, unit, digits)}`;

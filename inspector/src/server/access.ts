@@ -32,7 +32,7 @@ export interface AccessTokens {
   readonly receiverToken?: string | undefined;
 }
 
-/** Controls who may watch, act and publish. Secrets are random, compared in constant time, and never written to a trace. */
+/** Controls who may watch, act and publish. Secrets are random, compared in constant time, and never traced. */
 export class AccessControl {
   /** The token that publishers send as `Authorization: Bearer …`. */
   readonly publisherToken: string;

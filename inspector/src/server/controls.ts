@@ -16,7 +16,7 @@ import type { SystemState } from '../pure/system/state.ts';
 /** Applies one kind of link fault. */
 type ApplyLinkFault = (fault: LinkFault) => Promise<void>;
 
-/** The actions that the host application implements. The page offers only these. Each rejects with a coded error on failure. */
+/** The actions that the host app implements. The page offers only these. Each rejects with a coded error on failure. */
 export interface Controls
   extends Readonly<
     Partial<Record<NodeControl, (node: string) => Promise<void>> & Record<LinkControl, ApplyLinkFault>>
@@ -40,7 +40,7 @@ export interface Controls
 export const implementedControlNames = (controls: Controls | undefined): readonly Control[] =>
   CONTROLS.filter((control) => controls?.[control] !== undefined);
 
-/** A validated control request: the affected nodes, the fault or note for their traces, and the function that performs it. */
+/** A validated control request: the affected nodes, the fault or note for their traces, and the function to run. */
 export interface ControlAction {
   readonly nodes: readonly string[];
   readonly entry: FaultEvent | string;

@@ -38,7 +38,7 @@ export interface HubOptions {
 
 /** The backlog, in characters, above which records are skipped until the page catches up. */
 const MAX_BACKLOG = 8 * 1024 * 1024;
-/** The backlog at which sending resumes. It is low, so that a slow page gets a few large gaps instead of many small ones. */
+/** The backlog at which sending resumes. It is low, so a slow page gets a few large gaps instead of many small ones. */
 const SMALL_BACKLOG = 1024 * 1024;
 
 /** Maximum number of characters kept for pages that open later, since records may be large. */

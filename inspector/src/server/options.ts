@@ -15,8 +15,8 @@ export interface InspectorOptions {
   /** Default 0: chosen by the system. */
   readonly port?: number;
   /**
-   * The actions available to pages opened with `newUrl({ faults: true })`. By default, they can only send events to apps
-   * that accept them.
+   * The actions available to pages opened with `newUrl({ faults: true })`.
+   * By default, they can only send events to apps that accept them.
    */
   readonly controls?: Controls;
   /** The number of records kept for pages that open later or reload, up to 32 million characters. Default: 50,000. */
@@ -28,13 +28,13 @@ export interface InspectorOptions {
   /** The token for `@xstate/inspect` receivers. Default: random. */
   readonly receiverToken?: string;
   /**
-   * Delivers an event that the user sends from the page or an `@xstate/inspect` receiver. Throws or rejects with a coded
-   * error on failure. By default, only apps with `acceptEvents` receive events.
+   * Delivers an event that the user sends from the page or an `@xstate/inspect` receiver.
+   * Throws or rejects with a coded error on failure. By default, only apps with `acceptEvents` receive events.
    */
   readonly deliver?: DeliverEvent;
   /**
-   * Whether systems publish even while nobody is watching. Pages that open later then see the history, and `world` stays
-   * current. Default: false, so an unwatched system creates no records.
+   * Whether systems publish even while nobody is watching. Pages that open later then see the history, and `world`
+   * stays current. Default: false, so an unwatched system creates no records.
    */
   readonly background?: boolean;
   /** Shows a recording instead of a live system. Publishers are rejected. */
@@ -67,9 +67,9 @@ export interface InspectorServer {
   /** The last reported state of all nodes. Empty for a recording. */
   readonly world: SystemState;
   /**
-   * Returns a page URL with a single-use token. The page is read-only unless `faults` is set, which permits sending events
-   * and using `controls`; share such a URL only with users who may disrupt the system. The browser keeps the permission
-   * until the inspector stops.
+   * Returns a page URL with a single-use token. The page is read-only unless `faults` is set, which permits sending
+   * events and using `controls`; share such a URL only with users who may disrupt the system. The browser keeps the
+   * permission until the inspector stops.
    */
   newUrl(permission?: Partial<Permission>): string;
   /** Sets the faults that the page shows as active: paused nodes, partitions, link faults and clock skew. */

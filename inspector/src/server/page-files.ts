@@ -23,7 +23,7 @@ const PAGE = fileURLToPath(new URL('../../dist/page', import.meta.url));
 /** npm does not pack symbolic links, so the installed package has `.link` files that contain a relative path. */
 const LINK = /\.link$/;
 
-/** Loads the built page's files by URL path, so that requests cannot reach other files. Empty if the page is not built. */
+/** Loads the built page's files by URL path, so requests cannot reach other files. Empty if the page is not built. */
 export async function readPageFiles(directory = PAGE): Promise<ReadonlyMap<string, PageFile>> {
   // Not `withFileTypes`: in Yarn's archives, its entries lack the path of their directory.
   const names = await readdir(directory, { recursive: true }).catch(() => []);

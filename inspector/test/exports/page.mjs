@@ -20,7 +20,10 @@ for (const name of ['clipboard', 'locks', 'serviceWorker', 'storage']) delete Na
 
 const [paths, unused] = [[], new Set()];
 
-/** Returns the exports of a path, each of which leaves `unused` when it or one of its methods is called. A constant has nothing to run. */
+/**
+ * Returns the exports of a path, each of which leaves `unused` when it or one of its methods is called.
+ * A constant has nothing to run.
+ */
 function tracked(path, exports) {
   paths.push(path);
   const track = (name, value) => {

@@ -1,6 +1,9 @@
 import { assign, emit, fromCallback, fromPromise, raise, sendTo, setup } from 'xstate';
 
-/** A machine with typical app features: an invoked promise and callback, raised, delayed and emitted events, guards and `always`. */
+/**
+ * A machine with typical app features: an invoked promise and callback, raised,
+ * delayed and emitted events, guards and `always`.
+ */
 export const shopMachine = setup({
   types: {
     context: {} as { readonly items: number; readonly price: number | null },

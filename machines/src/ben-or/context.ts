@@ -4,7 +4,10 @@ import type { Bit, Vote } from './messages.ts';
 
 const COINS = ['random', 'zero', 'embedder'] as const;
 
-/** The coin of step 3 (c). `random` is the paper's. `zero` always shows 0, which makes the protocol deterministic. `embedder` asks the app. */
+/**
+ * The coin of step 3 (c). `random` is the paper's. `zero` always shows 0, which makes the protocol deterministic.
+ * `embedder` asks the app.
+ */
 export type Coin = (typeof COINS)[number];
 
 /** The values that a process has sent, which it must not contradict after a restart. */
@@ -36,7 +39,10 @@ export interface BenOrContext extends BenOrDurable {
 export interface BenOrInput extends HostInput<BenOrDurable> {
   /** The names of all other nodes. */
   readonly peers: readonly string[];
-  /** How many of the N processes may crash; the same for all. Default: the most that N > 2t allows. A smaller t needs fewer rounds. */
+  /**
+   * How many of the N processes may crash; the same for all. Default: the most that N > 2t allows.
+   * A smaller t needs fewer rounds.
+   */
   readonly t?: number;
   /** Default `random`. */
   readonly coin?: Coin;

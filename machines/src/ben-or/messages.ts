@@ -16,10 +16,15 @@ export const proposal = v.strictObject({
   value: v.picklist([...BITS, '?']),
 });
 
-/** Decision: process → all others, or the sender of a Reminder (not in the paper). It has decided and begins no further round. */
+/**
+ * Decision: process → all others, or the sender of a Reminder (not in the paper).
+ * It has decided and begins no further round.
+ */
 export const decision = v.strictObject({ type: v.literal('Decision'), value: v.picklist(BITS) });
 
-/** Reminder: process → all others (not in the paper). It has waited long in this round, which it began with this value. */
+/**
+ * Reminder: process → all others (not in the paper). It has waited long in this round, which it began with this value.
+ */
 export const reminder = v.strictObject({ type: v.literal('Reminder'), round: count, value: v.picklist(BITS) });
 
 /** The messages that a process counts. */

@@ -24,7 +24,7 @@ export function valueWithMoreVotesThan(count: number, process: BenOrContext, typ
   return BITS.find((bit) => values.filter((value) => value === bit).length > count);
 }
 
-/** The value of the D-messages of this round. All have the same value, because any two majorities of reports overlap. */
+/** The value of the D-messages of this round. All have the same one, because any two majorities of reports overlap. */
 const proposed = (process: BenOrContext) => valueWithMoreVotesThan(0, process, 'Proposal');
 
 /** Whether the process has finished the step that a vote is for. */

@@ -6,8 +6,9 @@ import { actions, delays, guards } from './rules.ts';
 import { story } from './story.ts';
 
 /**
- * Causal broadcast: Birman, Schiper and Stephenson, *Lightweight Causal and Atomic Group Multicast* (1991). Discarding stable messages
- * and retransmitting missing ones follow Wuu and Bernstein, *Efficient Solutions to the Replicated Log and Dictionary Problems* (1984).
+ * Causal broadcast: Birman, Schiper and Stephenson, *Lightweight Causal and Atomic Group Multicast* (1991). Discarding
+ * stable messages and retransmitting missing ones follow Wuu and Bernstein, *Efficient Solutions to the Replicated Log
+ * and Dictionary Problems* (1984).
  */
 const machine = setup({ types, guards, actions, delays }).createMachine({
   id: 'causal',

@@ -6,7 +6,10 @@ const member = v.custom<Address>((value) => typeof value === 'string' && isAddre
 /** How many messages of each member are known. */
 const clock = v.record(v.string(), v.pipe(v.number(), v.safeInteger(), v.minValue(0)));
 
-/** Broadcast: member → all others (causal order). `clock` counts the messages that its sender had delivered, this one included. */
+/**
+ * Broadcast: member → all others (causal order).
+ * `clock` counts the messages that its sender had delivered, this one included.
+ */
 export const broadcast = v.strictObject({
   type: v.literal('Broadcast'),
   sender: member,
@@ -14,7 +17,10 @@ export const broadcast = v.strictObject({
   value: v.unknown(),
 });
 
-/** Probe: member → members that may lack messages (stability). Carries the sender's vector clock, and asks for the receiver's. */
+/**
+ * Probe: member → members that may lack messages (stability).
+ * Carries the sender's vector clock, and asks for the receiver's.
+ */
 export const probe = v.strictObject({ type: v.literal('Probe'), clock: clock });
 
 /** Known: member → the sender of a Probe (stability). Carries the sender's vector clock. */

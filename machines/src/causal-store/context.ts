@@ -21,8 +21,9 @@ export interface CausalStoreContext extends CausalContext, StoreTable<CausalWrit
 
 export interface CausalStoreInput extends HostInput<CausalStoreContext>, Pick<CausalInput, 'peers' | 'probeMs'> {
   /**
-   * Which of two concurrent writes to a key stays. `lastDelivered` (default): the one that a replica applies last, so replicas may differ until the
-   * next write. `lastWriterWins`: the same one everywhere. Must be the same on all replicas.
+   * Which of two concurrent writes to a key stays. `lastDelivered` (default): the one that a replica applies last, so
+   * replicas may differ until the next write. `lastWriterWins`: the same one everywhere. Must be the same on all
+   * replicas.
    */
   readonly conflicts?: CausalStoreContext['conflicts'];
 }

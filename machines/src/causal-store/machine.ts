@@ -9,7 +9,10 @@ import { broadcast } from './messages.ts';
 import { storeActions } from './rules.ts';
 import { story } from './story.ts';
 
-/** Causal memory: Ahamad, Neiger, Burns, Kohli and Hutto (1995). The rules of causal broadcast take the place of the paper's two queues. */
+/**
+ * Causal memory: Ahamad, Neiger, Burns, Kohli and Hutto (1995).
+ * The rules of causal broadcast take the place of the paper's two queues.
+ */
 const machine = setup({
   types,
   guards: { ...guards, isInvalid },

@@ -5,14 +5,20 @@ import * as v from 'valibot';
 const member = v.custom<Address>((value) => typeof value === 'string' && isAddress(value));
 const count = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
 
-/** Marker: process → all others (marker-sending rule). All that the sender sent before belongs to the snapshot, and nothing that it sends later. */
+/**
+ * Marker: process → all others (marker-sending rule).
+ * All that the sender sent before belongs to the snapshot, and nothing that it sends later.
+ */
 export const marker = v.strictObject({
   type: v.literal('Marker'),
   snapshot: v.pipe(v.string(), v.nonEmpty(), v.maxLength(200)),
   members: v.pipe(v.array(member), v.maxLength(10_000)),
 });
 
-/** Transfer: process → another (example). Money, which nobody makes or destroys. `clock`: the vector clock of the sender. */
+/**
+ * Transfer: process → another (example). Money, which nobody makes or destroys.
+ * `clock`: the vector clock of the sender.
+ */
 export const transfer = v.strictObject({
   type: v.literal('Transfer'),
   amount: count,

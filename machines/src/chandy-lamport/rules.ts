@@ -45,7 +45,10 @@ export const guards = {
 };
 
 export const actions = {
-  /** Marker-sending rule, and the first half of the marker-receiving rule: the channel on which the first marker came is empty. */
+  /**
+   * Marker-sending rule, and the first half of the marker-receiving rule:
+   * the channel on which the first marker came is empty.
+   */
   record: act(['snapshot.begin', 'Marker'], ({ self, state, recordings }, { snapshot, members, from }) => {
     const others = members.filter((member) => member !== self);
     const recording = { state, open: others.filter((other) => other !== from), messages: [] };
@@ -55,7 +58,10 @@ export const actions = {
       emit: [{ type: 'recording', snapshot, members }, ...complete(snapshot, recording)],
     };
   }),
-  /** Second half of the marker-receiving rule: the channel's state is the messages received since the process recorded its own state. */
+  /**
+   * Second half of the marker-receiving rule: the channel's state is the messages received since the process recorded
+   * its own state.
+   */
   close: act('Marker', ({ recordings }, { snapshot, from }) => {
     const recording = recordings[snapshot];
     if (!recording?.open.includes(from)) return {};

@@ -9,8 +9,8 @@ import { answerLookup } from './routing.ts';
 import { initialContext } from './start.ts';
 
 /**
- * Stoica and others, *Chord: A Scalable Peer-to-peer Lookup Protocol for Internet Applications* (2003). Join, stabilize and rectify
- * follow Zave, *Reasoning about Identifier Spaces: How to Make Chord Correct* (2017).
+ * Stoica and others, *Chord: A Scalable Peer-to-peer Lookup Protocol for Internet Applications* (2003).
+ * Join, stabilize and rectify follow Zave, *Reasoning about Identifier Spaces: How to Make Chord Correct* (2017).
  */
 const machine = setup({
   types,

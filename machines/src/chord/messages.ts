@@ -10,7 +10,10 @@ const copy = { ...item, ...receipt };
 
 export const itemSchema = v.object(item);
 
-/** FindSuccessor: requester → each node on the path (lookup). It asks for the next hop, for the owner's answer, or for a place to join. */
+/**
+ * FindSuccessor: requester → each node on the path (lookup).
+ * It asks for the next hop, for the owner's answer, or for a place to join.
+ */
 export const findSuccessor = v.strictObject({
   type: v.literal('FindSuccessor'),
   lookup: v.string(),
@@ -21,7 +24,10 @@ export const findSuccessor = v.strictObject({
   put: v.exactOptional(v.strictObject(item)),
 });
 
-/** Closer: a node on the path → requester (lookup). Nodes before the identifier, and nodes that may own it; the closest first. */
+/**
+ * Closer: a node on the path → requester (lookup).
+ * Nodes before the identifier, and nodes that may own it; the closest first.
+ */
 export const closer = v.strictObject({
   type: v.literal('Closer'),
   lookup: v.string(),

@@ -8,7 +8,7 @@ import type { Exchange } from './messages.ts';
 import { type GossipPeers, peersOf } from './peers.ts';
 
 export interface ReplicaDurable {
-  /** The epoch of this node. It increases with each start, so that new facts always override those from before a restart. */
+  /** This node's epoch. It increases with each start, so new facts always override those from before a restart. */
   readonly epoch: number;
 }
 
@@ -30,7 +30,10 @@ export interface ReplicaContext extends ReplicaDurable {
 export interface AntiEntropySettings {
   /** Direction of an exchange with a peer. Default `pushPull`. */
   readonly exchange: Exchange;
-  /** How two replicas find their differences: with version vectors (default), or with a hash tree, which is cheaper for many owners. */
+  /**
+   * How two replicas find their differences: with version vectors (default), or with a hash tree,
+   * which is cheaper for many owners.
+   */
   readonly digest: 'versions' | 'merkle';
   /** Interval between the exchanges that a replica starts, in milliseconds. Default 1,000. */
   readonly intervalMs: number;
@@ -38,27 +41,38 @@ export interface AntiEntropySettings {
   readonly jitter: number;
   /** Number of peers that receive a new fact at once. With 0, facts only spread through exchanges. Default 3. */
   readonly fanout: number;
-  /** Maximum number of entries in one message. The rest follows in later rounds. A full fetch that stalls gets messages of eight times the size. Default 256. */
+  /**
+   * Maximum number of entries in one message. The rest follows in later rounds.
+   * A full fetch that stalls gets messages of eight times the size. Default 256.
+   */
   readonly maxEntries: number;
   /** No more entries are added to a message once its keys and values have this many characters. Default 65,536. */
   readonly maxCharacters: number;
-  /** Maximum number of version vector items in one message. With more owners, a message covers a random part of the tree. Default 512. */
+  /**
+   * Maximum number of version vector items in one message.
+   * With more owners, a message covers a random part of the tree. Default 512.
+   */
   readonly maxVersions: number;
   /** Parts of the hash tree with at most this many owners are compared by versions instead of hashes. Default 8. */
   readonly leafOwners: number;
   /**
-   * Number of rounds for which death certificates are kept and forgotten owners are rejected. Choose it longer than any expected disconnection.
-   * A replica that was away for longer fetches everything again, so deleted facts never return. Default 600: ten minutes.
+   * Number of rounds for which death certificates are kept and forgotten owners are rejected.
+   * Choose it longer than any expected disconnection.
+   * A replica that was away for longer fetches everything again, so deleted facts never return.
+   * Default 600: ten minutes.
    */
   readonly retentionRounds: number;
 }
 
 export interface ReplicaInput extends HostInput<ReplicaDurable>, Partial<AntiEntropySettings> {
-  /** The names of the nodes to gossip with; `gossip.peers` replaces them. The list may include this node. Default: none. */
+  /**
+   * The names of the nodes to gossip with; `gossip.peers` replaces them. The list may include this node. Default: none.
+   */
   readonly peers?: readonly string[];
   /**
-   * Minimum epoch after this start. On a node without a disk, pass a number that increases with each start, such as the wall clock's
-   * milliseconds (Cassandra's generation). Default: the next epoch after a recovery, otherwise a random one.
+   * Minimum epoch after this start. On a node without a disk, pass a number that increases with each start, such as the
+   * wall clock's milliseconds (Cassandra's generation). Default: the next epoch after a recovery, otherwise a random
+   * one.
    */
   readonly epoch?: number;
 }

@@ -88,8 +88,9 @@ export function joinParts(deltas: readonly Delta[]): readonly Delta[] {
 const PARTS_PER_MESSAGE = 8;
 
 /**
- * Sends the deltas that a peer with these versions lacks. A full fetch starts over whenever the floor rises, so it never ends while the owner
- * keeps deleting facts. Such a peer gets all parts at once. The replica then rests for one round per part, which bounds its average rate.
+ * Sends the deltas that a peer with these versions lacks. A full fetch starts over whenever the floor rises, so it
+ * never ends while the owner keeps deleting facts. Such a peer gets all parts at once.
+ * The replica then rests for one round per part, which bounds its average rate.
  */
 export function answerVersions(
   context: ReplicaContext,

@@ -1,7 +1,8 @@
 import { MAX_COUNT } from './limits.ts';
 
-// The order of epochs: serial numbers as in RFC 1982. Epochs form a ring in which 1 follows `MAX_COUNT`. Of two epochs, the later one is
-// that with the shorter way forward to it. So there is no last epoch: a node can always choose a later one than any that others claim.
+// The order of epochs: serial numbers as in RFC 1982. Epochs form a ring in which 1 follows `MAX_COUNT`.
+// Of two epochs, the later one is that with the shorter way forward to it.
+// So there is no last epoch: a node can always choose a later one than any that others claim.
 
 /** A placeholder epoch that is earlier than all real ones. */
 export const UNKNOWN_EPOCH = 0;

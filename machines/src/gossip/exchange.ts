@@ -12,7 +12,8 @@ import { isStranger } from './owners.ts';
 import { drawPeers } from './peers.ts';
 import { nextRound } from './rules.ts';
 
-// Anti-entropy between two replicas: they find their differences, then each sends what the other lacks, up to the message size limit.
+// Anti-entropy between two replicas: they find their differences, then each sends what the other lacks, up to the
+// message size limit.
 
 /** The direction of an exchange as the peer sees it: a push is its pull. */
 const REVERSED: Readonly<Record<Exchange, Exchange>> = { push: 'pull', pull: 'push', pushPull: 'pushPull' };
@@ -109,7 +110,10 @@ function isWanted({ lives, owner }: ReplicaContext, theirs: KnownVersion): boole
   return life === undefined || (isAhead(theirs, life) && !isForgotten(life, theirs.epoch));
 }
 
-/** Answers a digest. Depending on the direction, sends the deltas that the peer lacks, requests those missing here, or both. */
+/**
+ * Answers a digest. Depending on the direction, sends the deltas that the peer lacks,
+ * requests those missing here, or both.
+ */
 export function answerDigest(context: ReplicaContext, message: Digest & { from: Address }): ReplicaOutcome {
   const { versions, exchange } = message;
   const claim = versions.find(({ owner }) => owner === context.owner);

@@ -3,8 +3,8 @@ import { isLaterEpoch, UNKNOWN_EPOCH } from './epochs.ts';
 import { CERTIFICATE_WRITES, MAX_FACTS } from './limits.ts';
 import type { Delta, KnownVersion, WrittenFact } from './messages.ts';
 
-// The facts of one owner in a replica. Only the owner writes, and it numbers its writes, so a version always identifies the same value of the
-// same key. To converge, replicas only need to keep the higher version.
+// The facts of one owner in a replica. Only the owner writes, and it numbers its writes, so a version always identifies
+// the same value of the same key. To converge, replicas only need to keep the higher version.
 
 /** The latest known write of an owner for one key. */
 export interface Fact {
@@ -22,7 +22,10 @@ export interface OwnerFacts {
   readonly epoch: number;
   /** All of the owner's writes up to this version are known. Some later ones may be known too. */
   readonly version: number;
-  /** Death certificates up to this version may be missing. It exceeds `version` only while an outdated replica fetches everything again. */
+  /**
+   * Death certificates up to this version may be missing.
+   * It exceeds `version` only while an outdated replica fetches everything again.
+   */
   readonly floor: number;
   readonly facts: FactsByKey;
   /** Above 0: the owner is forgotten, and facts of this epoch are rejected for this many more rounds. */
@@ -41,14 +44,20 @@ export const emptyOwnerFacts = (epoch: number, floor = 0): OwnerFacts => ({
   forgotten: 0,
 });
 
-/** Whether the owner is forgotten and this epoch is not newer than the forgotten one. If no epoch was known, all are rejected. */
+/**
+ * Whether the owner is forgotten and this epoch is not newer than the forgotten one.
+ * If no epoch was known, all are rejected.
+ */
 export const isForgotten = (life: OwnerFacts, epoch: number): boolean =>
   life.forgotten > 0 && (life.epoch === UNKNOWN_EPOCH || !isLaterEpoch(epoch, life.epoch));
 
 /** Whether a replica is fetching all facts of an owner again, because it has missed discarded certificates. */
 export const isRefetching = ({ version, floor }: Pick<KnownVersion, 'version' | 'floor'>): boolean => floor > version;
 
-/** Whether the copy of a returned owner is older than the forgotten one. It may then have facts whose deletion the app has seen. */
+/**
+ * Whether the copy of a returned owner is older than the forgotten one.
+ * It may then have facts whose deletion the app has seen.
+ */
 const isHidden = ({ epoch, version, seen }: OwnerFacts): boolean => seen?.epoch === epoch && version < seen.version;
 
 /** The facts that the app sees. */
@@ -102,8 +111,8 @@ export const isAhead = (
 ): boolean => isLaterEpoch(a.epoch, b.epoch) || (a.epoch === b.epoch && a.version > b.version);
 
 /**
- * The part of `life` that a peer at version `theirs` lacks, or undefined. A peer that missed discarded death certificates gets all facts
- * (`from` 0), and drops those that are not among them.
+ * The part of `life` that a peer at version `theirs` lacks, or undefined.
+ * A peer that missed discarded death certificates gets all facts (`from` 0), and drops those that are not among them.
  */
 export function deltaFor(
   owner: string,
@@ -136,14 +145,17 @@ export const lastWriteDelta = (
   entries: [{ key, value, version }],
 });
 
-/** The facts to apply a delta to. A new epoch starts empty. A full fetch starts at version 0, and keeps the values until it reaches them. */
+/**
+ * The facts to apply a delta to. A new epoch starts empty.
+ * A full fetch starts at version 0, and keeps the values until it reaches them.
+ */
 function baseFor(life: OwnerFacts | undefined, { epoch, from, floor }: Delta): OwnerFacts {
   if (!life || isLaterEpoch(epoch, life.epoch)) return { ...life, ...emptyOwnerFacts(epoch, from === 0 ? floor : 0) };
   if (from > 0 || floor <= Math.max(life.version, life.floor)) return life;
   return { ...withoutCertificatesUpTo(life, floor), version: 0, floor };
 }
 
-/** The keys that a part of a full fetch covers but does not contain. The owner has deleted or overwritten their values. */
+/** Keys that a part of a full fetch covers but does not contain. The owner has deleted or overwritten their values. */
 function omittedKeys({ facts, version, floor }: OwnerFacts, { to, entries }: Delta): readonly string[] {
   const sent = new Set(entries.map(({ key }) => key));
   const last = Math.min(to, floor);
@@ -165,8 +177,9 @@ function visibleChanges(
 }
 
 /**
- * Applies a delta; returns undefined if it has nothing new. For each key the later version wins, in any order of arrival. `version` advances
- * only up to the first gap. A missing fact at or below `version` was deleted, and is not restored.
+ * Applies a delta; returns undefined if it has nothing new. For each key the later version wins, in any order of
+ * arrival. `version` advances only up to the first gap. A missing fact at or below `version` was deleted, and is not
+ * restored.
  */
 export function applyDelta(
   life: OwnerFacts | undefined,
@@ -223,8 +236,8 @@ export const withRoomFor = (life: OwnerFacts, count: number): OwnerFacts =>
 const withoutCertificate = new WeakSet<FactsByKey>();
 
 /**
- * Ages death certificates, discards the expired ones and raises `floor`. A certificate beyond `version` is kept, because the fact that it
- * deletes may still arrive.
+ * Ages death certificates, discards the expired ones and raises `floor`.
+ * A certificate beyond `version` is kept, because the fact that it deletes may still arrive.
  */
 function withoutOldCertificates(life: OwnerFacts): OwnerFacts {
   if (withoutCertificate.has(life.facts)) return life;

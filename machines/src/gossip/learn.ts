@@ -12,8 +12,8 @@ import { isStranger } from './owners.ts';
 // Validates and applies the deltas that peers send.
 
 /**
- * Refutes a claim of writes that this node never made, which is forged or from an epoch that it forgot. As in SWIM, it moves to an epoch after
- * the claimed one, and publishes all its facts again.
+ * Refutes a claim of writes that this node never made, which is forged or from an epoch that it forgot.
+ * As in SWIM, it moves to an epoch after the claimed one, and publishes all its facts again.
  */
 export function refuteForgedWrites(
   context: ReplicaContext,
@@ -77,7 +77,7 @@ function learnOne(context: ReplicaContext, delta: Delta): ReplicaOutcome | undef
   };
 }
 
-/** Corrects a peer that sent an outdated epoch. The owner may have no writes that would otherwise spread the new one. */
+/** Corrects a peer that sent an outdated epoch. The owner may have no writes that would spread the new one. */
 function laterLives({ lives }: ReplicaContext, deltas: readonly Delta[]): readonly Delta[] {
   return deltas.flatMap(({ owner, epoch, to, floor }) => {
     const life = lives.get(owner);

@@ -4,12 +4,13 @@ import { Map as ImmutableMap } from 'immutable';
 import type { OwnerFacts } from './facts.ts';
 import { MAX_MERKLE_DEPTH } from './limits.ts';
 
-// A hash tree over all that a replica holds (DeCandia et al., Dynamo, §4.7). The key space is the owners' names, each hashed to a path of
-// hexadecimal digits. Each leaf holds that owner's epoch and version: with one writer they identify the content, so that hashing them is
-// hashing all facts that the owner has.
+// A hash tree over all that a replica holds (DeCandia et al., Dynamo, §4.7). The key space is the owners' names, each
+// hashed to a path of hexadecimal digits. Each leaf holds that owner's epoch and version: with one writer they identify
+// the content, so that hashing them is hashing all facts that the owner has.
 //
-// A hash is the first 48 bits of SHA-256, which a number holds exactly. Two different parts of equal hash are overlooked with a
-// probability of 2⁻⁴⁸ in each comparison, and only until the next write below them: every write changes the hashes above it.
+// A hash is the first 48 bits of SHA-256, which a number holds exactly. Two different parts of equal hash are
+// overlooked with a probability of 2⁻⁴⁸ in each comparison, and only until the next write below them: every write
+// changes the hashes above it.
 
 export type FactsByOwner = ImmutableMap<string, OwnerFacts>;
 

@@ -39,7 +39,9 @@ const delta = v.strictObject({
   epoch: count,
   from: count,
   to: count,
-  /** The sender's floor. With `from` 0, the receiver deletes facts up to this version that the delta does not contain. */
+  /**
+   * The sender's floor. With `from` 0, the receiver deletes facts up to this version that the delta does not contain.
+   */
   floor: count,
   entries: v.pipe(v.array(written), v.maxLength(MAX_ITEMS_PER_MESSAGE)),
 });
@@ -69,7 +71,10 @@ export const rumorRequest = v.strictObject({ type: v.literal('RumorRequest') });
 /** Digest: replica → replica (Scuttlebutt, its version vector; Demers §1.3, the peer's part of ResolveDifference). */
 export const digest = v.strictObject({
   type: v.literal('Digest'),
-  /** The parts of the hash tree that `versions` covers; the empty path is the whole tree. The sender knows nothing of owners missing there. */
+  /**
+   * The parts of the hash tree that `versions` covers; the empty path is the whole tree.
+   * The sender knows nothing of owners missing there.
+   */
   under: v.pipe(v.array(path), v.minLength(1), v.maxLength(MAX_ITEMS_PER_MESSAGE)),
   versions: v.pipe(v.array(known), v.maxLength(MAX_ITEMS_PER_MESSAGE)),
   /** Whether the sender wants to send its facts, to receive facts, or both. */
@@ -84,8 +89,8 @@ export const hashes = v.strictObject({
 });
 
 /**
- * Request: a digest's receiver → its sender (Scuttlebutt; Demers §1.3, push). Lists the requester's versions of the owners for which it is
- * behind.
+ * Request: a digest's receiver → its sender (Scuttlebutt; Demers §1.3, push).
+ * Lists the requester's versions of the owners for which it is behind.
  */
 export const request = v.strictObject({
   type: v.literal('Request'),
@@ -98,7 +103,10 @@ export const delivery = v.strictObject({
   deltas: v.pipe(v.array(delta), v.maxLength(MAX_ITEMS_PER_MESSAGE)),
 });
 
-/** Update: a replica with a new fact → a few replicas (Demers §1.2 direct mail, §1.4 rumour: sent once, to `fanout` others). */
+/**
+ * Update: a replica with a new fact → a few replicas (Demers §1.2 direct mail, §1.4 rumour:
+ * sent once, to `fanout` others).
+ */
 export const update = v.strictObject({ type: v.literal('Update'), delta: v.pipe(delta) });
 
 export type Exchange = (typeof EXCHANGES)[number];

@@ -36,7 +36,10 @@ function forgetOwners(context: ReplicaContext, owners: readonly string[]) {
 }
 
 export const ownerActions = {
-  /** Replaces the list of peers. Forgotten owners on the list are accepted again. If the list is complete, all others are forgotten. */
+  /**
+   * Replaces the list of peers. Forgotten owners on the list are accepted again.
+   * If the list is complete, all others are forgotten.
+   */
   meet: act('gossip.peers', (context, event) => {
     const peers = { ...peersOf(event.peers, context.self), ...(event.complete && { isComplete: true }) };
     let { lives } = context;
@@ -52,6 +55,6 @@ export const ownerActions = {
     return { change: { peers, ...change }, emit };
   }),
 
-  /** Deletes the facts of a node that has left. Its epoch is rejected for a while, because peers may still spread it. */
+  /** Deletes the facts of a node that left. Its epoch is rejected for a while, because peers may still spread it. */
   forget: act('gossip.forget', (context, { node }) => forgetOwners(context, [node])),
 };

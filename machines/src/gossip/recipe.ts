@@ -8,7 +8,10 @@ export interface GossipOptions extends Partial<AntiEntropySettings>, Pick<Replic
 export const GOSSIP_OPTIONS = `digest epoch exchange fanout intervalMs jitter leafOwners maxCharacters maxEntries
   maxVersions retentionRounds`;
 
-/** Describes the actor that spreads a node's facts. On a node without a disk, pass an `epoch` that increases with each start. */
+/**
+ * Describes the actor that spreads a node's facts.
+ * On a node without a disk, pass an `epoch` that increases with each start.
+ */
 export const gossipRecipe = (options: GossipOptions = {}): ServiceRecipe => {
   checkNodeOptions('gossipRecipe', options, GOSSIP_OPTIONS);
   return {

@@ -7,8 +7,8 @@ import { ownerActions } from './owners.ts';
 import { actions, delays, guards } from './rules.ts';
 
 /**
- * A replica that converges with all others through anti-entropy: Demers et al. (1987) §1.3, with the version vectors of van Renesse
- * et al. (2008) or the hash trees of DeCandia et al. (2007) §4.7.
+ * A replica that converges with all others through anti-entropy: Demers et al. (1987) §1.3, with the version vectors of
+ * van Renesse et al. (2008) or the hash trees of DeCandia et al. (2007) §4.7.
  */
 export const replicaMachine = setup({
   types,

@@ -56,7 +56,10 @@ export const guards = {
 };
 
 export const actions = {
-  /** Adds, changes or (null) deletes a fact of this node under the next version, and sends it to a few peers immediately. */
+  /**
+   * Adds, changes or (null) deletes a fact of this node under the next version,
+   * and sends it to a few peers immediately.
+   */
   put: act('gossip.put', (context, { key, value }) => {
     const life = facts.withRoomFor(ownFacts(context), Number(value !== null));
     if ((life.facts.get(key)?.value ?? null) === value) return {};

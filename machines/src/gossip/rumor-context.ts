@@ -5,9 +5,15 @@ import { type GossipPeers, peersOf } from './peers.ts';
 export interface RumorSettings {
   /** Whether infected sites send the rumour, all sites ask for it, or both. Default `push`. */
   readonly exchange: 'push' | 'pull' | 'pushPull';
-  /** Whether a contact counts only if the other site already knew the rumour (`feedback`), or always (`blind`). Default `feedback`. */
+  /**
+   * Whether a contact counts only if the other site already knew the rumour (`feedback`), or always (`blind`).
+   * Default `feedback`.
+   */
   readonly response: 'blind' | 'feedback';
-  /** Whether a site loses interest after `k` such contacts (`counter`), or at each one with probability 1/k (`coin`). Default `counter`. */
+  /**
+   * Whether a site loses interest after `k` such contacts (`counter`), or at each one with probability 1/k (`coin`).
+   * Default `counter`.
+   */
   readonly removal: 'counter' | 'coin';
   /** The parameter k of `removal`, an integer from 1. Default 2. */
   readonly k: number;

@@ -92,8 +92,8 @@ export const actions = {
   ),
 
   /**
-   * Decides at the end of a cycle whether the site loses interest. The `k` unnecessary contacts must be consecutive: one necessary contact in
-   * a cycle resets the counter.
+   * Decides at the end of a cycle whether the site loses interest.
+   * The `k` unnecessary contacts must be consecutive: one necessary contact in a cycle resets the counter.
    */
   judge: act(({ contacts, count, random, settings: { removal, k } }) => {
     if (contacts === 'none') return {};

@@ -2,7 +2,10 @@ import { setup } from 'xstate';
 import { rumorContext } from './rumor-context.ts';
 import { actions, delays, guards, types } from './rumor-rules.ts';
 
-/** The state of one rumour at one site: rumour mongering of Demers et al. (1987) §1.4. The paper calls the state `infected` infective. */
+/**
+ * The state of one rumour at one site: rumour mongering of Demers et al. (1987) §1.4.
+ * The paper calls the state `infected` infective.
+ */
 export const rumorMachine = setup({ types, delays, guards, actions }).createMachine({
   id: 'rumor',
   context: ({ input }) => rumorContext(input),

@@ -3,8 +3,8 @@ import { initialContext } from './context.ts';
 import { actions, delays, guards, types } from './rules.ts';
 
 /**
- * A failure detector for one process: Chandra and Toueg, *Unreliable Failure Detectors for Reliable Distributed Systems* (1996),
- * with a third state for failures that several detectors have confirmed.
+ * A failure detector for one process: Chandra and Toueg, *Unreliable Failure Detectors for Reliable Distributed
+ * Systems* (1996), with a third state for failures that several detectors have confirmed.
  */
 export const detectorMachine = setup({ types, delays, guards, actions }).createMachine({
   id: 'detector',
@@ -88,7 +88,8 @@ export const detectorMachine = setup({ types, delays, guards, actions }).createM
       },
       after: { suspicionInterval: { target: 'failed', reenter: true, actions: 'suspectAgain' } },
       on: {
-        // ◇P may be temporarily wrong, even in several detectors at once, so a heartbeat always proves the process alive.
+        // ◇P may be temporarily wrong, even in several detectors at once, so a heartbeat always proves the process
+        // alive.
         Heartbeat: [
           {
             guard: 'isFreshMistake',

@@ -6,12 +6,15 @@ const count = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
 /** Heartbeat: process → its detectors ("p-is-alive"). `life` grows with each start of the process. */
 export const heartbeat = v.strictObject({ type: v.literal('Heartbeat'), life: count });
 
-/** Suspicion: detector → detectors of the same process (several sources): the sender suspects this incarnation; repeated while it does. */
+/**
+ * Suspicion: detector → detectors of the same process (several sources): the sender suspects this incarnation;
+ * repeated while it does.
+ */
 export const suspicion = v.strictObject({ type: v.literal('Suspicion'), life: count });
 
 /**
- * Withdrawal: detector → detectors of the same process (several sources): the sender does not suspect this incarnation; also the answer to a
- * Suspicion.
+ * Withdrawal: detector → detectors of the same process (several sources): the sender does not suspect this incarnation;
+ * also the answer to a Suspicion.
  */
 export const withdrawal = v.strictObject({ type: v.literal('Withdrawal'), life: count });
 

@@ -33,7 +33,10 @@ export const delays = {
 export const guards = {
   /** A heartbeat of the monitored process that is not from an earlier incarnation. */
   isFresh: guard('Heartbeat', ({ watched, life }, event) => event.from === watched && event.life >= life),
-  /** A heartbeat of the suspected incarnation proves the suspicion wrong. One of a later incarnation shows that it was right. */
+  /**
+   * A heartbeat of the suspected incarnation proves the suspicion wrong.
+   * One of a later incarnation shows that it was right.
+   */
   isFreshMistake: guard(
     'Heartbeat',
     ({ watched, life, suspectedLife }, event) =>
@@ -47,8 +50,8 @@ export const guards = {
   /** Whether the timer fired more than `LATE_MS` late, which means that the detector itself was paused. */
   stoodStill: guard(({ lastAt, timeoutMs }, { at }) => lastAt !== null && at > lastAt + timeoutMs + LATE_MS),
   /**
-   * Whether the message is from a peer detector and about the current or a later incarnation. Excludes an incarnation that was suspected
-   * before the process came back with a lower number.
+   * Whether the message is from a peer detector and about the current or a later incarnation.
+   * Excludes an incarnation that was suspected before the process came back with a lower number.
    */
   concerns: guard(
     ['Suspicion', 'Withdrawal'],
@@ -62,7 +65,10 @@ export const guards = {
 };
 
 export const actions = {
-  /** Clears the peers' suspicions, whose withdrawals may have been lost. A peer that still suspects the process repeats its message. */
+  /**
+   * Clears the peers' suspicions, whose withdrawals may have been lost.
+   * A peer that still suspects the process repeats its message.
+   */
   hear: act('Heartbeat', (_, { life, at }) => ({ change: { life, sources: [], lastAt: at } })),
   /** Restarts the timeout after a stall, but only once, so that crashes are detected even if timers are always late. */
   countAnew: act(() => ({ change: { lastAt: null } })),

@@ -58,8 +58,8 @@ export function unseal<T>({ usage, schema }: EncryptedPart<T>, key: Key, sealed:
 }
 
 /**
- * The key of a password (RFC 3961, §3). `salt` is the name of the realm followed by that of the user. It blocks for about a second on
- * purpose, so no machine calls it.
+ * The key of a password (RFC 3961, §3). `salt` is the name of the realm followed by that of the user.
+ * It blocks for about a second on purpose, so no machine calls it.
  * @throws SynodError `SETTING_INVALID`.
  */
 export function stringToKey(password: string, salt: string): Key {

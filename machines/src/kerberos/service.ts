@@ -46,7 +46,7 @@ export interface ServiceInput extends HostInput<Pick<ServiceContext, 'replayCach
   readonly key: Key;
   /** By how much clocks may differ. Default: five minutes. */
   readonly skewMs?: number;
-  /** The most authenticators in the replay cache. While it is full, the service refuses all clients. Default: 10,000. */
+  /** The most authenticators in the replay cache. While it is full, the service refuses all clients. Default 10,000. */
   readonly maxReplays?: number;
   /** For models and simulations: keep all acceptances. */
   readonly audit?: boolean;

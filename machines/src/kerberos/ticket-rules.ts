@@ -5,7 +5,8 @@ import type { ApReq, ClockOffset, ReceivedKerberosMessage, TgsReq } from './mess
 import { type Authenticator, type EncTicketPart, TICKET } from './parts.ts';
 import { isSkewed, type KerberosServerContext, replyWithError } from './server-rules.ts';
 
-// §3.2.3: how a server verifies a ticket with its authenticator. The ticket-granting server does it as every service does.
+// §3.2.3: how a server verifies a ticket with its authenticator.
+// The ticket-granting server does it as every service does.
 
 export interface DecryptedTicket {
   readonly ticket: EncTicketPart;

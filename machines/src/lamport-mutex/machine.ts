@@ -82,7 +82,10 @@ const actions = {
   tellGranted: act(() => ({ emit: { type: 'granted' } })),
 };
 
-/** Lamport, *Time, Clocks, and the Ordering of Events in a Distributed System* (1978): the five rules of the mutual exclusion algorithm. */
+/**
+ * Lamport, *Time, Clocks, and the Ordering of Events in a Distributed System* (1978):
+ * the five rules of the mutual exclusion algorithm.
+ */
 const machine = setup({ types, guards, actions }).createMachine({
   id: 'mutex',
   context: ({ input: { self, peers } }) => ({

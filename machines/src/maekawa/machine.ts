@@ -7,8 +7,8 @@ import { requesterActions, requesterGuards } from './requester.ts';
 import { story } from './story.ts';
 
 /**
- * Maekawa, *A √N Algorithm for Mutual Exclusion in Decentralized Systems* (1985), with a correction by Sanders, *The Information Structure of
- * Distributed Mutual Exclusion Algorithms* (1987).
+ * Maekawa, *A √N Algorithm for Mutual Exclusion in Decentralized Systems* (1985), with a correction by Sanders, *The
+ * Information Structure of Distributed Mutual Exclusion Algorithms* (1987).
  */
 const machine = setup({
   types,

@@ -7,7 +7,9 @@ const count = v.pipe(v.number(), v.safeInteger(), v.minValue(1));
 /** Request: process → its request set (the algorithm). It wants the resource. */
 export const request = v.strictObject({ type: v.literal('Request'), timestamp: count });
 
-/** Locked: member of the request set → the sender of a Request (the algorithm). It lets nobody else have the resource. */
+/**
+ * Locked: member of the request set → the sender of a Request (the algorithm). It lets nobody else have the resource.
+ */
 export const locked = v.pipe(
   v.strictObject({ type: v.literal('Locked'), timestamp: count }),
   v.description('The sender lets nobody else enter'),
@@ -19,13 +21,18 @@ export const failed = v.pipe(
   v.description('At the sender, an earlier request goes first'),
 );
 
-/** Inquire: member of the request set → the process that it is locked for (the algorithm). An earlier request has come. */
+/**
+ * Inquire: member of the request set → the process that it is locked for (the algorithm). An earlier request has come.
+ */
 export const inquire = v.pipe(
   v.strictObject({ type: v.literal('Inquire'), timestamp: count }),
   v.description('The sender asks for its lock back, for an earlier request'),
 );
 
-/** Yield: process → the sender of an Inquire (the algorithm). It lets the earlier request go first. The paper calls it RELINQUISH. */
+/**
+ * Yield: process → the sender of an Inquire (the algorithm). It lets the earlier request go first.
+ * The paper calls it RELINQUISH.
+ */
 export const yielded = v.pipe(
   v.strictObject({ type: v.literal('Yield') }),
   v.description('The sender gives the lock back'),

@@ -5,7 +5,8 @@ import { proposalInSlot, proposalsAboveSlot, withProposals } from './log.ts';
 import type { Accept, Heartbeat, Prepare } from './messages.ts';
 import { act, guard, withLeaderChanged } from './rules.ts';
 
-// The acceptor (*Paxos Made Simple* §2.2): keeps one promise for all slots, and the last accepted proposal of each slot.
+// The acceptor (*Paxos Made Simple* §2.2): keeps one promise for all slots, and the last accepted proposal of each
+// slot.
 
 /** P1a: no higher ballot is promised. Only a ballot's proposer may use it. A duplicate message is answered again. */
 export const isCurrentBallot = ({ promised }: ReplicaContext, event: Received<Prepare | Accept | Heartbeat>): boolean =>
@@ -20,7 +21,10 @@ export const actions = {
   promise: act('Prepare', (replica, { ballot }) =>
     isHigherBallot(ballot, replica.promised) ? withLeaderChanged(replica, { promised: ballot, leader: null }) : {},
   ),
-  /** Phase 1b: one reply covers all slots (§3), since only a few have an accepted value. Slots known to be chosen are left to CatchUp. */
+  /**
+   * Phase 1b: one reply covers all slots (§3), since only a few have an accepted value.
+   * Slots known to be chosen are left to CatchUp.
+   */
   replyPromise: act('Prepare', ({ log, chosenThrough }, { ballot, chosenThrough: known }) => ({
     reply: {
       type: 'Promise',

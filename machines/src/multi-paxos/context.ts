@@ -17,11 +17,14 @@ import type { Entry, SlotProposal } from './messages.ts';
 /** Durable state, kept across crashes. */
 export interface MultiPaxosDurableState {
   /**
-   * The highest ballot promised. The replica promises and accepts nothing in a lower one. A proposer first promises its own ballot to
-   * itself, so it never uses a round twice. Invariant: never decreases.
+   * The highest ballot promised. The replica promises and accepts nothing in a lower one.
+   * A proposer first promises its own ballot to itself, so it never uses a round twice. Invariant: never decreases.
    */
   readonly promised: Ballot | null;
-  /** By slot, the last accepted proposal. Invariant: ballots are at most `promised`, except for entries learnt through CatchUp. */
+  /**
+   * By slot, the last accepted proposal.
+   * Invariant: ballots are at most `promised`, except for entries learnt through CatchUp.
+   */
   readonly log: Log;
   /**
    * All slots up to this one are known to be chosen, and the log holds the chosen values. Invariant: never decreases.
@@ -89,7 +92,10 @@ export interface ReplicaContext extends MultiPaxosDurableState {
 export interface ReplicaSettings {
   /** Range of the leader timeout, drawn uniformly, in milliseconds. Default 150 to 300. */
   readonly leaderTimeoutMs: readonly [min: number, max: number];
-  /** Interval between a leader's heartbeats in milliseconds. Must be well below the leader timeouts of all replicas. Default 50. */
+  /**
+   * Interval between a leader's heartbeats in milliseconds. Must be well below the leader timeouts of all replicas.
+   * Default 50.
+   */
   readonly heartbeatIntervalMs: number;
   /**
    * Whether a replica that cannot reach a majority stops leading and starting ballots, so that the others find a
@@ -102,15 +108,18 @@ export interface ReplicaSettings {
    */
   readonly window: number;
   /**
-   * Number of heartbeats that a replica waits before it requests missing entries again. On a slow link, a request for every heartbeat would
-   * add more load. Default 8.
+   * Number of heartbeats that a replica waits before it requests missing entries again.
+   * On a slow link, a request for every heartbeat would add more load. Default 8.
    */
   readonly catchUpPatience: number;
   /** Maximum number of entries in one CatchUp. Default 256. */
   readonly maxEntries: number;
   /** Maximum size of the commands in one CatchUp, in bytes; one entry is always sent. Default 1 MiB. */
   readonly maxBytes: number;
-  /** Maximum number of client sessions. A new one replaces the one idle for longest. Must be the same on all replicas, forever. Default 1,000. */
+  /**
+   * Maximum number of client sessions. A new one replaces the one idle for longest.
+   * Must be the same on all replicas, forever. Default 1,000.
+   */
   readonly maxSessions: number;
 }
 
@@ -175,7 +184,10 @@ export function initialContext(machine: StateMachine, input: ReplicaInput): Repl
   };
 }
 
-/** Draws a leader timeout. It is random, so that two proposers rarely preempt each other for long (*Paxos Made Simple* §2.4). */
+/**
+ * Draws a leader timeout. It is random, so that two proposers rarely preempt each other for long (*Paxos Made Simple*
+ * §2.4).
+ */
 export function drawLeaderTimeout({ random, settings }: ReplicaContext): Partial<ReplicaContext> {
   const [shortest, longest] = settings.leaderTimeoutMs;
   const [value, next] = nextRandom(random);

@@ -4,7 +4,8 @@ import { prefixWithinBytes, proposalInSlot, withProposals } from './log.ts';
 import type { Proposal } from './messages.ts';
 import { act, guard } from './rules.ts';
 
-// The learner (*Paxos Made Simple* §2.3): the leader counts acceptances, and announces up to which slot all values are chosen.
+// The learner (*Paxos Made Simple* §2.3): the leader counts acceptances, and announces up to which slot all values are
+// chosen.
 
 export const guards = {
   moreIsChosen: guard(({ chosenThrough, lastApplied }) => chosenThrough > lastApplied),
@@ -17,8 +18,8 @@ export const guards = {
 
 export const actions = (stateMachine: StateMachine) => ({
   /**
-   * A value accepted in the leader's ballot is the chosen one, because a leader proposes one value per slot. A value from an earlier ballot
-   * may differ, so that slot must be fetched.
+   * A value accepted in the leader's ballot is the chosen one, because a leader proposes one value per slot.
+   * A value from an earlier ballot may differ, so that slot must be fetched.
    */
   learnThrough: act(['Accept', 'Heartbeat'], ({ log, chosenThrough }, event) => {
     let slot = chosenThrough;
@@ -45,8 +46,8 @@ export const actions = (stateMachine: StateMachine) => ({
     return { reply: { type: 'CatchUp', first: after + 1, chosen, chosenThrough } };
   }),
   /**
-   * Stores chosen values with the sender's ballots. Such a ballot is at least the one in which the value was chosen, and no other value is
-   * proposed from that ballot on, so a later proposer finds the right value.
+   * Stores chosen values with the sender's ballots. Such a ballot is at least the one in which the value was chosen,
+   * and no other value is proposed from that ballot on, so a later proposer finds the right value.
    */
   learnChosen: act('CatchUp', ({ log, chosenThrough }, { first, chosen }) => {
     const news = chosen.slice(chosenThrough + 1 - first);

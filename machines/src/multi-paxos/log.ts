@@ -3,8 +3,8 @@ import { isHigherBallot } from '../paxos/ballot.ts';
 import type { Proposal, SlotProposal } from './messages.ts';
 
 /**
- * The last accepted proposal of each slot, or null; slots count from 1. New slots are appended, so the cost of persisting an Accept does not
- * grow with the log.
+ * The last accepted proposal of each slot, or null; slots count from 1.
+ * New slots are appended, so the cost of persisting an Accept does not grow with the log.
  */
 export type Log = Sequence<Proposal | null>;
 
@@ -25,7 +25,9 @@ export function withProposals(log: Log, first: number, proposals: readonly Propo
 export const proposalsAboveSlot = (log: Log, slot: number): SlotProposal[] =>
   log.slice(slot).flatMap((proposal, offset) => (proposal ? [{ slot: slot + 1 + offset, ...proposal }] : []));
 
-/** Merges two lists sorted by slot, keeping the higher ballot in each slot: `pmax` of *Paxos Made Moderately Complex*. */
+/**
+ * Merges two lists sorted by slot, keeping the higher ballot in each slot: `pmax` of *Paxos Made Moderately Complex*.
+ */
 export function highestProposalPerSlot(a: readonly SlotProposal[], b: readonly SlotProposal[]): SlotProposal[] {
   const highest = new Map<number, SlotProposal>();
   for (const each of [...a, ...b]) {

@@ -10,9 +10,10 @@ import { delays, types } from './rules.ts';
 
 /**
  * A replica of multi-Paxos: proposer, acceptor and learner in one, for a log of slots with one chosen value each.
- * Lamport, *Paxos Made Simple* (2001), §3. The states correspond to van Renesse and Altınbüken, *Paxos Made Moderately Complex* (2015):
- * `passive` and `leading` to its leader, `preparing` to its scout, and the open slots in `leading` to its commanders. A replica that hears no
- * majority is `disconnected`.
+ * Lamport, *Paxos Made Simple* (2001), §3.
+ * The states correspond to van Renesse and Altınbüken, *Paxos Made Moderately Complex* (2015):
+ * `passive` and `leading` to its leader, `preparing` to its scout, and the open slots in `leading` to its commanders.
+ * A replica that hears no majority is `disconnected`.
  */
 export const replicaMachine = (stateMachine: StateMachine) =>
   setup({

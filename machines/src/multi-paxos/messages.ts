@@ -22,14 +22,14 @@ export const slotProposal = v.strictObject({ slot, ballot, entry });
 export type SlotProposal = v.InferOutput<typeof slotProposal>;
 
 /**
- * Prepare: preparing → all (Paxos Made Simple §2.2 phase 1a, §3). Covers all slots above `chosenThrough`, up to which the sender knows what is
- * chosen.
+ * Prepare: preparing → all (Paxos Made Simple §2.2 phase 1a, §3).
+ * Covers all slots above `chosenThrough`, up to which the sender knows what is chosen.
  */
 export const prepare = v.strictObject({ type: v.literal('Prepare'), ballot, chosenThrough: count });
 
 /**
- * Promise: any → preparing (Paxos Made Simple §2.2 phase 1b, §3). Lists the sender's accepted proposals in slots that neither side knows to be
- * chosen. The receiver fetches the slots up to `chosenThrough` with CatchUpRequest.
+ * Promise: any → preparing (Paxos Made Simple §2.2 phase 1b, §3). Lists the sender's accepted proposals in slots that
+ * neither side knows to be chosen. The receiver fetches the slots up to `chosenThrough` with CatchUpRequest.
  */
 export const promise = v.strictObject({
   type: v.literal('Promise'),
@@ -38,7 +38,9 @@ export const promise = v.strictObject({
   accepted: v.array(slotProposal),
 });
 
-/** Accept: leading → all (Paxos Made Simple §2.2 phase 2a, §3). Also announces up to which slot all values are chosen. */
+/**
+ * Accept: leading → all (Paxos Made Simple §2.2 phase 2a, §3). Also announces up to which slot all values are chosen.
+ */
 export const accept = v.strictObject({ type: v.literal('Accept'), ballot, slot, entry, chosenThrough: count });
 
 /** Accepted: any → leading (Paxos Made Simple §2.2 phase 2b). To the leader alone, which tells the others (§2.3). */
@@ -47,22 +49,31 @@ export const accepted = v.strictObject({ type: v.literal('Accepted'), ballot, sl
 /** Nack: any → preparing, leading (Paxos Made Simple §2.2). Carries the higher ballot that was promised. */
 export const nack = v.strictObject({ type: v.literal('Nack'), promised: ballot });
 
-/** Heartbeat: leading → all (Paxos Made Simple §2.4, §3). Announces the leader, and up to which slot all values are chosen. */
+/**
+ * Heartbeat: leading → all (Paxos Made Simple §2.4, §3).
+ * Announces the leader, and up to which slot all values are chosen.
+ */
 export const heartbeat = v.strictObject({ type: v.literal('Heartbeat'), ballot, chosenThrough: count });
 
 /**
- * Ping: leading, disconnected → all (Paxos Made Moderately Complex). Checks which replicas are reachable. It changes nothing at the
- * receiver, whatever ballot that has promised.
+ * Ping: leading, disconnected → all (Paxos Made Moderately Complex). Checks which replicas are reachable.
+ * It changes nothing at the receiver, whatever ballot that has promised.
  */
 export const ping = v.strictObject({ type: v.literal('Ping') });
 
-/** Pong: any → leading, disconnected (Paxos Made Moderately Complex). Answers a Ping, unless the sender follows another leader. */
+/**
+ * Pong: any → leading, disconnected (Paxos Made Moderately Complex).
+ * Answers a Ping, unless the sender follows another leader.
+ */
 export const pong = v.strictObject({ type: v.literal('Pong') });
 
 /** CatchUpRequest: any → any (Paxos Made Live). Asks for what is chosen above `chosenThrough`. */
 export const catchUpRequest = v.strictObject({ type: v.literal('CatchUpRequest'), chosenThrough: count });
 
-/** CatchUp: any → any (Paxos Made Live). The chosen values of the slots from `first` on; the sender knows of more up to `chosenThrough`. */
+/**
+ * CatchUp: any → any (Paxos Made Live).
+ * The chosen values of the slots from `first` on; the sender knows of more up to `chosenThrough`.
+ */
 export const catchUp = v.strictObject({
   type: v.literal('CatchUp'),
   first: slot,

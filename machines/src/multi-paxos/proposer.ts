@@ -8,8 +8,8 @@ import { highestProposalPerSlot, lastSlot, proposalInSlot, proposalsAboveSlot, w
 import type { Accept, PromiseMessage, Proposal } from './messages.ts';
 import { act, guard, withLeaderChanged } from './rules.ts';
 
-// The proposer (*Paxos Made Simple* §2.2, §3): phase 1 once for a ballot, phase 2 for each slot. While a replica prepares or leads, `promised`
-// is its own ballot: any higher one makes it step down.
+// The proposer (*Paxos Made Simple* §2.2, §3): phase 1 once for a ballot, phase 2 for each slot.
+// While a replica prepares or leads, `promised` is its own ballot: any higher one makes it step down.
 
 /** Twice the time that a byte takes at 1 Mbit/s. */
 const MS_PER_BYTE = 2 / 125;
@@ -75,8 +75,8 @@ export const actions = {
   }),
   countPromise: act('Promise', (replica, event) => ({ change: countPromise(replica, event) })),
   /**
-   * P2c: for each slot, adopts the value with the highest ballot that the majority reported, and fills gaps with no-ops (§3). Later slots are
-   * free for new commands.
+   * P2c: for each slot, adopts the value with the highest ballot that the majority reported, and fills gaps with no-ops
+   * (§3). Later slots are free for new commands.
    */
   takeOver: act((replica) => {
     const { self, log, chosenThrough, promised: ballot } = replica;
@@ -100,7 +100,10 @@ export const actions = {
   sendAccepts: act((replica) => ({
     send: [...replica.acceptedBy.keySeq().sort()].map((slot) => acceptIn(replica, slot)),
   })),
-  /** Repeats only the Accept of the first unchosen slot, once it has had time to arrive. More would fill a slow link with duplicates. */
+  /**
+   * Repeats only the Accept of the first unchosen slot, once it has had time to arrive.
+   * More would fill a slow link with duplicates.
+   */
   repeatAccept: act((replica) => {
     const slot = replica.chosenThrough + 1;
     const { acceptedBy, putOff, settings } = replica;
@@ -114,7 +117,10 @@ export const actions = {
     assert(ballot !== null, 'a leader has a ballot');
     return { send: { to: peers, message: { type: 'Heartbeat', ballot, chosenThrough } } };
   }),
-  /** §3: propose commands in the slots after the last one, without waiting for those before them, up to α = `window` ahead. */
+  /**
+   * §3: propose commands in the slots after the last one, without waiting for those before them,
+   * up to α = `window` ahead.
+   */
   propose: act((replica) => {
     const { log, queue, chosenThrough, settings, promised: ballot, self } = replica;
     assert(ballot !== null, 'a leader has a ballot');

@@ -49,7 +49,10 @@ export function candidateServers(
     .filter(({ distance }) => distance <= MAXDIST + PHI * pollMs);
 }
 
-/** Combines the survivors into one update. The true time is in at least one survivor's interval, so the root dispersion covers all of them. */
+/**
+ * Combines the survivors into one update.
+ * The true time is in at least one survivor's interval, so the root dispersion covers all of them.
+ */
 function updateBy(survivors: readonly CandidateServer[], at: number): Update | undefined {
   const [peer] = survivors;
   if (!peer) return undefined;

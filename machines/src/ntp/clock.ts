@@ -36,7 +36,10 @@ export const stepClock = (clock: ClockState, at: number, offset: number): ClockS
   ...{ time: read(clock, at) + offset, left: 0 },
 });
 
-/** Corrects the clock gradually. Its rate changes by at most 25 %, so it never runs backwards. `offset` replaces any remaining offset. */
+/**
+ * Corrects the clock gradually. Its rate changes by at most 25 %, so it never runs backwards.
+ * `offset` replaces any remaining offset.
+ */
 export const slewClock = (clock: ClockState, at: number, offset: number, constantMs: number): ClockState => ({
   ...since(clock, at),
   ...{ left: offset, constantMs: Math.max(constantMs, 4 * Math.abs(offset)) },

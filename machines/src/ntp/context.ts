@@ -126,7 +126,10 @@ export function initialContext(input: NtpInput): NtpContext {
 export const errorBound = (context: NtpContext, at: number): number =>
   context.system.rootDelay / 2 + dispersionAt(context, at);
 
-/** The root dispersion, which grows until the next update. It includes the unslewed offset, and a suspected spike, which may be real. */
+/**
+ * The root dispersion, which grows until the next update.
+ * It includes the unslewed offset, and a suspected spike, which may be real.
+ */
 export const dispersionAt = ({ clock, system, servers }: NtpContext, at: number): number =>
   servers.length === 0
     ? 0

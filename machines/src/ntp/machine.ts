@@ -7,8 +7,8 @@ import * as messages from './messages.ts';
 import { story } from './story.ts';
 
 /**
- * A clock that follows servers, and is a server itself: Mills, Martin, Burbank and Kasch, *Network Time Protocol Version 4* (RFC 5905, 2010). The states are
- * those of the clock discipline (§12).
+ * A clock that follows servers, and is a server itself: Mills, Martin, Burbank and Kasch, *Network Time Protocol
+ * Version 4* (RFC 5905, 2010). The states are those of the clock discipline (§12).
  */
 const machine = setup({
   types,

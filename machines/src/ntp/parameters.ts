@@ -10,7 +10,7 @@ export const MINDISP = 5;
 export const MAXDIST = 1_000;
 /** Samples of a server that the filter keeps. */
 export const NSTAGE = 8;
-/** Samples before a server is followed. In the RFC this follows from MAXDISP, the dispersion of a register without a sample. */
+/** Samples before a server is followed. In the RFC this follows from MAXDISP, the dispersion of an empty register. */
 export const MIN_SAMPLES = 4;
 /** The cluster algorithm keeps at least this many servers. */
 export const NMIN = 3;

@@ -15,8 +15,8 @@ export interface CandidateServer extends FilterResult {
 }
 
 /**
- * The intersection algorithm (§11.2.1): the true offset is in the interval offset ± distance of each truechimer. It looks for an interval that is common to
- * more than half of the servers, and returns those whose offsets are in it.
+ * The intersection algorithm (§11.2.1): the true offset is in the interval offset ± distance of each truechimer.
+ * It looks for an interval that is common to more than half of the servers, and returns those whose offsets are in it.
  */
 export function truechimers(candidates: readonly CandidateServer[]): readonly CandidateServer[] {
   const lows = candidates.map(({ offset, distance }) => offset - distance);
@@ -32,7 +32,10 @@ export function truechimers(candidates: readonly CandidateServer[]): readonly Ca
   return [];
 }
 
-/** The cluster algorithm (§11.2.2): drops the farthest outlier for as long as that reduces the jitter. Returns the best server first. */
+/**
+ * The cluster algorithm (§11.2.2): drops the farthest outlier for as long as that reduces the jitter.
+ * Returns the best server first.
+ */
 export function dropOutliers(truechimers: readonly CandidateServer[]): readonly CandidateServer[] {
   const metric = ({ stratum, distance }: CandidateServer) => MAXDIST * stratum + distance;
   let survivors = [...truechimers].sort((a, b) => metric(a) - metric(b));

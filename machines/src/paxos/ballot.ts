@@ -3,8 +3,8 @@ import { isAddress } from '@synod/protocol/internal';
 import * as v from 'valibot';
 
 /**
- * A ballot number. *Paxos Made Simple* §2.2 requires that they are totally ordered and that proposers never share one. *Paxos Made
- * Moderately Complex* achieves this with pairs of a round and a proposer.
+ * A ballot number. *Paxos Made Simple* §2.2 requires that they are totally ordered and that proposers never share one.
+ * *Paxos Made Moderately Complex* achieves this with pairs of a round and a proposer.
  */
 export const ballot = v.strictObject({
   round: v.pipe(v.number(), v.safeInteger(), v.minValue(1)),
@@ -12,7 +12,10 @@ export const ballot = v.strictObject({
 });
 export type Ballot = v.InferOutput<typeof ballot>;
 
-/** Compares two ballots: negative if `a` is lower, zero if they are equal, positive if `a` is higher. Null, no ballot, is the lowest. */
+/**
+ * Compares two ballots: negative if `a` is lower, zero if they are equal, positive if `a` is higher.
+ * Null, no ballot, is the lowest.
+ */
 export function compareBallots(a: Ballot | null, b: Ballot | null): number {
   if (a === null || b === null) return Number(a !== null) - Number(b !== null);
   if (a.round !== b.round) return a.round - b.round;

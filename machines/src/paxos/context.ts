@@ -4,8 +4,8 @@ import type { Ballot } from './ballot.ts';
 import type { Proposal, Value } from './messages.ts';
 
 /**
- * The quorums of acceptors: `read` for promises, `write` for accepted proposals. Every read quorum intersects every write quorum. The
- * paper uses majorities for both.
+ * The quorums of acceptors: `read` for promises, `write` for accepted proposals.
+ * Every read quorum intersects every write quorum. The paper uses majorities for both.
  */
 export type Quorums = ReadWrite;
 
@@ -15,7 +15,7 @@ export type Quorums = ReadWrite;
 export interface ProposerDurable {
   /** The round of the proposer's last ballot, or a higher round from a Nack. Starts at 0 and never decreases. */
   readonly round: number;
-  /** The value that a client requested; null before. It is durable, so the proposer continues after a crash. Set only once. */
+  /** The value a client requested; null before. Durable, so the proposer continues after a crash. Set only once. */
   readonly value: Value | null;
 }
 
@@ -41,9 +41,15 @@ export interface ProposerContext extends ProposerDurable {
 }
 
 export interface ProposerSettings {
-  /** Timeout of a ballot in milliseconds. When it expires, the proposer assumes a lost message and abandons the ballot. Default 300. */
+  /**
+   * Timeout of a ballot in milliseconds. When it expires, the proposer assumes a lost message and abandons the ballot.
+   * Default 300.
+   */
   readonly roundTimeoutMs: number;
-  /** Longest back-off after the first failure, in milliseconds. It is drawn from 0 to this; the range doubles with each failure. Default 50. */
+  /**
+   * Longest back-off after the first failure, in milliseconds.
+   * It is drawn from 0 to this; the range doubles with each failure. Default 50.
+   */
   readonly firstBackoffMs: number;
   /** Maximum back-off, in milliseconds. Default 5,000. */
   readonly maxBackoffMs: number;
@@ -87,7 +93,10 @@ function quorumsOf(acceptors: readonly Address[], given?: Quorums): Quorums {
   return { read, write };
 }
 
-/** Draws the back-off before the next ballot. It is random and grows with each failure, so that one of two rival proposers succeeds. */
+/**
+ * Draws the back-off before the next ballot.
+ * It is random and grows with each failure, so that one of two rival proposers succeeds.
+ */
 export function drawBackoff({ random, failures, settings }: ProposerContext): Partial<ProposerContext> {
   const [value, next] = nextRandom(random);
   const longest = Math.min(settings.maxBackoffMs, settings.firstBackoffMs * 2 ** failures);

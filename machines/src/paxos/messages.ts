@@ -14,8 +14,8 @@ export type Proposal = v.InferOutput<typeof proposal>;
 export const prepare = v.strictObject({ type: v.literal('Prepare'), ballot });
 
 /**
- * Promise: acceptor → proposer (Paxos Made Simple §2.2 phase 1b; The Part-Time Parliament: LastVote). With the highest-numbered
- * proposal that the sender has accepted, if any.
+ * Promise: acceptor → proposer (Paxos Made Simple §2.2 phase 1b; The Part-Time Parliament: LastVote).
+ * With the highest-numbered proposal that the sender has accepted, if any.
  */
 export const promise = v.strictObject({ type: v.literal('Promise'), ballot, accepted: v.nullable(proposal) });
 

@@ -3,19 +3,31 @@ import { deviationsUntil, estimateOf, type IntervalEstimate, phiOf, silenceOf, t
 
 /** The thresholds of the φ detector, and how it estimates the intervals of heartbeats. */
 export interface PhiSettings {
-  /** The process is suspected when φ reaches this value. Default 8: one false suspicion in 10⁸ intervals, if they are normally distributed. */
+  /**
+   * The process is suspected when φ reaches this value.
+   * Default 8: one false suspicion in 10⁸ intervals, if they are normally distributed.
+   */
   readonly threshold: number;
   /** The process counts as failed when φ reaches this value. Default 16. */
   readonly failThreshold: number;
   /** Number of intervals in the sampling window. Default 200. */
   readonly windowSize: number;
-  /** Lower bound of the standard deviation in milliseconds, so that a very regular process is not suspected at its first delay. Default 100. */
+  /**
+   * Lower bound of the standard deviation in milliseconds, so that a very regular process is not suspected at its first
+   * delay. Default 100.
+   */
   readonly minDeviationMs: number;
   /** Length of an acceptable pause, for example for garbage collection, in milliseconds. Default 0. */
   readonly acceptablePauseMs: number;
-  /** Assumed interval before the second heartbeat in milliseconds, with a quarter of it as standard deviation. Default 1,000. */
+  /**
+   * Assumed interval before the second heartbeat in milliseconds, with a quarter of it as standard deviation.
+   * Default 1,000.
+   */
   readonly firstEstimateMs: number;
-  /** Longer intervals, in milliseconds, count as outages and are not sampled, because one would distort a whole window. Default `acceptablePauseMs` + 10 · `firstEstimateMs`. */
+  /**
+   * Longer intervals, in milliseconds, count as outages and are not sampled, because one would distort a whole window.
+   * Default `acceptablePauseMs` + 10 · `firstEstimateMs`.
+   */
   readonly maxIntervalMs: number;
   readonly tail: TailDistribution;
 }

@@ -3,9 +3,9 @@ import { initialContext } from './context.ts';
 import { actions, delays, guards, types } from './rules.ts';
 
 /**
- * A failure detector for one process: Hayashibara, Défago, Yared and Katayama, *The φ Accrual Failure Detector* (2004). φ grows continuously
- * during a silence; two thresholds turn it into the states of the chart. Each heartbeat determines when φ will reach a threshold, so the
- * machine needs timers but no clock.
+ * A failure detector for one process: Hayashibara, Défago, Yared and Katayama, *The φ Accrual Failure Detector* (2004).
+ * φ grows continuously during a silence; two thresholds turn it into the states of the chart.
+ * Each heartbeat determines when φ will reach a threshold, so the machine needs timers but no clock.
  */
 export const phiMachine = setup({ types, delays, guards, actions }).createMachine({
   id: 'phi',

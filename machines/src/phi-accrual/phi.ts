@@ -11,7 +11,10 @@ export interface IntervalEstimate {
   readonly deviationMs: number;
 }
 
-/** φ = −log₁₀ P_later(t) after a silence of `sinceMs`. 0 or above, and never infinite for a silence that a clock can measure. */
+/**
+ * φ = −log₁₀ P_later(t) after a silence of `sinceMs`.
+ * 0 or above, and never infinite for a silence that a clock can measure.
+ */
 export const phiOf = (
   sinceMs: number,
   { meanMs, deviationMs }: IntervalEstimate,
@@ -22,15 +25,18 @@ export const phiOf = (
 const ofDeviations = (y: number, tail: TailDistribution): number =>
   tail === 'normal' ? (Math.LN2 - lnErfc(y * Math.SQRT1_2)) / Math.LN10 : logistic(y);
 
-/** φ of the logistic curve 1 / (1 + exp(y · (1.5976 + 0.070566 · y²))), in logarithms: ln(1 + exp(a)) is about a where a is large. */
+/**
+ * φ of the logistic curve 1 / (1 + exp(y · (1.5976 + 0.070566 · y²))), in logarithms:
+ * ln(1 + exp(a)) is about a where a is large.
+ */
 function logistic(y: number): number {
   const a = y * (1.5976 + 0.070566 * y * y);
   return (a > 30 ? a : Math.log1p(Math.exp(a))) / Math.LN10;
 }
 
 /**
- * The number of standard deviations above the mean at which φ reaches `threshold` (above 0), found by bisection. It is the same for every
- * estimate, so compute it once.
+ * The number of standard deviations above the mean at which φ reaches `threshold` (above 0), found by bisection.
+ * It is the same for every estimate, so compute it once.
  */
 export function deviationsUntil(threshold: number, tail: TailDistribution = 'normal'): number {
   let [low, high] = [-1, 1];

@@ -42,8 +42,8 @@ const pass = (context: PhiContext, passed: Threshold, at: number | undefined): P
 });
 
 /**
- * Adds the interval to the window, unless it spans an outage or a pause of this process. Delayed heartbeats then arrive in a burst, so the
- * following interval is skipped too. A new incarnation resets the window.
+ * Adds the interval to the window, unless it spans an outage or a pause of this process. Delayed heartbeats then arrive
+ * in a burst, so the following interval is skipped too. A new incarnation resets the window.
  */
 export function recordInterval(context: PhiContext, { at, life }: { at: number; life: number }): Partial<PhiContext> {
   const { settings, lastAt, settledAt } = context;

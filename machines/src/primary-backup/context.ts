@@ -13,7 +13,10 @@ import { type Entry, firstView, type PeerMessage, type Ping, type View, type Vie
 const MODES = ['synchronous', 'asynchronous'] as const;
 
 export interface ServerSettings {
-  /** Whether the primary answers once all backups have an operation (default), or at once. Must be the same on all servers. */
+  /**
+   * Whether the primary answers once all backups have an operation (default), or at once.
+   * Must be the same on all servers.
+   */
   readonly mode: (typeof MODES)[number];
   /** Interval between pings, and between the primary's retransmissions to a backup, in milliseconds. Default 100. */
   readonly pingMs: number;
@@ -39,7 +42,10 @@ export interface ServerContext extends ServerSettings, StoreTable {
   readonly viewService: Address;
   /** Durable. The latest view that the server knows. It accepts no entries from the primary of any other. */
   readonly view: View;
-  /** Durable, never empty. Log sequence numbers (LSN) count from 1. Logs with an entry of the same LSN and view are equal up to it. */
+  /**
+   * Durable, never empty. Log sequence numbers (LSN) count from 1.
+   * Logs with an entry of the same LSN and view are equal up to it.
+   */
   readonly log: Sequence<Entry>;
   /** Durable. The serial number of the last write forwarded by each server, including this one. */
   readonly serials: Readonly<Record<Address, number>>;

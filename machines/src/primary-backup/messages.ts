@@ -7,7 +7,10 @@ const row = v.strictObject({ key, value });
 /** `view` is the view in which the entry was written. Reads and the first entry of a view have no row. */
 const entry = v.strictObject({ view: countSchema, row: v.optional(row) });
 
-/** Ping: server → view service (views). It is alive. `complete`: it is the primary of `view`, and all backups have caught up. */
+/**
+ * Ping: server → view service (views). It is alive.
+ * `complete`: it is the primary of `view`, and all backups have caught up.
+ */
 export const ping = v.strictObject({ type: v.literal('Ping'), view: countSchema, complete: v.boolean() });
 
 /** View: view service → servers (views). The primary serves clients once its view is `active`. */
@@ -27,7 +30,9 @@ export const forward = v.strictObject({
   request: v.variant('type', [read, write]),
 });
 
-/** Update: primary → backup (replication, catch-up by log). The entries follow the one at `lsn`, which is of `lsnView`. */
+/**
+ * Update: primary → backup (replication, catch-up by log). The entries follow the one at `lsn`, which is of `lsnView`.
+ */
 export const update = v.strictObject({
   type: v.literal('Update'),
   view: countSchema,
@@ -46,7 +51,10 @@ export const state = v.strictObject({
   done: v.boolean(),
 });
 
-/** Ack: backup → primary (replication, catch-up). Its log ends at `lsn` with an entry of `lsnView`, and it has `offset` rows of a state. */
+/**
+ * Ack: backup → primary (replication, catch-up).
+ * Its log ends at `lsn` with an entry of `lsnView`, and it has `offset` rows of a state.
+ */
 export const ack = v.strictObject({
   type: v.literal('Ack'),
   view: countSchema,

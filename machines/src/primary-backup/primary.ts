@@ -30,8 +30,8 @@ function nextFor(server: ServerContext, backup: Address): PeerMessage {
   const { lsn, lsnView, offset } = server.positions[backup] ?? { ...logEndOf(server), offset: 0 };
   if (viewAt(server, lsn) === lsnView)
     return { type: 'Update', view, lsn, lsnView, entries: log.slice(lsn, Math.min(log.length, lsn + BATCH)) };
-  // In an active view, only an outdated Ack can name a position outside the log. Before activation the data does not change, so the parts of a
-  // state are consistent.
+  // In an active view, only an outdated Ack can name a position outside the log.
+  // Before activation the data does not change, so the parts of a state are consistent.
   if (active) return { type: 'Update', view, ...logEndOf(server), entries: [] };
   const start = journal.start + offset;
   const end = Math.min(journal.length, start + BATCH);

@@ -15,7 +15,9 @@ const fromClient = [
   { actions: 'sendForward' },
 ] as const;
 
-/** Primary and backups: Alsberg and Day (1976). Views change as in Vertical Paxos II of Lamport, Malkhi and Zhou (2009). */
+/**
+ * Primary and backups: Alsberg and Day (1976). Views change as in Vertical Paxos II of Lamport, Malkhi and Zhou (2009).
+ */
 const machine = setup({
   types,
   guards: { ...guards, ...primaryGuards, ...backupGuards, isInvalid },

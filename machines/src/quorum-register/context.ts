@@ -16,8 +16,8 @@ export interface QuorumSettings {
   /** W: how many replicas must have a value before its write returns. Default: a majority. */
   readonly w: number;
   /**
-   * `writeBack` (default): a read returns once W replicas have its value. This is linearizable, and requires R + W > N. `repair`: a read returns
-   * after the query, and updates stale replicas afterwards.
+   * `writeBack` (default): a read returns once W replicas have its value. This is linearizable, and requires R + W > N.
+   * `repair`: a read returns after the query, and updates stale replicas afterwards.
    */
   readonly reads: (typeof READS)[number];
   /** Milliseconds until silent replicas are asked again. Default 200. */
@@ -49,7 +49,10 @@ export interface CoordinatorContext extends QuorumSettings, QueryResults {
   readonly life: number;
   /** The number of operations started in this incarnation. */
   readonly operations: number;
-  /** Durable. The last timestamp that this coordinator chose. A later query may miss an unfinished write, whose version must not be used again. */
+  /**
+   * Durable. The last timestamp that this coordinator chose.
+   * A later query may miss an unfinished write, whose version must not be used again.
+   */
   readonly timestamp: number;
   /** The open requests. The first is in progress. */
   readonly queue: readonly QueuedRequest[];

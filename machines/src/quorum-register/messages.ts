@@ -14,7 +14,10 @@ export const query = v.strictObject({ type: v.literal('Query'), tag, key });
 /** QueryReply: replica → coordinator (query phase). */
 export const queryReply = v.strictObject({ type: v.literal('QueryReply'), tag, row });
 
-/** Propagate: coordinator → replicas (propagation phase, read repair). The replica keeps the row unless it has a later version. */
+/**
+ * Propagate: coordinator → replicas (propagation phase, read repair).
+ * The replica keeps the row unless it has a later version.
+ */
 export const propagate = v.strictObject({ type: v.literal('Propagate'), tag, row });
 
 /** PropagateReply: replica → coordinator (propagation phase). It has this version, or a later one, on its disk. */

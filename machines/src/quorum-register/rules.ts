@@ -29,7 +29,10 @@ function withAnswer({ tag, latest, holders, ...found }: QueryResults, from: Addr
   return { tag, answered, latest, holders: isLaterVersion(latest, row) ? holders : including(holders, from) };
 }
 
-/** Sends the latest row to the replicas that have answered with an earlier one, and remembers the read until all have answered. */
+/**
+ * Sends the latest row to the replicas that have answered with an earlier one,
+ * and remembers the read until all have answered.
+ */
 function repairOf({ repairs, replicas }: CoordinatorContext, { tag, answered, latest, holders }: QueryResults) {
   const open = answered.length < replicas.length ? [{ tag, answered, latest, holders: answered }] : [];
   return {

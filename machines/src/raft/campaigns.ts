@@ -11,12 +11,15 @@ export interface Campaign {
 /** The age at which a measured round trip no longer counts. */
 const MAX_AGE_MS = 15_000;
 
-/** A longer round trip counts as this or as the longest election timeout, because a pause or an outage has probably caused it. */
+/**
+ * A longer round trip counts as this or as the longest election timeout,
+ * because a pause or an outage has probably caused it.
+ */
 const MAX_ROUND_TRIP_MS = 1_000;
 
 /**
- * The range of timeouts during an election. An election with confirmed votes takes two round trips, and the range must be wider than a round trip
- * to resolve split votes.
+ * The range of timeouts during an election. An election with confirmed votes takes two round trips, and the range must
+ * be wider than a round trip to resolve split votes.
  */
 export function timeoutsAfter(campaigns: readonly Campaign[], settings: RaftSettings, at: number) {
   const [shortest, longest] = settings.electionTimeoutMs;

@@ -58,7 +58,10 @@ export const otherServersIn = ({ voters, oldVoters, learners }: Configuration, s
 export const knownIdentityIn = ({ voters, oldVoters, learners }: Configuration, server: Address) =>
   server in learners ? learners[server] : server in voters ? voters[server] : oldVoters?.[server];
 
-/** Whether a server votes: while a configuration is joint, the old and the new voters do. A voter that lost its disk is a learner. */
+/**
+ * Whether a server votes: while a configuration is joint, the old and the new voters do.
+ * A voter that lost its disk is a learner.
+ */
 export const isVoterIn = ({ voters, oldVoters = {}, learners }: Configuration, server: Address): boolean =>
   !(server in learners) && (server in voters || server in oldVoters);
 
@@ -67,8 +70,8 @@ export const otherVotersIn = (configuration: Configuration, self: Address): read
   otherServersIn(configuration, self).filter((server) => isVoterIn(configuration, server));
 
 /**
- * The highest value that a majority of the voters has. While the configuration is joint, both a majority of the old and one of the new voters
- * must have it (§6).
+ * The highest value that a majority of the voters has.
+ * While the configuration is joint, both a majority of the old and one of the new voters must have it (§6).
  */
 export function majorityValue(
   { voters, oldVoters, learners }: Configuration,

@@ -30,7 +30,10 @@ interface VolatileState {
   readonly lastApplied: number;
   /** Leader only: for each other server, the index of the next entry to send. Reset after each election. */
   readonly nextIndex: Readonly<Record<Address, number>>;
-  /** Leader only: for each other server, the highest index up to which its log is known to match. Invariant: matchIndex < nextIndex. */
+  /**
+   * Leader only: for each other server, the highest index up to which its log is known to match.
+   * Invariant: matchIndex < nextIndex.
+   */
   readonly matchIndex: Readonly<Record<Address, number>>;
 }
 
@@ -78,7 +81,10 @@ export interface RaftInput extends HostInput<RaftDurableState>, Partial<RaftSett
    * Default false.
    */
   readonly join?: boolean;
-  /** If given, the server refuses other groups, and stops at entries that its code cannot apply. `replicate` always gives it. Default: neither. */
+  /**
+   * If given, the server refuses other groups, and stops at entries that its code cannot apply.
+   * `replicate` always gives it. Default: neither.
+   */
   readonly safeguards?: Safeguards;
 }
 

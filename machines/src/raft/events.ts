@@ -25,13 +25,19 @@ export interface DetectorSuspected {
   readonly node: string;
 }
 
-/** Input from the embedder: if this server leads, another one is to take over. Default: the one whose log is the most up-to-date. */
+/**
+ * Input from the embedder: if this server leads, another one is to take over.
+ * Default: the one whose log is the most up-to-date.
+ */
 export interface LeadershipTransfer {
   readonly type: 'leadership.transfer';
   readonly to?: Address;
 }
 
-/** Input from the host: the disk is full except for the reserve that a server needs to keep running, or it has space again. */
+/**
+ * Input from the host: the disk is full except for the reserve that a server needs to keep running,
+ * or it has space again.
+ */
 export type DiskEvent =
   /** `room`: the space available for a snapshot, in bytes. */
   { readonly type: 'storage.full'; readonly where: string; readonly room: number } | { readonly type: 'storage.room' };

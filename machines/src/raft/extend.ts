@@ -2,7 +2,8 @@ import { assert } from '@synod/protocol';
 import type { RaftEvent } from './events.ts';
 import type { act, delays, guard } from './rules.ts';
 
-// How extensions add to the chart of figure 2. The result is an ordinary XState configuration, so extensions cost nothing in a step.
+// How extensions add to the chart of figure 2.
+// The result is an ordinary XState configuration, so extensions cost nothing in a step.
 
 type OneOrMore<T> = T | readonly T[];
 type Role = 'follower' | 'preCandidate' | 'candidate' | 'leader';
@@ -76,8 +77,8 @@ function combine<T, U>(
 }
 
 /**
- * Adds `extensions` to the chart `figure`. Wherever several of them have a transition or an action, the order is: the prepended ones in the order of
- * `extensions`, those of `figure`, the appended ones in the order of `extensions`.
+ * Adds `extensions` to the chart `figure`. Wherever several of them have a transition or an action, the order is: the
+ * prepended ones in the order of `extensions`, those of `figure`, the appended ones in the order of `extensions`.
  */
 export function extendChart(figure: ChartFragment, extensions: readonly RaftExtension[]): ChartFragment {
   const insertions = extensions.flatMap(({ insert = [] }) => insert);

@@ -13,7 +13,8 @@ export const figure2Rules = (stateMachine: StateMachine) => ({
 });
 
 /**
- * Figure 2, "Rules for Servers", as a statechart: a complete server that replicates `stateMachine`. A client registers before its first command (§8).
+ * Figure 2, "Rules for Servers", as a statechart: a complete server that replicates `stateMachine`.
+ * A client registers before its first command (§8).
  * Ongaro and Ousterhout, *In Search of an Understandable Consensus Algorithm (Extended Version)* (2014).
  */
 export const figure2Machine = (stateMachine: StateMachine) =>

@@ -1,8 +1,9 @@
 import type { AppendEntries } from './messages.ts';
 import { minBytesPerSecondOf, type RaftSettings } from './settings.ts';
 
-// Flow control (no paper). A leader measures the link to each follower, and keeps about a second of data in flight on it. Heartbeats wait behind a
-// large message, so a notice precedes it and says how long it may take. Only progress depends on these rules.
+// Flow control (no paper). A leader measures the link to each follower, and keeps about a second of data in flight on
+// it. Heartbeats wait behind a large message, so a notice precedes it and says how long it may take. Only progress
+// depends on these rules.
 
 /** Messages that a follower has not acknowledged. */
 export interface Flight {
@@ -70,7 +71,8 @@ export function afterAcknowledgement(flow: Flow, index: number, at: number, isCa
   if (!oldest || index < oldest.lastIndex) return flow;
   const ms = Math.max(1, at - oldest.sentAt);
   const measured = Math.round((1_000 * oldest.bytes) / ms);
-  // The time includes latency and the follower's disk, so a small message does not show that the link has become slower.
+  // The time includes latency and the follower's disk, so a small message does not show that the link has become
+  // slower.
   const bytesPerSecond = ms > WINDOW_MS ? measured : Math.max(measured, flow.bytesPerSecond);
   const next = { bytesPerSecond, oldest: later, later: null, since: at, isCatchingUp, quietUntil };
   return afterAcknowledgement(next, index, at, isCatchingUp);
@@ -79,7 +81,10 @@ export function afterAcknowledgement(flow: Flow, index: number, at: number, isCa
 /** The flow after a reply has shown that nothing is in flight any more. */
 export const drained = (flow: Flow): Flow => (flow.oldest ? { ...flow, oldest: null, later: null } : flow);
 
-/** The flow after a heartbeat to a follower that lags, or undefined if it has had one in this half of the heartbeat interval. */
+/**
+ * The flow after a heartbeat to a follower that lags, or undefined if it has had one in this half of the heartbeat
+ * interval.
+ */
 export function afterHeartbeat(flow: Flow, { heartbeatIntervalMs }: RaftSettings, at: number): Flow | undefined {
   const periodMs = heartbeatIntervalMs / 2;
   const quietUntil = Math.ceil(at / periodMs) * periodMs;
@@ -110,8 +115,8 @@ export const bareHeartbeat = (term: number): AppendEntries => ({
 });
 
 /**
- * The notice that the next message may take `ms`. Servers of earlier releases refuse unknown fields, so the time is in `prevLogTerm`, which
- * has no meaning at index 0. They take the notice for a heartbeat.
+ * The notice that the next message may take `ms`. Servers of earlier releases refuse unknown fields, so the time is in
+ * `prevLogTerm`, which has no meaning at index 0. They take the notice for a heartbeat.
  */
 export const notice = (term: number, ms: number): AppendEntries => ({ ...bareHeartbeat(term), prevLogTerm: ms });
 

@@ -13,7 +13,10 @@ import { snapshotPlaceholder } from './log.ts';
 /** No server led in this term, and none was voted for. */
 const TERM = 1;
 
-/** The initial durable state of a founding server. It draws its identity itself, and the founders are the first configuration. */
+/**
+ * The initial durable state of a founding server.
+ * It draws its identity itself, and the founders are the first configuration.
+ */
 export type FoundingState = Omit<RaftDurableState, 'configurations' | 'identity' | 'promisedMs'>;
 
 /**
@@ -34,8 +37,8 @@ export function foundingState<State>(stateMachine: StateMachine<State>, state: S
 }
 
 /**
- * The state after all entries on one server's disk, from which a cluster that has lost its majority can be founded again. The
- * server cannot know which entries were committed, so all of them count.
+ * The state after all entries on one server's disk, from which a cluster that has lost its majority can be founded
+ * again. The server cannot know which entries were committed, so all of them count.
  */
 export function survivingState<State>(
   stateMachine: StateMachine<State>,

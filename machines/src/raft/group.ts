@@ -8,12 +8,18 @@ import { identityFieldOf, isVoter } from './recognition.ts';
 
 // The rules by which a server with the input `safeguards` judges the profiles of other servers.
 
-/** The `nextTerm` that makes a PreVote a question for a profile. Servers of earlier releases answer it as a PreVote, which shows their disk. */
+/**
+ * The `nextTerm` that makes a PreVote a question for a profile.
+ * Servers of earlier releases answer it as a PreVote, which shows their disk.
+ */
 export const PROFILE_TERM = Number.MAX_SAFE_INTEGER - 1;
 
 export const isEmptyServer = ({ log }: RaftContext): boolean => lastIndex(log) === 0;
 
-/** Whether the server's own log counts its present disk as a voter: in each configuration from the last committed one on, and in both halves of a joint one. */
+/**
+ * Whether the server's own log counts its present disk as a voter:
+ * in each configuration from the last committed one on, and in both halves of a joint one.
+ */
 export function hasVote(server: RaftContext): boolean {
   const { self, configurations, commitIndex } = server;
   const committed = configurations.findLastIndex(({ index }) => index <= commitIndex);
@@ -37,8 +43,9 @@ export function profileOf(server: RaftContext): ServerProfile {
 }
 
 /**
- * The question for a profile. A server of an earlier release grants it to an empty log only if its own log is empty. Any other asker claims the
- * newest possible log, because a candidate that is behind would make a removed server stand for election.
+ * The question for a profile. A server of an earlier release grants it to an empty log only if its own log is empty.
+ * Any other asker claims the newest possible log, because a candidate that is behind would make a removed server stand
+ * for election.
  */
 export function profileQuestion(server: RaftContext): PreVote {
   const last = isEmptyServer(server) ? 0 : Number.MAX_SAFE_INTEGER;
@@ -53,8 +60,8 @@ export const isForeign = (server: RaftContext, peer: Address, profile: ServerPro
   areForeign(server.self, profileOf(server), peer, profile);
 
 /**
- * Whether a leader may send its log to `peer`. A disk changes only with a restart, and each server asks anew after its start. So of any two
- * servers, at least one knows the present disk of the other.
+ * Whether a leader may send its log to `peer`. A disk changes only with a restart, and each server asks anew after its
+ * start. So of any two servers, at least one knows the present disk of the other.
  */
 export function maySendTo(server: RaftContext, peer: Address): boolean {
   if (!server.group) return true;
@@ -66,9 +73,10 @@ export const profilesIn = ({ group }: RaftContext) =>
   Object.entries(group?.profiles ?? {}) as [Address, ServerProfile][];
 
 /**
- * A server of another group that this server must yield to, because the founders of its own group may have overlooked that group. There are two
- * signs of this: a founder has never taken part, or a server that is no member knows an earlier disk of this founder. Without them, a stray
- * server cannot stop a group.
+ * A server of another group that this server must yield to, because the founders of its own group may have overlooked
+ * that group. There are two signs of this: a founder has never taken part, or a server that is no member knows an
+ * earlier disk of this founder.
+ * Without them, a stray server cannot stop a group.
  */
 export function rivalOf(server: RaftContext): Address | undefined {
   const { self, peers, identity } = server;
@@ -82,7 +90,10 @@ export function rivalOf(server: RaftContext): Address | undefined {
   return profilesIn(server).find(isRival)?.[0];
 }
 
-/** Whether an empty server may take part in founding a group: no server has data, and the founders have answered or have had their time. */
+/**
+ * Whether an empty server may take part in founding a group: no server has data,
+ * and the founders have answered or have had their time.
+ */
 export const mayFound = (server: RaftContext): boolean =>
   profilesIn(server).every(([, { holds }]) => holds === 'nothing') &&
   (!server.group?.awaitsFounders || server.peers.every((peer) => server.group?.profiles[peer]));
@@ -95,7 +106,10 @@ export const mustYield = (server: RaftContext): boolean =>
 /** The lowest version of the state machine that can apply the log. */
 export const requiredVersion = (server: RaftContext): number => latestConfiguration(server).version ?? 1;
 
-/** Whether this server's code cannot apply its log. It still votes and stores entries, but it leads only to pass them on. */
+/**
+ * Whether this server's code cannot apply its log.
+ * It still votes and stores entries, but it leads only to pass them on.
+ */
 export const cannotApply = (server: RaftContext): boolean =>
   !!server.unapplied || requiredVersion(server) > (server.group?.version ?? Number.POSITIVE_INFINITY);
 

@@ -2,12 +2,12 @@ import { nextRandom, type RandomState } from '@synod/protocol';
 import * as v from 'valibot';
 import { countSchema } from '../_shared/replicated/index.ts';
 
-// Raft assumes that disks never lose data. If a disk is replaced or restored from a copy, the other servers would not notice, and could count
-// a second vote from that server. Servers therefore send the identity of their disk.
+// Raft assumes that disks never lose data. If a disk is replaced or restored from a copy, the other servers would not
+// notice, and could count a second vote from that server. Servers therefore send the identity of their disk.
 //
-// The identities of a disk form a chain. After each start, a server draws the next one, but only once it knows that its current one is
-// committed. An old copy can thus get at most one step further than it was, however often it is started, and not by the step that the members
-// have recorded.
+// The identities of a disk form a chain. After each start, a server draws the next one, but only once it knows that its
+// current one is committed. An old copy can thus get at most one step further than it was, however often it is started,
+// and not by the step that the members have recorded.
 
 /** Identifies a server's disk and the current incarnation on that disk. */
 export const identity = v.strictObject({

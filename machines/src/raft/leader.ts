@@ -34,13 +34,14 @@ export const isConflict = (server: RaftContext, reply: Received<AppendEntriesRep
 export const leaderGuards = {
   isSuccess: guard('AppendEntriesReply', isSuccess),
   /**
-   * Whether a rejection is still relevant. It is stale if later entries are known to match, or if the leader has already gone back further:
+   * Whether a rejection is still relevant.
+   * It is stale if later entries are known to match, or if the leader has already gone back further:
    * each message of a pipeline is rejected separately.
    */
   isConflict: guard('AppendEntriesReply', isConflict),
 };
 
-/** The flows after a success. Once the follower has answered the last message that was sent to it, nothing is in flight. */
+/** The flows after a success. Once the follower has answered the last message sent to it, nothing is in flight. */
 function flowsAfter(server: RaftContext, { from, matchIndex, at }: Received<Success>, agrees: boolean) {
   const { flows, installing, log } = server;
   const before = flows[from];
@@ -61,7 +62,9 @@ function isAboutToAnswer({ nextIndex, matchIndex, commitIndex }: RaftContext, pe
   return (matchIndex[peer] as number) < sent && commitIndex <= sent;
 }
 
-/** Reinitialised after election: nextIndex to leader last log index + 1, matchIndex to 0. §8: a no-op opens the term. */
+/**
+ * Reinitialised after election: nextIndex to leader last log index + 1, matchIndex to 0. §8: a no-op opens the term.
+ */
 const becomeLeader = act((server) => {
   const { self, peers, log, currentTerm: term } = server;
   const each = (index: number) => Object.fromEntries(peers.map((peer) => [peer, index]));
@@ -99,7 +102,9 @@ export const leaderActions = (stateMachine: StateMachine) => ({
       ? sendAppendEntries(stateMachine, server, [from], at)
       : {},
   ),
-  /** If successful: update nextIndex and matchIndex for follower. Answers may overtake each other, so neither goes back. */
+  /**
+   * If successful: update nextIndex and matchIndex for follower. Answers may overtake each other, so neither goes back.
+   */
   recordMatch: act('AppendEntriesReply', (server, reply) => {
     assert(isSuccess(server, reply), 'matchIndex comes from a success');
     const { from } = reply;
@@ -116,11 +121,11 @@ export const leaderActions = (stateMachine: StateMachine) => ({
     };
   }),
   /**
-   * If AppendEntries fails because of log inconsistency: go back, by a whole term at a time (§5.3), and retry. If the leader has
-   * entries of the conflicting term, to just after its last one; else to the follower's first of that term. From there the follower
-   * gets entries once; what follows them waits until it agrees.
-   * A follower that refuses the very entry that it has acknowledged may have lost it, with a disk that was restored from a copy. Nothing is then
-   * known to match. If the refusal was only late, that costs one more message.
+   * If AppendEntries fails because of log inconsistency: go back, by a whole term at a time (§5.3), and retry. If the
+   * leader has entries of the conflicting term, to just after its last one; else to the follower's first of that term.
+   * From there the follower gets entries once; what follows them waits until it agrees.
+   * A follower that refuses the very entry that it has acknowledged may have lost it, with a disk that was restored
+   * from a copy. Nothing is then known to match. If the refusal was only late, that costs one more message.
    */
   goBack: act('AppendEntriesReply', (server, reply) => {
     assert(isConflict(server, reply), 'nextIndex goes back on a conflict');
@@ -143,7 +148,10 @@ export const leaderActions = (stateMachine: StateMachine) => ({
     const probing = advanceProgress(change.progress, from, 'refused');
     return { change: { ...change, matchIndex, nextIndex, progress: probing }, send };
   }),
-  /** If there exists an N > commitIndex, a majority of matchIndex[i] ≥ N, and log[N].term == currentTerm: commitIndex = N (§5.3, §5.4). */
+  /**
+   * If there exists an N > commitIndex, a majority of matchIndex[i] ≥ N, and log[N].term == currentTerm:
+   * commitIndex = N (§5.3, §5.4).
+   */
   advanceCommitIndex: act((server) => {
     const { self, log, matchIndex, currentTerm, commitIndex } = server;
     const agreed = majorityValue(latestConfiguration(server), (each) =>
@@ -156,7 +164,7 @@ export const leaderActions = (stateMachine: StateMachine) => ({
     const size = committed.reduce((sum, entry) => sum + logEntryBytes(stateMachine, entry), 0);
     return { change: { commitIndex: agreed, uncommitted: server.uncommitted - size } };
   }),
-  /** Asserts that no second leader exists in this term; otherwise a server or the network has broken Raft's assumptions. */
+  /** Asserts that no second leader exists in this term; otherwise a server or the network broke Raft's assumptions. */
   refuseSecondLeader: act('AppendEntries', ({ currentTerm }, { term }) => {
     assert(term !== currentTerm, 'Election Safety: at most one leader can be elected in a given term');
     return {};

@@ -2,7 +2,10 @@ import type { Sequence } from '@synod/protocol';
 import type { ConfigurationsField, IndexedConfiguration } from './configuration.ts';
 import type { Entry } from './messages.ts';
 
-/** The log as in the paper: indices start at 1, and index 0 with term 0 precedes the first entry. Terms never decrease along it. */
+/**
+ * The log as in the paper: indices start at 1, and index 0 with term 0 precedes the first entry.
+ * Terms never decrease along it.
+ */
 export type Log = Sequence<Entry>;
 
 /**
@@ -26,7 +29,7 @@ export const termAt = (log: Log, index: number): number | undefined => (index ==
 
 export const lastTerm = (log: Log): number => termAt(log, log.length) ?? 0;
 
-/** Returns the entries from `index` on: at most `count` entries and `maxBytes` bytes, but at least one if there is any. */
+/** The entries from `index` on: at most `count` entries and `maxBytes` bytes, but at least one if there is any. */
 export function entriesFrom(
   log: Log,
   index: number,

@@ -23,10 +23,12 @@ import { delays, types } from './rules.ts';
 import { orderChart } from './trace-order.ts';
 
 /**
- * This list decides the order of guards: if several extensions have a transition for an event, an earlier one is tried first. The transitions of
- * figure 2 follow those that extensions `prepend`, and precede those that they `append`. Actions at the same place run in this order too.
+ * This list decides the order of guards: if several extensions have a transition for an event, an earlier one is tried
+ * first. The transitions of figure 2 follow those that extensions `prepend`, and precede those that they `append`.
+ * Actions at the same place run in this order too.
  *
- * For example, a leader asks of a ClientRequest: Is it a retry? Am I handing over? Can I answer it under a lease? Is it a read? Is a disk full?
+ * For example, a leader asks of a ClientRequest: Is it a retry? Am I handing over? Can I answer it under a lease?
+ * Is it a read? Is a disk full?
  * Only then does figure 2 append it to the log.
  */
 const extensionsFor = (stateMachine: StateMachine) => [

@@ -3,8 +3,9 @@ import type { RaftContext } from './context.ts';
 import { lastIndex } from './log.ts';
 import type { Entry, Profile } from './messages.ts';
 
-// A majority that returns with older copies of its disks uses terms a second time. Raft would take its new entries for those that another
-// server has kept, and their states would differ for good. So a profile has marks of a few entries, which the receiver compares with its own.
+// A majority that returns with older copies of its disks uses terms a second time.
+// Raft would take its new entries for those that another server has kept, and their states would differ for good.
+// So a profile has marks of a few entries, which the receiver compares with its own.
 
 type Marks = NonNullable<Profile['marks']>;
 

@@ -19,7 +19,10 @@ const { kind, ...fields } = command.entries;
 const version = v.exactOptional(countSchema);
 const configuration = { voters: members, oldVoters: v.exactOptional(members), learners: members, version };
 
-/** The error that `apply` threw in the leader's trial run, or null if it succeeded. The field is absent without a trial run. */
+/**
+ * The error that `apply` threw in the leader's trial run, or null if it succeeded.
+ * The field is absent without a trial run.
+ */
 const error = v.exactOptional(v.nullable(v.string()));
 
 /** Which disk the sender has, so that a second vote of a server that lost its disk does not count. */
@@ -29,7 +32,10 @@ const shown = { identity: v.exactOptional(identity) };
 export const entry = v.variant('kind', [
   /** Commands come first: the kinds are tried in this order, and most entries are commands. */
   v.strictObject({ kind, term: countSchema, ...fields, error, version }),
-  /** The first entry of a leader's term (§8 of the paper). It commits entries of earlier terms and shows how far the log is committed. */
+  /**
+   * The first entry of a leader's term (§8 of the paper).
+   * It commits entries of earlier terms and shows how far the log is committed.
+   */
   v.strictObject({ ...noop.entries, term: countSchema }),
   v.strictObject({ kind: session.entries.kind, term: countSchema, owner: session.entries.owner }),
   /** A cluster configuration (§6). */
@@ -63,8 +69,8 @@ export const requestVoteReply = v.strictObject({
 });
 
 /**
- * PreVote RPC, arguments: pre-candidate → voters (dissertation §9.6). Would the receiver vote for the sender in `nextTerm`? The field is not called
- * `term`, because nobody adopts it.
+ * PreVote RPC, arguments: pre-candidate → voters (dissertation §9.6).
+ * Would the receiver vote for the sender in `nextTerm`? The field is not called `term`, because nobody adopts it.
  */
 export const preVote = v.strictObject({
   type: v.literal('PreVote'),
@@ -83,7 +89,10 @@ export const preVoteReply = v.strictObject({
   ...shown,
 });
 
-/** AppendEntries RPC, arguments: leader → followers (figure 2, §5.2, §5.3). Without entries, a heartbeat. `leaderId` is `from`. */
+/**
+ * AppendEntries RPC, arguments: leader → followers (figure 2, §5.2, §5.3). Without entries, a heartbeat.
+ * `leaderId` is `from`.
+ */
 export const appendEntries = v.strictObject({
   type: v.literal('AppendEntries'),
   term: countSchema,
@@ -96,9 +105,9 @@ export const appendEntries = v.strictObject({
 });
 
 /**
- * AppendEntries RPC, results: any → leader (figure 2). Unlike an RPC result, a message does not identify its request, so it repeats
- * `prevLogIndex`. On success, `matchIndex` is the index up to which the logs match. On failure, it carries the conflict of §5.3: the term
- * of the conflicting entry, if there is one, and the first index of that term.
+ * AppendEntries RPC, results: any → leader (figure 2). Unlike an RPC result, a message does not identify its request,
+ * so it repeats `prevLogIndex`. On success, `matchIndex` is the index up to which the logs match. On failure, it
+ * carries the conflict of §5.3: the term of the conflicting entry, if there is one, and the first index of that term.
  */
 export const appendEntriesReply = v.variant('success', [
   v.strictObject({
@@ -125,7 +134,8 @@ export const appendEntriesReply = v.variant('success', [
 ]);
 
 /**
- * LeaseGranted: follower → leader (dissertation §6.4.1). The follower has heard `round`, and votes for no other leader for `forMs` from then on.
+ * LeaseGranted: follower → leader (dissertation §6.4.1).
+ * The follower has heard `round`, and votes for no other leader for `forMs` from then on.
  * It is no field of AppendEntriesReply, because servers of earlier releases would refuse the whole reply.
  */
 export const leaseGranted = v.strictObject({
@@ -136,10 +146,15 @@ export const leaseGranted = v.strictObject({
   ...shown,
 });
 
-/** ReadRequest: client → any server (dissertation §6.4). The client is about to read the server's own copy of the state. */
+/**
+ * ReadRequest: client → any server (dissertation §6.4). The client is about to read the server's own copy of the state.
+ */
 export const readRequest = v.strictObject({ type: v.literal('ReadRequest') });
 
-/** ReadReply: server → client (dissertation §6.4). The server has applied all that was committed when it was asked, and `index` entries in all. */
+/**
+ * ReadReply: server → client (dissertation §6.4).
+ * The server has applied all that was committed when it was asked, and `index` entries in all.
+ */
 export const readReply = v.variant('status', [
   v.strictObject({ type: v.literal('ReadReply'), status: v.literal('OK'), index: countSchema }),
   v.strictObject({ type: v.literal('ReadReply'), status: v.literal('NOT_LEADER'), leaderHint: v.nullable(address) }),
@@ -157,8 +172,8 @@ export const readIndexReply = v.strictObject({
 });
 
 /**
- * InstallSnapshot RPC, arguments: leader → a follower that lacks entries which the leader has compacted (figure 13). One message carries one
- * part; `offset` counts parts, not bytes.
+ * InstallSnapshot RPC, arguments: leader → a follower that lacks entries which the leader has compacted (figure 13).
+ * One message carries one part; `offset` counts parts, not bytes.
  */
 export const installSnapshot = (state: v.GenericSchema) =>
   v.strictObject({
@@ -173,7 +188,10 @@ export const installSnapshot = (state: v.GenericSchema) =>
     done: v.boolean(),
   });
 
-/** InstallSnapshot RPC, results: follower → leader (figure 13). `offset` is the part that the follower needs next; `done`: it needs none. */
+/**
+ * InstallSnapshot RPC, results: follower → leader (figure 13).
+ * `offset` is the part that the follower needs next; `done`: it needs none.
+ */
 export const installSnapshotReply = v.strictObject({
   type: v.literal('InstallSnapshotReply'),
   term: countSchema,
@@ -183,10 +201,16 @@ export const installSnapshotReply = v.strictObject({
   ...shown,
 });
 
-/** IdentityRefused: any → a server whose disk is older (no paper). The others remember the start that is `known`, and it does not. */
+/**
+ * IdentityRefused: any → a server whose disk is older (no paper).
+ * The others remember the start that is `known`, and it does not.
+ */
 export const identityRefused = v.strictObject({ type: v.literal('IdentityRefused'), known: identity });
 
-/** Profile: any → a server that has asked what its disk holds (no paper). With `asksBack`, the receiver answers with its own profile. */
+/**
+ * Profile: any → a server that has asked what its disk holds (no paper).
+ * With `asksBack`, the receiver answers with its own profile.
+ */
 export const profile = v.strictObject({
   type: v.literal('Profile'),
   ...profileFields,
@@ -195,8 +219,8 @@ export const profile = v.strictObject({
 });
 
 /**
- * ChangeMembers RPC, arguments: anyone → leader (§6, dissertation figure 4.1). It stands for AddServer and RemoveServer. The client repeats it
- * until the answer is `OK`.
+ * ChangeMembers RPC, arguments: anyone → leader (§6, dissertation figure 4.1).
+ * It stands for AddServer and RemoveServer. The client repeats it until the answer is `OK`.
  */
 export const changeMembers = v.strictObject({
   type: v.literal('ChangeMembers'),
@@ -207,8 +231,8 @@ export const changeMembers = v.strictObject({
 });
 
 /**
- * ChangeMembers RPC, results: leader → requester (§6, dissertation figure 4.1). `OK`: all of `add` vote and none of `remove` is a member,
- * which is committed.
+ * ChangeMembers RPC, results: leader → requester (§6, dissertation figure 4.1).
+ * `OK`: all of `add` vote and none of `remove` is a member, which is committed.
  */
 export const changeMembersReply = v.variant('status', [
   v.strictObject({ type: v.literal('ChangeMembersReply'), status: v.picklist(['OK', 'PENDING', 'INVALID']) }),

@@ -3,18 +3,22 @@ import * as v from 'valibot';
 import { countSchema } from '../_shared/replicated/index.ts';
 import { address } from './configuration.ts';
 
-// Raft takes two entries with the same index and term for the same entry, so it would merge the logs of two groups whose servers have the same
-// addresses. The identity of a group is therefore the set of disks in its configuration. Each disk has a random id, and the first leader records a
-// majority of them. Members change a few at a time. So two servers of one group know a common disk, and those of two groups do not.
+// Raft takes two entries with the same index and term for the same entry, so it would merge the logs of two groups
+// whose servers have the same addresses. The identity of a group is therefore the set of disks in its configuration.
+// Each disk has a random id, and the first leader records a majority of them. Members change a few at a time.
+// So two servers of one group know a common disk, and those of two groups do not.
 
 export const profileFields = {
   /** The id of the server's disk; null without the setting `identities`. */
   disk: v.nullable(countSchema),
-  /** `snapshot`: the log begins with one. `other data`: the server has data outside of Raft, which an empty group would hide. */
+  /**
+   * `snapshot`: the log begins with one.
+   * `other data`: the server has data outside of Raft, which an empty group would hide.
+   */
   holds: v.picklist(['nothing', 'entries', 'snapshot', 'other data']),
   /** The members or founders of its group, with the ids of their recorded disks. */
   members: v.record(address, v.nullable(countSchema)),
-  /** The version of its state machine; 0 if its code cannot apply an entry, which keeps the version from being raised. */
+  /** Its state machine's version; 0 if its code cannot apply an entry, which keeps the version from being raised. */
   version: countSchema,
 };
 

@@ -18,7 +18,8 @@ import type {
 import { identityFieldOf, isVoter, mayLead, notifyOutdatedDisk } from './recognition.ts';
 import { msUntilHeartbeat } from './settings.ts';
 
-// Figure 2, "Rules for Servers" and the receivers' parts of its RPCs. What a leader does for its followers is in leader.ts.
+// Figure 2, "Rules for Servers" and the receivers' parts of its RPCs.
+// What a leader does for its followers is in leader.ts.
 // The extended server runs the same rules, so some of them also keep fields of extensions up to date.
 
 export type AppliedEntry = replicated.AppliedEntry<Entry>;
@@ -33,11 +34,14 @@ export type RaftEmitted =
   | { readonly type: 'snapshotInstalled'; readonly index: number }
   /** Only with external state: the snapshot up to `index` is durable. */
   | { readonly type: 'snapshotTaken'; readonly index: number }
-  /** The leader's snapshot, whose first part is `part`, waits until the host has copied its external state. This server's snapshot ends at `index`. */
+  /**
+   * The leader's snapshot, whose first part is `part`, waits until the host has copied its external state.
+   * This server's snapshot ends at `index`.
+   */
   | { readonly type: 'snapshotDeferred'; readonly index: number; readonly part: unknown }
   /** This server's disk is older than the other servers have recorded. It votes again once it has caught up. */
   | { readonly type: 'identityRefused' }
-  /** `server` has the data of another group, so this server does not take part in its elections or accept its entries. */
+  /** `server` has the data of another group, so this server does not join its elections or accept its entries. */
   | { readonly type: 'groupRefused'; readonly server: Address };
 
 export const { types, guard, act, delay } = rulesFor<{
@@ -48,7 +52,10 @@ export const { types, guard, act, delay } = rulesFor<{
   emitted: RaftEmitted;
 }>();
 
-/** Whether the servers for which `isIn` holds are a majority: in a joint configuration, of the old and of the new voters (§6). */
+/**
+ * Whether the servers for which `isIn` holds are a majority: in a joint configuration,
+ * of the old and of the new voters (§6).
+ */
 export const isMajority = (server: RaftContext, isIn: (server: Address) => boolean): boolean =>
   majorityValue(latestConfiguration(server), (each) => (isIn(each) ? 1 : 0)) === 1;
 
@@ -59,7 +66,10 @@ export const seesHigherTerm = ({ currentTerm }: RaftContext, event: RaftEvent): 
 export const isCurrentTerm = ({ currentTerm }: RaftContext, event: RaftEvent): boolean =>
   'term' in event && event.term === currentTerm;
 
-/** RequestVote RPC, receiver, rule 2: votedFor is null or candidateId, and the candidate's log is at least as up-to-date as ours. */
+/**
+ * RequestVote RPC, receiver, rule 2: votedFor is null or candidateId,
+ * and the candidate's log is at least as up-to-date as ours.
+ */
 export const grantsVote = (server: RaftContext, vote: Received<RequestVote>): boolean =>
   isCurrentTerm(server, vote) &&
   (server.votedFor ?? vote.from) === vote.from &&
@@ -75,7 +85,10 @@ export const isGrantedVote = (server: RaftContext, reply: Received<RequestVoteRe
 export const leaderUnknownEvents = ({ leader }: RaftContext, term: number): RaftEmitted[] =>
   leader === null ? [] : [{ type: 'leaderChanged', leader: null, term }];
 
-/** Compacted entries cannot be compared. But terms never decrease along a log, so none of them has a later term than the first entry that is kept. */
+/**
+ * Compacted entries cannot be compared.
+ * But terms never decrease along a log, so none of them has a later term than the first entry that is kept.
+ */
 function fitsSnapshot({ log }: RaftContext, { prevLogIndex, prevLogTerm, entries }: AppendEntries): boolean {
   if (log.start === 0 || prevLogIndex > log.start) return true;
   const last = entries[Math.min(entries.length, log.start - prevLogIndex) - 1];
@@ -197,7 +210,10 @@ export const guards = {
 
 export const actions = {
   // Rules for all servers.
-  /** §5.1: set currentTerm = T. The parts of a snapshot are dropped, because the next leader may cut the same state differently. */
+  /**
+   * §5.1: set currentTerm = T.
+   * The parts of a snapshot are dropped, because the next leader may cut the same state differently.
+   */
   adoptTerm: act((server, event) => {
     assert('term' in event && event.term > server.currentTerm, 'currentTerm never decreases');
     const { term } = event;

@@ -16,7 +16,7 @@ import { advanceProgress } from './progress.ts';
 /** A follower that is more rounds of reads behind than this gets no message for each further round. */
 const MAX_OPEN_ROUNDS = 8;
 
-/** Whether a follower lacks entries, and may get them or a snapshot now. A follower that is being probed would reject entries. */
+/** Whether a follower lacks entries, and may get them or a snapshot now. A probed follower would reject entries. */
 export function isReadyForData(server: RaftContext, peer: Address): boolean {
   const { log, nextIndex, progress, installing, flows, settings } = server;
   const prevLogIndex = (nextIndex[peer] as number) - 1;
@@ -25,8 +25,8 @@ export function isReadyForData(server: RaftContext, peer: Address): boolean {
 }
 
 /**
- * Sends AppendEntries to each of `to`, starting at its nextIndex. nextIndex advances immediately (pipelining, dissertation §10.2.2); after a
- * loss, the next message is rejected and the entries are resent.
+ * Sends AppendEntries to each of `to`, starting at its nextIndex. nextIndex advances immediately (pipelining,
+ * dissertation §10.2.2); after a loss, the next message is rejected and the entries are resent.
  */
 export function sendAppendEntries(stateMachine: StateMachine, server: RaftContext, to: readonly Address[], at: number) {
   const { currentTerm: term, log, commitIndex: leaderCommit, settings } = server;

@@ -1,12 +1,18 @@
 import { assert } from '@synod/protocol';
 
-/** The settings of a server. They may differ between servers and change at a restart, unless a setting says otherwise. */
+/** A server's settings. They may differ between servers and change at a restart, unless a setting says otherwise. */
 export interface RaftSettings {
   /** Range of the election timeout, drawn uniformly, in milliseconds (§5.2, §9.3). Default 150 to 300. */
   readonly electionTimeoutMs: readonly [min: number, max: number];
-  /** Interval between a leader's heartbeats in milliseconds. Must be well below the election timeouts of all servers (§5.6). Default 50. */
+  /**
+   * Interval between a leader's heartbeats in milliseconds.
+   * Must be well below the election timeouts of all servers (§5.6). Default 50.
+   */
   readonly heartbeatIntervalMs: number;
-  /** Whether heartbeats fall on multiples of their interval on the host's clock, so that the leaders of one node send theirs together. Default: no. */
+  /**
+   * Whether heartbeats fall on multiples of their interval on the host's clock,
+   * so that the leaders of one node send theirs together. Default: no.
+   */
   readonly alignsHeartbeats?: true;
   /**
    * Whether the leader holds back command batches until a follower has acknowledged earlier entries, and then sends
@@ -27,43 +33,53 @@ export interface RaftSettings {
    */
   readonly identities: boolean;
   /**
-   * Whether leaders answer reads without asking the others, for as long as a majority has promised to vote for nobody else (dissertation §6.4.1).
-   * Reads are linearizable only if the clocks keep this promise: within an election timeout, no server's clock runs more than `clockDriftBound` times
-   * as fast as another's, and none jumps. With leases, servers ignore their failure detectors. A leader has a lease only if a majority has this setting. Default null: reads
-   * do not depend on clocks.
+   * Whether leaders answer reads without asking the others, for as long as a majority has promised to vote for nobody
+   * else (dissertation §6.4.1).
+   * Reads are linearizable only if the clocks keep this promise: within an election timeout, no server's clock runs
+   * more than `clockDriftBound` times as fast as another's, and none jumps. With leases, servers ignore their failure
+   * detectors.
+   * A leader has a lease only if a majority has this setting. Default null: reads do not depend on clocks.
    */
   readonly leases: { readonly clockDriftBound: number } | null;
   /**
-   * Whether a leader sends entries to the others while it writes them to its own disk, instead of afterwards (dissertation §10.2.1). Default false, as
-   * in the paper.
+   * Whether a leader sends entries to the others while it writes them to its own disk, instead of afterwards
+   * (dissertation §10.2.1). Default false, as in the paper.
    */
   readonly writesInParallel: boolean;
   /** Maximum number of entries in one AppendEntries. Default 256. */
   readonly maxEntries: number;
-  /** Maximum size of the commands in one AppendEntries, in bytes; one entry is always sent. A state machine may cut its snapshots by it too. Default 1 MiB. */
+  /**
+   * Maximum size of the commands in one AppendEntries, in bytes; one entry is always sent.
+   * A state machine may cut its snapshots by it too. Default 1 MiB.
+   */
   readonly maxBytes: number;
   /**
-   * The bandwidth that a leader assumes for a link until it has measured a higher one, in bytes per second. It decides how long servers wait for a
-   * large message. Default 125,000, which is 1 Mbit/s.
+   * The bandwidth that a leader assumes for a link until it has measured a higher one, in bytes per second.
+   * It decides how long servers wait for a large message. Default 125,000, which is 1 Mbit/s.
    */
   readonly minBytesPerSecond?: number;
-  /** Maximum number of entries that one step applies. The server handles messages between these steps. Default 4,096. */
+  /** The most entries that one step applies. The server handles messages between these steps. Default 4,096. */
   readonly maxApplied?: number;
   /**
-   * Size of the applied entries after which a server replaces them by a snapshot, in bytes; more if the state is larger than that. Default 4 MiB.
+   * Size of the applied entries after which a server replaces them by a snapshot, in bytes; more if the state is larger
+   * than that. Default 4 MiB.
    */
   readonly snapshotBytes: number;
   /**
-   * Size of uncommitted entries at which a leader refuses requests, in bytes, so that a slow majority does not fill its memory. Default 64
-   * MiB.
+   * Size of uncommitted entries at which a leader refuses requests, in bytes, so that a slow majority does not fill its
+   * memory. Default 64 MiB.
    */
   readonly maxUncommittedBytes: number;
   /**
-   * Size of the state machine's state at which a leader accepts only removals, in bytes; null: no limit. Should be the same on all servers.
+   * Size of the state machine's state at which a leader accepts only removals, in bytes; null: no limit.
+   * Should be the same on all servers.
    * Default null.
    */
   readonly maxStateBytes: number | null;
-  /** Maximum number of client sessions. A new one replaces the one idle for longest. Must be the same on all servers. Default 1,000. */
+  /**
+   * Maximum number of client sessions. A new one replaces the one idle for longest. Must be the same on all servers.
+   * Default 1,000.
+   */
   readonly maxSessions: number;
 }
 
@@ -103,13 +119,16 @@ export function resolveRaftSettings(input: Partial<RaftSettings>): RaftSettings 
   return settings;
 }
 
-/** The setting `maxApplied`, or its default. The default is not in the context, because recorded traces do not have it. */
+/** The setting `maxApplied`, or its default. The default is not in the context, because recorded traces lack it. */
 export const maxAppliedOf = ({ maxApplied = 4_096 }: RaftSettings): number => maxApplied;
 
 /** The setting `minBytesPerSecond`, or its default. */
 export const minBytesPerSecondOf = ({ minBytesPerSecond = 125_000 }: RaftSettings): number => minBytesPerSecond;
 
-/** The time from `at` until the next heartbeat. A timer may fire a little early, so an aligned beat that is very near counts as sent. */
+/**
+ * The time from `at` until the next heartbeat.
+ * A timer may fire a little early, so an aligned beat that is very near counts as sent.
+ */
 export function msUntilHeartbeat({ heartbeatIntervalMs: ms, alignsHeartbeats }: RaftSettings, at: number): number {
   const near = ms / 20;
   return alignsHeartbeats ? ms + near - ((at + near) % ms) : ms;

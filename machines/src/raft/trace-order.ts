@@ -1,5 +1,6 @@
-// Traces, drawings and generated tests list fields, states and events in the order of their keys. These lists keep that order independent of the
-// order of the extensions. They do not affect what a server does. A name that is not listed comes last.
+// Traces, drawings and generated tests list fields, states and events in the order of their keys. These lists keep that
+// order independent of the order of the extensions. They do not affect what a server does. A name that is not listed
+// comes last.
 
 const FIELDS = `currentTerm votedFor log commitIndex lastApplied lastIncludedIndex snapshot configurations identity promisedMs
   replicated sinceSnapshot garbage appliesLater incoming installing nextIndex matchIndex written progress shown diskRound

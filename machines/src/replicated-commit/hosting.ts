@@ -2,7 +2,8 @@ import type { Address, Message, Protocol } from '@synod/protocol';
 import { engineFor } from '@synod/protocol/internal';
 import type { EventObject } from 'xstate';
 
-// A shard keeps each chart as a record in its replicated state, and each step of a chart is part of an entry of its log.
+// A shard keeps each chart as a record in its replicated state, and each step of a chart is part of an entry of its
+// log.
 
 export type CommitRole = 'coordinator' | 'participant';
 
@@ -32,7 +33,10 @@ export interface ChartStep {
 /** For each role, the state that is implied when the shard stores no `ChartRecord`. */
 const WITHOUT_RECORD = { coordinator: 'forgotten', participant: 'idle' };
 
-/** Takes one step of a chart. Returns the record to keep, if any; the state that the chart has changed to, if any; and its messages. */
+/**
+ * Takes one step of a chart.
+ * Returns the record to keep, if any; the state that the chart has changed to, if any; and its messages.
+ */
 export function stepChart({ role, machine, record, event, index, coordinator, input }: ChartStep) {
   const engine = engineFor(machine);
   const { value, context } =

@@ -35,7 +35,9 @@ export const abort = v.strictObject({ type: v.literal('Abort') });
 /** Ack: participant → coordinator (Mohan 1986). Its part is done, with this result. */
 export const ack = v.strictObject({ type: v.literal('Ack'), result: v.unknown() });
 
-/** Forget: coordinator → participants (Mohan 1986). The coordinator has all results, so nobody will ask for one again. */
+/**
+ * Forget: coordinator → participants (Mohan 1986). The coordinator has all results, so nobody will ask for one again.
+ */
 export const forget = v.strictObject({ type: v.literal('Forget') });
 
 export const toCoordinator = { Prepared: prepared, Refused: refused, Ack: ack };

@@ -54,8 +54,8 @@ const actions = {
 };
 
 /**
- * One shard's participant in one transaction. Each of its steps is an entry in the shard's log, so the redo record is on a majority of
- * disks before the vote leaves. It holds its locks in `prepared` and `committing`.
+ * One shard's participant in one transaction. Each of its steps is an entry in the shard's log, so the redo record is
+ * on a majority of disks before the vote leaves. It holds its locks in `prepared` and `committing`.
  */
 export const participantMachine = setup({ types, guards, actions, delays: { retry: RETRY_MS } }).createMachine({
   id: 'participant',

@@ -51,7 +51,10 @@ export interface CalleeContext extends CallId {
   /** The number of items sent, and the items not yet acknowledged. */
   readonly yielded: number;
   readonly items: readonly Item[];
-  /** The sequence numbers of the latest executions. They stand for the procedure's effects, which outlast a crash. No rule reads them. */
+  /**
+   * The sequence numbers of the latest executions. They stand for the procedure's effects, which outlast a crash.
+   * No rule reads them.
+   */
   readonly runs: readonly number[] | null;
 }
 

@@ -34,7 +34,10 @@ export const call = v.strictObject({
   value: v.optional(v.unknown()),
 });
 
-/** Result: callee → caller (simple calls). It also acknowledges the call. `items`: how many items of a stream come before it. */
+/**
+ * Result: callee → caller (simple calls). It also acknowledges the call.
+ * `items`: how many items of a stream come before it.
+ */
 export const result = v.strictObject({
   type: v.literal('Result'),
   ...id,

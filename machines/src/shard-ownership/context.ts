@@ -46,7 +46,10 @@ export interface OwnerContext extends OwnershipTable, OwnerHealth {
   /** Whether the embedder has asked for a read since the last update was sent. */
   readonly wantsRefresh: boolean;
   readonly wantsToLeave: boolean;
-  /** Whether it has begun to take part since its last update. The table cannot tell, because a store may list it as leaving. */
+  /**
+   * Whether the member has begun to take part since its last update.
+   * The table cannot tell, because a store may list it as leaving.
+   */
   readonly isReturning: boolean;
 }
 

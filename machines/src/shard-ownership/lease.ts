@@ -26,7 +26,10 @@ function toStore({ store }: OwnerContext, update: OwnershipUpdate) {
 const hasHeartbeat = (members: OwnershipUpdate['evict'], { id, heartbeat }: OwnershipUpdate['evict'][number]) =>
   members.some((each) => each.id === id && each.heartbeat === heartbeat);
 
-/** Heartbeats are due at multiples of their interval, so that a store can join those of one process. One that is nearly due is skipped. */
+/**
+ * Heartbeats are due at multiples of their interval, so that a store can join those of one process.
+ * One that is nearly due is skipped.
+ */
 const nextHeartbeatAt = ({ sentAt, heartbeatMs }: OwnerContext) => Math.floor(sentAt / heartbeatMs + 1.1) * heartbeatMs;
 
 const silenceTimers = ({ silentMs }: OwnerContext) => Object.keys(silentMs).map((id) => `silent.${id}`);

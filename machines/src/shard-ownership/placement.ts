@@ -42,7 +42,9 @@ export function placeWithDemands({ members, shards }: OwnershipTable, all: reado
   return { demands, wanted: wantedOwners({ members, shards: raised }) };
 }
 
-/** Whether no shard was assigned between two reads. A store that went back in time can give a token to a second owner. */
+/**
+ * Whether no shard was assigned between two reads. A store that went back in time can give a token to a second owner.
+ */
 export const haveSameTokens = (a: OwnershipTable['shards'], b: OwnershipTable['shards']): boolean =>
   a === b ||
   (a.length === b.length &&

@@ -11,7 +11,10 @@ const othersOf = ({ members, member, contacts }: OwnerContext) =>
 
 const staying = (members: OwnerContext['members']) => members.filter(({ isLeaving }) => !isLeaving);
 
-/** The members that can reach this instance, and those that cannot. A member without a verdict counts only against an instance that stands aside. */
+/**
+ * The members that can reach this instance, and those that cannot.
+ * A member without a verdict counts only against an instance that stands aside.
+ */
 function sidesOf(owner: OwnerContext) {
   const { member, contacts } = owner;
   const [others, isAside] = [othersOf(owner), member.isLeaving && !owner.wantsToLeave];

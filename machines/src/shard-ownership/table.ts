@@ -1,4 +1,5 @@
-// The ownership table, which the store of the entities keeps. It needs no clock: instances time each other's heartbeats.
+// The ownership table, which the store of the entities keeps.
+// It needs no clock: instances time each other's heartbeats.
 
 /** A process that can own shards. */
 export interface OwnershipMember {
@@ -33,7 +34,10 @@ export interface OwnershipTable {
   readonly shards: readonly ShardOwner[];
 }
 
-/** A member's heartbeat, with the changes that it asks for. Each change is a compare-and-set, so late and repeated updates are harmless. */
+/**
+ * A member's heartbeat, with the changes that it asks for.
+ * Each change is a compare-and-set, so late and repeated updates are harmless.
+ */
 export interface OwnershipUpdate {
   /** Added or replaced, unless the table has it with the same or a later heartbeat. */
   readonly member: OwnershipMember;

@@ -29,7 +29,10 @@ function latestOf({ lives }: ReplicaContext, key: string) {
   return writes.reduce((a, b) => (compareLamport(a, b) < 0 ? b : a));
 }
 
-/** Gossip spreads the facts of each node. As a store, each node publishes its last write to a key with a timestamp, and a read takes the latest. */
+/**
+ * Gossip spreads the facts of each node.
+ * As a store, each node publishes its last write to a key with a timestamp, and a read takes the latest.
+ */
 export const gossipStore = extendProtocol(replicaProtocol, {
   name: 'gossip-store',
   messages: { Read: read, Write: write },

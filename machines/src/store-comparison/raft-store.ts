@@ -24,7 +24,10 @@ const stateMachine: StateMachine<Values, StoreRequest, IndexedResult> = {
   isRead: ({ type }) => type === 'Read',
 };
 
-/** Asks any server for its own value, once it has applied `index` entries. Without that wait, a client could miss its own last write. */
+/**
+ * Asks any server for its own value, once it has applied `index` entries.
+ * Without that wait, a client could miss its own last write.
+ */
 const localRead = v.strictObject({ type: v.literal('LocalRead'), sequenceNum: countSchema, key, index: countSchema });
 export type LocalRead = v.InferOutput<typeof localRead>;
 

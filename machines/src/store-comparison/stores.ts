@@ -24,7 +24,10 @@ export interface ComparedStore {
   /** The strongest of the four levels that holds in every possible run. */
   readonly guarantees: 'linearizable' | 'sequential' | 'causal' | 'eventual';
   readonly roles: Roles;
-  /** For clients on these nodes: all actors of the store, and for each client the one to which it sends `Read` and `Write`. */
+  /**
+   * For clients on these nodes: all actors of the store, and for each client the one to which it sends `Read` and
+   * `Write`.
+   */
   deploy(clients: readonly string[]): { readonly members: readonly Member[]; readonly entries: readonly Address[] };
 }
 
@@ -58,7 +61,8 @@ const onRaft = (name: string, readsLocally: boolean): ComparedStore => ({
     }));
     const cluster = servers.map((self, index) => ({
       ...{ address: self, role: 'server' },
-      // The first server wins the first election. The others wait at least as long as the view service of primary and backups.
+      // The first server wins the first election.
+      // The others wait at least as long as the view service of primary and backups.
       input: {
         peers: servers.filter((peer) => peer !== self),
         electionTimeoutMs: index === 0 ? [300, 350] : [500, 800],

@@ -6,13 +6,15 @@ import { CALL } from './limits.ts';
 import type { Update } from './messages.ts';
 import { act } from './rules.ts';
 
-// A call is a ping that the host requests, outside the protocol periods. The papers have no calls. A host uses them to find lost members, and
-// to learn the extent of a partition sooner than one probe in each period can show it.
+// A call is a ping that the host requests, outside the protocol periods. The papers have no calls. A host uses them to
+// find lost members, and to learn the extent of a partition sooner than one probe in each period can show it.
 
 /** The number of members that pass on an indirect call. */
 const RELAYS = 2;
 
-/** A call carries only the claim that its target should refute. Rumors would be used up on targets that cannot answer. */
+/**
+ * A call carries only the claim that its target should refute. Rumors would be used up on targets that cannot answer.
+ */
 function callFields({ members, cluster }: SwimContext, target: string) {
   const held = members.get(target);
   const updates: Update[] = held && held.status !== 'alive' ? [held] : [];

@@ -14,9 +14,10 @@ import type { SuspectUpdate, Update } from './messages.ts';
 const RANK = { alive: 0, suspect: 1, dead: 2, left: 3 } as const;
 
 /**
- * Compares two claims about one member; the result is positive if `a` takes precedence. The higher incarnation wins, then the worse status
- * (§4.2), then the metadata that sort last. This is a total order, so members with the same claims reach the same view, whatever the order of
- * arrival. The paper's *confirm* is final; here, a death only applies to its incarnation, so that a member can return under its name.
+ * Compares two claims about one member; the result is positive if `a` takes precedence. The higher incarnation wins,
+ * then the worse status (§4.2), then the metadata that sort last. This is a total order, so members with the same
+ * claims reach the same view, whatever the order of arrival. The paper's *confirm* is final; here, a death only applies
+ * to its incarnation, so that a member can return under its name.
  */
 export const compareClaims = (a: Update, b: Update): number =>
   a.incarnation - b.incarnation || RANK[a.status] - RANK[b.status] || compareMetadata(a.metadata, b.metadata);
@@ -49,13 +50,16 @@ export const compareMetadata = (a: Metadata, b: Metadata): number =>
   sameMetadata(a, b) ? 0 : canonical(a) < canonical(b) ? -1 : 1;
 
 /**
- * Whether the member could refute the claim. This is impossible at the last incarnation, so such claims are only accepted from direct
- * observation. Otherwise one forged number could exclude a member permanently.
+ * Whether the member could refute the claim. This is impossible at the last incarnation, so such claims are only
+ * accepted from direct observation. Otherwise one forged number could exclude a member permanently.
  */
 export const isRefutable = ({ incarnation, status }: Update): boolean =>
   incarnation < MAX_INCARNATION || status === 'alive';
 
-/** Turns another member's report of a death into a suspicion, because a member that was partitioned considers all others dead. */
+/**
+ * Turns another member's report of a death into a suspicion, because a member that was partitioned considers all others
+ * dead.
+ */
 export const suspicionOf = ({ node, incarnation, metadata }: Update, by: string): SuspectUpdate => ({
   status: 'suspect',
   node,

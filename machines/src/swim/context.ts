@@ -22,7 +22,7 @@ import type { Update } from './messages.ts';
 
 /** Durable state, kept across crashes. */
 export interface SwimDurableState {
-  /** This member's incarnation (§4.2). After a restart, the member uses a higher one, which invalidates old suspicions. */
+  /** This member's incarnation (§4.2). After a restart, it uses a higher one, which invalidates old suspicions. */
   readonly incarnation: number;
 }
 
@@ -64,7 +64,10 @@ export interface SwimContext extends SwimDurableState {
   /** Updates to disseminate, least often sent first (§4.1). A newer update about a member replaces the older one. */
   readonly rumors: readonly Rumor[];
 
-  /** The current round of probes (§4.3): how many of `order` were drawn, and the swaps of a Fisher–Yates shuffle that does not copy the list. */
+  /**
+   * The current round of probes (§4.3): how many of `order` were drawn,
+   * and the swaps of a Fisher–Yates shuffle that does not copy the list.
+   */
   readonly drawn: number;
   readonly swaps: ImmutableMap<number, number>;
   readonly sequence: number;
@@ -72,7 +75,10 @@ export interface SwimContext extends SwimDurableState {
   /** Lifeguard's local health: 0 is healthy. Higher values make this member wait longer for answers. */
   readonly health: number;
 
-  /** How often this member overrode claims made under its name before a restart. Beyond a limit, another process must be using the name. */
+  /**
+   * How often this member overrode claims made under its name before a restart.
+   * Beyond a limit, another process must be using the name.
+   */
   readonly rivalry: number;
 
   /**
@@ -95,7 +101,7 @@ export interface SwimContext extends SwimDurableState {
 export interface SwimSettings {
   /** The protocol period T′ in milliseconds (§3.1). Default 1,000. */
   readonly periodMs: number;
-  /** Timeout of a direct probe before indirect ones start, in milliseconds. Must be less than half the period. Default 300. */
+  /** Milliseconds that a direct probe gets before indirect ones start. Must be under half the period. Default 300. */
   readonly pingTimeoutMs: number;
   /** k: number of members asked for an indirect ping (§3.1). Default 3. */
   readonly indirect: number;
@@ -103,15 +109,26 @@ export interface SwimSettings {
   readonly retransmit: number;
   /** Maximum number of updates in one message, from 1 to 64. Default 32, about one Ethernet frame with short names. */
   readonly updatesPerMessage: number;
-  /** Minimum duration of a suspicion, in milliseconds (§4.2; Lifeguard §IV-B). Default: 4 periods for each digit of n. */
+  /**
+   * Minimum duration of a suspicion, in milliseconds (§4.2; Lifeguard §IV-B). Default: 4 periods for each digit of n.
+   */
   readonly suspicionMinMs: number | null;
-  /** Duration of a suspicion that no other member confirms. Default: 6 times the minimum. Without Lifeguard: the minimum. */
+  /**
+   * Duration of a suspicion that no other member confirms. Default: 6 times the minimum.
+   * Without Lifeguard: the minimum.
+   */
   readonly suspicionMaxMs: number | null;
   /** Number of independent confirmations that reduce a suspicion to the minimum duration. Default 3. */
   readonly confirmations: number;
-  /** Interval between exchanges of the full member table, in milliseconds; longer with more than 32 members; 0 disables them. Default 30,000. */
+  /**
+   * Interval between exchanges of the full member table, in milliseconds; longer with more than 32 members;
+   * 0 disables them. Default 30,000.
+   */
   readonly pushPullMs: number;
-  /** How long dead and departed members are remembered, in milliseconds. Default: 600 periods and at least 10 minutes with `swim()`, otherwise 24 hours. */
+  /**
+   * How long dead and departed members are remembered, in milliseconds.
+   * Default: 600 periods and at least 10 minutes with `swim()`, otherwise 24 hours.
+   */
   readonly retentionMs: number;
   /** Timeout for the answer of a seed, in milliseconds. Default 1,000. */
   readonly joinTimeoutMs: number;
@@ -131,7 +148,10 @@ export interface SwimSettings {
 export interface SwimInput extends HostInput<SwimDurableState>, Partial<Omit<SwimSettings, 'lifeguard'>> {
   /** Nodes through which this one joins, tried in this order. Without seeds, it starts a new cluster. */
   readonly seeds?: readonly string[];
-  /** Set by a host that has another proof that this node belongs to the cluster. The node then admits joiners before it has reached a seed. */
+  /**
+   * Set by a host that has another proof that this node belongs to the cluster.
+   * The node then admits joiners before it has reached a seed.
+   */
   readonly isEstablished?: boolean;
   /** Members known from the start, instead of a join. All members may share one table. */
   readonly members?: ImmutableMap<string, Update>;

@@ -40,7 +40,10 @@ const SMALL = 32;
 const pushPullInterval = ({ settings, size }: SwimContext): number =>
   settings.pushPullMs * (size <= SMALL ? 1 : Math.ceil(Math.log2(size / SMALL)) + 1);
 
-/** Maximum number of former members, other than seeds, in the draw for an exchange. More would crowd out the live members and the seeds. */
+/**
+ * Maximum number of former members, other than seeds, in the draw for an exchange.
+ * More would crowd out the live members and the seeds.
+ */
 const MAX_FORMER = 8;
 
 /** The known members among which the partner of an exchange is drawn. */
@@ -52,8 +55,8 @@ function exchangeCandidates({ order, members, size, seeds }: SwimContext): SwimC
 }
 
 /**
- * Exchanges tables with a random member or seed. This includes dead members, so that the two sides of a healed partition merge again. It
- * includes seeds that have left, because a seed may restart without knowing any member.
+ * Exchanges tables with a random member or seed. This includes dead members, so that the two sides of a healed
+ * partition merge again. It includes seeds that have left, because a seed may restart without knowing any member.
  */
 export function beginPushPull(context: SwimContext) {
   const { members, node, seeds } = context;
@@ -83,8 +86,9 @@ export const exchangeGuards = {
   knowsOthers: guard(({ size }) => size > 1),
   isJoinRequest: guard('PushPull', (_, { joining }) => joining),
   /**
-   * Whether a node that has not joined must leave a joiner unanswered. Otherwise any two nodes that start behind a partition would form a second
-   * cluster. The exception is one of its own seeds: two nodes that are each other's seeds found a cluster.
+   * Whether a node that has not joined must leave a joiner unanswered. Otherwise any two nodes that start behind a
+   * partition would form a second cluster. The exception is one of its own seeds: two nodes that are each other's seeds
+   * found a cluster.
    */
   mustAwaitMember: guard(
     'PushPull',
@@ -133,7 +137,10 @@ export const exchangeActions = {
       change: { members: members.set(node, update), rumors: queueUpdate(rumors, update), size: size - 1, probe: null },
     };
   }),
-  /** Announces the leave to all members, because any of them may be the only one that stays. A few also get the pending rumors. */
+  /**
+   * Announces the leave to all members, because any of them may be the only one that stays.
+   * A few also get the pending rumors.
+   */
   sayGoodbye: act((context) => {
     const { cluster, sequence, settings } = context;
     const { drawn, random } = drawMembers(context, settings.indirect + 1);

@@ -112,9 +112,9 @@ class ClaimProcessor {
   }
 
   /**
-   * Handles a claim that another instance with this member's name is alive. Usually it is outdated, from before a restart. If such claims keep
-   * coming, a second process uses the name. The order of their metadata then decides which one yields, or they would raise their incarnations
-   * forever.
+   * Handles a claim that another instance with this member's name is alive.
+   * Usually it is outdated, from before a restart. If such claims keep coming, a second process uses the name.
+   * The order of their metadata then decides which one yields, or they would raise their incarnations forever.
    */
   #hearOfNamesake(update: Update, own: Update): void {
     const isSame = sameMetadata(update.metadata, own.metadata);

@@ -24,13 +24,14 @@ export function fitsMetadataLimits(metadata: Metadata): boolean {
 }
 
 /**
- * How often a member overrides claims made under its own name. Only a few can remain from before a restart; more mean that another process uses
- * the same name.
+ * How often a member overrides claims made under its own name.
+ * Only a few can remain from before a restart; more mean that another process uses the same name.
  */
 export const MAX_NAME_CONFLICTS = 8;
 
 /**
- * The highest incarnation. Higher ones are rejected. So are suspicions and deaths at exactly this one, because no member could refute them:
+ * The highest incarnation. Higher ones are rejected.
+ * So are suspicions and deaths at exactly this one, because no member could refute them:
  * one forged number must not exclude a member permanently.
  */
 export const MAX_INCARNATION = 2 ** 32 - 1;

@@ -13,8 +13,9 @@ const askSender = {
 } as const;
 
 /**
- * A member of a group: Das, Gupta and Motivala, *SWIM: Scalable Weakly-consistent Infection-style Process Group Membership Protocol*
- * (2002), with Dadgar, Phillips and Currey, *Lifeguard: Local Health Awareness for More Accurate Failure Detection* (2018).
+ * A member of a group: Das, Gupta and Motivala, *SWIM: Scalable Weakly-consistent Infection-style Process Group
+ * Membership Protocol* (2002), with Dadgar, Phillips and Currey, *Lifeguard: Local Health Awareness for More Accurate
+ * Failure Detection* (2018).
  */
 export const swimMachine = setup({
   types,

@@ -14,8 +14,10 @@ const metadata = v.pipe(v.record(fact, fact), v.maxEntries(MAX_METADATA.facts));
 const claim = { node, incarnation, metadata };
 
 /**
- * One claim about one member. A suspicion names the member that raised it, to distinguish independent ones (Lifeguard §IV-B).
- * The schema accepts an incarnation that is too high. The machine rejects only that claim and processes the rest of the message.
+ * One claim about one member.
+ * A suspicion names the member that raised it, to distinguish independent ones (Lifeguard §IV-B).
+ * The schema accepts an incarnation that is too high.
+ * The machine rejects only that claim and processes the rest of the message.
  */
 export const update = v.variant('status', [
   v.strictObject({ status: v.literal('alive'), ...claim }),
@@ -59,7 +61,10 @@ export const nack = v.strictObject({ type: v.literal('Nack'), cluster, sequence,
 
 const table = v.pipe(v.array(update), v.maxLength(MAX_MEMBERS));
 
-/** PushPull: member → random member, joining → seed (memberlist): the sender's member table. The first update is about the sender. */
+/**
+ * PushPull: member → random member, joining → seed (memberlist): the sender's member table.
+ * The first update is about the sender.
+ */
 export const pushPull = v.strictObject({
   type: v.literal('PushPull'),
   cluster,

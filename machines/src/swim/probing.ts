@@ -46,8 +46,8 @@ export const detectorGuards = {
       probe !== null && !onBehalf && !probe.acked && probe.sequence === sequence && probe.target === node,
   ),
   /**
-   * Whether the sender answers for another member that it was not asked to ping. An Ack of an earlier period cannot be checked, and is
-   * ignored.
+   * Whether the sender answers for another member that it was not asked to ping.
+   * An Ack of an earlier period cannot be checked, and is ignored.
    */
   isForgedAck: guard('Ack', ({ probe }, { from, node, sequence, onBehalf }) => {
     const sender = nodeOf(from);

@@ -8,8 +8,8 @@ import { swimProtocol } from './protocol.ts';
 /** The options of `swim`. */
 export interface SwimOptions extends Partial<Omit<SwimSettings, 'lifeguard'>> {
   /**
-   * Nodes through which this one joins, tried in this order: names that the transport knows, or names with their URLs. The node ignores itself in
-   * the list. Without other seeds, it starts a new cluster.
+   * Nodes through which this one joins, tried in this order: names that the transport knows, or names with their URLs.
+   * The node ignores itself in the list. Without other seeds, it starts a new cluster.
    */
   readonly seeds?: readonly (string | { readonly node: string; readonly url: string })[];
   /** Lifeguard's extensions. Default: all enabled. */

@@ -7,7 +7,8 @@ import { CALL, fitsMetadataLimits, MAX_INCARNATION, MAX_METADATA } from './limit
 import type { Refusal, SwimMessage, SwimTimeout } from './messages.ts';
 import { queueUpdate } from './rumors.ts';
 
-// Rules for messages that apply in every state. The failure detector is in probing.ts; joining and leaving are in exchange.ts.
+// Rules for messages that apply in every state.
+// The failure detector is in probing.ts; joining and leaving are in exchange.ts.
 
 export type SwimEvent = Received<SwimMessage> | SwimTimeout | (MembershipRequest & { readonly at: number });
 
@@ -44,8 +45,9 @@ export const guards = {
   /** A table's first update must be about its sender, whose address the host has verified. */
   isForged: guard(PUSH_PULL_MESSAGES, (_, { from, members }) => members[0]?.node !== nodeOf(from)),
   /**
-   * Whether a second process uses the name of a live member: it has another URL, but no higher incarnation. A member that restarts at a new
-   * URL usually has its disk, and thus a higher incarnation. Without a disk, it is admitted once the first process stops answering.
+   * Whether a second process uses the name of a live member: it has another URL, but no higher incarnation.
+   * A member that restarts at a new URL usually has its disk, and thus a higher incarnation.
+   * Without a disk, it is admitted once the first process stops answering.
    */
   isDuplicate: guard('PushPull', ({ members }, { joining, members: [first] }) => {
     const held = first && members.get(first.node);

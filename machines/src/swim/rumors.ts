@@ -21,8 +21,8 @@ export const retransmitLimit = ({ settings, size }: Pick<SwimContext, 'settings'
   settings.retransmit * digitCount(size);
 
 /**
- * Selects the updates for a message to `to`, least often sent first, and returns the remaining queue. A member that is suspected or considered
- * gone always gets that claim first, so that it can refute it (Lifeguard §IV-C, buddy system).
+ * Selects the updates for a message to `to`, least often sent first, and returns the remaining queue. A member that is
+ * suspected or considered gone always gets that claim first, so that it can refute it (Lifeguard §IV-C, buddy system).
  */
 export function piggybackedUpdates(
   context: SwimContext,

@@ -6,7 +6,8 @@ import type { Update } from './messages.ts';
 import { statusMachine } from './status.ts';
 import type { StatusEvent } from './status-rules.ts';
 
-// An entry of the member table is a stored snapshot of the status chart: its `status` names the state. So a large table needs no actors.
+// An entry of the member table is a stored snapshot of the status chart: its `status` names the state.
+// So a large table needs no actors.
 
 type Status = MemberStatus | 'unknown';
 
@@ -28,7 +29,10 @@ function entryOf({ value, context: { known } }: SnapshotFrom<typeof statusMachin
   return { status, node: known.node, incarnation: known.incarnation, metadata: known.metadata } as Update;
 }
 
-/** Takes one step of the status chart for `node`, whose entry is `known`. Returns its next entry, all suspicions, and the step's effects. */
+/**
+ * Takes one step of the status chart for `node`, whose entry is `known`.
+ * Returns its next entry, all suspicions, and the step's effects.
+ */
 export function stepStatus(observer: SwimContext, node: string, known: Update | undefined, event: StatusEvent) {
   const before = known?.status === 'suspect' ? observer.suspicions.get(node) : undefined;
   const context = { node, known, suspicion: before, observer, size: observer.size + Number(!isUp(known)) };

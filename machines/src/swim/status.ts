@@ -9,8 +9,9 @@ const suspectedAgain = [
 ] as const;
 
 /**
- * The status of one member, as another member sees it (§4.2). `Alive`, `Suspect` and `Confirm` are the paper's updates. In the descriptions, i is the
- * incarnation in the update, and j is the known one. `hearing.ts` runs this chart for each entry of the member table.
+ * The status of one member, as another member sees it (§4.2). `Alive`, `Suspect` and `Confirm` are the paper's updates.
+ * In the descriptions, i is the incarnation in the update, and j is the known one. `hearing.ts` runs this chart for
+ * each entry of the member table.
  */
 export const statusMachine = setup({ types, guards, actions }).createMachine({
   id: 'status',

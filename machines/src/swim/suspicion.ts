@@ -1,8 +1,8 @@
 import type { SwimContext } from './context.ts';
 
 /**
- * The total timeout of a suspicion after `confirmations` independent ones: Lifeguard §IV-B, max(min, max − (max − min) · log(c + 1) / log(k +
- * 1)). All in milliseconds; with k = 0 it is the minimum.
+ * The total timeout of a suspicion after `confirmations` independent ones: Lifeguard §IV-B, max(min, max − (max − min)
+ * · log(c + 1) / log(k + 1)). All in milliseconds; with k = 0 it is the minimum.
  */
 export function suspicionTimeout(
   { minMs, maxMs, k }: { readonly minMs: number; readonly maxMs: number; readonly k: number },

@@ -56,29 +56,38 @@ export interface ParticipantContext extends ParticipantDurable, Shared {
 
 export interface ThreePhaseSettings {
   /**
-   * Upper bound for the delay of a message, including the time to write to disk and to process it, in milliseconds. All timeouts are
-   * multiples of it. Without quorums, agreement depends on this bound. Default 50.
+   * Upper bound for the delay of a message, including the time to write to disk and to process it, in milliseconds.
+   * All timeouts are multiples of it. Without quorums, agreement depends on this bound. Default 50.
    */
   readonly maxDelayMs: number;
   /** How long a participant waits for a VoteRequest before it aborts, in milliseconds. Default 5,000. */
   readonly voteRequestTimeoutMs: number;
-  /** Vc: number of participants that must be prepared to commit before any process commits. Only with quorums. Default: a majority. */
+  /**
+   * Vc: number of participants that must be prepared to commit before any process commits. Only with quorums.
+   * Default: a majority.
+   */
   readonly commitQuorum: number;
-  /** Va: number of participants that must be prepared to abort, if one may be prepared to commit. Default: the smallest safe number. */
+  /**
+   * Va: number of participants that must be prepared to abort, if one may be prepared to commit.
+   * Default: the smallest safe number.
+   */
   readonly abortQuorum: number;
 }
 
 interface SharedInput extends Partial<ThreePhaseSettings> {
   /**
-   * Gives each node one vote in the quorums, also the coordinator's node. Replaces `commitQuorum` and `abortQuorum`. Must be the same at
-   * all processes of a transaction, also after a restart. Only with quorums. Default false.
+   * Gives each node one vote in the quorums, also the coordinator's node. Replaces `commitQuorum` and `abortQuorum`.
+   * Must be the same at all processes of a transaction, also after a restart. Only with quorums. Default false.
    */
   readonly votesByNode?: boolean;
 }
 
 export interface CoordinatorInput extends HostInput<CoordinatorDurable>, SharedInput {
   readonly participants: readonly Address[];
-  /** Asks for one vote at a time, in the order of `participants`. Each vote has its own timeout. Only with quorums. Default false. */
+  /**
+   * Asks for one vote at a time, in the order of `participants`. Each vote has its own timeout. Only with quorums.
+   * Default false.
+   */
   readonly ordered?: boolean;
 }
 

@@ -11,10 +11,15 @@ export const vote = v.strictObject({ type: v.literal('Vote'), vote: v.picklist([
 /** PreCommit: coordinator, also an elected one → participants (BHG §7.5; Skeen 1981: `prepare`). All have voted yes. */
 export const preCommit = v.strictObject({ type: v.literal('PreCommit') });
 
-/** PreAbort: elected coordinator → participants (Skeen 1982, termination protocol). Only in the variant with quorums. */
+/**
+ * PreAbort: elected coordinator → participants (Skeen 1982, termination protocol). Only in the variant with quorums.
+ */
 export const preAbort = v.strictObject({ type: v.literal('PreAbort') });
 
-/** Ack: participant → coordinator, also an elected one (BHG §7.5; Skeen 1982). It says to which state the sender has come. */
+/**
+ * Ack: participant → coordinator, also an elected one (BHG §7.5; Skeen 1982).
+ * It says to which state the sender has come.
+ */
 export const ack = v.strictObject({ type: v.literal('Ack'), state: v.picklist(['preCommit', 'preAbort']) });
 
 /** Commit: any that has decided → any (BHG §7.5). */
@@ -38,16 +43,24 @@ export const stateReport = v.strictObject({
 /** DecisionRequest: one that recovers → all others (BHG §7.5, recovery). */
 export const decisionRequest = v.strictObject({ type: v.literal('DecisionRequest') });
 
-/** DecisionUnknown: one that recovers → another that recovers (BHG §7.5, recovery). The sender has crashed before it decided. */
+/**
+ * DecisionUnknown: one that recovers → another that recovers (BHG §7.5, recovery).
+ * The sender has crashed before it decided.
+ */
 export const decisionUnknown = v.strictObject({
   type: v.literal('DecisionUnknown'),
   state: v.picklist(['wait', 'preCommit']),
 });
 
-/** FinishedRequest: one that has finished → all others (not in the papers). The sender wants to forget the transaction. */
+/**
+ * FinishedRequest: one that has finished → all others (not in the papers). The sender wants to forget the transaction.
+ */
 export const finishedRequest = v.strictObject({ type: v.literal('FinishedRequest') });
 
-/** Finished: one that has finished → one that asks (not in the papers). The sender will never ask for the decision again. */
+/**
+ * Finished: one that has finished → one that asks (not in the papers).
+ * The sender will never ask for the decision again.
+ */
 export const finished = v.strictObject({ type: v.literal('Finished') });
 
 /** Forget: one that has all answers → all others (not in the papers). */
@@ -77,7 +90,10 @@ export interface CoordinatorRequest {
   readonly at: number;
 }
 
-/** The embedder tells a participant that its part of the transaction has failed, so it will vote no. Ignored after a yes vote. */
+/**
+ * The embedder tells a participant that its part of the transaction has failed, so it will vote no.
+ * Ignored after a yes vote.
+ */
 export interface ParticipantRequest {
   readonly type: 'participant.abort';
   readonly at: number;

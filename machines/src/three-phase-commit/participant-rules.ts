@@ -3,8 +3,8 @@ import { countAck, voteNo } from '../two-phase-commit/atomic-commitment.ts';
 import type { ParticipantContext, ParticipantInput, ReportedState } from './context.ts';
 import * as rules from './rules.ts';
 
-// The rules of a participant; what quorums add is in quorum-rules.ts. BHG is Bernstein, Hadzilacos and Goodman (1987), to which the election
-// and the termination protocol with its rules TR1 to TR4 belong (§7.5).
+// The rules of a participant; what quorums add is in quorum-rules.ts. BHG is Bernstein, Hadzilacos and Goodman (1987),
+// to which the election and the termination protocol with its rules TR1 to TR4 belong (§7.5).
 
 export const { types, guard, act, delay } = rulesFor<rules.CommitRuleTypes<ParticipantContext, ParticipantInput>>();
 
@@ -39,7 +39,8 @@ export const uncertainParticipants = ({ reports, participants }: ParticipantCont
 export const delays = {
   ...rules.delays,
   voteRequestTimeout: delay(({ settings }) => settings.voteRequestTimeoutMs),
-  // Longer than any silence of a live coordinator: two waits of three message delays each, plus one delay for its message.
+  // Longer than any silence of a live coordinator: two waits of three message delays each, plus one delay for its
+  // message.
   coordinatorTimeout: delay(({ settings }) => 8 * settings.maxDelayMs),
   stateReportTimeout: delay(({ settings }) => 3 * settings.maxDelayMs),
 };

@@ -9,8 +9,8 @@ const participant = setup({ types, delays, guards, actions });
 /** Checks the types of a state. XState has this method only from 5.21 on. */
 const state: typeof participant.createStateConfig = (config) => config;
 
-// A participant that has voted yes follows a coordinator, is one itself, or recovers. These substates are the same whether it is uncertain or
-// committable.
+// A participant that has voted yes follows a coordinator, is one itself, or recovers.
+// These substates are the same whether it is uncertain or committable.
 
 const following = state({
   after: {
@@ -109,8 +109,8 @@ const recovering = state({
 });
 
 /**
- * A participant of three-phase commit: Skeen, *Nonblocking Commit Protocols* (1981), with election, termination protocol
- * and recovery of Bernstein, Hadzilacos and Goodman (1987) §7.5.
+ * A participant of three-phase commit: Skeen, *Nonblocking Commit Protocols* (1981), with election, termination
+ * protocol and recovery of Bernstein, Hadzilacos and Goodman (1987) §7.5.
  */
 export const participantMachine = participant.createMachine({
   id: 'participant',

@@ -5,8 +5,8 @@ import { actions, delays, guards, types } from './coordinator-rules.ts';
 
 /**
  * The coordinator of three-phase commit by quorums: Skeen, *A Quorum-Based Commit Protocol* (1982). It has a vote in
- * the quorums only with `votesByNode`. Once it has sent PreCommit it never decides on a timeout: it needs a commit quorum of
- * acknowledgements, or another process's decision.
+ * the quorums only with `votesByNode`. Once it has sent PreCommit it never decides on a timeout: it needs a commit
+ * quorum of acknowledgements, or another process's decision.
  */
 export const quorumCoordinatorMachine = setup({ types, delays, guards, actions }).createMachine({
   id: 'quorumCoordinator',

@@ -9,7 +9,8 @@ const participant = setup({ types, delays, guards, actions });
 /** Checks the types of a state. XState has this method only from 5.21 on. */
 const state: typeof participant.createStateConfig = (config) => config;
 
-// A participant that has voted yes follows any coordinator, or becomes one itself. Several coordinators at once are safe.
+// A participant that has voted yes follows any coordinator, or becomes one itself.
+// Several coordinators at once are safe.
 
 const following = state({
   entry: 'forgetReports',
@@ -51,8 +52,9 @@ const preparing = state({
 });
 
 /**
- * A participant of three-phase commit by quorums, with the termination protocol of Skeen, *A Quorum-Based Commit Protocol* (1982). A
- * participant that is prepared for an outcome stays so until a decision, and after a crash it resumes from its log.
+ * A participant of three-phase commit by quorums, with the termination protocol of Skeen, *A Quorum-Based Commit
+ * Protocol* (1982). A participant that is prepared for an outcome stays so until a decision, and after a crash it
+ * resumes from its log.
  */
 export const quorumParticipantMachine = participant.createMachine({
   id: 'quorumParticipant',

@@ -16,7 +16,7 @@ function haveMostNodes(process: Process, members: readonly Address[]): boolean {
   return 2 * votes === voters.length ? members.includes(coordinator) : 2 * votes > voters.length;
 }
 
-/** Whether `members` are a quorum. Without `votesByNode`, each participant has one vote, and the coordinator has none. */
+/** Whether `members` are a quorum. Without `votesByNode`, each participant has one vote, and the coordinator none. */
 export const isQuorum = (
   process: Process,
   quorum: 'commitQuorum' | 'abortQuorum',

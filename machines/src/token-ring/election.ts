@@ -24,7 +24,7 @@ const forwarded = (member: MutexContext, { candidate, round, number, isFound }: 
   },
 });
 
-/** Each member uses its own set of token numbers, so two members that consider each other down never create the same number. */
+/** Each member uses its own token numbers, so two members that consider each other down never create the same one. */
 const numberAbove = ({ place, size }: MutexContext, number: number): number =>
   place + size * (Math.floor((number - place) / size) + 1);
 

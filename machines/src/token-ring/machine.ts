@@ -31,8 +31,9 @@ const keeping = {
 } as const;
 
 /**
- * A ring on which a token goes around while somebody wants it. If it is lost, it is replaced after an election: Chang and Roberts, *An Improved Algorithm
- * for Decentralized Extrema-Finding in Circular Configurations of Processes* (1979).
+ * A ring on which a token goes around while somebody wants it. If it is lost, it is replaced after an election: Chang
+ * and Roberts, *An Improved Algorithm for Decentralized Extrema-Finding in Circular Configurations of Processes*
+ * (1979).
  */
 const machine = setup({
   types,

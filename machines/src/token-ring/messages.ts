@@ -9,10 +9,16 @@ const member = v.custom<Address>((value) => typeof value === 'string' && isAddre
 /** Request: member → its predecessor (idle suppression). The member, or one behind it, wants the token. */
 export const request = v.strictObject({ type: v.literal('Request') });
 
-/** Token: member → its successor (the ring). Whoever has it may use the resource. `number` rises when a lost token is replaced. */
+/**
+ * Token: member → its successor (the ring). Whoever has it may use the resource.
+ * `number` rises when a lost token is replaced.
+ */
 export const token = v.strictObject({ type: v.literal('Token'), number: count });
 
-/** Election: member → its successor (Chang and Roberts). A candidate asks whether the token is lost, and whether it is to replace it. */
+/**
+ * Election: member → its successor (Chang and Roberts).
+ * A candidate asks whether the token is lost, and whether it is to replace it.
+ */
 export const election = v.strictObject({
   type: v.literal('Election'),
   candidate: member,

@@ -12,7 +12,9 @@ export const ringGuards = {
 };
 
 export const ringActions = {
-  /** Requests the token for this member or its successor, unless the predecessor was already asked for the successor. */
+  /**
+   * Requests the token for this member or its successor, unless the predecessor was already asked for the successor.
+   */
   ask: act((member) => (member.isAsked ? {} : { send: { to: predecessor(member), message: REQUEST } })),
   /** Repeats the request, because the previous predecessor may be down. */
   askAgain: act((member) => ({ send: { to: predecessor(member), message: REQUEST } })),

@@ -88,7 +88,10 @@ const machine = setup({ types, guards, actions, delays: { dawn: delay(({ nightMs
   },
 });
 
-/** One of the two generals of Gray, *Notes on Data Base Operating Systems* (1978). One lost message can make him attack alone. */
+/**
+ * One of the two generals of Gray, *Notes on Data Base Operating Systems* (1978).
+ * One lost message can make him attack alone.
+ */
 export const general = defineProtocol({
   name: 'two-generals',
   machine,

@@ -1,8 +1,8 @@
 import { type Address, assert, type HostInput } from '@synod/protocol';
 import type { Operations } from './messages.ts';
 
-// The contexts of the processes of one transaction. The durable fields are the records in each process's write-ahead log. They are forced to
-// disk before the messages that depend on them are sent.
+// The contexts of the processes of one transaction. The durable fields are the records in each process's write-ahead
+// log. They are forced to disk before the messages that depend on them are sent.
 
 export interface CoordinatorDurable {
   /** The commit record. Without a record, abort is presumed (R*). */
@@ -30,7 +30,7 @@ export interface TwoPhaseSettings {
 }
 
 export interface Forgetting {
-  /** The processes that have answered FinishedRequest, sorted. Absent before the first answer, and empty after the last. */
+  /** The processes that answered FinishedRequest, sorted. Absent before the first answer, and empty after the last. */
   readonly finished?: readonly Address[];
 }
 
@@ -53,7 +53,10 @@ export interface ParticipantContext extends ParticipantDurable, Shared {
   /** The resource on the same node. */
   readonly resource: Address;
   readonly operations: Operations;
-  /** Participants that reported, since the last request, that they are in doubt too. Sorted; empty when no request is open. */
+  /**
+   * Participants that reported, since the last request, that they are in doubt too.
+   * Sorted; empty when no request is open.
+   */
   readonly uncertain: readonly Address[];
 }
 

@@ -4,8 +4,8 @@ import { actions, delays, guards, types } from './coordinator-rules.ts';
 import { abortUnstarted, forgetWhenAllFinished, forgotten } from './forgetting.ts';
 
 /**
- * The coordinator of two-phase commit with presumed abort: Mohan, Lindsay and Obermarck, *Transaction Management in the R\* Distributed
- * Database Management System* (1986).
+ * The coordinator of two-phase commit with presumed abort: Mohan, Lindsay and Obermarck, *Transaction Management in the
+ * R\* Distributed Database Management System* (1986).
  */
 export const coordinatorMachine = setup({ types, delays, guards, actions }).createMachine({
   id: 'coordinator',

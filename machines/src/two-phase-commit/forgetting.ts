@@ -4,8 +4,8 @@ import { otherProcesses, withMember } from './atomic-commitment.ts';
 import type { Forgetting } from './context.ts';
 import type { ForgetEvent, ForgetMessage } from './messages.ts';
 
-// The round in which all roles of two-phase and three-phase commit forget a transaction. A process in doubt may ask any other, and one
-// without a record answers with an abort. So each record must stay until all processes have decided.
+// The round in which all roles of two-phase and three-phase commit forget a transaction. A process in doubt may ask any
+// other, and one without a record answers with an abort. So each record must stay until all processes have decided.
 
 /** Emitted when no other process can need this one's records any more. */
 export interface Forgettable {

@@ -13,41 +13,62 @@ export const vote = v.strictObject({ type: v.literal('Vote'), vote: v.picklist([
 /** Commit: coordinator → participants; any that knows of it → one that asks (Mohan 1986; Gray and Lamport, Phase 2). */
 export const commit = v.strictObject({ type: v.literal('Commit') });
 
-/** Abort: coordinator → participants; any that knows of it, or that has no record → one that asks (Mohan 1986; Gray and Lamport, Phase 2). */
+/**
+ * Abort: coordinator → participants; any that knows of it, or that has no record → one that asks (Mohan 1986;
+ * Gray and Lamport, Phase 2).
+ */
 export const abort = v.strictObject({ type: v.literal('Abort') });
 
 /** Ack: participant → coordinator (Mohan 1986). Only commits are acknowledged, because aborts are presumed. */
 export const ack = v.strictObject({ type: v.literal('Ack') });
 
-/** DecisionRequest: participant in doubt → coordinator and the other participants (BHG §7.4, cooperative termination). */
+/**
+ * DecisionRequest: participant in doubt → coordinator and the other participants (BHG §7.4, cooperative termination).
+ */
 export const decisionRequest = v.strictObject({ type: v.literal('DecisionRequest') });
 
 /** Uncertain: participant in doubt → participant in doubt (BHG §7.4, cooperative termination). */
 export const uncertain = v.strictObject({ type: v.literal('Uncertain') });
 
-/** FinishedRequest: one that has finished → all others (not in the papers). The sender wants to forget the transaction. */
+/**
+ * FinishedRequest: one that has finished → all others (not in the papers). The sender wants to forget the transaction.
+ */
 export const finishedRequest = v.strictObject({ type: v.literal('FinishedRequest') });
 
-/** Finished: one that has finished → one that asks (not in the papers). The sender will never ask for the decision again. */
+/**
+ * Finished: one that has finished → one that asks (not in the papers).
+ * The sender will never ask for the decision again.
+ */
 export const finished = v.strictObject({ type: v.literal('Finished') });
 
 /** Forget: one that has all answers → all others (not in the papers). */
 export const forget = v.strictObject({ type: v.literal('Forget') });
 
-/** The operations of a transaction on the accounts of one node: the amount to add to each, negative for a withdrawal. */
+/**
+ * The operations of a transaction on the accounts of one node: the amount to add to each, negative for a withdrawal.
+ */
 const operations = v.record(v.string(), v.pipe(v.number(), v.safeInteger()));
 const transaction = v.string();
 
 /** Lock: participant → resource of its node (Gray 1978: locks are held to the end of the transaction). */
 export const lock = v.strictObject({ type: v.literal('Lock'), transaction, operations });
 
-/** Locked: resource → participant of its node (Gray 1978). The operations can be done, and are kept on its disk until the transaction ends. */
+/**
+ * Locked: resource → participant of its node (Gray 1978).
+ * The operations can be done, and are kept on its disk until the transaction ends.
+ */
 export const locked = v.strictObject({ type: v.literal('Locked') });
 
-/** Refused: resource → participant of its node (Gray 1978). Another transaction holds a lock, or an account would go below 0. */
+/**
+ * Refused: resource → participant of its node (Gray 1978).
+ * Another transaction holds a lock, or an account would go below 0.
+ */
 export const refused = v.strictObject({ type: v.literal('Refused') });
 
-/** Apply: participant → resource of its node (Gray 1978). The transaction has committed: do its operations, release its locks. */
+/**
+ * Apply: participant → resource of its node (Gray 1978).
+ * The transaction has committed: do its operations, release its locks.
+ */
 export const apply = v.strictObject({ type: v.literal('Apply'), transaction });
 
 /** Release: participant → resource of its node (Gray 1978). The transaction has aborted: release its locks. */
@@ -77,7 +98,10 @@ export type ResourceRequest = Lock | ApplyOrRelease;
 
 export type ForgetMessage = v.InferOutput<typeof finishedRequest | typeof finished | typeof forget>;
 
-/** The embedder's request to find out whether the records may be erased. Only a finished process handles it, and it does not retry. */
+/**
+ * The embedder's request to find out whether the records may be erased.
+ * Only a finished process handles it, and it does not retry.
+ */
 interface ForgetRequest {
   readonly type: 'transaction.forget';
   readonly at: number;

@@ -4,8 +4,9 @@ import { abortUnstarted, forgetWhenAllFinished, forgotten } from './forgetting.t
 import { actions, delays, guards, types } from './participant-rules.ts';
 
 /**
- * A participant of two-phase commit with presumed abort: Mohan, Lindsay and Obermarck (1986); with the cooperative termination protocol of
- * Bernstein, Hadzilacos and Goodman, *Concurrency Control and Recovery in Database Systems* (1987), §7.4.
+ * A participant of two-phase commit with presumed abort: Mohan, Lindsay and Obermarck (1986); with the cooperative
+ * termination protocol of Bernstein, Hadzilacos and Goodman, *Concurrency Control and Recovery in Database Systems*
+ * (1987), §7.4.
  */
 export const participantMachine = setup({ types, delays, guards, actions }).createMachine({
   id: 'participant',

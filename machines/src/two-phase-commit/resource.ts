@@ -11,8 +11,8 @@ import {
 } from './messages.ts';
 import { resourceStory } from './story.ts';
 
-// The accounts of one node, under strict two-phase locking (Gray 1978; BHG). Transactions never wait for a lock: a conflicting request is
-// refused, so there are no deadlocks.
+// The accounts of one node, under strict two-phase locking (Gray 1978; BHG).
+// Transactions never wait for a lock: a conflicting request is refused, so there are no deadlocks.
 
 interface ResourceDurable {
   readonly balances: Readonly<Record<string, number>>;

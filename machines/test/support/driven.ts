@@ -68,7 +68,7 @@ export class DrivenMachine<T extends DrivenTypes = DrivenTypes> {
     return this.tell(toReceivedEvent(message, from, this.now));
   }
 
-  /** Fires the only running timer of that name. The name of a delay may be followed by the id of its state: `interval.chord`. */
+  /** Fires the only running timer of that name. A delay's name may be followed by its state's id: `interval.chord`. */
   fire(name: T['timer']): DrivenStep<T> {
     const found = [...this.#timers].filter(([id]) => id === name || id.startsWith(`xstate.after.${name}.`));
     const [timer] = found;

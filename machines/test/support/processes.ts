@@ -18,7 +18,7 @@ interface Process {
   up: boolean;
 }
 
-/** Actors driven by step() alone: messages and timeouts are controlled by the test, and a crash leaves what is durable. */
+/** Actors driven by step() alone: the test controls messages and timeouts, and a crash leaves what is durable. */
 export class ScriptedProcesses {
   readonly #processes = new Map<Address, Process>();
   /** The undelivered messages, oldest first. */

@@ -10,7 +10,7 @@ export interface ScriptedEnvelope<T extends DrivenTypes> {
   readonly message: T['incoming'] | T['outgoing'];
 }
 
-/** A cluster in one synchronous loop: the test says which message is delivered, which is lost, and which node crashes. */
+/** A cluster in one synchronous loop: the test says which message is delivered or lost, and which node crashes. */
 export abstract class ScriptedCluster<T extends DrivenTypes> {
   /** Messages in flight, the oldest first. */
   network: readonly ScriptedEnvelope<T>[] = [];

@@ -3,7 +3,7 @@ import { type ParseArgsConfig, parseArgs } from 'node:util';
 interface Option {
   readonly type: 'boolean' | 'string';
   readonly default?: string | boolean;
-  /** The description in the usage text. Options without one are internal: the bench passes them to its child processes. */
+  /** The option's usage text. Options without one are internal: the bench passes them to its child processes. */
   readonly about?: string;
   /** The allowed values, or a placeholder for them. */
   readonly is?: readonly string[] | 'NUMBER' | 'NAME' | 'FILE';

@@ -5,10 +5,12 @@ import { specification as raft } from '@synod/machines/raft';
 import { specification as twoPhaseCommit } from '@synod/machines/two-phase-commit';
 import { JSON_OPTION, parseArgumentsOrExit } from './arguments.ts';
 
-// States per second and memory of the checker, with a separate process for each case. Run: npm run bench -- checker [--json]
+// States per second and memory of the checker, with a separate process for each case.
+// Run: npm run bench -- checker [--json]
 //
-// The reference is Gray and Lamport's two-phase commit with 8 resource managers and 1,745,408 distinct states. TLC needs 24 s for it, and
-// Stateright (Rust, two threads) 4 to 6 s, on a machine like the one that runs this project's continuous integration.
+// The reference is Gray and Lamport's two-phase commit with 8 resource managers and 1,745,408 distinct states. TLC
+// needs 24 s for it, and Stateright (Rust, two threads) 4 to 6 s, on a machine like the one that runs this project's
+// continuous integration.
 
 interface Case {
   readonly protocol: 'raft' | 'two-phase-commit';

@@ -7,8 +7,8 @@ import { compile } from '@synod/statechart';
 import type { EventObject } from 'xstate';
 import { JSON_OPTION, parseArgumentsOrExit } from './arguments.ts';
 
-// Steps per second of a compiled and an interpreted Raft server. Both get the same events, recorded from a cluster of five that serves one
-// client. Each engine runs in a separate process. Run: npm run bench -- compiler [--json]
+// Steps per second of a compiled and an interpreted Raft server. Both get the same events, recorded from a cluster of
+// five that serves one client. Each engine runs in a separate process. Run: npm run bench -- compiler [--json]
 
 const NODES = 5;
 const REQUESTS = 1_000;
@@ -26,7 +26,10 @@ const addresses = Array.from({ length: NODES }, (_, index): Address => `raft@n${
 const input = (self: Address) => ({ self, seed: 1, peers: addresses.filter((peer) => peer !== self) });
 const start = (engine: Engine): Snapshots => addresses.map((self) => engine.initial(input(self)).snapshot);
 
-/** Records a run without faults: an election, then the requests of one client, with a heartbeat after every tenth request. */
+/**
+ * Records a run without faults: an election, then the requests of one client,
+ * with a heartbeat after every tenth request.
+ */
 function record(engine: Engine): Taken[] {
   const snapshots = start(engine);
   const taken: Taken[] = [];

@@ -21,8 +21,8 @@ import * as v from 'valibot';
 import type { EventObject } from 'xstate';
 import { JSON_OPTION, parseArgumentsOrExit } from './arguments.ts';
 
-// Fail-over time of Raft with and without a failure detector: from the crash of a leader to the election of the next. Simulated, so the
-// same seeds give the same results. Run: npm run bench -- failover [--json]
+// Fail-over time of Raft with and without a failure detector: from the crash of a leader to the election of the next.
+// Simulated, so the same seeds give the same results. Run: npm run bench -- failover [--json]
 
 const SEEDS = 200;
 const SERVERS = ['n1', 'n2', 'n3', 'n4', 'n5'];

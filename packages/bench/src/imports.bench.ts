@@ -19,7 +19,7 @@ const CASES = {
   'a node of the store': ['kv', 'runtime', 'inspector/publisher'],
 };
 
-/** User and system time of all threads, in milliseconds, from the start of a process until it has loaded these packages. */
+/** User and system time of all threads, in milliseconds, from a process's start until it has loaded these packages. */
 function cpuOf(packages: readonly string[]): number {
   const imports = packages.map((name) => `import '@synod/${name}';`).join('');
   const program = `${imports} const { user, system } = process.cpuUsage(); console.log(user + system);`;

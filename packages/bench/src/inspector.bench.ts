@@ -7,9 +7,9 @@ import { type LayoutResult, measureLayout } from './inspector/layout.ts';
 import { measureLiveView } from './inspector/live.ts';
 import { measureTracingOverhead, TRACING_SETUPS, type TracingSetup } from './inspector/unwatched.ts';
 
-// Performance of the inspector in a real Chromium: 100 nodes with 20,000 records per second, a trace with a million records, the layout of a
-// large chart, and the overhead for the inspected system. Run: npm run bench -- inspector [--only live|file|layout|cost|app] [--seconds 60]
-// [--records 1000000] [--json]
+// Performance of the inspector in a real Chromium: 100 nodes with 20,000 records per second, a trace with a million
+// records, the layout of a large chart, and the overhead for the inspected system.
+// Run: npm run bench -- inspector [--only live|file|layout|cost|app] [--seconds 60] [--records 1000000] [--json]
 
 const ROUNDS = 12;
 const NODES = 100;
@@ -32,8 +32,8 @@ const values = parseArgumentsOrExit({
 });
 
 /**
- * Fixes the size of V8's young generation, in MB. Otherwise it grows with the allocations before the measurement, and a larger one makes
- * garbage collection a third faster.
+ * Fixes the size of V8's young generation, in MB. Otherwise it grows with the allocations before the measurement, and a
+ * larger one makes garbage collection a third faster.
  */
 const YOUNG = ['--min-semi-space-size=64', '--max-semi-space-size=64'];
 

@@ -17,10 +17,11 @@ import { describeRealCluster, measureRealCluster } from './membership/real.ts';
 import { describeScale, measureScale, SCALE_PLANS } from './membership/scale.ts';
 import type { ProgressCallback } from './membership/table.ts';
 
-// Failure detection and membership: SWIM, Lifeguard, gossip and the φ detector in simulated time, and a hundred members over real sockets.
-// Run: npm run bench -- membership [--only swim|lifeguard|gossip|phi|real] [--members N] [--seed N] [--json] [--svg FILE]
-// `--members` skips larger clusters in the SWIM part; `--svg` draws the curves of the φ part. The simulated parts give the same results for
-// the same seed. All parts together take about half an hour.
+// Failure detection and membership: SWIM, Lifeguard, gossip and the φ detector in simulated time, and a hundred members
+// over real sockets.
+// Run: npm run bench -- membership [--only swim|lifeguard|gossip|phi|real] [--members N] [--seed N] [--json] [--svg
+// FILE] `--members` skips larger clusters in the SWIM part; `--svg` draws the curves of the φ part.
+// The simulated parts give the same results for the same seed. All parts together take about half an hour.
 
 const PARTS = ['swim', 'lifeguard', 'gossip', 'phi', 'real'] as const;
 
@@ -37,7 +38,7 @@ const values = parseArgumentsOrExit({
   },
 });
 
-/** Ten thousand members need about 5 GB, more than the default heap. A larger young generation saves a third of the time. */
+/** 10,000 members need about 5 GB, more than the default heap. A larger young generation saves a third of the time. */
 const ROOM = ['--max-old-space-size=6144', '--max-semi-space-size=64'];
 if (!ROOM.every((flag) => process.execArgv.includes(flag))) {
   const again = [...process.execArgv, ...ROOM, fileURLToPath(import.meta.url), ...process.argv.slice(2)];

@@ -3,8 +3,9 @@ import { JSON_OPTION, parseArgumentsOrExit } from './arguments.ts';
 import { measureMutex } from './mutex/measure.ts';
 import { describeMutex, drawMutex } from './mutex/report.ts';
 
-// The algorithms for mutual exclusion: messages per entry, and the time between a release and the next entry, beside their formulas. Run: npm
-// run bench -- mutex [--schedules N] [--seed N] [--json] [--svg FILE] The same seed gives the same results.
+// The algorithms for mutual exclusion: messages per entry, and the time between a release and the next entry, beside
+// their formulas. Run: npm run bench -- mutex [--schedules N] [--seed N] [--json] [--svg FILE] The same seed gives the
+// same results.
 
 /** Cluster sizes. Maekawa's request sets form a grid for 49 members, and a projective plane for the other sizes. */
 const SIZES = [3, 7, 13, 21, 31, 49];

@@ -4,7 +4,8 @@ import type { PlacementBench } from './placement/part.ts';
 import { measureBalance, measureKeyMovement, measureLookups } from './placement/ring.ts';
 import { measureStores } from './placement/stores.ts';
 
-// The distribution of keys over nodes, and the cost of lookups. Run: npm run bench -- placement [--only PART] [--quick] [--seed N] [--json]
+// The distribution of keys over nodes, and the cost of lookups.
+// Run: npm run bench -- placement [--only PART] [--quick] [--seed N] [--json]
 
 const PARTS: Readonly<Record<string, PlacementBench>> = {
   balance: measureBalance,

@@ -13,7 +13,8 @@ import {
 } from './rpc/plan.ts';
 import { type CopyCounts, formatRpcReport, missedTargets, type RpcRow } from './rpc/report.ts';
 
-// Each contender has its own processes. They take turns in short rounds, so that other load on the machine affects all equally.
+// Each contender has its own processes.
+// They take turns in short rounds, so that other load on the machine affects all equally.
 
 const places = Object.keys(SERVER_LOCATIONS) as ServerLocation[];
 const nameOf = (place: ServerLocation) => place.split(' ').at(-1) as string;

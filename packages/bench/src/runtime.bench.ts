@@ -8,8 +8,9 @@ import { assign, createActor, emit, setup } from 'xstate';
 import { JSON_OPTION, parseArgumentsOrExit } from './arguments.ts';
 import { measureRestore, type RestoreCost } from './runtime/restore.ts';
 
-// Overhead of the runtime: events per second of one actor, and messages per second between two, compared with a plain XState actor, and writes per
-// second of a Raft cluster in one process. Each case runs in a separate process. Run: npm run bench -- runtime [--json]
+// Overhead of the runtime: events per second of one actor, and messages per second between two, compared with a plain
+// XState actor, and writes per second of a Raft cluster in one process. Each case runs in a separate process. Run: npm
+// run bench -- runtime [--json]
 
 /** Well below the capacity of a mailbox. */
 const BATCH = 5_000;

@@ -4,7 +4,8 @@ import { type SimulateOptions, simulate } from '@synod/simulator';
 import { parseFaults } from '@synod/simulator/internal';
 import { JSON_OPTION, parseArgumentsOrExit } from './arguments.ts';
 
-// Simulated time per second of real time, for a Raft cluster of five under load. Run: npm run bench -- simulator [--json]
+// Simulated time per second of real time, for a Raft cluster of five under load.
+// Run: npm run bench -- simulator [--json]
 
 const SECONDS = 300;
 const ROUNDS = 3;

@@ -6,7 +6,8 @@ import { durableChanges } from '@synod/protocol/internal';
 import { createLmdbStorage } from '@synod/runtime';
 import { JSON_OPTION, parseArgumentsOrExit } from './arguments.ts';
 
-// Cost of appending one entry to a short and to a long log, in memory and on disk. Run: npm run bench -- storage [--json]
+// Cost of appending one entry to a short and to a long log, in memory and on disk.
+// Run: npm run bench -- storage [--json]
 
 const STEPS = 20_000;
 const WRITES = 200;

@@ -8,10 +8,12 @@ import { describeGenerators, type GeneratorResults } from './testgen/report.ts';
 import type { GenerationFailure, TestgenRow } from './testgen/row.ts';
 import { measureXStateGraph, scoreOfSimplePaths } from './testgen/theirs.ts';
 
-// Compares the tests that Synod and @xstate/graph generate for the machines in packages/examples, with the same values for the same events.
-// For tests of all transitions: time to generate them and the mutants that they kill. Also the mutants that the best tests of each tool kill,
-// and states explored per second of CPU time. Each measurement runs in a separate process.
-// A second table compares the speed of `check`. A third counts the planted bugs that each tool finds in the systems of packages/examples.
+// Compares the tests that Synod and @xstate/graph generate for the machines in packages/examples, with the same values
+// for the same events.
+// For tests of all transitions: time to generate them and the mutants that they kill. Also the mutants that the best
+// tests of each tool kill, and states explored per second of CPU time. Each measurement runs in a separate process.
+// A second table compares the speed of `check`.
+// A third counts the planted bugs that each tool finds in the systems of packages/examples.
 // A fourth compares the CPU time of passing steps on in-memory libraries with fast-check's.
 
 const values = parseArgumentsOrExit({

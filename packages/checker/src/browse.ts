@@ -43,8 +43,8 @@ export interface CounterexampleBounds {
 export type ModelRun = ModelPath & { readonly run: 'of a model' };
 
 /**
- * Explores a model step by step: it lists the possible next steps of a state and executes the chosen one. It does not use symmetry or
- * other reductions.
+ * Explores a model step by step: it lists the possible next steps of a state and executes the chosen one.
+ * It does not use symmetry or other reductions.
  * @throws SynodError `MODEL_INVALID`, `PROPERTY_FAILED` as the checker does.
  */
 export class ModelBrowser {
@@ -131,8 +131,8 @@ export class ModelBrowser {
   }
 
   /**
-   * Finds a shortest run that violates a safety property or an assertion of a machine. Returns undefined if there is none within
-   * the limits.
+   * Finds a shortest run that violates a safety property or an assertion of a machine.
+   * Returns undefined if there is none within the limits.
    */
   counterexample(bounds: CounterexampleBounds = {}): { readonly property: string; readonly run: ModelRun } | undefined {
     checkOptions('counterexample', bounds, 'maxWorlds');
@@ -155,7 +155,10 @@ export class ModelBrowser {
     return this.#graphs.graph(limit);
   }
 
-  /** Returns the number, in the graph, of the state after the first `steps` steps of a run; undefined before `graph` was called. */
+  /**
+   * Returns the number, in the graph, of the state after the first `steps` steps of a run;
+   * undefined before `graph` was called.
+   */
   stateOf(run: ModelRun, steps: number): number | undefined {
     return this.#graphs.stateOf(rowOf(run, steps));
   }

@@ -25,8 +25,9 @@ const NONE = Number.POSITIVE_INFINITY;
 
 /**
  * Explores every schedule of a configuration.
- * @throws SynodError `MODEL_INVALID` for an inconsistent configuration, `PROPERTY_INVALID` for a property of an unknown kind,
- * `PROPERTY_FAILED` for a property that throws, `PROTOCOL_IMPURE` for a role that invokes or spawns actors, `CHECK_OPTIONS` for invalid options.
+ * @throws SynodError `MODEL_INVALID` for an inconsistent configuration, `PROPERTY_INVALID` for a property of an unknown
+ * kind, `PROPERTY_FAILED` for a property that throws, `PROTOCOL_IMPURE` for a role that invokes or spawns actors,
+ * `CHECK_OPTIONS` for invalid options.
  */
 export function check(configuration: CheckConfiguration, roles: Roles, options: CheckOptions = {}): CheckResult {
   const checking = new CheckRun(configuration, roles, options);
@@ -34,7 +35,7 @@ export function check(configuration: CheckConfiguration, roles: Roles, options: 
   return checking.result();
 }
 
-/** Like `check`, but yields to the event loop regularly, so that the program can show progress and interrupt the search. */
+/** Like `check`, but yields to the event loop regularly, so the program can show progress and interrupt the search. */
 export async function checkAsync(
   configuration: CheckConfiguration,
   roles: Roles,

@@ -30,7 +30,10 @@ export interface RunStep {
   readonly from?: Address;
   /** XState's id of the timer. */
   readonly timer?: string;
-  /** For `cutShort`: the step's messages to members that were sent before the crash, as a bit mask; the lowest bit is the first message. */
+  /**
+   * For `cutShort`: the step's messages to members that were sent before the crash, as a bit mask;
+   * the lowest bit is the first message.
+   */
   readonly sent?: number;
 }
 
@@ -90,8 +93,9 @@ interface LabelOrigin {
 }
 
 /**
- * Finds shortest runs of a model for given labels, such as transitions or messages received in a state. It explores every schedule breadth
- * first, without symmetry or other reductions. Fields that the model ignores count as equal, so verify results that depend on them.
+ * Finds shortest runs of a model for given labels, such as transitions or messages received in a state.
+ * It explores every schedule breadth first, without symmetry or other reductions.
+ * Fields that the model ignores count as equal, so verify results that depend on them.
  * @throws SynodError `MODEL_INVALID`, `PROPERTY_FAILED` as the checker does.
  */
 export class Explorer {

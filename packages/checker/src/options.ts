@@ -4,17 +4,24 @@ import type { Engine } from '@synod/protocol/internal';
 /** The options of `check`. */
 export interface CheckOptions {
   /**
-   * `breadth` (default) finds the shortest counterexamples. `depth` needs less memory for its frontier. `walk` executes random runs, for
-   * models that are too large: it can find violations but cannot prove properties, and only ends at a limit.
+   * `breadth` (default) finds the shortest counterexamples. `depth` needs less memory for its frontier. `walk` executes
+   * random runs, for models that are too large: it can find violations but cannot prove properties, and only ends at a
+   * limit.
    */
   readonly order?: 'breadth' | 'depth' | 'walk';
   /** Seed for `walk`. Default 1. */
   readonly seed?: number;
-  /** Compare full states when fingerprints are equal. Default false: among a million states, a collision has a probability below 10⁻⁷. */
+  /**
+   * Compare full states when fingerprints are equal.
+   * Default false: among a million states, a collision has a probability below 10⁻⁷.
+   */
   readonly exact?: boolean;
-  /** Size of the cache for steps; 0 disables it. It is cleared when full. Results do not depend on it. Default: one million. */
+  /** Size of the step cache; 0 disables it. It is cleared when full. It affects no result. Default: 1,000,000. */
   readonly memo?: number;
-  /** Treat states as equal if they differ only by swapping interchangeable nodes, if the model declares `symmetry`. Default true. */
+  /**
+   * Treat states as equal if they differ only by swapping interchangeable nodes, if the model declares `symmetry`.
+   * Default true.
+   */
   readonly symmetry?: boolean;
   /** Use the partial-order reductions that the model declares: `stale` and `lazyLoss`. Default true. */
   readonly reduction?: boolean;
@@ -26,7 +33,7 @@ export interface CheckOptions {
   readonly maxSeconds?: number;
   /** Maximum memory for the tables of the search, in MiB. Default 2,048. */
   readonly maxMemoryMb?: number;
-  /** Describes an error that a machine threw, for example with its file and line. The text becomes the `cause` of the verdict. */
+  /** Describes a machine's error, for example with its file and line. The text becomes the `cause` of the verdict. */
   readonly describeCause?: (error: unknown) => string | undefined;
   /** Stop at the first violation. Default false. */
   readonly stopAtFirst?: boolean;

@@ -9,9 +9,12 @@ export interface PropertyResult {
   readonly kind: 'always' | 'sometimes' | 'eventually' | 'step' | 'leadsTo' | 'deadlock' | 'linearizable';
   /** `unknown`: the explored states neither prove nor violate the property. */
   readonly verdict: 'holds' | 'violated' | 'unknown';
-  /** For `violated`, a description of the violation. For `unknown`, the reason, unless it is a limit. For `holds`, what was only sampled. */
+  /**
+   * For `violated`, a description of the violation. For `unknown`, the reason, unless it is a limit.
+   * For `holds`, what was only sampled.
+   */
   readonly message?: string;
-  /** If a machine threw: the text from the option `describeCause`. Saved runs omit it, because it may contain local paths. */
+  /** If a machine threw: the text from the option `describeCause`. Saved runs omit it: it may contain local paths. */
   readonly cause?: string;
   /** A run that violates the property or, for `sometimes`, a run that reaches it. */
   readonly trace?: Counterexample;
@@ -27,7 +30,7 @@ export interface CheckResult {
    * count such states.
    */
   readonly outside?: number;
-  /** Number of steps in which a machine changed its state, sent a message or failed. If it is 0, no property is proved. */
+  /** Number of steps in which a machine changed its state, sent a message or failed. If 0, no property is proved. */
   readonly machineSteps: number;
   /** Number of steps that were faults: crashes, lost disks, lost or duplicated messages, partitions. */
   readonly faults: number;
@@ -37,7 +40,7 @@ export interface CheckResult {
   /** Whether every state within the model was explored. */
   readonly complete: boolean;
   readonly stopped?: StopReason;
-  /** For a search that was stopped: fields whose values were still growing. They may have a bound that it did not reach. */
+  /** For a stopped search: fields whose values were still growing. They may have a bound that it did not reach. */
   readonly growing?: readonly GrowingField[];
   /** Number of random walks. */
   readonly walks?: number;

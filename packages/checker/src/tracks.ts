@@ -15,7 +15,7 @@ export interface PropertyTrack {
   readonly changes: readonly (readonly [steps: number, holds: boolean])[];
 }
 
-/** Evaluates every property along a path: state properties in each state, step properties for the step that led to it. */
+/** Evaluates every property along a path: state properties in each state, step properties for the step into it. */
 export function propertyTracksOf(space: StateSpace, { rows, actions }: ModelPath): readonly PropertyTrack[] {
   const evaluator = new PropertyEvaluator(space);
   const marks = rows.map((row) => evaluator.of(row));

@@ -12,8 +12,8 @@ import { assign, createMachine } from 'xstate';
 import { check } from '../src/index.ts';
 import { property } from './support.ts';
 
-// Random protocols whose behaviour depends on order, identity and the fields of errors. The oracle tries every schedule,
-// and never compares two states.
+// Random protocols whose behaviour depends on order, identity and the fields of errors.
+// The oracle tries every schedule, and never compares two states.
 
 interface Store {
   readonly a: object;

@@ -1,6 +1,7 @@
 /**
- * A hybrid logical clock: the greatest physical time that is known, in milliseconds, and a count of events within it. It is close to physical
- * time, and never behind a cause. Kulkarni and others, *Logical Physical Clocks and Consistent Snapshots in Globally Distributed Databases* (2014).
+ * A hybrid logical clock: the greatest physical time that is known, in milliseconds, and a count of events within it.
+ * It is close to physical time, and never behind a cause.
+ * Kulkarni and others, *Logical Physical Clocks and Consistent Snapshots in Globally Distributed Databases* (2014).
  */
 export type HybridTimestamp = readonly [time: number, count: number];
 

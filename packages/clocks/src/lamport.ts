@@ -1,4 +1,7 @@
-/** A Lamport clock: a count of events. Lamport, *Time, Clocks, and the Ordering of Events in a Distributed System* (1978). */
+/**
+ * A Lamport clock: a count of events.
+ * Lamport, *Time, Clocks, and the Ordering of Events in a Distributed System* (1978).
+ */
 export type LamportTimestamp = number;
 
 /** The clock after a local event or a send (implementation rule IR1). */

@@ -28,7 +28,8 @@ export function vectorMerge(a: VectorClock, b: VectorClock): VectorClock {
 }
 
 /**
- * The entries of `clock` that are higher than in `sent`: all that a message must carry to a receiver that has merged `sent` before.
+ * The entries of `clock` that are higher than in `sent`: all that a message must carry to a receiver that has merged
+ * `sent` before.
  * Singhal and Kshemkalyani, *An Efficient Implementation of Vector Clocks* (1992).
  */
 export function vectorSince(clock: VectorClock, sent: VectorClock): VectorClock {

@@ -1,8 +1,9 @@
 import { compareVectors, type VectorClock } from './vector.ts';
 
 /**
- * A version vector: how many updates of each replica a copy contains. `vectorTick` counts an update, `vectorMerge` joins two copies, and
- * `compareVectors` tells whether one copy replaces the other (`before`) or both have changed (`concurrent`).
+ * A version vector: how many updates of each replica a copy contains. `vectorTick` counts an update, `vectorMerge`
+ * joins two copies, and `compareVectors` tells whether one copy replaces the other (`before`) or both have changed
+ * (`concurrent`).
  * Parker and others, *Detection of Mutual Inconsistency in Distributed Systems* (1983).
  */
 export type VersionVector = VectorClock;

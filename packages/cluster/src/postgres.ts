@@ -26,7 +26,10 @@ export interface PostgresServer {
   crash(): Promise<void>;
   /** Stops the server if it runs, then starts it with the same port and data. */
   restart(): Promise<void>;
-  /** Starts a copy with the same settings as this server's standby. With `sync`, the default, commits wait while the standby is down. */
+  /**
+   * Starts a copy with the same settings as this server's standby.
+   * With `sync`, the default, commits wait while the standby is down.
+   */
   startStandby(mode?: StandbyMode): Promise<PostgresServer>;
   /** Disconnects a running standby from its primary for good. */
   stopReplication(): Promise<void>;

@@ -10,7 +10,10 @@ import { type EntityRow, type EntityTable, type EntityWrite, type LoadCheck, MAX
 /** The shortest time limit of a call to a store that names none, in milliseconds. */
 const MIN_CALL_MS = 5_000;
 
-/** After this many timeouts without any answer, a lane makes one call at a time. Its other calls fail at once instead of queueing. */
+/**
+ * After this many timeouts without any answer, a lane makes one call at a time.
+ * Its other calls fail at once instead of queueing.
+ */
 const MAX_HANGING = 32;
 
 /** Maximum number of rows in a load or commit. */
@@ -90,7 +93,10 @@ export class BatchedTable {
   readonly #callMs: number;
   readonly #loads: Batcher<PendingLoad, PendingLoad>;
   readonly #writes: Batcher<PendingWrite, TakenWrite>;
-  /** For each lane, the calls that have timed out since its last answer, and the earliest time of its next call at the limit. */
+  /**
+   * For each lane, the calls that have timed out since its last answer,
+   * and the earliest time of its next call at the limit.
+   */
   readonly #hanging = new Map<string, { count: number; nextAt: number }>();
   /** A longer limit while commits succeed late. A commit that times out is followed by a fence, which would too. */
   #slowCommitMs = 0;

@@ -8,7 +8,7 @@ const SLOW_MS = 500;
 /** A call costs as much CPU time as several rows, so fewer rows than this wait for the running batch. */
 const MIN_PARALLEL_ROWS = 24;
 
-/** Rows are tried alone this often without any success. After that the store seems down, and one is tried each `TRY_MS`. */
+/** Rows are tried alone this often without success. After that the store seems down, and one is tried each `TRY_MS`. */
 const MAX_TRIES = 16;
 const TRY_MS = 500;
 
@@ -82,7 +82,8 @@ type LaneName = 'split' | 'suspect';
 
 /**
  * Joins the requests of one turn of the event loop, and those that arrive while earlier batches run. The rows of a
- * batch that fails are tried alone, beside later batches. Halving it would cost a timeout for each level if a row hangs.
+ * batch that fails are tried alone, beside later batches.
+ * Halving it would cost a timeout for each level if a row hangs.
  */
 export class Batcher<Request, Row extends { readonly id: string; readonly bytes?: number }> {
   readonly #waiting = new Set<Request>();

@@ -34,9 +34,11 @@ import type { Entities, EntitiesOptions, Entity } from './types.ts';
 const peersOf = attached('entityPeers', () => new Map<string, EntityPeer>());
 
 /**
- * Opens the entities of a machine: one durable actor for each id, which any instance can reach. Call it on every instance.
+ * Opens the entities of a machine: one durable actor for each id, which any instance can reach.
+ * Call it on every instance.
  * On a system with `reuse`, a further call with the same name replaces the machine and the options.
- * @throws SynodError `ENTITY_INVALID`, `MIGRATION_INVALID`, `NAME_TAKEN`, `ENTITY_STORE_UNAVAILABLE`, `ENTITY_UNSUPPORTED`.
+ * @throws SynodError `ENTITY_INVALID`, `MIGRATION_INVALID`, `NAME_TAKEN`, `ENTITY_STORE_UNAVAILABLE`,
+ * `ENTITY_UNSUPPORTED`.
  */
 export async function entities<TMachine extends AnyStateMachine, TFields extends FieldValues<TFields> = EntityFields>(
   options: EntitiesOptions<TMachine, TFields>,

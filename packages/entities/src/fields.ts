@@ -20,7 +20,7 @@ export function storedFieldOf(value: unknown): EntityFields[string] | undefined 
 const bytesOf = (name: string, value: unknown): number =>
   Buffer.byteLength(name) + 8 + (typeof value === 'string' ? Buffer.byteLength(value) : 0);
 
-/** Converts the result of the option `fields`, and reports each field that it leaves out. Throws unless it is an object. */
+/** Converts the result of the option `fields`, and reports each omitted field. Throws unless it is an object. */
 export function storedFieldsOf(values: unknown, onOmit: (name: string, why: string) => void): EntityFields {
   if (values instanceof Promise) values.catch(() => {});
   if (typeof values !== 'object' || !values || Symbol.iterator in values || values instanceof Promise)

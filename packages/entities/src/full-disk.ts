@@ -18,7 +18,7 @@ export function throwAsFull(error: unknown): never {
   throw new SynodError('ENTITY_QUOTA_FULL', error.message, { cause: error, definite: error.definite });
 }
 
-/** The space that remains on a full disk is needed for deletions and for the next start. @throws SynodError `STORAGE_FULL`. */
+/** The space left on a full disk is needed for deletions and for the next start. @throws SynodError `STORAGE_FULL`. */
 export function checkDiskSpace(system: System): void {
   let full: string | undefined;
   system.disk$
@@ -35,7 +35,10 @@ export const smallestFirst = (a: { readonly bytes?: number }, b: { readonly byte
 
 /** The owner's rules for an entity whose last write has failed with `error`. */
 export const spaceRulesAfter = (error: unknown) => ({
-  /** Whether it repeats undos, stores the errors of promises, and fires timers before a read. Reads would fail with those writes. */
+  /**
+   * Whether the owner repeats undos, stores the errors of promises, and fires timers before a read.
+   * Reads would fail with those writes.
+   */
   makesOptionalWrites: !isFullError(error),
   /** Whether a request skips the pause after the failure. */
   skipsPause: ({ type }: EntityOperation) => isFullError(error) && ['read', 'watch', 'poll', 'delete'].includes(type),

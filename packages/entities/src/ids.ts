@@ -74,7 +74,10 @@ export function checkEntitiesName(name: unknown): void {
 
 const NO_TRANSPORT_MARK = '-';
 
-/** An id begins with the time of the start, because the ownership protocol prefers the lowest id if two instances lose contact. */
+/**
+ * An id begins with the time of the start, because the ownership protocol prefers the lowest id if two instances lose
+ * contact.
+ */
 export function instanceIdOf(startedAt: number, random: string, hasTransport: boolean): string {
   const time = Math.max(0, Math.floor(startedAt)).toString(36).padStart(9, '0');
   return time + random.slice(0, 12) + (hasTransport ? '' : NO_TRANSPORT_MARK) + RELEASE_MARK;

@@ -22,7 +22,10 @@ const START_UPDATES = 3;
 export interface ShardServer {
   /** Starts to serve a shard under a fencing token. */
   acquire(shard: number, token: number): void;
-  /** Stops taking requests for these shards, and resolves when their steps are stored and their entities stopped. It never rejects. */
+  /**
+   * Stops taking requests for these shards, and resolves when their steps are stored and their entities stopped.
+   * It never rejects.
+   */
   drain(shards: readonly number[]): Promise<void>;
   /** Stops the entities of these shards at once. */
   lose(shards: readonly number[]): void;
@@ -48,9 +51,9 @@ export interface Ownership {
   readonly failure: unknown;
   /** Schedules a read of the table, after a request found a wrong or missing owner. Many calls share one read. */
   refresh(): void;
-  /** Moves a shard to a member with a version, if one runs. Another member's shard is taken from it without a hand-over. */
+  /** Moves a shard to a member with a version, if one runs. Another member's shard is taken without a hand-over. */
   demand(demand: VersionDemand): void;
-  /** Hands all shards over, and resolves when that is done or the lease has ended. The table is still read afterwards. */
+  /** Hands all shards over, and resolves when done or the lease has ended. The table is still read afterwards. */
   handOver(): Promise<void>;
   /** Removes this instance from the table if the store answers, and stops. */
   close(): Promise<void>;

@@ -1,11 +1,18 @@
-// The difference between two stored values. Libraries for JSON patches do not handle Maps, Sets, bytes or the order of keys.
+// The difference between two stored values.
+// Libraries for JSON patches do not handle Maps, Sets, bytes or the order of keys.
 
-/** Either a new value, or the new length of a collection, the number of unchanged items at its end, and its changed items. */
+/**
+ * Either a new value, or the new length of a collection, the number of unchanged items at its end,
+ * and its changed items.
+ */
 export type Patch =
   | readonly [value: unknown]
   | readonly [length: number, tail: number, changes: readonly (readonly [index: number, patch: Patch])[]];
 
-/** A patch nests deeper than its value, and could overflow the encoder's stack. Below this level, it replaces values whole. */
+/**
+ * A patch nests deeper than its value, and could overflow the encoder's stack.
+ * Below this level, it replaces values whole.
+ */
 const MAX_DEPTH = 48;
 
 const classOf = (value: unknown): unknown => (typeof value === 'object' && value ? Object.getPrototypeOf(value) : null);

@@ -45,7 +45,7 @@ export class ReceiverVersions {
     if (this.#awaited.delete(name)) this.#closed.delete(name);
   }
 
-  /** A load of the app that has raised this kind's version may still raise that of a kind which has seen the older one. */
+  /** A load of the app that raised this kind's version may still raise that of a kind which has seen the older one. */
   #expectsNewVersion(kind: OpenKind): boolean {
     const { startUp, instance, name, version, clock, internals } = this.#settings;
     if ((kind.receivers.#closed.get(name) || version) >= version) return false;

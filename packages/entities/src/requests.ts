@@ -16,7 +16,9 @@ export const MAX_BATCH_REQUESTS = 64;
 /** How long an owner holds a `poll` before it answers that nothing has changed, in milliseconds. */
 export const LONG_POLL_MS = 5_000;
 
-/** The most entities that streams may follow on one instance. They stay in memory, so they must leave room for others. */
+/**
+ * The most entities that streams may follow on one instance. They stay in memory, so they must leave room for others.
+ */
 export const maxServedOf = ({ maxActive }: { readonly maxActive: number }): number => Math.ceil(maxActive / 2);
 
 export const countSchema = v.custom<number>((value) => Number.isSafeInteger(value) && (value as number) >= 0);
@@ -41,13 +43,16 @@ const operation = v.object({
   backlog: v.exactOptional(countSchema),
   /** Whether the sender may have tried the message before. */
   isRepeat: v.exactOptional(v.boolean()),
-  /** Whether the message is rejected if it takes no transition. Senders of earlier releases would not understand that. */
+  /** Whether the message is rejected if it takes no transition. Senders of older releases would not understand that. */
   mustBeTaken: v.exactOptional(v.boolean()),
   /** The only epoch of the receiver's store in which the message may be taken. */
   epoch: v.exactOptional(textSchema),
   /** Makes a `read` store the migrated entity. */
   isMigration: v.exactOptional(v.boolean()),
-  /** The last revision that a `poll` has seen, or the only one at which a `send` may happen. Relays of 0.4.0 would drop a new field. */
+  /**
+   * The last revision that a `poll` has seen, or the only one at which a `send` may happen.
+   * Relays of 0.4.0 would drop a new field.
+   */
   after: v.exactOptional(countSchema),
   /** Whether a `poll` serves a stream of `serveEntities`. These have their own limit. */
   isServed: v.exactOptional(v.boolean()),
@@ -61,7 +66,7 @@ export const keysOf = ({ key, alias }: EntityOperation): string[] => [key, alias
 export const argumentBytesOf = ({ event, input, by }: EntityOperation): number =>
   (event?.length ?? 0) + (input?.length ?? 0) + (by?.length ?? 0);
 
-/** An instance has one batch in flight for each entity. It has given up on all requests that are numbered below the first one. */
+/** An instance has one batch in flight per entity. It has given up on all requests numbered below the first one. */
 export const entityBatchSchema = v.object({
   id: v.custom<string>(isEntityId),
   /** The id of the calling instance. */
@@ -106,7 +111,10 @@ export interface StoredSnapshot extends Partial<EntityWaiting> {
 /** Null: the entity does not exist. Only a `poll` has more or fewer than one snapshot. */
 export type StoredSnapshots = readonly (StoredSnapshot | null)[];
 
-/** The caller should find the owner and try again, for the reason in `retry`. With `definite`, this try has had no effect. */
+/**
+ * The caller should find the owner and try again, for the reason in `retry`.
+ * With `definite`, this try has had no effect.
+ */
 export interface RetryResult {
   readonly retry: string;
   readonly definite: boolean;

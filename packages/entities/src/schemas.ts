@@ -9,7 +9,10 @@ type Issues = Parameters<typeof describeIssues>[0];
 /** The text of an issue may quote a large value. */
 const MAX_ISSUES_LENGTH = 500;
 
-/** The Standard Schemas in a machine's `setup({ schemas })`. They run synchronously, so requests keep the order of their calls. */
+/**
+ * The Standard Schemas in a machine's `setup({ schemas })`.
+ * They run synchronously, so requests keep the order of their calls.
+ */
 export class ArgumentSchemas {
   readonly #input: Schema | undefined;
   readonly #events = new Map<string, Schema>();

@@ -36,8 +36,10 @@ type AnyInput = NonNullable<unknown> | null | undefined;
 type InputOf<TReceiver> = unknown extends InputFrom<TReceiver> ? AnyInput : InputFrom<TReceiver>;
 
 /**
- * An action that sends an event from one entity to another: `sendToEntity('stock', ({ context }) => context.sku, { type: 'RESERVE' })`. The message
- * is stored with the step. It takes effect once, after the sender's earlier messages to the same entity. With `input`, a missing receiver is created.
+ * An action that sends an event from one entity to another: `sendToEntity('stock', ({ context }) => context.sku, {
+ * type: 'RESERVE' })`. The message is stored with the step. It takes effect once, after the sender's earlier messages
+ * to the same entity.
+ * With `input`, a missing receiver is created.
  * With `{ name, machine }` in place of the name, TypeScript checks the event and the input against that machine.
  */
 export function sendToEntity<

@@ -38,7 +38,7 @@ type SnapshotFields<TMachine extends AnyStateMachine> = Pick<
 /** A stored state of an entity. It is a copy, and has no children. */
 export type EntitySnapshot<TMachine extends AnyStateMachine = AnyStateMachine> = SnapshotFields<TMachine> & {
   /** Undefined, except in the result of `send`. */
-  // biome-ignore lint/suspicious/noExplicitAny: Released programs assign other snapshots to a variable that holds the result of `send`.
+  // biome-ignore lint/suspicious/noExplicitAny: Released programs reassign `send`'s result with other snapshots.
   readonly outcome: any;
 };
 

@@ -8,11 +8,11 @@ const QUIET_MS = 250;
 /** An app with slow work between its kinds may still open one this many milliseconds after the last. */
 export const SLOW_MS = 10_000;
 
-/** Tells when an app has opened its kinds. Until then, the work of one kind could call another that does not exist yet. */
+/** Tells when an app's kinds are open. Until then, the work of one kind could call another that does not exist yet. */
 export class StartUp {
   static readonly of = attached('entityStartUps', (system: System) => new StartUp(system));
   readonly #host: ReturnType<typeof internalsOf>['host'];
-  /** The ids of the instances that were opened in the current start-up. A later one does not hold up those that already run. */
+  /** The ids of the instances opened in the current start-up. A later one does not hold up those that already run. */
   readonly #held = new Set<string>();
   readonly #waiting: (() => void)[] = [];
   /** The names of the kinds that the app has opened at its start, and the clock time until which more may follow. */

@@ -66,12 +66,18 @@ export interface EntityRow extends EntitySummary {
   readonly shard: number;
   /** The number of writes to the row. */
   readonly revision: number;
-  /** When its owner must load it, in whole milliseconds since 1970. 0: always, because it has work in progress. Null: never. */
+  /**
+   * When the owner must load the entity, in whole milliseconds since 1970. 0: always, because it has work in progress.
+   * Null: never.
+   */
   readonly wakeAt: number | null;
   readonly data: Uint8Array;
 }
 
-/** A write succeeds only if the shard has this `token`, and the stored revision is one below `revision`. A missing row has revision 0. */
+/**
+ * A write succeeds only if the shard has this `token`, and the stored revision is one below `revision`.
+ * A missing row has revision 0.
+ */
 export interface EntityWrite extends Omit<EntityRow, 'data'> {
   readonly token: number;
   /** The `epoch` in which the row was loaded. The write must be refused in any other. */
@@ -148,7 +154,10 @@ export interface LoadCheck {
   readonly shards: readonly number[];
   found(standing: {
     readonly tokens: readonly (number | undefined)[];
-    /** For a store that can lose commits: a text that is the same for all instances, and changes whenever it may have lost some. */
+    /**
+     * For a store that can lose commits: a text that is the same for all instances,
+     * and changes whenever it may have lost some.
+     */
     readonly epoch?: string | undefined;
     /** Like `epoch`, but it stays the same after a plain restart. Default: `epoch`. */
     readonly timeline?: string | undefined;
@@ -159,28 +168,42 @@ export interface LoadCheck {
 export interface EntityTable {
   /** The number of shards with which the table was created. */
   readonly shards: number;
-  /** Milliseconds after which a call counts as failed. Default: 5,000, or more if the app has raised `leaseMs` and `timeoutMs`. */
+  /**
+   * Milliseconds after which a call counts as failed.
+   * Default: 5,000, or more if the app has raised `leaseMs` and `timeoutMs`.
+   */
   readonly timeoutMs?: number;
   /**
-   * Applies `updateOwnership`. Once it has changed a token, all commits under the old token are visible, and no more succeed.
+   * Applies `updateOwnership`.
+   * Once it has changed a token, all commits under the old token are visible, and no more succeed.
    * If the changes must wait long, it may answer after the heartbeat alone, and apply them later or never.
    */
   updateOwnership(update: OwnershipUpdate): Promise<OwnershipTable>;
-  /** Returns the rows that exist, in any order. To keep a result small, it may pass all but one of the ids to `postpone` instead. */
+  /**
+   * Returns the rows that exist, in any order.
+   * To keep a result small, it may pass all but one of the ids to `postpone` instead.
+   */
   load(ids: readonly string[], postpone?: (id: string) => void, check?: LoadCheck): Promise<readonly EntityRow[]>;
-  /** Stores writes of distinct ids durably, and returns the ids of those whose conditions did not hold. At most 512 writes and 2 MiB. */
+  /**
+   * Stores writes of distinct ids durably, and returns the ids of those whose conditions did not hold.
+   * At most 512 writes and 2 MiB.
+   */
   commit(writes: readonly EntityWrite[]): Promise<readonly string[]>;
   /** Pages are in the order of `wakeAt`. Only the last one has fewer rows than `limit`. */
   due(query: DueQuery): Promise<readonly DueRow[]>;
   /** Pages are in a fixed order of the ids. Only the last one has fewer rows than `limit`. */
   list(query: SummaryQuery): Promise<readonly EntitySummary[]>;
-  /** Returns records in the order of their numbers. To keep a page small, it may return fewer than `limit`, but at least one if any is left. */
+  /**
+   * Returns records in the order of their numbers.
+   * To keep a page small, it may return fewer than `limit`, but at least one if any is left.
+   */
   history?(query: HistoryQuery): Promise<readonly HistoryRow[]>;
   /** Says why the table cannot store details and history at present, for example during an upgrade. */
   limitation?(): string | undefined;
   /**
    * Without this method, Synod filters the pages of `list`. Only the last page has fewer rows than `limit`.
-   * `search` and `groups` may read each row at another moment. `timeoutMs` does not apply, so they must limit their own waits.
+   * `search` and `groups` may read each row at another moment.
+   * `timeoutMs` does not apply, so they must limit their own waits.
    */
   search?(query: SearchQuery): Promise<readonly EntitySummary[]>;
   /** Without this method, Synod counts the pages of `list`. */
@@ -201,7 +224,10 @@ export interface EntityStore {
     readonly system: System;
     readonly name: string;
     readonly shards: number;
-    /** The store calls it when it may have lost commits, as after a failover. The instance then checks what it has cached. */
+    /**
+     * The store calls it when it may have lost commits, as after a failover.
+     * The instance then checks what it has cached.
+     */
     readonly onReset?: () => void;
   }): Promise<EntityTable>;
   /** Reads all tables as they were at one moment, while they may be in use. A part has about 2 MiB at most. */

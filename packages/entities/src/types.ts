@@ -39,21 +39,36 @@ export interface EntitiesOptions<TMachine extends AnyStateMachine = AnyStateMach
   readonly peers?: readonly string[] | undefined;
   /** Default: the system's own storage, or the replicated store if there are `peers`. */
   readonly store?: EntityStore | undefined;
-  /** False: a client for scripts, which runs no entities. It reads the store, and needs a transport only to write. Default true. */
+  /**
+   * False: a client for scripts, which runs no entities. It reads the store, and needs a transport only to write.
+   * Default true.
+   */
   readonly host?: boolean | undefined;
-  /** True: this instance's `send`, `create` and `getOrCreate` reject with `ENTITY_INVALID` if a value does not fit the machine's `schemas`. Default false. */
+  /**
+   * True: this instance's `send`, `create` and `getOrCreate` reject with `ENTITY_INVALID` if a value does not fit the
+   * machine's `schemas`. Default false.
+   */
   readonly validate?: boolean | undefined;
   /** Retries and limits for promises, by their names in `setup({ actors })`. */
   readonly actors?: Readonly<Record<string, PromisePolicy>> | undefined;
   /** The version of the machine, as for `spawn`. Default 1. */
   readonly version?: number | undefined;
-  /** For each earlier version, how to get to the next one. The migration is stored with an entity's next step, or by `migrateAll`. */
+  /**
+   * For each earlier version, how to get to the next one.
+   * The migration is stored with an entity's next step, or by `migrateAll`.
+   */
   readonly migrate?: Readonly<Record<number, Migration>> | undefined;
   /** The least time for which the record of a step is kept, in milliseconds. Default 0: no steps are recorded. */
   readonly historyMs?: number | undefined;
-  /** Further names of fields whose values the history hides, at any depth. `!fromToken` exempts a field from the built-in names. */
+  /**
+   * Further names of fields whose values the history hides, at any depth.
+   * `!fromToken` exempts a field from the built-in names.
+   */
   readonly redact?: readonly string[] | undefined;
-  /** Returns the values that `list` shows and selects by: text, numbers, booleans, Dates or null, 4 KiB in all. They are not redacted. */
+  /**
+   * Returns the values that `list` shows and selects by: text, numbers, booleans, Dates or null, 4 KiB in all.
+   * They are not redacted.
+   */
   readonly fields?:
     | ((snapshot: { readonly context: ContextFrom<TMachine>; readonly value: StateValue }) => TFields)
     | undefined;
@@ -75,7 +90,10 @@ export interface EntitiesOptions<TMachine extends AnyStateMachine = AnyStateMach
   readonly maxActive?: number | undefined;
   /** The most unanswered requests that this instance has sent, and the most that it has received. Default 10,000. */
   readonly maxPending?: number | undefined;
-  /** Where other instances reach this one's transport. Null: they know already. Default: the transport's own URL, or null with `peers`. */
+  /**
+   * Where other instances reach this one's transport. Null: they know already.
+   * Default: the transport's own URL, or null with `peers`.
+   */
   readonly url?: string | null | undefined;
 }
 
@@ -87,11 +105,15 @@ export interface EntityRequestOptions {
 /** The options of a request that changes an entity. */
 export interface EntityWriteOptions extends EntityRequestOptions {
   /**
-   * An idempotency key of at most 256 characters. A later request with the same key changes nothing, and gets the current snapshot.
+   * An idempotency key of at most 256 characters.
+   * A later request with the same key changes nothing, and gets the current snapshot.
    * An event on which the machine throws leaves its key unused.
    */
   readonly key?: string | undefined;
-  /** The caller, such as a user: a storable value of at most 4,096 bytes. The history records it, and `callerOf(event)` returns that of `send`. */
+  /**
+   * The caller, such as a user: a storable value of at most 4,096 bytes.
+   * The history records it, and `callerOf(event)` returns that of `send`.
+   */
   readonly by?: unknown;
 }
 
@@ -101,8 +123,9 @@ type CreateArguments<TMachine extends AnyStateMachine, TOptions> =
     : [input: InputFrom<TMachine>, options?: TOptions];
 
 /**
- * One entity, wherever it runs. The requests of one instance take effect in the order of their calls. All can reject with `ENTITY_TIMEOUT`,
- * `ENTITY_BUSY`, `ENTITY_STORE_UNAVAILABLE` and `SYSTEM_STOPPED`. If an error is `definite`, the request has had no effect and never will.
+ * One entity, wherever it runs. The requests of one instance take effect in the order of their calls.
+ * All can reject with `ENTITY_TIMEOUT`, `ENTITY_BUSY`, `ENTITY_STORE_UNAVAILABLE` and `SYSTEM_STOPPED`.
+ * If an error is `definite`, the request has had no effect and never will.
  */
 export interface Entity<TMachine extends AnyStateMachine = AnyStateMachine> {
   readonly id: string;
@@ -111,13 +134,16 @@ export interface Entity<TMachine extends AnyStateMachine = AnyStateMachine> {
   /** Like `create`, but returns the snapshot of an entity that exists. */
   getOrCreate(...args: CreateArguments<TMachine, Omit<EntityWriteOptions, 'key'>>): Promise<EntitySnapshot<TMachine>>;
   /**
-   * Sends an event, and resolves with the snapshot after that event, once that is stored. It does not wait for invoked promises.
+   * Sends an event, and resolves with the snapshot after that event, once that is stored.
+   * It does not wait for invoked promises.
    * @throws SynodError `ENTITY_NOT_FOUND`, `ENTITY_DONE`, `ENTITY_PARKED`, `EVENT_REFUSED`, `ACTOR_CRASHED`.
    */
   send(event: EventFrom<TMachine>, options?: EntityWriteOptions): Promise<SentSnapshot<TMachine>>;
-  /** Returns a snapshot with every step that was acknowledged before the call, or undefined if the entity does not exist. */
+  /** Returns a snapshot with every step acknowledged before the call, or undefined if the entity does not exist. */
   getSnapshot(options?: EntityRequestOptions): Promise<EntitySnapshot<TMachine> | undefined>;
-  /** The current snapshot, then each stored one. A failover may skip some. Completes when the entity is done or deleted. */
+  /**
+   * The current snapshot, then each stored one. A failover may skip some. Completes when the entity is done or deleted.
+   */
   readonly snapshots$: Observable<EntitySnapshot<TMachine>>;
   /**
    * Resolves with the first snapshot that satisfies `predicate`. It has no timeout by default.
@@ -127,11 +153,14 @@ export interface Entity<TMachine extends AnyStateMachine = AnyStateMachine> {
     predicate: (snapshot: EntitySnapshot<TMachine>) => boolean,
     options?: EntityRequestOptions & { readonly signal?: AbortSignal | undefined },
   ): Promise<EntitySnapshot<TMachine>>;
-  /** Reads the recorded steps from the store, oldest first, without loading the entity. @throws SynodError `ENTITY_UNSUPPORTED`. */
+  /**
+   * Reads the recorded steps from the store, oldest first, without loading the entity.
+   * @throws SynodError `ENTITY_UNSUPPORTED`.
+   */
   history(range?: HistoryRange): AsyncGenerator<HistoryRecord<TMachine>, void>;
   /** Restarts a parked entity from its stored state. */
   resume(options?: Omit<EntityWriteOptions, 'key'>): Promise<EntitySnapshot<TMachine>>;
-  /** Stops the entity and deletes its state and history, if it exists. The messages that it has sent are still delivered. */
+  /** Stops the entity and deletes its state and history, if it exists. Messages that it sent are still delivered. */
   delete(options?: EntityWriteOptions): Promise<void>;
 }
 
@@ -139,7 +168,10 @@ export interface Entity<TMachine extends AnyStateMachine = AnyStateMachine> {
 export interface MigrationProgress {
   readonly checked: number;
   readonly migrated: number;
-  /** The entities that keep their version, because they are parked or unreadable or do not fit the machine, and those for which `fields` fails. */
+  /**
+   * The entities that keep their version, because they are parked or unreadable or do not fit the machine,
+   * and those for which `fields` fails.
+   */
   readonly failed: number;
 }
 
@@ -147,7 +179,10 @@ export interface MigrationProgress {
 export interface MigrateAllOptions {
   /** The caller, for the history of each migrated entity. */
   readonly by?: unknown;
-  /** Called after each page of at most 100 entities. `migrateAll` waits for a returned promise, and fails if the function throws or rejects. */
+  /**
+   * Called after each page of at most 100 entities.
+   * `migrateAll` waits for a returned promise, and fails if the function throws or rejects.
+   */
   readonly onProgress?: ((progress: MigrationProgress) => void) | undefined;
   readonly signal?: AbortSignal | undefined;
 }
@@ -183,7 +218,10 @@ export interface KeptMessage {
 export interface KeptMessages {
   /** Reads them from the store, oldest first and not redacted. `resent` selects the resent messages that still wait. */
   list(options?: { readonly resent?: boolean }): AsyncGenerator<KeptMessage, void>;
-  /** Resolves once the message waits for delivery. If it is rejected again, it gets a new key. @throws SynodError `ENTITY_MESSAGE_NOT_FOUND`. */
+  /**
+   * Resolves once the message waits for delivery. If it is rejected again, it gets a new key.
+   * @throws SynodError `ENTITY_MESSAGE_NOT_FOUND`.
+   */
   resend(key: string): Promise<void>;
   /** Deletes the message without telling its sender. @throws SynodError `ENTITY_MESSAGE_NOT_FOUND`. */
   drop(key: string): Promise<void>;
@@ -192,13 +230,19 @@ export interface KeptMessages {
 /** All entities of one machine. */
 export interface Entities<TMachine extends AnyStateMachine = AnyStateMachine, TFields = EntityFields> {
   readonly name: string;
-  /** Returns a handle without loading anything. An id is any text of 1 to 1,024 bytes. @throws SynodError `ENTITY_INVALID`. */
+  /**
+   * Returns a handle without loading anything. An id is any text of 1 to 1,024 bytes.
+   * @throws SynodError `ENTITY_INVALID`.
+   */
   get(id: string): Entity<TMachine>;
   /** Reads the store page by page, without loading the entities. */
   list(query?: EntityListQuery<TMachine, TFields>): AsyncGenerator<ListedEntity<TFields>, void>;
   /** Counts the entities that `list` would return. Both can throw `ENTITY_INVALID` and `ENTITY_UNSUPPORTED`. */
   count(query?: Omit<EntityListQuery<TMachine, TFields>, 'after'>): Promise<EntityCounts>;
-  /** Stores all entities of earlier versions migrated, and updates their fields. After a failure, call it again. It rules out a rollback. */
+  /**
+   * Stores all entities of earlier versions migrated, and updates their fields. After a failure, call it again.
+   * It rules out a rollback.
+   */
   migrateAll(options?: MigrateAllOptions): Promise<MigrationProgress>;
   readonly keptMessages: KeptMessages;
   /** The events that the entities on this instance emit, each at most once, after its step is stored. */

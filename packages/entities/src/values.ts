@@ -25,7 +25,7 @@ export const unpackBytes = (bytes: Uint8Array): unknown => unpackText(packr, byt
 export const decodeStored = (value: unknown, traits?: ValueTraits): unknown =>
   new StorageDecoder().value(value, [], traits);
 
-/** The traits of an argument precede it in a MessagePack extension: a tag, four bytes of length, a type and the content. */
+/** An argument's traits precede it in a MessagePack extension: a tag, four bytes of length, a type and the content. */
 const [EXTENSION_TAG, HEADER_BYTES] = [0xc9, 6];
 
 /** Leaves out traits that do not fit. */
@@ -42,7 +42,10 @@ function withTraits(bytes: Uint8Array, traits: ValueTraits): Uint8Array {
 /** The size to which the errors in an argument are cut if it is too large. */
 const CUT_ERROR_BYTES = 16_000;
 
-/** Encodes an event or an input. It may hold whatever a stored context may. @throws SynodError `NOT_SERIALISABLE`, `ENTITY_TOO_LARGE`. */
+/**
+ * Encodes an event or an input. It may hold whatever a stored context may.
+ * @throws SynodError `NOT_SERIALISABLE`, `ENTITY_TOO_LARGE`.
+ */
 export function packArgument(name: string, what: 'event' | 'input', value: unknown): Uint8Array {
   const type = (value as Message | undefined)?.type;
   if (what === 'event' && (typeof type !== 'string' || type.startsWith('xstate.')))
@@ -72,7 +75,9 @@ function packEncoded(name: string, what: string, value: unknown, options?: { err
   return traits ? withTraits(packBytes(encoded), traits) : packBytes(encoded);
 }
 
-/** V8 keeps up to 64 bytes on its heap, and would move them out when msgpackr asks for their buffer. A copy costs less. */
+/**
+ * V8 keeps up to 64 bytes on its heap, and would move them out when msgpackr asks for their buffer. A copy costs less.
+ */
 const scratch = new Uint8Array(64);
 
 export function unpackArgument(bytes: Uint8Array): unknown {

@@ -6,7 +6,10 @@ import { type EntityTable, sendToEntity } from '../src/index.ts';
 import { range, TestInstances } from './instances.ts';
 import { journalMachine } from './machines.ts';
 
-/** `POST` sends numbered messages along routes. Each entity on a route passes the message on, and the last one keeps its number. */
+/**
+ * `POST` sends numbered messages along routes.
+ * Each entity on a route passes the message on, and the last one keeps its number.
+ */
 const relay = (id: string) =>
   createMachine({
     id,

@@ -11,7 +11,9 @@ import { journalMachine } from './machines.ts';
 const HOUR = 3_600_000;
 const never = () => new Promise<void>(() => {});
 
-/** Runs `src` on the event `RUN`, or after the delay in its input. The guard `step` passes each of these transitions. */
+/**
+ * Runs `src` on the event `RUN`, or after the delay in its input. The guard `step` passes each of these transitions.
+ */
 const job = (src: AnyActorLogic, step = (_id: string): unknown => true) =>
   createMachine(
     {

@@ -7,7 +7,7 @@ import { range } from './instances.ts';
 
 const OPTIONS = { historyMs: HOUR, keepDoneMs: 1_000 };
 
-/** Starts an entity with 1,101 records. `cuts` returns the sequence numbers before which commits have deleted records. */
+/** Starts an entity with 1,101 records. `cuts` returns the sequence numbers before which commits deleted records. */
 async function startLong() {
   const { t, entity } = await start({ text: 'x'.repeat(600) }, OPTIONS);
   await t.settle(Promise.all(range(1_100).map((n) => entity.send(set({ n })))));

@@ -11,10 +11,16 @@ import { localStore } from '../src/stores/local/index.ts';
 
 export const range = (count: number): number[] => [...Array(count).keys()];
 
-/** `lost`: the call takes effect, and then fails. `late`: it fails, and takes effect later. `hangs`: it has no effect and no answer. */
+/**
+ * `lost`: the call takes effect, and then fails. `late`: it fails, and takes effect later.
+ * `hangs`: it has no effect and no answer.
+ */
 export type StoreFault = 'refused' | 'lost' | 'late' | 'hangs' | 'slow' | undefined;
 
-/** Instances on virtual time that share one store, as they would a database. A message or a call to the store takes a millisecond. */
+/**
+ * Instances on virtual time that share one store, as they would a database.
+ * A message or a call to the store takes a millisecond.
+ */
 export class TestInstances extends VirtualTime {
   readonly clock = createVirtualClock();
   readonly logs: LogEntry[] = [];

@@ -39,7 +39,10 @@ export const orderMachine = setup({
   output: 'done',
 });
 
-/** Keeps the notes that it gets. `FORWARD` also sends the note to another journal, and `LATER` notes it again after a second. */
+/**
+ * Keeps the notes that it gets.
+ * `FORWARD` also sends the note to another journal, and `LATER` notes it again after a second.
+ */
 export const journalMachine = setup({
   types: {
     context: {} as { notes: string[] },

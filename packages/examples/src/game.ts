@@ -22,7 +22,10 @@ type GameEvent =
 export const LEVELS = 2;
 const FRESH: GameContext = { lives: 2, coins: 0, level: 1 };
 
-/** A platform game that can be paused at any time. Deep history resumes the exact state; shallow history restarts the current world. */
+/**
+ * A platform game that can be paused at any time.
+ * Deep history resumes the exact state; shallow history restarts the current world.
+ */
 export const gameMachine = setup({
   types: { context: {} as GameContext, events: {} as GameEvent },
   delays: { invulnerable: 2_000 },

@@ -109,7 +109,10 @@ export interface KvLeaseQuery {
   readonly owner?: string;
 }
 
-/** `searching`: the node asks other replicas for changes that it no longer has. `stalled`: it reaches no replica that is up to date. */
+/**
+ * `searching`: the node asks other replicas for changes that it no longer has.
+ * `stalled`: it reaches no replica that is up to date.
+ */
 export type KvWatchState = 'current' | 'searching' | 'stalled';
 
 /**
@@ -125,7 +128,10 @@ export type OnWatchStart = (
 export interface KvApi {
   /** The value of a key and its revision; null when there is none. */
   get(key: string, options?: KvOptions & KvGetOptions): Promise<Positioned<KvEntry> | null>;
-  /** @throws SynodError `KV_REVISION_MISMATCH`, `KV_VALUE_TOO_LARGE`, `KV_VALUE_INVALID`, `KV_LEASE_NOT_FOUND`, `KV_LEASE_FULL`. */
+  /**
+   * @throws SynodError `KV_REVISION_MISMATCH`, `KV_VALUE_TOO_LARGE`, `KV_VALUE_INVALID`,
+   * `KV_LEASE_NOT_FOUND`, `KV_LEASE_FULL`.
+   */
   put(key: string, value: string, options?: KvPutOptions): Promise<{ revision: number; created: boolean }>;
   /** The delete's revision; null when there was no such key. @throws SynodError `KV_REVISION_MISMATCH`. */
   delete(key: string, options?: KvWriteOptions): Promise<{ revision: number | null }>;
@@ -156,9 +162,11 @@ export interface KvApi {
   /** The leases in the order of their ids. */
   listLeases(query?: KvLeaseQuery, options?: Pick<KvOptions, 'timeoutMs'>): Promise<KvLease[]>;
   /**
-   * The changes after a position; default: after those that this node has applied. To miss nothing and see nothing twice, watch after the position
-   * of a read, and continue after `change.position ?? change.revision`. While this node lags, the changes come from other replicas.
-   * Errors with `KV_COMPACTED` when no replica has the changes since `after`, and with `KV_POSITION_INVALID`. Completes when the node ends.
+   * The changes after a position; default: after those that this node has applied. To miss nothing and see nothing
+   * twice, watch after the position of a read, and continue after `change.position ?? change.revision`.
+   * While this node lags, the changes come from other replicas.
+   * Errors with `KV_COMPACTED` when no replica has the changes since `after`, and with `KV_POSITION_INVALID`.
+   * Completes when the node ends.
    */
   watch(filter: KvFilter, after?: KvPosition, onStart?: OnWatchStart): Observable<KvChange>;
   /** Returns the key's shard, the number of shards, and the shard's last known leader. */

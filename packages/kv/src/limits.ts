@@ -9,7 +9,10 @@ export const MAX_VALUE_BYTES = 1_048_576;
 /** Maximum number of compares in a transaction, and of operations in each of its branches. */
 export const MAX_OPERATIONS = 128;
 
-/** Maximum size in bytes of the keys and values in a transaction, and of the values that it reads. Each must fit into a message between nodes. */
+/**
+ * Maximum size in bytes of the keys and values in a transaction, and of the values that it reads.
+ * Each must fit into a message between nodes.
+ */
 export const MAX_TRANSACTION_BYTES = 1_572_864;
 
 /** The maximum and the default number of keys in a page. */

@@ -41,7 +41,10 @@ export interface KvNodeOptions extends Omit<ReplicaOptions, 'errors'> {
   readonly maxChanges?: number;
   /** Whether followers watch the leader with a φ detector, which starts elections sooner. Default true. */
   readonly detector?: boolean;
-  /** The least time between two comparisons of the replicas, in milliseconds; the actor `raft.hashes` makes them. Default: there are none. */
+  /**
+   * The least time between two comparisons of the replicas, in milliseconds; the actor `raft.hashes` makes them.
+   * Default: there are none.
+   */
   readonly compareIntervalMs?: number;
 }
 
@@ -68,7 +71,10 @@ export interface KvNode extends KvApi {
   /** The log index up to which watches have seen changes. */
   readonly revision: number;
   status(): KvStatus;
-  /** Resolves when this node's replica of a shard has every acknowledged write. Returns undefined if the node reads the shard from other nodes. */
+  /**
+   * Resolves when this node's replica of a shard has every acknowledged write.
+   * Returns undefined if the node reads the shard from other nodes.
+   */
   readonly catchUp?: (shard: number, options?: Pick<KvOptions, 'timeoutMs'>) => Promise<void> | undefined;
   /** Compares the replicas of each shard now. Only a node with `compareIntervalMs` has it. */
   readonly compareReplicas?: (() => Promise<readonly KvComparison[]>) | undefined;

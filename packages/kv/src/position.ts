@@ -1,8 +1,8 @@
 import type { KvChange } from './changes.ts';
 import { positionInvalid } from './errors.ts';
 
-// A position says which changes a watch has seen. It has a cursor for each shard, with dots between them. The cursor `7` stands after all changes up to
-// revision 7, and `7-2` after the first two of that revision.
+// A position says which changes a watch has seen. It has a cursor for each shard, with dots between them.
+// The cursor `7` stands after all changes up to revision 7, and `7-2` after the first two of that revision.
 
 /** A revision, or the `position` of a list or a change. */
 export type KvPosition = number | string;

@@ -42,7 +42,10 @@ export const createAskPeer =
     return result.output;
   };
 
-/** Asks one node of a shard after the other, until one has an answer other than null. @throws SynodError `KV_NO_LEADER`. */
+/**
+ * Asks one node of a shard after the other, until one has an answer other than null.
+ * @throws SynodError `KV_NO_LEADER`.
+ */
 export async function askShardHolders<A>(
   shard: number,
   nodes: Iterable<string>,

@@ -1,5 +1,6 @@
-// The keys in order, as a persistent B-tree whose branches know their sizes. Immutable has no sorted collection, and the store needs little: to add, to
-// remove, to count a range without visiting it, and to be built from a snapshot in one pass.
+// The keys in order, as a persistent B-tree whose branches know their sizes. Immutable has no sorted collection, and
+// the store needs little: to add, to remove, to count a range without visiting it, and to be built from a snapshot in
+// one pass.
 
 const WIDTH = 32;
 

@@ -3,7 +3,8 @@ import type { KvCompare, KvOperation, KvResult, OperationRefusal, ResponseTo, Tr
 import { MAX_DELETED_KEYS, MAX_TRANSACTION_BYTES, utf8Length } from './limits.ts';
 import { type KvEntry, type KvState, leasesOf, withEntry } from './state.ts';
 
-// Transactions as pure functions. A transaction over several shards takes the same steps, each on the keys of one shard.
+// Transactions as pure functions.
+// A transaction over several shards takes the same steps, each on the keys of one shard.
 
 type Put = Extract<KvOperation, { type: 'put' }>;
 

@@ -6,7 +6,8 @@ import { few } from '@synod/test-support/few';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { createKvClient } from '../src/index.ts';
 
-// Simulates the client and its failover machine, with default options, on virtual time. A seed chooses the faults of three model endpoints.
+// Simulates the client and its failover machine, with default options, on virtual time.
+// A seed chooses the faults of three model endpoints.
 
 const FAULTS = ['killed', 'frozen', 'proxy', 'unready', 'answer lost', 'compacted'] as const;
 type Condition = (typeof FAULTS)[number] | 'healthy';
@@ -89,7 +90,10 @@ class SimulatedStore {
   }
 }
 
-/** Runs ten minutes of writes, a watch and a keep-alive. The faults change every 20 s, and three of those minutes have no writes. */
+/**
+ * Runs ten minutes of writes, a watch and a keep-alive.
+ * The faults change every 20 s, and three of those minutes have no writes.
+ */
 async function simulate(seed: number, { keepsOneHealthy }: { keepsOneHealthy: boolean }) {
   const [store, random] = [new SimulatedStore(), streamOf(seed)];
   const below = (count: number) => Math.floor(random.next() * count);

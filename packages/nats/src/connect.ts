@@ -69,7 +69,10 @@ export async function flushAndClose(connection: NatsConnection, waitMs: number):
   await connection.close();
 }
 
-/** Converts an error of the NATS client to a coded one. The cause is dropped, because it references the options and their secrets. */
+/**
+ * Converts an error of the NATS client to a coded one.
+ * The cause is dropped, because it references the options and their secrets.
+ */
 export function natsError(error: unknown, server: string): SynodError {
   const reason = printable(describeError(error));
   if (error instanceof PermissionViolationError) {

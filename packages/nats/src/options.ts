@@ -11,7 +11,7 @@ export interface NatsOptions {
   readonly token?: string;
   readonly user?: string;
   readonly password?: string;
-  /** Path of the certificates of the authorities that may certify the server, in PEM. Default: those that Node trusts. */
+  /** Path of the certificates of the authorities that may certify the server, in PEM. Default: those Node trusts. */
   readonly ca?: string;
   /** Path of this client's certificate, in PEM. */
   readonly cert?: string;

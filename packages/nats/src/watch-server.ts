@@ -5,8 +5,8 @@ import { type Clock, Heartbeat } from '@synod/runtime/internal/wire';
 const PING_MS = 5_000;
 
 /**
- * Reconnects when nothing arrives from the server. The library's own check counts only pongs, which wait behind large messages on a slow
- * link.
+ * Reconnects when nothing arrives from the server.
+ * The library's own check counts only pongs, which wait behind large messages on a slow link.
  */
 export function watchServer(connection: NatsConnection, clock: Clock): void {
   let pongs = 0;

@@ -47,8 +47,8 @@ export class ClientSocket {
   }
 
   /**
-   * Sends a random number in place of T1. The response must echo it, so an attacker who cannot see the request cannot forge one. Nor does the server
-   * learn the client's time.
+   * Sends a random number in place of T1. The response must echo it, so an attacker who cannot see the request cannot
+   * forge one. Nor does the server learn the client's time.
    */
   request(t1: number): void {
     const socket = this.#socket;

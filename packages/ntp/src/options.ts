@@ -11,11 +11,14 @@ export interface ServerAddress {
 
 /** The options of `disciplinedClock`. */
 export interface ClockOptions {
-  /** The servers to follow: `time.example.org`, `10.0.0.1:11123` or `[::1]:123`. Three or more outvote one that is wrong. */
+  /** The servers to follow: `time.example.org`, `10.0.0.1:11123` or `[::1]:123`. Three or more outvote a wrong one. */
   readonly servers?: readonly string[];
   /** Answers other clocks. `host` is 127.0.0.1 by default, `port` 123. */
   readonly serve?: { readonly host?: string; readonly port?: number };
-  /** Milliseconds between two requests to a server, from 100 to 512,000. Default 64,000. Ask only your own servers more often. */
+  /**
+   * Milliseconds between two requests to a server, from 100 to 512,000. Default 64,000.
+   * Ask only your own servers more often.
+   */
   readonly pollMs?: number;
   /** How many servers must agree. Default: half of them. */
   readonly minServers?: number;

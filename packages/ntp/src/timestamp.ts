@@ -1,4 +1,5 @@
-// Timestamps of 64 bits (RFC 5905, §6): 32 bits of seconds since 1900, and 32 of their fraction. The seconds wrap in 2036, which starts the next era.
+// Timestamps of 64 bits (RFC 5905, §6): 32 bits of seconds since 1900, and 32 of their fraction.
+// The seconds wrap in 2036, which starts the next era.
 
 /** From 1900 to 1970, in seconds. */
 const UNIX_EPOCH = 2_208_988_800;

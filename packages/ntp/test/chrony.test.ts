@@ -34,8 +34,8 @@ async function freePort(): Promise<number> {
 }
 
 /**
- * An offset is wrong by half of the delay at most, and by the clock's drift since the sample. On a busy computer, an answer
- * that was fast enough may take a while to come.
+ * An offset is wrong by half of the delay at most, and by the clock's drift since the sample.
+ * On a busy computer, an answer that was fast enough may take a while to come.
  */
 const DELAY_MS = 1;
 const WITHIN = { timeout: 60_000, interval: 20 };

@@ -4,11 +4,17 @@ const NAME = /^[A-Za-z0-9][A-Za-z0-9._-]{0,127}$/;
 
 const ACTOR_NAME = /^[\p{L}\p{M}\p{N}._:@+/=#%~'|$!&,-]{1,255}$/u;
 
-/** Whether `name` can name an actor: 1–255 letters and digits of any script, or `._-:@+/=#%~'|$!&,`. Nodes of 0.2.0 know only `isName`. */
+/**
+ * Whether `name` can name an actor: 1–255 letters and digits of any script, or `._-:@+/=#%~'|$!&,`.
+ * Nodes of 0.2.0 know only `isName`.
+ */
 export const isActorName = (name: string): boolean =>
   NAME.test(name) || (ACTOR_NAME.test(name) && !/^__.*__$/.test(name));
 
-/** Whether `name` is a valid name of a node, a cluster or a topic: 1–128 letters, digits, dots, dashes or underscores, starting with a letter or digit. */
+/**
+ * Whether `name` is a valid name of a node, a cluster or a topic: 1–128 letters, digits, dots, dashes or underscores,
+ * starting with a letter or digit.
+ */
 export const isName = (name: string): boolean => NAME.test(name);
 
 /**
@@ -39,7 +45,10 @@ export function isAddress(text: unknown): text is Address {
   return at > 0 && isActorName(text.slice(0, at)) && isName(text.slice(at + 1));
 }
 
-/** The node of a well-formed address. Does not validate, but is empty for text without `@`, such as an app's own field `from`. */
+/**
+ * The node of a well-formed address.
+ * Does not validate, but is empty for text without `@`, such as an app's own field `from`.
+ */
 export const nodeOf = (to: Address): string => to.slice(to.lastIndexOf('@') + 1 || to.length);
 
 /** The actor of a well-formed address. Does not validate. */

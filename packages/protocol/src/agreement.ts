@@ -11,8 +11,9 @@ interface Agreement<T> {
 const MAX_REPLICAS = 1_024;
 
 /**
- * Compares replicas' sequences, for properties that do so after every step. It caches how far two sequences are equal, so a comparison
- * costs only the items added since the last one, not the whole log. The cache cannot become stale, because sequences are immutable.
+ * Compares replicas' sequences, for properties that do so after every step. It caches how far two sequences are equal,
+ * so a comparison costs only the items added since the last one, not the whole log.
+ * The cache cannot become stale, because sequences are immutable.
  */
 export class SequenceComparer<T> {
   readonly #same: (a: T | undefined, b: T | undefined) => boolean;

@@ -7,7 +7,10 @@ export function formatCompact(value: unknown): string {
   return canonical(value).replaceAll(/"([A-Za-z_][\w.@-]*)"/g, '$1');
 }
 
-/** Formats an event or a message on one line: its type and its fields, without secrets and without `from` and `at`, which the host adds. */
+/**
+ * Formats an event or a message on one line: its type and its fields,
+ * without secrets and without `from` and `at`, which the host adds.
+ */
 export function describeEvent(event: object): string {
   const shown = redactValue(event);
   const { type, from: _, at: __, ...fields } = shown as { type?: unknown; from?: unknown; at?: unknown };

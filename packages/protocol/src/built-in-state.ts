@@ -1,4 +1,7 @@
-/** The getters that show the state of built-in classes. A file's `lastModified` is left out, because it defaults to the real time. */
+/**
+ * The getters that show the state of built-in classes.
+ * A file's `lastModified` is left out, because it defaults to the real time.
+ */
 const GETTERS = new Map([
   ['Blob', ['size', 'type']],
   ['File', ['size', 'type', 'name']],

@@ -2,10 +2,12 @@ import { SynodError } from '@synod/statechart/internal';
 import { Sequence } from './sequence.ts';
 
 /**
- * Converts a value to text, such that two values have the same text exactly when they are equal by value. The order of entries matters in
- * lists, but not in objects, maps and sets. `NaN` and −0 are distinct numbers. Class instances are equal only within one class.
- * Immutable.js collections and `Sequence` are compared by content, functions and symbols by identity. The items of a `Sequence` are equal
- * only at the same indices. Code can tell equal values apart, so this text alone does not identify a state in a search.
+ * Converts a value to text, such that two values have the same text exactly when they are equal by value.
+ * The order of entries matters in lists, but not in objects, maps and sets. `NaN` and −0 are distinct numbers.
+ * Class instances are equal only within one class.
+ * Immutable.js collections and `Sequence` are compared by content, functions and symbols by identity. The items of a
+ * `Sequence` are equal only at the same indices. Code can tell equal values apart, so this text alone does not identify
+ * a state in a search.
  * @throws SynodError `STATE_CYCLIC` when a value contains itself.
  */
 export const canonical = (value: unknown): string => new Canonical().of(value);

@@ -35,8 +35,8 @@ function refuseAccess({ key, meant = key, value, text }: UnknownOption): void {
 }
 
 /**
- * `checkOptions` for a function that sets up a node or a server, or a part of one. It refuses an unknown key that looks like a
- * credential or an access rule, because the node would be open without it.
+ * `checkOptions` for a function that sets up a node or a server, or a part of one.
+ * It refuses an unknown key that looks like a credential or an access rule, because the node would be open without it.
  * @throws SynodError `OPTION_MISPLACED`.
  */
 export const checkNodeOptions: typeof checkOptions = (owner, options, names, handling) => {

@@ -94,7 +94,7 @@ interface Container {
   readonly isCredential: boolean;
   readonly isList: boolean;
   readonly labels: Record<string, unknown>;
-  /** The positions of the tokens in the field `value`, which a later label may hide. A list shares those of its object. */
+  /** The token positions in the field `value`, which a later label may hide. A list shares those of its object. */
   readonly values: number[];
   key: string;
 }

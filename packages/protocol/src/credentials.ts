@@ -26,7 +26,10 @@ function isCredentialName(name: string, value: unknown): boolean {
   return NAME.test(name) && !(typeof value === 'number' && /tokens?$/i.test(name));
 }
 
-/** Whether a field's name suggests a credential. So does `value` in `{ type: 'SET_PASSWORD', value }` and `{ name: 'password', value }`. */
+/**
+ * Whether a field's name suggests a credential.
+ * So does `value` in `{ type: 'SET_PASSWORD', value }` and `{ name: 'password', value }`.
+ */
 export function isCredentialField(holder: object, key: string, value: unknown): boolean {
   // Without an account beside it, a `pass` may be a ticket or a move in a game.
   if (key === 'pass') return typeof value === 'string' && ACCOUNT_FIELDS.some((field) => Object.hasOwn(holder, field));

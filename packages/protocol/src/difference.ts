@@ -16,7 +16,7 @@ export interface Equality {
   readonly isSame: (a: unknown, b: unknown) => boolean;
 }
 
-/** Finds the first place in which two values differ, in the order of the fields of `a`. Undefined fields count as absent. */
+/** Finds where two values first differ, in the order of the fields of `a`. Undefined fields count as absent. */
 export function firstDifference(a: unknown, b: unknown, equality: Equality): Difference | undefined {
   if (Object.is(a, b)) return undefined;
   if (!equality.hasFields(a) || !equality.hasFields(b) || Array.isArray(a) !== Array.isArray(b))

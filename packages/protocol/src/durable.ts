@@ -4,8 +4,8 @@ import { Sequence } from './sequence.ts';
 export type DurableChange =
   | { readonly field: string; readonly kind: 'value'; readonly value: unknown }
   /**
-   * Keeps the items before the index `keep`, and replaces the rest with `items`. `start`: the sequence now starts at this index, at most
-   * `keep`; absent when that did not change.
+   * Keeps the items before the index `keep`, and replaces the rest with `items`.
+   * `start`: the sequence now starts at this index, at most `keep`; absent when that did not change.
    */
   | {
       readonly field: string;
@@ -26,7 +26,8 @@ export function durableState(fields: readonly string[], context: Readonly<Record
 }
 
 /**
- * The changes that a step made to the durable fields, or undefined when there are none. Fields are compared by identity.
+ * The changes that a step made to the durable fields, or undefined when there are none.
+ * Fields are compared by identity.
  * For a `Sequence`, the cost depends on the size of the change, not on its length.
  */
 export function durableChanges(

@@ -13,7 +13,10 @@ export interface Envelope<M extends Message = Message> {
   readonly message: M;
   /** The sender's vector clock, which already counts this send. */
   readonly clock: VectorTimestamp;
-  /** The request that caused the message, as W3C Trace Context writes it. Only present while OpenTelemetry follows that request. */
+  /**
+   * The request that caused the message, as W3C Trace Context writes it.
+   * Only present while OpenTelemetry follows that request.
+   */
   readonly traceparent?: string;
 }
 
@@ -26,8 +29,9 @@ export type Received<M extends Message> = M & {
 };
 
 /**
- * Builds the event that a machine receives for `message`. The host's `from` and `at` override fields of the payload. This runs for every
- * message, so it uses `Object.assign`: adding a key after a spread takes two microseconds on Node 20.
+ * Builds the event that a machine receives for `message`. The host's `from` and `at` override fields of the payload.
+ * This runs for every message, so it uses `Object.assign`: adding a key after a spread takes two microseconds on
+ * Node 20.
  */
 export function toReceivedEvent<M extends Message>(message: M, from: Address, at: number): Received<M> {
   const event = Object.assign({} as { from: Address; at: number }, message);
@@ -36,7 +40,10 @@ export function toReceivedEvent<M extends Message>(message: M, from: Address, at
   return event;
 }
 
-/** Builds the event that a machine receives when a timer fires or its embedder sends a request: the event with the time of receipt. */
+/**
+ * Builds the event that a machine receives when a timer fires or its embedder sends a request:
+ * the event with the time of receipt.
+ */
 export function toTimedEvent<E extends EventObject>(event: E, at: number): E & { readonly at: number } {
   const taken = Object.assign({} as { at: number }, event);
   taken.at = at;

@@ -14,7 +14,10 @@ export interface OperationReturned<O = unknown> extends EventObject {
   readonly output: O;
 }
 
-/** A client's operation had no effect and never will. An operation that neither returns nor fails may or may not have taken effect. */
+/**
+ * A client's operation had no effect and never will.
+ * An operation that neither returns nor fails may or may not have taken effect.
+ */
 export interface OperationFailed extends EventObject {
   readonly type: 'operation.failed';
   readonly operation: number;
@@ -30,11 +33,17 @@ export const LINEARIZABILITY = {
   source: 'Herlihy & Wing 1990',
 } as const;
 
-/** The sequential specification of an object. A history of concurrent clients is linearizable if it is equivalent to some run of it. */
+/**
+ * The sequential specification of an object.
+ * A history of concurrent clients is linearizable if it is equivalent to some run of it.
+ */
 export interface SequentialObject<State = unknown, I = unknown, O = unknown> {
   readonly initial: State;
   /** Returns the next state and the output for `input`. Must be pure. */
   apply(state: State, input: I): readonly [State, O];
-  /** The key that an operation is about. Operations on different keys are checked separately. Default: all concern one object. */
+  /**
+   * The key that an operation is about. Operations on different keys are checked separately.
+   * Default: all concern one object.
+   */
   key?(input: I): string;
 }

@@ -14,7 +14,10 @@ function hasPrivateFields(type: unknown): boolean {
 
 export const isIterator = (value: object): boolean => /Iterator|Generator/.test(Object.prototype.toString.call(value));
 
-/** Private fields cannot be read, but `toJSON` or iteration is assumed to show them. Reading an iterator would use it up. */
+/**
+ * Private fields cannot be read, but `toJSON` or iteration is assumed to show them.
+ * Reading an iterator would use it up.
+ */
 export function isReadable(instance: object): boolean {
   if (instance instanceof WeakMap || instance instanceof WeakSet) return false;
   if (Symbol.iterator in instance) return !isIterator(instance);

@@ -21,7 +21,10 @@ export class SourceCode {
   }
 }
 
-/** Formats a string literal with single quotes, or with double quotes if that avoids escapes. It is also safe in a line comment. */
+/**
+ * Formats a string literal with single quotes, or with double quotes if that avoids escapes.
+ * It is also safe in a line comment.
+ */
 export function stringLiteral(text: string): string {
   const json = JSON.stringify(String(text)).replaceAll('\u2028', '\\u2028').replaceAll('\u2029', '\\u2029');
   if (json.includes("'") && !String(text).includes('"')) return json;

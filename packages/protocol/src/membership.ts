@@ -87,7 +87,10 @@ export interface FactChanged extends EventObject {
 export type GossipRequest =
   /** Publishes a fact of this node; null removes it. */
   | { readonly type: 'gossip.put'; readonly key: string; readonly value: string | null }
-  /** Replaces the list of gossip peers. With `complete`, the list names all members, and facts of other nodes are deleted and ignored. */
+  /**
+   * Replaces the list of gossip peers.
+   * With `complete`, the list names all members, and facts of other nodes are deleted and ignored.
+   */
   | { readonly type: 'gossip.peers'; readonly peers: readonly Address[]; readonly complete?: boolean }
   /** Deletes the facts of a node that has left permanently. */
   | { readonly type: 'gossip.forget'; readonly node: string };

@@ -1,6 +1,7 @@
 import * as v from 'valibot';
 
-// Faults that a person, a launcher or a test injects into a running network. The names are those of the simulator's fault schedules.
+// Faults that a person, a launcher or a test injects into a running network.
+// The names are those of the simulator's fault schedules.
 
 /** Limits for untrusted fault descriptions: the number of nodes, and the length of a node name. */
 const MAX_NODES = 1_000;
@@ -39,7 +40,10 @@ export const linkFaultSchema = v.variant('kind', [
   }),
 ]);
 
-/** A fault on the links from any node in `from` to any node in `to`. Default of each: all nodes. Faults on the same link add up. */
+/**
+ * A fault on the links from any node in `from` to any node in `to`. Default of each: all nodes.
+ * Faults on the same link add up.
+ */
 export type LinkFault = Readonly<v.InferOutput<typeof linkFaultSchema>>;
 
 /** The faults that are active in a network. */
@@ -58,7 +62,7 @@ const sameNodes = (a: readonly string[] | undefined, b: readonly string[] | unde
 export const hasNoEffect = (fault: LinkFault): boolean =>
   fault.kind === 'delay' ? fault.addMs[1] === 0 : fault.chance === 0;
 
-/** Adds `fault`. It replaces a fault of the same kind on the same links; a fault without effect only removes that one. */
+/** Adds `fault`. It replaces a fault of the same kind on the same links; one without effect only removes that fault. */
 export function addLinkFault(faults: readonly LinkFault[], fault: LinkFault): readonly LinkFault[] {
   const others = faults.filter(
     ({ kind, from, to }) => kind !== fault.kind || !sameNodes(from, fault.from) || !sameNodes(to, fault.to),

@@ -10,8 +10,8 @@ interface PeersOptions {
 }
 
 /**
- * The addresses of an actor's peers: the actors of the same name on the nodes that the input `peers` lists. An address, such as `raft@n2`, is taken
- * as it is.
+ * The addresses of an actor's peers: the actors of the same name on the nodes that the input `peers` lists.
+ * An address, such as `raft@n2`, is taken as it is.
  * @throws SynodError `PEERS_INVALID` for anything but a list of other nodes, each once.
  */
 export function peerAddresses(peers: readonly string[], self: Address, options: PeersOptions = {}): readonly Address[] {

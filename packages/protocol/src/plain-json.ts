@@ -18,9 +18,10 @@ export interface TraceLimits {
 }
 
 /**
- * Converts a value to plain JSON within limits. Maps become objects, sets and sequences become lists, and bytes become their length.
- * Placeholders replace cycles and secrets. `toJSON` is used where an object has it, as XState's actors do. A list that is too long keeps its
- * last items, because the newest entries of a log matter most.
+ * Converts a value to plain JSON within limits.
+ * Maps become objects, sets and sequences become lists, and bytes become their length.
+ * Placeholders replace cycles and secrets. `toJSON` is used where an object has it, as XState's actors do.
+ * A list that is too long keeps its last items, because the newest entries of a log matter most.
  */
 export function plainJson(value: unknown, limits: TraceLimits, isExempt?: Exemption): unknown {
   return new PlainJson(limits, true, isExempt).of(value, 0);

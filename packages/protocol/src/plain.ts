@@ -10,5 +10,5 @@ export function isPlainObject(value: unknown): value is Fields {
   return prototype === Object.prototype || prototype === null;
 }
 
-/** Whether a value is a plain object or an array, so that its fields are all of its content. Maps, sets and dates are not. */
+/** Whether a value is a plain object or an array, so its fields are its whole content. Maps, sets and dates are not. */
 export const isPlain = (value: unknown): value is Fields => Array.isArray(value) || isPlainObject(value);

@@ -9,7 +9,10 @@ export interface NodeView<TContext = unknown> {
   readonly actor: Address;
   /** Its role in the specification, for example `acceptor`. */
   readonly role: string;
-  /** Whether the actor is running. An actor that is down keeps only its durable fields; `context` is the one with which it would restart. */
+  /**
+   * Whether the actor is running.
+   * An actor that is down keeps only its durable fields; `context` is the one with which it would restart.
+   */
   readonly up: boolean;
   readonly value: StateValue;
   readonly context: TContext;
@@ -67,12 +70,13 @@ interface PropertyBase {
 }
 
 /**
- * A predicate over all actors of a cluster and its network. Hosts always pass one `network`; it is a rest parameter, so that a test can call
- * `holds(nodes)`.
+ * A predicate over all actors of a cluster and its network.
+ * Hosts always pass one `network`; it is a rest parameter, so that a test can call `holds(nodes)`.
  */
 export interface StateProperty<TContext = unknown> extends PropertyBase {
   /**
-   * `always`: holds in every state. `sometimes`: holds in some reachable state. `eventually`: holds at some point of every fair path.
+   * `always`: holds in every state. `sometimes`: holds in some reachable state.
+   * `eventually`: holds at some point of every fair path.
    * `leadsTo`: on every fair path, holds in or after each state in which `when` is true; `when ~> holds` in TLA+.
    * `deadlock`: holds in every state that only a fault can change, so it describes the states in which a run may end.
    */
@@ -98,8 +102,9 @@ export interface StepProperty<TContext = unknown> extends PropertyBase {
 
 /**
  * A property that a protocol guarantees. It receives the actors in the order of the configuration's members.
- * @privateRemarks The last member makes `toLocaleString`, which every object inherits, a discriminant. TypeScript then takes a literal without
- * `kind` for a step property, and infers the parameters in `{ ...property, holds: (before, after) => … }`.
+ * @privateRemarks The last member makes `toLocaleString`, which every object inherits, a discriminant. TypeScript then
+ * takes a literal without `kind` for a step property, and infers the parameters in
+ * `{ ...property, holds: (before, after) => … }`.
  */
 export type Property<TContext = unknown> =
   | StateProperty<TContext>

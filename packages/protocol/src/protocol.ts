@@ -31,17 +31,20 @@ export interface Protocol<TMachine extends AnyStateMachine = AnyStateMachine, TC
   readonly machine: TMachine;
   /** Validators by message type, for every message that the machine receives from other actors. */
   readonly messages: Readonly<Record<string, StandardSchemaV1>>;
-  /** Context fields that survive a crash. The host writes them before it sends a step's messages, and restores them as `input.recovered`. */
+  /**
+   * Context fields that survive a crash.
+   * The host writes them before it sends a step's messages, and restores them as `input.recovered`.
+   */
   readonly durable: readonly string[];
   readonly properties: readonly Property<TContext>[];
   /** Tells a viewer how to draw the context. It is sent with the chart. */
   readonly view?: ProtocolView;
   /**
-   * The machine that a membership protocol runs for each other member. A viewer draws it, and marks the state whose key is the status in the
-   * last `memberChanged`. A member without such an event is in the initial state.
+   * The machine that a membership protocol runs for each other member. A viewer draws it, and marks the state whose key
+   * is the status in the last `memberChanged`. A member without such an event is in the initial state.
    */
   readonly memberMachine?: AnyStateMachine;
-  /** Names of the fields that no trace shows, at any depth of messages, events, input and context. Absent if there are none. */
+  /** Names of fields that no trace shows, at any depth of messages, events, input and context. Absent if none. */
   readonly secrets?: readonly string[];
   /** The fields that the host adds to each event, besides `at`. */
   readonly needs?: readonly (keyof HostValues)[];
@@ -58,7 +61,10 @@ export interface ProtocolDefinition<TMachine extends AnyStateMachine> {
   readonly properties?: readonly Property<ContextOf<TMachine>>[];
   readonly view?: ProtocolView<keyof ContextOf<TMachine> & string>;
   readonly memberMachine?: AnyStateMachine;
-  /** Names of secret fields in requests, emitted events, input and context. Fields of messages are marked in their schemas, by `secret`. */
+  /**
+   * Names of secret fields in requests, emitted events, input and context.
+   * Fields of messages are marked in their schemas, by `secret`.
+   */
   readonly secrets?: readonly string[];
   readonly needs?: readonly (keyof HostValues)[];
 }

@@ -10,7 +10,8 @@ import type {
 import * as xstate from 'xstate';
 import type { Protocol } from './protocol.ts';
 
-// Functions of earlier releases for rules and mutants, kept for existing programs. New code uses `rulesFor` and `replacing`.
+// Functions of earlier releases for rules and mutants, kept for existing programs.
+// New code uses `rulesFor` and `replacing`.
 
 type Params = ParameterizedObject['params'] | undefined;
 

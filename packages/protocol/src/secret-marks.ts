@@ -45,8 +45,9 @@ export function secretFieldsOfSchema(schema: StandardSchemaV1, what: string): re
 }
 
 /**
- * Secret fields by type of event, for all protocols of this process. The sender of a message does not know the protocol of its receiver, and
- * must hide the fields all the same. If two protocols have a type in common, a trace hides too much rather than too little.
+ * Secret fields by type of event, for all protocols of this process.
+ * The sender of a message does not know the protocol of its receiver, and must hide the fields all the same.
+ * If two protocols have a type in common, a trace hides too much rather than too little.
  */
 const byType = processWide('secretsByType', () => new Map<string, readonly string[]>());
 

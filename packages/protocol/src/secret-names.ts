@@ -64,7 +64,7 @@ export class SecretNames {
   /** Whether a key is the last part of an exemption. */
   readonly mayExempt = (key: string): boolean => this.#exemptions.some((path) => path.at(-1) === partsOf(key).at(-1));
 
-  /** Whether the field at the end of `keys` is exempt. Only whole names match, and only indexes may lie between them. */
+  /** Whether the field at the end of `keys` is exempt. Only whole names match, and only indexes may separate them. */
   exempts(keys: readonly string[]): boolean {
     if (this.#exemptions.length === 0) return false;
     const parts = keys.flatMap(partsOf).filter((part) => !/^\d+$/.test(part));

@@ -4,7 +4,7 @@ import * as xstate from 'xstate';
 import { parseAddress } from './address.ts';
 import type { Received } from './envelope.ts';
 
-/** The address to which `sendToEntity` sends. An entity's owner stores these messages, so they never reach a transport. */
+/** The address that `sendToEntity` uses. An entity's owner stores these messages, so they never reach a transport. */
 export const ENTITY_OUTBOX: Address = 'outbox@synod.entities';
 
 interface Arguments<TContext, TEvent extends EventObject> {
@@ -16,9 +16,10 @@ interface Arguments<TContext, TEvent extends EventObject> {
 type Expression<T, TContext, TEvent extends EventObject> = T | ((args: Arguments<TContext, TEvent>) => T);
 
 /**
- * An action that sends a message to another actor of the system, on this or another node: `sendToActor('stock@b', { type: 'Reserve' })`.
- * Both arguments may be functions of context and event; `({ event }) => senderOf(event)` answers. The message leaves after the step, and, with
- * `persist`, once the step is stored.
+ * An action that sends a message to another actor of the system, on this or another node:
+ * `sendToActor('stock@b', { type: 'Reserve' })`.
+ * Both arguments may be functions of context and event; `({ event }) => senderOf(event)` answers.
+ * The message leaves after the step, and, with `persist`, once the step is stored.
  */
 export function sendToActor<
   TContext extends MachineContext,

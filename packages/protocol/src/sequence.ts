@@ -12,11 +12,12 @@ const FAR = 30;
 type Node = readonly unknown[];
 
 /**
- * An immutable list for durable state such as a log. Appending, truncating, dropping the beginning and reading an item cost O(log₃₂ n),
- * and versions share their common structure. `Sequence.shared` finds where two versions diverge without reading the shared part, so a
- * host can write only the suffix that a step changed.
+ * An immutable list for durable state such as a log. Appending, truncating, dropping the beginning and reading an item
+ * cost O(log₃₂ n), and versions share their common structure. `Sequence.shared` finds where two versions diverge
+ * without reading the shared part, so a host can write only the suffix that a step changed.
  *
- * Indices start at 0. They do not shift when the beginning is dropped: the items that are kept are those from `start` to `length`.
+ * Indices start at 0. They do not shift when the beginning is dropped: the items that are kept are those from `start`
+ * to `length`.
  *
  * The structure is Bagwell's bit-partitioned trie, as in Clojure's vectors.
  */
@@ -139,8 +140,8 @@ export class Sequence<T> implements Iterable<T> {
   }
 
   /**
-   * Returns the number of leading items that `a` and `b` have in common. Items are compared by identity; those that either has dropped
-   * count as common. Costs O(log n + size of the difference) when one was derived from the other.
+   * Returns the number of leading items that `a` and `b` have in common. Items are compared by identity; those that
+   * either has dropped count as common. Costs O(log n + size of the difference) when one was derived from the other.
    */
   static shared<T>(a: Sequence<T>, b: Sequence<T>): number {
     const end = Math.min(a.length, b.length);
@@ -184,7 +185,10 @@ const slotOf = (index: number, shift: number): number =>
 
 const nextLeaf = (index: number): number => index - (index & MASK) + WIDTH;
 
-/** Returns `node` with `item` as its last item, at `index`. Nodes in `owned` were created by this append, so they may be mutated. */
+/**
+ * Returns `node` with `item` as its last item, at `index`.
+ * Nodes in `owned` were created by this append, so they may be mutated.
+ */
 function put(node: Node, shift: number, index: number, item: unknown, owned: Set<Node>): Node {
   const own = owned.has(node) ? (node as unknown[]) : [...node];
   owned.add(own);

@@ -74,7 +74,7 @@ export interface MajorityProgress {
   readonly forksAfter?: readonly string[];
   /** Whether these members are enough to make progress. */
   isMajority(members: readonly NodeView[]): boolean;
-  /** Whether the members have made progress since `before`. `operations` is the number of operations that returned since. */
+  /** Whether the members have made progress since `before`. `operations` counts the operations that returned since. */
   holds(now: readonly NodeView[], before: readonly NodeView[], operations: number): boolean;
   /**
    * Set this if the nodes outside the majority may stay up with some of their links cut. `isSteady` must then hold
@@ -85,7 +85,10 @@ export interface MajorityProgress {
     readonly forMs: number;
     isSteady(now: readonly NodeView[], before: readonly NodeView[]): boolean;
   };
-  /** Faults that the majority must tolerate for any length of time. Additional forks each have one of them, which never heals. */
+  /**
+   * Faults that the majority must tolerate for any length of time.
+   * Additional forks each have one of them, which never heals.
+   */
   readonly despite?: {
     readonly faults: readonly {
       /** Some nodes of the majority have full disks. */
@@ -108,11 +111,14 @@ export interface SimulationConfiguration extends ClusterConfiguration {
   readonly requests?: readonly (ExternalRequest & { readonly atMs: number })[];
   /** The object on which clients operate. Their history must be linearizable with respect to it. */
   readonly object?: SequentialObject;
-  /** The kinds of faults that the protocol claims to survive, such as `['delay', 'pause']`. Random schedules have no others. Default: all. */
+  /**
+   * The kinds of faults that the protocol claims to survive, such as `['delay', 'pause']`.
+   * Random schedules have no others. Default: all.
+   */
   readonly faults?: readonly string[];
   /**
-   * Set this if crashed nodes stay down. A perfect failure detector then gives this event to each other member, after the last message
-   * of the member that is down. The last running node never crashes. Default: crashed nodes restart.
+   * Set this if crashed nodes stay down. A perfect failure detector then gives this event to each other member, after
+   * the last message of the member that is down. The last running node never crashes. Default: crashed nodes restart.
    */
   crashStop?(down: Address): EventObject;
   /** Whether random `duplicate` faults include echoes: messages of any age that are delivered again. Default false. */
@@ -138,8 +144,8 @@ export interface SimulationConfiguration extends ClusterConfiguration {
    */
   readonly maxDrift?: number;
   /**
-   * A condition that must become true within `withinMs` of simulated time after all faults have healed. `healed` holds the members at
-   * that moment, and `operations` is the number of operations that returned since.
+   * A condition that must become true within `withinMs` of simulated time after all faults have healed.
+   * `healed` holds the members at that moment, and `operations` is the number of operations that returned since.
    */
   readonly progress?: {
     /** One sentence for a report, for example `every client has an operation answered`. */
@@ -161,9 +167,10 @@ export interface Simulation {
   readonly nodes: { readonly default: number; readonly min: number; readonly max: number };
   readonly clients: { readonly default: number; readonly min: number; readonly max: number };
   /**
-   * Whether each seed also draws the number of nodes and clients (up to their defaults), the speed of network and disks, and which faults
-   * are on (Groce et al., *Swarm Testing*, 2012). `configure` should then draw settings and features from the seed. `synod sim` runs such a
-   * simulation by default.
+   * Whether each seed also draws the number of nodes and clients (up to their defaults), the speed of network and
+   * disks, and which faults are on (Groce et al., *Swarm Testing*, 2012). `configure` should then draw settings and
+   * features from the seed.
+   * `synod sim` runs such a simulation by default.
    */
   readonly swarm?: boolean;
   configure(run: SimulationParameters): SimulationConfiguration;

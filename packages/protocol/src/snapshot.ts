@@ -27,7 +27,10 @@ export interface ChannelMessage {
 
 /** The option `snapshots` of `createSystem`. */
 export interface SnapshotRecipe {
-  /** The name of the actor that takes snapshots, the same on all nodes. It receives requests for snapshots, and emits their results. */
+  /**
+   * The name of the actor that takes snapshots, the same on all nodes.
+   * It receives requests for snapshots, and emits their results.
+   */
   readonly name: string;
   readonly protocol: Protocol;
   /** The nodes that take part, for systems without membership. */

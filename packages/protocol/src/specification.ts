@@ -6,14 +6,14 @@ import type { NetworkView, NodeView } from './property.ts';
 import type { Protocol } from './protocol.ts';
 import type { Simulation } from './simulation.ts';
 
-/** The roles of a protocol by name, as in the paper: `{ coordinator, participant }`. Symmetric protocols have one role. */
+/** A protocol's roles by name, as in the paper: `{ coordinator, participant }`. Symmetric protocols have one role. */
 export type Roles = Readonly<Record<string, Protocol>>;
 
 // --- For the checker ---------------------------------------------------------------------------------------------
 
 /**
- * `fifo`: messages from one actor to another arrive in order. `unordered`: they arrive in any order. `duplicating`: delivery does not
- * remove a message from the network, so each one may arrive any number of times, in any order.
+ * `fifo`: messages from one actor to another arrive in order. `unordered`: they arrive in any order. `duplicating`:
+ * delivery does not remove a message from the network, so each one may arrive any number of times, in any order.
  */
 export type NetworkOrder = 'fifo' | 'unordered' | 'duplicating';
 
@@ -49,24 +49,33 @@ export interface CheckConfiguration extends ClusterConfiguration {
     /** Whether any number of messages may be lost. */
     readonly lossy?: boolean;
     /**
-     * For a lossy network: the maximum number of messages in flight to one member. Further messages, and copies of one in flight, are
-     * lost at once. This keeps the search finite when a protocol sends heartbeats.
+     * For a lossy network: the maximum number of messages in flight to one member. Further messages, and copies of one
+     * in flight, are lost at once. This keeps the search finite when a protocol sends heartbeats.
      */
     readonly capacity?: number;
     /**
-     * For an unordered network with a `capacity`: lose a message only when its place is needed. The search then has fewer
-     * states and the same verdicts, but a counterexample may have more losses than the shortest one. Default false.
+     * For an unordered network with a `capacity`: lose a message only when its place is needed. The search then has
+     * fewer states and the same verdicts, but a counterexample may have more losses than the shortest one. Default
+     * false.
      */
     readonly lazyLoss?: boolean;
   };
   readonly faults?: CheckFaults;
-  /** Bounds the search, for example by term, ballot or log length: states outside are checked, but their successors are not explored. */
+  /**
+   * Bounds the search, for example by term, ballot or log length: states outside are checked,
+   * but their successors are not explored.
+   */
   readonly within?: (nodes: readonly NodeView[], ...network: NetworkView[]) => boolean;
-  /** Bounds the search like `within`: a state is outside if more messages than this are in flight to one member. No message is lost by it. */
+  /**
+   * Bounds the search like `within`: a state is outside if more messages than this are in flight to one member.
+   * No message is lost by it.
+   */
   readonly maxInFlight?: number;
   /**
-   * An assumption about synchrony: whether this timer may fire in this state. Default: any timer that is set may fire at any time.
-   * `id` is XState's: `xstate.after.voteTimeout.…` for `after`, else the id of the delayed raise. Called in every state, so keep it cheap.
+   * An assumption about synchrony: whether this timer may fire in this state.
+   * Default: any timer that is set may fire at any time.
+   * `id` is XState's: `xstate.after.voteTimeout.…` for `after`, else the id of the delayed raise.
+   * Called in every state, so keep it cheap.
    */
   readonly timerMayFire?: (
     timer: { readonly actor: Address; readonly id: string },
@@ -79,20 +88,25 @@ export interface CheckConfiguration extends ClusterConfiguration {
    */
   readonly requestMayCome?: (request: ExternalRequest, nodes: readonly NodeView[], network: NetworkView) => boolean;
   /**
-   * Whether the actor will ignore this message in every future state, even after a crash and restart: for example, a message of a past
-   * term. The checker removes such messages at once (partial-order reduction), and verifies the claim on every step that it executes.
+   * Whether the actor will ignore this message in every future state, even after a crash and restart: for example, a
+   * message of a past term. The checker removes such messages at once (partial-order reduction), and verifies the claim
+   * on every step that it executes.
    */
   readonly stale?: (actor: NodeView, message: Message, from: Address) => boolean;
   /**
-   * Context fields that affect nothing but the delays of timers, such as the random generator and the delays drawn from it. States that
-   * differ only in these fields count as one.
+   * Context fields that affect nothing but the delays of timers, such as the random generator and the delays drawn from
+   * it. States that differ only in these fields count as one.
    */
   readonly ignored?: readonly string[];
-  /** `nodes`: nodes that are interchangeable. `sets`: fields of contexts and messages whose lists, Sets, Maps or keys hold such nodes in an order without meaning. */
+  /**
+   * `nodes`: nodes that are interchangeable. `sets`: fields of contexts and messages whose lists, Sets,
+   * Maps or keys hold such nodes in an order without meaning.
+   */
   readonly symmetry?: { readonly nodes: readonly string[]; readonly sets?: readonly string[] };
   /**
-   * Fields of contexts and messages whose numbers are only compared with each other, such as ballots. States whose numbers have the same
-   * order count as one; 0 stays 0. This keeps the search finite when ballots grow without bound, and lets it find livelocks as cycles.
+   * Fields of contexts and messages whose numbers are only compared with each other, such as ballots.
+   * States whose numbers have the same order count as one; 0 stays 0.
+   * This keeps the search finite when ballots grow without bound, and lets it find livelocks as cycles.
    */
   readonly ordered?: readonly string[];
 }
@@ -132,13 +146,16 @@ export interface Mutant {
   /** Origin of the mistake: paper and section, or a real bug. */
   readonly source: string;
   readonly role: string;
-  /** Returns the role with the mistake. Derive it with `machine.provide(…)` or another list of durable fields; do not copy the machine. */
+  /**
+   * Returns the role with the mistake.
+   * Derive it with `machine.provide(…)` or another list of durable fields; do not copy the machine.
+   */
   mutate(protocol: Protocol): Protocol;
-  /** Names of the properties that the mutant may violate. A failed assertion in the machine also counts as detection. */
+  /** Names of properties that the mutant may violate. A failed assertion in the machine also counts as detection. */
   readonly violates: readonly string[];
   /** The model and its size in which the checker detects the mutant. The checker skips mutants without it. */
   readonly check?: { readonly model: string; readonly nodes?: number };
-  /** The simulation in which the simulator detects the mutant, with the faults it needs and the number of seeds to try. */
+  /** The simulation that detects the mutant, with the faults it needs and the number of seeds to try. */
   readonly simulate?: {
     readonly simulation: string;
     readonly nodes?: number;
@@ -150,7 +167,10 @@ export interface Mutant {
 
 // --- Cases --------------------------------------------------------------------------------------------------------
 
-/** Inputs and events for generated tests that no model or simulation covers, such as a cluster of one node or a timer of one day. */
+/**
+ * Inputs and events for generated tests that no model or simulation covers,
+ * such as a cluster of one node or a timer of one day.
+ */
 export interface Cases {
   /** Complete inputs, with `self` and `seed`. */
   readonly inputs?: readonly Readonly<Record<string, unknown>>[];

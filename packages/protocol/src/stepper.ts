@@ -5,7 +5,10 @@ import { type DurableChange, type DurableState, durableChanges } from './durable
 import { redactError } from './hide-secrets.ts';
 import type { HostInput, Protocol } from './protocol.ts';
 
-/** An output of an actor: a message to one receiver, or an event emitted to its embedder. `early`: the message does not wait for the disk. */
+/**
+ * An output of an actor: a message to one receiver, or an event emitted to its embedder.
+ * `early`: the message does not wait for the disk.
+ */
 export type ActorOutput =
   | { readonly kind: 'send'; readonly to: Address; readonly message: Message; readonly early?: true }
   | { readonly kind: 'emit'; readonly event: EventObject };
@@ -16,7 +19,8 @@ export const isSentBeforeDurable = (output: ActorOutput): boolean => output.kind
 export type TimerEffect = Extract<Effect, { readonly kind: 'setTimer' | 'cancelTimer' }>;
 
 /**
- * The result of one event. A host sets the timers, releases the early outputs, makes `changes` durable, and only then releases the other outputs.
+ * The result of one event. A host sets the timers, releases the early outputs, makes `changes` durable, and only then
+ * releases the other outputs.
  */
 export interface HostStep {
   readonly snapshot: AnyMachineSnapshot;
@@ -31,7 +35,10 @@ type Fields = Readonly<Record<string, unknown>>;
 
 const NONE: readonly never[] = [];
 
-/** Executes the steps of a protocol's actors. All hosts use it; each host supplies time, disk and network, real or simulated. */
+/**
+ * Executes the steps of a protocol's actors.
+ * All hosts use it; each host supplies time, disk and network, real or simulated.
+ */
 export class Stepper {
   readonly protocol: Protocol;
   readonly #engine: Engine;

@@ -7,11 +7,11 @@ import type { EventObject } from 'xstate';
  */
 export interface HostValues {
   /**
-   * 256 random bits as 64 hexadecimal digits, for keys and nonces. They are secret. The runtime draws them for each event from the system's
-   * secure generator; simulator and checker compute them.
+   * 256 random bits as 64 hexadecimal digits, for keys and nonces. They are secret.
+   * The runtime draws them for each event from the system's secure generator; simulator and checker compute them.
    */
   readonly entropy: string;
-  /** The host's time of day, in milliseconds since 1970. Unlike `at`, it can be compared between nodes, and it may jump. */
+  /** The host's time of day, in milliseconds since 1970. Unlike `at`, it is comparable between nodes, and may jump. */
   readonly wall: number;
 }
 

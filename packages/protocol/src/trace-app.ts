@@ -29,7 +29,10 @@ export interface MachineExport {
   readonly file: string;
   /** The name of the export, or `default`. Absent if the module does not export the machine. */
   readonly name?: string;
-  /** The implementations that affect the state and that the app replaced with `machine.provide`, such as `guards.canPay`. */
+  /**
+   * The implementations that affect the state and that the app replaced with `machine.provide`,
+   * such as `guards.canPay`.
+   */
   readonly provided?: readonly string[];
   /** The app's files that drew a random value or read the clock while they loaded, before the machine was created. */
   readonly drawingFiles?: readonly string[];

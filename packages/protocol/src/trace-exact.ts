@@ -3,8 +3,9 @@ import { withoutCredentials } from './credentials-in-text.ts';
 import { Sequence } from './sequence.ts';
 
 /**
- * Describes a value that JSON cannot represent: its path in the record, its kind, and the details needed to restore it, for example
- * `[["context", "log"], "Sequence"]`. Values of kind `opaque` cannot be restored; the detail says what the value was.
+ * Describes a value that JSON cannot represent: its path in the record, its kind, and the details needed to restore it,
+ * for example `[["context", "log"], "Sequence"]`. Values of kind `opaque` cannot be restored; the detail says what the
+ * value was.
  */
 export type TypeNote = readonly [path: readonly (string | number)[], kind: TypeKind, detail?: unknown];
 

@@ -10,7 +10,10 @@ const chance = v.pipe(v.number(), v.minValue(0), v.maxValue(1));
 const faultSchema = v.variant('kind', [
   v.object({
     kind: v.literal('partition'),
-    /** Nodes in different groups cannot reach each other. A single group is cut off from all other nodes. A node in no group reaches all nodes. */
+    /**
+     * Nodes in different groups cannot reach each other. A single group is cut off from all other nodes.
+     * A node in no group reaches all nodes.
+     */
     groups: v.optional(v.pipe(v.array(names), v.readonly())),
     /** Each of these nodes reaches only its two neighbours in this ring. */
     ring: v.optional(names),
@@ -54,7 +57,10 @@ export const faultEventSchema = v.object({
   /** The same in all records of one fault. A fault that begins replaces an active one with the same id. */
   id: v.string(),
   fault: faultSchema,
-  /** Who injected the fault: a person, the schedule of a simulation, the checker within a model's limits, or a test or other program. */
+  /**
+   * Who injected the fault: a person, the schedule of a simulation, the checker within a model's limits,
+   * or a test or other program.
+   */
   by: v.picklist(['person', 'schedule', 'model', 'test']),
   /**
    * The tool in which a person requested the fault, for example `the inspector`. The nodes record whether and how it
@@ -84,7 +90,10 @@ function placeOf(fault: TraceFault): string {
   return 'nodes' in fault ? `${fault.kind} ${listOf(fault.nodes)}` : fault.kind;
 }
 
-/** Builds the record that a fault begins. It replaces one of the same kind; a fault without effect (`chance: 0`) only ends that one. */
+/**
+ * Builds the record that a fault begins.
+ * It replaces one of the same kind; a fault without effect (`chance: 0`) only ends that one.
+ */
 export const faultBegins = (fault: TraceFault, source: FaultSource): FaultEvent => ({
   type: 'fault',
   phase: isNone(fault) ? 'end' : 'begin',

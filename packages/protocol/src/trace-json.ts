@@ -18,12 +18,15 @@ export const traceHeader = (about: Readonly<Record<string, unknown>> = {}): Trac
   about,
 });
 
-/** Fields that limits do not shorten, because readers need them complete. The engine bounds `guards`, and the host `inDoubt`. */
+/**
+ * Fields that limits do not shorten, because readers need them complete.
+ * The engine bounds `guards`, and the host `inDoubt`.
+ */
 const WHOLE = new Set(['chart', 'clock', 'draws', 'fault', 'guards', 'hidden', 'inDoubt', 'state']);
 
 /**
- * Encodes a record as one line of JSON, without the line break. `limits` do not apply to charts, clocks, faults, guards and states. The machine's
- * input is omitted, because only a recording needs it.
+ * Encodes a record as one line of JSON, without the line break. `limits` do not apply to charts, clocks, faults, guards
+ * and states. The machine's input is omitted, because only a recording needs it.
  */
 export function encodeTrace(record: TraceRecord | TraceHeader, limits: TraceLimits = {}): string {
   checkOptions('encodeTrace', limits, 'characters depth items values');
@@ -46,9 +49,9 @@ const EXACT: Readonly<Partial<Record<TraceRecord['type'], readonly string[]>>> =
 };
 
 /**
- * Encodes a record as one line of JSON from which the run can be validated. The inputs of machines are complete, and `types` describes what
- * JSON cannot represent. The changes of a step are only compared, so the limits `changed` apply to them; otherwise every step would
- * write a growing log again.
+ * Encodes a record as one line of JSON from which the run can be validated. The inputs of machines are complete, and
+ * `types` describes what JSON cannot represent. The changes of a step are only compared, so the limits `changed` apply
+ * to them; otherwise every step would write a growing log again.
  */
 export function encodeRecording(record: TraceRecord, changed: TraceLimits = VIEWER_LIMITS): string {
   checkOptions('encodeRecording', changed, 'characters depth items values');

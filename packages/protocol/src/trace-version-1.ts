@@ -9,15 +9,15 @@ import {
   type TraceFault,
 } from './trace-fault.ts';
 
-// Version 1 of the trace format recorded faults as text: notes with the codes `FAULT`, `FAULT_OVER` and `CONTROL`, and two notes without a
-// code in counterexamples. Only this file reads them.
+// Version 1 of the trace format recorded faults as text: notes with the codes `FAULT`, `FAULT_OVER` and `CONTROL`, and
+// two notes without a code in counterexamples. Only this file reads them.
 
 type Note = Extract<TraceRecord, { type: 'note' }>;
 type Fields = Readonly<Record<string, unknown>>;
 
 /**
- * Returns a function that converts the records of one trace, in order: it turns version 1's notes about faults into fault records, and
- * returns all other records unchanged.
+ * Returns a function that converts the records of one trace, in order: it turns version 1's notes about faults into
+ * fault records, and returns all other records unchanged.
  */
 export function faultsOfNotes(): (record: TraceRecord) => TraceRecord {
   const schedule = new Schedule();
@@ -139,7 +139,10 @@ class Schedule {
     return eventFor(planned, 'begin');
   }
 
-  /** Parses `partition is over`. Chooses the fault whose end another node just noted, else the one whose planned end has passed, else the first. */
+  /**
+   * Parses `partition is over`.
+   * Chooses the fault whose end another node just noted, else the one whose planned end has passed, else the first.
+   */
   over({ at, node, text }: Note): FaultEvent | undefined {
     const open = this.#planned.filter(({ kind, ended }) => text === `${kind} is over` && !ended.has(node));
     const found =

@@ -16,7 +16,10 @@ import type {
 import type { FaultEvent } from './trace-fault.ts';
 import type { InDoubtReport } from './trace-in-doubt.ts';
 
-/** The version of the trace format that is written. Version 1, which recorded faults as notes, can still be read (`faultsOfNotes`). */
+/**
+ * The version of the trace format that is written.
+ * Version 1, which recorded faults as notes, can still be read (`faultsOfNotes`).
+ */
 export const TRACE_VERSION = 2;
 
 /** The first line of a trace file or stream. */
@@ -46,8 +49,9 @@ export interface TraceBase {
 /** An event of a trace, without the common fields of records. */
 export type TraceEvent =
   /**
-   * An actor started. `recovered`: with durable state from before a restart. `input`: the input of its machine; absent when the actor
-   * started before the trace, which then shows its current state. `parent`: the actor that spawned it, if known.
+   * An actor started. `recovered`: with durable state from before a restart. `input`: the input of its machine; absent
+   * when the actor started before the trace, which then shows its current state. `parent`: the actor that spawned it,
+   * if known.
    */
   | {
       readonly type: 'spawn';
@@ -104,10 +108,12 @@ export type TraceEvent =
       readonly draws?: RecordedDraws;
     }
   /**
-   * The step that an event caused. `transitions` is empty when the chart ignored the event. `changed` holds the changed context fields.
-   * `guards`: the guards that were evaluated, if the host collects them; they are informational and not validated. `actions`: names of the
-   * executed actions, if the host reports them. `inferred`: the host did not report the transitions; they were derived from the states
-   * before and after. A host that reports microsteps writes one record for each.
+   * The step that an event caused. `transitions` is empty when the chart ignored the event.
+   * `changed` holds the changed context fields.
+   * `guards`: the guards that were evaluated, if the host collects them; they are informational and not validated.
+   * `actions`: names of the executed actions, if the host reports them. `inferred`: the host did not report the
+   * transitions; they were derived from the states before and after. A host that reports microsteps writes one record
+   * for each.
    */
   | {
       readonly type: 'transition';
@@ -116,7 +122,10 @@ export type TraceEvent =
       readonly state: StateValue;
       readonly transitions: readonly TransitionRef[];
       readonly changed: Readonly<Record<string, unknown>>;
-      /** In an app: the fields of `changed` that were mutated since the actor's previous step, by this step or by other code. */
+      /**
+       * In an app: the fields of `changed` that were mutated since the actor's previous step,
+       * by this step or by other code.
+       */
       readonly inPlace?: readonly string[];
       readonly guards?: readonly TracedGuard[];
       readonly actions?: readonly string[];
@@ -167,7 +176,10 @@ export type TraceEvent =
     }
   | { readonly type: 'timer.fired'; readonly actor: Address; readonly id: string }
   | { readonly type: 'timer.cancelled'; readonly actor: Address; readonly id: string }
-  /** Durable fields were written to stable storage. `from` and `count`: the written suffix of a sequence. `start`: it dropped the items before this index. */
+  /**
+   * Durable fields were written to stable storage. `from` and `count`: the written suffix of a sequence.
+   * `start`: it dropped the items before this index.
+   */
   | {
       readonly type: 'durable';
       readonly actor: Address;
@@ -180,7 +192,9 @@ export type TraceEvent =
     }
   /** An actor emitted an event to its embedder. */
   | { readonly type: 'emit'; readonly actor: Address; readonly event: EventObject }
-  /** An actor crashed; without `actor`, the whole node. Only apps report `error`, `thrownAt` and the step's `guards`. */
+  /**
+   * An actor crashed; without `actor`, the whole node. Only apps report `error`, `thrownAt` and the step's `guards`.
+   */
   | {
       readonly type: 'crash';
       readonly actor?: Address;

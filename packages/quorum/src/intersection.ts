@@ -12,7 +12,8 @@ export interface ReadWrite {
 export type DisjointQuorums = readonly [a: readonly Node[], b: readonly Node[]];
 
 /**
- * Finds two quorums that do not intersect: the first such pair in the order of `quorumsOf`, or undefined when there is none.
+ * Finds two quorums that do not intersect: the first such pair in the order of `quorumsOf`, or undefined when there is
+ * none.
  * @throws QuorumError `QUORUM_TOO_LARGE` when the answer requires listing all quorums of more than 20 members.
  */
 export function disjointQuorums(a: QuorumSystem, b: QuorumSystem): DisjointQuorums | undefined {
@@ -35,8 +36,8 @@ export function intersects(a: QuorumSystem, b: QuorumSystem): boolean {
 }
 
 /**
- * Combines read and write quorums, after checking that every read quorum intersects every write quorum. For mutual exclusion or votes, where
- * the quorums of one system must intersect each other, pass it for both.
+ * Combines read and write quorums, after checking that every read quorum intersects every write quorum.
+ * For mutual exclusion or votes, where the quorums of one system must intersect each other, pass it for both.
  * @throws QuorumError `QUORUM_DISJOINT`, with two disjoint quorums in `details`. Also throws as `disjointQuorums` does.
  */
 export function readWrite(read: QuorumSystem, write: QuorumSystem): ReadWrite {

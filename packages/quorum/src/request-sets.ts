@@ -2,8 +2,8 @@ import { crossOf } from './quorum.ts';
 import { type Node, squareGrid } from './system.ts';
 
 /**
- * Perfect difference sets (Singer 1938), by the number of members n = K(K − 1) + 1: each number from 1 to n − 1 is the difference of exactly one
- * pair, modulo n. Shifted n times, a set gives the lines of a finite projective plane.
+ * Perfect difference sets (Singer 1938), by the number of members n = K(K − 1) + 1: each number from 1 to n − 1 is the
+ * difference of exactly one pair, modulo n. Shifted n times, a set gives the lines of a finite projective plane.
  */
 const DIFFERENCES: ReadonlyMap<number, readonly number[]> = new Map(
   [

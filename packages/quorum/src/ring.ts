@@ -2,7 +2,8 @@ import { QuorumError } from './error.ts';
 import { murmur3 } from './murmur.ts';
 import type { Node } from './system.ts';
 
-// Consistent hashing (Karger et al. 1997). These functions decide where users' data is stored, so no version may change their results.
+// Consistent hashing (Karger et al. 1997).
+// These functions decide where users' data is stored, so no version may change their results.
 
 /** A ring of consistent hashing. It is plain data, and must not be changed after its first use. */
 export interface HashRing {
@@ -118,7 +119,10 @@ export function ownerOf(ring: HashRing, key: string): Node {
   return owners[firstAfter(positions, key)] as Node;
 }
 
-/** The first `count` distinct nodes clockwise from a key, the owner first: Dynamo's preference list. A smaller ring returns all its nodes. */
+/**
+ * The first `count` distinct nodes clockwise from a key, the owner first: Dynamo's preference list.
+ * A smaller ring returns all its nodes.
+ */
 export function replicasOf(ring: HashRing, key: string, count: number): Node[] {
   if (!Number.isInteger(count) || count < 1)
     throw invalid(`The number of replicas is ${count}; give a whole number of at least 1.`);

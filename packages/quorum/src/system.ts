@@ -19,8 +19,9 @@ export interface Weighted {
 }
 
 /**
- * Quorums from a grid. `cross`: a full row and a full column, as in Maekawa, *A √N Algorithm for Mutual Exclusion in Decentralized
- * Systems* (1985). Every `row` intersects every `column`, so reads by row and writes by column need no majority.
+ * Quorums from a grid. `cross`: a full row and a full column, as in Maekawa, *A √N Algorithm for Mutual Exclusion in
+ * Decentralized Systems* (1985). Every `row` intersects every `column`, so reads by row and writes by column need no
+ * majority.
  */
 export interface Grid {
   readonly kind: 'grid';
@@ -29,13 +30,19 @@ export interface Grid {
   readonly take: 'cross' | 'row' | 'column';
 }
 
-/** Requires a quorum in each of several systems. Ongaro and Ousterhout, *In Search of an Understandable Consensus Algorithm* (2014) §6. */
+/**
+ * Requires a quorum in each of several systems.
+ * Ongaro and Ousterhout, *In Search of an Understandable Consensus Algorithm* (2014) §6.
+ */
 export interface Joint {
   readonly kind: 'joint';
   readonly systems: readonly QuorumSystem[];
 }
 
-/** Defines which sets of nodes are quorums. Every superset of a quorum is a quorum. It is plain data that can be sent and stored. */
+/**
+ * Defines which sets of nodes are quorums. Every superset of a quorum is a quorum.
+ * It is plain data that can be sent and stored.
+ */
 export type QuorumSystem = Majority | Weighted | Grid | Joint;
 
 /**
@@ -53,7 +60,8 @@ export const weighted = (votes: Readonly<Record<Node, number>>, need: number): W
 
 /**
  * Any `count` members, as in R or W of N.
- * @throws QuorumError `QUORUM_INVALID` when `count` is not from 1 to the number of members, or the list contains a member twice.
+ * @throws QuorumError `QUORUM_INVALID` when `count` is not from 1 to the number of members, or the list contains a
+ * member twice.
  */
 export const anyOf = (members: readonly Node[], count: number): Weighted => {
   unique(members);

@@ -18,15 +18,15 @@ interface AttemptDeps {
   readonly elected$: Observable<Address>;
 }
 
-/** The copies of one request to a leader. The reply to any copy answers the request, even after later copies were sent. */
+/** The copies of one request to a leader. The reply to any copy answers it, even after later copies were sent. */
 export class RequestAttempts<R extends LeaderReply> {
   /** The first reply from a leader. */
   reply: R | undefined;
   /** The last error. */
   cause: unknown;
   /**
-   * How many copies may have reached the log. Those answered with NOT_LEADER count too: a leader that steps down sends it for requests that are
-   * in its log and may still commit.
+   * How many copies may have reached the log. Those answered with NOT_LEADER count too: a leader that steps down sends
+   * it for requests that are in its log and may still commit.
    */
   sent = 0;
   readonly #parts: AttemptDeps;
@@ -54,7 +54,10 @@ export class RequestAttempts<R extends LeaderReply> {
     return this.#deadline - this.#parts.clock.now();
   }
 
-  /** Sends a copy, and waits `patienceMs` for a reply. Waits longer while the copy is on its way, because the next would only queue behind it. */
+  /**
+   * Sends a copy, and waits `patienceMs` for a reply.
+   * Waits longer while the copy is on its way, because the next would only queue behind it.
+   */
   send(to: Address, leader: Address, patienceMs: number): Promise<AttemptOutcome<R>> {
     const { system, clock, elected$ } = this.#parts;
     const delivery = new RequestDelivery();

@@ -9,7 +9,8 @@ import type { RequestErrors } from './errors.ts';
 import { type ChangeCheck, type MemberChange, POLL_MS, type ServerChange } from './members.ts';
 import type { RequestDeadline } from './requests.ts';
 
-// The checks before a change of members. Their questions are Raft messages without an effect, which nodes of earlier releases answer too.
+// The checks before a change of members.
+// Their questions are Raft messages without an effect, which nodes of earlier releases answer too.
 
 type PreVoteReply = Extract<RaftMessage, { type: 'PreVoteReply' }>;
 
@@ -94,7 +95,7 @@ const votersOf = ({ replica }: CheckDeps) => replica.context.configurations.at(-
 const removesVoter = (parts: CheckDeps, { remove }: ServerChange): boolean =>
   remove.some((server) => server in votersOf(parts));
 
-/** Commits an entry without an effect before a voter is removed. A voter whose disk takes no writes then falls behind. */
+/** Commits a no-op entry before a voter is removed. A voter whose disk takes no writes then falls behind. */
 export async function commitEntry(parts: CheckDeps, change: ServerChange, limit: RequestDeadline): Promise<void> {
   if (removesVoter(parts, change)) await parts.replica.openSession({ timeoutMs: leftMs(parts, limit) });
 }
@@ -113,7 +114,7 @@ async function isFit(
   return (await ask<ReadReply>(parts, server, ASK_READ, limit, isNeedless)).status === 'OK';
 }
 
-/** Waits for a majority of the voters after a removal. Without it, the cluster could neither finish nor undo the change. */
+/** Waits for a voter majority after a removal. Without it, the cluster could neither finish nor undo the change. */
 export async function checkRemainingVoters(
   parts: CheckDeps,
   { add, remove }: ServerChange,

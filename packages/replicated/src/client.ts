@@ -94,8 +94,8 @@ export class RaftGroupClient<State, Command, Response> {
   }
 
   /**
-   * Executes `command` and returns its answer. The local replica answers a read once it has applied all commands that were acknowledged before
-   * the call. If there is no local replica, or it lags, the leader answers.
+   * Executes `command` and returns its answer. The local replica answers a read once it has applied all commands that
+   * were acknowledged before the call. If there is no local replica, or it lags, the leader answers.
    */
   async execute(command: Command, options: CommandOptions & Pick<RequestDeadline, 'signal'> = {}): Promise<Response> {
     const { session, signal } = options;
@@ -118,7 +118,7 @@ export class RaftGroupClient<State, Command, Response> {
     )[1] as Response;
   }
 
-  /** Rejects another owner's session as if it did not exist. Owners never change, so the local replica is enough to check this. */
+  /** Rejects another owner's session as nonexistent. Owners never change, so the local replica can check this. */
   async #checkOwner({ clientId, owner }: Session, timeoutMs: number): Promise<void> {
     const known = () => this.#group.copy()?.replicated.sessions.get(clientId);
     if (!known()) await this.catchUp({ timeoutMs });

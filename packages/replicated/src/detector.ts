@@ -15,9 +15,10 @@ const LEAST_DEVIATION = 0.2;
 const WINDOW = 100;
 
 /**
- * A follower's φ failure detector. It uses the leader's AppendEntries as heartbeats, so it sends no messages and works alongside nodes without
- * a detector. A busy leader sends too many for the φ statechart to process cheaply, and may become idle at any moment. A sample is therefore
- * the longest silence within a heartbeat interval, and at least that interval.
+ * A follower's φ failure detector. It uses the leader's AppendEntries as heartbeats, so it sends no messages and works
+ * alongside nodes without a detector. A busy leader sends too many for the φ statechart to process cheaply, and may
+ * become idle at any moment.
+ * A sample is therefore the longest silence within a heartbeat interval, and at least that interval.
  */
 class Detector {
   readonly #actor: RaftActor;

@@ -9,7 +9,7 @@ import {
 import type { RaftContext } from '@synod/machines/raft';
 import { type Address, nodeOf } from '@synod/protocol';
 
-/** A mistake of an operator, which the profiles of a replica's peers show. `nodes` are the other nodes that it concerns. */
+/** An operator's mistake, which the profiles of a replica's peers show. `nodes` are the other nodes concerned. */
 export interface GroupFinding {
   readonly kind: /** The node has the data of another group. */
     | 'other group'
@@ -26,7 +26,7 @@ export interface GroupFinding {
   readonly nodes: readonly [string, ...string[]];
 }
 
-/** How long an empty replica waits for the log of an existing group before its requests fail at once, in milliseconds. */
+/** How long an empty replica waits for an existing group's log before its requests fail at once, in milliseconds. */
 export const JOINING_MS = 10_000;
 
 /** The finding about a server whose profile is that of another group. */
@@ -38,7 +38,10 @@ export function foreignFinding({ group }: RaftContext, server: Address): GroupFi
 
 type Voters = RaftContext['configurations'][number]['voters'];
 
-/** The voters that run with another disk than the recorded one. A profile may be older than the record, unless `hasAsked`. */
+/**
+ * The voters that run with another disk than the recorded one.
+ * A profile may be older than the record, unless `hasAsked`.
+ */
 function votersWithOtherDisks(context: RaftContext, voters: Voters, hasAsked: boolean): string[] {
   const { self, leader, shown, configurations, group } = context;
   const diskOf = (voter: Address) =>
@@ -49,7 +52,7 @@ function votersWithOtherDisks(context: RaftContext, voters: Voters, hasAsked: bo
   return (Object.keys(voters) as Address[]).filter((voter) => isLost(voter)).map(nodeOf);
 }
 
-/** Returns why a replica must not serve, or cannot without an operator. `leaderlessMs`: how long it has had no leader. */
+/** Why a replica must not serve, or cannot without an operator. `leaderlessMs`: how long it has had no leader. */
 export function findingOf(context: RaftContext, leaderlessMs: number): GroupFinding | undefined {
   const { self, group, configurations, settings } = context;
   if (group?.hasOtherData) return { kind: 'other data', nodes: [nodeOf(self)] };

@@ -4,8 +4,8 @@ import { isPlain } from '@synod/protocol/internal';
 const MAX_DEPTH = 200;
 
 /**
- * Deep-freezes states and checks that a snapshot can store them. A state that is mutated or holds a class instance would make replicas diverge
- * silently. Objects shared with earlier states are visited only once.
+ * Deep-freezes states and checks that a snapshot can store them. A state that is mutated or holds a class instance
+ * would make replicas diverge silently. Objects shared with earlier states are visited only once.
  */
 export class StateFreezer {
   readonly #frozen = new WeakSet<object>();

@@ -66,14 +66,17 @@ export class LeaderClient {
     return this.#parts.known() !== null;
   }
 
-  /** Records in OpenTelemetry that the calling request waits for `part`: a command, or a message that it shares with others. */
+  /**
+   * Records in OpenTelemetry that the calling request waits for `part`: a command,
+   * or a message that it shares with others.
+   */
   join(part: unknown): void {
     this.#parts.system.instruments.spans?.join(part);
   }
 
   /**
-   * Sends `message` to the leader and retries until it is answered or the clock reaches `deadline`. The message must be idempotent or carry a
-   * session's sequence number.
+   * Sends `message` to the leader and retries until it is answered or the clock reaches `deadline`.
+   * The message must be idempotent or carry a session's sequence number.
    */
   async request<R extends LeaderReply>(
     message: Message,
@@ -107,7 +110,8 @@ export class LeaderClient {
   }
 
   /**
-   * Sends `message` to the leader once, if one is known. Each of `signals` withdraws it. `sent`: how many copies may have reached the log.
+   * Sends `message` to the leader once, if one is known. Each of `signals` withdraws it.
+   * `sent`: how many copies may have reached the log.
    */
   async tryOnce<R extends LeaderReply>(
     message: Message,
@@ -123,7 +127,10 @@ export class LeaderClient {
     return { reply: attempts.reply, sent: attempts.sent };
   }
 
-  /** The time until a request is sent again. It grows with the unanswered commands, which the leader has to replicate first. */
+  /**
+   * The time until a request is sent again.
+   * It grows with the unanswered commands, which the leader has to replicate first.
+   */
   get #patienceMs(): number {
     return this.#parts.attemptTimeoutMs + Math.floor(this.#bytes / BYTES_PER_MS);
   }

@@ -17,7 +17,10 @@ export interface Members {
 
 type Configuration = RaftContext['configurations'][number];
 
-/** Tracks the members in a Raft actor's context. A change shows only once it is committed; until then the old voters are needed. */
+/**
+ * Tracks the members in a Raft actor's context.
+ * A change shows only once it is committed; until then the old voters are needed.
+ */
 export function trackMembers(contexts$: Observable<RaftContext>): BehaviorSubject<Members> {
   const members$ = new BehaviorSubject<Members>({ voters: [], learners: [] });
   let known: Configuration | undefined;
@@ -42,7 +45,10 @@ function membersOf({ voters, oldVoters = voters, learners }: Configuration): Mem
   return { voters: voting, learners: names({ ...voters, ...learners }).filter((node) => !voting.includes(node)) };
 }
 
-/** Whether a server has left its cluster. One that joins has either no configuration yet, or a leader that sends it the newer ones. */
+/**
+ * Whether a server has left its cluster.
+ * One that joins has either no configuration yet, or a leader that sends it the newer ones.
+ */
 export function isRemoved({ self, leader, configurations }: RaftContext): boolean {
   const { index, voters, oldVoters, learners } = configurations.at(-1) as Configuration;
   return leader === null && index > 0 && !(self in { ...voters, ...oldVoters, ...learners });

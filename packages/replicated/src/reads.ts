@@ -5,8 +5,8 @@ import type { LeaderClient, RequestFailure } from './leader.ts';
 import type { BatchScheduler } from './rounds.ts';
 
 /**
- * How long a read waits for this node's copy of the state, in milliseconds. It may lag for long: a node whose disk is full, or that was removed, gets no
- * more entries.
+ * How long a read waits for this node's copy of the state, in milliseconds.
+ * It may lag for long: a node whose disk is full, or that was removed, gets no more entries.
  */
 const LAG_MS = 200;
 
@@ -31,8 +31,8 @@ export interface ReadBarrierDeps {
 }
 
 /**
- * Makes reads from the local replica linearizable. A read gets the leader's commit index and waits until the replica has applied it (Raft
- * dissertation §6.4). Reads that arrive meanwhile share the next request.
+ * Makes reads from the local replica linearizable. A read gets the leader's commit index and waits until the replica
+ * has applied it (Raft dissertation §6.4). Reads that arrive meanwhile share the next request.
  */
 export class ReadBarrier {
   readonly #parts: ReadBarrierDeps;
@@ -53,7 +53,10 @@ export class ReadBarrier {
     return failure === undefined;
   }
 
-  /** Waits until this node has every command that was acknowledged before the call. Returns the failure if `deadline` passes first. */
+  /**
+   * Waits until this node has every command that was acknowledged before the call.
+   * Returns the failure if `deadline` passes first.
+   */
   async catchUp(deadline: number): Promise<RequestFailure | undefined> {
     const { clock } = this.#parts;
     for (;;) {

@@ -34,7 +34,7 @@ export interface ReplicaOptions extends ClientOptions {
   readonly raft?: Partial<RaftSettings>;
   /** Mailbox limits and supervision of the Raft actor. */
   readonly spawn?: Omit<SpawnOptions, 'input'>;
-  /** Whether a φ detector watches the leader's heartbeats, and starts an early election when they stop. Default false. */
+  /** Whether a φ detector watches the leader's heartbeats and starts an early election if they stop. Default false. */
   readonly detector?: boolean;
 }
 
@@ -67,8 +67,8 @@ export async function startReplica<State, Command, Response>(
 }
 
 /**
- * One node's replica of a state machine, with a client for its Raft group. It does not validate or copy commands and answers; prefer
- * `replicate`, which does.
+ * One node's replica of a state machine, with a client for its Raft group.
+ * It does not validate or copy commands and answers; prefer `replicate`, which does.
  */
 export class Replica<State, Command, Response> {
   readonly node: string;
@@ -78,7 +78,10 @@ export class Replica<State, Command, Response> {
   readonly leader$: Observable<LeaderState>;
   /** Emits the current members as known to this node, then each change. Completes when the node stops. */
   readonly members$: BehaviorSubject<Members>;
-  /** Emits when other nodes detect that this node's disk is outdated, such as a restored copy. The node votes again once it has caught up. */
+  /**
+   * Emits when other nodes detect that this node's disk is outdated, such as a restored copy.
+   * The node votes again once it has caught up.
+   */
   readonly identityRefused$: Observable<void>;
   readonly #client: RaftGroupClient<State, Command, Response>;
   readonly #clock: Clock;
@@ -168,19 +171,22 @@ export class Replica<State, Command, Response> {
     return this.#client.catchUp(options);
   }
 
-  /** Opens a session in which a client numbers its commands, so that each takes effect once even if it is retried on another node. */
+  /**
+   * Opens a session in which a client numbers its commands, so that each takes effect once even if it is retried on
+   * another node.
+   */
   openSession(options?: RequestOptions & Pick<Session, 'owner'>): Promise<number> {
     return this.#client.openSession(options);
   }
 
-  /** Changes the members, unless a node to add belongs to another group or the remaining voters would have no majority. */
+  /** Changes the members, unless a new node belongs to another group or the remaining voters would have no majority. */
   changeMembers(change: MemberChange, options?: RequestOptions): Promise<void> {
     return this.#changeMembers(change, options);
   }
 
   /**
-   * Resolves when a majority of the voters after `change` is up to date. For callers that make a change in several steps. With `writes`, it
-   * commits an entry first.
+   * Resolves when a majority of the voters after `change` is up to date.
+   * For callers that make a change in several steps. With `writes`, it commits an entry first.
    */
   async checkRemainingVoters(
     { add = [], remove = [] }: MemberChange,
@@ -223,7 +229,7 @@ export class Replica<State, Command, Response> {
     return this.#closing;
   }
 
-  /** Transfers leadership if this node leads, so that the others need not wait for an election timeout after it stops. */
+  /** Transfers leadership if this node leads, so the others need not wait for an election timeout after it stops. */
   async handOver(): Promise<void> {
     const { role, peers } = this.status();
     if (this.#isClosed || this.#monitor.hasEnded || role !== 'leader' || peers.length === 0) return;

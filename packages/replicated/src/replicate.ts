@@ -25,7 +25,7 @@ import { VersionGate, versionOf } from './versions.ts';
 /** The options of `replicate`. */
 export interface ReplicateOptions<State, Command, Answer> extends Omit<ReplicaOptions, 'errors'> {
   readonly stateMachine: StateMachine<State, Command, Answer>;
-  /** Distinguishes several replicated state machines in one system. Must be the same on all nodes. Default `replicated`. */
+  /** Distinguishes several replicated state machines in one system. Must match on all nodes. Default `replicated`. */
   readonly name?: string;
 }
 
@@ -38,16 +38,18 @@ export interface Applied<Command, Answer> {
 }
 
 /**
- * One node's handle on a replicated state machine. Any node accepts any request, and retries it until it is answered or times out. The field
- * `definite` of an error says whether the command certainly had no effect. All requests can throw `REPLICATED_NO_LEADER`,
- * `REPLICATED_TIMEOUT`, `REPLICATED_STORAGE_FAILED`, `REPLICATED_GROUP_MISMATCH`, `REPLICATED_CODE_OUTDATED`, `ACTOR_HALTED` and `SYSTEM_STOPPED`.
+ * One node's handle on a replicated state machine. Any node accepts any request, and retries it until it is answered or
+ * times out. The field `definite` of an error says whether the command certainly had no effect. All requests can throw
+ * `REPLICATED_NO_LEADER`, `REPLICATED_TIMEOUT`, `REPLICATED_STORAGE_FAILED`, `REPLICATED_GROUP_MISMATCH`,
+ * `REPLICATED_CODE_OUTDATED`, `ACTOR_HALTED` and `SYSTEM_STOPPED`.
  */
 export interface Replicated<State, Command, Answer> {
   readonly node: string;
   /**
    * Applies `command` once on all nodes and returns its answer.
-   * @throws SynodError `REPLICATED_COMMAND_INVALID`, `REPLICATED_COMMAND_TOO_LARGE`, `NOT_SERIALISABLE`; `REPLICATED_COMMAND_FAILED` if the
-   * state machine threw; `REPLICATED_VERSION_PENDING`, `REPLICATED_SESSION_EXPIRED`, `REPLICATED_STORAGE_FULL`, `REPLICATED_QUOTA_REACHED`.
+   * @throws SynodError `REPLICATED_COMMAND_INVALID`, `REPLICATED_COMMAND_TOO_LARGE`, `NOT_SERIALISABLE`;
+   * `REPLICATED_COMMAND_FAILED` if the state machine threw; `REPLICATED_VERSION_PENDING`, `REPLICATED_SESSION_EXPIRED`,
+   * `REPLICATED_STORAGE_FULL`, `REPLICATED_QUOTA_REACHED`.
    */
   execute(command: Command, options?: CommandOptions): Promise<Answer>;
   /** Linearizable read: `select` sees every command that any node acknowledged before the call. */
@@ -55,8 +57,8 @@ export interface Replicated<State, Command, Answer> {
   /** Emits this node's current state, then each new one. It may lag behind other nodes. */
   readonly state$: Observable<State>;
   /**
-   * Emits each command that this node applies from now on. A node that catches up from a snapshot skips the commands in it; only `state$`
-   * shows their effect.
+   * Emits each command that this node applies from now on.
+   * A node that catches up from a snapshot skips the commands in it; only `state$` shows their effect.
    */
   readonly applied$: Observable<Applied<Command, Answer>>;
   /** Emits the current leader as known to this node, then each change. */
@@ -64,13 +66,17 @@ export interface Replicated<State, Command, Answer> {
   /** Emits the current members as known to this node, then each change. */
   readonly members$: Observable<Members>;
   status(): ReplicaStatus;
-  /** Opens a session in which a client numbers its own commands, so that each takes effect once even if it is retried on another node. */
+  /**
+   * Opens a session in which a client numbers its own commands, so that each takes effect once even if it is retried on
+   * another node.
+   */
   openSession(options?: RequestOptions): Promise<number>;
   /**
-   * Adds and removes members. Resolves when the added nodes are voters and the removed ones have left. An added node must be running with
-   * `join`. A removal begins only once a majority of the resulting voters has answered. Call this on a node that remains a member.
-   * @throws SynodError `REPLICATED_MEMBERS_INVALID`; `REPLICATED_MEMBER_FOREIGN` if a node to add belongs to another cluster. After
-   * `REPLICATED_TIMEOUT`, repeat the change to wait for its end.
+   * Adds and removes members. Resolves when the added nodes are voters and the removed ones have left. An added node
+   * must be running with `join`. A removal begins only once a majority of the resulting voters has answered.
+   * Call this on a node that remains a member.
+   * @throws SynodError `REPLICATED_MEMBERS_INVALID`; `REPLICATED_MEMBER_FOREIGN` if a node to add belongs to another
+   * cluster. After `REPLICATED_TIMEOUT`, repeat the change to wait for its end.
    */
   changeMembers(change: MemberChange, options?: RequestOptions): Promise<void>;
   /** Transfers leadership if this node leads, then stops the replica. Its data is kept. */
@@ -79,7 +85,8 @@ export interface Replicated<State, Command, Answer> {
 
 /**
  * Starts this node's replica of a state machine, and recovers its data from the system's storage.
- * @throws SynodError what `system.spawn` throws: `NAME_TAKEN` if the system has a replicated state machine of this name.
+ * @throws SynodError what `system.spawn` throws: `NAME_TAKEN` if the system has a replicated state machine of this
+ * name.
  */
 export async function replicate<State, Command, Answer>(
   options: ReplicateOptions<State, Command, Answer>,
@@ -181,7 +188,10 @@ export class ReplicatedStateMachine<State, Command, Answer> implements Replicate
     return structuredClone(outcome.answer);
   }
 
-  /** Executes a command of a version that the log may not require yet. A read needs only this node's code, so it raises no version. */
+  /**
+   * Executes a command of a version that the log may not require yet.
+   * A read needs only this node's code, so it raises no version.
+   */
   async #executeAt(version: number, command: Command, options?: CommandOptions): Promise<CommandOutcome<Answer>> {
     const replica = this.#replica;
     if (this.#machine.isRead?.(command)) {
@@ -192,7 +202,9 @@ export class ReplicatedStateMachine<State, Command, Answer> implements Replicate
     return replica.execute(command, { ...options, timeoutMs });
   }
 
-  /** Validates and copies the command. The leader keeps it in its log, where the caller must not be able to change it. */
+  /**
+   * Validates and copies the command. The leader keeps it in its log, where the caller must not be able to change it.
+   */
   #checked(command: Command): Command {
     checkSerialisable(command, 'the command');
     const result = this.#machine.command['~standard'].validate(command);

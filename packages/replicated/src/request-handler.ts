@@ -4,8 +4,9 @@ import type { RequestDelivery, TrackedAskOptions } from '@synod/runtime/internal
 import * as v from 'valibot';
 import { setup } from 'xstate';
 
-// Requests between nodes that bypass the log. A callback answers them, because a machine can neither wait nor read outside its context. The
-// name `handler` and the message types appear in traces and on the wire, so they must not change.
+// Requests between nodes that bypass the log. A callback answers them, because a machine can neither wait nor read
+// outside its context. The name `handler` and the message types appear in traces and on the wire, so they must not
+// change.
 
 interface Question {
   readonly type: 'Question';

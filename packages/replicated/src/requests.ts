@@ -39,7 +39,7 @@ export interface RequestDeadline {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** Sends commands through the log. Each belongs to a session, so that it takes effect once however often it is retried. */
+/** Sends commands through the log. Each belongs to a session, so it takes effect once however often it is retried. */
 export class CommandSender {
   readonly #parts: CommandSenderDeps;
   readonly #batches: CommandBatcher;
@@ -97,8 +97,8 @@ export class CommandSender {
         if (response !== EXPIRED) return response;
         // Another request may already have replaced the expired session.
         if (this.#own === own) this.#own = undefined;
-        // An earlier attempt may have been applied before the session expired. After a single attempt, which the transport delivers at most
-        // once, the command certainly had no effect and can be retried.
+        // An earlier attempt may have been applied before the session expired. After a single attempt, which the
+        // transport delivers at most once, the command certainly had no effect and can be retried.
         if (sent > 1) throw this.#parts.errors.sessionExpired(sent);
       } finally {
         own.end(number.sequenceNum);

@@ -15,12 +15,16 @@ interface RoundSettings {
   readonly patienceMs: number;
 }
 
-/** A round ends when at most this fraction of its requests is unanswered, so that one slow Raft group does not delay the others. */
+/**
+ * A round ends when at most this fraction of its requests is unanswered,
+ * so that one slow Raft group does not delay the others.
+ */
 const LEFT = 0.25;
 
 /**
- * With several Raft groups, a round splits into small messages that each cost their own Raft steps. Most clients send a new request right
- * after an answer, so the next round waits for them: as long as the last round took, and at most `ms`.
+ * With several Raft groups, a round splits into small messages that each cost their own Raft steps. Most clients send a
+ * new request right after an answer, so the next round waits for them: as long as the last round took, and at most
+ * `ms`.
  */
 const LINGER = {
   ms: 10,
@@ -106,7 +110,7 @@ export class BatchScheduler {
   }
 }
 
-/** A node's schedulers for commands and reads. Raft groups that share them also share network frames and disk commits. */
+/** A node's schedulers for commands and reads. Raft groups that share them share network frames and disk commits. */
 export interface BatchSchedulers {
   readonly commands: BatchScheduler;
   readonly reads: BatchScheduler;

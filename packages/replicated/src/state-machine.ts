@@ -9,23 +9,30 @@ import { StateFreezer } from './freezer.ts';
 import { packedSnapshots } from './snapshots.ts';
 
 /**
- * A deterministic state machine to replicate. All nodes apply the same commands in the same order, so `apply` must depend on nothing but its
- * arguments: no time, no randomness, no outside variables. A state is never changed: `apply` returns a new one, which may share parts with the
- * old one.
+ * A deterministic state machine to replicate. All nodes apply the same commands in the same order, so `apply` must
+ * depend on nothing but its arguments: no time, no randomness, no outside variables.
+ * A state is never changed: `apply` returns a new one, which may share parts with the old one.
  */
 export interface StateMachine<State, Command, Answer> {
   /** The initial state: plain data, Maps, Sets, Dates, bigints and bytes. With custom `snapshots`, any value. */
   readonly initial: State;
   /**
-   * Returns the next state and the answer, which is plain data. If it throws, the state stays as it was, and `execute` fails with the error's
-   * message. `index` is the command's log index: it grows with each command, though not always by one.
+   * Returns the next state and the answer, which is plain data. If it throws, the state stays as it was, and `execute`
+   * fails with the error's message. `index` is the command's log index: it grows with each command, though not always
+   * by one.
    */
   apply(state: State, command: Command, index: number): readonly [State, Answer];
   /** The version of this code, a whole number from 1. Raise it when `apply` learns a new command. Default 1. */
   readonly version?: number;
-  /** The version that introduced a command. `execute` waits until all voters have it. Default: `version`, for every command. */
+  /**
+   * The version that introduced a command. `execute` waits until all voters have it.
+   * Default: `version`, for every command.
+   */
   since?(command: Command): number;
-  /** Checks commands: a schema of valibot, zod or another library with the Standard Schema interface. Default: any plain data is valid. */
+  /**
+   * Checks commands: a schema of valibot, zod or another library with the Standard Schema interface.
+   * Default: any plain data is valid.
+   */
   readonly command?: StandardSchemaV1<unknown, Command>;
   /** Whether a command only reads. Reads need no log entry. Default: none does. */
   isRead?(command: Command): boolean;
@@ -33,9 +40,12 @@ export interface StateMachine<State, Command, Answer> {
   isRemoval?(command: Command): boolean;
   /** Approximate size of a command in bytes. Default: computed from its content. */
   bytes?(command: Command): number;
-  /** Approximate size of a state in bytes, for the limit `raft.maxStateBytes`. Must be cheap. Default: there is no limit. */
+  /** Approximate size of a state in bytes, for the limit `raft.maxStateBytes`. Must be cheap. Default: no limit. */
   size?(state: State): number;
-  /** How a state is written to disk and sent in parts. Default: as a whole, which blocks the process for about 10 ms per MB. */
+  /**
+   * How a state is written to disk and sent in parts.
+   * Default: as a whole, which blocks the process for about 10 ms per MB.
+   */
   readonly snapshots?: RaftStateMachine<State>['snapshots'];
 }
 
@@ -45,7 +55,10 @@ export type CommandOutcome<Answer> = { readonly answer: Answer } | { readonly er
 /** Largest size of a command and of an answer, so that each fits into a message. */
 export const MAX_PAYLOAD_BYTES = 1_048_576;
 
-/** The number of rehearsed results that wait for their commit. Each holds a state, so `apply` runs twice for further commands. */
+/**
+ * The number of rehearsed results that wait for their commit.
+ * Each holds a state, so `apply` runs twice for further commands.
+ */
 const MAX_REHEARSED = 64;
 
 /** Adapts a user's state machine for Raft: fills in defaults, and adds checks so that no command can crash a server. */
@@ -106,8 +119,8 @@ export function toRaftStateMachine<State, Command, Answer>(
 }
 
 /**
- * Returns a command as every replica sees it. Bytes cannot be frozen, so `apply` gets a copy of them, and messages turn -0 into 0. A value
- * without either is returned as it is.
+ * Returns a command as every replica sees it. Bytes cannot be frozen, so `apply` gets a copy of them, and messages turn
+ * -0 into 0. A value without either is returned as it is.
  */
 function ownCopyOf<T>(value: T): T {
   if (value === 0) return 0 as T;

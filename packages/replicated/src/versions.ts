@@ -28,7 +28,10 @@ export function versionOf({
   return version;
 }
 
-/** Holds commands back until the group's log requires their version. From then on, a replica with older code stops instead of applying them. */
+/**
+ * Holds commands back until the group's log requires their version.
+ * From then on, a replica with older code stops instead of applying them.
+ */
 export class VersionGate<Command> {
   readonly #machine: Pick<StateMachine<never, Command, never>, 'version' | 'since'>;
   readonly #replica: VersionedReplica;
@@ -54,7 +57,10 @@ export class VersionGate<Command> {
     return needed > this.#committed ? needed : undefined;
   }
 
-  /** Resolves with the rest of `timeoutMs` once all voters have `version`. @throws SynodError `REPLICATED_VERSION_PENDING`, always definite. */
+  /**
+   * Resolves with the rest of `timeoutMs` once all voters have `version`.
+   * @throws SynodError `REPLICATED_VERSION_PENDING`, always definite.
+   */
   async pass(version: number, timeoutMs: number): Promise<number> {
     const replica = this.#replica;
     const deadline = this.#clock.now() + timeoutMs;

@@ -94,7 +94,10 @@ export abstract class HostedRpcMachine<TContext, TEvent extends Timed, TEmitted>
     this.settled();
   }
 
-  /** Processes an event ahead of the queue, because it applies only to the current state: a result must not wait behind the next call. */
+  /**
+   * Processes an event ahead of the queue, because it applies only to the current state:
+   * a result must not wait behind the next call.
+   */
   takeFirst(event: TEvent): void {
     if (this.#isStepping) this.#waiting.unshift(event);
     else this.take(event);

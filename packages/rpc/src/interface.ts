@@ -41,7 +41,10 @@ export interface CallOptions {
   readonly semantics?: Semantics | undefined;
 }
 
-/** The context of a running procedure. Pass it as the options of a nested call to propagate the deadline and the cancellation. */
+/**
+ * The context of a running procedure.
+ * Pass it as the options of a nested call to propagate the deadline and the cancellation.
+ */
 export interface CallContext {
   /** Aborts when the call is cancelled, its deadline passes, its caller is gone, or the server closes. */
   readonly signal: AbortSignal;

@@ -62,7 +62,8 @@ export class Marshaller {
   }
 
   /**
-   * Snapshots a value for a message that may be sent later or resent. Objects and arrays are copied; strings and bytes are shared.
+   * Snapshots a value for a message that may be sent later or resent.
+   * Objects and arrays are copied; strings and bytes are shared.
    * @throws SynodError `NOT_SERIALISABLE`, `VALUE_TOO_LARGE`.
    */
   capture(value: unknown, what: string, maxBytes: number): unknown {

@@ -7,8 +7,8 @@ export interface AsTestOptions {
 }
 
 /**
- * Generates a Vitest test from a replay file. The test fails while the run still violates the same property. For a mutant, it fails while
- * the mistake is not detected.
+ * Generates a Vitest test from a replay file. The test fails while the run still violates the same property.
+ * For a mutant, it fails while the mistake is not detected.
  */
 export function asTest(file: ReplayFile, options: AsTestOptions = {}): string {
   checkOptions('asTest', options, 'module');

@@ -2,7 +2,7 @@ import { chartOf } from '@synod/protocol';
 import type { ChartState, Roles, TransitionRef } from '@synod/protocol/internal';
 import type { CoverageCallback } from './host.ts';
 
-/** The coverage of one role's chart: transitions taken, sorted by name, and transitions not taken, in document order. */
+/** Coverage of one role's chart: transitions taken, sorted by name, and transitions not taken, in document order. */
 export interface RoleCoverage {
   readonly taken: readonly TransitionRef[];
   readonly missing: readonly TransitionRef[];

@@ -20,8 +20,8 @@ export interface DiskImage {
 }
 
 /**
- * The disk of a node: a log to which steps append records. A sync makes all records durable that were written before it started. A crash
- * loses the others.
+ * The disk of a node: a log to which steps append records.
+ * A sync makes all records durable that were written before it started. A crash loses the others.
  */
 export class SimDisk {
   /** The durable state of each actor. */

@@ -2,7 +2,8 @@ import { SynodError } from '@synod/protocol';
 import { describeIssues } from '@synod/protocol/internal';
 import * as v from 'valibot';
 
-// A fault schedule is plain data. It is written by hand or drawn by the nemesis, reduced by the shrinker, and stored in replay files.
+// A fault schedule is plain data.
+// It is written by hand or drawn by the nemesis, reduced by the shrinker, and stored in replay files.
 
 /** The names of all faults. */
 export const FAULT_NAMES = [
@@ -92,8 +93,8 @@ const pause = v.strictObject({
   ...span,
   nodes,
   /**
-   * `stop` (default): the process gets no CPU time. `run`: its timers still fire, but it blocks before sending and after receiving a message
-   * until the pause is over, as in the experiments of Lifeguard (§V).
+   * `stop` (default): the process gets no CPU time. `run`: its timers still fire, but it blocks before sending and
+   * after receiving a message until the pause is over, as in the experiments of Lifeguard (§V).
    */
   timers: v.optional(v.picklist(['stop', 'run'])),
 });

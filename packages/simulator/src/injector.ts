@@ -14,7 +14,7 @@ import { traceFault, tracePartition } from './trace-faults.ts';
 /** How long before a fault the simulator starts counting messages to find the busiest node. */
 const PROBE_MS = 500;
 
-/** Upper bounds for the delay of a perfect failure detector, in milliseconds. One is drawn for each member and crash. */
+/** Upper bounds for a perfect failure detector's delay, in milliseconds. One is drawn for each member and crash. */
 const DETECTION_MS = [1, 30, 1_000];
 
 /** Starts and ends the faults of a schedule. */

@@ -9,7 +9,8 @@ export type Intensity = (typeof INTENSITIES)[number];
 export type FaultIntensities = Readonly<Partial<Record<FaultName, Intensity>>>;
 
 /**
- * Parses faults with intensities, such as `partition,crash:high`. Default intensity: medium. `all` means all faults, `none` means no faults.
+ * Parses faults with intensities, such as `partition,crash:high`. Default intensity: medium.
+ * `all` means all faults, `none` means no faults.
  * @throws SynodError `FAULT_UNKNOWN`.
  */
 export function parseFaults(text: string): FaultIntensities {

@@ -4,8 +4,9 @@ import type { ScheduledLinkFault } from './faults.ts';
 import { type Micros, micros } from './time.ts';
 
 /**
- * The latency of messages: `minMs + (maxMs − minMs) · uᵏ` for a uniform random u, where k is `tail`. With k = 1 it is uniform. With larger k,
- * more messages are near the minimum. It only uses products, so all JavaScript engines compute the same result.
+ * The latency of messages: `minMs + (maxMs − minMs) · uᵏ` for a uniform random u, where k is `tail`. With k = 1 it is
+ * uniform. With larger k, more messages are near the minimum. It only uses products, so all JavaScript engines compute
+ * the same result.
  */
 export interface Latency {
   readonly minMs: number;

@@ -60,7 +60,10 @@ export class MajorityForks {
     return isRare && this.#stream.chance(FORKS[occasion] / Math.sqrt(count));
   }
 
-  /** Runs one fork, whose majority includes the node `focus`. If it fails, the run's trace continues with the fork, and the run's time moves to the fork's end. */
+  /**
+   * Runs one fork, whose majority includes the node `focus`.
+   * If it fails, the run's trace continues with the fork, and the run's time moves to the fork's end.
+   */
   check(
     cluster: SimCluster,
     tracing: Pick<SimClusterOptions, 'recorder' | 'guards'>,

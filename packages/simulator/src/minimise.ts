@@ -1,6 +1,7 @@
 /**
- * Delta debugging, Zeller and Hildebrandt, *Simplifying and Isolating Failure-Inducing Input* (2002), §3: a part of `items` that still
- * fails and of which no single item can be left out, as far as `fails` says so. The whole of `items` must fail.
+ * Delta debugging, Zeller and Hildebrandt, *Simplifying and Isolating Failure-Inducing Input* (2002), §3: a part of
+ * `items` that still fails and of which no single item can be left out, as far as `fails` says so. The whole of `items`
+ * must fail.
  */
 export function minimiseFailingItems<T>(items: readonly T[], fails: (part: readonly T[]) => boolean): readonly T[] {
   let current = items;

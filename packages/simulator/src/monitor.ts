@@ -31,7 +31,7 @@ export class PropertyMonitor {
   readonly #responses: readonly StateProperty[];
   /** The `leadsTo` properties whose `when` has been true since `holds` last was. */
   readonly #awaited = new Set<StateProperty>();
-  /** The `leadsTo` properties that have been awaited since the faults healed. Later ones may lack the time to come true. */
+  /** The `leadsTo` properties awaited since the faults healed. Later ones may lack the time to come true. */
   #overdue = new Set<StateProperty>();
   #wasTriggered = false;
   readonly #numbers: ReadonlyMap<StateProperty, number>;
@@ -164,7 +164,7 @@ export class PropertyMonitor {
 
   #bit = (property: StateProperty): number => propertyBit(this.#numbers.get(property) as number);
 
-  /** Evaluates a condition of a property. Returns undefined if it needs the network and must wait for `checkNetwork`. */
+  /** Evaluates a property's condition. Returns undefined if it needs the network and must wait for `checkNetwork`. */
   #holds(property: StateProperty, condition = property.holds, network = this.#network): boolean | undefined {
     const result = this.#views.ask(this.#bit(property), (views) => {
       const ask = (given: NetworkView) => condition.call(property, views, given);

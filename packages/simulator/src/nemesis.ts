@@ -48,7 +48,10 @@ export interface NemesisOptions {
    * affect its messages.
    */
   readonly moments?: readonly number[];
-  /** Changes the frequency and the length of each kind of fault, or switches it off. Lost disks and echoes are never switched off. */
+  /**
+   * Changes the frequency and the length of each kind of fault, or switches it off.
+   * Lost disks and echoes are never switched off.
+   */
   readonly pace?: (kind: FaultName) => FaultPace;
 }
 

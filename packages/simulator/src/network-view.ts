@@ -25,7 +25,7 @@ export const networkViewOf = (cluster: SimCluster): NetworkView => ({
   },
 });
 
-/** Whether only a fault can still change a cluster: no message, timer, write or request is pending, and all nodes run. */
+/** Whether only a fault can change a cluster: no message, timer, write or request is pending and all nodes run. */
 export const isAtRest = ({ nodes, queue }: SimCluster): boolean =>
   nodes.every(({ up, paused, blocked }) => up && !paused && !blocked) &&
   !queue.all().some(({ kind }) => ['deliver', 'timer', 'synced', 'diskNews', 'request'].includes(kind));

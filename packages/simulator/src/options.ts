@@ -39,13 +39,16 @@ export interface SimulateOptions {
   readonly disk?: DiskOptions;
   /** Whether to record a trace. A function receives each record instead. Default: no trace. */
   readonly trace?: boolean | ((record: TraceRecord) => void);
-  /** Whether the trace includes the results of guards. Default false, because it is slower. Replay files include them. */
+  /** Whether the trace includes guard results. Default false, because it is slower. Replay files include them. */
   readonly guards?: boolean;
-  /** Called with each event that a member emits, and its simulated time. For measurements, this is cheaper than a trace. */
+  /** Called with each event that a member emits, and its simulated time. Cheaper than a trace for measurements. */
   readonly onEmit?: (member: Address, event: EventObject, atMs: number) => void;
   /** With a trace: called after each start, step and crash of a member. */
   readonly onChange?: (change: ActorChange) => void;
-  /** Describes an error that a machine threw, for example with its file and line. The text becomes the `cause` of the violation. */
+  /**
+   * Describes an error that a machine threw, for example with its file and line.
+   * The text becomes the `cause` of the violation.
+   */
   readonly describeCause?: (error: unknown) => string | undefined;
   /** Whether to record which transitions are taken. Default true. */
   readonly coverage?: boolean;

@@ -12,7 +12,7 @@ import { resolveSimulationPlan, SIMULATE_OPTIONS, type SimulateOptions, WITHIN_S
 import { type SimulationResult, simulate } from './simulate.ts';
 import type { Violation } from './violation.ts';
 
-/** The version of the replay format that is written. Version 1, whose trace recorded faults as notes, can still be read. */
+/** The written version of the replay format. Version 1, whose trace recorded faults as notes, can still be read. */
 export const REPLAY_VERSION = 2;
 
 /** A reproducible run: its options, the violation, and the complete trace. */
@@ -42,7 +42,7 @@ export interface ReplayFile {
 /** The result of a replay. */
 export interface ReplayResult {
   readonly result: SimulationResult;
-  /** Whether the same property was violated at the same time; for a file without a violation, whether there was none. */
+  /** Whether the same property was violated at the same time; for a file with no violation, whether there was none. */
   readonly sameViolation: boolean;
   /** Whether the traces are identical, apart from charts and the names of guards and actions. */
   readonly sameTrace: boolean;
@@ -152,7 +152,8 @@ const replaySchema = v.strictObject({
 
 /**
  * Parses a replay file.
- * @throws SynodError `REPLAY_INVALID` or `SCHEDULE_INVALID`, with the invalid part; `REPLAY_VERSION` for an unsupported version.
+ * @throws SynodError `REPLAY_INVALID` or `SCHEDULE_INVALID`, with the invalid part; `REPLAY_VERSION` for an unsupported
+ * version.
  */
 export function parseReplay(json: string): ReplayFile {
   const value = parseJson(json, 'The replay file', 'REPLAY_INVALID');

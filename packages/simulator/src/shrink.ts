@@ -15,7 +15,10 @@ import { restrictFaultToNodes } from './restrict-fault.ts';
 import { type SimulationResult, simulatePlan } from './simulate.ts';
 import type { Violation } from './violation.ts';
 
-/** A smaller cluster can be much busier. A candidate is given up after `factor` times the events of the first run, or `least` if that is more. */
+/**
+ * A smaller cluster can be much busier.
+ * A candidate is given up after `factor` times the events of the first run, or `least` if that is more.
+ */
 const EVENT_LIMIT = { factor: 10, least: 100_000 };
 
 export interface ShrinkOptions {
@@ -60,8 +63,8 @@ interface Candidate extends Size {
 }
 
 /**
- * Reduces a failing run while it still violates the same property: less time, fewer faults, nodes, clients and requests, and faults that are
- * shorter and affect fewer nodes. Returns undefined when the run does not fail.
+ * Reduces a failing run while it still violates the same property: less time, fewer faults, nodes, clients and
+ * requests, and faults that are shorter and affect fewer nodes. Returns undefined when the run does not fail.
  */
 export function shrink(
   specification: Specification,

@@ -48,7 +48,10 @@ export interface SimulationResult {
   readonly wallSeconds: number;
   /** The violations that ended the run. Empty if there were none. */
   readonly violations: readonly Violation[];
-  /** Whether the clients' history was checked. False after another violation, without an object, or if the history is too large. */
+  /**
+   * Whether the clients' history was checked.
+   * False after another violation, without an object, or if the history is too large.
+   */
   readonly historyJudged: boolean;
   readonly coverage: Coverage;
   /** The trace, if requested. */
@@ -56,9 +59,10 @@ export interface SimulationResult {
 }
 
 /**
- * Runs a cluster in simulated time. In the first phase, faults occur and the safety properties must hold. Then all faults heal, and the
- * cluster must make progress. The run ends at the first violation.
- * @throws SynodError `SIMULATION_INVALID`, `SCHEDULE_INVALID`, `FAULT_UNKNOWN`, `PROPERTY_FAILED` or `SIMULATION_STUCK`.
+ * Runs a cluster in simulated time. In the first phase, faults occur and the safety properties must hold.
+ * Then all faults heal, and the cluster must make progress. The run ends at the first violation.
+ * @throws SynodError `SIMULATION_INVALID`, `SCHEDULE_INVALID`, `FAULT_UNKNOWN`, `PROPERTY_FAILED` or
+ * `SIMULATION_STUCK`.
  */
 export const simulate = (specification: Specification, options: SimulateOptions = {}): SimulationResult => {
   checkOptions('simulate', options, SIMULATE_OPTIONS, { within: WITHIN_SIMULATE });

@@ -1,4 +1,4 @@
-/** Simulated time in whole microseconds since the start: sums are exact, so equal moments are equal on every machine. */
+/** Simulated time in whole microseconds since the start: sums are exact, so equal moments are equal everywhere. */
 export type Micros = number;
 
 export const micros = (ms: number): Micros => Math.round(ms * 1_000);

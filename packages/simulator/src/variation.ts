@@ -4,9 +4,10 @@ import type { SimConditions } from './conditions.ts';
 import type { FaultName } from './faults.ts';
 import type { FaultPace } from './nemesis.ts';
 
-// The parts of a swarm simulation that the simulator draws from the seed. Settings and features are drawn by the simulation itself.
+// The parts of a swarm simulation that the simulator draws from the seed.
+// Settings and features are drawn by the simulation itself.
 
-/** Draws a number of nodes or clients, from the minimum to the default. Clusters of two and three are the most frequent. */
+/** Draws a number of nodes or clients, from the minimum to the default. Clusters of two and three are most frequent. */
 export function drawClusterSize(seed: number, what: 'nodes' | 'clients', simulation: Simulation): number {
   const { min, default: max } = simulation[what];
   const stream = streamOf(seed, 'swarm', what);
@@ -31,8 +32,8 @@ export function drawNetworkAndDiskOptions(seed: number): SimConditions {
 }
 
 /**
- * Draws how often each kind of fault occurs. Faults that are more frequent are also shorter, so the cluster works in between. Of the `optional`
- * kinds, some are switched off, but never all.
+ * Draws how often each kind of fault occurs. Faults that are more frequent are also shorter, so the cluster works in
+ * between. Of the `optional` kinds, some are switched off, but never all.
  */
 export function drawFaultPace(seed: number, optional: readonly string[]): (kind: FaultName) => FaultPace {
   const choice = streamOf(seed, 'swarm', 'faults');

@@ -2,8 +2,8 @@ import type { Address } from '@synod/protocol';
 import { AssertionError, describeError, redactValue } from '@synod/protocol/internal';
 
 /**
- * The kind of a violation: the kind of the property; `assertion` if a machine threw; `progress` if the cluster made no progress after all
- * faults healed; `history` if the clients' history is not linearizable.
+ * The kind of a violation: the kind of the property; `assertion` if a machine threw; `progress` if the cluster made no
+ * progress after all faults healed; `history` if the clients' history is not linearizable.
  */
 export type ViolationKind =
   | 'always'
@@ -24,7 +24,7 @@ export interface Violation {
   readonly atMs: number;
   /** One sentence that describes the violation. */
   readonly message: string;
-  /** If a machine threw: the text from the option `describeCause`. Saved runs omit it, because it may contain local paths. */
+  /** If a machine threw: the text from the option `describeCause`. Saved runs omit it: it may contain local paths. */
   readonly cause?: string;
   /** For a history: a drawing of its smallest part that is not linearizable. */
   readonly drawing?: string;

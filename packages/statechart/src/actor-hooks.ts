@@ -1,6 +1,6 @@
 import type { AnyActorRef } from 'xstate';
 
-/** The function through which a system delivers the events of its actors. It marks the sender's place in a call stack. */
+/** The function through which a system delivers its actors' events. It marks the sender's place in a call stack. */
 export const relayFunctionOf = (system: object): (() => void) => Reflect.get(system, '_relay');
 
 interface ExecutableAction {
@@ -33,6 +33,6 @@ const ANNOUNCEMENT = /(\._sendInspectionEvent\(\{\s*type:\s*["'`]@xstate\.actor[
 export const hookActorConstructor = (code: string, hook: string): string =>
   code.replace(ANNOUNCEMENT, `$1${hook}(this)`);
 
-/** Whether code has the constructor of XState 6. It announces an actor with its parent, and only if it has an inspector. */
+/** Whether code has XState 6's constructor. It announces an actor with its parent, and only if it has an inspector. */
 export const hasActorOfXState6 = (code: string): boolean =>
   new RegExp(`${ANNOUNCEMENT.source},\\s*parentRef:`).test(code);

@@ -17,7 +17,10 @@ export class ParentStandIn {
     this._send(event);
   }
 
-  /** XState calls this to deliver an event. Its own `xstate.*` notifications are ignored, because tests check the status directly. */
+  /**
+   * XState calls this to deliver an event.
+   * Its own `xstate.*` notifications are ignored, because tests check the status directly.
+   */
   _send(event: EventObject): void {
     if (!event.type.startsWith('xstate.')) this.#hear(event);
   }
@@ -62,7 +65,10 @@ export class ActorStandIn {
 export const parentOf = (ref: AnyActorRef): AnyActorRef | undefined =>
   (ref._parent as unknown) instanceof ParentStandIn ? undefined : ref._parent;
 
-/** Whether XState has started an actor and not stopped it. The snapshot of one that was stopped before its start stays active. */
+/**
+ * Whether XState has started an actor and not stopped it.
+ * The snapshot of one that was stopped before its start stays active.
+ */
 export const isProcessingEvents = (ref: AnyActorRef): boolean => Object(ref)._processingStatus === 1;
 
 /** Whether an actor has completed its start, and is not handling an event. */
@@ -90,7 +96,7 @@ export const unnamedId = (parentPath: string, src: unknown, count: (kind: string
   return `${name}#${count(`${parentPath}/${name}`)}`;
 };
 
-/** Replaces the id of an actor that was spawned without one by `unnamedId`, because XState's own depends on a global counter. */
+/** Replaces the id of an actor spawned without one by `unnamedId`, because XState's own depends on a global counter. */
 export function nameUnnamed(ref: AnyActorRef, count: (kind: string) => number): void {
   const parent = parentOf(ref);
   if (parent && ref.id === ref.sessionId) Object.assign(ref, { id: unnamedId(pathOf(parent), ref.src, count) });

@@ -3,7 +3,7 @@ import { guardOperatorOf } from './operator-of.ts';
 import type { ProtocolView } from './protocol-view.ts';
 import { refuseXState6 } from './supported.ts';
 
-/** A statechart as plain JSON, in document order. The inspector draws it, and transition names in traces refer to it. */
+/** A statechart as plain JSON, in document order. The inspector draws it. Transition names in traces refer to it. */
 export interface Chart {
   readonly id: string;
   readonly root: ChartState;
@@ -200,7 +200,10 @@ const invocation = ({ id, src }: Node['invoke'][number]): ChartInvocation => ({
   src: typeof src === 'string' && !src.startsWith('xstate.invoke.') ? src : '(inline)',
 });
 
-/** Reads `meta: { source }`, with which authors link a state or transition to its source. XState records no file positions. */
+/**
+ * Reads `meta: { source }`, with which authors link a state or transition to its source.
+ * XState records no file positions.
+ */
 function sourceOf(meta: unknown): { readonly source?: string } {
   const source = (meta as { source?: unknown } | null | undefined)?.source;
   return typeof source === 'string' && source !== '' ? { source } : {};

@@ -62,8 +62,8 @@ function namesIn(list: string): readonly string[] {
 }
 
 /**
- * Warns once about each key of `options` that is not among `names`, which are separated by white space. A key with the value
- * `undefined` has no effect under any name, and gets no warning. `owner` is the function's name.
+ * Warns once about each key of `options` that is not among `names`, which are separated by white space.
+ * A key with the value `undefined` has no effect under any name, and gets no warning. `owner` is the function's name.
  */
 export function checkOptions<T, const Names extends string, const Nested extends Places>(
   owner: string,
@@ -128,7 +128,10 @@ function distance(from: string, to: string): number {
 
 const lettersOf = (name: string): string => [...name].sort().join('');
 
-/** Returns the first closest name, if at most one letter in four differs. Case does not count, and swapped letters count as little. */
+/**
+ * Returns the first closest name, if at most one letter in four differs.
+ * Case does not count, and swapped letters count as little.
+ */
 export function misspeltName(key: string, names: readonly string[]): string | undefined {
   const given = key.toLowerCase();
   const distances = names.map((name) => {

@@ -1,6 +1,6 @@
 // A bundler can put several copies of Synod into one process, as Next.js does for pages and route handlers.
 
-/** Returns the value that all copies share under `name`. A release that changes the value's shape must change its name. */
+/** The value that all copies share under `name`. A release that changes the value's shape must change its name. */
 export function processWide<T>(name: string, create: () => T): T {
   const key = Symbol.for(`synod.${name}`);
   if (!(key in globalThis)) Object.defineProperty(globalThis, key, { value: create() });

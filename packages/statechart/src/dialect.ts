@@ -1,10 +1,12 @@
 import type { AnyMachineSnapshot, AnyStateMachine } from 'xstate';
 
-/** The rules that differ between versions of XState 5, and that Synod implements itself. Each holds in the newest version. */
+/** The rules that differ among XState 5 versions and that Synod implements itself. Each holds in the newest version. */
 export interface Dialect {
   /** A state tries its wildcards after guards have refused all its transitions that name the event. */
   readonly triesWildcardsAfterRefusal: boolean;
-  /** An error at the start gives a snapshot with the state and context so far. Otherwise `getInitialSnapshot` throws it. */
+  /**
+   * An error at the start gives a snapshot with the state and context so far. Otherwise `getInitialSnapshot` throws it.
+   */
   readonly catchesStartErrors: boolean;
   /** A child's error that no transition handles stops the other children. */
   readonly stopsChildrenOnError: boolean;
@@ -14,13 +16,13 @@ export interface Dialect {
 
 export type MachineClass = new (config: object, implementations?: object) => AnyStateMachine;
 
-/** The class of a machine. Machines of that class follow the same rules, even if the app has several copies of XState. */
+/** The class of a machine. Its machines follow the same rules, even if the app has several copies of XState. */
 export const machineClassOf = (machine: AnyStateMachine): MachineClass =>
   machine.root.machine.constructor as MachineClass;
 
 const dialects = new WeakMap<MachineClass, Dialect>();
 
-/** Finds the rules of the XState that made `machine`. XState does not export its version, so this steps small machines. */
+/** Finds the rules of the XState that made `machine`. XState exports no version, so this steps small machines. */
 export function dialectOf(machine: AnyStateMachine): Dialect {
   const Machine = machineClassOf(machine);
   const dialect = dialects.get(Machine) ?? probe(Machine);

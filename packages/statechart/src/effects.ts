@@ -3,8 +3,8 @@ import { assert } from './assert.ts';
 import type { Address, Message } from './message.ts';
 
 /**
- * The event that a machine emits to send a message. A pure step returns it as data, and plain XState can handle it with `actor.on('send',
- * …)`.
+ * The event that a machine emits to send a message.
+ * A pure step returns it as data, and plain XState can handle it with `actor.on('send', …)`.
  */
 export interface SendEvent<M extends Message = Message> {
   readonly type: 'send';
@@ -50,7 +50,8 @@ export interface RaiseParams {
 }
 
 /**
- * Returns the timer of a delayed `raise`. A protocol's timer needs an id and a valid delay. An app's timer without an id gets an empty one.
+ * Returns the timer of a delayed `raise`. A protocol's timer needs an id and a valid delay.
+ * An app's timer without an id gets an empty one.
  */
 export function timerEffectOf(
   machineId: string,

@@ -13,8 +13,8 @@ const engines = new WeakMap<AnyStateMachine, Engine>();
 const interpreters = new WeakMap<AnyStateMachine, Engine>();
 
 /**
- * Returns the engine of a machine: compiled if possible, otherwise XState's interpreter. Both behave the same. The engine is cached, so all
- * users of a machine share its compiled parts.
+ * Returns the engine of a machine: compiled if possible, otherwise XState's interpreter. Both behave the same.
+ * The engine is cached, so all users of a machine share its compiled parts.
  */
 export function engineFor<TMachine extends AnyStateMachine>(
   machine: TMachine,

@@ -2,8 +2,8 @@ import { recogniseAcrossCopies } from './copies.ts';
 
 export interface SynodErrorOptions {
   /**
-   * True (the default) if the failed operation certainly had no effect. False if it may still take effect, as after a timeout. Only a
-   * definite failure is always safe to retry.
+   * True (the default) if the failed operation certainly had no effect.
+   * False if it may still take effect, as after a timeout. Only a definite failure is always safe to retry.
    */
   readonly definite?: boolean;
   readonly cause?: unknown;
@@ -12,8 +12,8 @@ export interface SynodErrorOptions {
 }
 
 /**
- * An error caused by a network, a disk or a user. It has a stable `code` and a message that says what to do. Programming errors use
- * `AssertionError` instead.
+ * An error caused by a network, a disk or a user. It has a stable `code` and a message that says what to do.
+ * Programming errors use `AssertionError` instead.
  */
 export class SynodError extends Error {
   static {

@@ -4,7 +4,10 @@ import { removeConflictingTransitions } from './compile/sets.ts';
 
 // Reads data from XState's inspection events and actors that the public types do not include.
 
-/** The transitions selected in an `@xstate.microstep` event, as defined in the machine. `transitionRefs` returns their names. */
+/**
+ * The transitions selected in an `@xstate.microstep` event, as defined in the machine.
+ * `transitionRefs` returns their names.
+ */
 export const transitionsOf = (microstep: object): readonly object[] =>
   (microstep as { readonly _transitions?: readonly object[] })._transitions ?? [];
 
@@ -43,7 +46,7 @@ export type ActionEffect =
   | { readonly kind: 'cancelTimer'; readonly id: string }
   | { readonly kind: 'emit'; readonly event: EventObject };
 
-/** Returns the effect of an `@xstate.action` event if it sets or cancels a timer or emits an event; otherwise undefined. */
+/** The effect of an `@xstate.action` event if it sets or cancels a timer or emits an event; otherwise undefined. */
 export function effectOf({
   type,
   params,

@@ -4,8 +4,8 @@ const yes = () => true;
 const no = () => false;
 
 /**
- * Detects whether a composed guard is `and`, `or` or `not` by probing it. Names and identity are unreliable: minifiers rename functions,
- * and an app may have two copies of XState.
+ * Detects whether a composed guard is `and`, `or` or `not` by probing it.
+ * Names and identity are unreliable: minifiers rename functions, and an app may have two copies of XState.
  */
 export function guardOperatorOf(composed: unknown): 'and' | 'or' | 'not' {
   const { check } = composed as { readonly check: Check };

@@ -1,6 +1,6 @@
 /**
- * Describes what a viewer shows beside a protocol's chart, such as a replicated log, a quorum's answers or a token's holder. Fields and
- * states are given by name, so viewers need no knowledge of the protocol.
+ * Describes what a viewer shows beside a protocol's chart, such as a replicated log, a quorum's answers or a token's
+ * holder. Fields and states are given by name, so viewers need no knowledge of the protocol.
  */
 export interface ProtocolView<TField extends string = string> {
   readonly log?: LogView<TField>;
@@ -16,7 +16,7 @@ export interface ProtocolView<TField extends string = string> {
   readonly request?: RequestView<TField>;
   /** The event that an actor emits when it records its state for a global snapshot. `field` holds the snapshot's id. */
   readonly cut?: { readonly event: string; readonly field: string };
-  /** A template for the badge on a node, with fields in braces: `term {currentTerm}`. Values are formatted as in `facts`. */
+  /** A template for a node's badge, with fields in braces: `term {currentTerm}`. Values are formatted as in `facts`. */
   readonly badge?: string;
   readonly health?: HealthView;
   readonly story?: StoryView;
@@ -35,13 +35,15 @@ export interface HealthView {
 }
 
 /**
- * Optional templates for narrating a run. By default, sentences use the chart's names and descriptions. A template follows the actor's
- * name: `asks for votes in term {currentTerm} (§5.2)`.
+ * Optional templates for narrating a run. By default, sentences use the chart's names and descriptions.
+ * A template follows the actor's name: `asks for votes in term {currentTerm} (§5.2)`.
  *
- * - Braces hold a context field, `before.FIELD` (its value before the step), `event.FIELD`, `from` (the sender), `sent.FIELD` and `to` (in a model run, the
- *   step's first message and its receiver), `timer`, `timeout`, or the transition's `description`.
+ * - Braces hold a context field, `before.FIELD` (its value before the step), `event.FIELD`, `from` (the sender),
+ *   `sent.FIELD` and `to` (in a model run, the step's first message and its receiver), `timer`, `timeout`, or the
+ *   transition's `description`.
  * - A list shows its length, or its items with `*`: `{*votesGranted}`.
- * - Text in square brackets is omitted if a value in it is missing. With `?`, a missing value reads `nothing`: `{?event.value}`.
+ * - Text in square brackets is omitted if a value in it is missing.
+ *   With `?`, a missing value reads `nothing`: `{?event.value}`.
  * - A second sentence is shown as a detail.
  * - Section numbers in parentheses at the end become links.
  */
@@ -49,21 +51,30 @@ export interface StoryView {
   /** The URLs for section links, by prefix: `§`, `dissertation`. */
   readonly papers?: Readonly<Record<string, string>>;
   /**
-   * Templates for steps; the first match is used. A key is a state change (`follower > candidate`, or `> leader` from any state) or an
-   * action's name. An empty template marks the step as routine.
+   * Templates for steps; the first match is used. A key is a state change (`follower > candidate`, or `> leader` from
+   * any state) or an action's name. An empty template marks the step as routine.
    */
   readonly steps?: Readonly<Record<string, string>>;
   /** Like `steps`, for frequent steps. Only the story of a model run and the explanation of a violation tell them. */
   readonly routineSteps?: Readonly<Record<string, string>>;
-  /** Payload templates by event type, for steps without a template: `{ Accept: 'slot {slot}' }`. Default: its first simple fields. */
+  /**
+   * Payload templates by event type, for steps without a template: `{ Accept: 'slot {slot}' }`.
+   * Default: its first simple fields.
+   */
   readonly payloads?: Readonly<Record<string, string>>;
-  /** For keys of `steps` and `routineSteps` whose action may do nothing: the context field that a step must change for the template to apply. */
+  /**
+   * For keys of `steps` and `routineSteps` whose action may do nothing:
+   * the context field that a step must change for the template to apply.
+   */
   readonly changes?: Readonly<Record<string, string>>;
   /** Templates for emitted events, by type. An empty template marks the event as routine. */
   readonly emits?: Readonly<Record<string, string>>;
   /** The verb for entering each state, used to explain counterexamples: `{ commit: 'committed' }`. */
   readonly outcomes?: Readonly<Record<string, string>>;
-  /** The idle message, such as a heartbeat: its type, its display name, the type of its reply, and a list field that is empty when idle. */
+  /**
+   * The idle message, such as a heartbeat: its type, its display name, the type of its reply,
+   * and a list field that is empty when idle.
+   */
   readonly routine?: {
     readonly message: string;
     readonly name: string;
@@ -94,7 +105,10 @@ export interface RingView<TField extends string = string> {
   readonly fingers?: TField;
   /** The top-level state in which the actor is part of the ring. */
   readonly state: string;
-  /** The emitted events that end a lookup. They have the `key`, its `id`, and addresses: the hops as `path`, the `silent` ones, and the `owner` if it was found. */
+  /**
+   * The emitted events that end a lookup. They have the `key`, its `id`, and addresses: the hops as `path`,
+   * the `silent` ones, and the `owner` if it was found.
+   */
   readonly answers?: readonly string[];
 }
 
@@ -115,11 +129,14 @@ export interface LogView<TField extends string = string> {
 export interface QuorumView<TField extends string = string> {
   /** A one-word name for the answers, such as `votes`. */
   readonly name: string;
-  /** The field with the answers: a list of addresses, a record of such lists, or a record of each address's acknowledged log index. */
+  /**
+   * The field with the answers: a list of addresses, a record of such lists,
+   * or a record of each address's acknowledged log index.
+   */
   readonly field: TField;
   /** The field with the addresses of the members that are asked. */
   readonly members: TField;
-  /** Whether the actor itself is an additional member. With log indices, it counts as having answered. Default false. */
+  /** Whether the actor itself is an extra member. With log indices, it counts as having answered. Default false. */
   readonly withSelf?: boolean;
   /** The required number of answers. Default `majority`. */
   readonly needs?: 'majority' | 'all';
@@ -154,8 +171,8 @@ export interface RequestView<TField extends string = string> {
   /** The types of the reply messages. */
   readonly answers: readonly string[];
   /**
-   * `client` and `number` are the fields that identify a command in messages and log entries. Replies also have `number`. In a batch, it is
-   * the first command's number.
+   * `client` and `number` are the fields that identify a command in messages and log entries.
+   * Replies also have `number`. In a batch, it is the first command's number.
    */
   readonly client: string;
   readonly number: string;
@@ -165,6 +182,9 @@ export interface RequestView<TField extends string = string> {
   readonly committed: TField;
   /** The event that reports applied commands. It has `entries`, each with `index`, `entry` and `response`. */
   readonly applied: string;
-  /** For requests of several commands: the id field in commands and responses, and the response field that lists the steps taken. */
+  /**
+   * For requests of several commands: the id field in commands and responses,
+   * and the response field that lists the steps taken.
+   */
   readonly transaction?: { readonly id: string; readonly steps: string };
 }

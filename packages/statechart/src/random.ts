@@ -2,8 +2,9 @@
 export type RandomState = number;
 
 /**
- * Returns the next number in [0, 1) and the next state of the generator. The algorithm is Steele and Vigna's SplitMix in its 32-bit form
- * ("mulberry32"). The function is pure, so machines that use it stay deterministic. Not for cryptography.
+ * Returns the next number in [0, 1) and the next state of the generator. The algorithm is Steele and Vigna's SplitMix
+ * in its 32-bit form ("mulberry32"). The function is pure, so machines that use it stay deterministic. Not for
+ * cryptography.
  */
 export function nextRandom(state: RandomState): readonly [value: number, next: RandomState] {
   const next = (state + 0x6d2b79f5) >>> 0;

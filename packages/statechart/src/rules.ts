@@ -24,8 +24,8 @@ interface Sent<M extends Message> {
   readonly to: OneOrMore<Address>;
   readonly message: M;
   /**
-   * Sends the message immediately, without waiting until this and all earlier steps are durable. Use it only if the message stays valid
-   * when the sender crashes and loses these steps.
+   * Sends the message immediately, without waiting until this and all earlier steps are durable.
+   * Use it only if the message stays valid when the sender crashes and loses these steps.
    */
   readonly early?: true;
 }

@@ -1,8 +1,8 @@
 import type { EventObject } from 'xstate';
 import type { Address } from './message.ts';
 
-// Stores the sender and the receipt time of an app's event in non-enumerable properties, so that the event appears unchanged. They are
-// named `from` and `at`, as programs for 0.2.0 expect, unless the event already has such a field.
+// Stores the sender and the receipt time of an app's event in non-enumerable properties, so that the event appears
+// unchanged. They are named `from` and `at`, as programs for 0.2.0 expect, unless the event already has such a field.
 
 const SYMBOLS = { from: Symbol.for('synod.from'), at: Symbol.for('synod.at') } as const;
 
@@ -17,8 +17,9 @@ function read(event: object, name: Name): unknown {
 }
 
 /**
- * The address of the actor or request that sent an event to an app's machine. A sender cannot forge it. Undefined for a copy of the event, and for
- * events from within the machine, such as those of timers and children. Protocols read `event.from`.
+ * The address of the actor or request that sent an event to an app's machine. A sender cannot forge it. Undefined for a
+ * copy of the event, and for events from within the machine, such as those of timers and children. Protocols read
+ * `event.from`.
  */
 export const senderOf = (event: EventObject): Address | undefined => read(event, 'from') as Address | undefined;
 
@@ -35,8 +36,8 @@ export function defineHidden(object: object, key: PropertyKey, value: unknown): 
 }
 
 /**
- * Adds a sender and a receipt time to an event, for example in a test under `createActor`. If `asFields` is false, only `senderOf` and
- * `receivedAt` can read them.
+ * Adds a sender and a receipt time to an event, for example in a test under `createActor`.
+ * If `asFields` is false, only `senderOf` and `receivedAt` can read them.
  */
 export function withSender<E extends EventObject>(
   event: E,
@@ -63,13 +64,13 @@ function withoutSender<E extends object>(event: E): E {
 const CALLER = Symbol.for('synod.by');
 
 /**
- * The option `by` of the request that sent an event to an entity. No payload can set it. Undefined for a copy of the event, and for the
- * initial event, timers and messages of other entities.
+ * The option `by` of the request that sent an event to an entity. No payload can set it.
+ * Undefined for a copy of the event, and for the initial event, timers and messages of other entities.
  */
 export const callerOf = <TCaller = unknown>(event: EventObject): TCaller | undefined =>
   (event as { [CALLER]?: TCaller })[CALLER];
 
-/** Returns a copy of an event for which `callerOf` returns `by`. Use it in `snapshot.can`, and in tests under `createActor`. */
+/** A copy of an event for which `callerOf` returns `by`. Use it in `snapshot.can`, and in tests under `createActor`. */
 export function withCaller<const E extends EventObject>(event: E, by: unknown): E {
   const properties: PropertyDescriptorMap = Object.getOwnPropertyDescriptors(event);
   properties[CALLER] = { value: by, configurable: true };

@@ -24,7 +24,10 @@ export interface Step<TSnapshot> {
 /** Executes the steps of a machine: XState's interpreter, or a compiled machine. */
 export interface Engine<TMachine extends AnyStateMachine = AnyStateMachine> {
   readonly machine: TMachine;
-  /** Returns the initial state and its effects. `taken` receives the eventless transitions that led to it. Rethrows errors of the machine. */
+  /**
+   * Returns the initial state and its effects. `taken` receives the eventless transitions that led to it.
+   * Rethrows errors of the machine.
+   */
   initial(input?: unknown, taken?: TakenTransitions): Step<SnapshotFrom<TMachine>>;
   /** Returns the next state. Pure: equal arguments give equal results. Rethrows errors of the machine. */
   step(
@@ -38,14 +41,17 @@ export interface Engine<TMachine extends AnyStateMachine = AnyStateMachine> {
 /** Called for each microstep with the names of the transitions taken, as in the machine's chart. */
 export type TakenTransitions = (event: EventObject, transitions: readonly TransitionRef[]) => void;
 
-/** With more microsteps than this for one event, a machine is considered stuck in a loop of `always` transitions or raised events. */
+/**
+ * With more microsteps than this for one event, a machine is considered stuck in a loop of `always` transitions or
+ * raised events.
+ */
 export const MAX_MICROSTEPS = 1_000;
 
 /** The loop limit for an app's machine in the runtime. It applies to microsteps and to events between its actors. */
 export const MAX_HOSTED_STEPS = 100_000;
 
 export interface EngineRules {
-  /** Allows features that protocols may not use: arbitrary delays, timers without an id, and long loops. Default false. */
+  /** Allows what protocols may not use: arbitrary delays, timers without an id, and long loops. Default false. */
   readonly isApp?: boolean;
 }
 
@@ -57,8 +63,8 @@ export const step = <TMachine extends AnyStateMachine>(
 ): Step<SnapshotFrom<TMachine>> => engine.step(snapshot, event);
 
 /**
- * Creates an engine on `machine.transition` that reuses one actor scope. It is several times faster than XState's `transition()`, which
- * creates an actor system for each call. Actions are treated as data and never executed.
+ * Creates an engine on `machine.transition` that reuses one actor scope. It is several times faster than XState's
+ * `transition()`, which creates an actor system for each call. Actions are treated as data and never executed.
  */
 export function createEngine<TMachine extends AnyStateMachine>(
   machine: TMachine,
@@ -116,7 +122,8 @@ export function createEngine<TMachine extends AnyStateMachine>(
       watch = taken;
       return run(() => {
         const snapshot: AnyMachineSnapshot = machine.getInitialSnapshot(scope, input);
-        // XState converts an exception of a context factory or an entry action to an error snapshot. A pure step throws it instead.
+        // XState converts an exception of a context factory or an entry action to an error snapshot.
+        // A pure step throws it instead.
         if (snapshot.status === 'error') throw snapshot.error;
         return snapshot as SnapshotFrom<TMachine>;
       });
@@ -136,7 +143,7 @@ export function createEngine<TMachine extends AnyStateMachine>(
   };
 }
 
-/** Converts a resolved action to an effect. Returns undefined for an immediate `raise`, which the macrostep has consumed. */
+/** Converts a resolved action to an effect. Undefined for an immediate `raise`, which the macrostep has consumed. */
 function interpret(machineId: string, action: { type: string; params: unknown }, isApp: boolean): Effect | undefined {
   switch (action.type) {
     case 'xstate.emit':

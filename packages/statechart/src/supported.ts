@@ -23,7 +23,10 @@ export const xstate4Error = (finding: string): SynodError =>
     `${finding}, which is not supported; migrate it to v5 (https://stately.ai/docs/migration).`,
   );
 
-/** Checks only the logic itself, for code that does not run it or that sees each child too. @throws SynodError `MACHINE_V6`. */
+/**
+ * Checks only the logic itself, for code that does not run it or that sees each child too.
+ * @throws SynodError `MACHINE_V6`.
+ */
 export function refuseXState6(logic: unknown, what?: string): void {
   if (isXState6(logic)) throw xstate6Error(what);
 }
@@ -61,7 +64,9 @@ function partsOf(node: AnyStateNode): readonly unknown[] {
 
 const tooOld = new WeakMap<object, boolean>();
 
-/** Before 5.19, a machine does not pass its actions to the host, but defers them. Its actors would silently do nothing. */
+/**
+ * Before 5.19, a machine does not pass its actions to the host, but defers them. Its actors would silently do nothing.
+ */
 function isTooOld(machine: AnyStateMachine): boolean {
   const Machine = machineClassOf(machine);
   if (!tooOld.has(Machine)) {

@@ -9,8 +9,8 @@ type Next = (this: Pick<StateNode, 'id' | 'transitions'>, snapshot: unknown, eve
 const subclasses = new WeakMap<MachineClass, MachineClass>();
 
 /**
- * Returns a machine whose states try their wildcards after guards have refused an event, also before XState 5.32.2. Its chart is the same,
- * and copies from `provide` and `rebuildMachine` keep the rule.
+ * Returns a machine whose states try their wildcards after guards have refused an event, also before XState 5.32.2.
+ * Its chart is the same, and copies from `provide` and `rebuildMachine` keep the rule.
  */
 export function withWildcardFallback<TMachine extends AnyStateMachine>(machine: TMachine): TMachine {
   if (dialectOf(machine).triesWildcardsAfterRefusal) return machine;

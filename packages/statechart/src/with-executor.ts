@@ -10,8 +10,8 @@ export interface CalledAction {
 }
 
 /**
- * Wraps a machine as actor logic that passes each action to `execute` instead of running it. `proceed` runs the action as XState would. This
- * includes XState's built-in actions, such as `xstate.emit`.
+ * Wraps a machine as actor logic that passes each action to `execute` instead of running it.
+ * `proceed` runs the action as XState would. This includes XState's built-in actions, such as `xstate.emit`.
  */
 export function withExecutor(
   machine: AnyStateMachine,

@@ -1,5 +1,5 @@
-// Re-exports the XState functions that this package calls. With an unsupported version, a named import would throw an obscure SyntaxError
-// before this check could run.
+// Re-exports the XState functions that this package calls.
+// With an unsupported version, a named import would throw an obscure SyntaxError before this check could run.
 import * as xstate from 'xstate';
 import { SynodError } from './errors.ts';
 

@@ -16,7 +16,8 @@ export function escapeFor(stream: NodeJS.WriteStream, text: string): string {
 }
 
 /**
- * If `stream` is a terminal, escapes all strings and keys in plain data. Apply it to the user's names before they go into a report:
+ * If `stream` is a terminal, escapes all strings and keys in plain data.
+ * Apply it to the user's names before they go into a report:
  * `escapeFor` cannot distinguish their line feeds and colours from those of the report.
  */
 export const forTerminal = <T>(data: T, stream: NodeJS.WriteStream = process.stdout): T =>

@@ -47,7 +47,10 @@ export function endOnClosedPipe(): void {
   }
 }
 
-/** Writes the command's own output to stdout, bypassing the capture of modules' output. At a terminal, control characters are escaped. */
+/**
+ * Writes the command's own output to stdout, bypassing the capture of modules' output.
+ * At a terminal, control characters are escaped.
+ */
 export function writeOut(text: string | Uint8Array, done: Done = () => {}): void {
   const write: (text: string | Uint8Array, done: Done) => boolean = real ?? process.stdout.write;
   write.call(process.stdout, typeof text === 'string' ? escapeFor(process.stdout, text) : text, done);

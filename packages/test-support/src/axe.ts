@@ -7,7 +7,7 @@ interface Axe {
   run(options: object): Promise<{ readonly violations: readonly { id: string; nodes: readonly { html: string }[] }[] }>;
 }
 
-/** Expects no axe-core violations. Waits for animations first, because a colour that is fading in fails the contrast check. */
+/** Expects no axe-core violations. Waits for animations first, because a fading colour fails the contrast check. */
 export const expectAccessible = (page: Page, message = 'axe') =>
   expect.poll(() => objectionsTo(page), { message }).toEqual([]);
 

@@ -108,7 +108,8 @@ async function forget(page: Page): Promise<void> {
 }
 
 /**
- * Records the text or an attribute of each element that matches `selector` within `host`, and returns a function that reads the record.
+ * Records the text or an attribute of each element that matches `selector` within `host`, and returns a function that
+ * reads the record.
  * Polling would miss short-lived values.
  */
 export async function recordElements(host: Locator, selector: string, attribute?: string) {

@@ -17,7 +17,10 @@ interface MemoryNodesOptions extends MemoryNetworkOptions {
   readonly commitMs?: number;
 }
 
-/** Systems on one network in memory. Each node has a storage that outlasts its system, so it can be killed and started again. */
+/**
+ * Systems on one network in memory.
+ * Each node has a storage that outlasts its system, so it can be killed and started again.
+ */
 export class MemoryNodes {
   readonly storages = new Map<string, MemoryStorage>();
   /** The latest system of each node, even if it was killed. */

@@ -29,7 +29,8 @@ export function temporaryFile(text: string): string {
 }
 
 /**
- * Starts nats-server on a loopback port that the system chooses, and kills it after the test. `config` is in the server's own format.
+ * Starts nats-server on a loopback port that the system chooses, and kills it after the test.
+ * `config` is in the server's own format.
  * Where the program is missing, the test is skipped; in CI, it fails.
  */
 export async function startNatsServer(

@@ -7,7 +7,10 @@ import { join } from 'node:path';
 import { expect, onTestFinished, type TestContext, vi } from 'vitest';
 import { findProgram } from './program.ts';
 
-/** Starts nginx on loopback with the directives of one `location`, and stops it after the test. Returns its host and port. */
+/**
+ * Starts nginx on loopback with the directives of one `location`, and stops it after the test.
+ * Returns its host and port.
+ */
 export async function startNginx(
   context: Pick<TestContext, 'skip'>,
   directives: string,

@@ -6,8 +6,8 @@ import { type Clock, createSkewedClock } from '@synod/runtime';
 import { onTestFinished } from 'vitest';
 
 /**
- * Returns the wall-clock time at which `performance.now()` was 0. It is sampled from `Date.now()`, which is exact at the
- * start of each millisecond. `timeOrigin` is inaccurate if the process started slowly.
+ * Returns the wall-clock time at which `performance.now()` was 0. It is sampled from `Date.now()`, which is exact at
+ * the start of each millisecond. `timeOrigin` is inaccurate if the process started slowly.
  */
 function sampleOrigin(): number {
   let [latest, ticks, before] = [0, 0, Date.now()];

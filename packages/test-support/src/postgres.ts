@@ -25,7 +25,10 @@ const PGBOUNCER = [...(process.env.PATH ?? '').split(delimiter), '/usr/sbin']
 export const lacksPostgres = findPostgres() === undefined && !process.env.CI;
 export const lacksPgbouncer = PGBOUNCER === undefined && !process.env.CI;
 
-/** Starts PostgreSQL on a loopback port, and removes it after the test. To share one, call `startPostgresServer` in `beforeAll`. */
+/**
+ * Starts PostgreSQL on a loopback port, and removes it after the test.
+ * To share one, call `startPostgresServer` in `beforeAll`.
+ */
 export async function startPostgres(options?: PostgresServerOptions): Promise<PostgresServer> {
   const server = await startPostgresServer(options);
   onTestFinished(server.close);

@@ -2,7 +2,10 @@ import { existsSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { expect, type TestContext } from 'vitest';
 
-/** Returns the path of a program from the Debian package of that name. Where it is missing, the test is skipped; in CI, it fails. */
+/**
+ * Returns the path of a program from the Debian package of that name.
+ * Where it is missing, the test is skipped; in CI, it fails.
+ */
 export function findProgram(context: Pick<TestContext, 'skip'>, name: string): string {
   // Debian puts servers in /usr/sbin, which is not on everybody's path.
   const directories = [...(process.env.PATH ?? '').split(delimiter), '/usr/sbin'];

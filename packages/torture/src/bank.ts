@@ -63,7 +63,9 @@ export class BankWorkload {
     }
   }
 
-  /** Reads accounts and receipts through each node, when all transactions have ended. Returns a problem if that fails. */
+  /**
+   * Reads accounts and receipts through each node, when all transactions have ended. Returns a problem if that fails.
+   */
   async close(apis: Readonly<Record<string, string>>): Promise<string | undefined> {
     for (const [node, api] of Object.entries(apis)) {
       const kv = longTimeoutClient([api]);

@@ -32,8 +32,8 @@ interface ChangesOptions {
 }
 
 /**
- * Changes members and wipes disks, one at a time. The next change waits until a wiped node has all data again and votes,
- * because committed writes could otherwise be lost.
+ * Changes members and wipes disks, one at a time. The next change waits until a wiped node has all data again and
+ * votes, because committed writes could otherwise be lost.
  */
 export class NodeChanges {
   readonly #options: ChangesOptions;
@@ -132,7 +132,8 @@ export class NodeChanges {
   /** Waits until a node with a new disk has all data and votes, or the fault phase ends. */
   async #rejoined(node: string): Promise<void> {
     for (const group of this.#groups) {
-      // The leader notices the new disk during the first catch-up, and logs that. The second catch-up applies that entry.
+      // The leader notices the new disk during the first catch-up, and logs that.
+      // The second catch-up applies that entry.
       await this.#caughtUp(node, group);
       await this.#caughtUp(node, group);
       await this.#replica(node, group, (replicas) => {
@@ -152,7 +153,7 @@ export class NodeChanges {
     );
   }
 
-  /** Polls until `find` returns a replica. Undefined if the fault phase ends, or `node` is not a member of the group. */
+  /** Polls until `find` returns a replica. Undefined if the fault phase ends, or `node` is not in the group. */
   async #replica(
     node: string,
     group: number,

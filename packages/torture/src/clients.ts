@@ -13,10 +13,16 @@ const TRY_MS = 1_000;
 export const THINK_MS = 50;
 /** Keys in use at the same time. */
 const KEYS = 3;
-/** Operations on a key until a fresh one takes its place. Checking takes longer than linear time in the operations on one key. */
+/**
+ * Operations on a key until a fresh one takes its place.
+ * Checking takes longer than linear time in the operations on one key.
+ */
 const KEY_OPERATIONS = 200;
 
-/** One in `LARGE_EVERY` values is large, so that nodes make and send snapshots. `LARGE` is the range of sizes in characters. */
+/**
+ * One in `LARGE_EVERY` values is large, so that nodes make and send snapshots.
+ * `LARGE` is the range of sizes in characters.
+ */
 const LARGE_EVERY = 5;
 const LARGE = [10_000, 200_000] as const;
 
@@ -185,8 +191,8 @@ async function runClient(
 }
 
 /**
- * Chooses a client's endpoints. Every second client is pinned to one node (`c1@n1`), because a partitioned node might return
- * stale values. The other clients fail over between all nodes.
+ * Chooses a client's endpoints. Every second client is pinned to one node (`c1@n1`), because a partitioned node might
+ * return stale values. The other clients fail over between all nodes.
  */
 export class ClientPlacement {
   readonly number: number;

@@ -139,7 +139,7 @@ export const FAULTS: Readonly<Record<string, FaultKind>> = {
   },
 };
 
-/** Additional faults for a sharded store. They are separate so that they do not change a seed's schedule for one shard. */
+/** Extra faults for a sharded store. They are separate so that they do not change a seed's schedule for one shard. */
 export const SHARD_FAULTS: Readonly<Record<string, FaultKind>> = {
   move: {
     about: 'moves a replica of a shard to another node',

@@ -7,7 +7,8 @@ const AGREE_MS = 60_000;
 const POLL_MS = 200;
 
 /**
- * Waits until the replicas of each group follow one leader and have applied the same log, no shard moves, and no transaction holds a lock.
+ * Waits until the replicas of each group follow one leader and have applied the same log, no shard moves, and no
+ * transaction holds a lock.
  * Returns a message with the status of each node if that takes more than a minute.
  */
 export async function waitForAgreement(apis: Readonly<Record<string, string>>): Promise<string | undefined> {

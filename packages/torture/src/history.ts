@@ -7,7 +7,8 @@ import { describeIssues } from '@synod/protocol/internal';
 import * as v from 'valibot';
 import { countSchema, timeSchema, trackedRecords } from './tracked/records.ts';
 
-// The file of a run, as packages/cli/TORTURE.md describes it: a header, then a record per line. All times are milliseconds after the start.
+// The file of a run, as packages/cli/TORTURE.md describes it: a header, then a record per line.
+// All times are milliseconds after the start.
 
 const key = v.string();
 /**
@@ -60,7 +61,7 @@ const fault = v.strictObject({
   until: v.exactOptional(timeSchema),
 });
 
-/** A transaction that moves money, and writes a receipt. `mismatch`: an account had changed since the client read it. */
+/** A transaction that moves money and writes a receipt. `mismatch`: an account had changed since the client read it. */
 const transfer = v.strictObject({
   type: v.literal('transfer'),
   client: v.string(),

@@ -81,7 +81,10 @@ export const toRegisterOperation = ({
   ...(output && { output: plainOutput(output) }),
 });
 
-/** Judges a run: the operations on each key, the revisions, the replicas, the bank, the tracked keys, and the problems that were recorded. `progress` gets the number of keys done. */
+/**
+ * Judges a run: the operations on each key, the revisions, the replicas, the bank, the tracked keys,
+ * and the problems that were recorded. `progress` gets the number of keys done.
+ */
 export async function judgeRun(
   history: TortureHistory,
   progress = (_done: number, _of: number) => {},

@@ -16,7 +16,10 @@ interface NemesisOptions<TTarget> {
   readonly tell: (text: string) => void;
 }
 
-/** Carries out a plan until it is over or the signal is aborted. Returns the records of the faults; some may still be active. */
+/**
+ * Carries out a plan until it is over or the signal is aborted.
+ * Returns the records of the faults; some may still be active.
+ */
 export async function runFaults<TTarget>({
   target,
   plan,

@@ -7,8 +7,8 @@ export interface Outage {
 }
 
 /**
- * The longest time in which a connected majority was up and no write succeeded. `majority` lists when it was lost and regained;
- * a run starts with a majority.
+ * The longest time in which a connected majority was up and no write succeeded.
+ * `majority` lists when it was lost and regained; a run starts with a majority.
  */
 export function longestOutage(
   operations: readonly RecordedOperation[],

@@ -21,7 +21,7 @@ export interface FaultPlanOptions {
   readonly gapMs?: readonly [number, number];
 }
 
-/** The initial time without faults, the gap between the starts of two faults, and the duration of one, in milliseconds. */
+/** The initial time without faults, the gap between two faults' starts, and the duration of one, in milliseconds. */
 const CALM_MS = 1_000;
 const GAP_MS = [1_000, 5_000] as const;
 const SPAN_MS = [500, 8_000] as const;

@@ -8,8 +8,8 @@ import { longTimeoutClient, type OperationRecorder } from './clients.ts';
 const SILENCE_MS = 20_000;
 
 /**
- * Compares the latest writes that the nodes have applied, up to a final marker write. Reads cannot show a difference, because the leader
- * answers them. Returns the first difference.
+ * Compares the latest writes that the nodes have applied, up to a final marker write.
+ * Reads cannot show a difference, because the leader answers them. Returns the first difference.
  */
 export async function compareAppliedWrites(
   apis: Readonly<Record<string, string>>,

@@ -194,7 +194,10 @@ class KvTortureRun {
     }
   }
 
-  /** After all faults have ended, all nodes must agree, their replicas must be compared, and every key must be readable through each node. */
+  /**
+   * After all faults have ended, all nodes must agree, their replicas must be compared,
+   * and every key must be readable through each node.
+   */
   async #checkHealed(apis: Readonly<Record<string, string>>, comparisons: ReplicaComparisons): Promise<void> {
     const apart = await waitForAgreement(apis);
     if (apart) return this.#problem(apart);

@@ -12,7 +12,7 @@ const entry = (kind: AccountEntry['kind'], id: number, more?: Partial<AccountEnt
   ...{ kind, id, attempt: 0, at: 100, version: 2, ...more },
 });
 
-/** A correct history in which `a` pays `b` at once (1), by a timer (2) and by a promise (3). Payment 4 has no effect. */
+/** A correct history where `a` pays `b` at once (1), by a timer (2) and by a promise (3). Payment 4 has no effect. */
 function correctHistory() {
   const payment = (id: number, mode: RecordedPayment['mode'], ...attempts: RecordedPayment['attempts']) => ({
     ...{ id, mode, attempts, from: 'a', to: 'b', amount: 1, delayMs: 100, at: 0 },

@@ -31,8 +31,8 @@ export interface ActorChange {
 }
 
 /**
- * Writes the trace of a cluster that runs in one process, as in a simulation or a counterexample. It maintains each node's vector clock and
- * numbers its records. Times are milliseconds of the caller's clock.
+ * Writes the trace of a cluster that runs in one process, as in a simulation or a counterexample.
+ * It maintains each node's vector clock and numbers its records. Times are milliseconds of the caller's clock.
  */
 export class Recorder {
   readonly #sink: (record: TraceRecord) => void;
@@ -72,7 +72,10 @@ export class Recorder {
     this.#onChange?.({ record: this.#latest, actor, up: false, snapshot });
   }
 
-  /** Records an event that an actor received, and the step it caused. `guards`: the guards evaluated, if the host collects them. */
+  /**
+   * Records an event that an actor received, and the step it caused.
+   * `guards`: the guards evaluated, if the host collects them.
+   */
   step(
     at: number,
     actor: Address,

@@ -25,7 +25,7 @@ const DETAILS = Symbol.for('synod.transactions.call');
 
 export const detailsOf = (call: ResourceCall): CallDetails | undefined => (call as Partial<Call>)[DETAILS];
 
-/** The last argument of one call of a resource. Its signal is created at its first use, because that is slow in Node. */
+/** The last argument of a resource's call. Its signal is created at its first use, because that is slow in Node. */
 export class Call implements ResourceCall {
   /** An own property, so that a spread copies it. All calls share the getter, which keeps their shape the same. */
   static readonly #SIGNAL = {

@@ -32,9 +32,15 @@ export interface RecordChange {
   readonly freesKey?: true;
 }
 
-/** The records that all instances share. Each call is atomic, and returns only what is durable. A call that fails may take effect. */
+/**
+ * The records that all instances share. Each call is atomic, and returns only what is durable.
+ * A call that fails may take effect.
+ */
 export interface DecisionStore extends Decisions {
-  /** Returns the store's identity. A new store takes `token` for it. From now on, a call may wait `connectMs` for a connection. */
+  /**
+   * Returns the store's identity. A new store takes `token` for it.
+   * From now on, a call may wait `connectMs` for a connection.
+   */
   open(token: string, connectMs?: number): Promise<string>;
   /** Adds a record, unless its id or key has one. Returns the record that is stored. */
   begin(record: NewRecord): Promise<StoredRecord>;

@@ -1,7 +1,10 @@
 import type { NodeContext } from './node.ts';
 import type { TransactionInDoubt } from './types.ts';
 
-/** A shutdown waits this many times `prepareTimeoutMs` for locks. Both protocols can decide without their coordinator in that time. */
+/**
+ * A shutdown waits this many times `prepareTimeoutMs` for locks.
+ * Both protocols can decide without their coordinator in that time.
+ */
 const LOCK_WAITS = 3;
 
 const MAX_NAMED = 20;

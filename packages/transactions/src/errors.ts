@@ -1,7 +1,10 @@
 import { isSynodError, SynodError } from '@synod/protocol';
 import { describeError, truncateText } from '@synod/protocol/internal';
 
-/** Describes an error of a resource. An ORM keeps the database's message in the cause, whereas Synod's errors quote theirs. */
+/**
+ * Describes an error of a resource.
+ * An ORM keeps the database's message in the cause, whereas Synod's errors quote theirs.
+ */
 export function describeFailure(error: unknown): string {
   const text = describeError(error);
   try {
@@ -34,7 +37,10 @@ export const describeRefusal = (error: unknown): string =>
     ? `has the key from transaction ${(error.details as { id: string }).id}.`
     : `failed to prepare: ${describeFailure(error)}`;
 
-/** An abort for a taken key is no answer for that key, so it becomes an error. Nodes of all releases store and pass on reasons. */
+/**
+ * An abort for a taken key is no answer for that key, so it becomes an error.
+ * Nodes of all releases store and pass on reasons.
+ */
 export function keyErrorOf(reason: string | undefined): SynodError | undefined {
   const first = reason && /^\S+ has the key from transaction (\S+)\.$/.exec(reason)?.[1];
   return first ? keyTakenError(first) : undefined;

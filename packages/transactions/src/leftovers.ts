@@ -22,13 +22,19 @@ interface Orphan extends Held {
 
 const nameOf = ({ owner, id }: Pick<Held, 'owner' | 'id'>): string => `${owner}:${id}`;
 
-/** Finds the transactions that resources hold without an open part, as when a database completes `prepare` after its client has died. */
+/**
+ * Finds the transactions that resources hold without an open part,
+ * as when a database completes `prepare` after its client has died.
+ */
 export class Leftovers {
   readonly #orphans = new Map<string, Orphan>();
   readonly #host: Host;
   readonly #records: Records;
   readonly #scanning = new Set<string>();
-  /** The resources that held transactions without an open part. They are scanned more often, because more may wait for those locks. */
+  /**
+   * The resources that held transactions without an open part.
+   * They are scanned more often, because more may wait for those locks.
+   */
   readonly #watched = new Set<string>();
   #resolving: Promise<unknown> = Promise.resolve();
 

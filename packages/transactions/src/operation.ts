@@ -108,7 +108,10 @@ export class Operation {
   }
 }
 
-/** Waits until the decision of `resolve` is applied. It gives up a missing resource, and fails, because that may still hold the transaction. */
+/**
+ * Waits until the decision of `resolve` is applied.
+ * It gives up a missing resource, and fails, because that may still hold the transaction.
+ */
 export async function awaitApplied(host: NodeContext, id: string, pending: () => readonly Operation[]): Promise<void> {
   const missing = pending().find(({ lacksResource }) => lacksResource);
   const isApplied = () => {

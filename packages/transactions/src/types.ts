@@ -6,7 +6,10 @@ export type CommitProtocol = 'two-phase' | 'three-phase';
 
 /** The last argument of each function of a resource. */
 export interface ResourceCall {
-  /** Identifies this resource on this node's storage, or in the shared decisions: at most 64 ASCII letters, digits and hyphens. It survives restarts. */
+  /**
+   * Identifies this resource on this node's storage, or in the shared decisions: at most 64 ASCII letters,
+   * digits and hyphens. It survives restarts.
+   */
   readonly owner: string;
   /** Fires when the transaction aborts during `prepare`, and when the system stops. */
   readonly signal: AbortSignal;
@@ -23,7 +26,10 @@ export interface Resource<Operation = unknown> {
   commit(id: string, operation: Operation, call: ResourceCall): unknown;
   /** Undoes `prepare`, which may have failed or never begun. It is repeated like `commit`. */
   abort(id: string, operation: Operation, call: ResourceCall): unknown;
-  /** Lists the transactions that the resource holds prepared for `call.owner`. It is called at the start, and then periodically. */
+  /**
+   * Lists the transactions that the resource holds prepared for `call.owner`.
+   * It is called at the start, and then periodically.
+   */
   prepared?(call: ResourceCall): readonly string[] | Promise<readonly string[]>;
 }
 
@@ -37,9 +43,12 @@ export interface TransactionsOptions {
   /** This node's resources by name. A node without resources only coordinates. */
   // biome-ignore lint/suspicious/noExplicitAny: each resource has its own type of operation
   readonly resources?: Readonly<Record<string, Resource<any>>> | undefined;
-  /** A store that equal instances share, so that each can finish the others' transactions. Default: the node's storage. */
+  /** A store that equal instances share, so each can finish the others' transactions. Default: the node's storage. */
   readonly decisions?: Decisions | undefined;
-  /** Whether resources prepare one at a time, in the order of their names, or at once, which can deadlock. Default: `ordered`. */
+  /**
+   * Whether resources prepare one at a time, in the order of their names, or at once, which can deadlock.
+   * Default: `ordered`.
+   */
   readonly preparation?: 'ordered' | 'parallel' | undefined;
   /** The protocol of the transactions that this node coordinates. Default: `two-phase`. */
   readonly protocol?: CommitProtocol | undefined;
@@ -52,7 +61,10 @@ export interface TransactionsOptions {
 export interface RunOptions {
   /** A repeated key gets the decision of its first transaction, on any node. */
   readonly key?: string | undefined;
-  /** The longest wait for the decision. Default: four times `prepareTimeoutMs`, and once more for each ordered resource after the second. */
+  /**
+   * The longest wait for the decision.
+   * Default: four times `prepareTimeoutMs`, and once more for each ordered resource after the second.
+   */
   readonly timeoutMs?: number | undefined;
 }
 
@@ -87,12 +99,14 @@ export interface TransactionInDoubt {
 
 /** A node's host of transactions. It ends with its system. */
 export interface Transactions {
-  /** Applies all operations or none. Each property is named `resource@node`, or `resource` with the option `decisions`. */
+  /**
+   * Applies all operations or none. Each property is named `resource@node`, or `resource` with the option `decisions`.
+   */
   run(operations: Readonly<Record<string, unknown>>, options?: RunOptions): Promise<TransactionResult>;
   /** Lists this node's unfinished parts in transactions, oldest first. */
   inDoubt(): TransactionInDoubt[];
   /** The decision of a transaction, or undefined if it is undecided or unknown. */
   status(id: string): Promise<Decision | undefined>;
-  /** Imposes a decision on this node's resources in doubt. Use it only if the nodes that they wait for are lost for good. */
+  /** Imposes a decision on this node's resources in doubt. Use it only if the nodes they await are lost for good. */
   resolve(id: string, decision: Decision): Promise<void>;
 }

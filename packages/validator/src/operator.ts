@@ -37,10 +37,11 @@ const OPTIONS = 'maxBacklog scheduler sliceMs limits maxInFlight transport';
 const WITHIN = { limits: 'characters depth items values', transport: 'byReference fifo once prompt' } as const;
 
 /**
- * Validates a live trace: `system.trace$.pipe(validate(raft)).subscribe(…)`. Records are queued and validated later, in short slices, so the
- * system is not affected, and memory is bounded. The stream never fails because of a trace. At the first record that does not match, it emits a
- * `misfit` and the verdict, and unsubscribes. When the queue is full, it is discarded, and the operator subscribes again: `trace$` first sends
- * each subscriber the current state of all actors.
+ * Validates a live trace: `system.trace$.pipe(validate(raft)).subscribe(…)`. Records are queued and validated later, in
+ * short slices, so the system is not affected, and memory is bounded. The stream never fails because of a trace. At the
+ * first record that does not match, it emits a `misfit` and the verdict, and unsubscribes. When the queue is full, it
+ * is discarded, and the operator subscribes again: `trace$` first sends each subscriber the current state of all
+ * actors.
  */
 export const validate = (
   target: ValidationTarget | readonly ValidationTarget[],

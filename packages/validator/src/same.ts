@@ -6,7 +6,7 @@ const AS_JSON: Equality = { hasFields: isObject, isSame: (a, b) => (a ?? null) =
 /** Whether two values of plain JSON are equal. A null in `a` also matches a field that `b` lacks. */
 export const sameJson = (a: unknown, b: unknown): boolean => firstDifference(a, b, AS_JSON) === undefined;
 
-/** The first place in which two values of plain JSON differ. Its path reads `entries.0.term`, and begins with `within`. */
+/** Where two plain JSON values first differ. Its path reads `entries.0.term`, and begins with `within`. */
 export function jsonDifference(a: unknown, b: unknown, ...within: readonly string[]) {
   const found = firstDifference(a, b, AS_JSON);
   return found && { ...found, path: [...within, ...found.path].join('.') };

@@ -49,7 +49,7 @@ export class Validator {
     return this.#misfit;
   }
 
-  /** Validates the next record. `opaque` lists values that the file could not store. Returns the misfit, if there is one. */
+  /** Validates the next record. `opaque` lists values that the file could not store. Returns the misfit, if any. */
   next(record: TraceRecord, opaque: RestoredRecord['opaque'] = []): Misfit | undefined {
     if (this.#misfit) return this.#misfit;
     this.#counts.records++;

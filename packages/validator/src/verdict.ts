@@ -9,7 +9,7 @@ export type ValidationTarget = Specification | Protocol;
 export interface ValidatorOptions {
   /** The guarantees of the run's network. Default: all, unless a recording states fewer. */
   readonly transport?: TransportGuarantees;
-  /** Limits up to which changed fields are compared. Default: those stated by the recording, else those of `encodeTrace`. */
+  /** Limits up to which changed fields are compared. Default: those of the recording, else those of `encodeTrace`. */
   readonly limits?: TraceLimits;
   /** The first line of the trace file, which says how it was recorded. */
   readonly header?: TraceHeader;

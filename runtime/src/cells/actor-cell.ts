@@ -96,7 +96,10 @@ export abstract class ActorCell extends Cell implements ActorHost {
     return this.dueTimers()?.then(() => args.signal.aborted || create(args)) ?? create(args);
   }
 
-  /** Resolves after the steps of the overdue timers, and with `isLate` after the current step. Returns undefined if there are none. */
+  /**
+   * Resolves after the steps of the overdue timers, and with `isLate` after the current step.
+   * Returns undefined if there are none.
+   */
   dueTimers(isLate = false): Promise<void> | undefined {
     const now = this.wallTime();
     const due = this.live?.timers.filter(({ dueAt, delayMs }) => delayMs > 0 && dueAt < now) ?? [];
@@ -203,7 +206,10 @@ export abstract class ActorCell extends Cell implements ActorHost {
     return recordActor(this.save(), this.wallTime());
   }
 
-  /** Creates or restores the actor, and returns a function that takes its first step. With `isNew`, the record is not stored yet. */
+  /**
+   * Creates or restores the actor, and returns a function that takes its first step.
+   * With `isNew`, the record is not stored yet.
+   */
   protected instantiate(seed: number, record: ActorRecord | undefined, isNew = false): () => StepTransaction {
     const { tracer } = this.host;
     this.#queued = 0;

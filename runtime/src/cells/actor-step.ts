@@ -75,8 +75,8 @@ export class ActorStep implements JournalStep {
   }
 
   /**
-   * The stored step that this step's failure takes back. A step stays once one of its promises has started, because that
-   * may have had external effects, such as a payment. The first step of a restart stays too.
+   * The stored step that this step's failure takes back. A step stays once one of its promises has started, because
+   * that may have had external effects, such as a payment. The first step of a restart stays too.
    */
   get undone(): ActorStep | undefined {
     const { failure, hasStarted } = this.transaction;

@@ -26,14 +26,17 @@ import type { CellOptions } from './types.ts';
 export type RestoredPromises = (storedPath: readonly string[]) => PromiseStart['actor'] | undefined;
 
 export interface CellDriver extends Pick<ActorJournal, 'ownAddress' | 'isLeaving' | 'read' | 'matches'> {
-  /** Must pass the step to `prepare`, store it, call `runEffects` if it has any, and then `finish`. A failed step goes to `undo`. */
+  /**
+   * Must pass the step to `prepare`, store it, call `runEffects` if it has any, and then `finish`.
+   * A failed step goes to `undo`.
+   */
   take?(step: ActorStep): void;
   restored?(promises: RestoredPromises): void;
   runPromise?(start: DrivenPromise, dueTimers: ActorCell['dueTimers'], isRestored: boolean): Promise<unknown>;
   whenStored?(callback: () => void): void;
 }
 
-/** Gives a machine an address, a trace and a supervisor, and hands its steps to a driver. System snapshots leave it out. */
+/** Gives a machine an address, a trace and a supervisor, and hands its steps to a driver. System snapshots omit it. */
 export class DrivenCell extends ActorCell {
   readonly defersEffects = true;
   /** Unloading and restoring the actor must be invisible to its machine. */
@@ -108,7 +111,10 @@ export class DrivenCell extends ActorCell {
     return new ActorStep(next, cause, step);
   }
 
-  /** Passes the saved step to `store` if it must be stored, and shows it to the actor's subscribers. It may make the step fail. */
+  /**
+   * Passes the saved step to `store` if it must be stored, and shows it to the actor's subscribers.
+   * It may make the step fail.
+   */
   prepare<T>(step: ActorStep, store: (step: ActorStep) => T | undefined): T | undefined {
     const { transaction, receipt } = step;
     const { live } = this;
@@ -158,7 +164,10 @@ export class DrivenCell extends ActorCell {
     if (step.isLast) void this.stopNow();
   }
 
-  /** Takes a failed step back, and refuses its event, restarts or parks. Returns the step that gets the machine going again. */
+  /**
+   * Takes a failed step back, and refuses its event, restarts or parks.
+   * Returns the step that gets the machine going again.
+   */
   undo(step: ActorStep): ActorStep | undefined {
     const { transaction, undone, previous } = step;
     const { type, entry, start, spawn } = step.cause;

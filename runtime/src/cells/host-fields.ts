@@ -29,7 +29,10 @@ const invalid = (text: string): MessageValidation => ({ error: new SynodError('M
 
 const ADVICE = 'spawn the receiver with hostFields: false and read senderOf(event), or rename the field';
 
-/** Checks an event from another node. With `hostFields`, the machine may trust `event.from`, so a peer cannot put an address there. */
+/**
+ * Checks an event from another node.
+ * With `hostFields`, the machine may trust `event.from`, so a peer cannot put an address there.
+ */
 export function validateEvent(
   host: CellHost,
   message: Message,

@@ -10,7 +10,7 @@ import {
 import type { AnyEventObject, AnyMachineSnapshot } from 'xstate';
 import type { DurabilityWaiter } from '../mailbox.ts';
 
-/** An event that has caused a step. The events that machines raise or send to each other in that step follow from it. */
+/** An event that caused a step. The events that machines raise or send to each other in that step follow from it. */
 export interface JournalCause {
   /** `result` is the output or error of a child. `other` is an event from a callback, an action or another actor. */
   readonly kind: 'dispatched' | 'timer' | 'result' | 'other';
@@ -27,7 +27,7 @@ export interface JournalCause {
 /** The waiter for a dispatched event. `callerOf(event)` returns its `by`. */
 export interface JournalReceipt extends DurabilityWaiter {
   readonly by?: unknown;
-  /** Runs right before the event's step. If it returns an error, the waiter gets that, and the machine gets no event. */
+  /** Runs just before the event's step. If it returns an error, the waiter gets that, and the machine gets no event. */
   readonly refusal?: (() => Error | undefined) | undefined;
 }
 
@@ -46,7 +46,10 @@ export interface JournalStep {
   /** False if the step only records a dispatched event that has changed no snapshot and no timer. */
   readonly hasChanged: boolean;
   readonly outputs: readonly ActorOutput[];
-  /** The receipt of the dispatched event that caused the step. The event's effects may cause further steps with the same receipt. */
+  /**
+   * The receipt of the dispatched event that caused the step.
+   * The event's effects may cause further steps with the same receipt.
+   */
   readonly receipt: DurabilityWaiter | undefined;
   /** Whether a promise, callback or observable runs after the step. */
   readonly isBusy: boolean;

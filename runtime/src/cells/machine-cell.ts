@@ -103,7 +103,10 @@ export class MachineCell extends ProtocolCell {
   }
 }
 
-/** Runs the machine of a protocol that was spawned without its schemas. Its rules rely on `from`, `at`, and timers that replace each other. */
+/**
+ * Runs the machine of a protocol that was spawned without its schemas.
+ * Its rules rely on `from`, `at`, and timers that replace each other.
+ */
 export class RulesCell extends ProtocolCell {
   override validate(message: Message, from: Address): MessageValidation {
     return validateEvent(this.host, message, from, false);

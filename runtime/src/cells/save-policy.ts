@@ -19,7 +19,10 @@ const MAX_WARNINGS = 100;
 /** By the system's tracer, because a cell may have a host of its own. */
 const bySystem = new WeakMap<object, WeakMap<AnyStateMachine, SavePolicy>>();
 
-/** Chooses the options with which the actors of a machine are saved, and warns once for each field that does not come back unchanged. */
+/**
+ * Chooses the options with which the actors of a machine are saved,
+ * and warns once for each field that does not come back unchanged.
+ */
 export class SavePolicy {
   /** The options for `saveActor`. They are set only within `fit` and `audit`. */
   options: EncoderOptions | undefined;

@@ -35,8 +35,8 @@ export interface Attendance {
 export const hasLeft = ({ absences }: Attendance): boolean => absences.at(-1)?.until === NEVER;
 
 /**
- * Assigns the members to the sides of a split. A member that answered after the others fell silent was on this side, and the other side counts it
- * as unreachable. It therefore keeps counting for this side after it has left.
+ * Assigns the members to the sides of a split. A member that answered after the others fell silent was on this side,
+ * and the other side counts it as unreachable. It therefore keeps counting for this side after it has left.
  */
 export function sidesOf(roll: readonly Attendance[], silent: readonly Attendance[]): SplitMember[] {
   const unreachable = new Set(silent);

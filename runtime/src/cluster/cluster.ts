@@ -21,7 +21,10 @@ export interface MemberEvent {
 /** An event in the cluster, as this node sees it. */
 export type ClusterEvent =
   | MemberEvent
-  /** The node could not join, or it rejected an input: seeds do not answer, another node has the same name, or a claim was forged. */
+  /**
+   * The node could not join, or it rejected an input: seeds do not answer, another node has the same name,
+   * or a claim was forged.
+   */
   | { readonly type: 'refused'; readonly code: string; readonly text: string }
   /** This node is on the losing side of a partition and must stop. */
   | { readonly type: 'downed'; readonly code: string; readonly text: string };
@@ -41,7 +44,10 @@ export interface LeaveOptions {
 /** The cluster as seen from this node: its members, the registry of actors, and publish/subscribe topics. */
 export interface ClusterHandle {
   readonly name: string;
-  /** The members, including this node, sorted by name. Suspected members are included, and unreachable ones until the split-brain strategy decides. */
+  /**
+   * The members, including this node, sorted by name.
+   * Suspected members are included, and unreachable ones until the split-brain strategy decides.
+   */
   readonly members: readonly MemberView[];
   /** The last 1,000 members that died or left, oldest first. */
   readonly gone: readonly MemberView[];
@@ -60,6 +66,9 @@ export interface ClusterHandle {
    * @throws SynodError `METADATA_INVALID`, or `URL_INVALID` if the transport cannot use `url`.
    */
   describe(metadata: Metadata): void;
-  /** Leaves the cluster gracefully. The system keeps running alone, without members. Resolves when the others know, or after the timeout. Idempotent. */
+  /**
+   * Leaves the cluster gracefully. The system keeps running alone, without members.
+   * Resolves when the others know, or after the timeout. Idempotent.
+   */
   leave(options?: LeaveOptions): Promise<void>;
 }

@@ -7,8 +7,8 @@ import { incarnationIdOf } from './metadata.ts';
 const MAX_PER_NODE = 4_096;
 
 /**
- * The key of a node's first fact, which names the incarnation that publishes the others. Nodes up to 0.3.0 omit it. The key sorts last, so gossip
- * reports a new incarnation after it has removed the facts of the old one.
+ * The key of a node's first fact, which names the incarnation that publishes the others. Nodes up to 0.3.0 omit it.
+ * The key sorts last, so gossip reports a new incarnation after it has removed the facts of the old one.
  */
 const INCARNATION = '~life';
 
@@ -24,7 +24,10 @@ interface FactsHost {
   note(text: string, code: string): void;
 }
 
-/** The key-value facts that nodes publish by gossip. Facts of former members and of their earlier incarnations are hidden. */
+/**
+ * The key-value facts that nodes publish by gossip.
+ * Facts of former members and of their earlier incarnations are hidden.
+ */
 export class GossipedFacts {
   /** Emits a key when one of its facts is added, changed or removed. */
   readonly changed$ = new Subject<string>();

@@ -12,7 +12,10 @@ export interface ClusterHost {
   readonly incarnationId: string;
   readonly clock: Clock;
   readonly transport: Transport | undefined;
-  /** Starts an internal actor. `emitted` receives all its emitted events, including those of its first step. `restarted` is called after each restart. */
+  /**
+   * Starts an internal actor. `emitted` receives all its emitted events, including those of its first step.
+   * `restarted` is called after each restart.
+   */
   spawn(
     recipe: ServiceRecipe,
     input: object,

@@ -12,8 +12,8 @@ export interface ClusterOptions {
   /** Small facts about this node that all members know. Default of `url`: the URL at which the transport listens. */
   readonly metadata?: Metadata;
   /**
-   * Decides which side of a partition keeps running. Must be the same on all nodes. Without a strategy, a member counts as dead as soon as the
-   * membership protocol says so, and every side of a partition keeps running.
+   * Decides which side of a partition keeps running. Must be the same on all nodes. Without a strategy, a member counts
+   * as dead as soon as the membership protocol says so, and every side of a partition keeps running.
    */
   readonly splitBrain?: SplitBrainOptions;
 }

@@ -83,7 +83,10 @@ export class Partitions {
     if (life !== undefined) this.#host.sendControl(node, { type: 'Down', life });
   }
 
-  /** Handles another node's demand to stop. Sides that knew different members can declare each other down; then only the smaller one stops. */
+  /**
+   * Handles another node's demand to stop.
+   * Sides that knew different members can declare each other down; then only the smaller one stops.
+   */
   toldToStop(by: string): void {
     const isDowned = (node: string) => this.#members.downedLifeOf(node) !== undefined;
     if (isDowned(by)) {

@@ -30,8 +30,9 @@ interface DeadMember {
 }
 
 /**
- * Merges the parts of a cluster after a partition or the restart of a seed. It calls seeds and dead members, and exchanges tables with a node that
- * calls or answers but is no member. Its memory and its traffic do not depend on the number of former members.
+ * Merges the parts of a cluster after a partition or the restart of a seed. It calls seeds and dead members, and
+ * exchanges tables with a node that calls or answers but is no member. Its memory and its traffic do not depend on the
+ * number of former members.
  */
 export class Reconnector {
   readonly #host: ReconnectorHost;
@@ -70,7 +71,7 @@ export class Reconnector {
     for (const former of [...this.#left.splice(MAX_FORMER), ...this.#dropDead()]) this.#host.forget(former);
   }
 
-  /** Call when a node has called or answered. Starts at most one exchange in a period, because many nodes return at once. */
+  /** Call when a node calls or answers. Starts at most one exchange in a period, because many nodes return at once. */
   heard(node: string): void {
     const now = this.#host.clock.now();
     if (!this.#timer || this.#joinedAt.has(node) || now - this.#exchangedAt < this.#calls.periodMs) return;
@@ -82,7 +83,10 @@ export class Reconnector {
     this.#timer?.cancel();
   }
 
-  /** Half of the places are for the latest deaths. The others are for the longest lives, which short-lived members cannot displace. */
+  /**
+   * Half of the places are for the latest deaths.
+   * The others are for the longest lives, which short-lived members cannot displace.
+   */
   #dropDead(): readonly string[] {
     const older = this.#dead.splice(MAX_FORMER / 2).sort((a, b) => b.livedMs - a.livedMs);
     this.#dead.push(...older.splice(0, MAX_FORMER / 2));

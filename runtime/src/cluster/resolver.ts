@@ -18,8 +18,9 @@ export interface ResolverHost {
 }
 
 /**
- * Resolves a split brain for a membership protocol without calls. It decides once the members, and which of them are dead, have been stable for
- * long enough. It first waits until each member suspected at that moment is confirmed alive or dead.
+ * Resolves a split brain for a membership protocol without calls. It decides once the members, and which of them are
+ * dead, have been stable for long enough. It first waits until each member suspected at that moment is confirmed alive
+ * or dead.
  */
 export class SplitBrainResolver {
   readonly #options: SplitBrainOptions;

@@ -6,10 +6,16 @@ import { incarnationIdOf } from './metadata.ts';
 import type { ResolverHost } from './resolver.ts';
 import { DEFAULT_STABLE_MS, resolveSplitBrain, type SplitBrainOptions } from './split-brain.ts';
 
-/** The number of rounds in `stableAfterMs`. Time is counted in rounds, so that a pause of this node is no silence of the others. */
+/**
+ * The number of rounds in `stableAfterMs`.
+ * Time is counted in rounds, so that a pause of this node is no silence of the others.
+ */
 const STABLE_ROUNDS = 10;
 
-/** The number of further members to call in a round while one member is silent. A node with no more peers than this calls all in each round. */
+/**
+ * The number of further members to call in a round while one member is silent.
+ * A node with no more peers than this calls all in each round.
+ */
 const WITNESSES = 4;
 
 /** Maximum number of indirect calls in a round. */
@@ -23,11 +29,13 @@ interface RollCallHost extends Omit<ResolverHost, 'members'> {
 }
 
 /**
- * Resolves a split brain by calling members, so that the time of the decision does not depend on how fast the membership protocol finds them dead.
- * A node stops when the members that were silent for `stableAfterMs` leave it on a losing side. The winning side waits for another
- * `stableAfterMs` before it removes a member.
+ * Resolves a split brain by calling members, so that the time of the decision does not depend on how fast the
+ * membership protocol finds them dead.
+ * A node stops when the members that were silent for `stableAfterMs` leave it on a losing side.
+ * The winning side waits for another `stableAfterMs` before it removes a member.
  *
- * A node need not wait for a stable view before it stops: under each strategy, a side that loses also loses with more unreachable members.
+ * A node need not wait for a stable view before it stops: under each strategy, a side that loses also loses with more
+ * unreachable members.
  */
 export class RollCallResolver {
   readonly #options: SplitBrainOptions;
@@ -85,7 +93,10 @@ export class RollCallResolver {
     this.#roll.delete(node);
   }
 
-  /** Only an answer shows that messages pass in both directions. A call shows that the caller may have got an answer, and keeps running. */
+  /**
+   * Only an answer shows that messages pass in both directions.
+   * A call shows that the caller may have got an answer, and keeps running.
+   */
   heard(node: string, isAnswer: boolean): void {
     const known = this.#roll.get(node);
     if (!known) return;
@@ -136,7 +147,10 @@ export class RollCallResolver {
     }
   }
 
-  /** Removes the members that have had the time to stop. The membership protocol must agree, so it is told whom to suspect. */
+  /**
+   * Removes the members that have had the time to stop.
+   * The membership protocol must agree, so it is told whom to suspect.
+   */
   #removeSilent(): void {
     const silent = this.#silentFor(this.#patience);
     const nodes = namesOf(silent.filter(({ member }) => member.status === 'alive'));
@@ -149,8 +163,8 @@ export class RollCallResolver {
   }
 
   /**
-   * Calls the members that are in doubt, and some others. The number of others grows with the square of the silent members: a crash costs a few
-   * calls, and a large partition is known in full after a few rounds.
+   * Calls the members that are in doubt, and some others. The number of others grows with the square of the silent
+   * members: a crash costs a few calls, and a large partition is known in full after a few rounds.
    */
   #call(): void {
     const now = this.#round;

@@ -1,7 +1,7 @@
 import { assert } from '@synod/protocol';
 
-// Decides which side of a partition keeps running, with the strategies of Akka's Split Brain Resolver, as a pure function. Each side decides
-// alone, from what both knew before the partition, and they must reach opposite results.
+// Decides which side of a partition keeps running, with the strategies of Akka's Split Brain Resolver, as a pure
+// function. Each side decides alone, from what both knew before the partition, and they must reach opposite results.
 
 interface StrategyOptions {
   /** Counts only members whose metadata has this `role`. */
@@ -13,11 +13,14 @@ export type SplitBrainStrategy =
   /** The side with more members keeps running. If both are equal, the side that has the member with the lowest name. */
   | ({ readonly strategy: 'keep-majority' } & StrategyOptions)
   /**
-   * A side with at least `quorumSize` members keeps running. The cluster may have at most `2·quorumSize − 1` members, otherwise two sides
-   * could reach the quorum; in a larger cluster, all members stop.
+   * A side with at least `quorumSize` members keeps running. The cluster may have at most `2·quorumSize − 1` members,
+   * otherwise two sides could reach the quorum; in a larger cluster, all members stop.
    */
   | ({ readonly strategy: 'static-quorum'; readonly quorumSize: number } & StrategyOptions)
-  /** The side with the oldest member keeps running, unless that member is alone and there were more than two (`downIfAlone`, default true). */
+  /**
+   * The side with the oldest member keeps running, unless that member is alone and there were more than two
+   * (`downIfAlone`, default true).
+   */
   | ({ readonly strategy: 'keep-oldest'; readonly downIfAlone?: boolean } & StrategyOptions)
   /** All members stop. For networks in which no side can be trusted. */
   | { readonly strategy: 'down-all' };
@@ -28,7 +31,10 @@ export interface SplitMember {
   readonly isReachable: boolean;
   /** Whether it joined after the partition was noticed. The other side may not know it, so it does not count. */
   readonly isJoining: boolean;
-  /** Whether it joined after an unreachable member last answered. It may replace that member, so it does not make the cluster too large. */
+  /**
+   * Whether this member joined after an unreachable one last answered.
+   * It may replace that one, so it does not make the cluster too large.
+   */
   readonly isRecent?: boolean;
   readonly role: string | undefined;
   /** Increases with each join. Undefined while unknown; the member then counts as the youngest. */
@@ -83,8 +89,9 @@ export const DEFAULT_STABLE_MS = 20_000;
 
 export interface SplitBrainLimits {
   /**
-   * Milliseconds for which the other side must be silent before a losing side stops. The winning side waits as long again before it announces
-   * the deaths. Less than 20 periods of the membership protocol gets the warning `SPLIT_BRAIN_UNSAFE`. Default 20,000.
+   * Milliseconds for which the other side must be silent before a losing side stops. The winning side waits as long
+   * again before it announces the deaths. Less than 20 periods of the membership protocol gets the warning
+   * `SPLIT_BRAIN_UNSAFE`. Default 20,000.
    */
   readonly stableAfterMs?: number;
 }
@@ -92,6 +99,9 @@ export interface SplitBrainLimits {
 /** The option `splitBrain`: which side of a partition keeps running, and when that is decided. */
 export type SplitBrainOptions = SplitBrainStrategy &
   SplitBrainLimits & {
-    /** Called on the side that stops, instead of shutting down the system. Stop its work at once, because the other side will consider this node dead. */
+    /**
+     * Called on the side that stops, instead of shutting down the system.
+     * Stop its work at once, because the other side will consider this node dead.
+     */
     readonly onDown?: (error: Error) => void;
   };

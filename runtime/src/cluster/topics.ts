@@ -12,12 +12,13 @@ export interface Publication<TMessage extends Message = Message> {
 }
 
 /**
- * Publish/subscribe across all nodes, at most once. A message is lost for a subscriber if its subscription is not yet known to the publishing
- * node, or if the connection breaks. Messages from one node to one subscriber arrive in order.
+ * Publish/subscribe across all nodes, at most once. A message is lost for a subscriber if its subscription is not yet
+ * known to the publishing node, or if the connection breaks. Messages from one node to one subscriber arrive in order.
  */
 export interface Topics {
   /**
-   * Publishes a message to all subscribers. It is sent once to each node that has subscribers. Delivery is always asynchronous.
+   * Publishes a message to all subscribers. It is sent once to each node that has subscribers.
+   * Delivery is always asynchronous.
    * @throws SynodError `TOPIC_INVALID`.
    */
   publish<TMessage extends Message = AnyMessage>(topic: string, message: TMessage): void;
@@ -27,7 +28,8 @@ export interface Topics {
    */
   subscribe<TMessage extends Message = Message>(topic: string): Observable<Publication<TMessage>>;
   /**
-   * Delivers published messages to an actor of this node, until the actor ends or the subscription is cancelled. The actor's schemas apply.
+   * Delivers published messages to an actor of this node, until the actor ends or the subscription is cancelled.
+   * The actor's schemas apply.
    * @throws SynodError `TOPIC_INVALID`, `ACTOR_UNKNOWN`, `TOPICS_FULL`.
    */
   subscribeActor(topic: string, actor: Address): Subscription;
@@ -106,7 +108,10 @@ export class FactTopics implements Topics {
     });
   }
 
-  /** Passes a publication that reached this node to its observers. Returns the actors to which the caller must deliver it. */
+  /**
+   * Passes a publication that reached this node to its observers.
+   * Returns the actors to which the caller must deliver it.
+   */
   receive(topic: string, publication: Publication): readonly string[] {
     const subscribers = this.#subscribers.get(topic);
     if (!subscribers) return [];

@@ -31,10 +31,12 @@ export interface FaultyTransport extends Transport {
 }
 
 /**
- * Wraps a transport and injects faults into the messages that its node sends. A partition also drops messages on arrival. The trace shows
- * lost messages as `drop` with the reason `fault`, and delayed or duplicated ones as notes (`DELAYED`, `DUPLICATED`). Messages between two
- * nodes stay in order unless a `reorder` fault affects the link. Heartbeats of the inner transport are not affected. Without faults, messages
- * pass at once.
+ * Wraps a transport and injects faults into the messages that its node sends. A partition also drops messages on
+ * arrival. The trace shows lost messages as `drop` with the reason `fault`, and delayed or duplicated ones as notes
+ * (`DELAYED`, `DUPLICATED`).
+ * Messages between two nodes stay in order unless a `reorder` fault affects the link. Heartbeats of the inner transport
+ * are not affected.
+ * Without faults, messages pass at once.
  */
 export function createFaultyTransport(inner: Transport, options: FaultyTransportOptions = {}): FaultyTransport {
   checkNodeOptions('createFaultyTransport', options, 'clock seed');

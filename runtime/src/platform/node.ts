@@ -30,7 +30,9 @@ export const nextTurn = (callback: () => void): unknown => setImmediate(callback
 
 export const cancelTurn = (turn: unknown): void => clearImmediate(turn as NodeJS.Immediate);
 
-/** Resolves when no microtask is left. A tick that a microtask requests runs after all microtasks, and before any I/O. */
+/**
+ * Resolves when no microtask is left. A tick that a microtask requests runs after all microtasks, and before any I/O.
+ */
 export const afterMicrotasks = (): Promise<void> =>
   new Promise((resolve) => void Promise.resolve().then(() => process.nextTick(resolve)));
 

@@ -23,7 +23,7 @@ export async function endSessions(query: (text: string) => Promise<unknown[]>, c
 /** Whether the server has neither completed nor refused a query. */
 const isUnanswered = (error: Error): boolean => (error.cause as { severity?: string }).severity === undefined;
 
-/** Ends the sessions of unanswered queries. A session outlives its connection while it waits, as for an absent standby. */
+/** Ends sessions of unanswered queries. A session outlives its connection while it waits, as for an absent standby. */
 export class AbandonedSessions {
   readonly #connect: (timeoutMs: number) => Promise<PostgresClient>;
   readonly #conditions = new Set<string>();
@@ -36,7 +36,10 @@ export class AbandonedSessions {
     this.#connect = connect;
   }
 
-  /** Runs a `PostgresQuery`. It first ends the sessions that earlier attempts could not reach. After a failure, call `discard`. */
+  /**
+   * Runs a `PostgresQuery`. It first ends the sessions that earlier attempts could not reach.
+   * After a failure, call `discard`.
+   */
   async query<Row>(client: PostgresClient, ms: number, text: string, values: unknown[]): Promise<Row[]> {
     if (this.#conditions.size > 0) await this.#end(client, ms);
     // A pooler hides the session's pid.

@@ -31,7 +31,9 @@ const PATIENCE_MS = 25;
 /** Synod joins the queue of the app's pool no more while it has this many places there. */
 const MAX_QUEUED = 256;
 
-/** An `error` event without a listener would end the process. The pool discards the connection, and its query rejects. */
+/**
+ * An `error` event without a listener would end the process. The pool discards the connection, and its query rejects.
+ */
 const ignore = (): void => {};
 
 function ignoreErrors(client: PostgresClient): void {

@@ -3,10 +3,16 @@ import { SynodError } from '@synod/protocol';
 import { describeError } from '@synod/protocol/internal';
 import type { PostgresClient } from './types.ts';
 
-/** Runs a statement whose rows have one column of JSON text, and returns the parsed values. Without values, it may run several. */
+/**
+ * Runs a statement whose rows have one column of JSON text, and returns the parsed values.
+ * Without values, it may run several.
+ */
 export type PostgresQuery = <Row>(text: string, ...values: unknown[]) => Promise<Row[]>;
 
-/** A literal for a query of several statements, which cannot have parameters. All but harmless characters are escaped, whatever the client's encoding. */
+/**
+ * A literal for a query of several statements, which cannot have parameters.
+ * All but harmless characters are escaped, whatever the client's encoding.
+ */
 export const sqlText = (text: string): string =>
   `E'${text.replace(/[^\w ",./:[\]{}-]/gu, (each) => Buffer.from(each).toString('hex').replace(/../g, '\\x$&'))}'`;
 

@@ -1,4 +1,5 @@
-// The settings of Synod's sessions. Each ends with its transaction, so it reaches neither the app nor a pooler's next client.
+// The settings of Synod's sessions.
+// Each ends with its transaction, so it reaches neither the app nor a pooler's next client.
 
 import { queryDurably } from './query.ts';
 import type { PostgresClient } from './types.ts';

@@ -58,8 +58,8 @@ export class DeferredLeaves {
   }
 
   /**
-   * Checks the leaf of `key` and the nearest unchecked leaves. Call before a removal, which may merge a leaf with either
-   * neighbour and then read the first key of the next one.
+   * Checks the leaf of `key` and the nearest unchecked leaves.
+   * Call before a removal, which may merge a leaf with either neighbour and then read the first key of the next one.
    */
   checkAround(key: Buffer): void {
     if (this.isEmpty) return;
@@ -69,7 +69,7 @@ export class DeferredLeaves {
     for (let count = 0; count < 2; count++) this.#check(this.#isChecked.indexOf(0, Math.max(at, this.#next)));
   }
 
-  /** Returns a function that checks the leaves ahead of a cursor. Call it with the cursor's start, and with each key. */
+  /** Returns a function that checks the leaves ahead of a cursor. Call it with the cursor's start and with each key. */
   checkAhead(): (key: Buffer) => void {
     let ahead = -1;
     return (key) => {

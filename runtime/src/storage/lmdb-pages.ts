@@ -3,8 +3,8 @@ import { readSync } from 'node:fs';
 /*
  * The parts of LMDB's file format that a check reads (data version 2, little-endian, 64 bits):
  * a page has a header of 24 bytes (number, transaction, flags, bounds of its free space), then two-byte offsets of its
- * nodes, then free space, then the nodes, packed to its end. Pages 0 and 1 are the meta pages; of these the one with the
- * higher transaction counts.
+ * nodes, then free space, then the nodes, packed to its end.
+ * Pages 0 and 1 are the meta pages; of these the one with the higher transaction counts.
  */
 
 export const PAGE_SIZE = 4096;
@@ -151,7 +151,7 @@ function readNode(bytes: Buffer, start: number, isLeaf: boolean): [LmdbNode, siz
   return [{ kind: 'big', key, size: low, page, pages }, NODE_HEADER + keySize + OVERFLOW_POINTER];
 }
 
-/** Reads a value that is stored in overflow pages. With fewer `pages`, it checks their header and returns only the start. */
+/** Reads a value stored in overflow pages. With fewer `pages`, it checks their header and returns only the start. */
 export function readOverflowValue(fd: number, node: Extract<LmdbNode, { kind: 'big' }>, pages = node.pages): Buffer {
   const bytes = readPages(fd, node.page, pages);
   assertIntact(

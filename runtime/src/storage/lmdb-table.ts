@@ -30,7 +30,7 @@ export const tableWrites = (table: string, changes: readonly TableChange[]): Rec
     return { key, record: value && encodeBytesHead(value) };
   });
 
-/** Copies a small record into Node's pool of buffers. LMDB's `get` allocates memory for each record, which is slower. */
+/** Copies a small record into Node's buffer pool. LMDB's `get` allocates memory for each record, which is slower. */
 function storedRecord({ database }: LoggedFile, key: Buffer): Buffer | undefined {
   const reused = database.getBinaryFast(key);
   if (!reused) return undefined;

@@ -25,8 +25,9 @@ export type { LmdbStorage, LmdbStorageOptions };
  * Durable state in an LMDB file, with a write-ahead log. A write resolves when the log is synced to disk; LMDB gets it
  * later, in a batch. Writes that arrive during a sync share the next commit.
  *
- * Each page is checked before its first use, so a damaged file causes `STORAGE_CORRUPT` and never a crash, an empty state
- * or wrong values. If another program changes the file while the process runs, damage to inner pages can crash it.
+ * Each page is checked before its first use, so a damaged file causes `STORAGE_CORRUPT` and never a crash, an empty
+ * state or wrong values. If another program changes the file while the process runs, damage to inner pages can crash
+ * it.
  *
  * When a write fails, all writes queued behind it fail too. After `STORAGE_FULL`, an actor can recover and continue.
  * After `STORAGE_FAILED`, the content of the disk is unknown: the next `recover` opens and checks the file again.
@@ -278,7 +279,7 @@ class OnDisk implements LmdbStorage {
     if (state === 'full') this.#pollTimer = setInterval(() => this.#poll(), POLL_MS).unref();
   }
 
-  /** Removes stale items and checks for free space. This needs a timer, because actors may stop writing on a full disk. */
+  /** Removes stale items and checks for free space. This needs a timer: actors may stop writing on a full disk. */
   #poll(): void {
     if (!this.#opened || this.#opened.file.failure) return;
     for (const [actor, heads] of this.#heads) {

@@ -1,4 +1,5 @@
-// The socket by which a process shows that it is alive: `TOKEN.sock` in the locked directory, or a named pipe on Windows.
+// The socket by which a process shows that it is alive: `TOKEN.sock` in the locked directory, or a named pipe on
+// Windows.
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { closeSync, lstatSync, openSync, readlinkSync, symlinkSync, unlinkSync } from 'node:fs';
@@ -20,7 +21,8 @@ const newToken = () => randomBytes(6).toString('hex');
 const nameOf = (token: string) => `${token}.sock`;
 const fits = (path: string) => Buffer.byteLength(path) <= MAX_SOCKET_PATH;
 
-// After a plain `lstat` of a socket, which `rmSync` also makes, Node's next import may fail to follow links, such as those of pnpm.
+// After a plain `lstat` of a socket, which `rmSync` also makes, Node's next import may fail to follow links, such as
+// those of pnpm.
 const entryAt = (path: string) => lstatSync(path, { bigint: true, throwIfNoEntry: false });
 
 function remove(path: string): void {
@@ -86,7 +88,10 @@ const tryConnection = (path: string): Promise<string | undefined> =>
     const client = connect(path, settle).on('error', settle);
   });
 
-/** Returns a path to the socket `token` that is short enough, and how to clean up. The socket itself is always in `directory`. */
+/**
+ * Returns a path to the socket `token` that is short enough, and how to clean up.
+ * The socket itself is always in `directory`.
+ */
 function reach(directory: string, token: string): { path: string; afterUse?(): void; afterClose?(): void } {
   if (process.platform === 'win32') return { path: `\\\\?\\pipe\\synod-${token}` };
   const name = nameOf(token);
@@ -102,7 +107,10 @@ function reach(directory: string, token: string): { path: string; afterUse?(): v
   return { path: join(link, name), afterUse: () => remove(link) };
 }
 
-/** Outside Linux, releases up to 0.4.0 let Node cut a long path. They listen, and look for the holder, at one of these paths. */
+/**
+ * Outside Linux, releases up to 0.4.0 let Node cut a long path.
+ * They listen, and look for the holder, at one of these paths.
+ */
 function cutPathsOf(directory: string, token: string): string[] {
   if (process.platform === 'linux' || process.platform === 'win32') return [];
   const path = Buffer.from(join(directory, nameOf(token)));
@@ -110,8 +118,8 @@ function cutPathsOf(directory: string, token: string): string[] {
 }
 
 /**
- * The cut paths that need a link to the socket, so that those releases find the holder. If the cut leaves nothing of the token, they
- * connect to their own socket, and so take every holder for alive.
+ * The cut paths that need a link to the socket, so that those releases find the holder.
+ * If the cut leaves nothing of the token, they connect to their own socket, and so take every holder for alive.
  */
 function aliasesOf(directory: string, token: string): string[] {
   const start = join(directory, token.charAt(0));

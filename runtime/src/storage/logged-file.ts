@@ -226,7 +226,8 @@ export class LoggedFile {
       for (const { key, record } of operations)
         void (record ? database.put(key, addChecksum(key, record)) : database.remove(key));
     });
-    // Outside Linux, LMDB's synchronous writes may still be in the drive's cache: the meta page on macOS, and all pages on Windows.
+    // Outside Linux, LMDB's synchronous writes may still be in the drive's cache: the meta page on macOS, and all pages
+    // on Windows.
     if (process.platform === 'linux') return;
     await this.#file.reserve.sync().catch((error: unknown) => {
       // The transaction is visible already, so this is not `STORAGE_FULL`, even on a full disk.

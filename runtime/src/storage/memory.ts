@@ -12,8 +12,8 @@ import {
 
 export interface MemoryStorageOptions {
   /**
-   * Called when a commit begins. Call `done` to make the writes that were waiting at that moment durable. Only one commit runs at a
-   * time; writes that arrive during it share the next one. Default: `queueMicrotask`.
+   * Called when a commit begins. Call `done` to make the writes that were waiting at that moment durable.
+   * Only one commit runs at a time; writes that arrive during it share the next one. Default: `queueMicrotask`.
    */
   readonly commit?: (done: () => void) => void;
 }
@@ -21,8 +21,8 @@ export interface MemoryStorageOptions {
 /** A storage in memory that can simulate a crash at an exact moment. */
 export interface MemoryStorage extends Storage {
   /**
-   * Simulates a power failure: writes that are not yet durable are lost, and the storage closes until the next `open`. The promises
-   * of lost writes never settle, because their callers crashed too.
+   * Simulates a power failure: writes that are not yet durable are lost, and the storage closes until the next `open`.
+   * The promises of lost writes never settle, because their callers crashed too.
    */
   crash(): void;
   /** Number of writes that are not yet durable. */
@@ -30,8 +30,9 @@ export interface MemoryStorage extends Storage {
 }
 
 /**
- * Keeps durable state in memory, for tests, simulations and nodes whose state may be lost. It stores values by reference, so callers must
- * not mutate them; machines never do. It uses no clock and no randomness, so seeded runs stay reproducible.
+ * Keeps durable state in memory, for tests, simulations and nodes whose state may be lost. It stores values by
+ * reference, so callers must not mutate them; machines never do. It uses no clock and no randomness, so seeded runs
+ * stay reproducible.
  */
 export function createMemoryStorage(options: MemoryStorageOptions = {}): MemoryStorage {
   checkOptions('createMemoryStorage', options, 'commit');

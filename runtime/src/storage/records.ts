@@ -8,8 +8,8 @@ import { unpackText } from '../msgpack-text.ts';
  *   00                                        the owner and format (`StorageIdentity`)
  *   01 actor 00 field 00 00                   the head of a field: its value, or where its sequence starts and ends
  *   01 actor 00 field 00 01 index             an item of a sequence; the index has six bytes, big-endian
- * A record is a CRC-32 of its key and payload, little-endian, and the payload in MessagePack. The checksum covers the key,
- * so a record under the wrong key is detected too.
+ * A record is a CRC-32 of its key and payload, little-endian, and the payload in MessagePack.
+ * The checksum covers the key, so a record under the wrong key is detected too.
  */
 
 /**

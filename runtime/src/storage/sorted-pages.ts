@@ -3,7 +3,10 @@
 
 import type { TableChange, TableReader } from './storage.ts';
 
-/** Consecutive entries: their sortable keys, joined by NUL, and their values, each after its length in three bytes. Empty values at the end may be omitted. */
+/**
+ * Consecutive entries: their sortable keys, joined by NUL, and their values, each after its length in three bytes.
+ * Empty values at the end may be omitted.
+ */
 type Page = readonly [keys: string, values: Uint8Array];
 
 /** Groups of pages, in the order of the keys. No group or page is empty. */

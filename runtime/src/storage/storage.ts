@@ -11,13 +11,16 @@ export type StorageCondition =
   /** The disk has failed. Actors keep restarting until it works again. */
   | { readonly state: 'failed'; readonly where: string; readonly reason: string };
 
-/** Sets a key, or deletes it. A key is well-formed text without NUL, of at most 1,700 bytes. A value is smaller than 16 MiB. */
+/**
+ * Sets a key, or deletes it. A key is well-formed text without NUL, of at most 1,700 bytes.
+ * A value is smaller than 16 MiB.
+ */
 export type TableChange = readonly [key: string, value: Uint8Array | undefined];
 
 export interface TableReader {
   /** The caller must not change the result. */
   get(key: string): Uint8Array | undefined;
-  /** The first `limit` keys with `prefix`, starting at `from`, which has that prefix. Keys sort by their bytes in UTF-8. */
+  /** The first `limit` keys with `prefix`, starting at `from`, which has that prefix. Keys sort by UTF-8 bytes. */
   keys(prefix: string, from: string, limit: number): string[];
   /** The number of keys with `prefix`, if it can be found quickly. It may lack recent writes. */
   estimate?(prefix: string): number | undefined;
@@ -27,9 +30,15 @@ export interface TableReader {
 export interface StorageTable {
   /** Calls `query` with a reader that is valid during that call. It may see writes that have not resolved yet. */
   read<T>(query: (reader: TableReader) => T): Promise<T>;
-  /** Returns a reader that is valid until the caller awaits. Unlike `read`, it throws instead of reopening a failed storage. */
+  /**
+   * Returns a reader that is valid until the caller awaits.
+   * Unlike `read`, it throws instead of reopening a failed storage.
+   */
   reader(): TableReader;
-  /** Writes atomically and durably, after earlier writes to any table. After a failure, `read` shows whether the write took effect. */
+  /**
+   * Writes atomically and durably, after earlier writes to any table.
+   * After a failure, `read` shows whether the write took effect.
+   */
   write(changes: readonly TableChange[]): Promise<void>;
 }
 
@@ -43,7 +52,8 @@ export interface Storage {
    */
   open(node: string): Promise<{ readonly incarnation: number }>;
   /**
-   * Returns the durable fields of `actor` as last written, with sequences as `Sequence`, or undefined when it never wrote any.
+   * Returns the durable fields of `actor` as last written, with sequences as `Sequence`, or undefined when it never
+   * wrote any.
    * @throws SynodError `STORAGE_CORRUPT` when the stored data is damaged.
    */
   recover(actor: string): Promise<DurableState | undefined>;
@@ -68,11 +78,14 @@ export interface Storage {
    * itself again.
    */
   readonly erasing$?: Observable<string> | undefined;
-  /** The durable value of `field` for each actor that has one and whose name begins with `prefix`, in the order of the names. `system.stored` needs it. */
+  /**
+   * The durable value of `field` for each actor that has one and whose name begins with `prefix`,
+   * in the order of the names. `system.stored` needs it.
+   */
   readonly scan?:
     | ((field: string, prefix: string) => AsyncIterable<readonly [actor: string, value: unknown]>)
     | undefined;
-  /** The table of this name, which is empty at first. The local and the replicated store of `synod/entities` need it. */
+  /** The table of this name, empty at first. The local and the replicated store of `synod/entities` need it. */
   readonly table?: ((name: string) => StorageTable) | undefined;
   /** The names of the tables, which may include empty ones. Exports and imports of entities need it. */
   readonly tableNames?: (() => Promise<readonly string[]>) | undefined;

@@ -53,7 +53,8 @@ function readOrigin(text: string): string {
 }
 
 /**
- * Compares fixed-length digests with all tokens, so that timing reveals nothing. Each call reads the object, because the app may change it.
+ * Compares fixed-length digests with all tokens, so that timing reveals nothing.
+ * Each call reads the object, because the app may change it.
  * An invalid entry that was added later admits nobody.
  */
 function finder(tokens: Readonly<Record<string, string>>): (token: string) => string | undefined {

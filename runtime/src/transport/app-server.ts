@@ -30,7 +30,8 @@ class AppServer {
   constructor(server: EventEmitter) {
     this.#server = server;
     const emit = server.emit.bind(server);
-    // Other listeners must not see a transport's requests: `ws` and many apps close the sockets of paths that they do not know.
+    // Other listeners must not see a transport's requests: `ws` and many apps close the sockets of paths that they do
+    // not know.
     server.emit = (event: string | symbol, ...args) => {
       const handler = event === 'upgrade' && this.#handlers.get(pathOf(args[0]));
       if (!handler) return emit(event, ...args);

@@ -11,8 +11,9 @@ const MIN_KEY = 32;
 const CONTEXT = { ...STRICT_TLS, ciphers: 'TLS_AES_128_GCM_SHA256:TLS_CHACHA20_POLY1305_SHA256', ca: [] };
 
 /**
- * All nodes know one secret: a pre-shared key of TLS 1.3 (RFC 8446, 2.2). Each side proves that it has the key by a MAC over the whole
- * handshake, with the random numbers and Diffie-Hellman shares of both. The proof is therefore of no use on another connection.
+ * All nodes know one secret: a pre-shared key of TLS 1.3 (RFC 8446, 2.2). Each side proves that it has the key by a MAC
+ * over the whole handshake, with the random numbers and Diffie-Hellman shares of both.
+ * The proof is therefore of no use on another connection.
  * @throws SynodError `TRUST_INVALID`, without the key.
  */
 export function clusterKey(given: string | readonly string[], cluster: string): AuthMethod {

@@ -125,8 +125,8 @@ const encode = (frame: Exclude<Frame, BatchFrame>): Uint8Array => joined([Uint8A
 
 /**
  * Reads a frame from the network.
- * @throws SynodError `FRAME_TOO_LARGE`, `FRAME_VERSION`, `FRAME_UNKNOWN` for a kind of frame that this version does not have,
- * or `FRAME_MALFORMED`.
+ * @throws SynodError `FRAME_TOO_LARGE`, `FRAME_VERSION`, `FRAME_UNKNOWN` for a kind of frame that this version does not
+ * have, or `FRAME_MALFORMED`.
  */
 export function decodeFrame(bytes: Uint8Array, maxBytes: number): Frame {
   if (bytes.length > maxBytes) {

@@ -10,8 +10,9 @@ interface RequestQueue {
 }
 
 /**
- * Tracks one request on its way to another node, so that its sender can withdraw it until it leaves. The delivery is a part of the envelope, so
- * wrappers of a transport need not know about it. A wrapper may pass the envelope on late, or twice.
+ * Tracks one request on its way to another node, so that its sender can withdraw it until it leaves. The delivery is a
+ * part of the envelope, so wrappers of a transport need not know about it. A wrapper may pass the envelope on late, or
+ * twice.
  */
 export class RequestDelivery {
   #state: 'unknown' | 'unsent' | 'sent' | 'arrived' = 'unknown';

@@ -17,7 +17,10 @@ interface PeerLocation {
   attempt: number;
 }
 
-/** The URLs of nodes. A member is dialled at the URL that it has published. A former member is also dialled at its configured URLs. */
+/**
+ * The URLs of nodes. A member is dialled at the URL that it has published.
+ * A former member is also dialled at its configured URLs.
+ */
 export class PeerDirectory {
   /** The nodes listed in `peers`, whose connections are kept open. */
   readonly kept: ReadonlySet<string>;
@@ -111,7 +114,10 @@ export class PeerDirectory {
     this.#learnt.delete(node);
   }
 
-  /** The distinct valid URLs of a seed, a member or a former member, starting with the one that was learnt last. None for other nodes. */
+  /**
+   * The distinct valid URLs of a seed, a member or a former member, starting with the one that was learnt last.
+   * None for other nodes.
+   */
   urlsOf(node: string): readonly string[] {
     const { url, seedUrl } = this.#learnt.get(node) ?? {};
     if (!url) return [];

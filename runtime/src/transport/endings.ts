@@ -83,7 +83,10 @@ const REFUSALS: ReadonlySet<string> = new Set([
   'TRUST_MISSING',
 ]);
 
-/** Whether a code means failed or weak authentication, an exceeded limit, or a failure of the NATS server. These are logged. */
+/**
+ * Whether a code means failed or weak authentication, an exceeded limit, or a failure of the NATS server.
+ * These are logged.
+ */
 export const isRefusal = (code: string): boolean => REFUSALS.has(code);
 
 export const textFrameError = () =>

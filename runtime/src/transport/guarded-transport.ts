@@ -13,14 +13,16 @@ import { TokenLookups } from './token-lookups.ts';
 
 /*
  * A node with `tokens` but without `trust` cannot tell another node from a client that left out its token. It never
- * opens such a connection. If it knows the address of that name, it calls back, and the call-back becomes the connection:
+ * opens such a connection. If it knows the address of that name, it calls back, and the call-back becomes the
+ * connection:
  *
  *   caller                                      node with tokens
  *      | ---- hello, ticket "ask 7f3…" ------------> |    never answered; closed when the call-back is decided
  *      | <--- hello, ticket "answer 7f3…" ---------- |    a new connection, to the known address
  *
- * To a caller without `tokens`, or of an earlier release, the call-back is an ordinary connection. A caller with `tokens`
- * needs a proof too, so it sends a random ticket. Only the node at the address that it dialled can return that ticket.
+ * To a caller without `tokens`, or of an earlier release, the call-back is an ordinary connection. A caller with
+ * `tokens` needs a proof too, so it sends a random ticket. Only the node at the address that it dialled can return that
+ * ticket.
  */
 const ASK = 'ask ';
 const ANSWER = 'answer ';

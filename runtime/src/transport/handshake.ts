@@ -13,9 +13,9 @@ import type { Connection } from './connection.ts';
  *      | <---- hello ---- |
  *      |     welcome      |      from the node that sorts first, on the connection it chose, whoever dialled
  *
- * 1. The node that sorts first (the decider) welcomes the first connection whose handshake completes, and closes its own
- *    other attempts. The other node uses the connection it is welcomed on and closes its own other attempts. No envelope
- *    travels before the welcome, so a connection that was not chosen loses none.
+ * 1. The node that sorts first (the decider) welcomes the first connection whose handshake completes, and closes its
+ *    own other attempts. The other node uses the connection it is welcomed on and closes its own other attempts. No
+ *    envelope travels before the welcome, so a connection that was not chosen loses none.
  * 2. An established connection is never replaced by a new one. If a peer that seems connected dials again, either its
  *    end is dead and this side has not noticed, or another node has taken its name: the newcomer is refused with
  *    HANDSHAKE_DUPLICATE and the old connection is probed, so that a dead one ends within one heartbeat and the
@@ -89,6 +89,9 @@ export const isWrongNode = (code: string): boolean =>
 export const isFrameFault = (code: string): boolean =>
   code.startsWith('FRAME_') || code === 'HANDSHAKE_EXPECTED' || code === 'HANDSHAKE_REPEATED';
 
-/** Whether a refusal needs an operator, so that a quick retry is useless. Where nodes move, one may get the address of another by itself. */
+/**
+ * Whether a refusal needs an operator, so that a quick retry is useless.
+ * Where nodes move, one may get the address of another by itself.
+ */
 export const isPermanentRefusal = (code: string, mayMove: boolean): boolean =>
   isWrongNode(code) ? !mayMove : ['HANDSHAKE_VERSION', 'FRAME_VERSION', 'URL_INVALID'].includes(code);

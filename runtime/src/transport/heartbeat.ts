@@ -41,7 +41,10 @@ export class Heartbeat {
     this.#set();
   }
 
-  /** Pings a suspect peer, which counts as dead unless it responds before the next beat. It gets at least half an interval. */
+  /**
+   * Pings a suspect peer, which counts as dead unless it responds before the next beat.
+   * It gets at least half an interval.
+   */
   probe(): void {
     const { clock, intervalMs } = this.#parts;
     this.start();

@@ -19,8 +19,8 @@ function readInterfaces(): ReturnType<typeof networkInterfaces> {
 }
 
 /**
- * Returns the host for the URL of a server that listens at `host`. A wildcard becomes the machine's first address that is
- * neither loopback nor link-local, with IPv4 first. Without a network, it becomes loopback.
+ * Returns the host for the URL of a server that listens at `host`. A wildcard becomes the machine's first address that
+ * is neither loopback nor link-local, with IPv4 first. Without a network, it becomes loopback.
  */
 export function advertisedHost(host: string, interfaces = readInterfaces): string {
   if (!isWildcard(host)) return bracketed(host);

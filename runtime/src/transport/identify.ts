@@ -28,9 +28,10 @@ export interface NodeIdentity {
 }
 
 /**
- * Asks the node at `url`, whose transport has a `clusterId`, for that id and its name. Both sides prove who they are, as for any connection.
- * @throws SynodError `CONNECT_FAILED` or `HANDSHAKE_TIMEOUT` if nobody answers; the code of a refusal, such as `HANDSHAKE_CLUSTER` or
- * `HANDSHAKE_KEY`; and what `createWebSocketTransport` throws.
+ * Asks the node at `url`, whose transport has a `clusterId`, for that id and its name.
+ * Both sides prove who they are, as for any connection.
+ * @throws SynodError `CONNECT_FAILED` or `HANDSHAKE_TIMEOUT` if nobody answers; the code of a refusal, such as
+ * `HANDSHAKE_CLUSTER` or `HANDSHAKE_KEY`; and what `createWebSocketTransport` throws.
  */
 export async function identifyNode(url: string, options: IdentifyOptions): Promise<NodeIdentity> {
   checkNodeOptions('identifyNode', options, 'cluster node url path handshakeMs trust tls', { within: WITHIN_SECURITY });

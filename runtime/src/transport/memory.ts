@@ -5,14 +5,21 @@ import { deliveryOf, WITHDRAWN } from './delivery.ts';
 import type { Transport, TransportEvents } from './transport.ts';
 
 export interface MemoryNetworkOptions {
-  /** Whether to serialise every envelope, so that messages that a real network could not carry are dropped here too. Default false. */
+  /**
+   * Whether to serialise every envelope, so that messages that a real network could not carry are dropped here too.
+   * Default false.
+   */
   readonly serialise?: boolean;
-  /** Schedules the delivery of an envelope; it must not deliver within `send`. Called in the order of sending. Default: the next microtask. */
+  /**
+   * Schedules the delivery of an envelope; it must not deliver within `send`. Called in the order of sending.
+   * Default: the next microtask.
+   */
   readonly schedule?: (deliver: () => void) => void;
   /**
-   * Decides what happens to each envelope, so that a seeded test can drop, delay, duplicate and reorder messages. Call `deliver` once, later
-   * or several times, or call `drop` to report a loss. Without either call, the envelope is lost without a report. Deliveries still go through
-   * `schedule`.
+   * Decides what happens to each envelope, so that a seeded test can drop, delay, duplicate and reorder messages. Call
+   * `deliver` once, later or several times, or call `drop` to report a loss. Without either call, the envelope is lost
+   * without a report.
+   * Deliveries still go through `schedule`.
    */
   readonly route?: (envelope: Envelope, deliver: () => void, drop: (detail: string) => void) => void;
 }

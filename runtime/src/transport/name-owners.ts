@@ -5,7 +5,10 @@ import type { TransportSettings } from './settings.ts';
 /** Maximum number of remembered visitors. A further one replaces the one that connected longest ago. */
 const MAX_VISITORS = 10_000;
 
-/** Tells the names that belong to a token from those that belong to an address, on a node with `tokens` but without `trust`. */
+/**
+ * Tells the names that belong to a token from those that belong to an address,
+ * on a node with `tokens` but without `trust`.
+ */
 export class NameOwners {
   readonly #policy: AdmissionPolicy;
   readonly #directory: TransportSettings['directory'];
@@ -33,7 +36,10 @@ export class NameOwners {
     return lookUp(() => this.#directory.isConfigured(node, url)) === true;
   }
 
-  /** Returns where to call back a client that claims a name without a token, if anywhere. The URL in its hello never counts. */
+  /**
+   * Returns where to call back a client that claims a name without a token, if anywhere.
+   * The URL in its hello never counts.
+   */
   callBackUrl(node: string): string | undefined {
     const url = this.#hasToken(node) ? undefined : lookUp(() => this.#directory.urlOf(node));
     if (url === undefined || this.#directory.kept.has(node) || this.#directory.takenAt(node)) return url;
@@ -54,7 +60,10 @@ function lookUp<T>(ask: () => T): T | undefined {
   }
 }
 
-/** Whether a name is the domain or IP address of its own URL. A function that puts names into URLs would let a stranger choose any host. */
+/**
+ * Whether a name is the domain or IP address of its own URL.
+ * A function that puts names into URLs would let a stranger choose any host.
+ */
 function choosesHost(node: string, url: string): boolean {
   const host = URL.canParse(`ws://${node}`) ? new URL(`ws://${node}`).hostname : node.toLowerCase();
   return (host.includes('.') || host === 'localhost') && new URL(url).hostname.endsWith(host);

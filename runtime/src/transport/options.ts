@@ -25,21 +25,28 @@ export interface WebSocketTransportOptions extends ConnectOptions {
   readonly listen?: { readonly host?: string; readonly port?: number };
   /**
    * The app's HTTP or HTTPS server, from which the transport takes the WebSockets at `path`. It needs `tokens`. The
-   * transport then opens its own port only with `listen`, `trust` or `tls.server`. The app starts and closes its server.
+   * transport then opens its own port only with `listen`, `trust` or `tls.server`.
+   * The app starts and closes its server.
    */
   readonly server?: Server;
   /** How nodes authenticate. With it, all connections use TLS 1.3. Default: anyone who reaches the port is trusted. */
   readonly trust?: Trust | undefined;
-  /** Maximum number of connections that one IP address may open in a second. Default: 256 with `trust`, else no limit. */
+  /** The most connections that one IP address may open in a second. Default: 256 with `trust`, else no limit. */
   readonly handshakesPerSecond?: number;
   /**
    * Maximum number of incoming connections that are not yet WebSockets. Beyond it, the oldest connection of the IP
    * address with the most connections is closed. Default 1024.
    */
   readonly maxOpeningConnections?: number;
-  /** Encryption without `trust`. `server` enables TLS for the listener; `client` is used for `wss://` URLs. Both are passed to `node:tls` unchanged. */
+  /**
+   * Encryption without `trust`. `server` enables TLS for the listener; `client` is used for `wss://` URLs.
+   * Both are passed to `node:tls` unchanged.
+   */
   readonly tls?: { readonly server?: ServerOptions; readonly client?: TlsClientOptions };
-  /** Maximum number of incoming connections in the handshake. A further one replaces the oldest. As many again may be in a call of `tokens`, and are not replaced. Default 64. */
+  /**
+   * Maximum number of incoming connections in the handshake. A further one replaces the oldest.
+   * As many again may be in a call of `tokens`, and are not replaced. Default 64.
+   */
   readonly maxPendingHandshakes?: number;
   /**
    * The origins of the web pages that may connect, such as `https://shop.example`. Each page needs a token. Default:
@@ -48,7 +55,8 @@ export interface WebSocketTransportOptions extends ConnectOptions {
   readonly allowedOrigins?: readonly string[];
   /**
    * Maps each token to the only node name that its holder may use. A function may query a database.
-   * With it, no client gains a name by claiming it: other nodes need `trust`, a token, or an address that this node knows.
+   * With it, no client gains a name by claiming it: other nodes need `trust`, a token, or an address that this node
+   * knows.
    */
   readonly tokens?: NodeTokens;
 }
@@ -69,7 +77,8 @@ export interface ListenSettings extends TransportSettings {
 }
 
 /**
- * @throws SynodError `CLUSTER_INVALID`, `NODE_INVALID`, `URL_INVALID`, `PORT_INVALID`, `TLS_INVALID`, `TRUST_INVALID`, `ORIGIN_INVALID`, `LISTEN_FAILED` or `TOKEN_INVALID`.
+ * @throws SynodError `CLUSTER_INVALID`, `NODE_INVALID`, `URL_INVALID`, `PORT_INVALID`, `TLS_INVALID`, `TRUST_INVALID`,
+ * `ORIGIN_INVALID`, `LISTEN_FAILED` or `TOKEN_INVALID`.
  * @throws AssertionError for a limit that is out of its range.
  */
 export function readOptions(options: WebSocketTransportOptions): ListenSettings {
@@ -127,7 +136,7 @@ function credentialsOf({ trust, cluster, tls, tokens, server }: WebSocketTranspo
   return credentials;
 }
 
-/** Checks the TLS options of the client at start. Otherwise invalid options would only throw at the first connection. */
+/** Checks the client's TLS options at start. Otherwise invalid options would only throw at the first connection. */
 function checkTls(client: TlsClientOptions | undefined): void {
   try {
     if (client) createSecureContext(client);

@@ -2,7 +2,10 @@ import type { Clock, Timer } from '../clock.ts';
 import { askForPieces, PieceJoiner } from './pieces.ts';
 import type { Socket, SocketEvents } from './socket.ts';
 
-/** Milliseconds that a browser may take to close before the socket counts as gone. Without a network it would take a minute. */
+/**
+ * Milliseconds that a browser may take to close before the socket counts as gone.
+ * Without a network it would take a minute.
+ */
 const CLOSING_MS = 1_000;
 
 /** The message for any failed connection, because browsers do not reveal the cause. */

@@ -10,7 +10,10 @@ import type { Transport, TransportEvents } from './transport.ts';
 /** Options of `createWebSocketTransport` in browsers. */
 export type WebSocketTransportOptions = ConnectOptions;
 
-/** A transport over the browser's WebSockets. It dials and does not listen: other nodes answer over the connections that it opened. */
+/**
+ * A transport over the browser's WebSockets.
+ * It dials and does not listen: other nodes answer over the connections that it opened.
+ */
 export interface WebSocketTransport extends Transport {
   /** Returns the counters since the start. */
   stats(): TransportStats;
@@ -20,8 +23,8 @@ export interface WebSocketTransport extends Transport {
 const MISSED_BEATS = 10;
 
 /**
- * Creates a transport from a web page to nodes on Node. They must have the page's origin in `allowedOrigins`, and `token` in `tokens`. Nothing
- * happens before `start`.
+ * Creates a transport from a web page to nodes on Node.
+ * They must have the page's origin in `allowedOrigins`, and `token` in `tokens`. Nothing happens before `start`.
  * @throws SynodError `CLUSTER_INVALID`, `NODE_INVALID`, `URL_INVALID`, `TOKEN_INVALID` or `LISTEN_FAILED`.
  */
 export const createWebSocketTransport = (options: WebSocketTransportOptions): WebSocketTransport =>

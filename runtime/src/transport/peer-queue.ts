@@ -38,7 +38,10 @@ export class PeerQueue {
     }
   }
 
-  /** Takes the messages of a frame. On a congested link, a request stays here, because it could not be withdrawn from the socket. */
+  /**
+   * Takes the messages of a frame.
+   * On a congested link, a request stays here, because it could not be withdrawn from the socket.
+   */
   take(maxBytes: number, isCongested: boolean): OutgoingEnvelope[] {
     this.dropWithdrawn();
     return this.#queue.take(maxBytes, isCongested ? isRequest : undefined);

@@ -19,7 +19,10 @@ import type { OutgoingEnvelope } from './send-queue.ts';
 import type { TransportSettings } from './settings.ts';
 import type { TransportCounters } from './stats.ts';
 
-/** The target size of a frame, capped by `maxFrameBytes`. A message arrives only with its whole frame, which takes 66 ms at 1 Mbit/s. */
+/**
+ * The target size of a frame, capped by `maxFrameBytes`.
+ * A message arrives only with its whole frame, which takes 66 ms at 1 Mbit/s.
+ */
 const TARGET_FRAME_BYTES = 8 * 1024;
 
 /** The transport's interface for its peers. */

@@ -1,7 +1,8 @@
 import { joined } from '#platform';
 
-// A browser shows nothing of a WebSocket message until all of it has arrived, so a slow link looks like a dead one. A page therefore asks for
-// pieces in its URL. The node then sends a large frame as a text message with its length, followed by binary messages with its bytes.
+// A browser shows nothing of a WebSocket message until all of it has arrived, so a slow link looks like a dead one. A
+// page therefore asks for pieces in its URL. The node then sends a large frame as a text message with its length,
+// followed by binary messages with its bytes.
 
 /** A quarter of a second at 1 Mbit/s. */
 export const PIECE_BYTES = 32 * 1024;

@@ -4,7 +4,10 @@ interface RenewalParts {
   readonly clock: Clock;
   /** How long to wait for the peer to complete the renewal while no data moves. */
   readonly patienceMs: number;
-  /** How long moving data may delay the renewal. The limit applies because the peer's credentials may be revoked. */
+  /**
+   * The longest time that a transfer may postpone the renewal.
+   * It is limited because the peer's credentials may be revoked.
+   */
   readonly longestMs: number;
   /** Whether the peer has confirmed all sent messages. */
   readonly isSettled: () => boolean;

@@ -50,7 +50,10 @@ export class SendQueue {
     return evicted;
   }
 
-  /** Removes and returns the oldest items, up to `maxBytes` in total, but at least one if there is any. Stops before an item that `stays`. */
+  /**
+   * Removes and returns the oldest items, up to `maxBytes` in total, but at least one if there is any.
+   * Stops before an item that `stays`.
+   */
   take(maxBytes: number, stays?: (item: OutgoingEnvelope) => boolean): OutgoingEnvelope[] {
     const taken: OutgoingEnvelope[] = [];
     let bytes = 0;

@@ -12,9 +12,11 @@ export interface ConnectOptions {
   /** The cluster's name. Nodes of other clusters are rejected. */
   readonly cluster: string;
   /**
-   * The URLs (`ws://` or `wss://`) of other nodes, by name. An entry for this node is ignored. With an object, the transport connects to all
-   * its nodes at start, and reconnects whenever a connection breaks. With a function, it looks up the URL and connects on demand, when there is a
-   * message for a node that is not connected; it does the same for nodes that it learnt. A URL without a path gets `path`.
+   * The URLs (`ws://` or `wss://`) of other nodes, by name. An entry for this node is ignored. With an object, the
+   * transport connects to all its nodes at start, and reconnects whenever a connection breaks. With a function, it
+   * looks up the URL and connects on demand, when there is a message for a node that is not connected; it does the same
+   * for nodes that it learnt.
+   * A URL without a path gets `path`.
    */
   readonly peers?: PeerUrls;
   /** The URL path at which peers connect. Default `/synod`. */
@@ -26,12 +28,13 @@ export interface ConnectOptions {
   /** The transport stops writing to a connection while its socket buffers this many bytes. Default 1 MiB. */
   readonly highWaterBytes?: number;
   /**
-   * Interval between heartbeats, in milliseconds. A peer that is silent for two to three intervals counts as dead. Connections made on demand
-   * send heartbeats only while messages are in flight. Default 1000.
+   * Interval between heartbeats, in milliseconds. A peer that is silent for two to three intervals counts as dead.
+   * Connections made on demand send heartbeats only while messages are in flight. Default 1000.
    */
   readonly heartbeatMs?: number;
   /**
-   * Closes a connection made on demand after this many idle milliseconds. The next message opens it again. Default 60,000.
+   * Closes a connection made on demand after this many idle milliseconds. The next message opens it again.
+   * Default 60,000.
    */
   readonly idleMs?: number;
   /** Timeout for connecting, including the handshake, in milliseconds. Default 5000. */
@@ -40,9 +43,12 @@ export interface ConnectOptions {
   readonly drainMs?: number;
   /** How long messages wait for an unreachable peer that is not listed in `peers`, in milliseconds. Default 60,000. */
   readonly forgetMs?: number;
-  /** Maximum number of peers. A new peer can replace one that is disconnected and not listed in `peers`. Default 1024. */
+  /** Maximum peer count. A new peer can replace one that is disconnected and not listed in `peers`. Default 1024. */
   readonly maxPeers?: number;
-  /** A peer that sends more messages in a second is cut off. A function gives each peer its own limit. Default 1,000,000. */
+  /**
+   * A peer that sends more messages in a second is cut off. A function gives each peer its own limit.
+   * Default 1,000,000.
+   */
   readonly messagesPerSecond?: number | ((peer: string) => number);
   /** A peer that is alive but reads nothing for this many milliseconds is disconnected. Default 60,000. */
   readonly stalledMs?: number;
@@ -54,7 +60,7 @@ export interface ConnectOptions {
   readonly token?: string | (() => string);
   /** Random numbers in [0, 1) for the jitter of reconnects. Default `Math.random`. */
   readonly random?: () => number;
-  /** Clock for heartbeats, reconnects and timeouts. It must run in real time, as sockets do. Default: the system clock. */
+  /** Clock for heartbeats, reconnects and timeouts. It must run in real time, as sockets do. Default: system clock. */
   readonly clock?: Clock;
 }
 

@@ -9,13 +9,13 @@ import type { TransportSettings } from './settings.ts';
 /*
  * A member's name passes to a process at another URL, its successor, if both of these hold:
  *
- * 1. The process has a claim: it dials with a higher incarnation than the member's, or it answers at a URL that the app has configured
- *    for the name. This node tries those URLs whenever the member's own URL fails.
- * 2. The member does not answer at its own URL: the connection is refused, another node answers, or nobody does for as long as a
- *    connection may be silent.
+ * 1. The process has a claim: it dials with a higher incarnation than the member's, or it answers at a URL that the
+ *    app has configured for the name. This node tries those URLs whenever the member's own URL fails.
+ * 2. The member does not answer at its own URL: the connection is refused, another node answers, or nobody does for
+ *    as long as a connection may be silent.
  *
- * A process that ran while the member answered, such as one on a copy of the disk, is a rival. So is one that dialled without a claim. A rival
- * gets no further check, so that it cannot take the name when the member stalls.
+ * A process that ran while the member answered, such as one on a copy of the disk, is a rival. So is one that dialled
+ * without a claim. A rival gets no further check, so that it cannot take the name when the member stalls.
  */
 
 interface SuccessorsHost {
@@ -68,7 +68,10 @@ export class Successors {
     if (before) this.#end(before);
   }
 
-  /** Calls `proceed` to continue a handshake, after a check if the hello is that of a possible successor. `outgoing` is the dial that it answers. */
+  /**
+   * Calls `proceed` to continue a handshake, after a check if the hello is that of a possible successor.
+   * `outgoing` is the dial that it answers.
+   */
   admit(connection: Connection, hello: Hello, outgoing: Connection | undefined, proceed: () => void): void {
     const { node, cluster, url } = hello;
     const { settings } = this.#host;
@@ -141,7 +144,7 @@ export class Successors {
       this.#detours.set(this.#host.dial(node, url), isGone);
   }
 
-  /** Asks the member once in each heartbeat. Each has its own timer, so that a pause of this node counts as only one. */
+  /** Asks the member once in each heartbeat. Each has its own timer, so a pause of this node counts as only one. */
   #ask(node: string, member: Member, check: Check, beats: number): void {
     const { clock, heartbeatMs, directory } = this.#host.settings;
     const current = this.#host.connectionTo(node);

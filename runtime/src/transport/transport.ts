@@ -12,7 +12,8 @@ export interface TransportEvents {
 }
 
 /**
- * Carries envelopes between nodes: at most once, and in order for each pair of nodes. It reports lost envelopes through `drop`.
+ * Carries envelopes between nodes: at most once, and in order for each pair of nodes.
+ * It reports lost envelopes through `drop`.
  * Network failures never cause exceptions.
  */
 export interface Transport {
@@ -26,12 +27,17 @@ export interface Transport {
   /** The URL at which other nodes reach this one, after the start. Undefined for transports without URLs. */
   readonly url?: string | undefined;
   /**
-   * Sets the URL of a member or of this node, and reserves its name: the transport refuses other nodes with the same name.
-   * With `incarnation`, which counts the node's starts on its disk, a later incarnation at another URL may take the name once this one is silent.
+   * Sets the URL of a member or of this node, and reserves its name: the transport refuses other nodes with the same
+   * name.
+   * With `incarnation`, which counts the node's starts on its disk, a later incarnation at another URL may take the
+   * name once this one is silent.
    * @throws SynodError when the URL cannot be used, for example `URL_INVALID`. Nothing has changed then.
    */
   learn?(node: string, url: string, incarnation?: number): void;
-  /** Frees the name of a member that is gone. The transport may remember its URL. `seedUrl` is another URL at which the node may return. */
+  /**
+   * Frees the name of a member that is gone. The transport may remember its URL.
+   * `seedUrl` is another URL at which the node may return.
+   */
   release?(node: string, seedUrl?: string): void;
   /** Drops what the transport has learnt about a node that is gone. */
   forget?(node: string): void;

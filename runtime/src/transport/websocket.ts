@@ -20,15 +20,18 @@ import { readTrust, type Trust, trustInvalidError } from './trust.ts';
 type Rotation = Trust | { readonly tls: { readonly server: SecureContextOptions } };
 
 /**
- * A transport over WebSockets, with one connection for each pair of nodes. The connection is permanent if one node lists the other in
- * `peers`. Otherwise it is opened on demand and closed when idle.
+ * A transport over WebSockets, with one connection for each pair of nodes. The connection is permanent if one node
+ * lists the other in `peers`. Otherwise it is opened on demand and closed when idle.
  */
 export interface WebSocketTransport extends Transport {
   /** The address at which this node listens: its own, or else that of `server`. Only available after `start`. */
   address(): BoundAddress;
   /** The port at which this node listens. Only available after `start`. */
   readonly port: number;
-  /** The URL for the `peers` of other nodes. For `0.0.0.0` and `::`, it has an address of the machine. Only available after `start`. */
+  /**
+   * The URL for the `peers` of other nodes. For `0.0.0.0` and `::`, it has an address of the machine.
+   * Only available after `start`.
+   */
   readonly url: string;
   /** Returns the counters since the start. */
   stats(): TransportStats;
@@ -51,10 +54,12 @@ const WITHIN = { ...WITHIN_SOCKET, ...WITHIN_SECURITY, listen: 'host port' } as 
 /**
  * Creates a transport over WebSockets. Nothing happens before `start`.
  *
- * Messages for a disconnected peer wait, up to the limits of `queue`; beyond them, the oldest are dropped (`queue-full`). Messages for a
- * node that is not connected and has no known URL are dropped (`unreachable`). Messages in flight when a connection breaks are reported as
- * dropped (`unreachable`), although they may have arrived; they are never sent twice.
- * @throws SynodError `CLUSTER_INVALID`, `NODE_INVALID`, `URL_INVALID`, `PORT_INVALID`, `TLS_INVALID`, `TRUST_INVALID`, `ORIGIN_INVALID`, `LISTEN_FAILED`, `TOKEN_INVALID` or `OPTION_MISPLACED`.
+ * Messages for a disconnected peer wait, up to the limits of `queue`; beyond them, the oldest are dropped
+ * (`queue-full`). Messages for a node that is not connected and has no known URL are dropped (`unreachable`). Messages
+ * in flight when a connection breaks are reported as dropped (`unreachable`), although they may have arrived; they are
+ * never sent twice.
+ * @throws SynodError `CLUSTER_INVALID`, `NODE_INVALID`, `URL_INVALID`, `PORT_INVALID`, `TLS_INVALID`, `TRUST_INVALID`,
+ * `ORIGIN_INVALID`, `LISTEN_FAILED`, `TOKEN_INVALID` or `OPTION_MISPLACED`.
  */
 export function createWebSocketTransport(options: WebSocketTransportOptions): WebSocketTransport {
   checkNodeOptions('createWebSocketTransport', options, OPTIONS, { within: WITHIN });

@@ -22,8 +22,8 @@ function nextMask(): number {
 }
 
 /**
- * Builds a binary frame (RFC 6455, 5.2) in one buffer, for a payload of at most `SMALL_FRAME_BYTES`. `ws` uses two buffers
- * and masks byte by byte, which costs a tenth of the time of a small message.
+ * Builds a binary frame (RFC 6455, 5.2) in one buffer, for a payload of at most `SMALL_FRAME_BYTES`.
+ * `ws` uses two buffers and masks byte by byte, which costs a tenth of the time of a small message.
  */
 export function encodeSmallFrame(payload: Uint8Array, isMasked: boolean): Buffer {
   const { length } = payload;

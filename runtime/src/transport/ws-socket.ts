@@ -30,7 +30,10 @@ export const wsOptions = (maxPayload: number) => ({
   maxPayload,
 });
 
-/** Carries the ticket of a call-back, and the incarnation of a restarted member. Earlier releases ignore a header, but would refuse a new field in the hello. */
+/**
+ * Carries the ticket of a call-back, and the incarnation of a restarted member.
+ * Earlier releases ignore a header, but would refuse a new field in the hello.
+ */
 export const TICKET_HEADER = 'synod-ticket';
 
 /** Details of a socket. An outgoing one has only `credentials`. */

@@ -12,8 +12,8 @@ const MAJORITY = { strategy: 'keep-majority' } as const;
 const QUORUM = { strategy: 'static-quorum', quorumSize: 3 } as const;
 
 /**
- * Runs steps such as `crash a, wait 8, cut bc` on members with one-letter names, and returns the survivors. Checks that they form one cluster,
- * and that no death was announced while the member ran.
+ * Runs steps such as `crash a, wait 8, cut bc` on members with one-letter names, and returns the survivors.
+ * Checks that they form one cluster, and that no death was announced while the member ran.
  */
 async function survivors(members: string, steps: string, splitBrain: SplitBrainStrategy = MAJORITY): Promise<string> {
   const membership = swim({ seeds: [...members], gossip: { intervalMs: 600_000 } });

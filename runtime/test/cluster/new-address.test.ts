@@ -32,7 +32,10 @@ interface Setup {
   readonly roundTripMs?: number;
 }
 
-/** The members n1, n2 and n3 on the machines a, b and c, on simulated sockets. A seed's configured address follows it, like a host name. */
+/**
+ * The members n1, n2 and n3 on the machines a, b and c, on simulated sockets.
+ * A seed's configured address follows it, like a host name.
+ */
 async function deploy({ seeds = ['n1', 'n2'], wire, roundTripMs = 1 }: Setup = {}) {
   const time = createVirtualClock();
   const network = new SimulatedNetwork(time, { megabits: 100, roundTripMs });

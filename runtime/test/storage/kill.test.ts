@@ -46,7 +46,8 @@ describe('a process that is killed while it writes', () => {
   });
 });
 
-// LMDB syncs pages by fdatasync and the meta page by writing it through a descriptor of its own with O_DSYNC (see lmdb-open.ts).
+// LMDB syncs pages by fdatasync and the meta page by writing it through a descriptor of its own with O_DSYNC (see
+// lmdb-open.ts).
 describe.runIf(process.platform === 'linux')('the meta page of the data file', () => {
   it('is written through a descriptor opened with O_DSYNC', async () => {
     const directory = temporary();

@@ -37,7 +37,7 @@ const longest = (texts: readonly string[]): number => texts.reduce((most, { leng
 /** The same array for as long as the names are equal. */
 const useStable = (names: readonly string[]) => useMemo(() => names, [names.join('\n')]);
 
-/** The length that is enough for the actor's name in four of five rows. Only the first rows count, so that it settles. */
+/** The length that fits the actor's name in four of five rows. Only the first rows count, so that it settles. */
 function usualActorLength(events: readonly AppEvent[]): number {
   const lengths = events.slice(0, 200).map(({ actor }) => actorName(actor).length);
   return lengths.sort((a, b) => a - b)[Math.floor(lengths.length * 0.8)] ?? 0;

@@ -16,7 +16,7 @@ export const CHART_SIZES = { legible: 'readable size', whole: 'whole chart', act
 export type ChartSize = keyof typeof CHART_SIZES;
 export const chartSize = signal<ChartSize>('legible');
 
-/** A `folded` state opens while it is active. A `closed` one does not, because the user folded it while it was active. */
+/** A `folded` state opens while it is active. A `closed` one does not: the user folded it while it was active. */
 type Fold = 'open' | 'folded' | 'closed';
 
 /** The user's choices by `foldKey`, kept in session storage. */

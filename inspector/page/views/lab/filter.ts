@@ -10,7 +10,7 @@ export function filterChoices(choices: readonly LabChoice[], query: string): rea
   });
 }
 
-/** Groups choices into rows by subject. Two choices of the same kind get separate rows even if their subjects are equal. */
+/** Groups choices into rows by subject. Two choices of the same kind get separate rows even with equal subjects. */
 export function groupChoices(choices: readonly LabChoice[]): readonly (readonly [subject: string, LabChoice[]])[] {
   const rows: (readonly [string, LabChoice[]])[] = [];
   for (const choice of choices) {

@@ -56,8 +56,8 @@ const covers = ({ x, y, width, height }: Rect, point: Point, more = 0): boolean 
   point.x > x - more && point.x < x + width + more && point.y > y - more && point.y < y + height + more;
 
 /**
- * The candidate curves between two ports, each with a lower bound on its cost. Includes a straight line if the ports face
- * each other.
+ * The candidate curves between two ports, each with a lower bound on its cost.
+ * Includes a straight line if the ports face each other.
  */
 function candidateCurves(from: Port, to: Port): { readonly curve: TileArrow['curve']; readonly least: number }[] {
   const [across, aside] = [apart(from, to), from.aside + to.aside];
@@ -155,7 +155,10 @@ const SIDES = [
   [0, 0],
 ] as const;
 
-/** Places a label beside each arrow. Labels that would cover a tile or another label are omitted; the state details have them. */
+/**
+ * Places a label beside each arrow.
+ * Labels that would cover a tile or another label are omitted; the state details have them.
+ */
 export function placeArrowLabels(
   arrows: readonly TileArrow[],
   texts: readonly string[],

@@ -2,8 +2,8 @@ import type { Rect } from '../../../src/pure/chart/drawing.ts';
 import type { ElementSize } from '../../ui/element-size.ts';
 import type { ChartOutline } from './outline.ts';
 
-// Places the top-level states on a grid that fills the pane. An ELK layout has a fixed size, so its text would shrink in a
-// small pane.
+// Places the top-level states on a grid that fills the pane.
+// An ELK layout has a fixed size, so its text would shrink in a small pane.
 
 /** Minimum and maximum tile size, minimum gap and outer margin, in pixels. */
 const MIN_TILE = { width: 128, height: 76 };
@@ -46,7 +46,7 @@ function gridOf(count: number, { width, height }: ElementSize, columns: number) 
   return { columns, rows, across, down, worth: down.size < MIN_TILE.height - 1 ? worth - 10 : worth };
 }
 
-/** The tile of each state, by id. Uses the column count that gives the largest tiles, with the initial state at the top. */
+/** The tile of each state, by id. Uses the column count with the largest tiles, and puts the initial state on top. */
 export function layoutTiles(outline: ChartOutline, bounds: ElementSize): ReadonlyMap<string, Rect> {
   const count = outline.states.length;
   const { columns, rows, across, down } = Array.from({ length: Math.min(count, columnsIn(bounds.width)) }, (_, at) =>

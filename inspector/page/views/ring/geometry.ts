@@ -1,7 +1,10 @@
 /** The minimum gap between nodes as a fraction of the circle, if all nodes fit. */
 const GAP = 1 / 40;
 
-/** Maps ring positions to drawn positions, spreading close nodes apart while keeping their order. `places` must be ascending. */
+/**
+ * Maps ring positions to drawn positions, spreading close nodes apart while keeping their order.
+ * `places` must be ascending.
+ */
 export function spreadOnRing(places: readonly number[]): (place: number) => number {
   const marks = [0, ...places, 1];
   const arcs = marks.length - 1;

@@ -4,7 +4,10 @@ import { recording } from '../../state/store.ts';
 import type { DiagramBinding } from './binding.ts';
 import { causalityNotes, type FooterNote, lineStyleNotes, omissionNotes } from './footer-notes.ts';
 
-/** The diagram's footer: legend, omissions and causal counts. A live run has no legend of line styles, which would flicker. */
+/**
+ * The diagram's footer: legend, omissions and causal counts.
+ * A live run has no legend of line styles, which would flicker.
+ */
 export function SpaceTimeFooter({ binding }: { binding: DiagramBinding }) {
   void binding.version.value;
   const { spaceTime } = binding.diagram;

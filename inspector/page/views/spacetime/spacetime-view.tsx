@@ -39,7 +39,7 @@ export function SpaceTimeView() {
       <div
         class="spacetime-picture"
         role="application"
-        // biome-ignore lint/a11y/noNoninteractiveTabindex: an application takes the keyboard; its keys are the diagram's.
+        // biome-ignore lint/a11y/noNoninteractiveTabindex: the diagram is an application that handles its own keys.
         tabIndex={0}
         aria-label={binding.value ? labelIn(binding.value) : 'Space–time diagram'}
         aria-keyshortcuts="ArrowUp ArrowDown ArrowLeft ArrowRight Enter + - 0 f n PageUp PageDown"

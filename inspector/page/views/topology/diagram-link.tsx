@@ -44,7 +44,7 @@ export function DiagramLink({ ends, places, busiest }: LinkProps) {
   const path = curvePath(curve);
   const width = link && link.sent > 0 ? 1 + (WIDEST - 1) * Math.sqrt(link.sent / busiest) : 1;
   return (
-    // biome-ignore lint/a11y/noStaticElementInteractions: by keyboard, links are reached in the table beside the drawing
+    // biome-ignore lint/a11y/noStaticElementInteractions: the keyboard reaches links in the table beside the drawing
     <g
       class={classOf(ends, link)}
       data-link={linkKey(from, to)}

@@ -141,8 +141,8 @@ function placeOf(event: PointerEvent): DiagramPoint {
 }
 
 /**
- * Arrow keys move between nodes, Enter selects, and Space toggles multi-selection. In partition mode, Enter isolates the
- * selected nodes.
+ * Arrow keys move between nodes, Enter selects, and Space toggles multi-selection.
+ * In partition mode, Enter isolates the selected nodes.
  */
 function press(event: KeyboardEvent, nodes: readonly string[]): void {
   const { currentTarget, key } = event;

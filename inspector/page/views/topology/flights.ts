@@ -15,7 +15,7 @@ export interface LinkMessage {
 /** Maximum number of records scanned. */
 const MAX_SCANNED = 2_000;
 
-/** The messages sent in the record range from `since` up to `until`, newest first. Arrived messages have a `share` of 1. */
+/** The messages sent in the records from `since` up to `until`, newest first. Arrived messages have a `share` of 1. */
 export function linkMessages(
   records: MessageColumns,
   since: number,

@@ -22,7 +22,10 @@ const MARGIN = { x: 114, y: 76 };
 const MAX_RADIUS = 30;
 const MIN_RADIUS = 4;
 
-/** Places nodes on a circle or ellipse, clockwise from the top. Positions depend only on the given order, so they are stable. */
+/**
+ * Places nodes on a circle or ellipse, clockwise from the top.
+ * Positions depend only on the given order, so they are stable.
+ */
 export function placeNodes(nodes: readonly string[], width: number, height: number): NodeLayout {
   const centre = { x: width / 2, y: height / 2 };
   const high = Math.max(20, height / 2 - MARGIN.y);

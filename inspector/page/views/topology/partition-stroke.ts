@@ -47,7 +47,7 @@ function isWithin(ring: readonly DiagramPoint[], { x, y }: DiagramPoint): boolea
   return within;
 }
 
-/** The stroke as displayed: a loop is unchanged, and a line is straightened and extended by `reach` pixels at both ends. */
+/** The drawn stroke: a loop is unchanged, and a line is straightened and extended by `reach` pixels at each end. */
 export function displayedStroke(line: readonly DiagramPoint[], reach: number): readonly DiagramPoint[] {
   const [start, end] = [line[0], line.at(-1)];
   if (!start || !end || isClosedStroke(line)) return line;

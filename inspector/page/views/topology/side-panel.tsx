@@ -36,7 +36,7 @@ export function SidePanel() {
   );
 }
 
-/** Lists the busiest links of the selected node, or of all nodes. Sorted by name, so that rows do not move under the pointer. */
+/** The busiest links of the selected node, or of all nodes. Sorted by name, so rows do not move under the pointer. */
 function Links() {
   const node = selectedNodeOrActor.value;
   const all = [...traffic.value.links.values()].filter(

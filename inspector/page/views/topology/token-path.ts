@@ -113,7 +113,7 @@ const isIn = (words: string, states: readonly string[]): boolean =>
     return states.some((state) => path === state || path.startsWith(`${state}.`));
   });
 
-/** Formats the path as `token: n1 → n2 → n3`, ending in `…` while the token is in transit. `nameOf` formats an address. */
+/** The path as `token: n1 → n2 → n3`, ending in `…` while the token is in transit. `nameOf` formats an address. */
 export function tokenPathText({ name, holders, now }: TokenPath, nameOf: (address: string) => string): string {
   const last = holders.at(-1);
   const isInTransit = last !== undefined && !now.includes(last);

@@ -46,7 +46,7 @@ export function stepAt(steps: readonly DescribedStep[], cursor: number): number 
   return steps.findLastIndex(({ records: [from] }) => from < cursor);
 }
 
-/** The cursor position at the end of the next or previous step. Before the first step comes the end of initialization. */
+/** The position at the end of the next or previous step. Before the first step comes the end of initialization. */
 export function adjacentStepEnd(steps: readonly DescribedStep[], cursor: number, by: 1 | -1): number | undefined {
   if (by > 0) return steps.find(({ records: [, to] }) => to > cursor)?.records[1];
   const start = steps[0]?.records[0];

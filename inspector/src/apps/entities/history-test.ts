@@ -214,7 +214,10 @@ class HistoryTestWriter {
       .map(([path, value]) => `expect(${snapshotCode(path)}.value).toEqual(${sourceOf(value)});`);
   }
 
-  /** Checks the changed fields. A field that the replay computes differently then gets its stored value, because later events may refer to it. */
+  /**
+   * Checks the changed fields.
+   * A field that the replay computes differently then gets its stored value, because later events may refer to it.
+   */
   #checkContext(step: StoredStep, before: StoredStep | undefined): void {
     const [stored, earlier] = [this.#contextOf(step), this.#contextOf(before)];
     const replayed = this.#script.isRehearsed ? this.#contextOf(this.#script.snapshot('')) : stored;

@@ -51,7 +51,7 @@ export const VARYING = { $: 'opaque', text: '' };
 
 export const isNullish = (value: unknown): boolean => value == null || Object(value).$ === 'undefined';
 
-/** Replaces the parts of an encoded value that a replay has computed differently. Returns `stored` itself if there are none. */
+/** Replaces the parts of an encoded value that a replay computed differently. Returns `stored` if there are none. */
 export function withVaryingParts(stored: unknown, replayed: unknown): unknown {
   if (stored === replayed || Object(replayed).$ === 'actor') return stored;
   if (typeof stored === 'string' && stored.includes(SECRET_PLACEHOLDER) && !isNullish(replayed)) return stored;

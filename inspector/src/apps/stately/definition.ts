@@ -1,7 +1,7 @@
 import { assert } from '@synod/protocol';
 
-// Parses a machine config as serialized by `@statelyai/inspect`: functions are `{ type: name }`, keys are sorted, and deep
-// values are replaced by "[Object]" or "[Array]".
+// Parses a machine config as serialized by `@statelyai/inspect`: functions are `{ type: name }`, keys are sorted, and
+// deep values are replaced by "[Object]" or "[Array]".
 
 /** A parsed state, with the links needed to resolve targets. */
 export interface ParsedState {
@@ -36,7 +36,7 @@ export const asList = (value: unknown): readonly unknown[] =>
 
 const OF_MACHINES = ['initial', 'states', 'on', 'type', 'after', 'always', 'invoke', 'entry', 'exit', 'context'];
 
-/** Parses a definition into a state tree. Returns undefined for logic other than machines, which is sent as just `{ id }`. */
+/** Parses a definition into a state tree. Undefined for logic other than machines, which is sent as just `{ id }`. */
 export function readDefinition(text: string, fallbackId: string): ParsedDefinition | undefined {
   const config = asFields(JSON.parse(text));
   if (!OF_MACHINES.some((field) => Object.hasOwn(config, field))) return undefined;

@@ -55,7 +55,8 @@ export class StepInference {
   }
 
   /**
-   * Finds the simplest step that reaches the observed state: first with all guards false, then with one true, and so on.
+   * Finds the simplest step that reaches the observed state: first with all guards false, then with one true, and so
+   * on.
    * Undefined if no attempt reaches it.
    */
   infer(observation: ObservedStateChange): InferredStep | undefined {

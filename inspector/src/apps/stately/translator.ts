@@ -56,8 +56,8 @@ const MAX_WAITING = 1_000;
 const MAX_HELD = 10_000;
 
 /**
- * Converts one app's frames to a trace. Frames arrive in order but with late timestamps. They carry only each step's event
- * and resulting snapshot, so transitions are inferred.
+ * Converts one app's frames to a trace. Frames arrive in order but with late timestamps.
+ * They carry only each step's event and resulting snapshot, so transitions are inferred.
  */
 export class StatelyTranslator {
   readonly #names: ActorAddresses;

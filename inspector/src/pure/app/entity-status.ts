@@ -127,7 +127,7 @@ function* problemsOf(
     };
 }
 
-/** `rows` are the entity's latest steps. `chart` is undefined if another version of the machine has stored the entity. */
+/** `rows` are the entity's latest steps. `chart` is undefined if another version of the machine stored the entity. */
 export function explainEntity(
   entity: StoredEntity,
   rows: readonly EntityRow[],

@@ -1,7 +1,7 @@
 import { isIdentifier, isObject, SECRET_PLACEHOLDER, stringLiteral } from '@synod/protocol/internal';
 import { decodeFieldName, isTaggedValue } from './values.ts';
 
-/** Whether a value looks like a random id or a timestamp. A numbered name, such as `address1` or `sku-1234`, does not. */
+/** Whether a value looks like a random id or a timestamp. A numbered name, like `address1` or `sku-1234`, does not. */
 export function looksGenerated(value: unknown): boolean {
   if (typeof value !== 'string') return typeof value === 'number' && value >= 1e9;
   const words = value.match(/[\w-]{6,}/g) ?? [];
@@ -37,7 +37,9 @@ export const entryCode = (holder: string, name: string, at: number): string =>
     ? `Object.values(${holder})[${at}]`
     : fieldCode(holder, name);
 
-/** Yields the values and keys that may vary in a recorded value, with the code that reads each. `code` reads the whole. */
+/**
+ * Yields the values and keys that may vary in a recorded value, with the code that reads each. `code` reads the whole.
+ */
 export function* placesIn(
   value: unknown,
   code: string,

@@ -21,7 +21,7 @@ export function guardsOf(record: TraceRecord): readonly TracedGuard[] {
   return Array.isArray(guards) ? guards.filter(isTracedGuard) : [];
 }
 
-/** The condition that decided the composed guard at `at`. A guard comes after its conditions, the last of which decided. */
+/** The condition that decided the composed guard at `at`. A guard comes after its conditions, and the last decided. */
 function decidingCondition(guards: readonly TracedGuard[], at: number): TracedGuard | undefined {
   const [last, whole] = [guards[at - 1], guards[at]];
   return last?.transition === whole?.transition && last?.condition !== whole?.condition ? last : undefined;

@@ -174,7 +174,10 @@ export class AppLog extends TraceScan {
     }
   }
 
-  /** Returns the parent's event that started or stopped a child, and extends it to this record unless another event came between. */
+  /**
+   * Returns the parent's event that started or stopped a child, and extends it to this record unless another event came
+   * between.
+   */
   #joinParentStep(index: number, child: ActorProgress, action: string): AppEvent | undefined {
     const cause = child.parent?.step?.event;
     if (!cause?.actions.includes(action) || this.#time(index) - cause.at >= (this.#unit === 'ms' ? SAME_STEP_MS : 1))

@@ -24,7 +24,7 @@ export function exitedBy(chart: Chart, from: unknown, { state, transition }: Pla
   return activeStates(chart, from).filter((id) => (reenter && !domain) || isBelow(chart, id, domain ?? chart.root));
 }
 
-/** XState reports each region's transition. Of two that exit the same state, it takes only the inner or else the first. */
+/** XState reports each region's transition. Of two that exit the same state, it takes the inner, or else the first. */
 export function withoutPreempted(chart: Chart, from: unknown, refs: readonly string[]): readonly string[] {
   if (refs.length < 2) return refs;
   let kept: { ref: string; state: ChartState; exited: readonly string[] }[] = [];
@@ -39,7 +39,10 @@ export function withoutPreempted(chart: Chart, from: unknown, refs: readonly str
   return kept.map(({ ref }) => ref);
 }
 
-/** The ids of the leaf states that a step left, passed and ended in. After a round trip, a state is in both `left` and `entered`. */
+/**
+ * The ids of the leaf states that a step left, passed and ended in.
+ * After a round trip, a state is in both `left` and `entered`.
+ */
 export type StepRoute = Readonly<Record<'left' | 'passed' | 'entered', readonly string[]>>;
 
 export function routeOf(chart: Chart, from: unknown, microsteps: readonly Microstep[]): StepRoute {

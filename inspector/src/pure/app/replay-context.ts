@@ -11,7 +11,7 @@ const transitionsOf = (records: readonly ActorRecord[], owner: ReplayedActor) =>
 const changesIn = (records: readonly ActorRecord[], owner: ReplayedActor): Readonly<Record<string, unknown>> =>
   Object.fromEntries(transitionsOf(records, owner).flatMap(({ changed }) => Object.entries(changed)));
 
-/** Adds a warning for each field that was changed in place in a step. Returns the values of those that a test can set. */
+/** Adds a warning for each field changed in place in a step. Returns the values of those that a test can set. */
 export function changesInPlace(step: readonly ActorRecord[], actor: ReplayedActor, values: TestValues) {
   const fields = transitionsOf(step, actor)
     .flatMap(({ inPlace = [] }) => inPlace)

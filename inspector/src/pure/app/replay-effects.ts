@@ -14,7 +14,9 @@ const OMISSIONS: Readonly<Record<string, string>> = {
 
 const KINDS = ['random', 'uuid', 'bytes', 'order', 'now', 'date', 'performanceNow'] as const;
 
-/** Shortens the draws of one kind. A replay repeats the last reading of a clock, and needs only the ends of the dates. */
+/**
+ * Shortens the draws of one kind. A replay repeats the last reading of a clock, and needs only the ends of the dates.
+ */
 function shortened(kind: keyof Draws, list: readonly unknown[]): readonly unknown[] {
   if (kind === 'date') return [...new Set(list as number[])].sort((a, b) => a - b);
   return /now$/i.test(kind) ? list.slice(0, list.findLastIndex((each) => each !== list.at(-1)) + 2) : list;

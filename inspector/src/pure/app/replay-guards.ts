@@ -9,7 +9,10 @@ export const guardsInStep = (step: Step, owner: ReplayedActor): readonly TracedG
 /** Detects an inline guard, which is named after its property or its position in a composed guard. */
 const INLINE = /^(guard|\(inline\)|[\d.]*)$/;
 
-/** Adds a warning for each guard of an actor that read a hidden value. Returns the names of those whose results a test can set. */
+/**
+ * Adds a warning for each guard of an actor that read a hidden value.
+ * Returns the names of those whose results a test can set.
+ */
 export function guardsOnSecrets(
   steps: readonly Step[],
   actor: ReplayedActor,

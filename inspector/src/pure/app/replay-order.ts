@@ -6,7 +6,8 @@ const typeOf = ({ record }: ActorRecord): string | undefined =>
 
 /**
  * Finds the stimuli that entered a mailbox during an earlier step, ahead of an event that a machine sent in that step.
- * A callback's immediate `sendBack` is one. Each gets `aheadOf`, and joins that step if the event's type tells its place.
+ * A callback's immediate `sendBack` is one.
+ * Each gets `aheadOf`, and joins that step if the event's type tells its place.
  */
 export function withMailboxOrder(
   tree: readonly ActorRecord[],

@@ -66,7 +66,10 @@ export class ReplayReferences {
     return sourceOf(new SourceCode('run.actor', this.name(actor, index)));
   }
 
-  /** Returns the code that reads an id which a machine has generated before the record `index`. Calls come in the order of the records. */
+  /**
+   * Returns the code that reads an id which a machine has generated before the record `index`.
+   * Calls come in the order of the records.
+   */
   placeOf(id: unknown, index: number): string | undefined {
     if (String(id).length < 5) return undefined;
     this.#advanceTo(index);
@@ -80,7 +83,7 @@ export class ReplayReferences {
     return child && this.#hasGeneratedName(child) ? `${this.actorCode(child, index)}.id` : undefined;
   }
 
-  /** Returns the code that reads the first object in an actor's context that equals `value` before the record `index`. */
+  /** The code that reads the first object in an actor's context that equals `value` before the record `index`. */
   objectOf(value: unknown, actor: ReplayedActor, index: number): string | undefined {
     if (!isObject(value) || isTaggedValue(value) || actor.spawn.serialized) return undefined;
     this.#advanceTo(index);

@@ -23,5 +23,8 @@ export const EVENTS_FILTERED = 'EVENTS_FILTERED';
 /** Whether a record is the start of an app's actor. */
 export const isAppStart = (record: unknown): boolean => isObject(record) && 'identity' in record;
 
-/** The functions of libraries such as Lodash that keep their own reference to `Math.random`, whose draws are not recorded. */
+/**
+ * The functions of libraries such as Lodash that keep their own reference to `Math.random`,
+ * whose draws are not recorded.
+ */
 export const RANDOM_NAME = /^(shuffle|sample|sampleSize)$/;

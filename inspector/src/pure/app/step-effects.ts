@@ -1,6 +1,9 @@
 import type { TraceRecord } from '@synod/protocol';
 
-/** The effects of an actor's steps, other than changes of its state and context. Each list is in order, and absent if it is empty. */
+/**
+ * The effects of an actor's steps, other than changes of its state and context.
+ * Each list is in order, and absent if it is empty.
+ */
 export interface StepEffects {
   /** The names of the custom actions. */
   readonly actions?: readonly string[];

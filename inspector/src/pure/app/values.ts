@@ -3,7 +3,10 @@ import { BUILT_IN_ERRORS, isObject } from '@synod/protocol/internal';
 /** A value in an app's trace. JSON stands for itself, and any other value is an object with the key `$`. */
 export type EncodedValue = null | boolean | number | string | readonly EncodedValue[] | EncodedFields | TaggedValue;
 
-/** An object's fields. The names `$`, `…`, `$$`, `$…` and so on get an extra `$` in front. Omitted fields are under the key `…`. */
+/**
+ * An object's fields. The names `$`, `…`, `$$`, `$…` and so on get an extra `$` in front.
+ * Omitted fields are under the key `…`.
+ */
 export interface EncodedFields {
   readonly [key: string]: EncodedValue;
 }
@@ -65,7 +68,10 @@ export const decodeFieldName = (key: string): string => key.replace(/^\$(?=\$*[$
 
 export const isOmittedRest = (value: unknown): boolean => isTaggedValue(value) && 'count' in value;
 
-/** Restores the top level of a value, without an omitted rest. `part` restores its parts, and `lost` replaces a value that cannot be restored. */
+/**
+ * Restores the top level of a value, without an omitted rest.
+ * `part` restores its parts, and `lost` replaces a value that cannot be restored.
+ */
 export function decodeWith(value: unknown, part: (value: unknown) => unknown, lost: (value: TaggedValue) => unknown) {
   if (Array.isArray(value)) return value.filter((item) => !isOmittedRest(item)).map((item) => part(item));
   if (!isObject(value)) return value;

@@ -3,7 +3,10 @@ import type { ChartState } from '@synod/protocol/internal';
 
 const OF_ACTOR = /^(xstate\.(?:done|error)\.actor\.|xstate\.snapshot\.)(.+)$/;
 
-/** Replaces generated actor ids in event names, such as `0.paying`, with the name of the actor's logic, or else of its state. */
+/**
+ * Replaces generated actor ids in event names, such as `0.paying`, with the name of the actor's logic,
+ * or else of its state.
+ */
 export function withActorNames(chart: Chart): Chart {
   const names = new Map<string, string>();
   const collect = (state: ChartState): void => {

@@ -99,7 +99,7 @@ export interface Drawing {
 }
 
 /**
- * The level of detail. `compact` omits actions and transitions that stay in their state, `outline` also omits edge labels,
- * and `names` draws only the states.
+ * The level of detail. `compact` omits actions and transitions that stay in their state, `outline` also omits edge
+ * labels, and `names` draws only the states.
  */
 export type ChartDetail = 'full' | 'compact' | 'outline' | 'names';

@@ -41,7 +41,7 @@ export interface ChartFolding {
 /** The most ways to fold a chart that are tried at one level of detail. */
 const MAX_FOLDINGS = 6;
 
-/** The sets of states to fold, in the order to try. Inner states fold before outer ones, and large ones before small. */
+/** The sets of states to fold, in trial order. Inner states fold before outer ones, and large ones before small. */
 function foldings(chart: Chart, { shown, folded }: ChartFolding): (readonly string[])[] {
   const open = new Set([chart.root, ...shown.flatMap((id) => pathToState(chart, id))]);
   const foldable = (state: ChartState, depth: number): { id: string; depth: number; size: number }[] => {

@@ -9,7 +9,10 @@ export interface FoldedContents {
   readonly refs: readonly TransitionRef[];
 }
 
-/** Folds the states `ids`. Transitions into or out of their descendants are attached to the folded state. The root is never folded. */
+/**
+ * Folds the states `ids`. Transitions into or out of their descendants are attached to the folded state.
+ * The root is never folded.
+ */
 export function foldStates(
   chart: Chart,
   ids: ReadonlySet<string>,

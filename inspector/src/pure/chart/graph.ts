@@ -113,7 +113,10 @@ function edgesOf(open: readonly ChartState[], order: readonly string[], sizing: 
 const inOrder = (states: readonly ChartState[], sizing: SizingContext): string[] =>
   states.flatMap((state) => [state.id, ...inOrder(childrenOf(state, sizing.routes), sizing)]);
 
-/** Invisible edges from the initial state to siblings without an incoming edge, which ELK might otherwise place above it. */
+/**
+ * Invisible edges from the initial state to siblings without an incoming edge,
+ * which ELK might otherwise place above it.
+ */
 function ties(state: ChartState, wires: readonly SubgraphEdge[], sizing: SizingContext): ElkEdge[] {
   const first = firstChild(state, sizing.routes);
   const childOf = childByDescendant(state);

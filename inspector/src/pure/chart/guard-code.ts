@@ -53,7 +53,7 @@ const expressionOf = (source: string): string =>
     .replace(PASSED_ON, '(…)')
     .replace(/(?<![\w$.'"`])context\??\./g, '');
 
-/** The source of an inline guard for the event `type`. Undefined for another guard, or if the engine keeps no source. */
+/** The source of an inline guard for the event `type`. Undefined for other guards, or if the engine keeps none. */
 function codeOf(guard: unknown, type: string, isHidden: NameTest, isAlias: NameTest): string | undefined {
   // JavaScript names an inline function after its property.
   if (typeof guard !== 'function' || !['guard', ''].includes(guard.name)) return undefined;

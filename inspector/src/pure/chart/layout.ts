@@ -35,7 +35,7 @@ export interface ChartLayoutOptions {
   readonly listed?: ReadonlySet<TransitionRef>;
   /** Whether the other labels only hint at their guards, and the other rows are omitted. */
   readonly isTerse?: boolean | undefined;
-  /** The width of a pane that the chart should fit. With it, the layout is dense, and puts size before reading order. */
+  /** The width of a pane that the chart should fit. With it, the layout is dense and puts size before reading order. */
   readonly paneWidth?: number | undefined;
   /** The ids of the only states to draw, at the detail `names`. Their parents count the others. */
   readonly only?: readonly string[] | undefined;
@@ -187,7 +187,10 @@ const cost = ({ width, height }: Pick<LayoutBlock, 'width' | 'height'>, ratio: n
 
 const GAP = 12;
 
-/** Packs blocks into a grid below the header of `own`, with the column count that best fits `ratio`. `stretch` fills the rows. */
+/**
+ * Packs blocks into a grid below the header of `own`, with the column count that best fits `ratio`.
+ * `stretch` fills the rows.
+ */
 function pack(
   own: LayoutBlock['boxes'][number],
   blocks: readonly LayoutBlock[],

@@ -46,7 +46,7 @@ export const transitionsByRef = (chart: Chart): ReadonlyMap<TransitionRef, Place
 /** The states from the root down to the state `id`. */
 export const pathToState = (chart: Chart, id: string): readonly ChartState[] => indexOf(chart).paths.get(id) ?? [];
 
-/** The shortest ending of a state's path that no other state has, with at least `least` keys: `review`, `guest.idle`. */
+/** The shortest ending of a state's path that is unique, with at least `least` keys: `review`, `guest.idle`. */
 export function shortStateName(chart: Chart, id: string, least = 1): string {
   const { endings } = indexOf(chart);
   if (id === chart.root.id) return endings.has(chart.root.key) ? 'the root state' : chart.root.key;
@@ -54,7 +54,7 @@ export function shortStateName(chart: Chart, id: string, least = 1): string {
   return own.find((ending, at) => at + 1 >= least && endings.get(ending) === 1) ?? own.at(-1) ?? id;
 }
 
-/** A state's dotted path without the root: `checkout.review`. It names a region of the root only to tell states apart. */
+/** A state's dotted path without the root: `checkout.review`. It names a root region only to tell states apart. */
 export const stateLabel = (chart: Chart, id: string): string =>
   shortStateName(chart, id, pathToState(chart, id).length - (chart.root.kind === 'parallel' ? 2 : 1));
 

@@ -2,7 +2,8 @@ import type { ChartState } from '@synod/protocol/internal';
 import type { ChartRoutes } from './routes.ts';
 import { statesIn } from './states.ts';
 
-// Orders the children of a state. The layout puts a state in a later layer than the earlier states that it has edges with.
+// Orders the children of a state.
+// The layout puts a state in a later layer than the earlier states that it has edges with.
 
 /** The child that is or contains the initial state. */
 export function firstChild(state: ChartState, { parentOf }: ChartRoutes): string | undefined {

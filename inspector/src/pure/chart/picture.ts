@@ -1,7 +1,7 @@
 import type { Drawing, DrawnEdge, EdgeLabel, IconName, Point, StateBox, TextRow } from './drawing.ts';
 
-// Converts a drawing to an SVG tree, for rendering with Preact or as text. Boxes come first, then edges, then labels, so
-// that nothing covers text.
+// Converts a drawing to an SVG tree, for rendering with Preact or as text.
+// Boxes come first, then edges, then labels, so that nothing covers text.
 
 export interface SvgNode {
   readonly tag: string;

@@ -198,7 +198,7 @@ export function stackRows(
 const TALL = 9;
 const COLUMN_GAP = 28;
 
-/** The number of columns for a state's rows. In a pane, a parent uses the pane's width, and a leaf wraps a long list. */
+/** The column count for a state's rows. In a pane, a parent uses the pane's width, and a leaf wraps a long list. */
 export function columnCount(rows: readonly TextRow[], isParent: boolean, paneWidth: number | undefined): number {
   if (paneWidth === undefined) return isParent ? Math.min(3, Math.ceil(rows.length / TALL)) : 1;
   let columns = Math.min(8, Math.ceil(rows.length / (isParent ? 2 : TALL)));

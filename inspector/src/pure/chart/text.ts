@@ -44,8 +44,8 @@ const cutMiddle = (text: string, length: number): string =>
 const MAX_NAME = 300;
 
 /**
- * Shortens a name by whole words, so that a long one cannot distort the chart. The words that tell it from `others` stay,
- * even beyond `length`. Its first and last words fill the remaining room.
+ * Shortens a name by whole words, so that a long one cannot distort the chart.
+ * The words that tell it from `others` stay, even beyond `length`. Its first and last words fill the remaining room.
  */
 export function truncateName(text: string, length = 48, others: readonly string[] = []): string {
   if (text.length <= length || text.length > MAX_NAME) return cutMiddle(text, length);

@@ -2,7 +2,7 @@ import { statePaths } from '../chart/active.ts';
 import { joinWithAnd } from './phrases.ts';
 import type { RecordDescriber } from './wording.ts';
 
-/** A statement about a run, which its trace can confirm. Numbers are record indexes, and `index` shows the statement. */
+/** A statement about a run that its trace can confirm. Numbers are record indexes, and `index` shows the statement. */
 export type Claim = { readonly index: number } & (
   | { readonly kind: 'violated'; readonly message: string | undefined }
   | { readonly kind: 'awaited' | 'unreached' | 'halts' | 'split' | 'unordered' | 'trigger' | 'step' }

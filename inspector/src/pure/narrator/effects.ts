@@ -43,7 +43,7 @@ function carriedValue(fields: unknown): unknown {
 /** The records that can stand between a step and its messages. */
 const BETWEEN = ['timer.set', 'timer.cancelled', 'emit', 'drop'];
 
-/** The `send` records of a step. Messages that waited for the disk are left out, because they may be an earlier step's. */
+/** The `send` records of a step. Messages that waited for the disk are left out: they may be an earlier step's. */
 export function* sendsOfStep(trace: TraceStore, step: number): Generator<number> {
   for (let at = step + 1; at < trace.length && trace.at(at) === trace.at(step); at++) {
     if (trace.kind(at) === 'send' && trace.actor(at) === trace.actor(step)) yield at;
@@ -51,7 +51,10 @@ export function* sendsOfStep(trace: TraceStore, step: number): Generator<number>
   }
 }
 
-/** Describes a step without a template. It mentions the context only where it is mutated, or if the step did nothing else. */
+/**
+ * Describes a step without a template.
+ * It mentions the context only where it is mutated, or if the step did nothing else.
+ */
 export function describeEffects(
   { event, from, isCopy, payload, emitted, mutatedFields, state, changed, receivers }: StepEffects,
   named: (text: string) => string,

@@ -166,7 +166,10 @@ class Explainer {
       .map((each) => ({ role: 'fault', kind: 'stays', index: last, ...each }));
   }
 
-  /** Explains a failed assertion. A step that throws has no transition record, only the triggering message and the crash. */
+  /**
+   * Explains a failed assertion.
+   * A step that throws has no transition record, only the triggering message and the crash.
+   */
   #ofFailure({ message = '' }: JudgedProperty, last: number): readonly Reason[] {
     const index = this.#near.findLast(
       (at) => this.#is(at, RECORD_KIND_CODES.crash) && this.#trace.at(at) === this.#trace.at(last),

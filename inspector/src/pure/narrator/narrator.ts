@@ -36,7 +36,8 @@ interface Actor {
 }
 
 /**
- * Turns a trace into story lines, incrementally and deterministically. Rare events get a line; routine ones are counted.
+ * Turns a trace into story lines, incrementally and deterministically.
+ * Rare events get a line; routine ones are counted.
  * It reads the store's columns and parses only the records that it narrates.
  */
 export class Narrator extends TraceScan {
@@ -166,7 +167,7 @@ export class Narrator extends TraceScan {
     this.#offer(index, `emit ${type}`, template !== undefined, () => this.wording.emit(index, book));
   }
 
-  /** Narrates the stages that the page's writes reach in a record, however often they repeat. False if there is none. */
+  /** Narrates the stages that the page's writes reach in a record, however often they repeat. False if none. */
   #followWrites(index: number, book: Phrasebook): boolean {
     const stages = this.writes.stagesAt(index, book);
     for (const stage of stages) this.#addLine({ ...stage, index, at: this.trace.at(index), tone: 'major' });

@@ -70,7 +70,7 @@ export const stateKeys = (words: string): readonly string[] => words.split(/ · 
 export const isInState = (keys: readonly string[], path: string): boolean =>
   path.split('.').every((key) => keys.includes(key));
 
-/** Sentences for the standard events that any protocol may emit (`membership.ts` and `history.ts` of @synod/protocol). */
+/** Sentences for the standard events of all protocols (`membership.ts` and `history.ts` of @synod/protocol). */
 const COMMON = {
   memberChanged: 'sees {event.member.node} as {event.member.status}',
   'operation.invoked': 'begins an operation: {event.input}',

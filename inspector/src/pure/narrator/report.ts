@@ -26,7 +26,7 @@ export interface ReportedStep {
 
 /** The deciding step, beside what a correct run does. */
 export interface ReportedDecision extends ReportedStep {
-  /** Calls the step the cause only if that is known: `It goes wrong at step 3`, or `The mutant first differs at step 3`. */
+  /** Calls the step the cause only if known: `It goes wrong at step 3`, or `The mutant first differs at step 3`. */
   readonly heading: string;
   /** What the step is marked with on a diagram. */
   readonly mark: 'goes wrong' | 'first differs' | 'stops here';
@@ -182,7 +182,10 @@ class Reporter {
     return effects.map((effect) => previousStep(this.#narrator, effect)).filter(this.#isKept);
   }
 
-  /** Chooses the steps that matter: the culprits, duplicates, direct causes, the writers of the evidence, and notable earlier causes. */
+  /**
+   * Chooses the steps that matter: the culprits, duplicates, direct causes, the writers of the evidence,
+   * and notable earlier causes.
+   */
   #withCauses(culprits: readonly number[], writers: readonly number[]): readonly number[] {
     const contributing = this.#diagnosis?.contributingSteps?.filter(this.#isKept) ?? [];
     const past = new Set([...culprits, ...writers, ...contributing]);

@@ -13,7 +13,7 @@ const MAX_LISTED = 2;
 const isUnhandled = ({ trace }: Narrator, index: number): boolean =>
   trace.kind(index) === 'transition' && trace.taken(index).length === 0;
 
-/** The record of the arrival of a step's event; -1 if there is none. A step that throws is recorded as its actor's crash. */
+/** The arrival record of a step's event; -1 if there is none. A step that throws is recorded as its actor's crash. */
 function arrivalOf({ trace, wording }: Narrator, index: number): number {
   const { receive, deliver, transition } = RECORD_KIND_CODES;
   if (trace.kind(index) === 'transition') return wording.before(index, receive);
@@ -81,7 +81,7 @@ export function unhandledMessages(narrator: Narrator, end: number): number[] {
   return steps;
 }
 
-/** A clause that names the guards which refused a step's event. Empty if the step took a transition or asked no guard. */
+/** A clause naming the guards that refused a step's event. Empty if the step took a transition or asked no guard. */
 function describeRefusal({ trace, wording }: Narrator, index: number): string {
   const record = trace.peekRecord(index);
   const chart = wording.actorOf(trace.actor(index))?.chart;

@@ -86,7 +86,8 @@ export class RecordDescriber {
 
   /**
    * Describes the step of a record. Templates are written for the original protocol, so a mutated step keeps its
-   * template only if the mutation does not touch it, or its values show the difference. `instead` is the original's sentence.
+   * template only if the mutation does not touch it, or its values show the difference.
+   * `instead` is the original's sentence.
    */
   stepAt(index: number, mutated?: MutatedStep): Narration & { readonly instead?: string | undefined } {
     const [book, before, taken] = [this.#book(index), this.stateBefore(index), this.#trace.taken(index)];
@@ -176,7 +177,7 @@ export class RecordDescriber {
     return index + 1 < trace.length && trace.kind(index + 1) === 'send';
   }
 
-  /** Describes a step. `before` is the text of the previous state. `context` replaces fields of the recorded context. */
+  /** Describes a step. `before` is the previous state's text. `context` replaces fields of the recorded context. */
   step(index: number, book: Phrasebook, phrase: StepPhrase, before: string, context?: object): Narration {
     const { sentence, transition } = phrase;
     if (sentence && !context && !this.#hasEffect(index, phrase, before))

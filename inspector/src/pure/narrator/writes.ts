@@ -47,7 +47,9 @@ export const failedWriteText = (key: string, isInDoubt: boolean): string =>
 
 const fieldsOf = (value: unknown) => (isRecordObject(value) ? value : {});
 
-/** Follows the page's writes through a replicated log. The stages come from a leader's records, which arrive in order. */
+/**
+ * Follows the page's writes through a replicated log. The stages come from a leader's records, which arrive in order.
+ */
 export class WriteTracker {
   /** The latest writes, oldest first. */
   all: readonly FollowedWrite[] = [];

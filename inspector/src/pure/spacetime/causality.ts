@@ -133,8 +133,8 @@ export class Causality {
   }
 
   /**
-   * Finds the first position at which `holds` is false. Searches outwards from the selected record, since nearby records
-   * are likelier and already parsed.
+   * Finds the first position at which `holds` is false.
+   * Searches outwards from the selected record, since nearby records are likelier and already parsed.
    */
   #split(marks: DiagramLane['marks'], first: number, last: number, holds: (index: number) => boolean): number {
     const test = (place: number): boolean => {

@@ -2,8 +2,8 @@ import type { IndexList } from '../store/indexes.ts';
 import type { AxisScale } from './scale.ts';
 
 /**
- * Counts the records in `bins` intervals of `size` units, starting at `from`. Uses one search per bin instead of visiting
- * every record.
+ * Counts the records in `bins` intervals of `size` units, starting at `from`.
+ * Uses one search per bin instead of visiting every record.
  */
 export function eventDensityOf(
   list: IndexList,

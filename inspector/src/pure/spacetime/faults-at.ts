@@ -29,7 +29,10 @@ export function faultsAt(spans: readonly FaultSpan[], cursor: number, all: reado
   };
 }
 
-/** A partition's groups. A single group is separated from the other nodes that reported the fault, or else from all nodes. */
+/**
+ * A partition's groups. A single group is separated from the other nodes that reported the fault,
+ * or else from all nodes.
+ */
 function partsOf({ fault, nodes }: FaultSpan, all: readonly string[]): readonly PartitionGroups[] {
   if (fault.kind !== 'partition' || !fault.groups) return [];
   const [only, ...more] = fault.groups;

@@ -38,7 +38,7 @@ export class LabelPlacer {
     for (const row of this.#rowsOf(box)) row.push(box);
   }
 
-  /** Centres a label on the first point in `places` where it covers no label and no obstacle. Returns whether there is one. */
+  /** Centres a label on the first of `places` where it covers no label and no obstacle. False if there is none. */
   add(text: string, style: LabelStyle, places: readonly Point[], type?: string): boolean {
     const isClear = (box: Box) =>
       this.#isFree(box) && !this.obstacles.some((line) => line.type !== type && crosses(line, box));

@@ -1,7 +1,8 @@
 import { partitionPoint } from '../partition-point.ts';
 import type { EventIndex } from './event-index.ts';
 
-// Maps records to positions (`place`) on the vertical axis. Its unit is milliseconds, steps or records; idle time may be shortened.
+// Maps records to positions (`place`) on the vertical axis.
+// Its unit is milliseconds, steps or records; idle time may be shortened.
 
 /** An idle period that is shortened on the axis. */
 export interface AxisBreak {

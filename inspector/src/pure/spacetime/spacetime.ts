@@ -38,8 +38,8 @@ const READABLE = 90;
 const LEAST_MS = 3_000;
 
 /**
- * The space–time diagram of a trace: parallel lanes, with time running down. It has no DOM dependency; the caller supplies
- * the selection, the cursor and a `DrawingSurface`.
+ * The space–time diagram of a trace: parallel lanes, with time running down.
+ * It has no DOM dependency; the caller supplies the selection, the cursor and a `DrawingSurface`.
  */
 export class SpaceTime {
   readonly trace: TraceStore;

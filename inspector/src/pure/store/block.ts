@@ -27,7 +27,7 @@ export type RecordColumn =
   | 'step'
   | 'tick';
 
-/** A block of consecutive records: numeric columns for fast scans, and the original lines, which are parsed on demand. */
+/** A block of consecutive records: numeric columns for fast scans, and the original lines, parsed on demand. */
 export class RecordBlock {
   readonly start: number;
   count = 0;

@@ -37,7 +37,9 @@ export class IndexList {
     return this.split((each) => each < index);
   }
 
-  /** The first position from `from` at which `isBefore` is false. Uses exponential search, so nearby results are cheap. */
+  /**
+   * The first position from `from` at which `isBefore` is false. Uses exponential search, so nearby results are cheap.
+   */
   split(isBefore: (index: number) => boolean, from = 0): number {
     let [low, step] = [from, 1];
     while (low + step <= this.length && isBefore(this.at(low + step - 1))) {

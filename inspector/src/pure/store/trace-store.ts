@@ -41,7 +41,8 @@ export interface TraceStoreOptions {
 }
 
 /**
- * Stores a run's records and computes the system state at any of them. Indexes stay stable when old records are evicted.
+ * Stores a run's records and computes the system state at any of them.
+ * Indexes stay stable when old records are evicted.
  * To save memory, it keeps numeric columns, unparsed text and only periodic state snapshots.
  */
 export class TraceStore {
@@ -175,7 +176,7 @@ export class TraceStore {
   label = (index: number): string => this.names.text(this.#cell('label', index));
   /** The node's own entry in the vector clock; NaN without a clock. */
   tick = (index: number): number => this.#cell('tick', index);
-  /** For a send, the index of its first delivery or loss. For other message records, the index of the send. Otherwise -1. */
+  /** For a send, the index of its first delivery or loss. For other message records, that of the send. Otherwise -1. */
   link = (index: number): number => this.#cell('link', index);
   /** The text of the actor's state after the record; empty if unknown. */
   state = (index: number): string => this.states.text(this.#cell('state', index));

@@ -1,6 +1,7 @@
 import * as v from 'valibot';
 
-// The frames of the lab, where the user chooses how a run continues. Each continuation is a branch; the original run is branch 0.
+// The frames of the lab, where the user chooses how a run continues.
+// Each continuation is a branch; the original run is branch 0.
 
 /** A possible next step. */
 export interface LabChoice {
@@ -11,7 +12,7 @@ export interface LabChoice {
   /** The affected node; empty if there is no single one. */
   readonly node: string;
   readonly text: string;
-  /** A short subject, such as `n1 → n2 RequestVote, term 1`. Choices with the same subject share a row. Default: `text`. */
+  /** A short subject, such as `n1 → n2 RequestVote, term 1`. Choices with one subject share a row. Default: `text`. */
   readonly subject?: string;
   readonly detail?: string;
   /** Whether this is the step that the run would take by default. */

@@ -3,7 +3,10 @@ import type { Chart } from '@synod/protocol';
 import type { TransitionRef } from '@synod/protocol/internal';
 import * as v from 'valibot';
 
-/** A payload or an input: JSON, `Error: MESSAGE`, no text for `undefined`, or the position of a sample that JSON cannot hold. */
+/**
+ * A payload or an input: JSON, `Error: MESSAGE`, no text for `undefined`,
+ * or the position of a sample that JSON cannot hold.
+ */
 const valueSchema = v.union([v.string(), v.pipe(v.number(), v.integer(), v.minValue(0))]);
 export type PlayedValue = v.InferOutput<typeof valueSchema>;
 

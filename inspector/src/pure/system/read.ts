@@ -68,7 +68,10 @@ const all =
     return undefined;
   };
 
-/** Checks the fields that the page relies on, returning the name of an invalid one. The full trace decoder is stricter but slower. */
+/**
+ * Checks the fields that the page relies on, returning the name of an invalid one.
+ * The full trace decoder is stricter but slower.
+ */
 const CHECKS: Readonly<Record<RecordKind, Check>> = {
   spawn: all(texts('actor', 'protocol'), (fields) => (isChart(fields.chart) ? undefined : 'chart')),
   receive: all(texts('actor'), eventIn('event'), optional('id', 'from')),
@@ -141,8 +144,8 @@ export function readLine(line: string): ParsedLine | undefined {
 }
 
 /**
- * Like `readLine`, but keeps only the node's own vector clock entry. With a hundred nodes, the clock dominates the parsing
- * time.
+ * Like `readLine`, but keeps only the node's own vector clock entry.
+ * With a hundred nodes, the clock dominates the parsing time.
  * @throws TraceLineError
  */
 export function skimLine(line: string): ParsedLine | undefined {
@@ -159,7 +162,10 @@ const LAST_ENTRY = /[^\\,{\s]":\d{1,16}$/;
 /** The number of characters searched for the last entry. */
 const TAIL = 24;
 
-/** Parses a record without the other nodes' clock entries. Undefined if the clock's bounds are ambiguous and a full parse is needed. */
+/**
+ * Parses a record without the other nodes' clock entries.
+ * Undefined if the clock's bounds are ambiguous and a full parse is needed.
+ */
 function withoutOthers(json: string): Fields | undefined {
   const from = json.indexOf(CLOCK) + CLOCK.length;
   const to = json.indexOf('}', from);

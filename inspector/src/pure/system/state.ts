@@ -53,7 +53,10 @@ export interface TracedNode {
   readonly inDoubt?: InDoubtReport;
 }
 
-/** Whether a node is connected and has neither crashed nor stopped. A simulated node stays connected when all its actors end. */
+/**
+ * Whether a node is connected and has neither crashed nor stopped.
+ * A simulated node stays connected when all its actors end.
+ */
 export function isNodeRunning({ up, actors }: TracedNode): boolean {
   const all = Object.values(actors);
   // Entities leave memory while their node runs.

@@ -2,7 +2,10 @@
 
 /** The action that a step's button performs before the tour continues. */
 export type TourAction =
-  /** `kill` and `isolate` target the node that the cluster's health depends on. `restart` targets the nodes that are down. */
+  /**
+   * `kill` and `isolate` target the node that the cluster's health depends on.
+   * `restart` targets the nodes that are down.
+   */
   | { readonly control: 'kill' | 'isolate' | 'heal' | 'restart' }
   /** Moves the cursor to the run's start, the end of the last outage, or a record that explains the violation. */
   | { readonly show: 'start' | 'outage' | 'earlier' | 'later' | 'fault' | 'message' }

@@ -1,8 +1,8 @@
 import type { NodeView } from '@synod/protocol';
 import type { EvidenceFact, EvidenceWait, SourcePosition } from '@synod/protocol/internal';
 
-// The check results of a run: its properties, the steps to a violation, and the client history. The caller supplies them;
-// the inspector checks nothing itself.
+// The check results of a run: its properties, the steps to a violation, and the client history.
+// The caller supplies them; the inspector checks nothing itself.
 
 /** A half-open range of record indexes. */
 export type RecordRange = readonly [from: number, to: number];
@@ -35,7 +35,7 @@ export interface JudgedProperty {
    * would still hold.
    */
   readonly against?: number;
-  /** Each change of the property's value, with the number of records before it. Present only if known for the whole run. */
+  /** Each change of the property's value, with the number of records before it. Set only if known for the whole run. */
   readonly changes?: readonly (readonly [records: number, holds: boolean])[];
 }
 

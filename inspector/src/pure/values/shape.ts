@@ -1,7 +1,8 @@
 import { isObject } from '@synod/protocol/internal';
 import { decodeFieldName, isTaggedValue, type OmittedValue, type TaggedValue } from '../app/values.ts';
 
-// Presents a trace's values as a browser's console does. A value is JSON, with the tags of `EncodedValue` if an app sent it.
+// Presents a trace's values as a browser's console does.
+// A value is JSON, with the tags of `EncodedValue` if an app sent it.
 
 /** How a value is written: a title such as `Map(2)`, then its children in brackets. */
 interface ValueShape {

@@ -65,7 +65,7 @@ function hasChildren(value: unknown): boolean {
   return (Array.isArray(content) ? content : Object.keys(content)).length > 0;
 }
 
-/** The children of `before`, aligned with those of `now`. Items that were truncated from either list do not count as changes. */
+/** The children of `before`, aligned with those of `now`. Items truncated from either list are not changes. */
 function comparable(now: unknown, before: unknown): ReadonlyMap<string, unknown> {
   const earlier = new Map(childValuesOf(before));
   const present = childValuesOf(now);

@@ -26,7 +26,8 @@ import {
 } from './messages.ts';
 import { story } from './story.ts';
 
-// A client of a replicated key-value store, for simulations. It runs one operation after another and emits each one for the history.
+// A client of a replicated key-value store, for simulations.
+// It runs one operation after another and emits each one for the history.
 
 export interface ClientInput extends HostInput {
   readonly servers: readonly Address[];

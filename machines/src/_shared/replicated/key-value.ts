@@ -15,7 +15,9 @@ const keyValueCommand = v.variant('type', [
 /** The commands of the store. */
 export type KeyValueCommand = v.InferOutput<typeof keyValueCommand>;
 
-/** The key's value before the command; null if it had none. A swap succeeded exactly if this equals the expected value. */
+/**
+ * The key's value before the command; null if it had none. A swap succeeded exactly if this equals the expected value.
+ */
 export type KeyValueResponse = number | null;
 
 /** Returns the value of a key after a command. */
@@ -51,7 +53,10 @@ export const keyValue: StateMachine<ImmutableMap<string, number>, KeyValueComman
   },
 };
 
-/** The same store as a sequential specification, for checking histories. It covers one key, because keys are independent. */
+/**
+ * The key-value store as a sequential specification, for checking histories.
+ * It covers one key, because keys are independent.
+ */
 export const keyValueObject: SequentialObject<number | null, KeyValueCommand, KeyValueResponse> = {
   initial: null,
   apply: (value, command) => [applyToKey(value, command), value],

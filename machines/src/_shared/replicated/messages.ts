@@ -17,7 +17,10 @@ const owner = v.exactOptional(v.string());
 /** Registers a client session (dissertation §6.3). The index of this entry is the client's id. */
 export const session = v.strictObject({ kind: v.literal('session'), owner });
 
-/** A client's command, with the numbers that make retries safe. Its type is `unknown` here; the state machine's schema validates it on receipt. */
+/**
+ * A client's command, with the numbers that make retries safe.
+ * Its type is `unknown` here; the state machine's schema validates it on receipt.
+ */
 export const command = v.strictObject({
   kind: v.literal('command'),
   clientId: countSchema,

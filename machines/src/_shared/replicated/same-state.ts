@@ -16,7 +16,10 @@ const sameState = (a: ReplicatedState, b: ReplicatedState): boolean =>
   is(a.sessions.keySeq(), b.sessions.keySeq()) &&
   a.sessions.every((session, clientId) => sameSession(session, b.sessions.get(clientId)));
 
-/** Whether running replicas that have applied equally many entries have the same state. For states and responses that Immutable.js compares by value. */
+/**
+ * Whether running replicas that have applied equally many entries have the same state.
+ * For states and responses that Immutable.js compares by value.
+ */
 export function sameStateAtSameIndex(replicas: readonly NodeView<Replica>[]): boolean {
   const byIndex = new Map<number, ReplicatedState>();
   return replicas.every(({ up, context: { lastApplied, replicated } }) => {

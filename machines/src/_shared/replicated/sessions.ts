@@ -15,7 +15,10 @@ export interface SessionRecord {
 export const ownerField = (owner: string | undefined): Pick<SessionRecord, 'owner'> =>
   owner === undefined ? {} : { owner };
 
-/** The replicated state: the application's state, and the sessions that prevent a retried command from being applied twice (dissertation §6.3). */
+/**
+ * The replicated state: the application's state, and the sessions that prevent a retried command from being applied
+ * twice (dissertation §6.3).
+ */
 export interface ReplicatedState {
   readonly state: unknown;
   /** Sessions by client id, the least recently active first. */

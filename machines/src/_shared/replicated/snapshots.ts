@@ -8,7 +8,10 @@ import type { StateMachine } from './state-machine.ts';
 /** Sessions in one part of a snapshot. */
 const SESSIONS = 64;
 
-/** Size of the responses in one part, in characters, so that it fits into a message. A session with more continues in the next part. */
+/**
+ * Size of the responses in one part, in characters, so that it fits into a message.
+ * A session with more continues in the next part.
+ */
 const RESPONSE_UNITS = 1_048_576;
 
 const fields = [countSchema, countSchema, v.array(v.strictTuple([countSchema, v.unknown()]))] as const;
@@ -17,7 +20,7 @@ const fields = [countSchema, countSchema, v.array(v.strictTuple([countSchema, v.
 const savedSession = v.union([v.strictTuple([...fields]), v.strictTuple([...fields, v.string()])]);
 type SavedSession = v.InferOutput<typeof savedSession>;
 
-/** A part of the replicated state at some index of the log: some of the sessions, or a part of the application's state. */
+/** A part of the replicated state at some index of the log: some sessions, or a part of the application's state. */
 export const snapshotPart = (state: v.GenericSchema) =>
   v.variant('kind', [
     v.strictObject({ kind: v.literal('sessions'), sessions: v.array(savedSession) }),

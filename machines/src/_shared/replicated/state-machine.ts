@@ -2,8 +2,9 @@ import { describeError } from '@synod/protocol/internal';
 import type * as v from 'valibot';
 
 /**
- * The deterministic state machine of a replicated log (Raft §2; *Paxos Made Simple* §3). Every server applies the same commands in the same
- * order. `apply` must be pure. States should share structure, because each command creates a new one.
+ * The deterministic state machine of a replicated log (Raft §2; *Paxos Made Simple* §3). Every server applies the same
+ * commands in the same order. `apply` must be pure. States should share structure, because each command creates a new
+ * one.
  */
 export interface StateMachine<State = unknown, Command = unknown, Response = unknown> {
   readonly initial: State;
@@ -11,8 +12,9 @@ export interface StateMachine<State = unknown, Command = unknown, Response = unk
    * state stays as it was, and the response is `{ error: 'the message' }`. */
   apply(state: State, command: Command, index: number): readonly [State, Response];
   /**
-   * Only for Raft with `safeguards`: the same function as `apply`. If it is given, the leader calls it as it appends a command, and records in the
-   * entry whether it threw. All servers then have the leader's outcome, or stop before that entry.
+   * Only for Raft with `safeguards`: the same function as `apply`. If it is given, the leader calls it as it appends a
+   * command, and records in the entry whether it threw. All servers then have the leader's outcome, or stop before that
+   * entry.
    */
   rehearse?(state: State, command: Command, index: number): readonly [State, Response];
   /** Only with `rehearse`: the version that introduced a command. Default 1. */
@@ -27,9 +29,12 @@ export interface StateMachine<State = unknown, Command = unknown, Response = unk
   isRemoval?(command: Command): boolean;
   /** Approximate serialised size of a state in bytes. Must be cheap. Without it, there is no limit to the size. */
   size?(state: State): number;
-  /** How a state is stored and sent in parts, so that the log need not keep all commands. Without it, the log grows forever. */
+  /** How a state is stored and sent in parts, so the log need not keep all commands. Without it, the log only grows. */
   readonly snapshots?: SnapshotCodec<State>;
-  /** Only for Raft: set if the host keeps most of the state on disk, so that states and snapshots have only the recent changes. */
+  /**
+   * Only for Raft: set if the host keeps most of the state on disk,
+   * so that states and snapshots have only the recent changes.
+   */
   readonly external?: ExternalState<State>;
 }
 
@@ -45,7 +50,10 @@ export interface ExternalState<State> {
 
 /** Splits states into parts of plain data, and builds them again. */
 export interface SnapshotCodec<State> {
-  /** Parts of at most about 256 KiB each, or of one item that is larger. `maxBytes` is the server's limit for a message, if it has one. */
+  /**
+   * Parts of at most about 256 KiB each, or of one item that is larger.
+   * `maxBytes` is the server's limit for a message, if it has one.
+   */
   save(state: State, maxBytes?: number): Iterable<unknown>;
   restore(parts: readonly unknown[]): State;
   /** Validates a part that another server sends. */
@@ -53,8 +61,8 @@ export interface SnapshotCodec<State> {
 }
 
 /**
- * Applies a command, and turns an exception into an error response. Otherwise the command, which is in every log, would crash every server at
- * each start.
+ * Applies a command, and turns an exception into an error response.
+ * Otherwise the command, which is in every log, would crash every server at each start.
  */
 export function applyCommand<State, Command, Response>(
   machine: StateMachine<State, Command, Response>,

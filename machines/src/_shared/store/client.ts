@@ -12,7 +12,8 @@ import { setup } from 'xstate';
 import { reply, type StoreReply, type StoreRequest, type StoreValue } from './messages.ts';
 import { story } from './story.ts';
 
-// A client of any store, for models, simulations and experiments. It emits each operation for the history, and sends none twice.
+// A client of any store, for models, simulations and experiments.
+// It emits each operation for the history, and sends none twice.
 
 export interface ScriptStep {
   readonly to: Address;
@@ -25,7 +26,7 @@ export interface Workload {
   readonly keys: readonly string[];
   /** The share of reads, from 0 to 1. */
   readonly reads: number;
-  /** Range of the time from the start of one operation to that of the next. An operation that takes longer delays the next. */
+  /** Range of the time between the starts of two operations. An operation that takes longer delays the next. */
   readonly intervalMs: readonly [min: number, max: number];
   /** The number of operations. Default: unlimited. */
   readonly operations?: number;

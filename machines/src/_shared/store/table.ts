@@ -7,7 +7,10 @@ export interface StoreRow {
   readonly value: StoreValue;
 }
 
-/** A replica's copy of the data, as two fields of its context. A write appends one row to the disk, however large the table is. */
+/**
+ * A replica's copy of the data, as two fields of its context.
+ * A write appends one row to the disk, however large the table is.
+ */
 export interface StoreTable<R extends StoreRow = StoreRow> {
   /** Durable. The last row for a key wins. */
   readonly journal: Sequence<R>;

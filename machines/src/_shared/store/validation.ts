@@ -11,7 +11,8 @@ import {
   write,
 } from './messages.ts';
 
-// Hosts validate only remote messages. An invalid local write, which the other replicas would reject, would block all later writes.
+// Hosts validate only remote messages.
+// An invalid local write, which the other replicas would reject, would block all later writes.
 
 const { guard, act } = rulesFor<{
   context: object;

@@ -30,8 +30,8 @@ function anyCoins(count: number): CheckConfiguration {
 }
 
 /**
- * All runs of the deterministic protocol from these initial values, of any number of rounds. A crash would add no decision: to the others, it
- * looks like a process whose messages are still in flight.
+ * All runs of the deterministic protocol from these initial values, of any number of rounds.
+ * A crash would add no decision: to the others, it looks like a process whose messages are still in flight.
  */
 export const deterministicConfiguration = (values: readonly Bit[]): CheckConfiguration => ({
   ...consensusCluster(values, 'zero'),

@@ -3,7 +3,9 @@ import type { Cases } from '@synod/protocol/internal';
 const [self, peer] = ['recorder@n1', 'recorder@n2'];
 const snapshot = { snapshot: 'first', members: [self, peer] };
 
-/** Inputs and events for generated tests. Only the runtime hosts the recorder, so no model or simulation supplies them. */
+/**
+ * Inputs and events for generated tests. Only the runtime hosts the recorder, so no model or simulation supplies them.
+ */
 export const recorderCases: Cases = {
   inputs: [{ self, seed: 1 }],
   events: [

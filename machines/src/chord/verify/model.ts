@@ -42,7 +42,10 @@ const timerMayFire: NonNullable<CheckConfiguration['timerMayFire']> = ({ actor, 
   return !memberAt(other) && isQuietWith(other);
 };
 
-/** Nodes on the circle of 64 identifiers in the paper's figures: n8 has the identifier 8. The first ones are the founders. */
+/**
+ * Nodes on the circle of 64 identifiers in the paper's figures: n8 has the identifier 8.
+ * The first ones are the founders.
+ */
 function modelConfiguration(identifiers: readonly number[], founderCount: number, itemsOf32: readonly Item[] = []) {
   const ids = Object.fromEntries(identifiers.map((id) => [`n${id}`, id]));
   const founders = Object.keys(ids).slice(0, founderCount);

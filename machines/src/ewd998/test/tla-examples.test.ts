@@ -8,7 +8,10 @@ import { specification } from '../index.ts';
 import type { SafraContext } from '../machine.ts';
 import type { SafraMessage } from '../messages.ts';
 
-/** A state in the variables of EWD998PCal, whose messages have no sender and whose token stays in the network until it is passed on. */
+/**
+ * A state in the variables of EWD998PCal, whose messages have no sender and whose token stays in the network until it
+ * is passed on.
+ */
 function variablesOf(nodes: readonly NodeView[], { inFlight }: NetworkView): string {
   return nodes
     .map(({ actor, value, context }) => {

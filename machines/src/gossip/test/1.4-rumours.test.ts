@@ -139,7 +139,8 @@ const near = (value: number, paper: number, band: number) => {
   expect(value).toBeLessThan(paper + band);
 };
 
-// The tolerances are at least three standard errors of these few runs; `npm run bench -- membership --only gossip` uses more runs.
+// The tolerances are at least three standard errors of these few runs; `npm run bench -- membership --only gossip` uses
+// more runs.
 describe('§1.4 the tables', () => {
   it.each([
     [1, 0.18, 0.015, 1.7],

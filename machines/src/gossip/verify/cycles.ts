@@ -2,8 +2,8 @@ import type { Address, Message } from '@synod/protocol';
 import { type Effect, type Engine, type Step, seedFrom, toReceivedEvent } from '@synod/protocol/internal';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
 
-// Runs the machines in synchronous cycles, like the paper's simulations. In each cycle, every site's timer fires once, and all resulting
-// messages are delivered.
+// Runs the machines in synchronous cycles, like the paper's simulations.
+// In each cycle, every site's timer fires once, and all resulting messages are delivered.
 
 interface Site {
   readonly address: Address;

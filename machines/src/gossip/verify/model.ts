@@ -18,8 +18,8 @@ import {
   versionsNeverDecrease,
 } from './properties.ts';
 
-// The checker cannot explore random choices of peers, so in these models each site contacts only the next one in a ring. The schedule decides
-// when, and which messages arrive.
+// The checker cannot explore random choices of peers, so in these models each site contacts only the next one in a
+// ring. The schedule decides when, and which messages arrive.
 
 /** `count` sites in a ring. */
 function ring(count: number, role: string, input: object) {
@@ -39,8 +39,8 @@ const put = (node: number, key: string, value: string | null): ExternalRequest =
 });
 
 /**
- * A site starts a new exchange only when no message between it and its successor is in flight. In a ring of three or more, only one of two
- * neighbours starts exchanges, so no site can starve another. The liveness checks depend on this.
+ * A site starts a new exchange only when no message between it and its successor is in flight. In a ring of three or
+ * more, only one of two neighbours starts exchanges, so no site can starve another. The liveness checks depend on this.
  */
 const inTurns = (count: number): NonNullable<CheckConfiguration['timerMayFire']> => {
   const next = new Map(ring(count, '', {}).map(({ address: self, input }) => [self, input.peers[0]]));

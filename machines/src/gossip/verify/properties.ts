@@ -23,7 +23,10 @@ function wasWritten(own: OwnerFacts, key: string, fact: Fact): boolean {
   return fact.version <= (present?.version ?? Math.max(own.floor, own.version));
 }
 
-/** A replica holds only facts that their owner wrote: no later epoch, no later version, and no other value for a version. */
+/**
+ * A replica holds only facts that their owner wrote: no later epoch, no later version,
+ * and no other value for a version.
+ */
 const validity: StateProperty = {
   name: 'Validity',
   about: 'A replica holds only facts that their owner has written.',
@@ -104,7 +107,7 @@ const describeCopy = (
     };
   });
 
-/** A replica holds all writes up to its version of an owner, unless the owner is forgotten or is being fetched again. */
+/** A replica holds all writes up to its version of an owner, unless the owner is forgotten or being fetched again. */
 const summary: StateProperty = {
   name: 'Summary',
   about:

@@ -2,7 +2,10 @@ import type { CheckConfiguration, NodeView, Property } from '@synod/protocol';
 import type { Model, NetworkView } from '@synod/protocol/internal';
 import { detectorCluster, detectorViews, MONITORED_ADDRESS, properties } from './cluster.ts';
 
-/** Timeouts that grow from 1 to a bound in steps of 1. A detector may make bound − 1 mistakes before its timeout exceeds every delay. */
+/**
+ * Timeouts that grow from 1 to a bound in steps of 1.
+ * A detector may make bound − 1 mistakes before its timeout exceeds every delay.
+ */
 const timeoutsUpTo = (bound: number) => ({ timeoutMs: 1, incrementMs: 1, maxTimeoutMs: bound });
 
 type Timer = Parameters<NonNullable<CheckConfiguration['timerMayFire']>>[0];
@@ -16,7 +19,8 @@ const isOf = (delay: string, { id }: Timer): boolean => id.startsWith(`xstate.af
  */
 const boundedDelays = (timer: Timer, nodes: readonly NodeView[], network: NetworkView): boolean => {
   const { actor } = timer;
-  // A detector repeats a message only after the previous one and its answer have arrived. This keeps the state space finite.
+  // A detector repeats a message only after the previous one and its answer have arrived.
+  // This keeps the state space finite.
   if (isOf('suspicionInterval', timer))
     return !network.inFlight.some(({ from, to, message }) => (message.type === 'Withdrawal' ? to : from) === actor);
   if (!isOf('timeout', timer)) return true;
@@ -26,7 +30,10 @@ const boundedDelays = (timer: Timer, nodes: readonly NodeView[], network: Networ
   return !heart?.up && !network.inFlight.some(({ to, message }) => to === actor && message.type === 'Heartbeat');
 };
 
-/** In addition, a heartbeat is sent only after the previous one has arrived or is lost, so that the cycle search terminates. */
+/**
+ * In addition, a heartbeat is sent only after the previous one has arrived or is lost,
+ * so that the cycle search terminates.
+ */
 const paced = (timer: Timer, nodes: readonly NodeView[], network: NetworkView): boolean =>
   isOf('heartbeatInterval', timer)
     ? !network.inFlight.some(({ from }) => from === MONITORED_ADDRESS)
@@ -42,9 +49,9 @@ const accuracy = (bound: number): Property => ({
 });
 
 /**
- * ◇P on every fair path. Every timer that stays set eventually fires. So if the process stays up, each detector makes all the mistakes that
- * its timeouts allow, and then trusts it. If it crashes, all report it as failed. A heartbeat still in flight may reveal one more mistake;
- * "Eventual Strong Accuracy" bounds their number.
+ * ◇P on every fair path. Every timer that stays set eventually fires. So if the process stays up, each detector makes
+ * all the mistakes that its timeouts allow, and then trusts it. If it crashes, all report it as failed.
+ * A heartbeat still in flight may reveal one more mistake; "Eventual Strong Accuracy" bounds their number.
  */
 const eventuallyPerfect: Property = {
   name: 'Eventually Perfect',

@@ -20,8 +20,10 @@ import {
   ticketsIn,
 } from './knowledge.ts';
 
-// Dolev and Yao's synthesis: the messages that can be built from some knowledge. Each field takes every known value of its kind.
-// Authenticators and replies are encrypted only with keys that belong to the ticket or the request: others are noise to their receiver.
+// Dolev and Yao's synthesis: the messages that can be built from some knowledge.
+// Each field takes every known value of its kind.
+// Authenticators and replies are encrypted only with keys that belong to the ticket or the request: others are noise to
+// their receiver.
 
 /** The public values that the intruder can use. */
 export interface PublicValues {

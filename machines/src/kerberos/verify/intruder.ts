@@ -32,7 +32,10 @@ interface Move {
   readonly message: OverheardMessage;
 }
 
-/** Leaks the session keys of all tickets so far that `key` decrypts, as a break-in at a client would. `key` itself stays secret. */
+/**
+ * Leaks the session keys of all tickets so far that `key` decrypts, as a break-in at a client would.
+ * `key` itself stays secret.
+ */
 interface Compromise {
   readonly type: 'intruder.compromise';
   readonly key: Key;
@@ -79,7 +82,10 @@ const actions = {
   countForgery: act(({ forgeries }) => ({ change: { forgeries: forgeries - 1 } })),
 };
 
-/** Dolev and Yao, *On the Security of Public Key Protocols* (1983). The intruder is the network: only messages that it forwards arrive. */
+/**
+ * Dolev and Yao, *On the Security of Public Key Protocols* (1983).
+ * The intruder is the network: only messages that it forwards arrive.
+ */
 const machine = setup({ types, guards, actions, delays: { pause: delay(() => 1) } }).createMachine({
   id: 'intruder',
   context: ({ input: { keys, vocabulary, receivers, forgeries } }) => ({

@@ -7,8 +7,9 @@ import { type MutexContext, mutex, specification } from '../index.ts';
 import { act, guard, withoutRequest, withRequest } from '../machine.ts';
 
 /**
- * The chart with the rules of the module LamportMutex of the TLA+ Examples (Stephan Merz), <https://github.com/tlaplus/Examples>. There only requests
- * have timestamps, only their receipt moves a clock, acknowledgements are counted, and to enter is a step of its own.
+ * The chart with the rules of the module LamportMutex of the TLA+ Examples (Stephan Merz),
+ * <https://github.com/tlaplus/Examples>. There only requests have timestamps, only their receipt moves a clock,
+ * acknowledgements are counted, and to enter is a step of its own.
  */
 const process = replacing({
   request: act((mutex) => ({

@@ -29,7 +29,8 @@ describe('over any schedule of messages, timeouts, losses and crashes', () => {
         expect(new Set(known).size, 'one log').toBe(1);
         const [first] = replicas;
         expect(new Set(replicas.map(({ words: each }) => JSON.stringify(each))).size, 'one state').toBe(1);
-        // All of the leader's proposals are chosen. Another replica may have accepted a value in a later slot that no majority knows of.
+        // All of the leader's proposals are chosen.
+        // Another replica may have accepted a value in a later slot that no majority knows of.
         const leader = cluster.replica(cluster.leader as string).context;
         expect(leader.lastApplied).toBe(leader.log.length);
         expect(new Set(first?.words).size, 'each command once').toBe(first?.words.length);

@@ -21,7 +21,8 @@ import type { ReplicaEmitted } from '../rules.ts';
 export { only, sent } from '../../../test/support/driven.ts';
 export { client } from '../../../test/support/scripted-cluster.ts';
 
-// Replicas driven by step() alone: no runtime, no clock. The test says what is delivered, what is lost, and who crashes when.
+// Replicas driven by step() alone: no runtime, no clock.
+// The test says what is delivered, what is lost, and who crashes when.
 
 /** The replicated state machine of the tests: a list of words. Its response is the number of words. */
 export const journal: StateMachine<readonly string[], string, number> = {

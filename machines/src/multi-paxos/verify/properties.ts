@@ -8,7 +8,8 @@ import type { ReplicaContext } from '../context.ts';
 import { lastSlot, proposalInSlot } from '../log.ts';
 import type { Entry, Proposal } from '../messages.ts';
 
-// The safety properties of Paxos (*Paxos Made Simple* §2.1), slot by slot. A node that is down counts with its durable fields.
+// The safety properties of Paxos (*Paxos Made Simple* §2.1), slot by slot.
+// A node that is down counts with its durable fields.
 
 type Replica = NodeView<ReplicaContext>;
 
@@ -222,7 +223,7 @@ export const multiPaxosProperties: readonly Property<ReplicaContext>[] = [
   },
 ];
 
-/** The properties for long logs of the key-value store. A difference in an earlier slot shows as a difference of states. */
+/** Properties for long logs of the key-value store. A difference in an earlier slot shows as a difference of states. */
 export const swarmProperties: readonly Property<ReplicaContext>[] = [
   {
     name: 'Agreement',

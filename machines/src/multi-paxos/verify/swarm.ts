@@ -61,7 +61,8 @@ export const swarm: Simulation = {
   configure: ({ nodes, clients, seed = 1 }) => {
     const stream = streamOf(seed, 'multi-paxos', 'swarm');
     const replicas: readonly Address[] = upTo(nodes).map((node) => address('replica', `n${node}`));
-    // `maxSessions` decides which commands are applied, so it must be the same on all replicas. Clients make no progress with fewer sessions than clients.
+    // `maxSessions` decides which commands are applied, so it must be the same on all replicas.
+    // Clients make no progress with fewer sessions than clients.
     const maxSessions = stream.pick([clients + 1, 1_000, 1_000]);
     const client = {
       keys: ['a', 'b', 'c'].slice(0, stream.pick([1, 3])),

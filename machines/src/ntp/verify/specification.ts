@@ -17,7 +17,8 @@ import { filterClockSamples, maxSampleError, offsetFromSample } from '../filter.
 import { ntp } from '../machine.ts';
 import { dropOutliers } from '../selection.ts';
 
-// In models and simulations, the hosts' clocks are correct and start at 0. The inputs `time` and `frequency` give a machine its initial error.
+// In models and simulations, the hosts' clocks are correct and start at 0.
+// The inputs `time` and `frequency` give a machine its initial error.
 
 const clocks = (nodes: readonly NodeView[]) =>
   inRole<NtpContext>(nodes, 'clock').filter(({ context }) => context.servers.length > 0 && context.system.stratum > 0);

@@ -43,7 +43,10 @@ export const redirectedBatches = (batches: readonly CommandBatch[]) =>
     message: { type: 'ClientReplies', status: 'NOT_LEADER', sequenceNum } as const,
   }));
 
-/** The answers to batches after the entries from `first` on were applied with these outcomes, and the batches that still wait. */
+/**
+ * The answers to batches after the entries from `first` on were applied with these outcomes,
+ * and the batches that still wait.
+ */
 export function answerBatches(batches: readonly CommandBatch[], outcomes: readonly ApplyResult[], first: number) {
   const end = first + outcomes.length;
   const waiting: CommandBatch[] = [];

@@ -7,13 +7,13 @@ import { hasFullDisk, hasSpaceForSnapshot } from './full-disks.ts';
 
 // When a server takes a snapshot, and which entries it keeps (§7).
 
-/** The number of snapshot parts that count as `snapshotBytes` of entries, so that a larger state is saved less often. */
+/** The number of snapshot parts that count as `snapshotBytes` of entries, so a larger state is saved less often. */
 const PARTS = 16;
 
 /** While external state is busy, the log may grow to this multiple of `snapshotBytes`. */
 const MAX_DELAYED_SNAPSHOTS = 128;
 
-/** For a follower that is catching up, a leader keeps entries up to this multiple of the state's size or of `snapshotBytes`. */
+/** For a follower catching up, a leader keeps entries up to this multiple of the state's size or of `snapshotBytes`. */
 const MAX_KEPT_SNAPSHOTS = 3;
 
 /** The size of an entry without its command, in bytes. */
@@ -22,7 +22,10 @@ const ENTRY_BYTES = 64;
 export const logEntryBytes = (stateMachine: StateMachine, entry: Entry): number =>
   entry.kind === 'command' ? ENTRY_BYTES + stateMachine.bytes(entry.command) : ENTRY_BYTES;
 
-/** Whether a snapshot is worth the cost of writing the whole state. On a full disk, it is due as soon as it fits and frees space. */
+/**
+ * Whether a snapshot is worth the cost of writing the whole state.
+ * On a full disk, it is due as soon as it fits and frees space.
+ */
 export function isSnapshotDue(stateMachine: StateMachine, server: RaftContext): boolean {
   const { sinceSnapshot, garbage, snapshot, settings } = server;
   const { external } = stateMachine;
@@ -44,8 +47,9 @@ function startWithin(stateMachine: StateMachine, { log, lastApplied }: RaftConte
 }
 
 /**
- * Keeps up to half of `snapshotBytes` of entries, for followers that are slightly behind; more if they would have to copy external state. A leader
- * also keeps what a follower needs that is catching up, which would otherwise get one snapshot after another.
+ * Keeps up to half of `snapshotBytes` of entries, for followers that are slightly behind; more if they would have to
+ * copy external state. A leader also keeps what a follower needs that is catching up, which would otherwise get one
+ * snapshot after another.
  */
 function keptFrom(stateMachine: StateMachine, server: RaftContext): number {
   const { settings, snapshot, peers, flows, installing, matchIndex } = server;

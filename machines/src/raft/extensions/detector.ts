@@ -3,7 +3,8 @@ import type { RaftContext } from '../context.ts';
 import type { RaftExtension } from '../extend.ts';
 import { act, guard } from '../rules.ts';
 
-// A failure detector (no paper): a follower whose leader is suspected starts an election before its election timeout expires.
+// A failure detector (no paper): a follower whose leader is suspected starts an election before its election timeout
+// expires.
 
 export const detectorExtension = () =>
   ({
@@ -37,8 +38,9 @@ export const detectorExtension = () =>
 const HASTE = 'haste';
 
 /**
- * Draws the wait of a follower whose leader is suspected: up to a third of the shortest election timeout, in milliseconds. Detectors suspect
- * at about the same time, so followers that started elections at once would split the votes.
+ * Draws the wait of a follower whose leader is suspected: up to a third of the shortest election timeout, in
+ * milliseconds. Detectors suspect at about the same time, so followers that started elections at once would split the
+ * votes.
  */
 function drawHaste({ random, settings }: RaftContext) {
   const [value, next] = nextRandom(random);

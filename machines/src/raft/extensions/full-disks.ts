@@ -62,7 +62,7 @@ function majorityHasRoom(server: RaftContext): boolean {
   return isMajority(server, (each) => isUp(each) && !isFull(server, each));
 }
 
-/** The full disks after `server` has reported that its disk `where` is full, or has space again. Null if all have space. */
+/** The full disks after `server` reports that its disk `where` is full, or has space again. Null if all have space. */
 function noted(
   { disks, peers }: RaftContext,
   server: Address,

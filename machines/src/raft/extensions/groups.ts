@@ -19,8 +19,8 @@ import { haveOtherFounders, type ServerProfile } from '../profile.ts';
 import { act, guard } from '../rules.ts';
 import type { GroupState } from './safeguard-state.ts';
 
-// A server takes part only in its own group (no paper). profile.ts explains the identity of a group. It is enough to refuse requests, because no
-// server replies to a request that it refuses.
+// A server takes part only in its own group (no paper). profile.ts explains the identity of a group.
+// It is enough to refuse requests, because no server replies to a request that it refuses.
 
 const refusal = {
   guard: 'isStranger',
@@ -121,7 +121,10 @@ const groupGuards = {
 };
 
 const groupActions = {
-  /** Asks its rival, and the peers whose disk is not known to be the recorded one. A server does this when it starts, and while it has no leader. */
+  /**
+   * Asks its rival, and the peers whose disk is not known to be the recorded one.
+   * A server does this when it starts, and while it has no leader.
+   */
   askUnknownPeers: act((server) => {
     const { group, peers, rival } = server;
     const asked = rival && !peers.includes(rival.server) ? [...peers, rival.server] : peers;
@@ -148,7 +151,10 @@ const groupActions = {
   awaitFounders: act(({ group }) =>
     group?.awaitsFounders ? { set: { id: 'founders', delayMs: FOUNDING_MS, event: { type: 'founders.due' } } } : {},
   ),
-  /** A server that follows a leader has no election timeouts, so it would not learn that its rival has got an empty disk. */
+  /**
+   * A server that follows a leader has no election timeouts, so it would not learn that its rival has got an empty
+   * disk.
+   */
   watchRival: act(({ rival }) =>
     rival ? { cancel: 'rival', set: { id: 'rival', delayMs: RIVAL_MS, event: { type: 'rival.due' } } } : {},
   ),

@@ -22,7 +22,8 @@ import { sendAppendEntries } from '../sending.ts';
 import { unrecordedIdentity } from './identities.ts';
 import { acknowledgeOwnWrite } from './parallel-writes.ts';
 
-// Membership changes by joint consensus (§6), with learners (dissertation §4.2.1). The rules about disks are in identities.ts.
+// Membership changes by joint consensus (§6), with learners (dissertation §4.2.1).
+// The rules about disks are in identities.ts.
 
 const stayFollower = { guard: 'mayNotStand', target: 'follower', actions: 'abdicate' } as const;
 
@@ -218,7 +219,7 @@ export const membershipActions = (stateMachine: StateMachine, isReady = hasCaugh
   };
 
   return {
-    /** Appends C_new once C_old,new is committed; otherwise a configuration with new identities and promoted learners. */
+    /** Appends C_new once C_old,new is committed; else a configuration with new identities and promoted learners. */
     reconfigure: act((server, event) => {
       const present = latestConfiguration(server);
       const { voters, learners } = present;

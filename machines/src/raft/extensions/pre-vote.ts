@@ -160,7 +160,7 @@ const preVoteActions = {
   hearFollower: act(['AppendEntriesReply', 'InstallSnapshotReply'], ({ heardFrom, settings }, { from }) =>
     !settings.preVote || heardFrom.includes(from) ? {} : { change: { heardFrom: [...heardFrom, from] } },
   ),
-  /** The first replies of a term take a round trip, as the votes did. Later ones follow each other like the heartbeats. */
+  /** The first replies of a term take a round trip, as the votes did. Later ones are spaced like the heartbeats. */
   awaitMajority: act(({ settings, log, campaigns }, event) => {
     if (!settings.preVote) return {};
     const [, delayMs] =

@@ -69,7 +69,10 @@ export const confirmedRound = (server: RaftContext): number =>
     each === server.self ? server.round : (server.confirmed[each] ?? 0),
   );
 
-/** The index that must be applied before a read is answered: the commit index, but at least the first entry of the leader's term. */
+/**
+ * The index that must be applied before a read is answered: the commit index,
+ * but at least the first entry of the leader's term.
+ */
 export const readIndex = ({ commitIndex, log, currentTerm }: RaftContext): number =>
   Math.max(commitIndex, firstIndexOfTerm(log, currentTerm));
 
@@ -178,7 +181,10 @@ const readActions = (stateMachine: StateMachine) => {
     }),
     refuseRead: act('ReadRequest', () => ({ reply: refused })),
     redirectRead: act('ReadIndex', (_, { client }) => ({ send: { to: client, message: refused } })),
-    /** The leader has committed up to the read index. By Log Matching, the logs agree up to there if they agree on that entry. */
+    /**
+     * The leader has committed up to the read index.
+     * By Log Matching, the logs agree up to there if they agree on that entry.
+     */
     awaitReadIndex: act('ReadIndexReply', ({ reads, log, commitIndex }, { client: from, index, indexTerm }) => {
       const hasIt = index <= lastIndex(log) && logMatchesAt(log, index, indexTerm);
       const read = { from, asked: { type: 'ReadRequest' }, index, round: 0 } as const;

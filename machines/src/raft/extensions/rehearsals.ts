@@ -10,9 +10,9 @@ import { act, guard } from '../rules.ts';
 import { maxAppliedOf } from '../settings.ts';
 import type { Rehearsal } from './safeguard-state.ts';
 
-// Raft assumes that all servers run the same state machine, which is not so during a deployment (no paper). The leader therefore rehearses each
-// command as it appends it, and records in the entry whether `apply` threw. A command that threw there has no effect on any server. A server on which
-// another command throws stops before that entry.
+// Raft assumes that all servers run the same state machine, which is not so during a deployment (no paper). The leader
+// therefore rehearses each command as it appends it, and records in the entry whether `apply` threw. A command that
+// threw there has no effect on any server. A server on which another command throws stops before that entry.
 
 export const rehearsalExtension = (stateMachine: StateMachine) =>
   ({
@@ -61,8 +61,8 @@ const errorIn = (outcome: ApplyResult | undefined): string | undefined =>
   outcome && 'error' in outcome ? outcome.error?.slice(0, MAX_ERROR_CHARACTERS).toWellFormed() : undefined;
 
 /**
- * Records in the log which of the entries after `lastApplied` have thrown, if a leader of an earlier release has appended them. Newer code would
- * otherwise apply them after a restart.
+ * Records in the log which of the entries after `lastApplied` have thrown, if a leader of an earlier release has
+ * appended them. Newer code would otherwise apply them after a restart.
  */
 export function recordedFailures({ rehearsal, log, lastApplied }: RaftContext, outcomes: readonly ApplyResult[]) {
   if (rehearsal === undefined) return undefined;
@@ -98,7 +98,10 @@ function rehearsalActions(stateMachine: StateMachine) {
     return { outcomes, rehearsal: { index: index + entries.length, replicated: applier.finish() } };
   }
 
-  /** Adds the leader's version. A node with older code passes on a new command without waiting for its version, so that command fails. */
+  /**
+   * Adds the leader's version.
+   * A node with older code passes on a new command without waiting for its version, so that command fails.
+   */
   function checkVersion(server: RaftContext, entry: Entry): Entry {
     if (entry.kind !== 'command') return entry;
     const [since, version] = [stateMachine.since?.(entry.command) ?? 1, server.group?.version ?? 1];
@@ -131,7 +134,10 @@ function rehearsalActions(stateMachine: StateMachine) {
       return { change: { rehearsal, log: log.take(start.index).append(marked) } };
     }),
     endRehearsal: act(({ rehearsal }) => (rehearsal ? { change: { rehearsal: null } } : {})),
-    /** A follower that was rolled back to an earlier release drops the entries with outcomes, and then refuses the next heartbeat. */
+    /**
+     * A follower that was rolled back to an earlier release drops the entries with outcomes,
+     * and then refuses the next heartbeat.
+     */
     askForRelease: act('AppendEntriesReply', (server) =>
       server.rehearsal === undefined ? {} : { reply: profileQuestion(server) },
     ),

@@ -4,8 +4,8 @@ import type { RaftExtension } from '../extend.ts';
 import type { Entry } from '../messages.ts';
 import { act, guard } from '../rules.ts';
 
-// Retries within a client session (no paper): a command that is in the leader's log, but not applied yet, gets no second entry. The sessions
-// themselves are part of the replicated state (§8).
+// Retries within a client session (no paper): a command that is in the leader's log, but not applied yet, gets no
+// second entry. The sessions themselves are part of the replicated state (§8).
 
 export const retryExtension = () =>
   ({
@@ -44,7 +44,10 @@ const retryGuards = {
 };
 
 const retryActions = {
-  /** Answers the sender of the latest retry, and appends nothing: an entry for each retry would slow a slow cluster further. */
+  /**
+   * Answers the sender of the latest retry, and appends nothing:
+   * an entry for each retry would slow a slow cluster further.
+   */
   awaitPending: act('ClientRequest', ({ waiting, pending }, event) => ({
     change: { waiting: waiting.set(pending.get(pendingCommandKey(event)) as number, event.from) },
   })),

@@ -2,7 +2,8 @@ import type { Address } from '@synod/protocol';
 import type { ReplicatedState, StateMachine } from '../../_shared/replicated/index.ts';
 import type { ServerProfile } from '../profile.ts';
 
-// The fields that the input `safeguards` adds to the context. Without it they are absent, as in the traces of earlier releases.
+// The fields that the input `safeguards` adds to the context.
+// Without it they are absent, as in the traces of earlier releases.
 
 export interface SafeguardStart {
   readonly safeguards: Safeguards | undefined;
@@ -16,7 +17,10 @@ export interface SafeguardStart {
 export interface Safeguards {
   /** The version of its state machine. Default 1. */
   readonly version?: number;
-  /** Whether it has data outside of Raft. It then takes part in no group, and keeps others from founding an empty one. Default false. */
+  /**
+   * Whether the server has data outside of Raft.
+   * It then takes part in no group, and keeps others from founding an empty one. Default false.
+   */
   readonly hasOtherData?: boolean;
 }
 
@@ -55,11 +59,14 @@ export interface Rehearsal {
 
 export interface RehearsalState {
   /**
-   * Only with `safeguards` and a state machine that has `rehearse`. On a leader: the state after its last command, or `failed` if its code cannot
-   * apply an entry. Otherwise null.
+   * Only with `safeguards` and a state machine that has `rehearse`.
+   * On a leader: the state after its last command, or `failed` if its code cannot apply an entry. Otherwise null.
    */
   readonly rehearsal?: Rehearsal | 'failed' | null;
-  /** Only with `safeguards`: the committed entry at which `apply` threw here, but not on the leader; null if there is none. */
+  /**
+   * Only with `safeguards`: the committed entry at which `apply` threw here, but not on the leader;
+   * null if there is none.
+   */
   readonly unapplied?: { readonly index: number; readonly error: string } | null;
 }
 

@@ -6,7 +6,8 @@ import { announcedMsOf } from '../flow.ts';
 import type { RequestVoteReply } from '../messages.ts';
 import { act, guard, isCurrentTerm } from '../rules.ts';
 
-// Timeouts on slow links (no paper). §5.6 requires that messages take much less than an election timeout. Where they do not, servers wait longer.
+// Timeouts on slow links (no paper). §5.6 requires that messages take much less than an election timeout.
+// Where they do not, servers wait longer.
 
 const uncountedVote = {
   guard: 'isSlowestVote',

@@ -164,7 +164,10 @@ const snapshotActions = (stateMachine: StateMachine) => ({
     };
   }),
 
-  /** InstallSnapshot RPC, receiver (figure 13). The reply names the part that it needs next, so a transfer continues where it was interrupted. */
+  /**
+   * InstallSnapshot RPC, receiver (figure 13).
+   * The reply names the part that it needs next, so a transfer continues where it was interrupted.
+   */
   installSnapshot: act('InstallSnapshot', (server, event) => {
     const { lastIncludedIndex, lastIncludedTerm, lastConfig, offset, data, done } = event;
     const reply = (next: number, isDone: boolean): InstallSnapshotReply => ({

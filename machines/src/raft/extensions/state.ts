@@ -15,8 +15,8 @@ import {
   type SafeguardStart,
 } from './safeguard-state.ts';
 
-// The fields that each extension adds to the context, and their initial values. They cannot be in the files of the extensions, whose rules import
-// the type of the whole context.
+// The fields that each extension adds to the context, and their initial values.
+// They cannot be in the files of the extensions, whose rules import the type of the whole context.
 
 export interface ExtensionState
   extends GroupExtensionState,
@@ -229,7 +229,7 @@ interface SnapshotState {
   readonly snapshot: Sequence<ReplicatedStatePart>;
   /** Size of the entries applied since the last snapshot, in bytes. */
   readonly sinceSnapshot: number;
-  /** The bytes that a snapshot would free: the size of the entries applied since the last one, minus the growth of the state. */
+  /** The bytes that a snapshot would free: the entries applied since the last one, minus the growth of the state. */
   readonly garbage: number;
   /** Follower only: the parts of a snapshot that have arrived so far in the current term. */
   readonly incoming: Snapshot | null;
@@ -271,7 +271,7 @@ const fullDisks: FullDiskState = { disks: null };
 
 // --- batches.ts ------------------------------------------------------------------------------------------------------
 
-/** A client's batch of commands that awaits its reply. The commands have consecutive sequence numbers and log entries. */
+/** A client's unanswered batch of commands. The commands have consecutive sequence numbers and log entries. */
 export interface CommandBatch {
   readonly from: Address;
   readonly sequenceNum: number;

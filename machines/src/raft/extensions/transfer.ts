@@ -8,7 +8,8 @@ import { act, guard, isCurrentTerm } from '../rules.ts';
 import { isEligibleCandidate } from './members.ts';
 import { lacksRehearsal } from './rehearsals.ts';
 
-// Leadership transfer (dissertation §3.10): a leader that is about to stop lets another server take over without an election timeout.
+// Leadership transfer (dissertation §3.10): a leader that is about to stop lets another server take over without an
+// election timeout.
 
 export const transferExtension = () =>
   ({
@@ -65,7 +66,10 @@ const isOtherVoter = (server: RaftContext, peer: Address): boolean =>
   server.peers.includes(peer) && isVoterIn(latestConfiguration(server), peer);
 
 const transferGuards = {
-  /** A leader rejects requests during a transfer (step 1), while too many bytes are uncommitted, and until it can rehearse them. */
+  /**
+   * A leader rejects requests during a transfer (step 1), while too many bytes are uncommitted,
+   * and until it can rehearse them.
+   */
   refusesRequests: guard(
     (server) =>
       server.successor !== null || server.uncommitted >= server.settings.maxUncommittedBytes || lacksRehearsal(server),

@@ -13,7 +13,7 @@ const figure7 = {
   f: [1, 1, 1, 2, 2, 2, 3, 3, 3, 3, 3],
 } as const;
 
-/** n1 is the leader of term 8, elected by n3; n2 has one of the figure's logs, and its first AppendEntries is in flight. */
+/** n1 leads term 8, elected by n3; n2 has one of the figure's logs, and its first AppendEntries is in flight. */
 function termEight(log: readonly number[], settings: ClusterOptions = {}): RaftTestCluster {
   const cluster = new RaftTestCluster({
     ...settings,
@@ -45,7 +45,8 @@ function converge(cluster: RaftTestCluster): number {
 const log = (server: Server) => [...server.context.log];
 
 describe('§5.3, figure 7: the leader brings each follower’s log into agreement with its own', () => {
-  // §5.3: at most one refused AppendEntries for each term with conflicting entries, and one for a log that is too short.
+  // §5.3: at most one refused AppendEntries for each term with conflicting entries, and one for a log that is too
+  // short.
   const table = [
     { name: 'a', refusals: 1 },
     { name: 'b', refusals: 1 },

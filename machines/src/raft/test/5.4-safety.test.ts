@@ -52,8 +52,8 @@ describe('§5.4.2, figure 8', () => {
   }
 
   /**
-   * The figure from (a) to (c), by messages alone: n1 leads term 2 and replicates index 2 only to n2; n5 leads term 3 and
-   * appends a different index 2; n1 leads again, in term 4, and has just brought index 2 of term 2 to a majority.
+   * The figure from (a) to (c), by messages alone: n1 leads term 2 and replicates index 2 only to n2; n5 leads term 3
+   * and appends a different index 2; n1 leads again, in term 4, and has just brought index 2 of term 2 to a majority.
    */
   function figure8(historian: HistoryChecker): RaftTestCluster {
     const start = { log: [1], currentTerm: 1 };

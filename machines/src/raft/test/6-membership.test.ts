@@ -33,7 +33,7 @@ function cluster(options: ClusterOptions = {}) {
 const votersOf = (all: RaftTestCluster, node: string) =>
   Object.keys(latestConfiguration(all.server(node).context).voters).map((address) => address.slice(5));
 
-/** The configurations in a log, as the paper writes them: `1,2,3`, joint ones as `1,2,3 + 1,2`, learners in brackets. */
+/** A log's configurations, as the paper writes them: `1,2,3`, joint ones as `1,2,3 + 1,2`, learners in brackets. */
 const configurations = (all: RaftTestCluster, node: string): string[] =>
   [...all.server(node).context.log].flatMap((entry) => {
     if (entry.kind !== 'configuration') return [];

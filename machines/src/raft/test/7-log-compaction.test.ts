@@ -6,7 +6,7 @@ import { follower, leader, n2, only, sent } from './support.ts';
 /** Take a snapshot after every applied entry, and keep no entries for lagging followers. */
 const EACH = { snapshotBytes: 1 } as const;
 
-/** A cluster in which client 2 has a session, led by n1. `n3` has missed `missed` commands, and n1 has compacted them. */
+/** A cluster where client 2 has a session, led by n1. `n3` has missed `missed` commands, and n1 has compacted them. */
 function behind(missed: number) {
   const historian = new HistoryChecker();
   const cluster = new RaftTestCluster({ ...EACH, watch: historian.watch });

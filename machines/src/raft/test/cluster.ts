@@ -115,8 +115,8 @@ export class RaftTestCluster extends ScriptedCluster<RaftTypes> {
 }
 
 /**
- * Checks properties that span several states: the leader of each term, the entry applied at each index, and the step properties. `check` adds
- * the invariants.
+ * Checks properties that span several states: the leader of each term, the entry applied at each index, and the step
+ * properties. `check` adds the invariants.
  */
 export class HistoryChecker {
   readonly #leaders = new Map<number, string>();

@@ -4,7 +4,8 @@ import { append, success } from './builders.ts';
 import { HistoryChecker, RaftTestCluster } from './cluster.ts';
 import { at, follower, type Outcome } from './support.ts';
 
-// The paper assumes that a disk forgets nothing. Here, disks are replaced with empty ones, and with copies of themselves.
+// The paper assumes that a disk forgets nothing.
+// Here, disks are replaced with empty ones, and with copies of themselves.
 
 function cluster() {
   const historian = new HistoryChecker();

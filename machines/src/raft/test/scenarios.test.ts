@@ -7,7 +7,8 @@ import { type IncomingMessage, register } from './builders.ts';
 import { HistoryChecker, type RaftEnvelope, RaftTestCluster, type ServerStep } from './cluster.ts';
 import { at } from './support.ts';
 
-// scenarios/*.txt: a line after `> ` is a command, the lines below it its output. To regenerate the traces, after a change that is understood:
+// scenarios/*.txt: a line after `> ` is a command, the lines below it its output.
+// To regenerate the traces, after a change that is understood:
 // UPDATE_SCENARIOS=1 pnpm vitest machines/src/raft/test/scenarios
 
 const folder = join(import.meta.dirname, 'scenarios');

@@ -150,7 +150,7 @@ export function candidate(options: ServerOptions = {}): Server {
   return server;
 }
 
-/** A server that was elected by a bare majority. Its term is one higher than `currentTerm`, its log one no-op longer. */
+/** A server elected by a bare majority. Its term is one higher than `currentTerm`, its log one no-op longer. */
 export function leader(options: ServerOptions = {}): Server {
   const server = candidate(options);
   const voters = Math.floor((server.peers.length + 1) / 2);

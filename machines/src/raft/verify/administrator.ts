@@ -10,8 +10,8 @@ import {
 import { setup } from 'xstate';
 import { type ChangeMembers, type ChangeMembersReply, changeMembersReply } from '../messages.ts';
 
-// An actor for simulations that adds and removes servers, and repeats each request until it is done. It changes several at once, because a
-// majority of five servers and one of three may have none in common.
+// An actor for simulations that adds and removes servers, and repeats each request until it is done.
+// It changes several at once, because a majority of five servers and one of three may have none in common.
 
 export interface AdministratorInput extends HostInput {
   /** The initial servers, and the servers that can be added later. */

@@ -3,7 +3,10 @@ import type { Cases } from '@synod/protocol/internal';
 import { bareHeartbeat } from '../flow.ts';
 import { PROFILE_TERM } from '../group.ts';
 
-/** A cluster of one. It is its own majority (§5.2), so it leads after one timeout and short tests reach the rules of leaders. */
+/**
+ * A cluster of one. It is its own majority (§5.2), so it leads after one timeout and short tests reach the rules of
+ * leaders.
+ */
 const alone = { self: 'raft@n1', seed: 1, peers: [] };
 
 /** The input of a leader whose no-op also commits a recovered entry. Applying the two entries takes two steps. */

@@ -44,7 +44,10 @@ const diskOfOtherGroup = (self: Address) => ({
   configurations: [{ index: 0, voters: { [self]: null }, learners: {} }],
 });
 
-/** A disk of a group of two servers, whose log ends with a configuration. Each `nonce` stands for another start of the second server. */
+/**
+ * A disk of a group of two servers, whose log ends with a configuration.
+ * Each `nonce` stands for another start of the second server.
+ */
 function diskOfPair(self: Address, nonce: number, required?: { version: number }) {
   const voters = { [FIRST_SERVER]: { id: 1, starts: 1, nonce: 1 }, [SECOND_SERVER]: { id: 2, starts: 1, nonce } };
   const configuration = { voters, learners: {}, ...required };
@@ -61,7 +64,10 @@ function diskOfPair(self: Address, nonce: number, required?: { version: number }
 
 const withInput = (member: Member, input: object): Member => ({ ...member, input: { ...member.input, ...input } });
 
-/** One election, in term `term`, for which only `candidates` stand. Heartbeats fire while no message is in flight and a follower lags. */
+/**
+ * One election, in term `term`, for which only `candidates` stand.
+ * Heartbeats fire while no message is in flight and a follower lags.
+ */
 const oneElection = (candidates: readonly Address[], term = 1) =>
   ({
     network: { order: 'fifo' },

@@ -11,7 +11,10 @@ export type Values = typeof keyValue.initial;
 
 export const SECOND_SERVER = address('raft', 'n2');
 
-/** All servers of a model share one state machine. This key in a server's state stands for older code, which lacks the command `swap`. */
+/**
+ * All servers of a model share one state machine.
+ * This key in a server's state stands for older code, which lacks the command `swap`.
+ */
 export const OLD_CODE = 'old code';
 
 export const OTHER_DISK = { id: 7, starts: 1, nonce: 7 };

@@ -13,7 +13,7 @@ export type DurableStates = ReadonlyMap<Address, RaftDurableState>;
 const newestFirst = (a: RaftDurableState, b: RaftDurableState): number =>
   lastTerm(b.log) - lastTerm(a.log) || lastIndex(b.log) - lastIndex(a.log);
 
-/** Whether these servers can elect a leader: those that still have their disks are a majority of the latest configuration. */
+/** Whether these servers can elect a leader: those with their disks are a majority of the latest configuration. */
 export function canElectLeader(disks: DurableStates): boolean {
   const known = [...disks.values()].map(latestConfiguration);
   const intact = new Map(

@@ -9,8 +9,8 @@ const servers = (nodes: readonly NodeView[]) =>
   nodes.filter(({ role }) => role === 'server' || role === 'figure2') as readonly NodeView<RaftContext>[];
 
 /**
- * Fields that do not distinguish the states of a model. Most only set the lengths of timers, and the checker may fire any timer at any time. The
- * logs of models are too small for flow control to hold anything back.
+ * Fields that do not distinguish the states of a model. Most only set the lengths of timers, and the checker may fire
+ * any timer at any time. The logs of models are too small for flow control to hold anything back.
  */
 export const TIMING_FIELDS = ['random', 'electionTimeoutMs', 'campaigns', 'flows'];
 
@@ -42,8 +42,8 @@ export const modelCluster = (count: number, preVote = false) => {
 };
 
 /**
- * Replies without effect: those of an earlier term, and votes for a server that is no longer a candidate. Terms are durable, so a server is a
- * candidate at most once per term.
+ * Replies without effect: those of an earlier term, and votes for a server that is no longer a candidate.
+ * Terms are durable, so a server is a candidate at most once per term.
  */
 export const isStaleReply = (actor: NodeView, message: Message): boolean => {
   const { type, term = 0, nextTerm = 0 } = message as Message & { readonly term?: number; readonly nextTerm?: number };

@@ -5,7 +5,8 @@ import { isUpToDate, lastIndex } from '../log.ts';
 import { act, appendEntries, guard, isCurrentTerm, seesHigherTerm, successReply } from '../rules.ts';
 import { PROGRESS_GOAL } from './simulation.ts';
 
-// Mistakes in figure 2 of which the paper warns and that real systems made, each in one guard, one action or one list of fields.
+// Mistakes in figure 2 of which the paper warns and that real systems made, each in one guard, one action or one list
+// of fields.
 
 /** The highest index up to which `count` servers match the leader. */
 const agreed = ({ log, matchIndex }: RaftContext, count: number): number =>

@@ -12,7 +12,8 @@ import { isMajority } from '../rules.ts';
 import { isLeader } from './properties.ts';
 import { onlyRepliesCauseCopies } from './traffic-oracle.ts';
 
-// Checks beyond figure 3. They fail at the step that makes a mistake, even if no client would have noticed it in this run.
+// Checks beyond figure 3. They fail at the step that makes a mistake, even if no client would have noticed it in this
+// run.
 
 type Server = NodeView<RaftContext>;
 

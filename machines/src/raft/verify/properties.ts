@@ -57,8 +57,8 @@ const logMatching = (nodes: Nodes): boolean => {
 };
 
 /**
- * A committed entry is in the logs of the leaders of all higher-numbered terms. What a node knows to be committed was committed
- * in its current term or before, so every leader of that term or a later one must have it.
+ * A committed entry is in the logs of the leaders of all higher-numbered terms. What a node knows to be committed was
+ * committed in its current term or before, so every leader of that term or a later one must have it.
  */
 const leaderCompleteness = (nodes: Nodes): boolean => {
   if (!nodes.some(isLeader)) return true;

@@ -8,8 +8,8 @@ import {
 } from '../../_shared/replicated/index.ts';
 import { type ReadReply, type ReadRequest, readReply } from '../messages.ts';
 
-// A client for models that reads a key from one server and then from another. The value or the applied index in the answers reveals a stale
-// read.
+// A client for models that reads a key from one server and then from another.
+// The value or the applied index in the answers reveals a stale read.
 
 export interface ReaderInput extends HostInput {
   /** The server for the second read. The model itself sends the first. */

@@ -122,7 +122,8 @@ export const raftSimulations: readonly Simulation[] = [
     'leases',
     'Like store, but leaders answer reads at once. Clocks are at most 10 % fast or slow, and do not jump.',
     {
-      // 1.1 / 0.9 = 1.22. A leader that has lost its majority takes long to step down, so reads depend on the leases alone.
+      // 1.1 / 0.9 = 1.22. A leader that has lost its majority takes long to step down, so reads depend on the leases
+      // alone.
       settings: { leases: { clockDriftBound: 1.25 }, electionTimeoutMs: [150, 1_500] },
       maxDrift: 0.1,
     },

@@ -11,9 +11,10 @@ import { promisesSurviveRestarts } from './promise-oracle.ts';
 import { serverProperties } from './properties.ts';
 import { progressAfterFaults } from './simulation.ts';
 
-// The simulation in which features interact: each seed draws the settings of each server, and what operators ask of the cluster.
+// The simulation in which features interact: each seed draws the settings of each server, and what operators ask of the
+// cluster.
 
-/** The values from which settings are drawn. Every heartbeat interval is below every election timeout, as §5.6 requires. */
+/** The values to draw settings from. Every heartbeat interval is below every election timeout, as §5.6 requires. */
 const CHOICES = {
   electionTimeoutMs: [
     [100, 200],

@@ -61,7 +61,10 @@ const simulate = { simulation: 'swarm', faults: ['all'], seeds: 200, seconds: 10
 const shardWith = (pieces: Partial<ShardLogic>) =>
   ({ role: 'shard', mutate: replacing({ applyEntry: applyAsEntry({ ...shardLogic, ...pieces }) }), simulate }) as const;
 
-/** The same mistake in a chart that a shard hosts. A mutant changes one role, and the members of the simulation are shards. */
+/**
+ * The same mistake in a chart that a shard hosts.
+ * A mutant changes one role, and the members of the simulation are shards.
+ */
 const inShard = ({ name, mistake, source, role, mutate, violates }: Mutant): Mutant => ({
   name: `shard-${name}`,
   mistake,

@@ -7,7 +7,10 @@ import { blockersOf, coordinatorAddressOf, lockQueueOf, type ShardContext } from
 
 type Shards = ReadonlyMap<Address, ShardContext>;
 
-/** An oracle that checks the latest states of all shards after each step for which `matters` is true. `blame` describes a violation, if there is one. */
+/**
+ * An oracle that checks the latest states of all shards after each step for which `matters` is true.
+ * `blame` describes a violation, if there is one.
+ */
 const oracle = (
   name: string,
   about: string,
@@ -68,7 +71,10 @@ function conflictsOn({ done }: ShardContext): [string, string][] {
   });
 }
 
-/** The pairs of undecided transactions in which the first waits for the second. A decided one releases its locks without waiting. */
+/**
+ * The pairs of undecided transactions in which the first waits for the second.
+ * A decided one releases its locks without waiting.
+ */
 function waitsOn(shard: ShardContext, all: Shards): [string, string][] {
   const isUndecided = ({ id }: { id: string }) =>
     all.get(coordinatorAddressOf(id))?.records[`coordinator ${id}`]?.value === 'preparing';

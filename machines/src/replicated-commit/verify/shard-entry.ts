@@ -4,7 +4,8 @@ import { type ChartRecord, type CommitRole, stepChart } from '../hosting.ts';
 import { type Branch, toCoordinator } from '../messages.ts';
 import { type ParticipantContext, participant } from '../participant.ts';
 
-// One entry of a simulated shard's log. The store has its own entries, with real keys and leases; both step the charts with `stepChart`.
+// One entry of a simulated shard's log.
+// The store has its own entries, with real keys and leases; both step the charts with `stepChart`.
 
 /** A transaction's part on one shard: the keys that it locks, and how the shard votes. */
 export interface TransactionPart {

@@ -20,8 +20,8 @@ const nack = (from: string) => ({
 
 /**
  * Inputs and events for generated tests of a cluster's first member, with short intervals. They cover a duplicate
- * name, a forged sender, a wrong cluster name, an unanswered probe, updates on a relayed Ack, new metadata, calls and the
- * expiry of dead members.
+ * name, a forged sender, a wrong cluster name, an unanswered probe, updates on a relayed Ack, new metadata, calls and
+ * the expiry of dead members.
  */
 export const memberCases: Cases = {
   inputs: [{ self: 'swim@n1', seed: 1, pushPullMs: 250 }],

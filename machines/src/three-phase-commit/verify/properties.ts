@@ -200,7 +200,10 @@ export const decidedOrNoQuorum: StateProperty = {
   holds: inEach((processes) => termination.holds(processes) || lackQuorum(processes)),
 };
 
-/** Whether the only running node has lost the coordinator, and has heard nothing since its yes votes. Two-phase commit blocks there too. */
+/**
+ * Whether the only running node has lost the coordinator, and has heard nothing since its yes votes.
+ * Two-phase commit blocks there too.
+ */
 function isAloneInDoubt(processes: readonly Process[]): boolean {
   const running = processes.filter(({ up }) => up);
   return (

@@ -23,7 +23,10 @@ const scattered = (number: number, nodes: number): readonly Address[] =>
     (place): Address => `participant-${number}-${place}@n${((place * Math.ceil(number / 6)) % nodes) + 1}`,
   );
 
-/** Each client's transactions are coordinated on one node after the other. Without `votesByNode`, all other nodes take part. */
+/**
+ * Each client's transactions are coordinated on one node after the other.
+ * Without `votesByNode`, all other nodes take part.
+ */
 function transactions(nodes: number, clients: number, variant: Variant) {
   const numbers = upTo(clients * TRANSACTIONS);
   const each = numbers.map((number) => {

@@ -1,8 +1,8 @@
 import { type CheckConfiguration, type NodeView, nodeOf } from '@synod/protocol';
 import { stateName } from './properties.ts';
 
-// The paper's timing assumptions, for the checker: a message between two processes that are up and connected is faster than any timeout, and
-// each timeout is longer than what it waits for.
+// The paper's timing assumptions, for the checker: a message between two processes that are up and connected is faster
+// than any timeout, and each timeout is longer than what it waits for.
 
 type MayFire = NonNullable<CheckConfiguration['timerMayFire']>;
 

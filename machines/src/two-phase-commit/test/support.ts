@@ -4,7 +4,7 @@ import { specification } from '../verify/specification.ts';
 
 export const coordinator: Address = 'coordinator@c';
 
-/** One transaction that takes 1 from an account of each node, whose messages and timeouts are controlled by the test. */
+/** One transaction that takes 1 from an account of each node, whose messages and timeouts the test controls. */
 export class Transaction extends ScriptedProcesses {
   constructor(count = 2, balance = 1) {
     super();

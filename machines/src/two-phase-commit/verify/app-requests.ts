@@ -18,7 +18,10 @@ export const oneRoundAtATime: NonNullable<CheckConfiguration['requestMayCome']> 
   event.type !== FORGET ||
   inFlight.every(({ message }) => !['FinishedRequest', 'Finished', 'Forget'].includes(message.type));
 
-/** For a transaction that starts at `atMs`: the app asks again to commit, and asks each process to forget, both too early and later. */
+/**
+ * For a transaction that starts at `atMs`: the app asks again to commit, and asks each process to forget,
+ * both too early and later.
+ */
 export const laterRequests = (coordinator: Address, participants: readonly Address[], atMs: number) =>
   [20, 700, 3_000].flatMap((afterMs) =>
     [{ to: coordinator, event: { type: 'coordinator.commit' } }, ...[coordinator, ...participants].map(forgetAt)].map(
@@ -59,7 +62,7 @@ export const forgetsWithoutAsking: Omit<Mutant, 'role'> = {
   violates: ['Kept While Needed', 'Agreement', 'Unanimity', 'Conservation'],
 };
 
-/** A no that a host sends in the name of a participant, even after its yes. The participant still waits for the decision. */
+/** A no that a host sends in a participant's name, even after its yes. The participant still waits for the decision. */
 export function withdrawal(coordinator: Address, participant: Address): ExternalRequest {
   const event = { type: 'Vote', vote: 'no' };
   return { to: coordinator, from: participant, event };

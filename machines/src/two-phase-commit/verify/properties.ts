@@ -134,8 +134,8 @@ export const balancesConserved = (sum: number): Property => ({
 });
 
 /**
- * BHG §7.4: a participant is in doubt, its coordinator crashed before deciding, and no running process knows more. Only the coordinator's
- * restart resolves this.
+ * BHG §7.4: a participant is in doubt, its coordinator crashed before deciding, and no running process knows more.
+ * Only the coordinator's restart resolves this.
  */
 export const blocked: StateProperty = {
   name: 'Blocked',
@@ -160,8 +160,8 @@ export const blocked: StateProperty = {
 };
 
 /**
- * The guarantee of cooperative termination: even if the coordinator stays down, all that are up decide, or one finds all others in doubt as
- * well.
+ * The guarantee of cooperative termination: even if the coordinator stays down, all that are up decide, or one finds
+ * all others in doubt as well.
  */
 export const blockedOrDecided: StateProperty = {
   name: 'Blocked or Decided',

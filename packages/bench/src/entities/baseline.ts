@@ -3,7 +3,10 @@ import { createActor } from 'xstate';
 import { benchOrderMachine } from './order.ts';
 import type { OrderServerConfig, OrderService } from './types.ts';
 
-/** Loads a snapshot, runs XState, and writes the snapshot back with a revision check: two prepared statements, and no further index. */
+/**
+ * Loads a snapshot, runs XState, and writes the snapshot back with a revision check: two prepared statements,
+ * and no further index.
+ */
 export async function startBaselineService({ databaseUrl }: OrderServerConfig): Promise<OrderService> {
   const pool = new pg.Pool({ connectionString: databaseUrl, idleTimeoutMillis: 0 }).on('error', () => {});
   await pool.query('CREATE TABLE orders (id text PRIMARY KEY, revision integer NOT NULL, snapshot jsonb NOT NULL)');

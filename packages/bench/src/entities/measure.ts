@@ -35,7 +35,10 @@ function measureRound(load: OrderLoad, clients: number, plan: EntitiesBenchPlan)
   return measureLoad(servers, databases, () => load.run(clients, plan.seconds));
 }
 
-/** All deployments stay up and take turns, in alternating order. `ratio` is the median of each round's ratio to the baseline. */
+/**
+ * All deployments stay up and take turns, in alternating order.
+ * `ratio` is the median of each round's ratio to the baseline.
+ */
 export async function measureEntityThroughput(plan: EntitiesBenchPlan) {
   const loads: OrderLoad[] = [];
   for (const store of plan.database ? (['baseline', ...plan.stores] as const) : plan.stores)
@@ -150,7 +153,10 @@ export async function measureEntityLists(plan: EntitiesBenchPlan) {
   return rows;
 }
 
-/** The time from the start of the processes until 64 stored orders have taken a step, and the memory of an instance at that point. */
+/**
+ * The time from the start of the processes until 64 stored orders have taken a step,
+ * and the memory of an instance at that point.
+ */
 export async function measureEntityScale(plan: EntitiesBenchPlan) {
   const rows = [];
   for (const store of plan.stores) {

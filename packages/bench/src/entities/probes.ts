@@ -65,7 +65,7 @@ async function timeEstimate(table: EntityTable, stored: number): Promise<number>
   throw new Error(`there is no estimate for ${stored} orders`);
 }
 
-/** Times a page of a list by state, and the counts of the dashboard. Also finds the most memory that an export retains. */
+/** Times a page of a list by state, and the dashboard's counts. Also finds the most memory that an export retains. */
 export async function probeQueries(
   system: System,
   orders: Orders,

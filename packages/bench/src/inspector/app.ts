@@ -33,7 +33,10 @@ export interface AppCost {
   readonly inspected: number;
 }
 
-/** Runs the app in another process, with these arguments and the inspector's URL, so that the server's time is not counted. */
+/**
+ * Runs the app in another process, with these arguments and the inspector's URL,
+ * so that the server's time is not counted.
+ */
 export async function measureAppCost(args: readonly string[]): Promise<AppCost> {
   const inspector = await startInspector();
   const child = spawn(process.execPath, [...args, inspector.appUrl], { stdio: ['ignore', 'pipe', 'inherit'] });

@@ -25,7 +25,10 @@ export function launchBrowser(): Promise<Browser> {
 export const newPage = (browser: Browser): Promise<Page> =>
   browser.newPage({ viewport: { width: 1_440, height: 900 } });
 
-/** Starts to count the frames of a page. The returned function stops and returns the frames per second, one value for each second. */
+/**
+ * Starts to count the frames of a page.
+ * The returned function stops and returns the frames per second, one value for each second.
+ */
 export async function watchFrames(page: Page): Promise<() => Promise<readonly number[]>> {
   await page.evaluate(`
     window.frames_ = (function () {

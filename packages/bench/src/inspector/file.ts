@@ -60,7 +60,10 @@ export async function measureFileOpening(records: number, nodes: number): Promis
   }
 }
 
-/** The median time of jumps all over the trace. It is taken in the page, since Playwright needs longer to find the slider than the jump does. */
+/**
+ * The median time of jumps all over the trace.
+ * It is taken in the page, since Playwright needs longer to find the slider than the jump does.
+ */
 async function jumps(page: Page, records: number): Promise<number> {
   const times: number[] = [];
   for (const tenth of [5, 2, 8, 1, 6, 3, 9, 4, 7]) {

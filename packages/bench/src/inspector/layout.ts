@@ -5,7 +5,7 @@ import { createMachine } from 'xstate';
 const PHASES = 8;
 const STEPS = 6;
 
-/** A machine with sixty states, the size of a large app: phases with steps, each with guards, a way back and a timeout. */
+/** A sixty-state machine, the size of a large app: phases with steps, each with guards, a way back and a timeout. */
 const machine = createMachine({
   id: 'sixty',
   initial: 'phase0',

@@ -4,8 +4,8 @@ import { traceHeader } from '@synod/protocol/internal';
 import { WebSocket } from 'ws';
 import { SyntheticNode } from './load.ts';
 
-// Publishes records for many nodes at a fixed rate, then prints how many it sent. It uses little CPU time, because the measured page runs on
-// the same machine.
+// Publishes records for many nodes at a fixed rate, then prints how many it sent.
+// It uses little CPU time, because the measured page runs on the same machine.
 
 const [url = '', token = '', nodes = '100', rate = '20000', seconds = '60'] = process.argv.slice(2);
 /** The minimum interval between two frames of a real publisher. */

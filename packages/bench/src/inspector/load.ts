@@ -6,7 +6,10 @@ const chart = chartOf(protocol.machine);
 const REFS = chart.root.states.flatMap(({ transitions }) => transitions.map(({ ref }) => ref));
 const STATES = ['follower', 'candidate', { leader: 'idle' }] as const;
 
-/** Generates records like those of a Raft server in a cluster of `size`, with vector clocks and contexts of the same size. */
+/**
+ * Generates records like those of a Raft server in a cluster of `size`,
+ * with vector clocks and contexts of the same size.
+ */
 export class SyntheticNode {
   readonly node: string;
   readonly #size: number;
@@ -69,8 +72,8 @@ export class SyntheticNode {
   }
 
   /**
-   * The four records of a step as lines. The constant part of the vector clock is encoded only once, because encoding would take CPU time
-   * from the measured page.
+   * The four records of a step as lines. The constant part of the vector clock is encoded only once, because encoding
+   * would take CPU time from the measured page.
    */
   lines(at: number, number: number): string {
     let text = '';

@@ -17,7 +17,10 @@ export const TRACING_SETUPS = [
 ] as const;
 export type TracingSetup = (typeof TRACING_SETUPS)[number];
 
-/** CPU time of five Raft servers in one process for a fixed simulated time, in milliseconds. `watched`: what is connected to them. */
+/**
+ * CPU time of five Raft servers in one process for a fixed simulated time, in milliseconds.
+ * `watched`: what is connected to them.
+ */
 export async function measureTracingOverhead(watched: TracingSetup): Promise<number> {
   const clock = createVirtualClock();
   const network = createMemoryNetwork();

@@ -96,7 +96,7 @@ export class EtcdCluster implements BenchCluster {
   }
 }
 
-/** Ports of loopback that are free at this moment. Etcd cannot choose its own, since its servers must know each other's. */
+/** Loopback ports that are free now. Etcd cannot choose its own, since its servers must know each other's. */
 async function freePorts(count: number): Promise<number[]> {
   const servers = Array.from({ length: count }, () => createServer());
   const ports = await Promise.all(

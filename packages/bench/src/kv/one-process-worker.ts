@@ -1,7 +1,8 @@
 import { createKvNode } from '@synod/kv';
 import { createMemoryNetwork, createSystem } from '@synod/runtime';
 
-// Puts per second of three nodes in one process, with network and storage in memory: node one-process-worker.js OUTSTANDING SECONDS
+// Puts per second of three nodes in one process, with network and storage in memory: node one-process-worker.js
+// OUTSTANDING SECONDS
 
 const KEYS = 1_024;
 const VALUE = 'x'.repeat(64);

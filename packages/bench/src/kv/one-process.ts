@@ -8,7 +8,7 @@ const WORKER = fileURLToPath(new URL('./one-process-worker.js', import.meta.url)
 /** Puts in progress at once. */
 const OUTSTANDING = [64, 512] as const;
 
-/** Puts per second of three nodes in one process, by the number of puts in progress. Each measurement has a process of its own. */
+/** Puts per second of three nodes in one process, by puts in progress. Each measurement has its own process. */
 export async function measureOneProcess(
   plan: KvBenchOptions,
   seconds: number,

@@ -1,7 +1,10 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 
-/** A program that runs in a process group of its own: Ctrl-C does not reach it, and `kill` also ends the processes that it has started. */
+/**
+ * A program that runs in a process group of its own: Ctrl-C does not reach it,
+ * and `kill` also ends the processes that it has started.
+ */
 export class DetachedProgram {
   /** Resolves when the program has ended, or could not be started. */
   readonly ended: Promise<void>;

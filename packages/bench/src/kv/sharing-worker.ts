@@ -3,7 +3,8 @@ import { createKvNode, createShardedKvNode } from '@synod/kv';
 import { createMemoryStorage, createSystem, createWebSocketTransport } from '@synod/runtime';
 import type { SharedResourceUse } from './shards.ts';
 
-// Counts the frames and commits of three nodes in one process, with sockets and with disks that take 1 ms: node sharing-worker.js SHARDS SECONDS
+// Counts the frames and commits of three nodes in one process, with sockets and with disks that take 1 ms: node
+// sharing-worker.js SHARDS SECONDS
 
 /** The timing of `synod run kv`. */
 const raft = { electionTimeoutMs: [500, 1_000], heartbeatIntervalMs: 100 } as const;

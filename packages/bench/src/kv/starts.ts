@@ -3,7 +3,10 @@ import { ExpectedValues } from './book.ts';
 import { writeConcurrently } from './load.ts';
 import { type ByStore, type KvBenchOptions, withBenchCluster } from './plan.ts';
 
-/** Writes many times, then kills the servers and starts them again. Returns the time until they answer a read, in milliseconds. */
+/**
+ * Writes many times, then kills the servers and starts them again.
+ * Returns the time until they answer a read, in milliseconds.
+ */
 export async function measureRestartTime(plan: KvBenchOptions, writes: number): Promise<ByStore<number>> {
   const startMs: ByStore<number> = {};
   for (const store of plan.stores) {

@@ -8,7 +8,8 @@ export async function cpuUs(pids: readonly number[]): Promise<number> {
   const times = await Promise.all(
     pids.map(async (pid) => {
       const stat = await readFile(`/proc/${pid}/stat`, 'utf8');
-      // After the name in parentheses, which may contain anything: user and system time are fields 14 and 15 of the line.
+      // After the name in parentheses, which may contain anything: user and system time are fields 14 and 15 of the
+      // line.
       const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
       return Number(fields[11]) + Number(fields[12]);
     }),

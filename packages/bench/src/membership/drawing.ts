@@ -10,7 +10,10 @@ export interface CurvePanel {
 
 const [WIDTH, HEIGHT, MARGIN] = [860, 400, 64];
 
-/** Draws false suspicions over detection time as SVG, with one panel per condition and one curve per detector. The output is deterministic. */
+/**
+ * Draws false suspicions over detection time as SVG, with one panel per condition and one curve per detector.
+ * The output is deterministic.
+ */
 export function drawCurves(panels: readonly CurvePanel[]): string {
   const names = [...new Set(panels.flatMap(({ points }) => points.map(({ detector }) => detector)))];
   const width = WIDTH / panels.length;

@@ -13,8 +13,8 @@ import { compile } from '@synod/statechart';
 import { describeFit, fitLog, type LogFit } from './fit.ts';
 import { formatBenchTable, formatNumber, type ProgressCallback } from './table.ts';
 
-// Measures the gossip machines in synchronous cycles, like the simulations of Demers et al. (1987): the tables of §1.4 compared with those of
-// the paper, and the number of cycles that anti-entropy needs to spread one fact to all sites.
+// Measures the gossip machines in synchronous cycles, like the simulations of Demers et al. (1987): the tables of §1.4
+// compared with those of the paper, and the number of cycles that anti-entropy needs to spread one fact to all sites.
 
 const engines = new Map<Protocol, Engine>();
 

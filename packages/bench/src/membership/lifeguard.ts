@@ -5,9 +5,11 @@ import { MemberObserver } from './observer.ts';
 import { numberedNodeNames, swimCluster } from './swim-cluster.ts';
 import { formatBenchTable, formatNumber, type ProgressCallback } from './table.ts';
 
-// False positives with and without Lifeguard, following the interval experiment of its paper (§V): some members of a cluster of 128 are slow.
-// For two minutes, all slow members alternate between D milliseconds in which they are blocked before each send and after each receive, and
-// I milliseconds in which they work normally. Their timers keep running, so a slow member suspects healthy ones.
+// False positives with and without Lifeguard, following the interval experiment of its paper (§V): some members of a
+// cluster of 128 are slow.
+// For two minutes, all slow members alternate between D milliseconds in which they are blocked before each send and
+// after each receive, and I milliseconds in which they work normally. Their timers keep running, so a slow member
+// suspects healthy ones.
 
 /** The cluster size of the paper. */
 export const MEMBER_COUNT = 128;

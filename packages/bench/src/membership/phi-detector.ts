@@ -8,12 +8,15 @@ import type { FailureDetector } from './detectors.ts';
 const HEART: Address = 'heart@p';
 const SELF: Address = 'phi@q';
 
-/** The settings of the machine except the threshold. The minimum deviation is small, so that the curve shows the estimate and not this limit. */
+/**
+ * The settings of the machine except the threshold.
+ * The minimum deviation is small, so that the curve shows the estimate and not this limit.
+ */
 export const PHI_SETTINGS = { windowSize: 200, minDeviationMs: 10, acceptablePauseMs: 0 } satisfies Partial<PhiInput>;
 
 const engine: Engine = compile(phiProtocol.machine);
 
-/** Wraps the φ-accrual machine. After each heartbeat, it sets a timer for the moment at which φ reaches the threshold. */
+/** Wraps the φ-accrual machine. After each heartbeat, it sets a timer for the moment when φ reaches the threshold. */
 export function phiDetector(threshold: number): FailureDetector {
   const input: PhiInput = {
     ...{ self: SELF, seed: 1, watched: HEART },

@@ -4,8 +4,8 @@ import { generateHeartbeats, HEARTBEAT_INTERVAL_MS, NETWORK_CONDITIONS } from '.
 import { PHI_SETTINGS, phiDetector } from './phi-detector.ts';
 import { formatBenchTable, formatNumber, type ProgressCallback } from './table.ts';
 
-// Compares the φ-accrual detector with fixed timeouts: detection time and false suspicions for a range of thresholds and timeouts, as in
-// Hayashibara et al. and Chen, Toueg and Aguilera. Both get the same heartbeats.
+// Compares the φ-accrual detector with fixed timeouts: detection time and false suspicions for a range of thresholds
+// and timeouts, as in Hayashibara et al. and Chen, Toueg and Aguilera. Both get the same heartbeats.
 
 const THRESHOLDS = [0.5, 1, 1.5, 2, 3, 4, 5, 6, 8, 10, 12, 16];
 const TIMEOUTS_MS = [1_050, 1_075, 1_100, 1_150, 1_200, 1_300, 1_400, 1_600, 1_800, 2_000, 2_250, 2_500, 3_000];

@@ -12,7 +12,10 @@ export interface RealMember {
   kill(): Promise<void>;
 }
 
-/** Starts a member with default settings and waits until it has joined. `changed` is called when it changes the status of another member. */
+/**
+ * Starts a member with default settings and waits until it has joined.
+ * `changed` is called when it changes the status of another member.
+ */
 export async function startMember(
   { node, cluster, seeds }: { readonly node: string; readonly cluster: string; readonly seeds: readonly SeedAddress[] },
   changed: (node: string, member: string, status: MemberStatus) => void,

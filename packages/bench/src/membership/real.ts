@@ -5,13 +5,16 @@ import { quantile } from 'simple-statistics';
 import type { FromBenchWorker, ResourceUsage, ToBenchWorker } from './real-messages.ts';
 import { formatBenchTable, formatNumber, type ProgressCallback } from './table.ts';
 
-// SWIM over real sockets: the members run in two processes, each with its own actor system and loopback WebSockets. The bench kills one
-// process and measures when the survivors notice, and the resource usage.
+// SWIM over real sockets: the members run in two processes, each with its own actor system and loopback WebSockets.
+// The bench kills one process and measures when the survivors notice, and the resource usage.
 
 export interface RealClusterOptions {
   /** Number of members in both processes together. Default: 100. */
   readonly members?: number;
-  /** Time before the measurement, in which the members probe and connect to each other. Default: 110 s, one round of probes. */
+  /**
+   * Time before the measurement, in which the members probe and connect to each other.
+   * Default: 110 s, one round of probes.
+   */
   readonly warmUpSeconds?: number;
   /** Time in which CPU usage and messages are measured. Default: 60. */
   readonly steadySeconds?: number;
@@ -39,7 +42,10 @@ export interface RealClusterReport {
   readonly survivors: number;
   /** How often a survivor considered a member dead before the kill. */
   readonly mistakes: number;
-  /** From the kill until any member is declared dead, and until the first, the median and the last survivor considers all killed members dead. */
+  /**
+   * From the kill until any member is declared dead, and until the first,
+   * the median and the last survivor considers all killed members dead.
+   */
   readonly firstDeathMs: number;
   readonly allDeadMs: { readonly first: number; readonly median: number; readonly last: number };
 }

@@ -18,7 +18,9 @@ export interface ScalePlan {
   readonly members: number;
   /** Measures the time until the first member notices a crash: many crashes, observed for a short time. */
   readonly detection: Runs;
-  /** Measures the time until all members know of a crash: few crashes, because messages have limited room for updates. */
+  /**
+   * Measures the time until all members know of a crash: few crashes, because messages have limited room for updates.
+   */
   readonly spread: Runs;
 }
 

@@ -11,7 +11,7 @@ export const PROBE_MS = PERIOD_MS;
 export const numberedNodeNames = (members: number): string[] =>
   Array.from({ length: members }, (_, index) => `n${index + 1}`);
 
-/** A SWIM cluster whose members know each other from the start. It has no properties, because only its events are measured. */
+/** A SWIM cluster whose members know each other from the start. It has no properties: only its events are measured. */
 export function swimCluster(settings: Partial<SwimInput>): Specification {
   return {
     ...swim,

@@ -82,7 +82,10 @@ async function measure(store: ComparedStore, clients: number, seed: number, forM
   }
 }
 
-/** Throughput and latency of all stores in the runtime. The nodes share one thread, so throughput shows the work of all replicas together. */
+/**
+ * Throughput and latency of all stores in the runtime.
+ * The nodes share one thread, so throughput shows the work of all replicas together.
+ */
 export async function measureStores({ seed, quick, progress }: PlacementBenchOptions) {
   const clients = NODES.length * (quick ? 1 : 4);
   const figures = [];

@@ -5,7 +5,8 @@ import { Worker } from 'node:worker_threads';
 import { loadRpcEndpoints } from './contender.ts';
 import { type MeasureRequest, PAYLOADS, type RpcLibrary, type RpcMeasurement, type ServerLocation } from './plan.ts';
 
-// The client process of one library and server location. It starts its server, and runs the measurements that the bench requests.
+// The client process of one library and server location.
+// It starts its server, and runs the measurements that the bench requests.
 
 const [contender, place] = process.argv.slice(2) as [RpcLibrary, ServerLocation];
 const SERVER = new URL('server.js', import.meta.url);

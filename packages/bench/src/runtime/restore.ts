@@ -13,7 +13,7 @@ export interface RestoreCost {
 
 const CASES = { xstate: 'XState, from JSON in memory', memory: 'Synod, from memory', disk: 'Synod, from disk' };
 
-/** The cost of restoring `count` actors, by case; XState comes first. Each round of each case runs in a process of its own. */
+/** The cost of restoring `count` actors, by case; XState comes first. Each round of a case runs in its own process. */
 export async function measureRestore(count: number, rounds: number): Promise<Record<string, RestoreCost>> {
   const directory = await mkdtemp(join(tmpdir(), 'synod-restore-'));
   const program = fileURLToPath(new URL('./restore-process.js', import.meta.url));

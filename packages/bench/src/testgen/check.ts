@@ -11,8 +11,8 @@ const MAX_VALUES = 3;
 export type CheckRates = Readonly<Record<'ours' | 'theirs', Rate & { readonly steps: number }>>;
 
 /**
- * Measures `check` against `getAdjacencyMap`. Synod's time includes inventing its values anew for each search. `@xstate/graph` gets its
- * events ready-made. If Synod's search is cut off, the other one ends after as many steps.
+ * Measures `check` against `getAdjacencyMap`. Synod's time includes inventing its values anew for each search.
+ * `@xstate/graph` gets its events ready-made. If Synod's search is cut off, the other one ends after as many steps.
  */
 export async function measureCheck(measured: BenchMachine): Promise<CheckRates> {
   const { machine, payloads } = measured;

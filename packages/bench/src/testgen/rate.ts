@@ -10,8 +10,8 @@ export interface Rate {
 }
 
 /**
- * Measures a search, which returns its number of states. The fastest of several samples counts, because other load and cold code can only
- * slow a search down. Do one-time preparations for a machine before the call.
+ * Measures a search, which returns its number of states. The fastest of several samples counts, because other load and
+ * cold code can only slow a search down. Do one-time preparations for a machine before the call.
  */
 export async function measureSearchRate(search: () => number | Promise<number>): Promise<Rate> {
   const begun = processorMs();

@@ -10,7 +10,10 @@ export interface TestgenRow {
   readonly transitions: number;
   /** Mutation score from 0 to 1, comparing everything observable. Absent for tests of several machines. */
   readonly score?: number;
-  /** Mutation score of the best tests: pairs of transitions for Synod, all simple paths for `@xstate/graph` if these can be enumerated. */
+  /**
+   * Mutation score of the best tests: pairs of transitions for Synod,
+   * all simple paths for `@xstate/graph` if these can be enumerated.
+   */
   readonly best?: number;
   /** Why the tool supports the machine only partly. */
   readonly trouble?: string;

@@ -25,8 +25,9 @@ interface Options {
 }
 
 /**
- * Generates tests with `@xstate/graph`: the paths of its test model, or plain shortest paths if the test model rejects the machine. It gets the
- * same events as Synod, and the completion of delays and actors as events, which its users would have to write themselves.
+ * Generates tests with `@xstate/graph`: the paths of its test model, or plain shortest paths if the test model rejects
+ * the machine. It gets the same events as Synod, and the completion of delays and actors as events, which its users
+ * would have to write themselves.
  */
 export async function measureXStateGraph(measured: BenchMachine): Promise<TestgenRow | GenerationFailure> {
   const { machine } = measured;
@@ -55,7 +56,7 @@ export async function measureXStateGraph(measured: BenchMachine): Promise<Testge
   }
 }
 
-/** The mutation score of all simple paths, which visit no state twice. These are the most tests that it can generate. */
+/** The mutation score of all simple paths, which visit no state twice. These are the most tests it can generate. */
 export function scoreOfSimplePaths(measured: BenchMachine): number {
   const { machine } = measured;
   const paths = getSimplePaths(machine, optionsOf(measured) as never) as readonly Path[];

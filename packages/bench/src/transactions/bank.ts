@@ -27,7 +27,7 @@ const answerOf = <T>(child: ChildProcess) =>
     });
   });
 
-/** The processes that move money between two databases: one for everything, or a coordinator and one for each database. */
+/** The processes that move money between two databases: one for everything, or a coordinator and one per database. */
 export class Bank {
   /** The coordinator is the first. */
   readonly nodes: BankNode[] = [];

@@ -15,7 +15,10 @@ async function prepare(pool: pg.Pool, gid: string, entry: Entry): Promise<void> 
   }
 }
 
-/** Two-phase commit whose decision is a row in the first database. It prepares in order, commits in parallel, and has no recovery. */
+/**
+ * Two-phase commit whose decision is a row in the first database.
+ * It prepares in order, commits in parallel, and has no recovery.
+ */
 export const handWrittenTransfer =
   (pools: readonly pg.Pool[]): Transfer =>
   async (key, entries) => {

@@ -16,7 +16,7 @@ export interface BankNodeConfig {
   readonly clients: number;
 }
 
-/** Each client makes transfers until the time is over and one has committed, or all clients together have made `count`. */
+/** Each client makes transfers until the time is over and one has committed, or all together have made `count`. */
 export interface BankLoad {
   readonly seconds: number;
   readonly count: number;

@@ -47,7 +47,10 @@ async function audit({ databases }: TransactionsBenchPlan, banks: readonly Bank[
 const processesOf = ({ processes }: TransactionsBenchPlan, protocol: HostedProtocol) =>
   protocol === 'shared' ? ([1] as const) : processes;
 
-/** All banks stay up and take turns, in alternating order. `ratio` is the median of each round's ratio to the hand-written code. */
+/**
+ * All banks stay up and take turns, in alternating order.
+ * `ratio` is the median of each round's ratio to the hand-written code.
+ */
 export async function measureTransactionThroughput(plan: TransactionsBenchPlan, hot = 0) {
   const { seconds, databases } = plan;
   await createAccounts(plan);

@@ -9,8 +9,8 @@ export interface HistoryEvent {
 }
 
 /**
- * One client's operation, from its invocation to its answer. Herlihy & Wing, *Linearizability: A Correctness Condition for Concurrent
- * Objects* (1990), §2.1.
+ * One client's operation, from its invocation to its answer.
+ * Herlihy & Wing, *Linearizability: A Correctness Condition for Concurrent Objects* (1990), §2.1.
  */
 export interface Operation {
   /** The client's address or name. */

@@ -10,7 +10,9 @@ import { type HistoryCheckLimits, type Verdict, violationVerdict, YES_VERDICT } 
 import { findOrderByVersions } from './versions.ts';
 
 export interface SequentialOptions extends HistoryCheckLimits {
-  /** How reads and writes are recognised. If each value is written once, the search then decides far longer histories. */
+  /**
+   * How reads and writes are recognised. If each value is written once, the search then decides far longer histories.
+   */
   readonly memory?: ReadsAndWrites;
 }
 

@@ -34,7 +34,10 @@ interface Results {
   readonly next: number[];
 }
 
-/** Evaluates the state properties. What depends only on the actors is evaluated once for each combination of their states. */
+/**
+ * Evaluates the state properties.
+ * What depends only on the actors is evaluated once for each combination of their states.
+ */
 export class PropertyEvaluator {
   readonly properties: readonly EvaluatedProperty[];
   readonly #space: StateSpace;
@@ -176,7 +179,7 @@ function conditionOf(property: EvaluatedProperty, space: StateSpace): Condition 
   return { name, declared, builtIn: (row) => canContinue(expansion, row) };
 }
 
-/** Whether an action other than a fault changes the state. A step that fails is reported as a failed assertion instead. */
+/** Whether an action other than a fault changes the state. A failing step is reported as a failed assertion instead. */
 function canContinue(expansion: StateExpansion, row: StateVector): boolean {
   let can = false;
   expansion.each(row, () => {

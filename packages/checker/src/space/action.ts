@@ -1,4 +1,7 @@
-/** The kinds of steps in a model. `cutShort`: a node crashes before a step has sent all its messages. `write`: a slow disk finishes a write. */
+/**
+ * The kinds of steps in a model. `cutShort`: a node crashes before a step has sent all its messages.
+ * `write`: a slow disk finishes a write.
+ */
 export type ActionKind =
   | 'deliver'
   | 'timer'

@@ -19,7 +19,7 @@ const MAX_EQUAL_CONSTANTS = 16;
  * undefined fields, and the fields of errors. Their *references* tell which parts are one object, or a constant.
  */
 export class ExactKeys {
-  /** Whether a step has created an object that cannot be read. Each repetition of that step then gives a new variant. */
+  /** Whether a step has created an object that cannot be read. Each repetition of that step gives a new variant. */
   hasUnreadable = false;
   /** Whether a value contains an error. Errors that are equal by value can have endless variants. */
   hasErrors = false;
@@ -42,7 +42,10 @@ export class ExactKeys {
     return values.map((value) => this.idOf(value)).join();
   }
 
-  /** Returns a function that describes the contents and references of values. It is fastest if they resemble its last ones. */
+  /**
+   * Returns a function that describes the contents and references of values.
+   * It is fastest if they resemble its last ones.
+   */
   reader(): (values: readonly unknown[]) => string {
     const last: unknown[] = [];
     const nodes: (ObjectNode | undefined)[] = [];

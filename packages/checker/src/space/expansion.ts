@@ -35,7 +35,10 @@ export class StateExpansion {
   readonly #request = { slot: 0, used: 0 };
   #visit: () => void = () => {};
 
-  /** With `losesLazily`, there is no action `drop`: a step that overfills an inbox is visited once for each way to make room. */
+  /**
+   * With `losesLazily`, there is no action `drop`: a step that overfills an inbox is visited once for each way to make
+   * room.
+   */
   constructor(space: StateSpace, losesLazily = false) {
     this.#lazyLoss = losesLazily ? new LazyLoss(space, (slot, inbox) => this.#set(slot, inbox)) : undefined;
     this.#space = space;

@@ -14,7 +14,8 @@ export interface GrowingField {
 const LEAST = 50;
 
 /**
- * Finds fields that grew several times and reached their maximum only in the last states. They are the usual cause of an infinite search.
+ * Finds fields that grew several times and reached their maximum only in the last states.
+ * They are the usual cause of an infinite search.
  */
 export function growingFields(space: StateSpace): readonly GrowingField[] {
   return space.actors.flatMap((actor, index) => {

@@ -10,7 +10,7 @@ export class ActorStateKeys {
   readonly #ignored: ReadonlySet<string>;
   readonly #values: ContextKeys;
   readonly #exact: ExactKeys;
-  /** The fields of the last context, and the indices of the ignored ones. Most contexts of an actor have the same fields. */
+  /** The last context's fields, and the indices of the ignored ones. Most contexts of an actor share their fields. */
   #shape = { all: [] as string[], ignored: [] as number[], text: '' };
 
   constructor(ignored: readonly string[] | undefined, exact: ExactKeys) {

@@ -1,7 +1,10 @@
 import { ExactKeys } from './exact-keys.ts';
 import { Interner } from './interner.ts';
 
-/** The level at which states or events are compared: their value, also their exact contents, or also their references. See `ExactKeys`. */
+/**
+ * The level at which states or events are compared: their value, also their exact contents, or also their references.
+ * See `ExactKeys`.
+ */
 export type KeyPrecision = 'value' | 'contents' | 'references';
 
 /** The data that the interners of one model share. */
@@ -67,7 +70,9 @@ export class VariantInterner<T> {
     return this.#firsts[id] as T;
   }
 
-  /** Records that the search relies on this operation to have one result for all variants. Returns whether that is new. */
+  /**
+   * Records that the search relies on this operation to have one result for all variants. Returns whether that is new.
+   */
   use(id: number, use: VariantUse<T>): boolean {
     const { uses } = this.groups.at(id);
     if (uses.has(use)) return false;

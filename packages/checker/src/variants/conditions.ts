@@ -90,7 +90,7 @@ export class ConditionComparison {
     return fingerprint(ids);
   }
 
-  /** Whether a combination has the results of the first one. `records` are the contexts, then the messages in flight. */
+  /** Whether a combination has the results of the first. `records` are the contexts, then the messages in flight. */
   #agrees({ conditions, row, results, readers }: StateTest, records: readonly object[]): boolean {
     const views = this.#space.views(row);
     for (let at = 0; at < views.length; at++) {

@@ -9,7 +9,7 @@ export interface Appearance {
   readonly records: readonly object[];
 }
 
-/** Learns which fields of contexts or messages the conditions of a model read. Variants that agree in them look the same. */
+/** Learns which fields of contexts or messages a model's conditions read. Variants that agree in them look the same. */
 export class ReadFields<T> {
   /** Grows whenever a condition reads something new. */
   version = 0;
@@ -32,7 +32,7 @@ export class ReadFields<T> {
     },
   };
 
-  /** `labelOf` describes what conditions can see of a group besides its records. Without it, no two groups share an id. */
+  /** `labelOf` says what conditions can see of a group besides its records. Without it, no two groups share an id. */
   constructor(keys: ExactKeys, recordOf: (variant: T) => object, labelOf?: (first: T) => object) {
     this.#labelOf = labelOf;
     this.#keyOfParts = keys.reader();

@@ -8,8 +8,8 @@ const NO_EVENT = { variants: [undefined], addedAt: [0] };
 
 /**
  * Repeats each step, crash and renaming of the search with all variants of its state and event, until no new variant
- * appears. Yields for each repetition whether its result is the one that the search used. It takes at `most` so many variants
- * of each state and event.
+ * appears. Yields for each repetition whether its result is the one that the search used.
+ * It takes at `most` so many variants of each state and event.
  */
 export function* compareSteps(space: StateSpace, most: number): Generator<boolean> {
   const { scope, actors } = space;

@@ -15,8 +15,8 @@ export interface ApiAccess {
 export type AccessOptions = Partial<Readonly<Record<'cacert' | 'cert' | 'key', string>>>;
 
 /**
- * Adds the TLS options to a command. The token has no flag, because other users could see it in the process list. `SYNOD_ENDPOINT` and `SYNOD_CACERT`
- * stand in for `--endpoint` and `--cacert`, unless `--data` is given.
+ * Adds the TLS options to a command. The token has no flag, because other users could see it in the process list.
+ * `SYNOD_ENDPOINT` and `SYNOD_CACERT` stand in for `--endpoint` and `--cacert`, unless `--data` is given.
  */
 export const withTlsOptions = (command: Command): Command =>
   command

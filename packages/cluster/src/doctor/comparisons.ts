@@ -2,7 +2,10 @@ import { describeComparison, type KvComparison } from '@synod/kv/internal';
 
 type Result = Omit<KvComparison, 'time'>;
 
-/** Describes comparisons in sentences without a full stop. Shards with the same result share a sentence, which lists their indexes in order. */
+/**
+ * Describes comparisons in sentences without a full stop.
+ * Shards with the same result share a sentence, which lists their indexes in order.
+ */
 export function describeComparisons(results: readonly Result[], isSharded: boolean): string[] {
   const alike = new Map<string, Result[]>();
   for (const result of results) {

@@ -30,7 +30,10 @@ const diagnostics = v.object({
   certificates: v.array(v.object({ subject: v.string(), expires: number })),
 });
 
-/** Collects the status and diagnostics of all nodes of a store. @throws SynodError `CLUSTER_NOT_RUNNING`, `CLUSTER_KIND`, `KV_UNREACHABLE`, `KV_UNAUTHENTICATED`. */
+/**
+ * Collects the status and diagnostics of all nodes of a store.
+ * @throws SynodError `CLUSTER_NOT_RUNNING`, `CLUSTER_KIND`, `KV_UNREACHABLE`, `KV_UNAUTHENTICATED`.
+ */
 export async function examineCluster(options: ClusterLocation): Promise<ClusterExamination> {
   const running = options.endpoint ? undefined : await runningCluster(options);
   if (running && running.kind !== 'kv')

@@ -94,7 +94,7 @@ function* quotaFindings(answering: readonly AnsweringNode[]): Iterable<DoctorFin
     yield warningFinding('QUOTA_LOW', [], `The store has used ${Math.floor(100 * share)} % of its quota.`, advice);
 }
 
-/** Detects clock skew. Each offset is a range between request and response, so a slow response is not mistaken for skew. */
+/** Detects clock skew. Each offset is a range from request to response, so a slow response is not taken for skew. */
 function* clockFindings(answering: readonly AnsweringNode[]): Iterable<DoctorFinding> {
   const offsets = answering.flatMap(({ node, diagnostics, between: [asked, answered] }) =>
     diagnostics ? [{ node, least: diagnostics.time - answered, most: diagnostics.time - asked }] : [],

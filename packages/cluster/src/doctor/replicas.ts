@@ -18,7 +18,10 @@ export function comparisonsOf({ answering, comparisons }: ClusterExamination): K
   return [...latest.values()].sort((a, b) => a.shard - b.shard);
 }
 
-/** Reports replicas that differ. A node is named for repair only if most replicas agree and no other node differs in any shard. */
+/**
+ * Reports replicas that differ.
+ * A node is named for repair only if most replicas agree and no other node differs in any shard.
+ */
 export function replicaFindings(examination: ClusterExamination, isSharded: boolean): DoctorFinding[] {
   const different = comparisonsOf(examination).filter((each) => verdictOfComparison(each) === 'different');
   const [suspect, ...others] = new Set(different.flatMap(suspectsIn));

@@ -8,10 +8,13 @@ const MAIN = fileURLToPath(new URL('../node/main.js', import.meta.url));
 /** Time for a graceful stop before the process is killed, in milliseconds. */
 const GRACE_MS = 5_000;
 
-/** V8 discards the bytecode of idle functions. After a quiet minute, a node's first requests would take twice as long. */
+/** V8 discards idle functions' bytecode. After a quiet minute, a node's first requests would take twice as long. */
 const KEEP_CODE = '--no-flush-bytecode';
 
-/** Starts the process of a node, or one that hosts members. It inherits stdout and stderr, and leaves Ctrl-C to the launcher. */
+/**
+ * Starts the process of a node, or one that hosts members.
+ * It inherits stdout and stderr, and leaves Ctrl-C to the launcher.
+ */
 export function startChild(...command: ['node', directory: string] | ['members']): ChildProcess {
   const child = fork(MAIN, command, {
     execArgv: [...process.execArgv, KEEP_CODE],

@@ -14,7 +14,10 @@ import { NodeRoster } from './roster.ts';
 /** Delay before a slow start prints a progress message, in milliseconds. */
 const REMARK_MS = 3_000;
 
-/** A replicated key-value store with one process and one data directory per node. The API ports follow the port of the inspector. */
+/**
+ * A replicated key-value store with one process and one data directory per node.
+ * The API ports follow the port of the inspector.
+ */
 export const kvKind: ClusterKind<LaunchedKvCluster> = {
   name: 'kv',
   isDurable: true,
@@ -91,7 +94,7 @@ export class LaunchedKvCluster implements ManagedCluster {
     return this.#reports.elected();
   }
 
-  /** Resolves with the leader as soon as the cluster answers a read. After a restart, the nodes first apply their log again. */
+  /** Resolves with the leader once the cluster answers a read. After a restart, nodes first apply their log again. */
   async serves(): Promise<string> {
     const leader = await this.leader();
     const { tell, security } = this.#options;

@@ -22,7 +22,8 @@ interface Nodes {
   /** Sorted by number. */
   readonly nodes: readonly string[];
   /**
-   * Nodes that found the cluster when they start. All others join it, so that a node with an empty directory does not vote before it has all data.
+   * Nodes that found the cluster when they start.
+   * All others join it, so that a node with an empty directory does not vote before it has all data.
    * Empty once the cluster had a leader.
    */
   readonly founders: readonly string[];
@@ -70,7 +71,8 @@ export const writeConfig = (directory: string, { cluster, nodes, founders, shard
 /**
  * Creates the data directory if necessary, and checks that it does not belong to a cluster with another name or size.
  * @returns the stored configuration, or that of a new cluster.
- * @throws SynodError `DATA_DIRECTORY_UNUSABLE`, `DATA_DIRECTORY_CORRUPT`, `STORAGE_FOREIGN`, `NODES_CHANGED` or `KV_SHARDS_MISMATCH`.
+ * @throws SynodError `DATA_DIRECTORY_UNUSABLE`, `DATA_DIRECTORY_CORRUPT`, `STORAGE_FOREIGN`, `NODES_CHANGED` or
+ * `KV_SHARDS_MISMATCH`.
  */
 export async function openDirectory(
   directory: string,

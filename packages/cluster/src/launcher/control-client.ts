@@ -14,7 +14,8 @@ interface Control {
 
 /**
  * Sends a request to a launcher.
- * @throws SynodError the error that the launcher returns, `CLUSTER_NOT_RUNNING` if there is no launcher, `CONTROL_TIMEOUT` if it does not answer.
+ * @throws SynodError the error that the launcher returns, `CLUSTER_NOT_RUNNING` if there is no launcher,
+ * `CONTROL_TIMEOUT` if it does not answer.
  */
 export async function askControl(
   control: Control,

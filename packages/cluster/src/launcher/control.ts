@@ -30,7 +30,7 @@ export interface ControlTarget {
     | 'skew'
     | 'clear'
   >;
-  /** Creates a one-time URL of the inspector, with or without permission to inject faults. Null if there is no inspector. */
+  /** Creates a one-time inspector URL, with or without permission to inject faults. Null without an inspector. */
   inspectorUrl(permission: { readonly faults: boolean }): string | null;
   /** Reports a command that affected these nodes: a fault event, or a text. */
   report(nodes: readonly string[], what: FaultEvent | string): void;
@@ -110,7 +110,10 @@ function addFaults(app: Hono, { cluster, report }: ControlTarget): void {
   }
 }
 
-/** Starts the control server for commands in other terminals. It listens on loopback; clients read its token from the state file. */
+/**
+ * Starts the control server for commands in other terminals.
+ * It listens on loopback; clients read its token from the state file.
+ */
 export async function serveControl(controlled: ControlTarget): Promise<ControlServer> {
   const token = randomBytes(24).toString('base64url');
   const app = new Hono();

@@ -1,6 +1,9 @@
 import { wholeNumber } from '@synod/terminal/options';
 
-/** Default data directory of each kind of cluster, relative to the current directory. All but `kv` store only how to reach the cluster. */
+/**
+ * Default data directory of each kind of cluster, relative to the current directory.
+ * All but `kv` store only how to reach the cluster.
+ */
 export const DEFAULT_DATA = { kv: '.synod/kv', swim: '.synod/swim', mutex: '.synod/mutex' } as const;
 
 /** Number of nodes of a new key-value store. */

@@ -17,7 +17,10 @@ interface FirstRead {
   readonly signal: AbortSignal;
 }
 
-/** Resolves when a key-value store answers a read. After a restart, it first applies its log again. Rejects if the signal is aborted. */
+/**
+ * Resolves when a key-value store answers a read. After a restart, it first applies its log again.
+ * Rejects if the signal is aborted.
+ */
 export async function waitForFirstRead(read: FirstRead): Promise<void> {
   const { signal } = read;
   const over = new AbortController();

@@ -34,7 +34,8 @@ function range(text: string): string[] {
 
 /**
  * Adds a group with all nodes that are in none yet.
- * @throws SynodError `NODE_UNKNOWN`, or `PARTITION_INVALID` if a group is empty, a node is in two groups, or there is only one group.
+ * @throws SynodError `NODE_UNKNOWN`, or `PARTITION_INVALID` if a group is empty, a node is in two groups, or there is
+ * only one group.
  */
 export function completeGroups(groups: PartitionGroups, names: readonly string[]): PartitionGroups {
   const seen = new Set<string>();

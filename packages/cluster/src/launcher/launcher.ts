@@ -43,14 +43,15 @@ export class Launcher<T extends ManagedCluster> {
     this.#options = options;
   }
 
-  /** Creates a one-time URL of the inspector, by default with permission to inject faults. Null if there is no inspector. */
+  /** Creates a one-time inspector URL, by default with permission to inject faults. Null without an inspector. */
   inspectorUrl(permission: { readonly faults: boolean } = { faults: true }): string | null {
     return this.#inspector?.newUrl(permission) ?? null;
   }
 
   /**
    * Starts everything. Rejects if `stop` is called meanwhile. Call `stop` after a rejection to clean up.
-   * @throws SynodError `CLUSTER_RUNNING`, `PORT_IN_USE`, the errors of `openDirectory`, or the error of a node that did not start.
+   * @throws SynodError `CLUSTER_RUNNING`, `PORT_IN_USE`, the errors of `openDirectory`, or the error of a node that did
+   * not start.
    */
   start(): Promise<T> {
     this.#starting = this.#start();

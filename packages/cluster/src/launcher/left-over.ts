@@ -8,8 +8,8 @@ import { holderOf } from '@synod/runtime';
 const GONE_MS = 5_000;
 
 /**
- * Kills the process of a node that outlived its launcher and still has `directory` open. Nodes stop when their launcher is gone, but a
- * paused one cannot. Call it only while no launcher runs on the directory.
+ * Kills the process of a node that outlived its launcher and still has `directory` open. Nodes stop when their launcher
+ * is gone, but a paused one cannot. Call it only while no launcher runs on the directory.
  * @returns its process id; undefined if there is none, or if another program holds the directory.
  */
 export async function killOrphanedNode(directory: string): Promise<number | undefined> {

@@ -38,8 +38,10 @@ export type NodeInfo = Readonly<v.InferOutput<typeof nodeInfo>>;
 /** Changes the members of a running cluster. The changes take place one after the other. */
 export interface MemberChanges {
   /**
-   * Starts a node with an empty directory, and resolves with its name when it votes. Continues if an earlier attempt was interrupted.
-   * @throws SynodError `MEMBER_EXISTS`, `MEMBERS_CHANGING`, `NO_MAJORITY`, `NODE_DOWN` if it ended meanwhile, or the error with which it did not start.
+   * Starts a node with an empty directory, and resolves with its name when it votes.
+   * Continues if an earlier attempt was interrupted.
+   * @throws SynodError `MEMBER_EXISTS`, `MEMBERS_CHANGING`, `NO_MAJORITY`, `NODE_DOWN` if it ended meanwhile, or the
+   * error with which it did not start.
    */
   add(node?: string): Promise<MemberChangeResult>;
   /** @throws SynodError `NODE_UNKNOWN`, `MEMBER_LAST`, `MEMBERS_CHANGING`, `NO_MAJORITY`. */
@@ -79,9 +81,15 @@ export interface ManagedCluster {
   start(): Promise<void>;
   /** @throws SynodError `NODE_UNKNOWN`, `NODE_DOWN`. */
   kill(node: string): Promise<void>;
-  /** Starts a node, and stops it gracefully first if it is running. @throws SynodError `NODE_UNKNOWN`, `CLUSTER_STOPPING`. */
+  /**
+   * Starts a node, and stops it gracefully first if it is running.
+   * @throws SynodError `NODE_UNKNOWN`, `CLUSTER_STOPPING`.
+   */
   restart(node: string): Promise<void>;
-  /** Pauses a node: it neither receives nor sends messages. @throws SynodError `NODE_UNKNOWN`, `NODE_DOWN`, `NODE_PAUSED`. */
+  /**
+   * Pauses a node: it neither receives nor sends messages.
+   * @throws SynodError `NODE_UNKNOWN`, `NODE_DOWN`, `NODE_PAUSED`.
+   */
   pause(node: string): Promise<void>;
   /** Resumes a paused node. @throws SynodError `NODE_UNKNOWN`, `NODE_DOWN`, `NODE_RUNNING`. */
   resume(node: string): Promise<void>;

@@ -39,7 +39,7 @@ interface ChangingCluster {
   readonly moved: () => void;
 }
 
-/** Changes the members of a key-value store, and starts or stops their processes and moves their directories to match. */
+/** Changes a key-value store's members, and starts or stops their processes and moves their directories to match. */
 export class KvMemberChanges implements MemberChanges {
   readonly #cluster: ChangingCluster;
   /** The node that is being added, removed or replaced, and the current phase of that change. */

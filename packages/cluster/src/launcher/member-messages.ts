@@ -2,7 +2,8 @@ import type { FaultEvent, NetworkFaults } from '@synod/protocol/internal';
 import type { MemberStatusCounts } from './managed-cluster.ts';
 import type { MutexAlgorithm } from './mutex-algorithms.ts';
 
-// Messages between a launcher and its worker processes, over the IPC channel of `fork`. Each worker process hosts many members.
+// Messages between a launcher and its worker processes, over the IPC channel of `fork`.
+// Each worker process hosts many members.
 
 /** The configuration that all members of a worker share. */
 export interface WorkerConfig {
@@ -68,7 +69,10 @@ export type WorkerCommand =
       readonly jumpMs: number;
       readonly told: FaultEvent;
     }
-  /** Replaces the network faults. `told`: the event for the trace; absent for faults that began before the process started. */
+  /**
+   * Replaces the network faults.
+   * `told`: the event for the trace; absent for faults that began before the process started.
+   */
   | { readonly act: 'network'; readonly faults: NetworkFaults; readonly told?: FaultEvent };
 
 export type ToMemberWorker =

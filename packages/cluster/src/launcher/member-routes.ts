@@ -15,8 +15,8 @@ const asked = v.variant('change', [
 ]);
 
 /**
- * Adds the route for membership changes. On a large store a change outlasts client timeouts, so the response starts at once
- * and streams the progress. The change continues if the client disconnects.
+ * Adds the route for membership changes. On a large store a change outlasts client timeouts, so the response starts at
+ * once and streams the progress. The change continues if the client disconnects.
  */
 export function addMemberRoutes(
   app: Hono,

@@ -37,7 +37,10 @@ export class MemberWorker {
     return this.#child?.pid;
   }
 
-  /** Runs a command. Resolves with the URL of a started member. Rejects with the `SynodError` of the worker, or with `NODE_DIED`. */
+  /**
+   * Runs a command. Resolves with the URL of a started member.
+   * Rejects with the `SynodError` of the worker, or with `NODE_DIED`.
+   */
   ask(act: WorkerCommand): Promise<string | null> {
     const child = this.#child ?? this.#begin();
     const id = ++this.#id;

@@ -39,7 +39,10 @@ interface Member {
   busy: Promise<void>;
 }
 
-/** Manages members in a few processes. Each process hosts many; each member is a separate actor system with its own sockets. */
+/**
+ * Manages members in a few processes.
+ * Each process hosts many; each member is a separate actor system with its own sockets.
+ */
 export class HostedMembers implements ManagedCluster {
   readonly names: readonly string[];
   readonly apis = {};

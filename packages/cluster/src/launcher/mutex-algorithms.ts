@@ -1,6 +1,9 @@
 import type { Protocol } from '@synod/protocol';
 
-/** The algorithms for mutual exclusion that `synod run mutex` can run. They take the same requests, and differ in their messages. */
+/**
+ * The algorithms for mutual exclusion that `synod run mutex` can run.
+ * They take the same requests, and differ in their messages.
+ */
 const ALGORITHMS = {
   lamport: () => import('@synod/machines/lamport-mutex'),
   'ricart-agrawala': () => import('@synod/machines/ricart-agrawala'),

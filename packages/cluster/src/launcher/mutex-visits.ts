@@ -1,6 +1,6 @@
 import type { MutexUse } from './member-messages.ts';
 
-/** The number of recent critical sections that are checked for overlap. Reports of different processes arrive nearly in order. */
+/** How many recent critical sections are checked for overlap. Reports of different processes arrive nearly in order. */
 const RECENT = 100;
 
 /** The time on the monotonic clock that all processes of this computer share, in milliseconds. */

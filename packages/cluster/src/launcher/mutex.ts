@@ -26,7 +26,10 @@ const unfit = (text: string): SynodError => new SynodError('CLUSTER_KIND', text)
 const networkNeeded = (): SynodError =>
   unfit('The algorithms for mutual exclusion need a network without faults; members can be paused, and some killed.');
 
-/** Members that request a resource at random intervals. They can be paused, and killed if the algorithm tolerates crashes. */
+/**
+ * Members that request a resource at random intervals.
+ * They can be paused, and killed if the algorithm tolerates crashes.
+ */
 export class MutexMembers extends HostedMembers {
   readonly #run: MutexRun;
   readonly #visits = new MutexVisits();

@@ -90,7 +90,10 @@ export class ManagedNode {
     sendToChild(this.#child, message);
   }
 
-  /** Has the node ask the leader to change the members. @throws SynodError those of `KvNode.changeMembers`, `NODE_DOWN`. */
+  /**
+   * Has the node ask the leader to change the members.
+   * @throws SynodError those of `KvNode.changeMembers`, `NODE_DOWN`.
+   */
   changeMembers(change: KvMemberChange, timeoutMs: number): Promise<void> {
     const id = ++this.#lastAsked;
     const done = new Promise<void>((resolve, reject) => {

@@ -86,7 +86,8 @@ export class NodeProcesses {
   }
 
   /**
-   * Starts a node, and stops it gracefully first if it is running. If another program has taken its port, it gets another one.
+   * Starts a node, and stops it gracefully first if it is running.
+   * If another program has taken its port, it gets another one.
    * `between` runs after the stop and before the start.
    */
   async restart(name: string, between = async () => {}): Promise<void> {
@@ -128,7 +129,10 @@ export class NodeProcesses {
     this.#options.context.changed();
   }
 
-  /** Has a running node change the members, the leader if possible. @throws SynodError those of `KvNode.changeMembers`, `NODE_DOWN`. */
+  /**
+   * Has a running node change the members, the leader if possible.
+   * @throws SynodError those of `KvNode.changeMembers`, `NODE_DOWN`.
+   */
   async changeMembers(change: KvMemberChange, timeoutMs: number): Promise<void> {
     const { reports, roster } = this.#options;
     // A removed node never learns that its removal was committed, so ask another one.

@@ -7,7 +7,8 @@ import { type ClusterState, readState } from './state-file.ts';
 const ANSWER_MS = 3_000;
 
 /**
- * Finds the running cluster of a data directory. Undefined if there is none, or only the state file of a killed launcher.
+ * Finds the running cluster of a data directory.
+ * Undefined if there is none, or only the state file of a killed launcher.
  * The process id alone is not enough, because the system reuses ids; the launcher has to answer.
  * @throws SynodError `DATA_DIRECTORY_CORRUPT`, `DATA_DIRECTORY_UNUSABLE`.
  */

@@ -4,7 +4,7 @@ import type { System } from '@synod/runtime';
 import type { StorageCondition } from '@synod/runtime/internal';
 import { skipWhile } from 'rxjs';
 
-/** Prints a message when the disk is full or fails, when the store nears or reaches its quota, and when either recovers. */
+/** Reports when the disk is full or fails, when the store nears or reaches its quota, and when either recovers. */
 export function reportDiskAndQuota(system: System, kv: KvNode, tell: (text: string) => void): void {
   system.disk$.pipe(skipWhile(({ state }) => state === 'ready')).subscribe((disk) => tell(describeDisk(disk)));
   // All nodes store the same data, so only the leader reports the quota.

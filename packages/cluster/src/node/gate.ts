@@ -5,8 +5,8 @@ import type { Clock, Timer, Transport, TransportEvents } from '@synod/runtime';
 const MAX_HELD = 10_000;
 
 /**
- * Pauses one of many actor systems in a process, as SIGSTOP pauses a whole process. It wraps the transport and the clock: during a pause,
- * no message goes in or out and no timer fires, but time passes.
+ * Pauses one of many actor systems in a process, as SIGSTOP pauses a whole process.
+ * It wraps the transport and the clock: during a pause, no message goes in or out and no timer fires, but time passes.
  */
 export class PauseGate {
   readonly transport: Transport;

@@ -1,5 +1,5 @@
-// The program of a launcher's child processes: `main.js node DIRECTORY` or `main.js members`. The directory identifies the process: see
-// launcher/left-over.ts.
+// The program of a launcher's child processes: `main.js node DIRECTORY` or `main.js members`.
+// The directory identifies the process: see launcher/left-over.ts.
 import { endOnClosedPipe } from '@synod/terminal/stdout';
 
 endOnClosedPipe();

@@ -19,7 +19,10 @@ import { PeerAddresses } from './addresses.ts';
 import { PauseGate } from './gate.ts';
 import { MutexUser, type MutexUserEvents } from './mutex-user.ts';
 
-/** Ping timeout as a part of the period. It is generous, because a process with many members and an inspector sometimes answers late. */
+/**
+ * Ping timeout as a part of the period.
+ * It is generous, because a process with many members and an inspector sometimes answers late.
+ */
 const PING_TIMEOUT = 0.45;
 
 /** Number of periods between two full exchanges of member lists. */

@@ -4,7 +4,7 @@ import type { FromMemberWorker, ToMemberWorker, WorkerCommand, WorkerConfig } fr
 import { HostedMember } from './member.ts';
 import type { MutexUserEvents } from './mutex-user.ts';
 
-/** Runs a process that hosts many members. It executes the commands of its launcher until the launcher stops it or exits. */
+/** Runs a process that hosts many members. It executes its launcher's commands until the launcher stops it or exits. */
 export async function runMembersProcess(): Promise<void> {
   const members = new Map<string, HostedMember>();
   let config: WorkerConfig | undefined;

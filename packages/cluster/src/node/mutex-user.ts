@@ -5,7 +5,7 @@ import { loadMutex } from '../launcher/mutex-algorithms.ts';
 import { sharedNow } from '../launcher/mutex-visits.ts';
 import type { PauseGate } from './gate.ts';
 
-/** The delay before members are notified of a crash, in milliseconds. By then the crashed member's last messages have arrived. */
+/** Milliseconds before members are notified of a crash. By then the crashed member's last messages have arrived. */
 const DETECTION_MS = 500;
 
 export interface MutexUserEvents {

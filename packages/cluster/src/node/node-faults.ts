@@ -10,7 +10,10 @@ import {
 } from '@synod/runtime';
 import type { NodeFaults } from '../launcher/messages.ts';
 
-/** Injects faults into the network, the clock and the disk of this node's process. Accepts faults even before the actor system exists. */
+/**
+ * Injects faults into the network, the clock and the disk of this node's process.
+ * Accepts faults even before the actor system exists.
+ */
 export class NodeFaultInjector {
   readonly clock = createSkewedClock();
   #faults: NodeFaults | undefined;

@@ -159,7 +159,10 @@ const remedy = ({ node, nodes }: NodeConfig): string =>
 
 const tell = (text: string): void => void sendToLauncher({ type: 'tell', text });
 
-/** Prints only refused connections, store errors and replica differences. Lost messages are normal when faults are injected. */
+/**
+ * Prints only refused connections, store errors and replica differences.
+ * Lost messages are normal when faults are injected.
+ */
 function log({ code, text, shard, count = 1 }: KvLogEntry): void {
   if (/^(HANDSHAKE_|FRAME_|PEER_TOO_|NATS_|KV_|REPLICAS_)/.test(code))
     tell(`${code}${shard === undefined ? '' : ` (shard ${shard})`}: ${text}${count > 1 ? ` (${count} times)` : ''}`);

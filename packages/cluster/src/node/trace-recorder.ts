@@ -5,8 +5,9 @@ import { encodeRecording, type TraceRecord } from '@synod/protocol';
 import { recordingHeader } from '@synod/protocol/internal';
 
 /**
- * Appends the trace of a node to a file, across restarts. It writes each record to the operating system before the recorded effect
- * happens. Even after `kill -9`, the file therefore explains everything that other nodes have seen of this node.
+ * Appends the trace of a node to a file, across restarts. It writes each record to the operating system before the
+ * recorded effect happens. Even after `kill -9`, the file therefore explains everything that other nodes have seen of
+ * this node.
  * @throws SynodError `FILE_UNWRITABLE`.
  */
 export class TraceRecorder {

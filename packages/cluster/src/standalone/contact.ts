@@ -42,7 +42,8 @@ export async function settleContacts(asked: readonly Promise<JoinContact>[]) {
 
 /**
  * Waits until members answer, for a node with an empty directory.
- * @throws SynodError `NODE_WITHOUT_CLUSTER`, `CLUSTER_AMBIGUOUS`, `HANDSHAKE_DUPLICATE`, and the refusals of `identifyNode`.
+ * @throws SynodError `NODE_WITHOUT_CLUSTER`, `CLUSTER_AMBIGUOUS`, `HANDSHAKE_DUPLICATE`, and the refusals of
+ * `identifyNode`.
  */
 export async function findMembers(
   settings: NodeSettings,

@@ -19,7 +19,8 @@ const FOUNDING_MS = 600_000;
 const HARMLESS = 'lost+found';
 
 /**
- * Founds a cluster of one node. `synod kv node` never does this, so a restart after a lost disk cannot found a second cluster.
+ * Founds a cluster of one node.
+ * `synod kv node` never does this, so a restart after a lost disk cannot found a second cluster.
  * @param backupFile has the keys with which the cluster begins.
  * @throws SynodError `DATA_DIRECTORY_NOT_EMPTY`, `CLUSTER_EXISTS`, and the errors of secrets, backups and storages.
  */

@@ -26,7 +26,7 @@ const oneOf =
     throw new InvalidArgumentError(`Expected one of ${choices.join(', ')}.`);
   };
 
-/** The options of `synod kv node` and `synod kv init`. Each is a flag, a field of the file, and an environment variable. */
+/** The options of `synod kv node` and `synod kv init`. Each is a flag, a file field and an environment variable. */
 export const NODE_OPTIONS = {
   name: { value: 'name', about: 'name of this node, unique in the cluster', parse: parseName },
   cluster: { value: 'name', about: 'name of the cluster', parse: parseName, default: 'kv' },

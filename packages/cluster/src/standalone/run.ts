@@ -25,7 +25,7 @@ const pushPullMs = 3_000;
 /** The timeout for joining the cluster once a member has answered, in milliseconds. */
 const JOIN_MS = 60_000;
 
-/** What a node knows of its cluster before it connects. A node that joins learns the number of shards from the members. */
+/** What a node knows of its cluster before it connects. A joining node learns the number of shards from the members. */
 type Known = Omit<NodeFile, 'shards'> & { readonly shards?: number };
 
 /** Runs one node until the signal is aborted. Rejects if the node cannot start, or fails. */
@@ -90,8 +90,8 @@ async function askToJoin(settings: NodeSettings, trust: Trust | undefined, log: 
 }
 
 /**
- * The seeds are the last known peers, which may be gone for good. A node that has the store's data admits joiners without them: the cluster's id
- * and Raft, not SWIM, prevent a second cluster.
+ * The seeds are the last known peers, which may be gone for good. A node that has the store's data admits joiners
+ * without them: the cluster's id and Raft, not SWIM, prevent a second cluster.
  */
 function membershipOf({ addresses, isJoining }: Known): Membership {
   const { member, ...rest } = swim({

@@ -34,7 +34,7 @@ export function predicateOf(filter: RowFilter): (row: EntitySummary) => boolean 
   };
 }
 
-/** Beyond this many groups, new errors share one text. Errors that contain ids would otherwise give a group for each entity. */
+/** Beyond this many groups, new errors share one text. Errors with ids would otherwise give a group per entity. */
 export const MAX_GROUPS = 10_000;
 
 export const OTHER_ERRORS = '(other errors)';

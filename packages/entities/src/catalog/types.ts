@@ -29,7 +29,9 @@ export interface EntityListQuery<TMachine extends AnyStateMachine = AnyStateMach
   readonly after?: string | undefined;
 }
 
-/** An entity in the result of `list`. A row of 0.3.0 has no times, version or error until its next step or `migrateAll`. */
+/**
+ * An entity in the result of `list`. A row of 0.3.0 has no times, version or error until its next step or `migrateAll`.
+ */
 export interface ListedEntity<TFields = EntityFields> {
   readonly id: string;
   readonly status: EntityStatus;
@@ -54,6 +56,6 @@ export interface EntityCounts {
   readonly statuses: Readonly<Record<EntityStatus, number>>;
   /** By the version of the machine. Rows of 0.3.0 count as `unknown`. */
   readonly versions: Readonly<Record<number, number>> & { readonly unknown?: number };
-  /** The entities that were left out because they lack a field or time that a condition needs. Missing if there are none. */
+  /** The entities left out because they lack a field or time that a condition needs. Missing if there are none. */
   readonly unknown?: number;
 }

@@ -30,7 +30,10 @@ const kindOf = ({ type, sender, isServed }: EntityOperation): CallKind =>
 /** Tries a batch once. It never rejects. */
 export type SendBatch = (batch: EntityBatch, delivery: RequestDelivery) => Promise<EntityResult[]>;
 
-/** The unanswered requests of this instance. Those for one entity go out in order, one batch at a time, until they are answered or time out. */
+/**
+ * The unanswered requests of this instance.
+ * Those for one entity go out in order, one batch at a time, until they are answered or time out.
+ */
 export class EntityCalls {
   readonly #settings: EntitySettings;
   readonly #send: SendBatch;

@@ -23,7 +23,10 @@ const readOnlyError = (name: string) =>
     `This client can only read the entities "${name}"; to write, give it a transport and the shared store of the hosts, or remove host: false.`,
   );
 
-/** Sends the batches of a client. It answers reads from the store, so that they need no host. Without `toHosts`, no host can be reached. */
+/**
+ * Sends the batches of a client. It answers reads from the store, so that they need no host.
+ * Without `toHosts`, no host can be reached.
+ */
 export function clientSender(settings: EntitySettings, table: BatchedTable, toHosts: SendBatch | undefined): SendBatch {
   async function read(id: string): Promise<EntityResult> {
     try {

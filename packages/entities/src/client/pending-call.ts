@@ -40,7 +40,7 @@ export class PendingCall {
   }
 }
 
-/** Calls in the order of their age. The discarded tables of a busy Set would keep them until a full garbage collection. */
+/** Calls in order of age. The discarded tables of a busy Set would keep them until a full garbage collection. */
 export class CallList {
   size = 0;
   oldest: PendingCall | undefined;

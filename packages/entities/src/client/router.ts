@@ -12,7 +12,10 @@ import { awaitingVersion, needsRetry, notHandled, resultForAll, versionNeededFor
 import type { EntitySettings } from '../settings.ts';
 import type { SendBatch } from './calls.ts';
 
-/** How long a request waits for a store that has failed, in milliseconds. The store may be back before this instance has noticed. */
+/**
+ * How long a request waits for a store that has failed, in milliseconds.
+ * The store may be back before this instance has noticed.
+ */
 const RECOVERY_MS = 1_500;
 
 /** The most instances through which an owner that does not answer is tried. */

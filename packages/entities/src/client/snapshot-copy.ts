@@ -6,7 +6,10 @@ import { decodeStored } from '../values.ts';
 
 const copies = <T>(items: readonly T[]): T[] => decodeStored(items) as T[];
 
-/** During a deployment, a snapshot may come from a newer machine than this instance has. Only `hasTag` and `can` depend on the machine. */
+/**
+ * During a deployment, a snapshot may come from a newer machine than this instance has.
+ * Only `hasTag` and `can` depend on the machine.
+ */
 export class SnapshotCopy {
   readonly value: StateValue;
   readonly context: unknown;

@@ -34,7 +34,10 @@ export interface HistoryRecord<TMachine extends AnyStateMachine = AnyStateMachin
   readonly input?: unknown;
   readonly event?: AnyEventObject;
   readonly outcome?: EventOutcome;
-  /** Later events of the same step, which actions or callbacks have sent at once. `target` has the ids from the entity to their receiver. */
+  /**
+   * Later events of the same step, which actions or callbacks have sent at once.
+   * `target` has the ids from the entity to their receiver.
+   */
   readonly further?: readonly { readonly event: AnyEventObject; readonly target: readonly string[] }[];
   /** Set if a part of the events or the input is missing, because it was too large or not storable. */
   readonly isCut?: true;

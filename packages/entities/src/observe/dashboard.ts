@@ -59,7 +59,10 @@ function meaningsOf(text: string): EntityFields[string][] {
   return /^-?\d+(\.\d+)?$/.test(text) && Number.isFinite(Number(text)) ? [text, Number(text)] : [text];
 }
 
-/** The disjoint filters of the store that together select these rows. Without a condition, they select the unfinished ones. */
+/**
+ * The disjoint filters of the store that together select these rows.
+ * Without a condition, they select the unfinished ones.
+ */
 function rowFiltersOf({ settings }: InspectedEntities, filter: DashboardFilter): RowFilter[] {
   const { state, version, cause, where = [], status = cause === undefined ? undefined : 'parked' } = filter;
   if ((state ?? status ?? version ?? where[0]) === undefined) return [{ status: 'parked' }, { status: 'active' }];

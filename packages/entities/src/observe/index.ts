@@ -16,7 +16,8 @@ export interface EntitiesObserver {
 }
 
 /**
- * Collects metrics of entities, and creates spans if an OpenTelemetry SDK is already registered. Call it on every instance.
+ * Collects metrics of entities, and creates spans if an OpenTelemetry SDK is already registered.
+ * Call it on every instance.
  * @throws SynodError `ENTITY_INVALID`.
  */
 export function observeEntities(...all: readonly Pick<Entities, 'name' | 'status'>[]): EntitiesObserver {

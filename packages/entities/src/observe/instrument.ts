@@ -23,7 +23,7 @@ function replace<T, K extends keyof T>(target: T, key: K, value: T[K]): () => vo
   };
 }
 
-/** Wraps methods of one instance, so that unobserved instances run no hooks at all. Returns the functions that undo this. */
+/** Wraps methods of one instance, so that unobserved instances run no hooks. Returns the functions that undo this. */
 export function instrumentEntities(
   parts: EntitiesParts,
   counts: EntityCounts,

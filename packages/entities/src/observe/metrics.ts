@@ -7,7 +7,10 @@ import {
 import type { EntitiesStatus } from '../types.ts';
 import { ENTITY_OUTCOMES } from './outcomes.ts';
 
-/** Counts by operation and outcome. Each series exists from the start: `rate` would miss the first failure of a new series. */
+/**
+ * Counts by operation and outcome.
+ * Each series exists from the start: `rate` would miss the first failure of a new series.
+ */
 class OutcomeCounts extends Map<string, number> {
   constructor(operations: readonly string[], outcomes: readonly string[]) {
     super(operations.flatMap((operation) => outcomes.map((outcome) => [`${operation} ${outcome}`, 0])));

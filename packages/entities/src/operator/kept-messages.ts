@@ -39,7 +39,10 @@ function redacted(event: unknown, names: readonly string[]): unknown {
   return redactValue(input, [], SecretNames.of(names)?.mayExempt);
 }
 
-/** Yields the messages that are still kept under these keys. With `secrets`, each event is JSON without those and credentials. */
+/**
+ * Yields the messages that are still kept under these keys.
+ * With `secrets`, each event is JSON without those and credentials.
+ */
 export async function* readKept(
   { access, name, table }: EditedKind,
   keys: readonly string[],

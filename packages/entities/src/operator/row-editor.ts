@@ -98,7 +98,8 @@ export function rowEditor({ access, name, table }: EditedKind, version = CLIENT_
 
   async function readOwners(): Promise<Owners> {
     if (access.deployment) return access.deployment(name);
-    // The local store keeps its members in memory, and records the version of the one that writes. A client leaves at once.
+    // The local store keeps its members in memory, and records the version of the one that writes.
+    // A client leaves at once.
     const member = guest(RESENDER_NODE, GUEST_MS, version);
     const { members, shards } = await enter(member, isHostMember(member) ? [] : [{ id: member.id, heartbeat: 1 }]);
     const hosts = access.store.isExclusive ? [] : members.filter(isHostMember);

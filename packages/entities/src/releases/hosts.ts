@@ -4,7 +4,10 @@ import type { OwnershipMember } from '@synod/machines/internal/shard-ownership';
 
 type Instance = Pick<OwnershipMember, 'id'>;
 
-/** Ends the id of each instance. 0.4.0 has `.2`. The id carries it, because a custom store may drop unknown fields of a member. */
+/**
+ * Ends the id of each instance. 0.4.0 has `.2`.
+ * The id carries it, because a custom store may drop unknown fields of a member.
+ */
 export const RELEASE_MARK = '.3';
 
 const isMarked = ({ id }: Instance): boolean => id.includes('.');
@@ -12,7 +15,10 @@ const isMarked = ({ id }: Instance): boolean => id.includes('.');
 /** Whether no member runs 0.3.0, so that formats which it cannot read may be written. */
 export const isUpgraded = (members: readonly Instance[]): boolean => members.every(isMarked);
 
-/** An instance of 0.3.0 sends and understands only single batches, which name no token. It knows neither relays nor probes. */
+/**
+ * An instance of 0.3.0 sends and understands only single batches, which name no token.
+ * It knows neither relays nor probes.
+ */
 export const usesBundles = isMarked;
 
 /** Replaces a probe. An instance of 0.3.0 answers this batch without any effect. */
@@ -40,5 +46,8 @@ export const refusalOfRevision = (owner: OwnershipMember): string | undefined =>
 export const resultOrLast = <Result, Snapshot>(result: Result | null, last: Snapshot) =>
   result ?? { snapshots: [last] };
 
-/** The MessagePack extension for an argument's traits. To msgpackr it only labels the next value, so 0.3.0 skips the traits. */
+/**
+ * The MessagePack extension for an argument's traits.
+ * To msgpackr it only labels the next value, so 0.3.0 skips the traits.
+ */
 export const TRAITS_TYPE = 0x69;

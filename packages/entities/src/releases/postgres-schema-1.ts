@@ -40,7 +40,10 @@ CREATE TABLE ${schema}.entities (
 CREATE INDEX entities_due ON ${schema}.entities (set_id, wake_at, id) WHERE wake_at IS NOT NULL;
 CREATE INDEX entities_state ON ${schema}.entities (set_id, state_hash, id) WHERE state_hash IS NOT NULL;`;
 
-/** These settings leave each query one plan, whatever the statistics say. A plan for an empty table stays cached while it grows. */
+/**
+ * These settings leave each query one plan, whatever the statistics say.
+ * A plan for an empty table stays cached while it grows.
+ */
 export const INDEX_PLANS =
   'SET enable_seqscan = off SET enable_bitmapscan = off SET jit = off SET plan_cache_mode = force_generic_plan';
 export const ORDERED_PLANS = `${INDEX_PLANS} SET enable_sort = off SET enable_incremental_sort = off`;
@@ -68,7 +71,7 @@ BEGIN
 END`,
   );
 
-/** Commits share the set's advisory lock, and read the tokens after they have it. An assignment takes it exclusively. */
+/** Commits share the set's advisory lock, and read the tokens once they have it. An assignment takes it exclusively. */
 const commit = (schema: string) =>
   routine(
     `${schema}.entity_commit(the_set integer, writes jsonb, bytes bytea)`,
@@ -185,8 +188,9 @@ const due = (schema: string) =>
   );
 
 /**
- * Rows with the same status and states have the same `state_hash`. A filtered list reads one row of each hash, then merges the ids
- * of the hashes that match. It selects a hash by a range: with an equality, the planner could scan the primary key instead.
+ * Rows with the same status and states have the same `state_hash`.
+ * A filtered list reads one row of each hash, then merges the ids of the hashes that match.
+ * It selects a hash by a range: with an equality, the planner could scan the primary key instead.
  */
 export function listRoutine(
   schema: string,

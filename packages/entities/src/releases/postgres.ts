@@ -11,7 +11,10 @@ export const LOOK_MS = 2_000;
 /** The longest pause after a migration has failed, in milliseconds. */
 const MAX_PAUSE_MS = 300_000;
 
-/** A member counts as dead once its heartbeat has not changed for this many leases. Nobody evicts it if its name is no longer opened. */
+/**
+ * A member counts as dead once its heartbeat has not changed for this many leases.
+ * Nobody evicts it if its name is no longer opened.
+ */
 const DEAD_LEASES = 2;
 
 const INSUFFICIENT_PRIVILEGE = '42501';
@@ -49,7 +52,10 @@ interface MigratedSet {
   check(): Promise<void>;
 }
 
-/** Returns a function that migrates schema 1 once no instance of 0.3.0 runs, and tells its set about anybody's migration. */
+/**
+ * Returns a function that migrates schema 1 once no instance of 0.3.0 runs,
+ * and tells its set about anybody's migration.
+ */
 export function postgresMigration(name: string, runSql: () => Promise<unknown>): (set: MigratedSet) => Promise<void> {
   /** When each member's current heartbeat was first seen. */
   let seenAt = new Map<string, number>();

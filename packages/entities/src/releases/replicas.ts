@@ -1,5 +1,5 @@
-// A replica of 0.3.0 drops details and history from commands, so they are sent only while all replicas are newer. Heartbeats
-// tell the release of a node. The state remembers it, because a node that is down has no heartbeat.
+// A replica of 0.3.0 drops details and history from commands, so they are sent only while all replicas are newer.
+// Heartbeats tell the release of a node. The state remembers it, because a node that is down has no heartbeat.
 
 import { profileOf } from '@synod/machines/internal/raft';
 import type { OwnershipMember } from '@synod/machines/internal/shard-ownership';
@@ -41,7 +41,7 @@ export function replicasLimitation({ old, newer }: Releases, peers: () => string
 export const limitedWrite = ({ details: _, history, ...write }: EntityWrite): EntityWrite =>
   history?.from ? { ...write, history: { from: history.from, put: [] } } : write;
 
-/** 0.3.0 does not note the store of a group. It belongs to the store with `peers` if it has grown, or has one of them. */
+/** 0.3.0 does not note a group's store. It belongs to the store with `peers` if it has grown, or has one of them. */
 export const isOldGroupOfStore = (stored: RaftContext['configurations'], nodes: string[], peers: readonly string[]) =>
   Object.values(stored.at(-1)?.voters ?? {}).some((each) => each?.joined) || peers.some((peer) => nodes.includes(peer));
 

@@ -52,7 +52,7 @@ export async function openReloadable(settings: EntitySettings, open: OpenInstanc
   return following;
 }
 
-/** Resumes the entities that were parked since the time `since`, because they did not fit a machine. It never rejects. */
+/** Resumes the entities parked since the time `since` because they did not fit a machine. It never rejects. */
 async function resumeMismatched({ name, warn }: EntitySettings, api: Entities, since: number): Promise<void> {
   const skipUnfit = (error: unknown) => {
     if (!isSynodError(error, 'ENTITY_PARKED') && !isSynodError(error, 'ENTITY_NOT_FOUND')) throw error;

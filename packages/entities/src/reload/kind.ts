@@ -74,7 +74,10 @@ export class ReloadableKind {
     });
   }
 
-  /** Runs `use` with the current instance, in the order of the calls. Repeats it if a replacement cuts it off without an effect. */
+  /**
+   * Runs `use` with the current instance, in the order of the calls.
+   * Repeats it if a replacement cuts it off without an effect.
+   */
   async call<T>(use: (api: Entities) => T | Promise<T>): Promise<T> {
     const held = this.#held;
     if (held) return new Promise((resolve) => held.push(() => resolve(this.call(use))));

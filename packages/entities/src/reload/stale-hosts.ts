@@ -6,7 +6,8 @@ import type { EntitySettings } from '../settings.ts';
 const hosts = processWide('entityHosts', () => new Map<string, Pick<EntitySettings, 'machine' | 'version'>>());
 
 /**
- * Warns if this process already hosts these entities with another machine of the same version, as after a reload without `reuse`.
+ * Warns if this process already hosts these entities with another machine of the same version, as after a reload
+ * without `reuse`.
  * Returns the function that unregisters the new host.
  */
 export function registerHost(settings: EntitySettings, { table$ }: Ownership): () => void {

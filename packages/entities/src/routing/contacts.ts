@@ -19,7 +19,10 @@ interface Contact {
   /** Whether it joined after this instance. */
   readonly isJunior: boolean;
   wasReached: boolean;
-  /** How long it has sent heartbeats without reaching this instance. So a member that has crashed never counts as cut off. */
+  /**
+   * How long the member has sent heartbeats without reaching this instance.
+   * So a member that has crashed never counts as cut off.
+   */
   apartMs: number;
   /** The clock times up to which `apartMs` is counted, of its last probe, and of the last probe to it. */
   countedAt: number;

@@ -50,7 +50,10 @@ export class OwnerLink {
   #route: string;
   #searchedAt = -Infinity;
 
-  /** The numbers outlast the link, because an evicted owner may return. `relays` returns the nodes to try if the owner does not answer. */
+  /**
+   * The numbers outlast the link, because an evicted owner may return.
+   * `relays` returns the nodes to try if the owner does not answer.
+   */
   constructor(
     settings: EntitySettings,
     owner: OwnershipMember,

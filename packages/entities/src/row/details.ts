@@ -32,7 +32,10 @@ export function stampTimes(draft: EntityDraft, before: EntityState, now: number,
   draft.enteredAt = statePathsOf(draft).map((path) => known?.[paths.indexOf(path)] ?? added);
 }
 
-/** Runs the option `fields` on a copy of the entity, as the current machine would restore it. If it does not fit, its `last` fields stay. */
+/**
+ * Runs the option `fields` on a copy of the entity, as the current machine would restore it.
+ * If it does not fit, its `last` fields stay.
+ */
 export function fieldsOf(
   settings: EntitySettings,
   rowId: string,
@@ -77,7 +80,10 @@ export function detailsOf(
   };
 }
 
-/** Whether a migration request would renew a row's details, its deadline for expiry, its secret names, or the start of its history. */
+/**
+ * Whether a migration request would renew a row's details, its deadline for expiry, its secret names,
+ * or the start of its history.
+ */
 export function needsRefresh(settings: EntitySettings, table: BatchedTable, row: EntityRow): boolean {
   const state = stateIfReadable(row);
   return (

@@ -18,7 +18,7 @@ export const keptRowOf = (kept: KeptRecord): { id: string; content: RowContent }
   content: { ...ABSENT_ENTITY, format: KEPT_FORMAT, kept, expiresAt: KEPT_FROM + kept.at },
 });
 
-/** The row after its message is dropped. It stays, because the sender may still repeat the write that has created it. */
+/** The row after its message is dropped. It stays, because the sender may still repeat the write that created it. */
 export const droppedContent = (now: number): RowContent => ({ ...ABSENT_ENTITY, expiresAt: now + KEEP_MS });
 
 /** The message needs a new key, because its receiver remembers the rejection. */

@@ -19,7 +19,10 @@ export const versionsUpTo = (version: number, { migrate }: Versions): Versions =
   migrate: migrate && Object.fromEntries(Object.entries(migrate).filter(([from]) => Number(from) < version)),
 });
 
-/** @throws SynodError `MIGRATION_INVALID` if the message must wait for a repair, or `EVENT_REFUSED` if its version is unknown. */
+/**
+ * @throws SynodError `MIGRATION_INVALID` if the message must wait for a repair,
+ * or `EVENT_REFUSED` if its version is unknown.
+ */
 export function currentMessage<T extends PackedMessage>(message: T, name: string, receiver: Versions): T {
   if (!receiver.migrate || message.version === receiver.version) return message;
   try {

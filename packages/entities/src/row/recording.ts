@@ -24,7 +24,10 @@ export interface MarkedRecord {
 export const hasGap = ({ actor, history, revision }: EntityState): boolean =>
   actor !== null && (!hasRecords(history) || history?.revision !== revision);
 
-/** The change that stores new secret names or ends an exemption, if one is needed. No patch may follow a record with other names. */
+/**
+ * The change that stores new secret names or ends an exemption, if one is needed.
+ * No patch may follow a record with other names.
+ */
 export function newSecretNames(
   { history }: EntityState,
   redact: readonly string[],

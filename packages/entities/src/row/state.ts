@@ -70,7 +70,7 @@ export interface PageReference {
   readonly sent: Uint8Array;
 }
 
-/** Earlier snapshots for callers that may repeat their requests. The first patch applies to the snapshot at `revision`. */
+/** Earlier snapshots for callers that may repeat requests. The first patch applies to the snapshot at `revision`. */
 export interface StoredAnswers {
   readonly revision: number;
   readonly patches: readonly Uint8Array[];
@@ -141,7 +141,7 @@ export interface EntityState {
   readonly parkedBy?: number | undefined;
   readonly failures?: PromiseFailures | undefined;
   readonly attempts?: AttemptsRecord | undefined;
-  /** When the entity last changed, and when it entered each of its states. They hold for the revision `timedRevision`. */
+  /** When the entity last changed, and when it entered each state. They hold for the revision `timedRevision`. */
   readonly updatedAt?: number | undefined;
   readonly enteredAt?: readonly number[] | undefined;
   readonly timedRevision?: number;

@@ -6,7 +6,7 @@ import type { ImportEntitiesOptions } from './types.ts';
 
 type StoreChoice = Pick<ImportEntitiesOptions, 'system' | 'store' | 'peers'>;
 
-/** Synod's own store objects share the function `dump` if they reach the same data. The instances of a class always do. */
+/** Synod's own store objects share the function `dump` if they reach the same data. A class's instances always do. */
 export const isSameStore = (a: EntityStore, b: EntityStore): boolean =>
   a === b || (Object.hasOwn(a, 'dump') && a.dump === b.dump);
 

@@ -42,7 +42,10 @@ export async function* encodeExport(parts: AsyncIterable<StorePart>, at: Date): 
 export const invalidExportError = (text: string, cause?: unknown) =>
   new SynodError('ENTITY_EXPORT_INVALID', `${text} Nothing was imported.`, { cause });
 
-/** Checks the header at once, and each part as it is read. @throws SynodError `ENTITY_EXPORT_INVALID`, `ENTITY_EXPORT_VERSION`. */
+/**
+ * Checks the header at once, and each part as it is read.
+ * @throws SynodError `ENTITY_EXPORT_INVALID`, `ENTITY_EXPORT_VERSION`.
+ */
 export async function decodeExport(lines: AsyncGenerator<string, void>): Promise<AsyncIterable<StorePart>> {
   const header = (await lines.next()).value ?? '';
   const [, format, version] = /^\{"format":"([\w-]+)","version":(\d+)[,}]/.exec(header) ?? [];

@@ -14,7 +14,10 @@ export interface TransferProgress {
 /** The options that exports and imports share. */
 export interface TransferOptions {
   readonly system: System;
-  /** A store, or a result of `entities` for its store. Default: the store of the system's kinds, or else its own storage. */
+  /**
+   * A store, or a result of `entities` for its store.
+   * Default: the store of the system's kinds, or else its own storage.
+   */
   readonly store?: EntityStore | Pick<Entities, 'name'> | undefined;
   /** Called at least once for every few megabytes. A returned promise is awaited. An error fails the transfer. */
   readonly onProgress?: ((progress: TransferProgress) => void) | undefined;

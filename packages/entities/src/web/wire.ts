@@ -51,8 +51,9 @@ export interface EntityPage {
 }
 
 /**
- * The data of one Server-Sent Event, on one line. Each message replaces the earlier ones of its id. An error without an id
- * ends the stream. Only the streams of `serveKinds` name the `kind`. `ms` is the stream's age when the message was written.
+ * The data of one Server-Sent Event, on one line. Each message replaces the earlier ones of its id.
+ * An error without an id ends the stream. Only the streams of `serveKinds` name the `kind`.
+ * `ms` is the stream's age when the message was written.
  */
 export type StreamMessage = { readonly kind?: string; readonly ms?: number } & (
   | (ViewedEntity & { readonly id: string })

@@ -169,7 +169,10 @@ function testFaults(): void {
   });
 }
 
-/** 60,000 rows on more than 1,000 pages. Only the last ids are parked, or in the state `rare`. Keys and tombstones lie among them. */
+/**
+ * 60,000 rows on more than 1,000 pages. Only the last ids are parked, or in the state `rare`.
+ * Keys and tombstones lie among them.
+ */
 const FILL = `INSERT INTO synod.entities
   SELECT 1, n % 4, 1, n, hashtextextended(status || states::text, 0), n, status, states, repeat('x', 100)::bytea
   FROM generate_series(100000, 159999) n, LATERAL (SELECT

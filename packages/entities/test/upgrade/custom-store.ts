@@ -1,4 +1,5 @@
-// A user's store for release 0.3.0. Its types are copies of that release's, so the compiler checks that they still fit. Do not update them.
+// A user's store for release 0.3.0. Its types are copies of that release's, so the compiler checks that they still fit.
+// Do not update them.
 
 interface Member {
   readonly id: string;

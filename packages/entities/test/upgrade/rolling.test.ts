@@ -190,7 +190,8 @@ describe.skipIf(lacksOldBuild).each(RELEASES)('instances of $version under load'
     const burst = upTo(BURST / IDS.length);
     await app.begin(old);
 
-    // No instance has opened the archive, so the new build stores these messages. After the rollback, the old build must read all that it wrote.
+    // No instance has opened the archive, so the new build stores these messages.
+    // After the rollback, the old build must read all that it wrote.
     await app.replace('a', NEW_BUILD);
     const sender = await app.burst('a', 'archive', 'rollback');
     await app.replace('a', old);

@@ -6,7 +6,10 @@ import { describeLevel, FOOTNOTE } from './consistency.ts';
 import { answeredPercent, formatFigure, meanLatencyMs, stalePercent } from './figures.ts';
 import type { Scenario } from './run.ts';
 
-/** Operations follow each other faster than messages travel. At a slower pace, clients would rarely notice that replicas differ. */
+/**
+ * Operations follow each other faster than messages travel.
+ * At a slower pace, clients would rarely notice that replicas differ.
+ */
 const connected: Scenario = { intervalMs: [2, 20], operations: 40, settledMs: 12_000, schedule: () => [] };
 
 const figuresOf = (histories: readonly (readonly Operation[])[]) => ({

@@ -23,7 +23,7 @@ export function isAsset(specifier: string): boolean {
   return ASSET.test(path) || QUERY.test(query);
 }
 
-/** The stub for an asset import: the text for `?raw`, an identity map for CSS modules, and otherwise an empty string. */
+/** The stub for an asset import: the text for `?raw`, an identity map for CSS modules, or else an empty string. */
 export function assetStub(specifier: string, file: string | undefined): unknown {
   const [path = '', query = ''] = specifier.split('?');
   if (/^raw\b/.test(query) && file !== undefined) return readFileSync(file, 'utf8');

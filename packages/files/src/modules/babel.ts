@@ -60,8 +60,8 @@ export const bundlerPlugin =
   });
 
 /**
- * Calls field decorators after the class is defined, as TypeScript does. Babel's own transform needs another plugin for them, which jiti
- * lacks.
+ * Calls field decorators after the class is defined, as TypeScript does.
+ * Babel's own transform needs another plugin for them, which jiti lacks.
  */
 export const fieldDecoratorsPlugin = ({ template }: Babel): object => {
   const call = template.expression('DECORATOR(this.prototype, KEY)');

@@ -84,7 +84,7 @@ export const importCompiled = (file: string): Promise<object> => compiler.import
 export const evaluateCompiled = async (file: string, source: string): Promise<object> =>
   (await compiler.evalModule(source, { filename: file, async: true, forceTranspile: true })) as object;
 
-/** Compiles a module to CommonJS without running it. Code keeps its line. Undefined if the module has a syntax error. */
+/** Compiles a module to CommonJS without running it. Code keeps its line. Undefined on a syntax error. */
 export function compileModule(file: string, source: string): string | undefined {
   const { jsx = false } = compiler.options;
   const code = compiler.transform({ filename: file, source, ts: /\.[cm]?tsx?$/.test(file), jsx });

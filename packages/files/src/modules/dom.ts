@@ -45,7 +45,8 @@ function defineGlobals(window: Globals): void {
 }
 
 /**
- * Defines the globals of a browser, with the happy-dom or jsdom that `file` can import. Does nothing if there is a `document` already.
+ * Defines the globals of a browser, with the happy-dom or jsdom that `file` can import.
+ * Does nothing if there is a `document` already.
  * @throws SynodError `DOM_MISSING`.
  */
 export async function installDom(file: string | URL): Promise<void> {

@@ -98,7 +98,7 @@ function messageOf(error: unknown): string {
 
 const stackOf = (error: unknown): string => (error instanceof Error ? String(error.stack) : '');
 
-/** The file and line of an error in the user's code. Compilers name it in the message, and running code in the stack. */
+/** The file and line of an error in user code. Compilers name it in the message, and running code in the stack. */
 function placeOf(error: unknown): string | undefined {
   if (!(error instanceof Error)) return undefined;
   const [, compiled] = COMPILER_PLACE.exec(error.message) ?? [];

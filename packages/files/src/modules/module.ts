@@ -13,10 +13,10 @@ export type ModuleExports = Readonly<Record<string, unknown>>;
 const TYPESCRIPT = /\.[cm]?tsx?$|\.jsx$/;
 
 /**
- * Loads a module and returns its exports. Node loads plain JavaScript itself. Anything else is compiled on the fly, on every version of
- * Node, together with its imports and without type checks.
- * @throws SynodError `MODULE_NOT_FOUND` where there is no such file, or none that it imports; `MODULE_INVALID` where it is no JavaScript or
- * TypeScript; `MODULE_THREW` where it throws as it is loaded.
+ * Loads a module and returns its exports. Node loads plain JavaScript itself.
+ * Anything else is compiled on the fly, on every version of Node, together with its imports and without type checks.
+ * @throws SynodError `MODULE_NOT_FOUND` where there is no such file, or none that it imports; `MODULE_INVALID` where it
+ * is no JavaScript or TypeScript; `MODULE_THREW` where it throws as it is loaded.
  */
 export async function loadModule(file: string): Promise<ModuleExports> {
   if (!isFile(file)) throw new SynodError('MODULE_NOT_FOUND', `${file} does not exist; give the path of a module.`);
@@ -61,7 +61,10 @@ export function exportOf(all: ModuleExports, { file, name = 'default' }: ExportR
   );
 }
 
-/** Node's error codes for JavaScript that needs a bundler: JSX, style sheets, or paths without an extension. No code has run yet. */
+/**
+ * Node's error codes for JavaScript that needs a bundler: JSX, style sheets, or paths without an extension.
+ * No code has run yet.
+ */
 const FOR_BUNDLERS = [
   'ERR_UNKNOWN_FILE_EXTENSION',
   'ERR_MODULE_NOT_FOUND',

@@ -10,7 +10,10 @@ export interface ExportReference {
   readonly name: string | undefined;
 }
 
-/** Splits `./checkout.ts#checkoutMachine` into file and export. The path of an existing file is not split, even if it contains `#`. */
+/**
+ * Splits `./checkout.ts#checkoutMachine` into file and export.
+ * The path of an existing file is not split, even if it contains `#`.
+ */
 export function referenceOf(text: string, from = process.cwd()): ExportReference {
   const at = text.lastIndexOf('#');
   const whole = resolve(from, text);

@@ -13,7 +13,8 @@ export interface JsonFault {
 }
 
 /**
- * Parses JSON text, which may have comments, trailing commas and a byte order mark. `what` names the text in errors: `The fault schedule`.
+ * Parses JSON text, which may have comments, trailing commas and a byte order mark.
+ * `what` names the text in errors: `The fault schedule`.
  * @throws SynodError `code`, with the position and the cause; also if it is deeper than `maxDepth` (default 2,000).
  */
 export function parseJson(json: string, what: string, code: string, maxDepth?: number): unknown {
@@ -35,7 +36,7 @@ function whyInvalid(text: string, { line, column, cause, isCut }: JsonFault): st
   return `is not valid JSON${isCut ? `: it is cut off in line ${line}` : ` at line ${line}, column ${column}: ${cause}`}`;
 }
 
-/** Finds what is wrong with a text that `JSON.parse` refused. Undefined if there are only comments and trailing commas. */
+/** Finds the fault in a text that `JSON.parse` refused. Undefined if there are only comments and trailing commas. */
 export const jsonFault = (text: string): JsonFault | undefined => leniently(text).fault;
 
 /** The parser continues after an error, and a large file that is not JSON has millions. */

@@ -12,8 +12,8 @@ const CARRIAGE_RETURN = 0x0d;
 const text = new TextDecoder('utf-8', { fatal: true });
 
 /**
- * Turns the bytes of a text file into lines, piece by piece. It accepts UTF-8 and UTF-16, with or without a byte order mark, any line ends,
- * and gzip. `name` names the file in errors.
+ * Turns the bytes of a text file into lines, piece by piece. It accepts UTF-8 and UTF-16, with or without a byte order
+ * mark, any line ends, and gzip. `name` names the file in errors.
  */
 export class LineReader {
   readonly #name: string;
@@ -32,7 +32,10 @@ export class LineReader {
     this.#decode = createUtf8Decoder(name);
   }
 
-  /** Returns the lines that end in these bytes. @throws SynodError `FILE_UNREADABLE` if the file is not text, or exceeds the limit. */
+  /**
+   * Returns the lines that end in these bytes.
+   * @throws SynodError `FILE_UNREADABLE` if the file is not text, or exceeds the limit.
+   */
   push(bytes: Uint8Array): readonly string[] {
     return [...this.batches(bytes)].flat();
   }
@@ -126,7 +129,10 @@ function split(text: string): readonly string[] {
   return (text.endsWith('\r') ? text.slice(0, -1) : text).split(/\r\n?|\n/);
 }
 
-/** Reads the lines of a stream. `name` names it in errors. @throws SynodError `FILE_UNREADABLE`, and what reading throws. */
+/**
+ * Reads the lines of a stream. `name` names it in errors.
+ * @throws SynodError `FILE_UNREADABLE`, and what reading throws.
+ */
 export async function* linesOf(
   name: string,
   chunks: AsyncIterable<Uint8Array>,

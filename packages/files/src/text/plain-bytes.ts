@@ -1,7 +1,10 @@
 import { SynodError } from '@synod/protocol';
 import { Gunzip } from 'fflate';
 
-/** Converts the next chunk of a file to UTF-8. The result is lazy, so that a reader can stop at its limit before all is decompressed. */
+/**
+ * Converts the next chunk of a file to UTF-8.
+ * The result is lazy, so that a reader can stop at its limit before all is decompressed.
+ */
 type Decoder = (bytes: Uint8Array, isLast: boolean) => Iterable<Uint8Array>;
 
 /** Number of leading bytes that identify the encoding. */
@@ -14,7 +17,8 @@ const GZIP_STEP = 16 * 1024;
 const MAX_GZIP_LAYERS = 3;
 
 /**
- * Reads a stream of bytes as UTF-8, from gzip and UTF-16 too. Other bytes stay as they are. `name` names the file in errors.
+ * Reads a stream of bytes as UTF-8, from gzip and UTF-16 too. Other bytes stay as they are.
+ * `name` names the file in errors.
  * @throws SynodError `FILE_UNREADABLE` for damaged gzip data.
  */
 export async function* plainChunks(name: string, chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void> {

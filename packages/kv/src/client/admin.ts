@@ -19,7 +19,10 @@ export interface KvAdmin {
    * @throws SynodError `KV_MEMBERS_INVALID`, `KV_NODE_UNKNOWN`, `KV_NO_MAJORITY`, `KV_MEMBERS_MANAGED`.
    */
   changeMembers(change: { readonly add?: readonly string[]; readonly remove?: readonly string[] }): Promise<void>;
-  /** Resolves when `to` votes for the shard, and `from` does not. @throws SynodError `KV_MOVE_INVALID`, `KV_NODE_UNKNOWN`. */
+  /**
+   * Resolves when `to` votes for the shard, and `from` does not.
+   * @throws SynodError `KV_MOVE_INVALID`, `KV_NODE_UNKNOWN`.
+   */
   moveShard(shard: number, move: { readonly from: string; readonly to: string }): Promise<void>;
   /**
    * Compares the replicas of each shard. A user without the right `admin` gets the last results that the node knows

@@ -3,7 +3,8 @@ import { kvListedSchema, kvResult } from '../commands.ts';
 import { comparisonSchema } from '../compare/comparison.ts';
 import { countSchema, leaseId, lifetimeFields, ttlMs } from '../schemas.ts';
 
-// The JSON of the API's answers, for the routes and the client. The client ignores fields that it does not know, since a later version may add some.
+// The JSON of the API's answers, for the routes and the client.
+// The client ignores fields that it does not know, since a later version may add some.
 
 const key = v.string();
 const open = <E extends v.ObjectEntries>({ entries }: { readonly entries: E }) => v.object(entries);

@@ -11,7 +11,7 @@ export function tryParseJson(text: string): unknown {
   }
 }
 
-/** The coded error for a response other than 2xx. A proxy's own error page or redirect means that its node is unreachable. */
+/** The coded error for a non-2xx response. A proxy's own error page or redirect means that its node is unreachable. */
 export async function errorOfResponse(endpoint: string, response: Response): Promise<SynodError> {
   const { status } = response;
   const body = tryParseJson(await response.text());

@@ -1,9 +1,10 @@
 import { rulesFor } from '@synod/protocol';
 import { setup } from 'xstate';
 
-// The client's choice of endpoints, its retries and its timeouts, for requests, watches and keep-alives. The machine is pure; operation.ts runs it.
+// The client's choice of endpoints, its retries and its timeouts, for requests, watches and keep-alives.
+// The machine is pure; operation.ts runs it.
 
-/** The longest delay of a timer in Node or a browser, 24.8 days. Longer ones, Infinity among them, would fire at once. */
+/** The longest delay of a timer in Node or a browser, 24.8 days. Longer ones, Infinity included, would fire at once. */
 export const MAX_TIMER_DELAY_MS = 2 ** 31 - 1;
 
 /** The pause after each round of all endpoints, in milliseconds. */
@@ -29,8 +30,10 @@ export interface FailoverInput {
 }
 
 /**
- * Why a try failed. `refused`: no other try would succeed. `unavailable`: another one may. `busy`: the same, under a new sequence number.
- * `aborted`: like `busy`, and no earlier try has had an effect either. `distrusted`: the endpoint's certificate was not accepted.
+ * Why a try failed. `refused`: no other try would succeed. `unavailable`: another one may.
+ * `busy`: the same, under a new sequence number.
+ * `aborted`: like `busy`, and no earlier try has had an effect either.
+ * `distrusted`: the endpoint's certificate was not accepted.
  * `unready`: the node has ended a watch that it cannot keep up to date. `compacted`: this node lacks a watch's changes.
  */
 export type FailureKind = 'refused' | 'unavailable' | 'busy' | 'aborted' | 'distrusted' | 'unready' | 'compacted';

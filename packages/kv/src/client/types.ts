@@ -25,7 +25,10 @@ export interface KvClientOptions {
   readonly timeoutMs?: number;
   /** Milliseconds until the next endpoint is tried. Default 3,000. */
   readonly tryTimeoutMs?: number;
-  /** Milliseconds of silence after which a watch reconnects and a backup fails. Default: three heartbeats of the node (6,000), and 45,000. */
+  /**
+   * Milliseconds of silence after which a watch reconnects and a backup fails.
+   * Default: three heartbeats of the node (6,000), and 45,000.
+   */
   readonly idleTimeoutMs?: number;
   /** Whether a request for a key goes to the endpoint that leads its shard, which saves a hop. Default true. */
   readonly followLeaders?: boolean;
@@ -78,8 +81,9 @@ export interface KvClient {
   grantLease(ttlMs: number): Promise<KvLease>;
   renewLease(id: number): Promise<KvLease>;
   /**
-   * Renews a lease at once and then three times in its time to live, while it is subscribed to; each renewal is a value. You can count on the lease from
-   * the first value until the error: `KV_LEASE_LOST` as soon as it may have ended, or `KV_LEASE_NOT_FOUND`.
+   * Renews a lease at once and then three times in its time to live, while it is subscribed to; each renewal is a
+   * value. You can count on the lease from the first value until the error: `KV_LEASE_LOST` as soon as it may have
+   * ended, or `KV_LEASE_NOT_FOUND`.
    */
   keepAlive(id: number): Observable<KvLease>;
   /** Revokes a lease and deletes its keys. Succeeds if the lease has already ended. */

@@ -21,7 +21,10 @@ export interface WatchEndpointsOptions {
   readonly idleTimeoutMs: number | undefined;
 }
 
-/** The heartbeat of nodes that do not announce one, and the shortest silence that ends a connection by default. In milliseconds. */
+/**
+ * The heartbeat of nodes that do not announce one, and the shortest silence that ends a connection by default.
+ * In milliseconds.
+ */
 const HEARTBEAT_MS = 15_000;
 const MIN_IDLE_MS = 5_000;
 
@@ -73,7 +76,8 @@ class ChangeReader {
   follow(attempt: EndpointAttempt): Promise<never> {
     const start = this.#position;
     return this.#read(attempt, start).catch((error: unknown) => {
-      // An overloaded node may keep the watch up to date although it is not ready. That counts as an ordinary lost connection.
+      // An overloaded node may keep the watch up to date although it is not ready.
+      // That counts as an ordinary lost connection.
       if (isSynodError(error, 'KV_NOT_READY') && !error.details.stalled && this.#position !== start)
         throw endpointUnreachableError(attempt.endpoint, error);
       // Retry from the key's last change. Even without history, after a full restart or a restore, a node can verify

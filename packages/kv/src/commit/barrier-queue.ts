@@ -14,7 +14,10 @@ interface Reader {
 
 type BehindBarrier = <T>(prefix: string, work: () => Promise<T>, limit: TimeLimit) => Promise<T>;
 
-/** Keeps a node's lists and backups from starving writes. A prefix has one barrier at a time, which all waiting readers share, and then a pause. */
+/**
+ * Keeps a node's lists and backups from starving writes.
+ * A prefix has one barrier at a time, which all waiting readers share, and then a pause.
+ */
 export class BarrierQueue {
   readonly #clock: Clock;
   readonly #behind: BehindBarrier;

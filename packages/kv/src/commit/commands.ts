@@ -18,7 +18,10 @@ export const transactionIdSchema = v.pipe(v.string(), v.regex(/^\d+\.\d+$/));
 export const transactionIdOf = (shard: number, index: number): string => `${shard}.${index}`;
 export const homeShardOf = (name: string): number => Number.parseInt(name, 10);
 
-/** Holds back transactions over several shards that write keys with the prefix; with `stopsAll`, all writes of such keys. */
+/**
+ * Holds back transactions over several shards that write keys with the prefix; with `stopsAll`,
+ * all writes of such keys.
+ */
 const barrier = v.strictObject({ prefix, stopsAll: v.boolean() });
 export type Barrier = v.InferOutput<typeof barrier>;
 

@@ -92,7 +92,10 @@ export class TransactionDriver {
     return { type: 'transacted', succeeded: outcome.branch === 'success', results };
   }
 
-  /** Runs `work` while no shard writes a key with the prefix, and no transaction is half done. If it takes seconds, writes resume, and it runs again. */
+  /**
+   * Runs `work` while no shard writes a key with the prefix, and no transaction is half done.
+   * If it takes seconds, writes resume, and it runs again.
+   */
   atRest<T>(prefix: string, work: () => Promise<T>, options: Timeout = {}): Promise<T> {
     return this.#barriers.run(prefix, work, this.#limit(options));
   }

@@ -8,7 +8,10 @@ interface KeptBySession {
   readonly keptAt: number;
 }
 
-/** Releases the outcomes that shards keep for a client, once it has acknowledged them to this node. Otherwise they expire after `KEEP_MS`. */
+/**
+ * Releases the outcomes that shards keep for a client, once it has acknowledged them to this node.
+ * Otherwise they expire after `KEEP_MS`.
+ */
 export class TransactionOutcomeReleaser {
   readonly #clock: Clock;
   /** By client id, the least recently used first. */

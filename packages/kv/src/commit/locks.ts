@@ -5,7 +5,8 @@ import { kvStore, touchedBy } from '../store.ts';
 import type { Barrier, ShardTransactionPart } from './commands.ts';
 import type { ShardRecord, ShardState } from './state.ts';
 
-// Shared and exclusive locks. They are not stored: a participant in the state `prepared` holds those that its redo record needs.
+// Shared and exclusive locks.
+// They are not stored: a participant in the state `prepared` holds those that its redo record needs.
 
 /** The maximum number of transactions and commands that hold locks or wait for them on one shard. */
 export const MAX_LOCK_QUEUE_LENGTH = 1_024;

@@ -24,7 +24,7 @@ export interface ShardState {
   readonly records: ImmutableMap<string, ShardRecord>;
   /** The records that hold locks or wait for them, the oldest first. */
   readonly queue: readonly ShardRecord[];
-  /** The size of the records in the queue, whose writes are still to come. Other records do not count towards the quota. */
+  /** The size of the records in the queue, whose writes are still to come. Other records do not count in the quota. */
   readonly bytes: number;
   /** The index of the last entry in which a transaction over several shards changed a key. */
   readonly lastCommit: number;

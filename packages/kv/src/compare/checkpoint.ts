@@ -24,8 +24,10 @@ const PAUSE_MS = 10;
 const REACH_MS = 3_000;
 
 /**
- * The state of a replica at one index, and the entries that it applies afterwards. Replicas apply entries in batches of different sizes, so
- * under load they may never stop at the same index. A checkpoint rebuilds the state at any later index. States are immutable, so it copies nothing.
+ * The state of a replica at one index, and the entries that it applies afterwards. Replicas apply entries in batches of
+ * different sizes, so under load they may never stop at the same index. A checkpoint rebuilds the state at any later
+ * index.
+ * States are immutable, so it copies nothing.
  */
 export class Checkpoint<State> {
   readonly index: number;

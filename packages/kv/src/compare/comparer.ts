@@ -50,8 +50,8 @@ export async function startComparer<State>(
 }
 
 /**
- * Takes part in comparisons of replicas, and coordinates one when no other node has done so for an interval. The coordinator need not be a leader,
- * so the newer nodes are compared while a node of an earlier version leads.
+ * Takes part in comparisons of replicas, and coordinates one when no other node has done so for an interval.
+ * The coordinator need not be a leader, so the newer nodes are compared while a node of an earlier version leads.
  */
 export class ReplicaComparer<State> {
   readonly #options: ComparerOptions;
@@ -126,7 +126,7 @@ export class ReplicaComparer<State> {
     return results;
   }
 
-  /** Each question restarts the timer. Nodes wait for different times, so that one coordinates and the others only answer. */
+  /** Each question restarts the timer. Nodes wait for different times, so one coordinates and the rest only answer. */
   #schedule(): void {
     this.#timer?.cancel();
     if (this.#isClosed) return;

@@ -7,7 +7,7 @@ const list = <T extends v.GenericSchema>(item: T) => v.pipe(v.array(item), v.rea
 export const notComparedReason = v.picklist(['unsupported', 'no-answer', 'behind']);
 export type NotComparedReason = v.InferOutput<typeof notComparedReason>;
 
-/** The hashes themselves stay between the nodes: they would let a user without the right to read test guesses of values. */
+/** The hashes stay between the nodes: they would let a user without the right to read test guesses of values. */
 export const comparisonSchema = v.object({
   shard: count,
   /** The log index at which the states were compared. */

@@ -2,7 +2,8 @@ import { hash } from 'node:crypto';
 import type { ShardState } from '../commit/state.ts';
 import { type KvState, keyEntriesOf, leasesOf } from '../state.ts';
 
-// Nodes of different versions compare these hashes. A change to the items or to the hash needs a new type of question in round.ts.
+// Nodes of different versions compare these hashes.
+// A change to the items or to the hash needs a new type of question in round.ts.
 
 /** Lists the content of a store as strings, in any order. */
 export function* itemsOfStore(state: KvState): Generator<string> {
@@ -26,7 +27,10 @@ function canonical(_: string, value: unknown): unknown {
   return Object.fromEntries(fields.sort(([a], [b]) => (a < b ? -1 : 1)));
 }
 
-/** The sum of the SHA-256 hashes of items, cut to 128 bits. A sum does not depend on the order of the items, so nothing has to be sorted. */
+/**
+ * The sum of the SHA-256 hashes of items, cut to 128 bits.
+ * A sum does not depend on the order of the items, so nothing has to be sorted.
+ */
 export class HashSum {
   readonly #words = new Uint32Array(4);
 

@@ -28,7 +28,10 @@ interface RoundParts {
   readonly now: () => number;
 }
 
-/** Compares shards, one after the other. A node that has failed to answer is not asked again, so it delays the round only once. */
+/**
+ * Compares shards, one after the other.
+ * A node that has failed to answer is not asked again, so it delays the round only once.
+ */
 export class ComparisonRound {
   readonly #parts: RoundParts;
   readonly #failed = new Map<string, NotComparedReason>();

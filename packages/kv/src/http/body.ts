@@ -9,8 +9,8 @@ import { bodyTooLarge } from './problem.ts';
 const MAX_JSON_BYTES = 5_242_880;
 
 /**
- * Reads a request's body as UTF-8, giving up as soon as it is larger than `maxBytes`. Never settles if the client breaks off,
- * since nobody waits for the answer.
+ * Reads a request's body as UTF-8, giving up as soon as it is larger than `maxBytes`.
+ * Never settles if the client breaks off, since nobody waits for the answer.
  * @throws SynodError `KV_VALUE_TOO_LARGE` or `KV_VALUE_INVALID`.
  */
 export function readTextBody(request: IncomingMessage, maxBytes: number): Promise<string> {
@@ -46,7 +46,10 @@ export function readTextBody(request: IncomingMessage, maxBytes: number): Promis
   });
 }
 
-/** Reads a request's body as JSON, whatever its media type. @throws SynodError `KV_BODY_TOO_LARGE` or `KV_REQUEST_INVALID`. */
+/**
+ * Reads a request's body as JSON, whatever its media type.
+ * @throws SynodError `KV_BODY_TOO_LARGE` or `KV_REQUEST_INVALID`.
+ */
 export async function readJsonBody(request: IncomingMessage): Promise<unknown> {
   checkBodyHeaders(request.headers);
   try {

@@ -10,7 +10,10 @@ export interface OpenWatch {
   fail(error: SynodError): void;
 }
 
-/** The watches of a server. It ends those that the node cannot keep up to date, so that their clients continue at another node. */
+/**
+ * The watches of a server. It ends those that the node cannot keep up to date,
+ * so that their clients continue at another node.
+ */
 export class OpenWatches {
   readonly #health: Pick<HealthCheck, 'check'>;
   readonly #onError: (error: unknown) => void;

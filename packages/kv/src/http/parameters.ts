@@ -22,7 +22,10 @@ function typed(schema: Schema, text: string | undefined): unknown {
   return type === 'boolean' ? (FLAGS.get(text) ?? text) : text;
 }
 
-/** The parameters of a request. `inPath`: those of the path, unless the caller reads them. @throws SynodError `KV_QUERY_INVALID`. */
+/**
+ * The parameters of a request. `inPath`: those of the path, unless the caller reads them.
+ * @throws SynodError `KV_QUERY_INVALID`.
+ */
 export function parametersOf<P extends v.ObjectEntries>(
   route: { readonly path: string; readonly parameters?: P },
   url: string,

@@ -43,11 +43,12 @@ export interface KvServerOptions {
   readonly allowedHosts?: readonly string[];
   /** Timeout for receiving a request, in milliseconds, after which its connection is closed. Default 10,000. */
   readonly requestTimeoutMs?: number;
-  /** Maximum number of requests that the node works on at a time, without watches. Further ones get status 503. Default 256. */
+  /** The most requests that the node works on at a time, without watches. Further ones get status 503. Default 256. */
   readonly maxRequests?: number;
   /**
-   * Maximum number of connections. A further one ends the connection whose client has been silent longest. Default 2,048 (one
-   * for each watch, four for each request), or fewer where the process may open few files, since its peers need some.
+   * Maximum number of connections. A further one ends the connection whose client has been silent longest. Default
+   * 2,048 (one for each watch, four for each request), or fewer where the process may open few files, since its peers
+   * need some.
    */
   readonly maxConnections?: number;
   /** Maximum number of watches. Further ones get status 503. Default 1,024. */
@@ -65,8 +66,8 @@ export interface KvServer {
   /** @throws SynodError `PORT_IN_USE`, `PORT_FORBIDDEN` or `HOST_UNAVAILABLE`. */
   start(): Promise<void>;
   /**
-   * Replaces options that the server was created with. Watches and backups that are no longer allowed end. After a change of `tls`,
-   * all connections with a client certificate end, so that it is checked again.
+   * Replaces options that the server was created with. Watches and backups that are no longer allowed end.
+   * After a change of `tls`, all connections with a client certificate end, so that it is checked again.
    * @throws SynodError `KV_USERS_INVALID` or `TLS_INVALID`. Nothing has changed then.
    */
   rotate(options: Pick<KvServerOptions, 'users' | 'tls'>): void;

@@ -3,7 +3,10 @@ import type { KvChange } from '../changes.ts';
 import { positionOf } from '../position.ts';
 import { problemOf } from './problem.ts';
 
-/** Maximum number of bytes buffered for a slow reader. Beyond it, the stream ends, and the client reconnects with its Last-Event-ID. */
+/**
+ * Maximum number of bytes buffered for a slow reader.
+ * Beyond it, the stream ends, and the client reconnects with its Last-Event-ID.
+ */
 const MAX_WAITING = 8_388_608;
 
 export interface SseOptions {

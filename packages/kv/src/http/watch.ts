@@ -17,7 +17,10 @@ import { keyFromUrl } from './target.ts';
 const PATH = '/v1/watch';
 const TYPE = 'text/event-stream';
 
-/** How long a response waits while other replicas are asked for old changes, in milliseconds. A refusal within that time gets its own status. */
+/**
+ * How long a response waits while other replicas are asked for old changes, in milliseconds.
+ * A refusal within that time gets its own status.
+ */
 const SEARCH_MS = 1_000;
 
 const POSITION = 'it must be a revision, or the position of a list or a change';

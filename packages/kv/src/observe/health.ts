@@ -27,7 +27,10 @@ const succeeds = (work: unknown): Promise<boolean> =>
     () => false,
   );
 
-/** Finds out whether a node is ready by a linearizable read, which needs a majority, and by whether its own replicas keep up. */
+/**
+ * Finds out whether a node is ready by a linearizable read, which needs a majority,
+ * and by whether its own replicas keep up.
+ */
 export class HealthCheck {
   readonly #node: KvNode | ShardedKvNode;
   readonly #keys = new Map<number, string>();
@@ -63,7 +66,8 @@ export class HealthCheck {
     const { voters, learners } = status.members;
     if (![...voters, ...learners].includes(status.node)) return 'no-member';
     const led = shardsOf(status).filter(({ leader }) => leader !== null);
-    // A removed node may never learn of its removal. It has given up its shards, and the directory's leader no longer contacts it.
+    // A removed node may never learn of its removal.
+    // It has given up its shards, and the directory's leader no longer contacts it.
     const isDetached = status.leader === null && led.every(({ nodes }) => !nodes.includes(status.node));
     if (led.length === 0 || isDetached) return 'no-leader';
     const options = { timeoutMs: TIMEOUT_MS };

@@ -49,7 +49,10 @@ interface Window {
   last: KvLogEntry;
 }
 
-/** Creates a log that writes one line for each entry. It serves as the option `log` of `createSystem` and `createKvServer`. */
+/**
+ * Creates a log that writes one line for each entry.
+ * It serves as the option `log` of `createSystem` and `createKvServer`.
+ */
 export function createKvLog(options: KvLogOptions): KvLog {
   checkOptions('createKvLog', options, 'node level format stream clock');
   const { node, level = 'info', stream = process.stderr, clock = systemClock } = options;

@@ -21,8 +21,10 @@ export interface ConsistentReadDeps extends WatchSources {
 }
 
 /**
- * Reads a prefix on all shards as it was at one moment. After the reads, each shard confirms that the prefix has not changed since its own read.
- * All reads were then valid when the last one ended. If the prefix keeps changing, it is read again behind a barrier that blocks its writes.
+ * Reads a prefix on all shards as it was at one moment.
+ * After the reads, each shard confirms that the prefix has not changed since its own read.
+ * All reads were then valid when the last one ended.
+ * If the prefix keeps changing, it is read again behind a barrier that blocks its writes.
  * A shard without a majority fails the first read, before anything is blocked.
  */
 export async function readPrefixConsistently<T extends { readonly revision: number }>(
@@ -54,7 +56,10 @@ export async function readPrefixConsistently<T extends { readonly revision: numb
   return driver.atRest(prefix, () => read({ timeoutMs: left() }), { timeoutMs: left() });
 }
 
-/** Whether a prefix is certainly as it was at a revision, and no transaction is about to change it. Null: this node does not hold the shard. */
+/**
+ * Whether a prefix is certainly as it was at a revision, and no transaction is about to change it.
+ * Null: this node does not hold the shard.
+ */
 export async function isPrefixUnchanged(
   { groups, copies }: Pick<ConsistentReadDeps, 'groups' | 'copies'>,
   { shard, prefix, revision }: PeerRequestOf<'unchanged'>,

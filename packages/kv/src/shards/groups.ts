@@ -145,7 +145,10 @@ export class ShardGroups<State, Command, Response> implements Shards<State, Comm
       .then((own) => this.#client(shard).execute(command, { ...options, timeoutMs: left(), session: own }));
   }
 
-  /** The error of a node whose directory must not serve, or that was started with another number of shards than its store has. */
+  /**
+   * The error of a node whose directory must not serve, or that was started with another number of shards than its
+   * store has.
+   */
   get mismatch(): Error | undefined {
     const { problem } = this.directory;
     if (problem) return problem;

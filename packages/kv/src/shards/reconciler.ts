@@ -102,8 +102,8 @@ export class ShardReconciler<State> {
   }
 
   /**
-   * Only a leader changes its own group, and only by a placement that it has read in its own term. So changes follow the placements in their
-   * order, and a request that was delayed cannot undo a later move.
+   * Only a leader changes its own group, and only by a placement that it has read in its own term.
+   * So changes follow the placements in their order, and a request that was delayed cannot undo a later move.
    */
   async #move(): Promise<void> {
     const { system, directory, routing } = this.#parts;

@@ -12,8 +12,10 @@ import { shardsOfKeys } from './placement.ts';
 import type { ShardedKvNodeOptions } from './types.ts';
 
 /**
- * As `restoreKvNodes`, for nodes that `createShardedKvNode` starts. The backup may come from a store with any number of shards.
- * @throws SynodError `KV_SHARDS_INVALID`, `STORAGE_NOT_EMPTY`, and the errors of the storages. Storages that were written by then must not be used.
+ * As `restoreKvNodes`, for nodes that `createShardedKvNode` starts.
+ * The backup may come from a store with any number of shards.
+ * @throws SynodError `KV_SHARDS_INVALID`, `STORAGE_NOT_EMPTY`, and the errors of the storages.
+ * Storages that were written by then must not be used.
  */
 export async function restoreShardedKvNodes(
   backup: KvBackup,

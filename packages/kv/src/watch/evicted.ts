@@ -6,7 +6,8 @@ const MAX_KEYS = 4_096;
 type Revisions = Map<string, number>;
 
 /**
- * Summarises the changes that have left a feed's history, in bounded memory. It can prove that a watch with an old cursor has missed nothing.
+ * Summarises the changes that have left a feed's history, in bounded memory.
+ * It can prove that a watch with an old cursor has missed nothing.
  * Recent keys are kept whole. Older ones are cut to a common length (their stem), so similar keys share one entry.
  */
 export class EvictedKeys {

@@ -13,7 +13,9 @@ export interface FeedLimits {
 /** A watch of one shard. */
 export interface FeedReader {
   readonly filter: KvFilter;
-  /** The feed updates it before each change and when the reader leaves. In between, `cursorOf` has the current value. */
+  /**
+   * The feed updates it before each change and when the reader leaves. In between, `cursorOf` has the current value.
+   */
   cursor: string;
   next(change: KvChange): void;
   /** The feed has removed the reader, which can continue from its cursor. */
@@ -75,7 +77,10 @@ export class ChangeFeed {
     this.#start = this.#compacted = this.#revision = this.#delivered = revision;
   }
 
-  /** Whether the history certainly has all matching changes after a cursor. `keyRevision`: the current revision of a watched key, if it exists. */
+  /**
+   * Whether the history certainly has all matching changes after a cursor.
+   * `keyRevision`: the current revision of a watched key, if it exists.
+   */
   covers(filter: KvFilter, cursor: string, keyRevision = Number.POSITIVE_INFINITY): boolean {
     const { revision, seen } = parseCursor(cursor);
     const whole = Number.isFinite(seen) ? revision - 1 : revision;

@@ -27,8 +27,8 @@ export interface WatchSources {
 }
 
 /**
- * One watch of one shard. It reads this node's replica, and polls the others while that is missing, lags or lacks the history. All replicas have the
- * same changes at the same revisions.
+ * One watch of one shard. It reads this node's replica, and polls the others while that is missing, lags or lacks the
+ * history. All replicas have the same changes at the same revisions.
  */
 export class ShardWatch {
   /** Fails with `KV_COMPACTED` if no replica has the changes. Subscribe only once. */

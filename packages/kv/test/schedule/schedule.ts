@@ -63,8 +63,9 @@ export interface RunResult {
 }
 
 /**
- * One run of a cluster under a schedule drawn from a seed: first with faults, then healed. Real systems of the runtime, on
- * virtual time, a network that drops, delays, duplicates and reorders, and storages that lose what is not yet durable.
+ * One run of a cluster under a schedule drawn from a seed: first with faults, then healed. Real systems of the runtime,
+ * on virtual time, a network that drops, delays, duplicates and reorders, and storages that lose what is not yet
+ * durable.
  */
 export async function runSchedule(options: RunOptions): Promise<RunResult> {
   return new Run(options).result();

@@ -44,8 +44,8 @@ export interface QueueJob<T> extends QueueSessionOptions, WorkerEvents {
 }
 
 /**
- * Runs tasks on workers until each has a result or the signal is aborted, then removes the job. It waits indefinitely for workers, and for a
- * server that has become unreachable.
+ * Runs tasks on workers until each has a result or the signal is aborted, then removes the job.
+ * It waits indefinitely for workers, and for a server that has become unreachable.
  * @throws SynodError `NATS_…`, `TASK_TOO_LARGE`, `TASK_FATAL` or `RESULT_INVALID`.
  */
 export const runJob = <T>(nats: NatsOptions, job: QueueJob<T>): Promise<void> =>
@@ -139,8 +139,8 @@ class Owner<T> {
   }
 
   /**
-   * Continues under a new id, and so with a new stream. A stream that has lost the majority of its replicas is offline, not missing, so
-   * its name cannot be used again.
+   * Continues under a new id, and so with a new stream.
+   * A stream that has lost the majority of its replicas is offline, not missing, so its name cannot be used again.
    */
   #replaceStream(): void {
     const { connection, manager, signal } = this.#session;

@@ -31,7 +31,10 @@ export const CONSUMER_NAME = 'workers';
 /** Replicas of a job's stream in a NATS cluster. Three survive the loss of one server. */
 const REPLICAS = 3;
 
-/** A cluster that has lost a server needs some seconds for its elections. Meanwhile requests fail, or time out after five seconds. */
+/**
+ * A cluster that has lost a server needs some seconds for its elections.
+ * Meanwhile requests fail, or time out after five seconds.
+ */
 const ELECTION = { patienceMs: 30_000, retryMs: 500 };
 
 /** JetStream's error code for "system temporarily unavailable". */

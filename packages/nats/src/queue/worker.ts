@@ -46,8 +46,9 @@ export interface QueueWorker extends QueueSessionOptions {
   /** Returns why the worker cannot run a job with these needs; undefined if it can. Called once for each job. */
   refusalOf(needs: unknown, job: string): string | undefined;
   /**
-   * Runs a task, and returns plain data. It must not block this thread, which renews the lease. The signal is aborted when the job or the worker
-   * ends. If it throws before that, the worker ends with the error, and the task goes to another.
+   * Runs a task, and returns plain data. It must not block this thread, which renews the lease. The signal is aborted
+   * when the job or the worker ends. If it throws before that, the worker ends with the error, and the task goes to
+   * another.
    */
   run(task: unknown, signal: AbortSignal): Promise<unknown>;
   /** Called when the worker is connected and subscribed to offers. */

@@ -36,8 +36,8 @@ interface NatsLineEvents {
 }
 
 /**
- * Sockets between the nodes on a NATS server. On each connection to the server, a node claims its name. If no node objects, it announces
- * itself. Its peers then drop their old sockets to it, and dial again if they have messages.
+ * Sockets between the nodes on a NATS server. On each connection to the server, a node claims its name. If no node
+ * objects, it announces itself. Its peers then drop their old sockets to it, and dial again if they have messages.
  */
 export class NatsSocketProvider implements SocketProvider {
   readonly #options: NatsOptions;

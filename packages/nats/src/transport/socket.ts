@@ -13,7 +13,7 @@ interface SocketHost {
   gone(): void;
 }
 
-/** One end of a connection between two nodes over NATS. It splits frames into parts that fit the server's `max_payload`. */
+/** One end of a NATS connection between two nodes. It splits frames into parts that fit the server's `max_payload`. */
 export class NatsSocket implements Socket {
   /** The NATS client does not report this. The transport's limit for unconfirmed messages bounds it. */
   readonly bufferedAmount = 0;

@@ -27,8 +27,9 @@ export interface NatsTransport extends Transport {
 const OPTIONS = `${SOCKET_OPTIONS} idleMs maxPeers servers token user password nkey creds key cert ca` as const;
 
 /**
- * Creates a transport through a NATS server. Its start fails with `NATS_OPTIONS`, `NATS_UNREACHABLE`, `NATS_TLS`, `NATS_REFUSED`,
- * `NATS_PERMISSION` or `NODE_TAKEN`. After the start, it reconnects to the server for as long as it takes.
+ * Creates a transport through a NATS server. Its start fails with `NATS_OPTIONS`, `NATS_UNREACHABLE`, `NATS_TLS`,
+ * `NATS_REFUSED`, `NATS_PERMISSION` or `NODE_TAKEN`. After the start, it reconnects to the server for as long as it
+ * takes.
  * @throws SynodError `CLUSTER_INVALID` or `NATS_OPTIONS`.
  */
 export const createNatsTransport = (options: NatsTransportOptions): NatsTransport => {

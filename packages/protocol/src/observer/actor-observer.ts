@@ -140,7 +140,7 @@ export class ActorObserver {
     this.#host.record(event);
   }
 
-  /** Observes an app's actor that started before the inspection. Returns false if that must wait for the end of a step. */
+  /** Observes an app's actor that started before the inspection. False if that must wait for the end of a step. */
   readonly #catchUp = (actor: ActorLike): boolean => {
     const known = this.#actors.get(actor);
     if (known && this.#host.watched && hasUnseenSteps(known)) this.#resume(known);

@@ -9,7 +9,10 @@ interface Observer {
   fail(error: unknown): void;
 }
 
-/** Records the ends of actors, and two things that XState does not report: steps that threw, and events sent to a stopped actor. */
+/**
+ * Records the ends of actors, and two things that XState does not report: steps that threw,
+ * and events sent to a stopped actor.
+ */
 export class EndRecorder {
   readonly #host: ObserverHost;
   readonly #steps: StepRecorder;

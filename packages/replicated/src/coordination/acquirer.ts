@@ -33,8 +33,8 @@ interface WaitQueue {
 }
 
 /**
- * Milliseconds for which a node waits after releasing a name that other nodes want. They learn of the release slightly later, so without this
- * pause a node that keeps requesting the name would starve them.
+ * Milliseconds for which a node waits after releasing a name that other nodes want. They learn of the release slightly
+ * later, so without this pause a node that keeps requesting the name would starve them.
  */
 const FAIRNESS_PAUSE_MS = 150;
 

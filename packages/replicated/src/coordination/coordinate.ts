@@ -21,11 +21,11 @@ export interface CoordinateOptions
     ReplicateOptions<LeaseTable, LeaseCommand, LeaseAnswer>,
     'system' | 'peers' | 'join' | 'raft' | 'clock'
   > {
-  /** Distinguishes several `coordinate` instances in one system. Must be the same on all nodes. Default `coordination`. */
+  /** Distinguishes several `coordinate` instances in one system. Must match on all nodes. Default `coordination`. */
   readonly name?: string;
   /**
-   * Lease duration in milliseconds: how long a node keeps its locks and jobs without a renewal, and how long the others wait if it dies. May
-   * differ between nodes. Default 5,000.
+   * Lease duration in milliseconds: how long a node keeps its locks and jobs without a renewal, and how long the others
+   * wait if it dies. May differ between nodes. Default 5,000.
    */
   readonly leaseMs?: number;
   /** The maximum ratio between the rates of two nodes' clocks. Default 1.1, or 10 % faster. */
@@ -37,18 +37,20 @@ export interface Coordination
   extends Pick<Replicated<unknown, unknown, unknown>, 'changeMembers' | 'members$' | 'status'> {
   readonly node: string;
   /**
-   * Runs `job` on one of the nodes that call this, and waits until it is done. Returns the job's result if it ran on this node, otherwise
-   * undefined. If the job's node dies or is cut off, the job restarts on another node.
+   * Runs `job` on one of the nodes that call this, and waits until it is done. Returns the job's result if it ran on
+   * this node, otherwise undefined. If the job's node dies or is cut off, the job restarts on another node.
    * @throws the job's error if it ran on this node; the reason of `signal`; SynodError `COORDINATION_NAME_INVALID`.
    */
   elect<T>(name: string, job: LeaderJob<T>, options?: ElectOptions): Promise<T | undefined>;
   /**
    * Acquires a cluster-wide exclusive lock.
-   * @throws SynodError `LOCK_TIMEOUT`, `COORDINATION_NOT_MEMBER`, `COORDINATION_NAME_INVALID`, `SYSTEM_STOPPED`; the reason of `signal`.
+   * @throws SynodError `LOCK_TIMEOUT`, `COORDINATION_NOT_MEMBER`, `COORDINATION_NAME_INVALID`, `SYSTEM_STOPPED`; the
+   * reason of `signal`.
    */
   lock(name: string, options?: LockOptions): Promise<Lock>;
   /**
-   * Runs an actor on one of the nodes that call this. When that node dies, the actor restarts on another one. Resolves when it runs somewhere.
+   * Runs an actor on one of the nodes that call this. When that node dies, the actor restarts on another one.
+   * Resolves when it runs somewhere.
    * @throws SynodError `NAME_INVALID`, and what `spawn` throws if the actor was to run here.
    */
   singleton<TMachine extends AnyStateMachine>(

@@ -11,17 +11,18 @@ export interface ElectOptions {
   /** Cancels the wait and aborts the job. */
   readonly signal?: AbortSignal;
   /**
-   * Whether one run is enough for the calls of all nodes: a call that waits while the job is done elsewhere resolves with undefined. Default true. False:
+   * Whether one run is enough for the calls of all nodes: a call that waits while the job is done elsewhere resolves
+   * with undefined. Default true. False:
    * the job runs for each call, one after the other.
    */
   readonly once?: boolean;
-  /** Another node's call counts as served by a run that ended at most this many milliseconds earlier. Default 10,000. */
+  /** Another node's call counts as served by a run that ended up to this many milliseconds earlier. Default 10,000. */
   readonly togetherMs?: number;
 }
 
 /** The argument passed to a job. */
 export interface Leadership {
-  /** Fencing token, higher than that of every earlier run. A resource that the job writes to can reject lower tokens. */
+  /** Fencing token, above that of every earlier run. A resource that the job writes to can reject lower tokens. */
   readonly token: number;
   /** Aborted when the job must end: another node may soon lead, or this one stops. */
   readonly signal: AbortSignal;
@@ -47,8 +48,8 @@ type Outcome<T> = { readonly value: T } | undefined;
 export class Elections {
   readonly #parts: ElectionParts;
   /**
-   * For each job, the last run that served a local call; a run serves only one call per node. If the run's number is unknown, `at` is a time
-   * after its end.
+   * For each job, the last run that served a local call; a run serves only one call per node.
+   * If the run's number is unknown, `at` is a time after its end.
    */
   readonly #answered = new Map<string, JobRun>();
 

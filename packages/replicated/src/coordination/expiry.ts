@@ -6,7 +6,10 @@ import { type LeaseAnswer, type LeaseCommand, type LeaseRecord, type LeaseTable,
 import type { CoordinationDeps } from './parts.ts';
 import { leaseMsOf, newHolderId } from './times.ts';
 
-/** The time between two scans of the table, in milliseconds. For this long, an expired lease is left to the calls that wait for it. */
+/**
+ * The time between two scans of the table, in milliseconds.
+ * For this long, an expired lease is left to the calls that wait for it.
+ */
 const SCAN_MS = 500;
 
 /** Maximum number of leases that are being removed at a time. */
@@ -17,8 +20,9 @@ interface ExpiryDeps extends Pick<CoordinationDeps, 'clock' | 'leaseMs'> {
 }
 
 /**
- * Times all leases in this node's copy of the table, whether or not a call waits for them. The leader removes those that have expired, so that
- * the table holds no names of dead nodes, and a node that has just started need not wait for a whole lease.
+ * Times all leases in this node's copy of the table, whether or not a call waits for them. The leader removes those
+ * that have expired, so that the table holds no names of dead nodes, and a node that has just started need not wait for
+ * a whole lease.
  */
 export class LeaseExpiry {
   readonly #parts: ExpiryDeps;
@@ -70,7 +74,10 @@ export class LeaseExpiry {
       if (this.#see(lease).at + leaseMsOf(lease.holder, leaseMs) <= expiredBefore) void this.#remove(name, lease);
   }
 
-  /** Takes the name for a millisecond, and releases it. A release alone could overtake a renewal of a holder that is alive. */
+  /**
+   * Takes the name for a millisecond, and releases it.
+   * A release alone could overtake a renewal of a holder that is alive.
+   */
   async #remove(name: string, { node, token, renewal }: LeaseRecord): Promise<void> {
     if (this.#removing.has(name) || this.#removing.size >= MAX_REMOVING) return;
     const { log } = this.#parts;

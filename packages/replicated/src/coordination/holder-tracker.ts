@@ -7,7 +7,7 @@ import { interruptibleSleep } from './waiting.ts';
 export class HolderTracker {
   readonly #parts: Pick<CoordinationDeps, 'clock' | 'leaseMs' | 'seenAt'>;
   #seen: (Pick<LeaseRecord, 'token' | 'renewal' | 'node'> & { readonly overAt: number }) | undefined;
-  /** The highest released token. The local replica may be ahead of an answer, which must not revive a released lease. */
+  /** Highest released token. The local replica may be ahead of an answer, which must not revive a released lease. */
   #released = 0;
   #wake = () => {};
 
@@ -55,7 +55,10 @@ export class HolderTracker {
     this.#wake();
   }
 
-  /** Resolves when the name may be free: it was released, or not renewed for a whole lease. Also when `signal` is aborted. */
+  /**
+   * Resolves when the name may be free: it was released, or not renewed for a whole lease.
+   * Also when `signal` is aborted.
+   */
   async change(signal: AbortSignal): Promise<void> {
     const wake = (end: () => void) => {
       this.#wake = end;

@@ -14,7 +14,10 @@ interface Grant {
   readonly requestedAt: number;
 }
 
-/** This node's lease on a name, renewed until `release`. It expires on the local clock before another node can acquire the name. */
+/**
+ * This node's lease on a name, renewed until `release`.
+ * It expires on the local clock before another node can acquire the name.
+ */
 export class Lease {
   readonly name: string;
   /** Fencing token, higher than that of every earlier holder. */
@@ -59,8 +62,8 @@ export class Lease {
   }
 
   /**
-   * Releases the name. `done` is the job's end time, or null if another node should still run it. Returns the number of the run, or null if
-   * there is none or the release got no answer.
+   * Releases the name. `done` is the job's end time, or null if another node should still run it.
+   * Returns the number of the run, or null if there is none or the release got no answer.
    */
   async release(done: number | null = null): Promise<number | null> {
     if (this.isOver) return null;
@@ -87,7 +90,7 @@ export class Lease {
     return this.#endsAt - this.#parts.clock.now();
   }
 
-  /** Expires the lease if its time is up. After a process pause, the signal may be read before the expiry timer fires. */
+  /** Expires the lease if its time is up. After a process pause, the signal may be read before the timer fires. */
   #check(): void {
     if (this.#isOver || this.#remainingMs > 0) return;
     this.#stop(leaseLostError(this.name));

@@ -8,7 +8,10 @@ import { anySignal, onAbort } from './waiting.ts';
 
 /** The options of `lock`. */
 export interface LockOptions {
-  /** Milliseconds until the call fails with `LOCK_TIMEOUT`. `Infinity`: never. 0: asks the cluster, but waits for no holder. Default 30,000. */
+  /**
+   * Milliseconds until the call fails with `LOCK_TIMEOUT`. `Infinity`: never.
+   * 0: asks the cluster, but waits for no holder. Default 30,000.
+   */
   readonly timeoutMs?: number;
   /** Cancels the wait. */
   readonly signal?: AbortSignal;

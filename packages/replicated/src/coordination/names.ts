@@ -2,8 +2,8 @@ import { type Map as ImmutableMap, Map as immutableMap, OrderedMap } from 'immut
 import * as v from 'valibot';
 import { MAX_NAME_LENGTH } from './limits.ts';
 
-// The replicated state behind elections and locks. It uses no clock: changes of `token` and `renewal` show contenders that the holder is
-// alive, like the record version number in DynamoDB's lock client.
+// The replicated state behind elections and locks. It uses no clock: changes of `token` and `renewal` show contenders
+// that the holder is alive, like the record version number in DynamoDB's lock client.
 
 /** The current holder of a name. */
 export interface LeaseRecord {
@@ -19,7 +19,7 @@ export interface LeaseRecord {
 /** A completed run of a job. */
 export interface JobRun {
   readonly number: number;
-  /** The end time in milliseconds since 1970, on the wall clock of the job's node. Apps schedule jobs by that clock too. */
+  /** End time in milliseconds since 1970, by the wall clock of the job's node. Apps schedule jobs by that clock too. */
   readonly at: number;
 }
 
@@ -40,8 +40,8 @@ const seen = v.strictObject({ token: count, renewal: count });
 
 export const leaseCommand = v.variant('type', [
   /**
-   * `over`: the lease that the sender has seen unrenewed for its full duration, and may therefore replace. `since`: skip the acquisition if a
-   * run with a higher number ended at this time or later.
+   * `over`: the lease that the sender has seen unrenewed for its full duration, and may therefore replace.
+   * `since`: skip the acquisition if a run with a higher number ended at this time or later.
    */
   v.strictObject({
     ...{ type: v.literal('acquire'), name, holder: v.string(), node: v.string() },

@@ -11,7 +11,10 @@ export interface AppliedCommand {
 
 /** The interface through which elections and locks use the replicated lease table. */
 export interface LeaseLog {
-  /** Resolves once the command is applied. `signal` withdraws a command that has not left. @throws SynodError if there was no answer in time. */
+  /**
+   * Resolves once the command is applied. `signal` withdraws a command that has not left.
+   * @throws SynodError if there was no answer in time.
+   */
   execute(
     command: LeaseCommand,
     options: { readonly timeoutMs: number; readonly signal?: AbortSignal },
@@ -37,7 +40,10 @@ export interface CoordinationDeps {
 /** Time between two tries when there is no leader or no answer, in milliseconds. */
 export const RETRY_MS = 100;
 
-/** Swallows an error of `execute` after which a retry may succeed. @throws `SYSTEM_STOPPED`, and any error that is not a SynodError. */
+/**
+ * Swallows an error of `execute` after which a retry may succeed.
+ * @throws `SYSTEM_STOPPED`, and any error that is not a SynodError.
+ */
 export function ignoreRetryable(error: unknown): undefined {
   if (!isSynodError(error) || error.code === 'SYSTEM_STOPPED') throw error;
 }

@@ -22,17 +22,23 @@ import { interruptibleSleep, raceWithAbort } from './waiting.ts';
 
 /** A handle on an actor that runs on one node of the cluster. */
 export interface Singleton<TMachine extends AnyStateMachine = AnyStateMachine> {
-  /** Emits the actor's address as known to this node, starting with the current one. Null while the actor moves and after it ends. */
+  /**
+   * Emits the actor's address as known to this node, starting with the current one.
+   * Null while the actor moves and after it ends.
+   */
   readonly address$: Observable<Address | null>;
   /** Sends a message, at most once. */
   send(message: EventOf<TMachine>): void;
   /**
-   * Sends a message and waits for the first reply. While the actor moves, the message waits. A message that may have reached
-   * the old instance is not sent again.
+   * Sends a message and waits for the first reply. While the actor moves, the message waits.
+   * A message that may have reached the old instance is not sent again.
    * @throws SynodError as `ask` of a system; `ACTOR_UNKNOWN` if no node runs the actor in this time.
    */
   ask<TReply extends Message = Message>(message: EventOf<TMachine>, options?: AskOptions): Promise<TReply>;
-  /** Stops the actor on this node and withdraws the node as a host. The actor ends if no other node offers to run it. This handle no longer follows it. */
+  /**
+   * Stops the actor on this node and withdraws the node as a host. The actor ends if no other node offers to run it.
+   * This handle no longer follows it.
+   */
   stop(): Promise<void>;
 }
 
@@ -54,12 +60,18 @@ interface SingletonDefinition {
 /** The abort reason when `stop` withdraws this node as a host. */
 const WITHDRAWN = new Error('The node no longer offers to run the singleton.');
 
-/** A node's pause after a failure doubles from the shortest to the longest. After a run of `HEALTHY_MS`, it is the shortest again. */
+/**
+ * A node's pause after a failure doubles from the shortest to the longest.
+ * After a run of `HEALTHY_MS`, it is the shortest again.
+ */
 const SHORTEST_PAUSE_MS = 1_000;
 const LONGEST_PAUSE_MS = 30_000;
 const HEALTHY_MS = 300_000;
 
-/** Offers to run an actor. Resolves when a node runs it. @throws SynodError `NAME_INVALID`; what `spawn` throws on this node. */
+/**
+ * Offers to run an actor. Resolves when a node runs it.
+ * @throws SynodError `NAME_INVALID`; what `spawn` throws on this node.
+ */
 export async function singleton(parts: SingletonDeps, definition: SingletonDefinition): Promise<Singleton> {
   const { system, clock, elections, state$, local$ } = parts;
   const { name, logic, options } = definition;
@@ -128,7 +140,7 @@ export async function singleton(parts: SingletonDeps, definition: SingletonDefin
   };
 }
 
-/** Runs the actor on this node until it ends or the node loses the leadership. Throws if it cannot start, or is parked. */
+/** Runs the actor on this node until it ends or the node stops leading. Throws if it cannot start, or is parked. */
 async function runActor(
   { system, local$ }: SingletonDeps,
   { name, logic, options }: SingletonDefinition,
@@ -162,7 +174,10 @@ function logRetry(system: System, name: string, error: unknown, pauseMs: number)
   internalsOf(system).host.warn('SINGLETON_FAILED', text, error);
 }
 
-/** Asks the actor at its current address. Retries only if no actor has got the message: it has not left, or it has found no actor. */
+/**
+ * Asks the actor at its current address.
+ * Retries only if no actor has got the message: it has not left, or it has found no actor.
+ */
 async function ask<TReply extends Message>(
   { system, clock }: SingletonDeps,
   { address$, present }: { address$: Observable<unknown>; present: () => Address },

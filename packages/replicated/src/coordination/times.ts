@@ -11,12 +11,15 @@ import type { CoordinationDeps } from './parts.ts';
 export const leaseEndOf = ({ leaseMs, clockDriftBound }: CoordinationDeps, requestedAt: number): number =>
   requestedAt + leaseMs / clockDriftBound;
 
-/** A new id for an attempt to acquire a name. It includes the length of the lease, because commands of older nodes have no field for that. */
+/**
+ * A new id for an attempt to acquire a name.
+ * It includes the length of the lease, because commands of older nodes have no field for that.
+ */
 export const newHolderId = (leaseMs: number): string => `${crypto.randomUUID()} ${leaseMs}`;
 
 /**
- * For how long a contender must see no renewal before it replaces `holder`. Falls back to `ownMs` for older nodes, which do not send their
- * lease duration.
+ * For how long a contender must see no renewal before it replaces `holder`.
+ * Falls back to `ownMs` for older nodes, which do not send their lease duration.
  */
 export function leaseMsOf(holder: string, ownMs: number): number {
   const announcedMs = Number(holder.split(' ')[1]);
@@ -26,7 +29,7 @@ export function leaseMsOf(holder: string, ownMs: number): number {
 /** Milliseconds since 1970. */
 export const wallTimeOf = (clock: Clock): number => clock.wall?.() ?? Date.now();
 
-/** Returns the lower bound for runs that serve a call made at `now`: they ended recently, and after this node's last run. */
+/** The lower bound for runs that serve a call made at `now`: they ended recently, and after this node's last run. */
 export const earliestServingRun = (last: JobRun | undefined, now: number, togetherMs: number): JobRun => ({
   number: last?.number ?? 0,
   at: Math.max(last?.at ?? 0, now - togetherMs),

@@ -7,8 +7,8 @@ function notifyWaiters(this: AbortSignal): void {
 }
 
 /**
- * Calls `waiter` when `signal` is aborted. Returns the function that cancels this. All waiters of a signal share one listener, because Node warns
- * of a leak from eleven on.
+ * Calls `waiter` when `signal` is aborted. Returns the function that cancels this.
+ * All waiters of a signal share one listener, because Node warns of a leak from eleven on.
  */
 export function onAbort(signal: AbortSignal, waiter: () => void): () => void {
   const all = waiters.get(signal) ?? new Set();
@@ -47,8 +47,8 @@ export function raceWithAbort<T>(promise: Promise<T>, signal: AbortSignal): Prom
 }
 
 /**
- * Returns a signal that aborts when any of `signals` does; `done` removes its listeners. `AbortSignal.any` would leak: Node 20 frees its
- * signals only when all sources are gone, and one source lives as long as the process.
+ * Returns a signal that aborts when any of `signals` does; `done` removes its listeners. `AbortSignal.any` would leak:
+ * Node 20 frees its signals only when all sources are gone, and one source lives as long as the process.
  */
 export function anySignal(signals: readonly (AbortSignal | undefined)[]): { signal: AbortSignal; done: () => void } {
   const controller = new AbortController();

@@ -2,8 +2,8 @@
 const BOUNDS_MS = [0.25, 0.5, 1, 2.5, 5, 10, 25, 50, 100, 250, 500, 1_000, 2_500, 5_000, 10_000];
 
 /**
- * A histogram for a registry of prom-client. Its own `Histogram` checks and hashes the labels of each observation, which
- * would add 2 % to a read.
+ * A histogram for a registry of prom-client.
+ * Its own `Histogram` checks and hashes the labels of each observation, which would add 2 % to a read.
  */
 export class BucketHistogram {
   readonly type = 'histogram';

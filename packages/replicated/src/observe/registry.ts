@@ -7,7 +7,7 @@ export const METRICS_TYPE = 'text/plain; version=0.0.4; charset=utf-8';
 /** A metric's value, if known, followed by its label values. */
 export type MetricSample = readonly [value: number | boolean | null | undefined, ...labels: (string | number)[]];
 
-/** A metric whose values are read when Prometheus asks. One whose name ends with `_total` is a counter, any other a gauge. */
+/** A metric whose values are read at each scrape. It is a counter if its name ends with `_total`, else a gauge. */
 export interface ScrapedMetric<TData> {
   readonly name: string;
   readonly help: string;
@@ -15,7 +15,7 @@ export interface ScrapedMetric<TData> {
   readonly samples: (scrape: TData) => readonly MetricSample[];
 }
 
-/** Keeps metrics out of prom-client's global registry: several nodes, and an app with its metrics, may share a process. */
+/** Keeps metrics out of prom-client's global registry: several nodes, and an app's own metrics, may share a process. */
 export class MetricsRegistry<TData> {
   readonly #registry = new Registry();
   readonly #readings;

@@ -13,7 +13,7 @@ type WarningLog = (entry: { level: 'warning'; code: 'OTEL_INCOMPATIBLE'; text: s
 /** The global through which all copies of `@opentelemetry/api` 1.x share the SDK. */
 const REGISTRY = Symbol.for('opentelemetry.js.api.1');
 
-/** Returns the tracer of the registered SDK, or undefined. Logs a warning if an SDK is registered but yields no spans. */
+/** Returns the registered SDK's tracer, or undefined. Logs a warning if an SDK is registered but yields no spans. */
 export function sdkTracer(version?: string, log?: WarningLog): Tracer | undefined {
   const tracer = trace.getTracer('synod', version);
   // Only an SDK gives a span valid ids. The probe never ends, so it is not exported.

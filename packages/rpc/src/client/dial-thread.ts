@@ -9,8 +9,8 @@ import { type DialContext, type Dialer, helloRetryTimeouts, type RpcSession, ser
 const ENDED = { code: 'SERVER_CLOSED', message: 'The server was closed, or its thread has ended; start another one.' };
 
 /**
- * Connects to a server in another thread. Repeats the request, because another listener may consume messages that arrive before the server
- * starts.
+ * Connects to a server in another thread.
+ * Repeats the request, because another listener may consume messages that arrive before the server starts.
  */
 export const dialThread =
   (thread: Thread): Dialer =>

@@ -55,7 +55,7 @@ export class CallerPool implements ActivityOwner, LinkEndpoint {
   readonly #waiting = new Set<PendingCall>();
   #made = 0;
   #isStarting = false;
-  /** The start time of the first call made since the server's last message, or the time of later bytes from the server. */
+  /** The start time of the first call since the server's last message, or the time of later bytes from the server. */
   #silentSince: number | undefined;
   #ended: FailureReason | undefined;
 

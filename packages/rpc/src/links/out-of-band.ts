@@ -9,8 +9,9 @@ export const MIN_OUT_OF_BAND_BYTES = 16_384;
 const NONE = new Uint8Array(0);
 
 /**
- * Transfers large byte arrays outside the ring buffer, like the out-of-band segments of LRPC, with a single copy. In the ring, an empty array
- * is the placeholder for the port's next message, so arrays that really are empty also go through the port.
+ * Transfers large byte arrays outside the ring buffer, like the out-of-band segments of LRPC, with a single copy. In
+ * the ring, an empty array is the placeholder for the port's next message, so arrays that really are empty also go
+ * through the port.
  */
 export class OutOfBandChannel {
   readonly #port: MessagePort;

@@ -6,7 +6,7 @@ const CAPACITY = 1024 * 1024;
 /** The largest record. */
 export const MAX_RECORD_BYTES = 256 * 1024;
 
-/** The header size of a record. The header has its length, and how many bytes of its message follow in further records. */
+/** A record's header size. The header has its length, and how many bytes of its message follow in further records. */
 const HEAD = 8;
 
 /**
@@ -20,8 +20,9 @@ const COUNTERS = 128;
 const spaceFor = (length: number) => HEAD + ((length + 7) & ~7);
 
 /**
- * A queue of records in shared memory, for one writing and one reading thread. A record that crosses the end of the ring continues in spare
- * memory behind it, so each record is in one piece. A counter moves only after its record is complete, so a thread may die at any point.
+ * A queue of records in shared memory, for one writing and one reading thread.
+ * A record that crosses the end of the ring continues in spare memory behind it, so each record is in one piece.
+ * A counter moves only after its record is complete, so a thread may die at any point.
  */
 export class RingBuffer {
   readonly #memory: SharedArrayBuffer;

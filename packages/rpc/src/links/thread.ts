@@ -6,8 +6,8 @@ import type { RingBufferPair } from './shared-memory.ts';
 export type Thread = Worker | MessagePort;
 
 /**
- * The connection request that a client posts to the thread of its server. The answer comes through `port`, which closes when either thread
- * ends.
+ * The connection request that a client posts to the thread of its server.
+ * The answer comes through `port`, which closes when either thread ends.
  */
 export interface ThreadConnectRequest {
   readonly synodRpc: RpcHello;

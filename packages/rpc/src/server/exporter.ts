@@ -92,7 +92,10 @@ export class CalleeTable implements ServiceState {
     return { type: 'Welcome', silenceMs: this.limits.silenceMs, maxValueBytes: this.limits.maxValueBytes };
   }
 
-  /** Creates the link endpoint for one client. Only a connection with the same `client` and `caller` reaches its activities. */
+  /**
+   * Creates the link endpoint for one client.
+   * Only a connection with the same `client` and `caller` reaches its activities.
+   */
   endFor(client = randomName(16), caller?: string): LinkEndpoint {
     const scope = JSON.stringify([client, caller]);
     return {

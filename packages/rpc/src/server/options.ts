@@ -7,7 +7,10 @@ export interface ListenOptions {
   readonly port?: number;
   /** Default 127.0.0.1. */
   readonly host?: string;
-  /** The token that clients must present; at least 16 characters. Default: a random one, `server.token`. `false`: none, on loopback only. */
+  /**
+   * The token that clients must present; at least 16 characters. Default: a random one, `server.token`.
+   * `false`: none, on loopback only.
+   */
   readonly token?: string | false | undefined;
   /** In place of `token`: the name of the caller that each token stands for. A function may ask a database. */
   readonly tokens?:

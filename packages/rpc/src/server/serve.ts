@@ -13,8 +13,8 @@ const OPTIONS = `${SERVE_OPTIONS} thread port host token tokens tls allowedOrigi
 
 /**
  * Serves an interface to clients in this thread. The options `port`, `thread` and `system` admit other clients.
- * @throws SynodError `PROCEDURE_MISSING`, `OPTION_INVALID`, `OPTION_MISPLACED`, `TOKEN_INVALID`, `ORIGIN_INVALID`, `PORT_IN_USE`,
- * `NAME_TAKEN` and the like.
+ * @throws SynodError `PROCEDURE_MISSING`, `OPTION_INVALID`, `OPTION_MISPLACED`, `TOKEN_INVALID`, `ORIGIN_INVALID`,
+ * `PORT_IN_USE`, `NAME_TAKEN` and the like.
  */
 export function serve<P extends Procedures>(
   declared: Interface<P>,

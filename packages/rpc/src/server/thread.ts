@@ -2,7 +2,10 @@ import { SharedMemoryLink } from '../links/shared-memory.ts';
 import type { Thread, ThreadConnectRequest } from '../links/thread.ts';
 import type { CalleeTable } from './exporter.ts';
 
-/** Accepts calls from the thread at the other end. Other messages, also those for other interfaces, are left to their listeners. */
+/**
+ * Accepts calls from the thread at the other end.
+ * Other messages, also those for other interfaces, are left to their listeners.
+ */
 export function serveThread(exporter: CalleeTable, thread: Thread): void {
   const onMessage = (message: Partial<ThreadConnectRequest> | null | undefined) => {
     if (message?.synodRpc?.interface !== exporter.name) return;

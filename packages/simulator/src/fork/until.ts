@@ -21,8 +21,8 @@ export interface StoppedRun {
 }
 
 /**
- * Like `simulate` with a trace, but stops the run at a given point. To fork a run, repeat it: the same options lead to the same point, and
- * another deviation continues from there.
+ * Like `simulate` with a trace, but stops the run at a given point.
+ * To fork a run, repeat it: the same options lead to the same point, and another deviation continues from there.
  * @throws SynodError as `simulate` does.
  */
 export function simulateUntil(

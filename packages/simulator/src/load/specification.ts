@@ -5,7 +5,7 @@ import { loadModule } from '@synod/files/internal/modules';
 import { isSynodError, type Specification, SynodError } from '@synod/protocol';
 import { describeError, refuseXState6 } from '@synod/protocol/internal';
 
-/** The location of a specification. Each worker thread loads it again, because functions cannot be passed between threads. */
+/** The location of a specification. Each worker thread loads it again, because threads cannot share functions. */
 export interface SpecificationReference {
   /** A package export such as `@synod/machines/raft`, a `file:` URL, or an absolute path. */
   readonly module: string;

@@ -3,7 +3,10 @@ import { nextRandom, type RandomState, seedFrom } from '../random.ts';
 /** The start of virtual time for every machine: noon on a working day. */
 export const VIRTUAL_START_TIME = Date.UTC(2026, 0, 7, 12);
 
-/** A step that draws more random numbers is assumed to loop forever, for example looking for a free cell on a full board. */
+/**
+ * A step that draws more random numbers is assumed to loop forever,
+ * for example looking for a free cell on a full board.
+ */
 const MAX_DRAWS = 1_000_000;
 
 /** Thrown when a step draws too many random numbers. */
@@ -20,8 +23,8 @@ export class VirtualEnvironment {
   #draws = 0;
 
   /**
-   * `clock.now` is in milliseconds since the machine's start. `drawn` counts the earlier steps that used random numbers. Each step has its
-   * own seed, so the number of values that it draws does not affect other steps.
+   * `clock.now` is in milliseconds since the machine's start. `drawn` counts the earlier steps that used random
+   * numbers. Each step has its own seed, so the number of values that it draws does not affect other steps.
    */
   constructor(clock: { readonly now: number }, drawn: number, seed = 'step') {
     this.#clock = clock;

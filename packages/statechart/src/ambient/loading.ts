@@ -2,7 +2,10 @@ import { VirtualEnvironment } from './environment.ts';
 
 const BEGIN = { now: 0 };
 
-/** Stack lines to skip when looking for the caller: the message, async frames, and this folder (bundled or source-mapped). */
+/**
+ * Stack lines to skip when looking for the caller: the message, async frames,
+ * and this folder (bundled or source-mapped).
+ */
 const OWN = /^(?!\s*at )|^\s*at async |statechart[\\/](?:src[\\/]ambient|dist)[\\/]/;
 /** jiti reads the clock to time its compilation, which does not count as user code. */
 const COMPILER = /[\\/]jiti[\\/]/;

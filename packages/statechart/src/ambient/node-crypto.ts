@@ -5,7 +5,8 @@ import { fillRandomBytes, seededUuid } from './random.ts';
 type Crypto = typeof import('node:crypto');
 
 /**
- * Patches the random functions of `node:crypto`. Unlike the globals, they are never restored, because importers keep references to them.
+ * Patches the random functions of `node:crypto`.
+ * Unlike the globals, they are never restored, because importers keep references to them.
  * Outside a step, or with a callback, they call the originals.
  */
 export function replaceNodeCrypto(): void {

@@ -4,8 +4,8 @@ import { ambientState } from './current.ts';
 const MIN_POOL_BYTES = 256;
 
 /**
- * `nanoid` and `uuid` prefetch random bytes into a pool. This makes the pool appear empty in all other steps, so that an id does not depend
- * on how many were generated before.
+ * `nanoid` and `uuid` prefetch random bytes into a pool.
+ * This makes the pool appear empty in all other steps, so that an id does not depend on how many were generated before.
  */
 export function expirePoolAfterStep(pool: ArrayBufferView): void {
   const { byteLength } = pool;

@@ -43,8 +43,8 @@ export function withVirtualEnvironment<T>(environment: VirtualEnvironment, work:
 }
 
 /**
- * Keeps the globals patched while synchronous `work` takes many steps, because patching costs more than a step. Between steps, they behave
- * like the originals.
+ * Keeps the globals patched while synchronous `work` takes many steps, because patching costs more than a step.
+ * Between steps, they behave like the originals.
  */
 export function withPatchedGlobals<T>(work: () => T): T {
   hold();
@@ -68,7 +68,10 @@ export function withRealEnvironment<T>(work: () => T): T {
   }
 }
 
-/** Loads modules with the virtual start time, UTC and seeded random numbers. `asked` reports whether user code read any of them. */
+/**
+ * Loads modules with the virtual start time, UTC and seeded random numbers.
+ * `asked` reports whether user code read any of them.
+ */
 export async function loadInVirtualTime<T>(
   load: () => Promise<T>,
 ): Promise<{ readonly value: T; readonly asked: boolean }> {
@@ -86,7 +89,10 @@ export async function loadInVirtualTime<T>(
   }
 }
 
-/** Loads modules with virtual time and seeded random numbers: `const { machine } = await inVirtualTime(() => import('./machine.ts'))`. */
+/**
+ * Loads modules with virtual time and seeded random numbers: `const { machine } = await inVirtualTime(() =>
+ * import('./machine.ts'))`.
+ */
 export const inVirtualTime = async <T>(load: () => Promise<T>): Promise<T> => (await loadInVirtualTime(load)).value;
 
 export const isInStep = (): boolean => ambientState.step !== undefined;

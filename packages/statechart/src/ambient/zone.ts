@@ -1,7 +1,8 @@
 import { ambientState } from './current.ts';
 import type { GlobalPatch } from './replacement.ts';
 
-// Fixes the time zone to UTC and the locale to English. `process.env.TZ` would not work: Node ignores changes to it in worker threads.
+// Fixes the time zone to UTC and the locale to English.
+// `process.env.TZ` would not work: Node ignores changes to it in worker threads.
 
 type Method = (this: Date, ...args: never[]) => unknown;
 

@@ -14,7 +14,10 @@ import type { ActionSource, ChartFunction, InvokeNode } from './nodes.ts';
 // Actions that involve other actors need a live actor. This module delegates them to XState, one action at a time.
 // Only `compileLogic` imports it, so other apps do not load it.
 
-/** The `resolve` of XState's built-in actions (5.33). It returns the new snapshot, the resolved params, and further actions. */
+/**
+ * The `resolve` of XState's built-in actions (5.33).
+ * It returns the new snapshot, the resolved params, and further actions.
+ */
 type Resolve = (
   scope: unknown,
   snapshot: AnyMachineSnapshot,

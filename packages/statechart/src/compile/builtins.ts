@@ -5,7 +5,8 @@ import { cancel as xstateCancel, emit as xstateEmit, raise as xstateRaise } from
 import { actionArgsOf, type MacrostepFrame, type SpawnFunction } from './frame.ts';
 import type { ChartFunction } from './nodes.ts';
 
-// XState's built-in actions. In a pure step they produce the same effects as `createEngine`; in a live actor, XState executes them.
+// XState's built-in actions.
+// In a pure step they produce the same effects as `createEngine`; in a live actor, XState executes them.
 
 type Execute = ChartFunction['execute'];
 

@@ -14,7 +14,10 @@ interface Candidate {
   plan: MicrostepPlan<StateConfiguration> | undefined;
 }
 
-/** The candidate transitions for an event. A state's regions are tried first, then the state itself if no region handles the event. */
+/**
+ * The candidate transitions for an event.
+ * A state's regions are tried first, then the state itself if no region handles the event.
+ */
 interface Choice {
   /** The choices in the regions of a parallel state. */
   readonly regions: readonly Choice[];

@@ -92,7 +92,7 @@ export class ConfigurationCache implements ConfigurationRegistry {
     } as unknown as AnyMachineSnapshot;
   }
 
-  /** Returns the snapshot before the initial states are entered. Its context is empty if the machine has a context factory. */
+  /** The snapshot before the initial states are entered. Its context is empty if the machine has a context factory. */
   beforeFirst(): AnyMachineSnapshot {
     const { context } = this.chart.machine.config as { context?: unknown };
     const held = {

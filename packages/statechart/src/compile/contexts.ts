@@ -4,8 +4,9 @@ type Merge = (context: object, change: object | null | undefined) => object;
 const MAX_SHAPES = 8;
 
 /**
- * A fast `Object.assign({}, context, change)`. A machine's contexts mostly have the same fields in the same order, and a generated object
- * literal copies them five times as fast. Symbol keys are lost; XState's `MachineContext` allows only string keys.
+ * A fast `Object.assign({}, context, change)`. A machine's contexts mostly have the same fields in the same order, and
+ * a generated object literal copies them five times as fast. Symbol keys are lost; XState's `MachineContext` allows
+ * only string keys.
  */
 export class ContextMerger {
   #fields: readonly string[] = [];
@@ -33,7 +34,10 @@ export class ContextMerger {
   }
 }
 
-/** Generates a merge function for these fields. Returns undefined if `new Function` is forbidden, as by a Content Security Policy. */
+/**
+ * Generates a merge function for these fields.
+ * Returns undefined if `new Function` is forbidden, as by a Content Security Policy.
+ */
 function mergeOf(fields: readonly string[]): Merge | undefined {
   const names = fields.map((field) => JSON.stringify(field));
   const code = `

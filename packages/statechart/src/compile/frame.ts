@@ -2,7 +2,9 @@ import type { AnyActorScope, AnyMachineSnapshot, EventObject } from 'xstate';
 import type { Effect } from '../effects.ts';
 import type { ContextMerger } from './contexts.ts';
 
-/** An entry action may send to an actor that its state has not invoked yet. Such targets are resolved again after entry. */
+/**
+ * An entry action may send to an actor that its state has not invoked yet. Such targets are resolved again after entry.
+ */
 export interface PendingStateEntry {
   readonly ids: readonly string[];
   readonly retries: (() => void)[];

@@ -1,7 +1,8 @@
 import type { AnyStateMachine } from 'xstate';
 import type { ActionRule } from '../rules.ts';
 
-// The parts of XState's state nodes and built-in actions that the compiler reads (5.33; checked by test/compile/equivalence.test.ts).
+// The parts of XState's state nodes and built-in actions that the compiler reads (5.33; checked by
+// test/compile/equivalence.test.ts).
 
 export interface StateNode {
   readonly id: string;

@@ -68,7 +68,10 @@ export function planMicrostep<TConfiguration extends HasActiveStates>(
   };
 }
 
-/** Returns the actions for entering a final state: they complete its parent, any enclosing parallel states, and possibly the machine. */
+/**
+ * Returns the actions for entering a final state: they complete its parent, any enclosing parallel states,
+ * and possibly the machine.
+ */
 function completion(
   root: StateNode,
   final: StateNode,

@@ -35,7 +35,10 @@ export function catchRejection(result: unknown, report: (error: unknown) => void
 
 const contained = new WeakMap<AnyActorLogic, AnyActorLogic>();
 
-/** Returns logic that reports to the container of its actor. `of` must be the same in each call. Custom logic stays as it is. */
+/**
+ * Returns logic that reports to the container of its actor. `of` must be the same in each call.
+ * Custom logic stays as it is.
+ */
 export function containedLogic(logic: AnyActorLogic, of: (actor: InternalActor) => Container): AnyActorLogic {
   if (typeof logic.config !== 'function') return logic;
   const known = contained.get(logic);

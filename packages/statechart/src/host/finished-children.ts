@@ -4,12 +4,16 @@ import type { InternalActor } from './internals.ts';
 import { type ActorTree, referencedActorsOf } from './save.ts';
 import type { StepTransaction } from './transaction.ts';
 
-// XState lists a spawned child until its parent stops it, so each step would store all children that have ever finished.
+// XState lists a spawned child until its parent stops it, so each step would store all children that have ever
+// finished.
 
 /** The search for references costs as much as a step, so it waits for this many finished children. */
 const BATCH = 8;
 
-/** Removes the finished children that their parents can no longer reach. The removal is undone with the step. The app must have no reference to the machine. */
+/**
+ * Removes the finished children that their parents can no longer reach. The removal is undone with the step.
+ * The app must have no reference to the machine.
+ */
 export function dropFinishedChildren(tree: ActorTree, step: StepTransaction): void {
   let parents: Set<InternalActor> | undefined;
   for (const { _parent, _snapshot } of step.touched)
@@ -35,7 +39,10 @@ function dropChildrenOf(parent: InternalActor, tree: ActorTree, step: StepTransa
 
 const known = new WeakMap<AnyStateMachine, ReadonlySet<unknown> | undefined>();
 
-/** A set with all ids by which a machine may look up a child. Undefined if it may compute one, or if the analysis is unsure. */
+/**
+ * A set with all ids by which a machine may look up a child.
+ * Undefined if it may compute one, or if the analysis is unsure.
+ */
 function idsNamedBy(machine: AnyStateMachine): ReadonlySet<unknown> | undefined {
   if (known.has(machine)) return known.get(machine);
   known.set(machine, undefined);

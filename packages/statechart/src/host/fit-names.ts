@@ -8,7 +8,10 @@ import type { Migration, Versions } from './migration.ts';
 const matches = (descriptor: string, type: string): boolean =>
   descriptor.endsWith('*') ? `${type}.`.startsWith(descriptor.slice(0, -1)) : descriptor === type;
 
-/** Describes the events and actors of a migration that a machine lacks. `mayExist` accepts others, such as spawned actors. */
+/**
+ * Describes the events and actors of a migration that a machine lacks.
+ * `mayExist` accepts others, such as spawned actors.
+ */
 export function* unknownNames(
   machine: AnyStateMachine,
   { events = {}, actors = {} }: Migration,

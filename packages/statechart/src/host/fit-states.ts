@@ -2,7 +2,8 @@ import type { AnyStateMachine, StateValue } from 'xstate';
 import { hasEntries, leafPathsOf, type Migration, migratedStatePath, StateIndex } from './migration.ts';
 import type { MachineStateNode, SnapshotRecord } from './record.ts';
 
-// Migrates the states, history and context of a stored snapshot. Each function throws an Error that describes any mismatch.
+// Migrates the states, history and context of a stored snapshot.
+// Each function throws an Error that describes any mismatch.
 
 /** A stored snapshot, with the machine and the migrations to restore it. */
 export interface SnapshotToRestore {
@@ -97,7 +98,10 @@ export function migrateHistory(fitting: SnapshotToRestore): void {
   snapshot.historyValue = historyValue;
 }
 
-/** Migrates the context. If the machine's context is an object, its new fields get their initial values; returns their names. */
+/**
+ * Migrates the context. If the machine's context is an object,
+ * its new fields get their initial values; returns their names.
+ */
 export function migrateContext({ machine, migrations, snapshot }: SnapshotToRestore): readonly string[] {
   const stored = hasEntries(migrations) ? Object.keys(snapshot.context) : [];
   for (const { context } of migrations) {

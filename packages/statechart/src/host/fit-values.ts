@@ -37,8 +37,10 @@ export const migratedTimerEvent = (event: EventObject, migrations: readonly Migr
   withSender(migratedEvent(event, migrations), senderOf(event), receivedAt(event), 'from' in event);
 
 /**
- * Throws if a migration of a parent's context has outdated the input of a running child, or the context of a child machine.
- * The input is not replaced by a new one, because it may hold an idempotency key. `contextAfter` applies migrations to the stored context.
+ * Throws if a migration of a parent's context has outdated the input of a running child, or the context of a child
+ * machine.
+ * The input is not replaced by a new one, because it may hold an idempotency key.
+ * `contextAfter` applies migrations to the stored context.
  */
 export function checkInput(
   self: InternalActor,
@@ -71,7 +73,10 @@ export function checkInput(
     );
 }
 
-/** An input that needs its event cannot be computed again. Tells whether its function names a converted field, or may hide one. */
+/**
+ * An input that needs its event cannot be computed again.
+ * Tells whether its function names a converted field, or may hide one.
+ */
 function mayUseChange(source: string, before: Fields, after: Fields): boolean {
   const changed = Object.keys({ ...before, ...after }).filter((key) => !isSame(before[key], after[key]));
   if (!changed.some((key) => key in before)) return false;
@@ -80,7 +85,10 @@ function mayUseChange(source: string, before: Fields, after: Fields): boolean {
   return isOpaque || changed.some((key) => words.includes(key));
 }
 
-/** Whether a part of the `fresh` input is neither stored, nor follows from the `old` context. Parts that vary, such as times, do not count. */
+/**
+ * Whether a part of the `fresh` input is neither stored, nor follows from the `old` context.
+ * Parts that vary, such as times, do not count.
+ */
 function isOutdated(field: ConvertedField, ...inputs: unknown[]): boolean {
   const [stored, fresh, old, again] = inputs;
   // A machine does not keep its input, so a renamed part cannot be compared with anything.

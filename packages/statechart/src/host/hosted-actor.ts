@@ -22,7 +22,10 @@ import { type DeferredEffect, StepTransaction } from './transaction.ts';
 /** The input or snapshot to start from. `unnamed` counts the children spawned without an id so far. */
 export type HostedStart = { readonly input: unknown } | { readonly snapshot: object; readonly unnamed: number };
 
-/** Runs a machine and its children as XState's own actors, in steps that a host can store before their effects run, or undo. */
+/**
+ * Runs a machine and its children as XState's own actors, in steps that a host can store before their effects run, or
+ * undo.
+ */
 export class HostedActor implements Interceptor, ActorTree {
   readonly root: InternalActor;
   readonly scheduler: UndoableScheduler;
@@ -91,7 +94,10 @@ export class HostedActor implements Interceptor, ActorTree {
     return this.transact(() => this.onRelay({ source: undefined, target: this.root, event }));
   }
 
-  /** Takes the step of a timer that is due, with the event that `eventOf` returns. The step is empty if the timer was cancelled. */
+  /**
+   * Takes the step of a timer that is due, with the event that `eventOf` returns.
+   * The step is empty if the timer was cancelled.
+   */
   fire(timer: HostedTimer, eventOf: () => EventObject): StepTransaction {
     const { source, target } = timer;
     return this.transact(() => this.scheduler.take(timer) && this.onRelay({ source, target, event: eventOf() }));

@@ -4,7 +4,8 @@ import { type Container, catchRejection, containedLogic } from './contained-logi
 import type { InternalActor, SystemInternals } from './internals.ts';
 import type { ActorDelivery, UndoableScheduler } from './scheduler.ts';
 
-// Redirects methods of XState's actors and of their system to an interceptor. All actors share these functions, because closures cost memory.
+// Redirects methods of XState's actors and of their system to an interceptor.
+// All actors share these functions, because closures cost memory.
 
 export interface Interceptor extends Container {
   readonly scheduler: UndoableScheduler;
@@ -116,7 +117,10 @@ function asOfNow(actor: InternalActor, action: () => void): () => void {
   };
 }
 
-/** Runs a stopped promise, callback or observable again. The new run gets its own view of the system, so late events of the old run are ignored. */
+/**
+ * Runs a stopped promise, callback or observable again.
+ * The new run gets its own view of the system, so late events of the old run are ignored.
+ */
 export function restartLogic(actor: InternalActor): void {
   actor.system = Object.create((actor._parent as InternalActor).system);
   actor._actorScope = { ...actor._actorScope, system: actor.system as never };

@@ -1,6 +1,7 @@
 import type { AnyActorLogic, AnyActorRef, AnyActorScope, AnyMachineSnapshot, EventObject, Snapshot } from 'xstate';
 
-// The private parts of XState's actors that a host uses (5.19 to 5.33). runtime/test/differential.test.ts fails if they change.
+// The private parts of XState's actors that a host uses (5.19 to 5.33). runtime/test/differential.test.ts fails if they
+// change.
 
 /** Values of `_processingStatus`. */
 export const [RUNNING, STOPPED] = [1, 2];
@@ -46,8 +47,8 @@ export const isMachineSnapshot = (snapshot: object): snapshot is AnyMachineSnaps
 export const hasEffects = (actor: InternalActor): boolean => !!actor.logic.start && !isMachineSnapshot(actor._snapshot);
 
 /**
- * Starts an actor whose start was deferred. If the same step stopped it, its `systemId` is not registered, because another actor may have
- * it now.
+ * Starts an actor whose start was deferred.
+ * If the same step stopped it, its `systemId` is not registered, because another actor may have it now.
  */
 export function startDeferredActor(actor: InternalActor): void {
   const { systemId } = actor.options;

@@ -7,7 +7,10 @@ type Conversion<T = unknown> = (old: any) => T;
 
 /** How a stored actor changes from one version of its machine to the next. Keys are names of the old version. */
 export interface Migration {
-  /** Renamed and moved states, by path: `{ cart: 'basket', 'paying.card': 'checkout.card' }`. Their substates, timers, children and history follow. */
+  /**
+   * Renamed and moved states, by path: `{ cart: 'basket', 'paying.card': 'checkout.card' }`.
+   * Their substates, timers, children and history follow.
+   */
   readonly states?: Readonly<Record<string, string>>;
   /** Changed `id`s of states, and changed names in `setup({ actors })`. */
   readonly ids?: Readonly<Record<string, string>>;
@@ -33,7 +36,10 @@ export interface Migration {
 export interface Versions {
   /** The version of the machine, which is stored with the actor. A whole number from 1. Default 1. */
   readonly version?: number | undefined;
-  /** The migration from each earlier version to the next. Before a later migration, a version without a change needs `{}`. */
+  /**
+   * The migration from each earlier version to the next.
+   * Before a later migration, a version without a change needs `{}`.
+   */
   readonly migrate?: Readonly<Record<number, Migration>> | undefined;
 }
 
@@ -129,7 +135,10 @@ export const migratedValue = (value: unknown, field: ConvertedField, migrations:
 export const convertsEvent = ({ type }: EventObject, migrations: readonly Migration[]): boolean =>
   migrations.some(({ events }) => migrationEntry(events, type));
 
-/** Tells for each migration whether it converts an event, whose type may change on the way. It may change the event in place. */
+/**
+ * Tells for each migration whether it converts an event, whose type may change on the way.
+ * It may change the event in place.
+ */
 export function conversionsOfEvent(event: EventObject, migrations: readonly Migration[]): boolean[] {
   let current = event;
   return migrations.map((migration) => {
@@ -184,7 +193,10 @@ export class StateIndex {
     add(root);
   }
 
-  /** Finds a state by id. For XState's default ids, it falls back to the path, in case the machine's or the state's id has changed. */
+  /**
+   * Finds a state by id. For XState's default ids, it falls back to the path,
+   * in case the machine's or the state's id has changed.
+   */
   find(id: string): MachineStateNode | undefined {
     const start = this.#pathStart(id);
     return this.#byId.get(id) ?? (start > 0 ? this.byPath.get(id.slice(start)) : undefined);

@@ -1,7 +1,10 @@
 import type { AnyMachineSnapshot, AnyStateNode, AnyTransitionDefinition, EventObject } from 'xstate';
 import { guardName } from '../chart.ts';
 
-/** Whether an event took a transition. If not, `guards` names those that refused it, and is empty if the state does not handle it. */
+/**
+ * Whether an event took a transition.
+ * If not, `guards` names those that refused it, and is empty if the state does not handle it.
+ */
 export type EventOutcome =
   | { readonly taken: true; readonly guards?: undefined }
   | { readonly taken: false; readonly guards: readonly string[] };
@@ -17,7 +20,7 @@ const isAllowed = ({ target, actions }: AnyTransitionDefinition): boolean => tar
 const nameOf = (guard: unknown): string =>
   typeof guard === 'function' && guard.name === 'guard' ? '(inline)' : guardName(guard);
 
-/** The outcome of an event, from the transitions that XState has `selected` for it. It calls none of the machine's guards. */
+/** The outcome of an event, from the transitions XState has `selected`. It calls none of the machine's guards. */
 export function outcomeOfEvent(
   before: AnyMachineSnapshot,
   event: EventObject,

@@ -53,7 +53,8 @@ export interface RestoreResult {
 }
 
 /**
- * Migrates a stored actor, checks that it fits the machine, and creates it. Nothing runs before `start`, and the record is not changed.
+ * Migrates a stored actor, checks that it fits the machine, and creates it.
+ * Nothing runs before `start`, and the record is not changed.
  * @throws SynodError `SNAPSHOT_MISMATCH`.
  */
 export function restoreActor(

@@ -3,7 +3,8 @@ import type { InternalActor } from './internals.ts';
 import { ERROR, errorClassOf, type Fields, isActor, RESERVED, type StoredError } from './storable.ts';
 import { addItems, itemsOf } from './traits.ts';
 
-// An app does not control what its libraries throw. So no error is refused; its parts that cannot be stored are left out.
+// An app does not control what its libraries throw.
+// So no error is refused; its parts that cannot be stored are left out.
 
 /** The objects with which actors have failed. They count as errors, whatever their class. */
 export const thrownObjects = new WeakSet<object>();
@@ -22,7 +23,10 @@ const SHORT_TEXT = 200;
 /** The estimated size of a value without its content. */
 const VALUE_BYTES = 8;
 
-/** An incomplete copy above this size is kept in one place only. A graph with many cycles would otherwise fill all the room. */
+/**
+ * An incomplete copy above this size is kept in one place only.
+ * A graph with many cycles would otherwise fill all the room.
+ */
 const REPEATED_BYTES = 1_000;
 
 /** Selects the storable parts of one error. A part that loses nothing is not copied, so that it stays shared. */

@@ -24,7 +24,8 @@ export interface ActorTree {
 }
 
 /**
- * Copies a machine with its children and timers for storage. `stopping` lists running actors that are about to be stopped.
+ * Copies a machine with its children and timers for storage.
+ * `stopping` lists running actors that are about to be stopped.
  * @throws SynodError `NOT_SERIALISABLE`.
  */
 export const saveActor = (
@@ -44,7 +45,8 @@ export function referencedActorsOf(tree: ActorTree, stopping: readonly InternalA
   return saving.referenced;
 }
 
-// A record stays in memory until the actor's next step. Records share their empty parts, to spare the garbage collector.
+// A record stays in memory until the actor's next step.
+// Records share their empty parts, to spare the garbage collector.
 const ROOT_PATH: ActorIdPath = [];
 const NO_FIELDS = Object.freeze({});
 

@@ -24,7 +24,10 @@ export interface StepTrigger {
   selected: readonly AnyTransitionDefinition[] | undefined;
 }
 
-/** One step of a machine and its children, including all synchronous consequences of an event. The host commits or undoes it. */
+/**
+ * One step of a machine and its children, including all synchronous consequences of an event.
+ * The host commits or undoes it.
+ */
 export class StepTransaction {
   /** The new snapshots of the root actor. */
   readonly snapshots: AnyMachineSnapshot[] = [];
@@ -107,7 +110,7 @@ export class StepTransaction {
     for (const keep of this.#keeps) keep();
   }
 
-  /** Restores all actors and timers. Adds the revived actors to `living`, and returns those whose effects were stopped. */
+  /** Restores all actors and timers. Adds the revived actors to `living`, and returns those with stopped effects. */
   undo(living: Set<InternalActor>): readonly InternalActor[] {
     for (const undo of this.#undos.toReversed()) undo();
     const stopped: InternalActor[] = [];

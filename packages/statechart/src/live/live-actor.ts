@@ -32,8 +32,8 @@ interface System {
 }
 
 /**
- * Runs a machine and its descendants as XState actors. It notifies the host when an event has been processed completely, so that the host
- * can store the whole tree and then release messages.
+ * Runs a machine and its descendants as XState actors. It notifies the host when an event has been processed
+ * completely, so that the host can store the whole tree and then release messages.
  * @deprecated Kept for programs of 0.2.0. The runtime uses `HostedActor`, which can undo a step.
  */
 export class LiveActor {

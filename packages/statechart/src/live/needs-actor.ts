@@ -45,7 +45,7 @@ export function liveActorReasonOf(machine: AnyStateMachine): LiveActorReason | u
   return undefined;
 }
 
-/** Whether `machine` may behave differently as a pure function than under `createActor`. True if the analysis is unsure. */
+/** Whether `machine` may behave differently as a pure function than under `createActor`. True if unsure. */
 export function mayNeedActor(machine: AnyStateMachine): boolean {
   const known = answers.get(machine) ?? mayNeed(machine);
   answers.set(machine, known);
@@ -69,7 +69,10 @@ function mayNeed(machine: AnyStateMachine): boolean {
   return false;
 }
 
-/** A function gets `self`, `system` and `spawn` in its first argument. It cannot use them if it destructures only other fields. */
+/**
+ * A function gets `self`, `system` and `spawn` in its first argument.
+ * It cannot use them if it destructures only other fields.
+ */
 function mayUseActor(fn: unknown): boolean {
   if (typeof fn !== 'function') return false;
   const parameters = simpleParameterSource(Function.prototype.toString.call(fn));
@@ -77,8 +80,8 @@ function mayUseActor(fn: unknown): boolean {
 }
 
 /**
- * Returns a function's source up to the end of its parameters, if they are empty or a simple destructuring without rest, computed keys or
- * defaults.
+ * Returns a function's source up to the end of its parameters, if they are empty or a simple destructuring without
+ * rest, computed keys or defaults.
  */
 export function simpleParameterSource(text: string): string | undefined {
   if (/\b(arguments|native code)\b/.test(text)) return undefined;

@@ -13,8 +13,8 @@ interface Node {
 }
 
 /**
- * Lists the conditions of each `and`, `or` or `not` guard in document order. An unnamed condition is identified by its position, such as
- * `0.1`.
+ * Lists the conditions of each `and`, `or` or `not` guard in document order.
+ * An unnamed condition is identified by its position, such as `0.1`.
  */
 export function guardConditions(machine: AnyStateMachine): ReadonlyMap<TransitionRef, readonly string[]> {
   const refOf = transitionRefs(machine);

@@ -2,7 +2,7 @@ import type { AnyMachineSnapshot, AnyStateMachine, AnyStateNode, EventObject } f
 import { transitionRefs } from '../chart.ts';
 import { enqueueCallbackOf } from './functions.ts';
 
-/** A place where a machine's code decides what happens: a transition's guard, or the callback of an `enqueueActions()`. */
+/** A place where a machine's code decides what happens: a transition's guard, or an `enqueueActions()` callback. */
 export interface Decision {
   readonly machine: AnyStateMachine;
   /** The transition or state, or the name of the action. */

@@ -9,8 +9,8 @@ export interface MachineEvaluator {
 }
 
 /**
- * Returns evaluators for the guard conditions or the assignments that may receive an event of `type`, in document order. Without `type`, it
- * includes all events.
+ * Returns evaluators for the guard conditions or the assignments that may receive an event of `type`, in document
+ * order. Without `type`, it includes all events.
  */
 export function evaluatorsOn(
   machine: AnyStateMachine,

@@ -2,7 +2,9 @@ import type { AnyStateMachine } from 'xstate';
 
 /** A function in a machine that may read the event or the context. */
 export interface MachineFunction {
-  /** `assign` covers every function that computes a value for a built-in action: `assign`, `raise`, `sendTo` or `emit`. */
+  /**
+   * `assign` covers every function that computes a value for a built-in action: `assign`, `raise`, `sendTo` or `emit`.
+   */
   readonly role: 'guard' | 'assign' | 'action' | 'delay' | 'input' | 'output';
   readonly fn: (...args: never[]) => unknown;
   /** The context field to which the function's result is assigned. */
@@ -99,8 +101,8 @@ export const functionsOf = (machine: AnyStateMachine): readonly MachineFunction[
   new Collector(machine, () => {}).all(rootOf(machine));
 
 /**
- * Returns the functions that may receive an event of `type`: the guards and actions of its transitions, and others in the same macrostep,
- * such as entry actions and `always` transitions of the targets.
+ * Returns the functions that may receive an event of `type`: the guards and actions of its transitions, and others in
+ * the same macrostep, such as entry actions and `always` transitions of the targets.
  */
 export const functionsOn = (machine: AnyStateMachine, type: string): readonly MachineFunction[] =>
   new Collector(machine).on(rootOf(machine), type);
@@ -265,7 +267,7 @@ function conditionsOf(machine: AnyStateMachine, guard: unknown, params?: unknown
   return (guards ?? []).flatMap((each) => conditionsOf(machine, each));
 }
 
-/** Returns the function that computes the initial context from the input, or undefined if the context is a plain value. */
+/** The function that computes the initial context from the input, or undefined if the context is a plain value. */
 export function contextFactoryOf(
   machine: AnyStateMachine,
 ): ((args: { readonly input: unknown }) => unknown) | undefined {

@@ -10,7 +10,10 @@ export interface SeenMicrostep {
   readonly transitions: readonly object[];
 }
 
-/** The parts of XState's state nodes needed to select eventless transitions (5.33; checked by test/guard-replay.test.ts). */
+/**
+ * The parts of XState's state nodes needed to select eventless transitions (5.33;
+ * checked by test/guard-replay.test.ts).
+ */
 interface Node {
   readonly type: string;
   readonly parent?: Node;
@@ -34,8 +37,8 @@ const taps = new WeakMap<AnyStateMachine, GuardTap>();
 const NOTHING: Asked = { found: [], outcomes: [] };
 
 /**
- * Finds the guard outcomes in a live actor's steps, which XState does not report, by evaluating the guards again as `snapshot.can(event)`
- * does. If an impure guard selects different transitions the second time, nothing is reported.
+ * Finds the guard outcomes in a live actor's steps, which XState does not report, by evaluating the guards again as
+ * `snapshot.can(event)` does. If an impure guard selects different transitions the second time, nothing is reported.
  * It serves released programs, and explains the past refusals of entities. Traces use `GuardRecorder`.
  */
 export class GuardReplay {
@@ -55,8 +58,8 @@ export class GuardReplay {
   }
 
   /**
-   * Returns the guard outcomes of a microstep, plus the final `always` checks if it is the last. `before` is the snapshot before the
-   * macrostep.
+   * Returns the guard outcomes of a microstep, plus the final `always` checks if it is the last.
+   * `before` is the snapshot before the macrostep.
    */
   microstep(before: AnyMachineSnapshot, { event, snapshot, transitions }: SeenMicrostep): readonly GuardOutcome[] {
     // The initial step has no previous snapshot to evaluate guards on.

@@ -104,7 +104,8 @@ export type GuardOutcomeListener = (outcome: GuardOutcome) => void;
 export const MAX_OUTCOMES = 200;
 
 /**
- * Wraps a machine's guards for the duration of one step. An instrumented copy would not work, because snapshots are tied to their machine.
+ * Wraps a machine's guards for the duration of one step.
+ * An instrumented copy would not work, because snapshots are tied to their machine.
  */
 export class GuardTap {
   readonly #guards: readonly WrappedGuard[];

@@ -6,7 +6,10 @@ export type LogicKind = 'machine' | 'promise' | 'callback' | 'observable' | 'eve
 
 const kinds = new WeakMap<object, LogicKind>();
 
-/** Detects the kind of an actor's logic. XState does not label it, so this probes its `transition` function without running user code. */
+/**
+ * Detects the kind of an actor's logic.
+ * XState does not label it, so this probes its `transition` function without running user code.
+ */
 export function logicKindOf(logic: AnyActorLogic | undefined): LogicKind {
   if (logic === undefined) return 'other';
   const known = kinds.get(logic);

@@ -3,7 +3,10 @@ import type { AnyStateMachine } from 'xstate';
 /** A function that is a guard, or one condition of a composed guard. */
 export type GuardCondition = (args: unknown, params?: unknown) => unknown;
 
-/** Returns a guard whose conditions are replaced by `map`, in document order. Parts without a replacement keep their names. */
+/**
+ * Returns a guard whose conditions are replaced by `map`, in document order.
+ * Parts without a replacement keep their names.
+ */
 export function mapGuardConditions(
   machine: AnyStateMachine,
   guard: unknown,

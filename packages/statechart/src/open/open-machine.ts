@@ -11,16 +11,20 @@ import { StepExecution } from './run.ts';
 import type { StartingPoint } from './starting-point.ts';
 import { PureActorSystem } from './system.ts';
 
-/** An XState v5 machine with its children and timers, as a pure function. No actor starts, no custom action runs, and time is virtual. */
+/**
+ * An XState v5 machine with its children and timers, as a pure function.
+ * No actor starts, no custom action runs, and time is virtual.
+ */
 export interface PureMachine {
   readonly machine: AnyStateMachine;
   /**
    * As in XState, a child machine's error goes to its parent if the parent handles it.
    * @throws SynodError with the place in the chart: `GUARD_THREW`, `ACTION_THREW`, `CONTEXT_THREW`, `MACHINE_LOOPS`,
-   * `IMPLEMENTATION_MISSING` (a guard or a delay), `ACTOR_MISSING` (an event's target), `SYSTEM_ID_TAKEN`, `DELAY_INVALID`.
+   * `IMPLEMENTATION_MISSING` (a guard or a delay), `ACTOR_MISSING` (an event's target), `SYSTEM_ID_TAKEN`,
+   * `DELAY_INVALID`.
    */
   start(input: unknown, now?: number, from?: StartingPoint): PureStepResult;
-  /** Pure: equal arguments give equal results. @throws SynodError as `start`, `ACTOR_NOT_RUNNING` and `EVENT_INVALID`. */
+  /** Pure: equal inputs give equal results. @throws SynodError as `start`, `ACTOR_NOT_RUNNING` and `EVENT_INVALID`. */
   step(world: ActorTreeState, stimulus: PureStepInput): PureStepResult;
 }
 

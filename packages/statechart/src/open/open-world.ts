@@ -60,8 +60,8 @@ export interface ActorTreeState {
 export type IdCounters = ReadonlyMap<string, number>;
 
 /**
- * Whether a descendant actor is active and still listed by a running parent. Of two children with the same id, a parent lists only the
- * last.
+ * Whether a descendant actor is active and still listed by a running parent.
+ * Of two children with the same id, a parent lists only the last.
  */
 export function isRunning(actors: ActorTreeState['actors'], { ref, started, snapshot }: PureActorState): boolean {
   const above = parentOf(ref);
@@ -109,9 +109,15 @@ export interface WholeAppOptions {
   readonly id: string;
   /** Whether a removed actor's reference keeps its last snapshot, as in XState. */
   readonly keepsRemoved: boolean;
-  /** Receives each evaluation of a decision. It may run the decision's code again: events that are sent meanwhile are discarded. */
+  /**
+   * Receives each evaluation of a decision.
+   * It may run the decision's code again: events that are sent meanwhile are discarded.
+   */
   onDecision?(call: DecisionCall): void;
-  /** Receives each event that a machine processes, at least once. Undefined means that an error may have hidden a raised event. */
+  /**
+   * Receives each event that a machine processes, at least once.
+   * Undefined means that an error may have hidden a raised event.
+   */
   onEvent?(ref: PureActorRef, event: EventObject | undefined): void;
   /** Whether to run the custom action with this implementation and these arguments. */
   runsAction(implementation: (...args: never[]) => unknown, args?: readonly unknown[]): boolean;
@@ -133,7 +139,8 @@ export interface PureStepResult {
 }
 
 /**
- * The input of one step. Actors are identified by path. `nth` selects among all active actors with that path, listed or not.
+ * The input of one step. Actors are identified by path.
+ * `nth` selects among all active actors with that path, listed or not.
  * `fire` fires one timer without advancing time.
  */
 export type PureStepInput = {

@@ -31,8 +31,8 @@ interface Actions {
 type Callable = (...args: unknown[]) => unknown;
 
 /**
- * Makes a machine report its location before each action, invocation, output and context factory. This is slow, so it is enabled only after
- * an error. It modifies the machine, so pass a copy.
+ * Makes a machine report its location before each action, invocation, output and context factory.
+ * This is slow, so it is enabled only after an error. It modifies the machine, so pass a copy.
  */
 export function trackChartLocations(copy: AnyStateMachine, at: (place: ChartLocation) => void): void {
   const refOf = transitionRefs(copy);

@@ -48,8 +48,8 @@ export interface TransitionConfig {
 export type PartConfig = Readonly<Record<string, unknown>>;
 
 /**
- * Callbacks that transform a machine's config, in document order. To keep a part, omit the callback or return its argument. To drop a
- * transition or an invocation, return `undefined`.
+ * Callbacks that transform a machine's config, in document order.
+ * To keep a part, omit the callback or return its argument. To drop a transition or an invocation, return `undefined`.
  */
 export interface MachineTransform {
   /** Transforms a state before its parts. Use it for fields such as `initial`, `type` or a history state's `target`. */
@@ -67,8 +67,8 @@ export interface MachineTransform {
 }
 
 /**
- * Creates a machine from a transformed config, without changing the original. Functions, implementations and ids are preserved, including
- * generated actor ids. Throws XState's error if the new config is invalid.
+ * Creates a machine from a transformed config, without changing the original. Functions, implementations and ids are
+ * preserved, including generated actor ids. Throws XState's error if the new config is invalid.
  */
 export const rebuildMachine = (machine: AnyStateMachine, transform: MachineTransform): AnyStateMachine => {
   const config = new Rebuilding(machine.id, transform).state(machine.config as PartConfig, []);

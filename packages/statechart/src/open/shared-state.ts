@@ -18,7 +18,7 @@ export interface SharedStepState<TStep> extends ErrorLocation {
   scopeOf(ref: PureActorRef): AnyActorScope;
 }
 
-/** The root actor's reference. It is a class instance, so that code which traverses a context does not descend into it. */
+/** The root actor's reference. It is a class instance, so that code that walks a context does not descend into it. */
 class Root {}
 
 /** Creates the root actor's reference. `tellParent` gets the events that the machine sends to its parent. */

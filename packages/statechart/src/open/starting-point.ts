@@ -16,8 +16,9 @@ export interface StartingPoint {
 }
 
 /**
- * Returns an actor's first snapshot. If the starting point of its root includes the actor, the timers and invoked actors of the
- * active states start, and eventless transitions are taken. Entry actions do not run, because the context already has their results.
+ * Returns an actor's first snapshot. If the starting point of its root includes the actor, the timers and invoked
+ * actors of the active states start, and eventless transitions are taken.
+ * Entry actions do not run, because the context already has their results.
  */
 export function firstSnapshot(
   { machine, logic }: Pick<InstrumentedMachine, 'machine' | 'logic'>,

@@ -11,7 +11,10 @@ export function takeActorStep(step: ActorStep, find: (path: ActorPath | undefine
   else find(step.next).send({ type: 'xstate.observable.next', data: step.value });
 }
 
-/** Creates logic that replaces a promise, callback, observable or other actor. Steps give its results, and `told` gets all other events. */
+/**
+ * Creates logic that replaces a promise, callback, observable or other actor.
+ * Steps give its results, and `told` gets all other events.
+ */
 export const standInLogic = (original?: AnyActorLogic, told?: (event: EventObject) => void): AnyActorLogic => ({
   getInitialSnapshot(scope, input) {
     // For XState's built-in logic, this starts nothing.

@@ -4,7 +4,10 @@ import { withCaller } from '../sender.ts';
 /** Any event. The index signature lets event literals in tests have extra fields. */
 export type AnyEvent = EventObject | { readonly type: string; readonly [field: string]: unknown };
 
-/** Identifies an actor: the empty path is the machine under test, `pay` is its child with this id, and `pay/retry` is a child of `pay`. */
+/**
+ * Identifies an actor: the empty path is the machine under test, `pay` is its child with this id,
+ * and `pay/retry` is a child of `pay`.
+ */
 export type ActorPath = string;
 
 /** A step that one actor takes. Generated, saved and copied tests all use it. */
@@ -24,13 +27,19 @@ export type ActorStep =
 export const eventWithCaller = ({ send, by }: { readonly send: AnyEvent; readonly by?: unknown }): AnyEvent =>
   by === undefined ? send : withCaller(send, by);
 
-/** Advances time by this many milliseconds. Due timers fire in order. With `late`, the process is first suspended for that long. */
+/**
+ * Advances time by this many milliseconds. Due timers fire in order.
+ * With `late`, the process is first suspended for that long.
+ */
 export type WaitStep = { readonly wait: number; readonly late?: number };
 
 /** The timer that sends this event type fires, or ends while its node is down. */
 export type TimerStep = { readonly fire: string; readonly of?: ActorPath };
 
-/** Returns the step in which an actor gets an event. XState's internal events deliver the results of promises and observables. */
+/**
+ * Returns the step in which an actor gets an event.
+ * XState's internal events deliver the results of promises and observables.
+ */
 export function stepOfEvent(event: AnyEventObject, to: ActorPath): ActorStep {
   const { type, data } = event;
   if (type === 'xstate.promise.resolve' || type === 'xstate.observable.complete') return { done: to, output: data };

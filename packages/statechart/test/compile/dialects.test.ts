@@ -4,8 +4,8 @@ import { type AnyActorLogic, type AnyStateMachine, assign, createActor, createMa
 import { compileLogic } from '../../src/index.ts';
 import { createPureMachine, rebuildMachine, snapshotOf, withWildcardFallback } from '../../src/internal.ts';
 
-// Versions of XState 5 differ in these rules, so the installed one is the oracle. packages/cli/test/oldest-peers.test.ts runs this
-// folder with the oldest version.
+// Versions of XState 5 differ in these rules, so the installed one is the oracle.
+// packages/cli/test/oldest-peers.test.ts runs this folder with the oldest version.
 
 /** Sends events to an actor, and returns its last snapshot. */
 function played(logic: AnyActorLogic, types: readonly string[]) {

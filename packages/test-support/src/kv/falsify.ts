@@ -4,7 +4,7 @@ import { durableChanges } from '@synod/protocol/internal';
 import type { Storage } from '@synod/runtime';
 import { expect } from 'vitest';
 
-/** Changes the value of each put of `key` in the stored log of a stopped node. The node then starts with a diverged state. */
+/** Alters the value of each put of `key` in a stopped node's stored log. The node then starts with a diverged state. */
 export async function falsifyStoredValue(storage: Storage, node: string, actor: string, key: string): Promise<void> {
   await storage.open(node);
   try {

@@ -52,7 +52,7 @@ export interface WorldOptions {
   readonly print?: ((line: string) => void) | undefined;
 }
 
-/** Runs real systems in one process, on simulated sockets and disks, in virtual time. A seed always gives the same run. */
+/** Runs real systems in one process, on simulated sockets and disks, in virtual time. A seed determines the run. */
 export class SimulatedWorld {
   readonly time = createVirtualClock();
   readonly network: SimulatedNetwork;

@@ -25,7 +25,10 @@ export async function startTransport(name: string, transport: Transport): Promis
   return { ...record, name, transport };
 }
 
-/** Sends a node's first message until `check` passes. On a busy machine, the short `forgetMs` of the tests can end before the handshake. */
+/**
+ * Sends a node's first message until `check` passes.
+ * On a busy machine, the short `forgetMs` of the tests can end before the handshake.
+ */
 async function sendFirst(node: TransportNode, first: Envelope, check: () => void): Promise<void> {
   node.transport.send(first);
   await eventually(() => {

@@ -24,7 +24,10 @@ export type ElectTortureOptions = Pick<
   'minutes' | 'seconds' | 'faults' | 'nodes' | 'seed' | 'data' | 'json'
 >;
 
-/** Lets all nodes compete for one job under faults, and checks that no two ran it at the same time. Returns the exit code. */
+/**
+ * Lets all nodes compete for one job under faults, and checks that no two ran it at the same time.
+ * Returns the exit code.
+ */
 export async function runElectTorture(options: ElectTortureOptions, output: Output): Promise<number> {
   const { nodes, seed = randomInt(2 ** 31) } = options;
   const lengthMs = runSecondsOf(options) * 1_000;

@@ -48,7 +48,7 @@ const accountSetup = (version: number, now: () => number) =>
     },
   });
 
-/** The account's machine. Each version renames the state that invokes the promise. `now` only timestamps the journal. */
+/** The account's machine. Each version renames the state that invokes the promise. `now` only dates the journal. */
 export const accountMachine = (version: number, now: () => number) =>
   accountSetup(version, now).createMachine({
     id: 'account',

@@ -58,7 +58,7 @@ class DatabaseProxy {
 const countSteps = (server: PostgresServer): Promise<number> =>
   server.sql('SELECT count(*) FROM synod.entity_history').then(Number);
 
-/** A temporary PostgreSQL server, with a proxy for each instance. Its crashes, restarts and failovers run one at a time. */
+/** A temporary PostgreSQL server, with a proxy per instance. Its crashes, restarts and failovers run one at a time. */
 export class FaultyDatabase {
   failovers = 0;
   /** The number of failovers that have lost committed steps. */
@@ -67,7 +67,7 @@ export class FaultyDatabase {
   readonly #mode: StandbyMode | undefined;
   #primary: PostgresServer;
   #standby: PostgresServer | undefined;
-  /** The port to which the proxies connect. It changes only after a promotion, because a standby's reads may be stale. */
+  /** The port that the proxies use. It changes only after a promotion, because a standby's reads may be stale. */
   #port: number;
   #last: Promise<void> = Promise.resolve();
   #isCrashed = false;

@@ -13,7 +13,7 @@ interface FleetOptions {
   problem(text: string): void;
 }
 
-/** The instances of a run. Faults name slots such as `n1`; with PostgreSQL, each process in a slot has a new node name. */
+/** A run's instances. Faults name slots such as `n1`; with PostgreSQL, each process in a slot has a new node name. */
 export class InstanceFleet implements BasicFaultTarget {
   readonly database: FaultyDatabase | undefined;
   /** The machine version with which instances start. */

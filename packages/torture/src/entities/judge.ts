@@ -44,7 +44,7 @@ export type EntityCoverage = ReturnType<typeof nothingCovered>;
 
 type PaymentSteps = Record<AccountEntry['kind'], AccountEntry[]>;
 
-/** Timers run on the monotonic clock, and the journal uses the time of day. They may differ by this many milliseconds. */
+/** Timers run on the monotonic clock, and the journal on the time of day. They may differ by this many milliseconds. */
 const CLOCK_TOLERANCE_MS = 10;
 
 /** Compares the responses that the clients got with the journals of all accounts. */

@@ -5,7 +5,10 @@ import type { PayEvent } from './account.ts';
 import type { AccountContext } from './journal.ts';
 import type { AccountRecord } from './stored-history.ts';
 
-/** The options of `entities`. The times are short, so that faults outlast leases and requests, and accounts often leave memory. */
+/**
+ * The options of `entities`.
+ * The times are short, so that faults outlast leases and requests, and accounts often leave memory.
+ */
 export const ACCOUNT_OPTIONS = {
   name: 'account',
   shards: 32,

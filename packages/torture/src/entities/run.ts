@@ -26,7 +26,10 @@ export interface EntityTortureOptions
   readonly asyncStandby?: boolean;
 }
 
-/** The gap between the starts of two faults, in milliseconds. A failover waits for a lease, so shorter gaps would let little work through. */
+/**
+ * The gap between the starts of two faults, in milliseconds.
+ * A failover waits for a lease, so shorter gaps would let little work through.
+ */
 const GAP_MS = [1_000, 10_000] as const;
 
 const NO_HISTORY: EntityHistory = { payments: [], accounts: [], version: 1, parked: [], stuck: [] };

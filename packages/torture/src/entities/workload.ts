@@ -79,7 +79,7 @@ export class PaymentWorkload {
   largestBytes = 0;
   readonly #fleet: InstanceFleet;
   readonly #problem: (text: string) => void;
-  /** Whether failovers may lose commits. All payments then have keys, and the journals come from the stored histories. */
+  /** Whether failovers may lose commits. All payments then have keys, and the journals come from stored histories. */
   readonly #isLossy: boolean;
   readonly #draw: SeededRandom;
   readonly #routes: SeededRandom;
@@ -132,7 +132,10 @@ export class PaymentWorkload {
     await Promise.all(inFlight);
   }
 
-  /** Returns the history to judge. If failovers may lose commits, it must be correct before and after all payments are repeated. */
+  /**
+   * Returns the history to judge.
+   * If failovers may lose commits, it must be correct before and after all payments are repeated.
+   */
   async finish(): Promise<EntityHistory | undefined> {
     const history = await this.#settle();
     if (!this.#isLossy || !history || judgeEntities(history).problems.length > 0) return history;
@@ -171,7 +174,8 @@ export class PaymentWorkload {
       const { version } = this.#fleet;
       return accounts && { payments: this.payments, accounts, version, parked, stuck, isLossy: this.#isLossy };
     };
-    // The reads are not atomic, and a message may still be in transit. Journals only grow, so reading again hides no violation.
+    // The reads are not atomic, and a message may still be in transit.
+    // Journals only grow, so reading again hides no violation.
     return poll(read, (history) => !history || judgeEntities(history).problems.length === 0);
   }
 

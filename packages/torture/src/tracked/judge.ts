@@ -77,7 +77,7 @@ export const coverageGaps = ({ watchedChanges, pages, backups, leases }: Tracked
     .filter(([, number]) => number === 0)
     .map(([kind]) => `No ${kind} was judged; give the run more time.`);
 
-/** Leases require clocks that run at the same speed, so a lease is valid only until the first clock fault in its lifetime. */
+/** Leases require clocks of equal speed, so a lease is valid only until the first clock fault in its lifetime. */
 function leasesUnderSkew(history: TortureHistory): TrackedLease[] {
   const { healedAt = Infinity } = history.header;
   const spansOf = (wanted: string) =>

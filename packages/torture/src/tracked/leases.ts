@@ -8,7 +8,8 @@ const POLL_MS = 250;
 
 /**
  * Grants a lease, attaches two keys, and keeps the lease alive for a while. Then revokes it or lets it expire.
- * No other current lease may have the same `ttlMs`: a failed grant returns no id, so its lease is recognised by the time to live.
+ * No other current lease may have the same `ttlMs`: a failed grant returns no id, so its lease is recognised by the
+ * time to live.
  */
 export async function holdLease(client: TrackedClient, ttlMs: number, ending: 'revoke' | 'expire'): Promise<void> {
   const { now, records } = client.context;

@@ -8,7 +8,10 @@ export interface LoopbackProxy {
   close(): void;
 }
 
-/** Starts a reverse proxy for the node at `upstream()`. Like a load balancer, it answers 502 with an HTML page while the node is down. */
+/**
+ * Starts a reverse proxy for the node at `upstream()`.
+ * Like a load balancer, it answers 502 with an HTML page while the node is down.
+ */
 export async function startProxy(upstream: () => string | undefined): Promise<LoopbackProxy> {
   const agent = new Agent({ keepAlive: true });
   const server = createServer((incoming, outgoing) => {

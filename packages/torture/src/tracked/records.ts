@@ -1,7 +1,7 @@
 import * as v from 'valibot';
 
-// History records about the tracked keys. Two rules let a key and a value identify a change: no value is put twice on a key, and a key
-// that is deleted is put only once.
+// History records about the tracked keys. Two rules let a key and a value identify a change: no value is put twice on a
+// key, and a key that is deleted is put only once.
 
 export const timeSchema = v.pipe(v.number(), v.minValue(0));
 export const countSchema = v.pipe(v.number(), v.safeInteger(), v.minValue(0));

@@ -63,7 +63,7 @@ export class SnapshotJudge {
     return undefined;
   }
 
-  /** Finds the earliest moment that the present and absent keys allow, and checks that no entry was outdated by then. */
+  /** Finds the first moment that the present and absent keys allow, and checks that no entry was outdated by then. */
   #momentProblem(snapshot: TrackedSnapshot, shown: Shown): string | undefined {
     let moment = snapshot.invokedAt;
     let reason = 'it was requested later';

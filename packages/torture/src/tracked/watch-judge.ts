@@ -3,7 +3,7 @@ import { type HistoryRecordOf, recordsOfType, type TortureHistory } from '../his
 import { type ChangeIndex, describeChange, type TrackedChange } from './change-index.ts';
 import { formatSeconds, matchesFilter, type WatchRecord } from './records.ts';
 
-/** Longest allowed delay of a change while a majority is up. It exceeds the 45 s after which a client leaves a silent node. */
+/** Longest delay of a change while a majority is up. It exceeds the 45 s after which a client leaves a silent node. */
 export const MAX_WATCH_DELAY_MS = 60_000;
 
 /** Whether a change comes before or after the start of a watch; undefined if the history allows both. */
@@ -127,6 +127,9 @@ export class WatchJudge {
   }
 }
 
-/** Whether `a` is certainly before `b` in the log of their shard. Times prove nothing for a put, which may be a late part of a transaction. */
+/**
+ * Whether `a` is certainly before `b` in the log of their shard.
+ * Times prove nothing for a put, which may be a late part of a transaction.
+ */
 const precedes = (a: TrackedChange, b: TrackedChange): boolean =>
   a.revision === undefined ? a.value === null && a.latest < b.earliest : a.revision < Number(b.revision);

@@ -37,7 +37,7 @@ export class Watcher {
     }
   }
 
-  /** Whether the current watch has delivered a value of the client `writer` for each of the keys that match its filter. */
+  /** Whether the current watch has delivered a value of the client `writer` for each key that matches its filter. */
   hasSeen(writer: string, keys: readonly string[]): boolean {
     const hasKey = (wanted: string) =>
       this.#watch?.changes.findLast(([key, value]) => key === wanted && value?.startsWith(`${writer}.`));

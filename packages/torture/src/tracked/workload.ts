@@ -80,7 +80,7 @@ export class TrackedWorkload {
     ]);
   }
 
-  /** Call this on the healed cluster. Writes to every shard until all watches have caught up, then reads the final state. */
+  /** Call on the healed cluster. Writes to every shard until all watches have caught up, then reads the final state. */
   async finish(): Promise<void> {
     const { shards, now, problem } = this.#options;
     const client = this.#client('final', 1);
@@ -99,7 +99,7 @@ export class TrackedWorkload {
     await this.#requireSuccess('backup', () => this.#backUp(client, TRACKED_PREFIX));
   }
 
-  /** On a busy computer, even a healed cluster can miss the default timeouts, so the request is repeated for a minute. */
+  /** On a busy computer, even a healed cluster can miss the default timeouts, so the request repeats for a minute. */
   async #requireSuccess(request: string, attempt: () => Promise<unknown>): Promise<void> {
     const { now, problem } = this.#options;
     for (const deadline = now() + 60_000; now() < deadline; await setTimeout(250)) if (await attempt()) return;

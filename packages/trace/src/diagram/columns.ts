@@ -31,8 +31,8 @@ export interface ColumnOptions {
 }
 
 /**
- * Assigns actors to columns. Text goes inside the columns if they are wide enough, and otherwise beside them. If even narrow columns
- * do not fit, the remaining actors share the last one.
+ * Assigns actors to columns. Text goes inside the columns if they are wide enough, and otherwise beside them.
+ * If even narrow columns do not fit, the remaining actors share the last one.
  */
 export function columnsOf(actors: readonly string[], { width, margin, by }: ColumnOptions): DiagramColumns {
   const keyOf = (actor: string) => (by === 'node' ? nodeOf(actor as `${string}@${string}`) : actor);

@@ -17,10 +17,12 @@ export interface SpaceTimeOptions extends RowOptions, VisibleRowsOptions {
 }
 
 /**
- * Draws a trace as a space-time diagram in text (Lamport, *Time, Clocks, and the Ordering of Events in a Distributed System*, 1978, figure 1).
- * Each actor has a column, and time runs down. A message is an arrow from its sender to its receiver at the time of receipt.
- * Symbols: `○` a message is sent, and `#n` marks where it arrives; `✗` it is lost; `▷` a request; `◷` a timer fires; `◆` a new state;
- * `·` a change within a state; `»` an emitted event; `✖` a crash; `↻` a restart.
+ * Draws a trace as a space-time diagram in text (Lamport, *Time, Clocks, and the Ordering of Events in a Distributed
+ * System*, 1978, figure 1).
+ * Each actor has a column, and time runs down.
+ * A message is an arrow from its sender to its receiver at the time of receipt.
+ * Symbols: `○` a message is sent, and `#n` marks where it arrives; `✗` it is lost; `▷` a request; `◷` a timer fires;
+ * `◆` a new state; `·` a change within a state; `»` an emitted event; `✖` a crash; `↻` a restart.
  * @throws SynodError `DIAGRAM_WIDTH` when the width is below 40.
  */
 export function spaceTime(trace: readonly (TraceRecord | TraceHeader)[], options: SpaceTimeOptions = {}): string {

@@ -21,7 +21,7 @@ export class Coordinator extends Part {
     this.start().deliver({ type: 'coordinator.commit' });
   }
 
-  /** Different quorums could split the decision, so a participant whose node was rolled back to 0.4.0 cannot vote yes. */
+  /** Different quorums could split the decision, so a participant on a node rolled back to 0.4.0 cannot vote yes. */
   override receive(item: ChartItem): void {
     if (item.message.vote === 'yes' && this.row.header.votesByNode && !item.votesByNode) {
       this.giveUp(`${item.from} runs an earlier release of Synod than before.`);
@@ -55,7 +55,7 @@ export class Coordinator extends Part {
     for (const each of header.participants) this.deliver({ type: 'DecisionRequest' }, each);
   }
 
-  /** `resolve` finishes a coordinator without the missing acknowledgements. Forgetting still needs everybody's consent. */
+  /** `resolve` finishes a coordinator despite missing acknowledgements. Forgetting still needs everyone's consent. */
   protected override replay(): void {
     if (this.state === 'committing') for (const each of this.awaited()) this.deliver({ type: 'Ack' }, each);
   }
@@ -73,7 +73,8 @@ export class Coordinator extends Part {
   }
 
   protected override itemFor(to: Address, message: Message): ChartItem {
-    // After its end record, the chart answers as if it had no record. That would mislead a participant restored from a backup.
+    // After its end record, the chart answers as if it had no record.
+    // That would mislead a participant restored from a backup.
     const isMisleading = message.type === 'Abort' && this.row.decision === 'commit';
     const item = super.itemFor(to, isMisleading ? { type: 'Commit' } : message);
     if (this.#operations && message.type === this.charts.request) item.operation = this.#operations.get(to);

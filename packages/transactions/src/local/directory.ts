@@ -15,7 +15,10 @@ export function sendProfile({ endpoint, store, settings }: HostContext, node: st
   });
 }
 
-/** The storage and the resources of each node that this one has used. A node corrects an outdated entry when it sees its effect. */
+/**
+ * The storage and the resources of each node that this one has used.
+ * A node corrects an outdated entry when it sees its effect.
+ */
 export class Directory {
   readonly #host: HostContext;
   readonly #profiles = new Map<string, Profile>();
@@ -47,7 +50,10 @@ export class Directory {
     for (const done of this.#waiting.get(node) ?? []) done();
   }
 
-  /** Asks a node for its profile, and waits up to `prepareTimeoutMs`. Without an answer, it drops the earlier profile, which may be outdated. */
+  /**
+   * Asks a node for its profile, and waits up to `prepareTimeoutMs`.
+   * Without an answer, it drops the earlier profile, which may be outdated.
+   */
   async refresh(node: string): Promise<void> {
     const { endpoint, scheduler, settings } = this.#host;
     if (node === this.#host.node) return;

@@ -45,7 +45,8 @@ export class Write {
 }
 
 /**
- * A table whose changes are readable at once, and become durable in order. The changes of one synchronous run are atomic.
+ * A table whose changes are readable at once, and become durable in order.
+ * The changes of one synchronous run are atomic.
  * A failed write is repeated, so a broken disk only looks slow to the charts.
  */
 export class Journal {

@@ -30,7 +30,8 @@ export interface PartOwner {
 }
 
 /**
- * One process of one transaction. It steps a chart, stores its record, and sends its messages to other nodes once that is durable.
+ * One process of one transaction.
+ * It steps a chart, stores its record, and sends its messages to other nodes once that is durable.
  * Only an open part has timers. Any other exists just long enough to answer a message.
  */
 export abstract class Part {

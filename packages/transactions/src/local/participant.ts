@@ -6,7 +6,7 @@ import type { Decision } from '../types.ts';
 import { Part } from './part.ts';
 import { provenDecision } from './store.ts';
 
-/** The part that calls a resource: `prepare` once its intent is durable, and `commit` or `abort` once the decision is. */
+/** Calls a resource: `prepare` once its intent is durable, and `commit` or `abort` once the decision is. */
 export class Participant extends Part {
   override receive(item: ChartItem): void {
     const { row } = this;
@@ -76,7 +76,7 @@ export class Participant extends Part {
     this.operation = operation && new Operation(this.host, id, actorOf(self), operation);
   }
 
-  /** Returns the reason why the resource must not prepare. If there is none, the key is now bound to this transaction. */
+  /** Returns why the resource must not prepare. If there is none, the key is now bound to this transaction. */
   #obstacle(): string | undefined {
     const { row, host } = this;
     if (this.owner.isClosing) return 'shut down.';

@@ -44,7 +44,10 @@ export class Parts implements PartOwner, Records {
     return local.flatMap((self) => this.rowOf({ id, self }) ?? []);
   }
 
-  /** A participant refuses ids below one that it has erased. So a coordinator's record stays while an earlier one still asks for votes. */
+  /**
+   * A participant refuses ids below one that it has erased.
+   * So a coordinator's record stays while an earlier one still asks for votes.
+   */
   mustKeep({ self, header, since }: Row): boolean {
     if (self !== header.coordinator) return false;
     for (const { isCoordinator, isUncertain, row } of this.open.values())
@@ -152,7 +155,8 @@ export class Parts implements PartOwner, Records {
   #mayPresume({ id, from, to, message: { type } }: ChartItem, header: Header): boolean {
     const { store } = this.#host;
     if (to === header.coordinator) return type === 'FinishedRequest' || store.hasIssued(id);
-    // This coordinator has aborted, has all acknowledgements, or was told by `resolve` that the earlier storage is lost.
+    // This coordinator has aborted, has all acknowledgements, or was told by `resolve` that the earlier storage is
+    // lost.
     if (type === 'FinishedRequest' && header.protocol === 'two-phase' && from === header.coordinator) return true;
     const storage = storageOf(id, header, to);
     return storage === store.identity || storage === '' || type === 'Abort';

@@ -79,7 +79,10 @@ export class Run {
     this.#check();
   }
 
-  /** An inquiry binds the key, which would abort an earlier call that has reached only the first participant. So that one is asked first. */
+  /**
+   * An inquiry binds the key, which would abort an earlier call that has reached only the first participant.
+   * So that one is asked first.
+   */
   #sparesOthers({ header: { ordered, key, participants }, decision }: Row): boolean {
     if (!ordered || key === undefined || decision === 'commit') return false;
     const first = this.#reports.get(participants[0] as Address);
@@ -127,7 +130,8 @@ export class Run {
     if (row.decision === 'commit' || row.header.key === undefined) return row;
     const reports = row.header.participants.flatMap((each) => this.#reports.get(each) ?? []);
     const others = reports.filter(({ first }) => first !== row.id);
-    // A commit of this transaction counts too: a coordinator that was restored from a backup may have presumed its abort.
+    // A commit of this transaction counts too: a coordinator that was restored from a backup may have presumed its
+    // abort.
     const other = reports.find(({ decision }) => decision === 'commit') ?? others.find(({ decision }) => decision);
     if (other) return { ...other, id: other.first };
     return others.length === 0 && reports.length > 0 ? row : undefined;

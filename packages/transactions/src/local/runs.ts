@@ -65,7 +65,10 @@ export class Runs {
     }
   }
 
-  /** Repeats the decision of a resumed coordinator until its participants report. Like a call of `run`, this delays a shutdown. */
+  /**
+   * Repeats the decision of a resumed coordinator until its participants report.
+   * Like a call of `run`, this delays a shutdown.
+   */
   follow({ id, header }: Row): void {
     const run = new Run(this.#host, id, header.prepareTimeoutMs);
     this.#all.add(run);

@@ -18,7 +18,10 @@ import type { Journal } from './journal.ts';
 
 export const TABLE = '#transactions';
 
-/** The table has format 2 while a part is open that 0.4.0 would finish with the wrong quorums. That release then refuses it. */
+/**
+ * The table has format 2 while a part is open that 0.4.0 would finish with the wrong quorums.
+ * That release then refuses it.
+ */
 const FORMAT = 2;
 const FORMAT_OF_0_4 = 1;
 const TIME_DIGITS = 16;
@@ -45,7 +48,10 @@ export interface Row extends PartName {
 
 export const nameOf = ({ id, self }: PartName): string => `${id}/${actorOf(self)}`;
 
-/** A process without a record presumes abort, even of a commit that it has erased. So an abort counts only if it reached a resource, or was imposed. */
+/**
+ * A process without a record presumes abort, even of a commit that it has erased.
+ * So an abort counts only if it reached a resource, or was imposed.
+ */
 export const provenDecision = ({ decision, operation, isImposed }: Row): Decision | undefined =>
   decision === 'commit' || operation || isImposed ? decision : undefined;
 

@@ -8,7 +8,10 @@ interface Waiting<Request, Answer> {
   reject(error: unknown): void;
 }
 
-/** Joins the requests that arrive while a batch runs into the next one. `send` returns a function that finds a request's answer. */
+/**
+ * Joins the requests that arrive while a batch runs into the next one.
+ * `send` returns a function that finds a request's answer.
+ */
 export function batching<Request, Answer>(
   send: (requests: Request[]) => Promise<(request: Request) => Answer>,
 ): (request: Request, bytes?: number) => Promise<Answer> {

@@ -25,8 +25,8 @@ const ENDED = 'synod_transaction_ended';
 const GRACE = 1.25;
 
 /**
- * COMMIT PREPARED runs outside a transaction, so no local setting can turn its warnings on. An empty record after it in the
- * log waits for the standby again, with warnings.
+ * COMMIT PREPARED runs outside a transaction, so no local setting can turn its warnings on.
+ * An empty record after it in the log waits for the standby again, with warnings.
  */
 const CONFIRM = `SELECT to_json(pg_logical_emit_message(true, 'synod', '')) WHERE ${HIDES_WARNINGS}`;
 
@@ -45,7 +45,10 @@ async function firstValue(client: PostgresClient, text: string): Promise<string>
   return (rows as string[][])[0]?.[0] ?? '';
 }
 
-/** Ends the waits of one `prepare` when its signal fires. They share a listener, because Node adds and removes listeners slowly. */
+/**
+ * Ends the waits of one `prepare` when its signal fires.
+ * They share a listener, because Node adds and removes listeners slowly.
+ */
 class Interruption {
   readonly #signal: AbortSignal;
   #reject: ((reason: unknown) => void) | undefined;
@@ -74,7 +77,10 @@ class Interruption {
 export class Branch {
   readonly #database: Database;
   readonly #gid: string;
-  /** The `application_name` of the session until it has prepared. Unlike an advisory lock, it lets `work` choose the isolation level. */
+  /**
+   * The `application_name` of the session until it has prepared.
+   * Unlike an advisory lock, it lets `work` choose the isolation level.
+   */
   readonly #mark: string;
   /** PostgreSQL's number of the transaction, once PREPARE has succeeded. */
   #xid: string | undefined;

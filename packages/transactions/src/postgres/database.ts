@@ -27,11 +27,11 @@ export interface Database {
   /** Lets all later queries wait this long for a connection. */
   allowConnecting(timeoutMs: number): void;
   /**
-   * Runs statements as one durable READ COMMITTED transaction, even while the pool is full. It takes one round trip, so a
-   * paused client holds no locks. It waits for the standby only if it writes.
+   * Runs statements as one durable READ COMMITTED transaction, even while the pool is full.
+   * It takes one round trip, so a paused client holds no locks. It waits for the standby only if it writes.
    */
   transact<Row>(statements: string): Promise<Row[]>;
-  /** Ends the sessions that match a condition on `pg_stat_activity`. A session outlives its connection while it waits. */
+  /** Ends sessions that match a condition on `pg_stat_activity`. A session outlives its connection while it waits. */
   endSessions(condition: string): Promise<void>;
 }
 

@@ -155,7 +155,8 @@ interface PostgresDecisionsOptions {
 }
 
 /**
- * Keeps decisions and keys in a PostgreSQL database, for the option `decisions` of `transactions`. It never ends the pool.
+ * Keeps decisions and keys in a PostgreSQL database, for the option `decisions` of `transactions`.
+ * It never ends the pool.
  * @throws SynodError `POSTGRES_INVALID`
  */
 export function postgresDecisions(pool: PostgresPool, options: PostgresDecisionsOptions = {}): Decisions {

@@ -5,7 +5,7 @@ import type { PostgresPool, PostgresQuery } from '@synod/runtime/internal/postgr
 const LOOK_MS = 50;
 const NEXT_LOOK_MS = 5;
 
-/** A waiter is displaced once one holder has blocked for this many milliseconds. A hot row changes its holder sooner. */
+/** A waiter is displaced once one holder has blocked this many milliseconds. A hot row changes its holder sooner. */
 const PATIENCE_MS = 200;
 
 /** The patience with a waiter that has received rows, since its work starts again if they change. */
@@ -15,7 +15,8 @@ const READER_PATIENCE_MS = 1_000;
 const TURN = 'turn';
 
 /**
- * Returns the claim that blocks each session, and which of `claims` still exist. A claim names a lock and its transaction.
+ * Returns the claim that blocks each session, and which of `claims` still exist.
+ * A claim names a lock and its transaction.
  * A session that queues for a row waits for the same claim as the first in that queue.
  */
 const locksSql = (claims: string[]): string => `SET LOCAL ROLE NONE;

@@ -28,7 +28,7 @@ const prefixOf = ({ owner }: ResourceCall): string => `synod:${owner}:`;
 const LIST_PREPARED = `SELECT json_build_object('owner', part[1], 'id', part[2], 'ageMs', round(1000 * extract(epoch FROM now() - prepared)))
   FROM pg_prepared_xacts, regexp_matches(gid, '^synod:([^:]+):(.*)$') part WHERE database = current_database() ORDER BY prepared`;
 
-/** Returns the operation, and then copies of its first value, because `work` may change it before it is called again. */
+/** Returns the operation, then copies of its first value, because `work` may change it before it is called again. */
 function unchanged<Operation>(operation: Operation): () => Operation {
   try {
     const bytes = packOperation('', operation);
@@ -46,7 +46,8 @@ const NOTHING_HELD = { async commit() {}, async abort() {} };
 
 /**
  * A resource that runs `work` in a PostgreSQL transaction, and holds it with `PREPARE TRANSACTION`. `work` refuses by
- * returning `false` or by throwing. While the pool is full, the resource opens up to four more connections. It never ends the pool.
+ * returning `false` or by throwing. While the pool is full, the resource opens up to four more connections.
+ * It never ends the pool.
  * @throws SynodError `POSTGRES_INVALID`
  */
 export function postgresResource<Operation = unknown, Client = QueryClient>(

@@ -19,8 +19,9 @@ interface Outcome {
 }
 
 /**
- * The transaction in which `work` runs. If `LockWaits` displaces it, it rolls back and returns its connection. When the lock is
- * free, it repeats its queries on another connection. It continues only if they have the results that `work` has seen.
+ * The transaction in which `work` runs. If `LockWaits` displaces it, it rolls back and returns its connection. When the
+ * lock is free, it repeats its queries on another connection. It continues only if they have the results that `work`
+ * has seen.
  */
 export class WorkSession {
   readonly #database: Database;
@@ -35,7 +36,7 @@ export class WorkSession {
   #isConnected = false;
   /** Once it is set, all further queries fail. */
   #failure: unknown;
-  /** The current connection, or the last one while the transaction is displaced. It is missing until `begin` has got one. */
+  /** The current connection, or the last one while the transaction is displaced. Missing until `begin` has got one. */
   client!: PostgresClient & { connection?: EventEmitter; getTransactionStatus?(): unknown };
   isRepeatable = true;
   hasStaleResults = false;
@@ -49,7 +50,10 @@ export class WorkSession {
     this.#call = call;
   }
 
-  /** Whether `work` has ended the transaction. Older versions of `pg` cannot tell. The server's check before PREPARE then notices it. */
+  /**
+   * Whether `work` has ended the transaction. Older versions of `pg` cannot tell.
+   * The server's check before PREPARE then notices it.
+   */
   get hasEnded(): boolean {
     return !this.#isDisplaced && this.client.getTransactionStatus?.() === 'I';
   }

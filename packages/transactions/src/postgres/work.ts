@@ -18,7 +18,7 @@ const LASTING = /advisory_(un)?lock|dblink|^\s*prepare\b/i;
 /** Work that uses one of these members depends on its connection. */
 const BOUND = new Set<unknown>(['on', 'once', 'addListener', 'connection', 'processID', 'setTypeParser']);
 
-/** A proxy, because V8 slows down all code that uses an object once it is a prototype. Assignments change only the view. */
+/** A proxy, because V8 slows down all uses of an object once it is a prototype. Assignments change only the view. */
 const viewOf = (session: WorkSession, own: object): object =>
   new Proxy(session.client, {
     get(_, name) {

@@ -10,7 +10,10 @@ export interface SharedContext extends NodeContext {
   readonly identity: string;
 }
 
-/** The time after which other instances take a silent one's transaction. Those that wait for its locks can then still commit. */
+/**
+ * The time after which other instances take a silent one's transaction.
+ * Those that wait for its locks can then still commit.
+ */
 export const leaseMsOf = ({ settings }: NodeContext): number =>
   Math.min(Math.max(settings.prepareTimeoutMs / 2, 500), 10_000);
 

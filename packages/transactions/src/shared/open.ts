@@ -50,7 +50,7 @@ export class OpenTransactions implements Records {
       for (const { resource } of pending.values()) yield { id, resource };
   }
 
-  /** An unfinished record is left to its lease. Without an answer from the store, the transaction counts as an orphan. */
+  /** An unfinished record is left to its lease. If the store does not answer, the transaction counts as an orphan. */
   async finish(held: Held): Promise<boolean> {
     const { resources } = this.#host;
     const record = await this.find(held.id).catch(() => undefined);
@@ -71,7 +71,10 @@ export class OpenTransactions implements Records {
     for (;;) await Promise.allSettled([work(), this.#host.scheduler.sleep(leaseMsOf(this.#host) / TICKS)]);
   }
 
-  /** An instance that cannot apply a decision lets the lease end, so that others try too. They would take a lost transaction for committed. */
+  /**
+   * An instance that cannot apply a decision lets the lease end, so that others try too.
+   * They would take a lost transaction for committed.
+   */
   async #renew({ id, since, pending, decidedAt }: SharedTransaction): Promise<void> {
     const { runtime, settings } = this.#host;
     const leaseMs = leaseMsOf(this.#host);

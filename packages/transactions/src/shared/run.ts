@@ -85,7 +85,10 @@ export class SharedRun {
     if (open.isClosing) transaction.giveUp(`The coordinator ${this.#host.node} shut down.`);
   }
 
-  /** Repeats the write until the call ends. Even a failure without effect says nothing about an earlier call with the key. */
+  /**
+   * Repeats the write until the call ends.
+   * Even a failure without effect says nothing about an earlier call with the key.
+   */
   async #store(record: NewRecord): Promise<StoredRecord | undefined> {
     for (let failures = 0; !this.#isSettled; failures++) {
       try {

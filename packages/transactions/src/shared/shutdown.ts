@@ -29,7 +29,10 @@ class StillPrepared {
   }
 }
 
-/** Finishes this instance's transactions. It may be the last instance, so it also waits until it can take over those of a dead one. */
+/**
+ * Finishes this instance's transactions.
+ * It may be the last instance, so it also waits until it can take over those of a dead one.
+ */
 export async function shutDown(
   host: SharedContext,
   open: OpenTransactions,

@@ -153,7 +153,10 @@ export class SharedTransaction {
     }
   }
 
-  /** Stores the coordinator's decision, and sets its timer for votes. No message is lost, so the other timers are not needed. */
+  /**
+   * Stores the coordinator's decision, and sets its timer for votes.
+   * No message is lost, so the other timers are not needed.
+   */
   #coordinate({ snapshot: { value, context }, timers }: HostStep): void {
     const { scheduler, runtime } = this.#host;
     for (const timer of timers) {

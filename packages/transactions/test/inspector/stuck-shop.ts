@@ -50,7 +50,10 @@ export async function openShop(protocol: 'two-phase' | 'three-phase') {
     nodes,
     time,
     order,
-    /** Kills the coordinator of `count` transactions, and enough nodes to block them. The time of day then jumps by an hour. */
+    /**
+     * Kills the coordinator of `count` transactions, and enough nodes to block them.
+     * The time of day then jumps by an hour.
+     */
     async block(count: number) {
       const outcomes = Promise.allSettled(Array.from({ length: count }, () => order('shop')));
       await time.advance(50);

@@ -40,7 +40,8 @@ export const TYPE_PARSERS = {
 const PLACEHOLDER = /\{([^{}]+?)(?::(string|number|boolean|json))?(\?)?\}/gu;
 
 /**
- * Replaces the placeholders in a template by the values of a line, and appends each to `found`. Fields without a value are left out.
+ * Replaces the placeholders in a template by the values of a line, and appends each to `found`.
+ * Fields without a value are left out.
  * @throws SynodError `MAPPING_INVALID` for a value that is not of the placeholder's type.
  */
 export function fillTemplate(template: unknown, facts: LineValues, found: Placeholder[], place = ''): unknown {

@@ -9,7 +9,10 @@ export interface TransportGuarantees {
   readonly fifo?: boolean;
   /** Each message arrives at most once. Default true. */
   readonly once?: boolean;
-  /** Messages are sent as soon as the changes on which they depend are durable. Default true. A simulated pause delays them. */
+  /**
+   * Messages are sent as soon as the changes on which they depend are durable. Default true.
+   * A simulated pause delays them.
+   */
   readonly prompt?: boolean;
   /** Nodes receive the same object that was sent, as in a simulator. Default false: messages are serialised. */
   readonly byReference?: boolean;

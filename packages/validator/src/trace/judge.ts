@@ -15,9 +15,11 @@ export interface JudgeOptions extends Omit<ValidatorOptions, 'header' | 'limits'
 const EVERY = 2_000;
 
 /**
- * Validates the traces of one run, either one for each node or one for all nodes, up to the first record that does not match. Memory is bounded.
- * @throws SynodError `TRACE_INCOMPLETE` when the traces were recorded with different settings; `NOTHING_JUDGED` when they contain no actor with
- * one of the machines, or hide the secrets of all. Also throws errors from reading the traces.
+ * Validates the traces of one run, either one for each node or one for all nodes, up to the first record that does not
+ * match. Memory is bounded.
+ * @throws SynodError `TRACE_INCOMPLETE` when the traces were recorded with different settings; `NOTHING_JUDGED` when
+ * they contain no actor with one of the machines, or hide the secrets of all. Also throws errors from reading the
+ * traces.
  */
 export async function judgeTraces(
   traces: readonly TraceReader[],

@@ -24,8 +24,8 @@ export interface TraceReader {
 
 /**
  * Opens a trace.
- * @throws SynodError `TRACE_INVALID` when the trace does not begin with a header; `TRACE_VERSION`; `TRACE_INCOMPLETE` when it was shortened
- * for a viewer. Reading records can throw `TRACE_INVALID`, with the line number.
+ * @throws SynodError `TRACE_INVALID` when the trace does not begin with a header; `TRACE_VERSION`; `TRACE_INCOMPLETE`
+ * when it was shortened for a viewer. Reading records can throw `TRACE_INVALID`, with the line number.
  */
 export async function openTrace({ name, lines }: TraceInput): Promise<TraceReader> {
   const iterator =
@@ -112,8 +112,9 @@ interface Head {
 }
 
 /**
- * Merges the records of several traces, such that causes precede effects: earlier events have a smaller sum of their vector clock. The order
- * within each file stays. Only one record per trace is in memory. `onEnd` is called with the nodes of each trace that has ended.
+ * Merges the records of several traces, such that causes precede effects: earlier events have a smaller sum of their
+ * vector clock. The order within each file stays. Only one record per trace is in memory.
+ * `onEnd` is called with the nodes of each trace that has ended.
  */
 export async function* mergeTraces(
   traces: readonly AsyncGenerator<NumberedRecord>[],
@@ -139,7 +140,10 @@ export async function* mergeTraces(
   }
 }
 
-/** The head with the smallest sum, or a cause of it: a clock that omits nodes that are gone can have a smaller sum than its cause. */
+/**
+ * The head with the smallest sum, or a cause of it: a clock that omits nodes that are gone can have a smaller sum than
+ * its cause.
+ */
 function earliest(heads: readonly Head[]): Head {
   let first = heads.reduce((least, head) => (head.sum < least.sum ? head : least));
   for (let steps = 1; steps < heads.length; steps++) {

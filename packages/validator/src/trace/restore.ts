@@ -2,7 +2,10 @@ import { Sequence, SynodError, type TraceRecord } from '@synod/protocol';
 import type { RecordedLine, TypeNote } from '@synod/protocol/internal';
 import { Map as ImmutableMap, Set as ImmutableSet, List, OrderedMap, OrderedSet } from 'immutable';
 
-/** A record with restored values, and a list of those that could not be restored, for example `context.quorum (an instance of Grid)`. */
+/**
+ * A record with restored values, and a list of those that could not be restored,
+ * for example `context.quorum (an instance of Grid)`.
+ */
 export interface RestoredRecord {
   readonly record: TraceRecord;
   readonly opaque: readonly string[];

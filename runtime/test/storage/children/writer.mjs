@@ -1,4 +1,5 @@
-// Writes without end and prints the number of each write when it is durable. Started by kill.test.ts: writer.mjs <directory>
+// Writes without end and prints the number of each write when it is durable.
+// Started by kill.test.ts: writer.mjs <directory>
 import { writeSync } from 'node:fs';
 import { createLmdbStorage } from '../../../dist/storage/lmdb.js';
 

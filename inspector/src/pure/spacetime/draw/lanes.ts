@@ -30,7 +30,10 @@ interface Segment {
   readonly begins: boolean;
 }
 
-/** Draws each lane in its states' colours, dashed red while the actor is down. Returns callbacks that add the state labels. */
+/**
+ * Draws each lane in its states' colours, dashed red while the actor is down.
+ * Returns callbacks that add the state labels.
+ */
 export function drawLanes(frame: DrawContext): readonly (() => void)[] {
   const bars = new Map<ColourName, (readonly [x: number, stretch: Segment])[]>();
   const ends: (readonly [x: number, stretch: Segment])[] = [];

@@ -5,7 +5,10 @@ import { type DrawContext, visibleAxisRange } from '../frame.ts';
 import type { ColourName, PathBuilder, StrokeStyle } from '../pen.ts';
 import { isHiddenAfterCursor } from './overlay.ts';
 
-/** Maximum number of arrows before sampling. Dense diagrams draw fewer and thinner ones, only to suggest the traffic pattern. */
+/**
+ * Maximum number of arrows before sampling.
+ * Dense diagrams draw fewer and thinner ones, only to suggest the traffic pattern.
+ */
 const MAX_ARROWS = { each: 1_000, dense: 250 } as const;
 const DENSE = { width: 1, alpha: 0.4 } as const;
 /** The fraction of an arrow drawn when its send is unknown. */
@@ -170,7 +173,9 @@ function fannedOut({ height }: DrawContext, lines: readonly ArrowLine[]): ArrowL
   return [...byOrigin.values()].flat();
 }
 
-/** Maximum number of lines per stroke. Without a GPU, browsers are slow to compute the intersections of a large path. */
+/**
+ * Maximum number of lines per stroke. Without a GPU, browsers are slow to compute the intersections of a large path.
+ */
 const TOGETHER = 16;
 /** The clipping margin above and below the diagram, in pixels. */
 const BEYOND = 40;

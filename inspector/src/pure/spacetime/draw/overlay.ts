@@ -33,7 +33,10 @@ export function calloutBox(frame: DrawContext) {
   return [left, y - 10, left + width, y + 10] as const;
 }
 
-/** Draws the cursor line and, in presentation mode, covers the area below it. Keeps labels off the line and the highlight rings. */
+/**
+ * Draws the cursor line and, in presentation mode, covers the area below it.
+ * Keeps labels off the line and the highlight rings.
+ */
 export function drawCursor(frame: DrawContext): void {
   const { shown, pen, labels, width, height, head } = frame;
   const top = hiddenBelowY(frame);

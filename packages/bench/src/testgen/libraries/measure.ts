@@ -5,7 +5,8 @@ import fc from 'fast-check';
 import { type AnyEventObject, createActor } from 'xstate';
 import { LIBRARIES, type Library } from './libraries.ts';
 
-// Tests one library with one tool, and prints the CPU milliseconds for 5,000 steps. Each tool compares all items after each step.
+// Tests one library with one tool, and prints the CPU milliseconds for 5,000 steps.
+// Each tool compares all items after each step.
 
 const [RUNS, LENGTH] = [100, 50];
 const [name = '', tool, seedText] = process.argv.slice(2);

@@ -53,7 +53,7 @@ async function synodTools({ machine, modelFile, exportName }: PlantedSystem, see
   return { property, generated };
 }
 
-/** Runs each tool on each bug and on the correct systems. The peers may make as many requests as `synod property` does. */
+/** Runs each tool on each bug and the correct systems. The peers may make as many requests as `synod property` does. */
 export async function comparePlantedBugs(seeds: number, progress: (text: string) => void): Promise<PlantedBugsRow[]> {
   const rows: PlantedBugsRow[] = [];
   for (let seed = 1; seed <= seeds; seed++)

@@ -1,7 +1,7 @@
 import { bytesOfRecord, MAX_HISTORY_BYTES } from '../../history/format.ts';
 import type { HistoryRow, HistoryWrite } from '../../store.ts';
 
-/** A deleted record counts as this many bytes, so that a commit of many entities deletes about 16,000 records at most. */
+/** A deleted record counts as this many bytes, so a commit of many entities deletes about 16,000 records at most. */
 const DELETION_BYTES = 64;
 
 /** The changes to a history that wait for the next write of its entity's row. */

@@ -1,4 +1,7 @@
-/** Copies the objects, arrays, Maps, Sets and Dates of a value. Unlike `structuredClone`, it keeps actors, functions and instances of other classes. */
+/**
+ * Copies the objects, arrays, Maps, Sets and Dates of a value.
+ * Unlike `structuredClone`, it keeps actors, functions and instances of other classes.
+ */
 export function copyData(value: unknown): unknown {
   const copies = new Map<object, object>();
   const copyOf = (part: unknown): unknown => {

@@ -46,7 +46,7 @@ export interface DriverListener {
   unload(failure: unknown): void;
 }
 
-/** Runs the chart of one activation, and performs its commands. `commit` and `confirm` never settle after the unload. */
+/** Runs the chart of one activation and performs its commands. `commit` and `confirm` never settle after the unload. */
 export class Driver implements WriteListener {
   readonly row: CachedRow;
   readonly writer: RowWriter;
@@ -111,7 +111,7 @@ export class Driver implements WriteListener {
     });
   }
 
-  /** Like `commit`, but also makes sure that no other owner has changed the row. The calls of a turn can share a load. */
+  /** Like `commit`, but also checks that no other owner has changed the row. The calls of a turn can share a load. */
   confirm(): Promise<unknown> {
     const confirmed = new Promise<void>((resolve) => {
       this.#confirming = [...(this.#confirming ?? []), resolve];

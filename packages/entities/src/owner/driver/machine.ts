@@ -108,7 +108,10 @@ export class EntityMachine implements CellDriver {
     this.#when(() => [this.#ready, this.#committing].flat().every((step) => !step || step.kind === 'note'), callback);
   }
 
-  /** Creates or restores the machine. If work in progress fails again, the machine restarts, and `cause` is not rejected. */
+  /**
+   * Creates or restores the machine.
+   * If work in progress fails again, the machine restarts, and `cause` is not rejected.
+   */
   start(input: unknown, cause: StepCause & { resolve(): void }): void {
     const { host, id, state } = this.#row;
     const { system, name, machine, version, migrate } = host.context;
@@ -122,7 +125,7 @@ export class EntityMachine implements CellDriver {
     if (isRestart) cause.resolve();
   }
 
-  /** Adds a transition of the machine to the next commit. `previous` is the stored step whose effects have caused it. */
+  /** Adds a transition of the machine to the next commit. `previous` is the stored step whose effects caused it. */
   take(effects: ActorStep | undefined, previous?: Step): void {
     const { cell } = this;
     if (!cell || !effects) return;
@@ -266,6 +269,9 @@ export class EntityMachine implements CellDriver {
   }
 }
 
-/** Whether a restore has changed what must survive a crash. A busy entity may wait long for its next step, so its new timers count. */
+/**
+ * Whether a restore has changed what must survive a crash.
+ * A busy entity may wait long for its next step, so its new timers count.
+ */
 const addsWork = ({ actor, isBusy }: EntityState, step: ActorStep): boolean =>
   step.isBusy !== isBusy || (isBusy && step.record.timers.length > (actor?.timers.length ?? 0));

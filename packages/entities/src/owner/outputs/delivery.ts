@@ -28,7 +28,10 @@ const MAX_RETRY_MS = 5_000;
 /** The most messages of one entity that are on their way at once. */
 const MAX_IN_FLIGHT = 256;
 
-/** The messages of a step to other entities. @throws SynodError `ENTITY_INVALID`, `NOT_SERIALISABLE`, `ENTITY_TOO_LARGE`. */
+/**
+ * The messages of a step to other entities.
+ * @throws SynodError `ENTITY_INVALID`, `NOT_SERIALISABLE`, `ENTITY_TOO_LARGE`.
+ */
 export const outboxMessagesOf = (
   outputs: readonly ActorOutput[],
   host: EntityHost,
@@ -66,7 +69,7 @@ interface Sender {
   commit(): Promise<void>;
 }
 
-/** Delivers the stored messages of one entity: one at a time to each receiver, and to different receivers side by side. */
+/** Delivers one entity's stored messages: one at a time to each receiver, and to different receivers in parallel. */
 export class OutboxDelivery {
   readonly #sender: Sender;
   readonly #notify: NotifySender;
@@ -91,7 +94,7 @@ export class OutboxDelivery {
     return this.#failing.size > 0 && this.#failing.size === this.#queues.size;
   }
 
-  /** Adds a message whose step is stored, and can no longer be undone. `isLoaded`: an earlier owner may have tried it. */
+  /** Adds a message whose step is stored and cannot be undone. `isLoaded`: an earlier owner may have tried it. */
   add(message: OutboxMessage, isLoaded: boolean): void {
     const code = isLoaded && markedCodeOf(this.#sender.row, message);
     if (code) this.#unclaimed.set(message, code);
@@ -155,7 +158,10 @@ export class OutboxDelivery {
     }
   }
 
-  /** The receiver's version is unknown if its kind opens after the step. Only the instance that took the step can still find it. */
+  /**
+   * The receiver's version is unknown if its kind opens after the step.
+   * Only the instance that took the step can still find it.
+   */
   #findVersion(message: OutboxMessage): Pick<OutboxMessage, 'version'> | undefined {
     const { row } = this.#sender;
     const { state, host } = row;

@@ -11,7 +11,10 @@ async function currentEpochOf(table: BatchedTable): Promise<string | undefined> 
   return current;
 }
 
-/** The epoch in which a receiver may take the messages of a row. Each schema has its own epochs, but one failover ends them all. */
+/**
+ * The epoch in which a receiver may take the messages of a row.
+ * Each schema has its own epochs, but one failover ends them all.
+ */
 export async function receivingEpochOf({ epoch, host }: RowView, peer: EntityPeer): Promise<string | undefined> {
   if (!epoch || peer.table === host.context.table) return epoch;
   const known = knownEpochsOf(peer);

@@ -2,7 +2,10 @@ import { type Clock, systemClock } from '@synod/runtime';
 import type { OwnerContext } from '../context.ts';
 import type { EntityActivation } from '../turn/activation.ts';
 
-/** How long a hand-over waits for the entities' last steps, in milliseconds. The callers of unfinished requests retry at the next owner. */
+/**
+ * How long a hand-over waits for the entities' last steps, in milliseconds.
+ * The callers of unfinished requests retry at the next owner.
+ */
 const DRAIN_MS = 2_000;
 
 /** A virtual clock that has not moved for this many real milliseconds will not end a wait. */

@@ -4,7 +4,10 @@ import { type SpaceRules, spaceRulesAfter } from '../../full-disk.ts';
 import type { EntityResult } from '../../requests.ts';
 import type { RowLocation } from '../context.ts';
 
-/** The longest pause after a failure, and how long an entity may keep failing before its callers get the error. In milliseconds. */
+/**
+ * The longest pause after a failure, and how long an entity may keep failing before its callers get the error.
+ * In milliseconds.
+ */
 const MAX_PAUSE_MS = 1_000;
 const GIVE_UP_MS = 5_000;
 

@@ -19,7 +19,10 @@ const MAX_BACKLOG = 100;
 
 interface WakeTarget {
   readonly shards: readonly number[];
-  /** Returns undefined if there is no space for the entity. With `isBacklog`, the promise also waits for the entity's promises. */
+  /**
+   * Returns undefined if there is no space for the entity.
+   * With `isBacklog`, the promise also waits for the entity's promises.
+   */
   wake(row: DueRow, revision: number, isBacklog: boolean): Promise<unknown> | undefined;
 }
 

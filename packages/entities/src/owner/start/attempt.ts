@@ -81,7 +81,7 @@ export class Attempt implements Suspect {
     this.#onAdmitted();
   }
 
-  /** Stores the attempt, or parks the entity. `isForMessage`: the work comes from outside, so the machine may look idle. */
+  /** Stores the attempt or parks the entity. `isForMessage`: the work is from outside, so the machine may look idle. */
   async count(isForMessage: boolean): Promise<void> {
     const { machine, driver } = this.#entity;
     if (isForMessage) this.#mayEndEarly = false;

@@ -14,7 +14,9 @@ import { Attempt } from './attempt.ts';
 /** `admitted` is called when the entity may leave quarantine. The listener then calls `start` in a turn. */
 type EntityListener = MachineListener & DriverListener & { admitted(): void };
 
-/** An entity in memory. It decides when the machine starts; a read alone does not need it. Call its methods in a turn. */
+/**
+ * An entity in memory. It decides when the machine starts; a read alone does not need it. Call its methods in a turn.
+ */
 export class LoadedEntity {
   readonly row: CachedRow;
   readonly machine: EntityMachine;
@@ -75,7 +77,10 @@ export class LoadedEntity {
     });
   }
 
-  /** Starts the machine, unless it cannot run or has an `obstacle`. `isForMessage`: a repeated message is about to arrive. */
+  /**
+   * Starts the machine, unless it cannot run or has an `obstacle`.
+   * `isForMessage`: a repeated message is about to arrive.
+   */
   async start(isForMessage = false, operation?: EntityOperation): Promise<void> {
     const { row, machine } = this;
     const { startUp, instance } = row.host.context;

@@ -18,7 +18,7 @@ function unpark({ machine, driver }: LoadedEntity, operation?: EntityOperation):
   return driver.commit();
 }
 
-/** Resumes an entity that a newer version has parked without migrating it, or whose missing migration has been added. */
+/** Resumes an entity that a newer version parked without migrating it, or whose missing migration has been added. */
 export async function resumeAfterRollback(entity: LoadedEntity): Promise<void> {
   const { error, parkedBy = 0 } = entity.row.state;
   const isRepaired = error?.includes(MISSING_MIGRATION) && currentView(entity)?.mismatch === undefined;
@@ -34,7 +34,7 @@ export async function resumeEntity(entity: LoadedEntity, operation: EntityOperat
   if (row.state.error !== null) throw entityParkedError(row.label, row.state.error);
 }
 
-/** Parks an entity that does not fit the machine, so that lists show it. A watcher needs new timers and invokes to run. */
+/** Parks an entity that does not fit the machine, so lists show it. A watcher needs new timers and invokes to run. */
 export async function prepareRead(entity: LoadedEntity, isWatch: boolean): Promise<void> {
   const view = entity.canRun && !entity.machine.isRunning && currentView(entity);
   if (!view) return;

@@ -43,7 +43,7 @@ export const noteOfRetry = (row: RowView, run: RunRecord, error: unknown): Parti
   failures: withFailure(row, row.state.failures, run.path.join('/'), error),
 });
 
-/** A request that fails leaves no receipt, so it fails again if its answer is lost. Returns undefined for such a repetition. */
+/** A failed request leaves no receipt, so it fails again if its answer is lost. Undefined for such a repetition. */
 function withFailedRequest(
   { failedRequests = [] }: EntityState,
   request: NumberedRequest,

@@ -22,7 +22,10 @@ export function rejectionOf(
   return hasEffect && !machine.events.includes(cause.event.type) ? undefined : 'ENTITY_MESSAGE_IN_DOUBT';
 }
 
-/** Returns the message if the step that takes its report removes it. A wildcard may have refunded it or only logged it, so then it is kept. */
+/**
+ * Returns the message if the step that takes its report removes it.
+ * A wildcard may have refunded it or only logged it, so then it is kept.
+ */
 export function takeReport(draft: EntityDraft, step: ActorStep, message: OutboxMessage): OutboxMessage | undefined {
   if (message.isOptional || !step.isTakenByWildcard) return message;
   draft.unclaimed = [...(draft.unclaimed ?? []), [message.key, 'ENTITY_MESSAGE_IN_DOUBT']];

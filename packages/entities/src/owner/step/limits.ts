@@ -18,7 +18,7 @@ const CONGESTED_WEIGHT = 4 * 1_048_576;
 /** The most that an entity's unsent messages may weigh. */
 const MAX_OUTBOX_WEIGHT = 64 * 1_048_576;
 
-/** A sender whose own backlog is at least as large always gets through, so entities that send in a cycle cannot deadlock. */
+/** A sender whose own backlog is at least as large always gets through, so senders in a cycle cannot deadlock. */
 export function checkRoom(row: RowView, { sender, backlog = Infinity }: EntityOperation): void {
   if (!row.outbox) return;
   const { weight, size } = row.outbox;

@@ -54,7 +54,10 @@ export class EntityActivation {
     return this.#queue[0]?.request?.operation;
   }
 
-  /** When this instance has work for the entity. Unlike the row's column, it omits stalled messages and work for other versions. */
+  /**
+   * When this instance has work for the entity.
+   * Unlike the row's column, it omits stalled messages and work for other versions.
+   */
   get wakeAt(): number | null {
     const { state, unsent, damage } = this.row;
     if (this.entity.driver.writer.revision === 0 || damage) return null;

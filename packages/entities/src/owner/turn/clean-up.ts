@@ -17,7 +17,10 @@ const RETRY_MS = 60_000;
 /** A search from this sequence number finds all records of an id, whatever its row says. */
 const LOWEST_SEQUENCE = -(2 ** 31);
 
-/** The number of the oldest stored record, or Infinity without one. After a failure it is undefined, and the row wakes again. */
+/**
+ * The number of the oldest stored record, or Infinity without one.
+ * After a failure it is undefined, and the row wakes again.
+ */
 async function oldestRecord({ row: { host, id, wakeAt } }: LoadedEntity): Promise<number | undefined> {
   try {
     const rows = await host.context.table.call(async (store) =>
@@ -73,7 +76,7 @@ async function expireHistory({ row, driver }: LoadedEntity, now: number): Promis
   row.note({ history: { ...mark, first, oldestAt, digest, base: Math.max(first, mark.base) } });
 }
 
-/** Deletes a finished entity or old records if that is due, without starting the machine. Returns whether more may be due. */
+/** Deletes a finished entity or old records if due, without starting the machine. Returns whether more may be due. */
 export async function cleanUp(entity: LoadedEntity): Promise<boolean> {
   const { row, machine, isStranded } = entity;
   const { host, state, wakeAt, now } = row;

@@ -16,7 +16,10 @@ import { classifyRequest, receiptExpiry, withKey } from '../step/receipts.ts';
 import type { StepCause } from '../step/step.ts';
 import type { QueuedWork } from './queue.ts';
 
-/** An entity that throws on `entity.undelivered` this often in a row is parked. The event may stand for a refund, so it is never dropped. */
+/**
+ * An entity that throws on `entity.undelivered` this often in a row is parked.
+ * The event may stand for a refund, so it is never dropped.
+ */
 const MAX_REFUSED_REPORTS = 10;
 
 /** For this many milliseconds after a commit, a repeated answer counts as that commit's own. */
@@ -141,7 +144,10 @@ function errorOfEvent(row: CachedRow, error: SynodError): SynodError {
   return error.definite && isSynodError(error.cause, 'ENTITY_BUSY') ? error.cause : error;
 }
 
-/** Reports a rejected message to its sender. If that takes the report, the step removes the message. Returns false if it must wait. */
+/**
+ * Reports a rejected message to its sender. If that takes the report, the step removes the message.
+ * Returns false if it must wait.
+ */
 export async function reportUndelivered(
   entity: LoadedEntity,
   message: OutboxMessage,

@@ -1,6 +1,7 @@
 import type { EntityDetails, EntityRow, EntityStatus, EntitySummary, EntityWrite, HistoryRow } from '../../store.ts';
 
-// Rows and records on their way to the server and back. Each SQL text is next to the code that writes or reads its values.
+// Rows and records on their way to the server and back.
+// Each SQL text is next to the code that writes or reads its values.
 
 export const safeTime = (time: number): number => Math.min(Math.max(-1, time), Number.MAX_SAFE_INTEGER);
 
@@ -58,7 +59,7 @@ export const encodedRowsSql = (json: string, bytes: string): string => `
 /** Valid JSON cannot contain this character. */
 const RECORD_SEPARATOR = '\x1e';
 
-/** The server parses columns faster than objects. The JSON of a record is sent as bytes, so that it needs no escapes. */
+/** The server parses columns faster than objects. A record's JSON is sent as bytes, so that it needs no escapes. */
 export function encodeRecords(ids: readonly string[], records: readonly HistoryRow[], bytes: JoinedBytes): object {
   const column = (numberOf: (row: HistoryRow) => number) => `{${records.map(numberOf)}}`;
   const texts = Buffer.from(records.map(({ record }) => record).join(RECORD_SEPARATOR));

@@ -67,10 +67,13 @@ async function maintain(connections: PostgresConnections, timeoutMs: number, tex
   }
 }
 
-/** A transaction ends after this many milliseconds without a query. It holds a connection, and keeps vacuum from removing rows. */
+/**
+ * A transaction ends after this many milliseconds without a query.
+ * It holds a connection, and keeps vacuum from removing rows.
+ */
 const MAX_IDLE_MS = 600_000;
 
-/** Begins a transaction of many queries. If its caller abandons it, it ends with its system, or when it is idle for too long. */
+/** Begins a transaction of many queries. If abandoned, it ends with its system, or after idling too long. */
 async function beginTransaction(connections: PostgresConnections, timeoutMs: number, system: System, mode: string) {
   const release = connections.retain();
   const client = await connections.connect('scan', timeoutMs).catch((error: unknown) => {

@@ -24,7 +24,7 @@ export { postgresSchema };
 export interface PostgresStoreOptions {
   /** The schema of the store's tables and routines. It is created if missing. Default `synod`. */
   readonly schema?: string;
-  /** Milliseconds to wait for a connection, and then for a response before the connection is discarded. Default 5,000. */
+  /** Milliseconds to wait for a connection, and then for a response before discarding the connection. Default 5,000. */
   readonly timeoutMs?: number;
 }
 

@@ -13,7 +13,10 @@ const MIN_WAIT_MS = 750;
 
 type TableColumns = [members: OwnershipMember[], owners: (string | null)[], tokens: number[], versions: number[]];
 
-/** `previous` is the member's stored heartbeat before the update, or null if it had none. Only a plain heartbeat reads it. */
+/**
+ * `previous` is the member's stored heartbeat before the update, or null if it had none.
+ * Only a plain heartbeat reads it.
+ */
 type OwnershipColumns = [...TableColumns, previous?: number | null];
 
 interface Heartbeat {
@@ -82,7 +85,10 @@ export function joinHeartbeats({ leaseQuery, schema }: PostgresDatabase): SendHe
   };
 }
 
-/** An update with changes may wait for locks. If it takes long, a plain heartbeat answers for it, and the changes land late, as they may. */
+/**
+ * An update with changes may wait for locks.
+ * If it takes long, a plain heartbeat answers for it, and the changes land late, as they may.
+ */
 function sendUpdate(set: PostgresSet, send: SendHeartbeat, update: OwnershipUpdate): Promise<OwnershipColumns> {
   const { member, evict, assign } = update;
   const beat = () => set.checked((stored) => send({ set: set.id, condition: set.conditionOf(stored), member }));

@@ -10,7 +10,10 @@ import type { PostgresDatabase } from './database.ts';
 import { postgresSchema } from './schema.ts';
 import { schemaNumberOf } from './version.ts';
 
-/** A host counts as running until it has been silent for its lease. A restore waits at most this many milliseconds for that. */
+/**
+ * A host counts as running until it has been silent for its lease.
+ * A restore waits at most this many milliseconds for that.
+ */
 const MAX_WATCH_MS = 60_000;
 const LOOK_MS = 100;
 
@@ -75,7 +78,10 @@ function insertionOf(schema: string, part: Exclude<StorePart, { type: 'table' }>
   };
 }
 
-/** Stores a dump in one transaction, which also creates or migrates the schema. @throws SynodError `ENTITY_STORE_NOT_EMPTY`. */
+/**
+ * Stores a dump in one transaction, which also creates or migrates the schema.
+ * @throws SynodError `ENTITY_STORE_NOT_EMPTY`.
+ */
 export async function restorePostgres(database: PostgresDatabase, system: System, parts: AsyncIterable<StorePart>) {
   const { begin, schema, schemaName } = database;
   const { query, end } = await begin(system, 'READ COMMITTED');

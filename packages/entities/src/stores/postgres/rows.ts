@@ -47,7 +47,10 @@ function encodeWrites(writes: readonly EntityWrite[]): [rows: object[], data: Bu
   return [rows, bytes.all(), history];
 }
 
-/** Reads the primary key where it leads to entities. Elsewhere it uses the index of states, which has only entities but is slower. */
+/**
+ * Reads the primary key where it leads to entities.
+ * Elsewhere it uses the index of states, which has only entities but is slower.
+ */
 async function listAll(set: PostgresSet, { after, limit }: SummaryQuery): Promise<SummaryJson[]> {
   const { schema } = set.database;
   const from = successor(after);

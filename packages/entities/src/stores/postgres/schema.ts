@@ -161,11 +161,17 @@ END
 $$;`;
 }
 
-/** An expression that changes whenever the server restarts or the tables are others, which is when they can go back in time. */
+/**
+ * An expression that changes whenever the server restarts or the tables are others,
+ * which is when they can go back in time.
+ */
 export const epochOf = (schema: string): string =>
   `encode(timestamptz_send(pg_postmaster_start_time()), 'hex') || pg_relation_filepath('${schema}.entity_sets'::text::regclass)`;
 
-/** Like `entity_write`, but returns null in another epoch or for another set. The client gets the warning of a commit that is not durable. */
+/**
+ * Like `entity_write`, but returns null in another epoch or for another set.
+ * The client gets the warning of a commit that is not durable.
+ */
 const write = (schema: string) => `
 CREATE FUNCTION ${schema}.entity_is(the_set integer, the_identity uuid, epoch text) RETURNS boolean
 LANGUAGE plpgsql STABLE SET lock_timeout = '4s' AS $$

@@ -8,7 +8,7 @@ import type { PostgresSet } from './set.ts';
 
 // Searches use plain SQL, not stored routines, so the server plans each with its values, and can use a field's index.
 
-/** A search sorts the rows of its states if they are fewer than this. Otherwise it reads an index in the order of the ids. */
+/** A search sorts the rows of its states if they are fewer than this. Otherwise it reads an index in id order. */
 const MAX_SORTED = 10_000;
 
 const sqlNumber = (value: number): number =>
@@ -56,7 +56,10 @@ interface Scan {
   plan(rows: string, isFew: boolean): { select: string; isOrdered?: boolean };
 }
 
-/** Runs a query over the rows that pass a filter. It first looks up the hashes of their states, which lead the server to its index. */
+/**
+ * Runs a query over the rows that pass a filter.
+ * It first looks up the hashes of their states, which lead the server to its index.
+ */
 async function scan<Row>(set: PostgresSet, filter: RowFilter, { lane, plan }: Scan): Promise<Row[]> {
   const { schema, scanQueries } = set.database;
   const run = (hashes?: string[], isFew = false) =>
@@ -101,7 +104,10 @@ function searchPlan({ state, isByStay, after, limit }: SearchQuery): Scan['plan'
 
 type GroupJson = [RowGroup['status'], string[], number, number | null, string | null, number, (number | null)[]];
 
-/** Finds the earliest entries into the first `width` states of each group. One aggregate for each is faster than `unnest`. */
+/**
+ * Finds the earliest entries into the first `width` states of each group.
+ * One aggregate for each is faster than `unnest`.
+ */
 function groupsSql(set: PostgresSet, rows: string, width: number): string {
   const entries = Array.from({ length: width }, (_, at) => `min(entered_at[${at + 1}])`);
   const earliest = `min(updated_at) AS updated_at, ARRAY[${entries}] AS entered_at`;

@@ -10,7 +10,7 @@ const MISSING = ['3F000', '42P01', '42703', '42883'];
 /** The SQLSTATEs of a function that is forbidden, missing or unsupported. */
 const UNAVAILABLE = ['42501', '42883', '0A000'];
 
-/** The SQLSTATEs that do not come from a failed connection, a lack of resources, a lock, a cancellation or a shutdown. */
+/** The SQLSTATEs that are not from a failed connection, a lack of resources, a lock, a cancellation or a shutdown. */
 const LASTING = /^(?!08|28|53|55P03|57)(\d|P0|XX)/;
 
 /** Logical replication copies no sequence. Each try to add a set then skips one id that is in use. */
@@ -26,7 +26,7 @@ export interface StoredSet {
   /** Null on schema 1. */
   readonly identity: string | null;
   readonly epoch: string;
-  /** Stands in for `identity`. It names the table in this cluster and its physical copies, if the role may know that. */
+  /** Stands in for `identity`. It names the table in this cluster and its physical copies, if the role may know it. */
   readonly lineage?: string | undefined;
   /** Changes when a standby is promoted, if the server tells that. */
   readonly timeline?: string | undefined;
@@ -63,7 +63,10 @@ async function findSet({ leaseQuery, schema }: PostgresDatabase, name: string): 
   return { ...found, lineage, timeline: lineage && timeline && `${lineage} ${timeline}` };
 }
 
-/** The entities of one name in one database. Each query checks that it has reached them, since a pooler may change the server at any time. */
+/**
+ * The entities of one name in one database.
+ * Each query checks that it has reached them, since a pooler may change the server at any time.
+ */
 export class PostgresSet {
   readonly database: PostgresDatabase;
   readonly options: SetOptions;
@@ -128,7 +131,10 @@ export class PostgresSet {
     return result;
   }
 
-  /** Runs `call`, which has no effect and no result if the condition of `stored` fails. Then it looks for the set, and tries once more. */
+  /**
+   * Runs `call`, which has no effect and no result if the condition of `stored` fails.
+   * Then it looks for the set, and tries once more.
+   */
   async checked<Result>(call: (stored: StoredSet) => Promise<Result | undefined>): Promise<Result> {
     try {
       const result = !this.#isLost && (await call(this.stored));

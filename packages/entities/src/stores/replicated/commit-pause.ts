@@ -1,5 +1,5 @@
-// Finds a moment that several Raft groups share. If a node's replicas are unchanged after all have caught up, they held all
-// commits at the moment before. A pause only makes that likely, so each node may end it on its own clock.
+// Finds a moment that several Raft groups share. If a node's replicas are unchanged after all have caught up, they held
+// all commits at the moment before. A pause only makes that likely, so each node may end it on its own clock.
 
 import type { Clock } from '@synod/runtime';
 import { exportFailedError } from '../sorted/storage-tables.ts';

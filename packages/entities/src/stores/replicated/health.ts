@@ -11,8 +11,9 @@ const READ_MS = 2_500;
 const AFTER_WRITES = { type: 'PreVote', nextTerm: 0, lastLogIndex: 0, lastLogTerm: Number.MAX_SAFE_INTEGER };
 
 /**
- * Takes the shards from a node that cannot read its replica. Heartbeats go through the leader, so they succeed even if this
- * node's disk is full or hangs. They then announce the member as leaving: it hands its shards over, and still forwards requests.
+ * Takes the shards from a node that cannot read its replica.
+ * Heartbeats go through the leader, so they succeed even if this node's disk is full or hangs.
+ * They then announce the member as leaving: it hands its shards over, and still forwards requests.
  */
 export function replicaHealth(system: System, name: string, replica: TableReplica) {
   const { host } = internalsOf(system);

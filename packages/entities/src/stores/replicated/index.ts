@@ -44,8 +44,10 @@ export interface ReplicatedStoreOptions {
 /** One node's part of the replicated store. Each name of entities has a Raft group of its own. */
 export interface ReplicatedEntityStore extends EntityStore {
   /**
-   * Adds and removes nodes in the groups of all open names. Call it on a node that stays. A new node must run with `join`.
-   * @throws SynodError `REPLICATED_MEMBERS_INVALID`, `REPLICATED_MEMBER_FOREIGN`, `REPLICATED_NO_LEADER`, `REPLICATED_TIMEOUT`: repeat the change to wait for its end.
+   * Adds and removes nodes in the groups of all open names. Call it on a node that stays.
+   * A new node must run with `join`.
+   * @throws SynodError `REPLICATED_MEMBERS_INVALID`, `REPLICATED_MEMBER_FOREIGN`, `REPLICATED_NO_LEADER`,
+   * `REPLICATED_TIMEOUT`: repeat the change to wait for its end.
    */
   changeMembers(change: MemberChange, options?: RequestOptions): Promise<void>;
   /** The status of this node's replica for each open name. */
@@ -60,7 +62,10 @@ const CHUNK_MS = 5_000;
 
 type OpenGroup = Awaited<ReturnType<typeof openGroup>>;
 
-/** Stores entities on all nodes, with Raft. Each node keeps all rows in the system's storage, and recent changes in memory. */
+/**
+ * Stores entities on all nodes, with Raft.
+ * Each node keeps all rows in the system's storage, and recent changes in memory.
+ */
 export function replicatedStore(options: ReplicatedStoreOptions): ReplicatedEntityStore {
   checkNodeOptions('replicatedStore', options, 'peers join raft', { within: { raft: RAFT_OPTIONS } });
   const groups = new Set<OpenGroup>();

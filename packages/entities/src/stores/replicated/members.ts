@@ -53,7 +53,10 @@ async function unnotedGroups(system: System, peers: readonly string[], notes: Re
   return found;
 }
 
-/** A system may take part in several stores. They differ in `peers`, which may also name the nodes that a change has added. */
+/**
+ * A system may take part in several stores.
+ * They differ in `peers`, which may also name the nodes that a change has added.
+ */
 const isOfStore = (note: GroupNote, peers: readonly string[]): boolean =>
   `${note.peers}` === `${peers}` ||
   (note.change > 0 && peers.length > 0 && peers.every((peer) => [...note.peers, ...note.members].includes(peer)));

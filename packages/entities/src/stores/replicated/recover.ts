@@ -31,9 +31,10 @@ export interface RecoverStoreOptions {
 }
 
 /**
- * Founds a new replicated store from this node's entities: its replica of a store that has lost the majority, or else its local
- * store. Call it once, on one node. Steps that this node had not received are lost.
- * @throws SynodError `ENTITY_STORE_MISMATCH` if the node has no such entities; `NAME_TAKEN`, `ENTITY_INVALID`, `PEERS_INVALID`.
+ * Founds a new replicated store from this node's entities: its replica of a store that has lost the majority, or else
+ * its local store. Call it once, on one node. Steps that this node had not received are lost.
+ * @throws SynodError `ENTITY_STORE_MISMATCH` if the node has no such entities; `NAME_TAKEN`, `ENTITY_INVALID`,
+ * `PEERS_INVALID`.
  */
 export async function recoverStore(options: RecoverStoreOptions): Promise<void> {
   checkOptions('recoverStore', options, 'system name peers', { log: logOf(options.system) });

@@ -1,10 +1,14 @@
-// The replicated store keeps recent changes in numbered layers in memory, over a table on disk that has all older layers.
+// The replicated store keeps recent changes in numbered layers in memory, over a table on disk that has all older
+// layers.
 
 import type { TableChange, TableReader } from '@synod/runtime/internal';
 import { changePages, readPages, type SortedPages, sortableKey } from '@synod/runtime/internal/hosting';
 import { successor } from '../sorted/keys.ts';
 
-/** The numbers, from 0, of a state's oldest layer and of its open one. Its table must have all layers before `first`, but not the open one. */
+/**
+ * The numbers, from 0, of a state's oldest layer and of its open one.
+ * Its table must have all layers before `first`, but not the open one.
+ */
 export interface LayerRange {
   readonly first: number;
   readonly open: number;
@@ -35,8 +39,8 @@ export const bytesOfChanges = ({ changes, growth }: SizedChanges): number =>
   changes.reduce((sum, [key, value = DELETED]) => sum + key.length + value.length, Math.max(0, -growth));
 
 /**
- * Adds changes to the open layer, and opens the next one after `layerBytes`. The `extra` changes do not count, so that a replica
- * of 0.3.0 ends its layers at the same commands.
+ * Adds changes to the open layer, and opens the next one after `layerBytes`.
+ * The `extra` changes do not count, so that a replica of 0.3.0 ends its layers at the same commands.
  */
 export function changeLayers(
   { first, open, layers, filled: before }: RowLayers,

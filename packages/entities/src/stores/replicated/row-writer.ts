@@ -15,7 +15,9 @@ const COPY_RETRY_MS = 60_000;
 /** How often a node that has a copy waits for the log, for 5 seconds each time. */
 const CATCH_UP_ATTEMPTS = 24;
 
-/** How long the first chunk of a copy waits for the last snapshot's layers to reach the table, and how often it looks. */
+/**
+ * How long the first chunk of a copy waits for the last snapshot's layers to reach the table, and how often it looks.
+ */
 const [SETTLE_MS, POLL_MS] = [1_000, 20];
 
 export interface RowWriterParts {

@@ -103,7 +103,10 @@ const write = v.object({
   details: v.optional(details),
   history: v.optional(history),
 }) as v.GenericSchema<unknown, EntityWrite>;
-/** `shards` is the number of shards that the sender uses. `layerBytes` is in the command, so that nodes with different settings build the same layers. */
+/**
+ * `shards` is the number of shards that the sender uses.
+ * `layerBytes` is in the command, so that nodes with different settings build the same layers.
+ */
 const commandSchema = v.variant('type', [
   v.object({
     type: v.literal('commit'),
@@ -159,7 +162,10 @@ export const EMPTY_TABLE: EntityTableState = {
   pause: 0,
 };
 
-/** The state machine that Raft replicates for the entities of one name. Nodes differ in how many layers they have moved to `tables`, but read the same rows. */
+/**
+ * The state machine that Raft replicates for the entities of one name.
+ * Nodes differ in how many layers they have moved to `tables`, but read the same rows.
+ */
 export const entityTableMachine = (
   tables: RowTables,
 ): StateMachine<EntityTableState, EntityTableCommand, EntityTableResponse> => ({

@@ -32,7 +32,10 @@ interface RunningGroup extends Group, PausableGroup {
   members(): readonly string[];
 }
 
-/** Asks for the names of a node's open groups. A node of 0.3.0 takes the question for a key, and answers with an empty chunk. */
+/**
+ * Asks for the names of a node's open groups.
+ * A node of 0.3.0 takes the question for a key, and answers with an empty chunk.
+ */
 const NAMES_QUESTION = `${AFTER_ROW_KEYS}names`;
 
 /** The open groups of all replicated stores of a system, by name. */

@@ -5,8 +5,8 @@ import { needsSweep } from './history.ts';
 import { nextTurn } from './keys.ts';
 
 /**
- * Makes a table remove its hidden records in the background, with commits that have no writes. It looks for them after each
- * deletion of records, and at each heartbeat. `reader` returns undefined if another node sweeps.
+ * Makes a table remove its hidden records in the background, with commits that have no writes. It looks for them after
+ * each deletion of records, and at each heartbeat. `reader` returns undefined if another node sweeps.
  */
 export function withSweeps(system: System, table: EntityTable, reader: () => TableReader | undefined): EntityTable {
   let [isSweeping, isClosed] = [false, false];

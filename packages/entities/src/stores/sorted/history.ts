@@ -1,7 +1,8 @@
 /*
  * The history of entities, in the sorted map of their rows.
  *   h LENGTH : ID SEQUENCE  a record: its time, the size of its JSON, the JSON, and its data
- *   f ID                    two sequence numbers: records before the floor are deleted, and those before the second are also removed
+ *   f ID                    two sequence numbers: records before the floor are deleted,
+ *                           and those before the second are also removed
  *   g ID                    marks an entity with deleted records that still take space
  * A commit removes a limited number of records. It hides the others behind a floor, and later sweeps remove them.
  */

@@ -1,4 +1,5 @@
-// The contents of a node's storage for one name of entities: a table of the local store, a Raft log of the replicated one, or both.
+// The contents of a node's storage for one name of entities: a table of the local store, a Raft log of the replicated
+// one, or both.
 
 import type { RaftDurableState } from '@synod/machines/internal/raft';
 import { SynodError } from '@synod/protocol';

@@ -20,7 +20,7 @@ export function loadRow(reader: TableReader, id: string, shards: number): Entity
   return row && { ...row, shard: isDamaged(row) ? shardOfRow(id, shards) : row.shard, data: Buffer.from(row.data) };
 }
 
-/** Reads a page of due rows in one turn, because a row that moved to an earlier time between two turns would be missed. */
+/** Reads a page of due rows in one turn, since a row that moved to an earlier time between turns would be missed. */
 function dueRows(reader: TableReader, { shards, from, until, after, limit }: DueQuery): DueRow[] {
   const wanted = new Set(shards);
   const rows: DueRow[] = [];

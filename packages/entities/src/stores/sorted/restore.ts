@@ -1,5 +1,5 @@
-// An import writes its rows to the local tables, and lists their names in a journal. It takes effect with the one write that
-// empties the journal. Until then, a failure or the next start deletes the rows again.
+// An import writes its rows to the local tables, and lists their names in a journal. It takes effect with the one write
+// that empties the journal. Until then, a failure or the next start deletes the rows again.
 
 import { assert, SynodError } from '@synod/protocol';
 import { processWide } from '@synod/protocol/internal';

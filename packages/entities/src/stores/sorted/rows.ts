@@ -4,8 +4,8 @@
  *   s "STATE" ID       an index key for each active state
  *   t "STATUS" ID      an index key for the status
  *   w TIME SHARD : ID  an index key for `wakeAt`, in 14 hexadecimal digits
- * The local store keeps `details` as the last column. The replicated store keeps them, after the row's revision, as the value of
- * the key for the status: its rows must have the same bytes as on a replica of 0.3.0.
+ * The local store keeps `details` as the last column. The replicated store keeps them, after the row's revision, as the
+ * value of the key for the status: its rows must have the same bytes as on a replica of 0.3.0.
  * A damaged row does not tell its index keys, so they outlive it. Queries therefore check each key against its row.
  */
 
@@ -123,8 +123,9 @@ const bytesOfRow = (id: string, row: Uint8Array | undefined): number => (row ? i
 const bytesOfKeys = (keys: readonly string[]): number => keys.reduce((sum, key) => sum + key.length, 0);
 
 /**
- * Checks the conditions of `writes`. Returns the changes to store, the refused ids, about how many bytes the map grows, and
- * whether a write adds data. The changes in `extra` follow the others. A commit without writes sweeps deleted records.
+ * Checks the conditions of `writes`. Returns the changes to store, the refused ids, about how many bytes the map grows,
+ * and whether a write adds data. The changes in `extra` follow the others. A commit without writes sweeps deleted
+ * records.
  */
 export function planCommit(
   reader: TableReader,

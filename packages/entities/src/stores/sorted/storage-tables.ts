@@ -1,5 +1,5 @@
-// Tables of the node's storage with snapshots. While a table has a snapshot, each write first saves the values that it replaces
-// in a scratch table. So a snapshot needs no memory, holds up no write, and works on any storage.
+// Tables of the node's storage with snapshots. While a table has a snapshot, each write first saves the values that it
+// replaces in a scratch table. So a snapshot needs no memory, holds up no write, and works on any storage.
 
 import { SynodError } from '@synod/protocol';
 import { describeError } from '@synod/protocol/internal';
@@ -70,7 +70,10 @@ export function clearOldSnapshots(system: System): Promise<void> {
   return tables.cleared;
 }
 
-/** Keeps some tables as they are after the writes that have begun so far. It covers only the keys for which `isNeeded` holds. */
+/**
+ * Keeps some tables as they are after the writes that have begun so far.
+ * It covers only the keys for which `isNeeded` holds.
+ */
 export function takeSnapshot(system: System, names: readonly string[], isNeeded: (key: string) => boolean) {
   const { clock } = internalsOf(system).host;
   const tables = tablesOf(system);
@@ -81,7 +84,10 @@ export function takeSnapshot(system: System, names: readonly string[], isNeeded:
   let failure: SynodError | undefined;
   let closing: Promise<void> | undefined;
 
-  /** The reader also lists keys that were added later, but has no value for them. @throws SynodError `ENTITY_EXPORT_FAILED`. */
+  /**
+   * The reader also lists keys that were added later, but has no value for them.
+   * @throws SynodError `ENTITY_EXPORT_FAILED`.
+   */
   async function read<T>(name: string, query: (reader: TableReader) => T): Promise<T> {
     await earlierWrites;
     readAt = clock.now();

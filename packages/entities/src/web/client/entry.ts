@@ -34,7 +34,7 @@ export function callListeners(listeners: Iterable<() => void>): void {
   }
 }
 
-/** The client's knowledge of one entity. It merges the stream with the answers to writes, which can overtake each other. */
+/** The client's knowledge of one entity. It merges the stream with answers to writes, which can overtake each other. */
 export class Entry {
   state = firstState();
   readonly listeners = new Set<() => void>();

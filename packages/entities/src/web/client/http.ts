@@ -30,7 +30,10 @@ export interface Call {
   readonly body?: string | undefined;
 }
 
-/** Routers and proxies rewrite slashes and dots in a path, so only plain ids go there. React Native's `URLSearchParams` would damage the query. */
+/**
+ * Routers and proxies rewrite slashes and dots in a path, so only plain ids go there.
+ * React Native's `URLSearchParams` would damage the query.
+ */
 function urlOf(base: string, { id, query }: Call): string {
   const [path = '', search = ''] = base.split('?');
   const isPlain = id && /^\w[\w-]*$/.test(id);
@@ -69,7 +72,10 @@ export function jsonOf(text: string): unknown {
   }
 }
 
-/** Runs `work` until `outer` aborts, or until `ms` pass without a call of `extend`. It also ends work that ignores its signal. */
+/**
+ * Runs `work` until `outer` aborts, or until `ms` pass without a call of `extend`.
+ * It also ends work that ignores its signal.
+ */
 export function withTimeout<T>(
   ms: number,
   outer: AbortSignal,

@@ -109,8 +109,8 @@ class List {
 }
 
 /**
- * Returns a store for a list that the client's handler offers. Its items are live. Its members are read again after each
- * write of the page, and at an interval.
+ * Returns a store for a list that the client's handler offers. Its items are live.
+ * Its members are read again after each write of the page, and at an interval.
  */
 export function createEntityList<TTypes extends ServedTypes>(
   client: LiveEntities<TTypes>,

@@ -14,7 +14,9 @@ import type {
 } from './types.ts';
 
 interface HookOptions extends EntityClientOptions {
-  /** Identifies the signed-in user. A change drops the views and writes of the previous one. The server never gets it. */
+  /**
+   * Identifies the signed-in user. A change drops the views and writes of the previous one. The server never gets it.
+   */
   readonly user?: string | number | undefined | null;
 }
 

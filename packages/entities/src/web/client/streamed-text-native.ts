@@ -48,6 +48,9 @@ const byXhr: Follow = async (endpoint, call, signal, take) => {
   });
 };
 
-/** React Native's `fetch` resolves only at the end of a response. An app's own `fetch` may add credentials, so it is never bypassed. */
+/**
+ * React Native's `fetch` resolves only at the end of a response.
+ * An app's own `fetch` may add credentials, so it is never bypassed.
+ */
 export const followText: Follow = (endpoint, ...rest) =>
   (platform.navigator?.product === 'ReactNative' && !endpoint.options.fetch ? byXhr : byFetch)(endpoint, ...rest);

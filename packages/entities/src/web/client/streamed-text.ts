@@ -4,7 +4,10 @@ import type { EntityClientError } from './types.ts';
 
 export const EVENT_STREAM = 'text/event-stream';
 
-/** Passes each part of a stream's text to `take`, until that returns an error. Resolves with this error, or that of another response. */
+/**
+ * Passes each part of a stream's text to `take`, until that returns an error.
+ * Resolves with this error, or that of another response.
+ */
 export async function followText(
   endpoint: Endpoint,
   call: Call,

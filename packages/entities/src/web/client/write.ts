@@ -19,7 +19,10 @@ export interface WriteResult {
   readonly error?: EntityClientError;
 }
 
-/** `crypto.randomUUID` is missing on origins with plain HTTP, and `crypto` in React Native. A key belongs to its caller, so it is no secret. */
+/**
+ * `crypto.randomUUID` is missing on origins with plain HTTP, and `crypto` in React Native.
+ * A key belongs to its caller, so it is no secret.
+ */
 const newKey = () =>
   (globalThis.crypto?.getRandomValues?.(new Uint32Array(4)) ?? [Date.now(), Math.random(), Math.random()]).join('-');
 
@@ -34,7 +37,10 @@ async function attempt(endpoint: Endpoint, call: Call, signal: AbortSignal): Pro
     : { error: responseError(response, body) };
 }
 
-/** Fixes the body, key and deadline of a write. The returned function repeats it until it has an answer, and never rejects. */
+/**
+ * Fixes the body, key and deadline of a write.
+ * The returned function repeats it until it has an answer, and never rejects.
+ */
 export function prepareWrite(
   endpoint: Endpoint,
   method: Call['method'],

@@ -35,7 +35,8 @@ async function answerRead(service: EntityService, incoming: Incoming, id: string
 }
 
 /**
- * Returns an HTTP handler through which callers read, follow and change entities. Mount it on a route whose last segment is the id.
+ * Returns an HTTP handler through which callers read, follow and change entities.
+ * Mount it on a route whose last segment is the id.
  * @throws SynodError `ENTITY_INVALID`.
  */
 export function serveEntities<

@@ -32,8 +32,8 @@ function joinStreams(streams: readonly ReadableStream[]): ReadableStream {
 }
 
 /**
- * Joins the handlers of several kinds, so that a page follows all their entities over one connection. Mount the result on
- * a route whose last two segments are a key of `handlers` and an id.
+ * Joins the handlers of several kinds, so that a page follows all their entities over one connection.
+ * Mount the result on a route whose last two segments are a key of `handlers` and an id.
  * @throws SynodError `ENTITY_INVALID`.
  */
 export function serveKinds<THandlers extends Readonly<Record<string, Handler>>>(

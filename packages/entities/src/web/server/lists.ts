@@ -5,7 +5,9 @@ import { type EntityPage, type EntityProblem, MAX_PAGE_ITEMS } from '../wire.ts'
 import { HttpRefusal, invalidField } from './problems.ts';
 import { appError, callApp, type EntityService, isDenial } from './service.ts';
 
-/** The most entities without a view that one page skips. A cursor must not name a hidden entity, so the page fails then. */
+/**
+ * The most entities without a view that one page skips. A cursor must not name a hidden entity, so the page fails then.
+ */
 const MAX_HIDDEN = 1_000;
 
 const KEYS = CONDITIONS.split(' ');

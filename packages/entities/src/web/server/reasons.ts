@@ -4,7 +4,8 @@ import { evaluateGuard } from 'xstate/guards';
 import type { EntitySnapshot } from '../../snapshot-types.ts';
 import type { ServeOptions } from './types.ts';
 
-// Finds the app's text for a refused event. An outcome names a combined guard as a whole, as in `isOpen and not isFull`.
+// Finds the app's text for a refused event.
+// An outcome names a combined guard as a whole, as in `isOpen and not isFull`.
 
 type Guard = Parameters<typeof evaluateGuard>[0];
 

@@ -30,7 +30,10 @@ export function entityIdOf(request: Request): string | undefined {
   throw new HttpRefusal(400, 'ENTITY_INVALID', 'The path must end with a percent-encoded id of 1 to 1,024 bytes.');
 }
 
-/** Browsers send `Sec-Fetch-Site` only to HTTPS and localhost, and `Origin` with every write. Other programs send neither. */
+/**
+ * Browsers send `Sec-Fetch-Site` only to HTTPS and localhost, and `Origin` with every write.
+ * Other programs send neither.
+ */
 export function refuseCrossSite({ headers, url }: Request, origins: readonly string[] = []): void {
   const [site, origin] = [headers.get('sec-fetch-site'), headers.get('origin')];
   if (origin !== null && origins.includes(origin)) return;
@@ -94,7 +97,10 @@ function checkNesting(value: unknown, depth: number): void {
   for (const each of Object.values(value)) checkNesting(each, depth + 1);
 }
 
-/** Returns the schema's output. The rule `true` allows no field. A schema gets an event's `type` only if it fails without. */
+/**
+ * Returns the schema's output. The rule `true` allows no field.
+ * A schema gets an event's `type` only if it fails without.
+ */
 export async function checkPayload(rule: StandardSchemaV1 | true, payload: unknown, type?: string): Promise<unknown> {
   if (rule === true) {
     const [field] = typeof payload === 'object' || payload === undefined ? Object.keys(payload ?? {}) : [''];

@@ -28,7 +28,10 @@ export async function callApp<T>(what: string, call: () => T | Promise<T>): Prom
   }
 }
 
-/** Some libraries return an error or a `Response` as their refusal. Adapters replace the global `Response`, so its shape decides. */
+/**
+ * Some libraries return an error or a `Response` as their refusal.
+ * Adapters replace the global `Response`, so its shape decides.
+ */
 export function isDenial(result: unknown): boolean {
   const { status, headers } = Object(result);
   return !result || result instanceof Error || (typeof status === 'number' && typeof headers?.get === 'function');

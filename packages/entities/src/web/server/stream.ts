@@ -28,7 +28,10 @@ type StreamRequest = Incoming & { readonly kind: string | undefined };
 
 const eventText = (message: StreamMessage): string => `data: ${JSON.stringify(message)}\n\n`;
 
-/** The Server-Sent Events of one request. It notes which ids have changed, and computes their views when the reader has room. */
+/**
+ * The Server-Sent Events of one request.
+ * It notes which ids have changed, and computes their views when the reader has room.
+ */
 export class ViewStream {
   readonly body: ReadableStream<Uint8Array>;
   readonly #service: EntityService;

@@ -64,8 +64,8 @@ export interface ServeOptions<
   TFields = EntityFields,
 > {
   /**
-   * Returns the user of a request, or undefined for 401. It also gets the handler's second argument. Idempotency keys belong
-   * to the user's `id`, or else to its whole value.
+   * Returns the user of a request, or undefined for 401. It also gets the handler's second argument.
+   * Idempotency keys belong to the user's `id`, or else to its whole value.
    */
   readonly caller: (request: Request, ...context: TContext) => Awaitable<TCaller | undefined | null>;
   /** The accepted events. Default: none. */
@@ -74,15 +74,18 @@ export interface ServeOptions<
     : TEvents extends EventRules<TMachine, TEvents>
       ? TEvents
       : EventRules<TMachine, TEvents>;
-  /** The texts that callers get for refused events, by the name of the refusing guard. `*` stands for any other refusal. */
+  /** The texts that callers get for refused events, by the refusing guard's name. `*` stands for any other refusal. */
   readonly reasons?: Readonly<Record<string, Reason<TMachine, TCaller>>> | undefined;
-  /** The lists that callers may read. Each returns a query of `list` for a caller, or a falsy value for 403. Default: none. */
+  /**
+   * The lists that callers may read. Each returns a query of `list` for a caller, or a falsy value for 403.
+   * Default: none.
+   */
   readonly lists?:
     | Readonly<
         Record<TList, (caller: TCaller) => Awaitable<Omit<EntityListQuery<TMachine, TFields>, 'after'> | Denial>>
       >
     | undefined;
-  /** Returns the JSON value that a caller may see, or a falsy value for 404. It must not be async, or change the snapshot. */
+  /** The JSON value that a caller may see, or a falsy value for 404. It must not be async, or change the snapshot. */
   readonly view: (snapshot: EntitySnapshot<TMachine>, caller: TCaller, id: string) => TView;
   /** Lets callers create entities. */
   readonly create?: {
@@ -99,7 +102,10 @@ export interface ServeOptions<
   readonly origins?: readonly string[] | undefined;
   /** The largest body of a write. Default 100,000. */
   readonly maxBodyBytes?: number | undefined;
-  /** The most ids in all open streams of this handler. One caller may have a tenth, or a hundredth once half are taken. Default 50,000. */
+  /**
+   * The most ids in all open streams of this handler. One caller may have a tenth, or a hundredth once half are taken.
+   * Default 50,000.
+   */
   readonly maxSubscriptions?: number | undefined;
 }
 
@@ -129,7 +135,7 @@ export interface EntitiesHandler<
   TContext extends [context?: unknown] = [],
 > extends ServedApi<TTypes> {
   (request: Request, ...context: TContext): Promise<Response>;
-  /** Returns the body of a `GET`, for rendering on the server. It is undefined if there is no caller, entity or view. */
+  /** Returns the body of a `GET`, for rendering on the server. Undefined if there is no caller, entity or view. */
   read(
     id: string,
     from: Request | TCaller | undefined | null,

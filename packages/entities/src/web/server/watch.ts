@@ -10,7 +10,10 @@ import type { EntityService } from './service.ts';
 
 const ROUND_MS = 1_000;
 
-/** An owner answers a poll at least every five seconds. After this many milliseconds without, the view counts as outdated. */
+/**
+ * An owner answers a poll at least every five seconds.
+ * After this many milliseconds without, the view counts as outdated.
+ */
 const OVERDUE_MS = 2 * LONG_POLL_MS;
 
 /** The most rows in a round. The rows of finished entities may be large, and seldom change. */

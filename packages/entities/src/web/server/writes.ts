@@ -42,7 +42,8 @@ export async function sendForCaller(service: EntityService, write: HttpWrite): P
   let event: EventObject;
   try {
     if (!before) throw NOT_VISIBLE;
-    // The client puts a conditional event in an array, so that a handler of 0.4.0 refuses it instead of ignoring If-Match.
+    // The client puts a conditional event in an array, so that a handler of 0.4.0 refuses it instead of ignoring
+    // If-Match.
     event = await checkedEvent(service, conditions.isPresent && Array.isArray(body) ? body[0] : body);
     // The first try of a request has changed the revision that its repetition requires.
     if (conditions.isPresent && !(await earlierReceipt(service, write))) conditions.check(before.revision);

@@ -15,7 +15,9 @@ function buttonName(event: OrderEvent) {
   return 'item' in event ? `${name} ${productOf(event.item)?.name}` : name;
 }
 
-/** Does nothing if the panel does not offer the event. If it offers too much, the server's refusal shows as an error. */
+/**
+ * Does nothing if the panel does not offer the event. If it offers too much, the server's refusal shows as an error.
+ */
 async function perform(panel: Locator, event: OrderEvent) {
   const button = panel.getByRole('button', { name: buttonName(event), disabled: false });
   if (!(await button.isVisible())) return;

@@ -25,7 +25,10 @@ const actorMachine = createMachine({
 const GIVEN_UP = new Error('the caller has given up');
 const JOB_FAILED = new Error('the job has failed');
 
-/** The callers of one incarnation of a node. They make random calls until the faults have healed, and then one more of each kind. */
+/**
+ * The callers of one incarnation of a node.
+ * They make random calls until the faults have healed, and then one more of each kind.
+ */
 export class RandomCallers {
   readonly #parts: RandomCallersParts;
   /** By job, a time just after the last run that this node has returned to its caller. */

@@ -38,7 +38,8 @@ export function kindsOf(version: number, firstMigration: number, hasRetries: boo
   ];
 }
 
-// The field `amount` of a context or a message is the money that it holds. Only the oracle reads `ref`, `unit` and `taken`.
+// The field `amount` of a context or a message is the money that it holds.
+// Only the oracle reads `ref`, `unit` and `taken`.
 
 const idOf = ({ event }: { event: AnyEventObject }): string => event.id;
 const startOf = (order: object, amount: number, unit: number) => ({ ...order, type: 'START', amount, unit });

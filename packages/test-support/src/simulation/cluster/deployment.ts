@@ -32,7 +32,7 @@ export class Deployment {
   readonly running = new Map<string, Incarnation>();
   /** The pods that have not been removed, oldest first. */
   readonly pods: string[] = [];
-  /** `storm`: faults overlap. `outage`: the faults began at one moment and last. `idle`: apps have stopped their work. */
+  /** `storm`: faults overlap. `outage`: the faults began at one moment and last. `idle`: apps have stopped work. */
   phase: 'calm' | 'storm' | 'outage' | 'idle' = 'calm';
   readonly #random: RandomStream;
   #podCount = 0;

@@ -5,7 +5,10 @@ import { type Incarnation, type SimulatedWorld, STOPS } from '../world.ts';
 const NODES = ['n1', 'n2', 'n3', 'n4', 'n5'];
 const SEEDS = NODES.slice(0, 3);
 
-/** The time within which a restarted node must be a member again, in milliseconds. It is shorter than it takes to find a member dead. */
+/**
+ * The time within which a restarted node must be a member again, in milliseconds.
+ * It is shorter than it takes to find a member dead.
+ */
 const REPLACEMENT_MS = 6_000;
 
 const MERGE_MS = 120_000;

@@ -7,7 +7,10 @@ import type { Plan } from './plan.ts';
 /** The time after an outage within which the singleton must work again, in milliseconds. */
 const RETURN_MS = 180_000;
 
-/** A singleton polls a database, and does not handle its errors. The database is away for minutes, and nodes may restart meanwhile. */
+/**
+ * A singleton polls a database, and does not handle its errors.
+ * The database is away for minutes, and nodes may restart meanwhile.
+ */
 export async function runSingleton(world: SimulatedWorld, { size, raft, hasFaults }: Plan): Promise<void> {
   const random = world.random('singleton');
   const nodes = Array.from({ length: size }, (_, at) => `n${at + 1}`);

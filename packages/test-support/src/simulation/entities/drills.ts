@@ -27,7 +27,7 @@ const AT_ONCE_MS = 2_000;
 /** The most promises that a backlog of timers may start at once. */
 const MAX_BACKLOG = 100;
 
-/** The warnings of an instance that gives up its shards. A log omits repeats, so one from an earlier fault counts too. */
+/** The warnings of an instance that gives up its shards. Logs omit repeats, so one from an earlier fault counts too. */
 const REASONS = ['ENTITY_STORE_UNAVAILABLE', 'ENTITY_UNREACHABLE', 'ENTITY_REPLICA_BEHIND'];
 
 /** Checks that each of `nodes` can write to each lasting entity. */

@@ -31,7 +31,7 @@ const GRACE_MS = 40_000;
 /** The errors with which a process may fail to start or stop by itself, because faults cause them. */
 const EXPECTED: readonly unknown[] = ['STORAGE_FULL', 'ENTITY_STORE_UNAVAILABLE'];
 
-/** The ids of instances come from `crypto`, and their order affects a run. Returns the function that undoes the change. */
+/** Instance ids come from `crypto`, and their order affects a run. Returns the function that undoes the change. */
 function seedCrypto(world: SimulatedWorld): () => void {
   const random = world.random('crypto');
   const own = Object.getOwnPropertyDescriptor(crypto, 'getRandomValues');

@@ -6,7 +6,10 @@ import type { Incarnation, SimulatedWorld } from '../world.ts';
 const METHODS = ['updateOwnership', 'load', 'commit', 'due', 'list', 'history'] as const;
 type Method = (typeof METHODS)[number];
 
-/** `lost`: the call takes effect, and then fails. `late`: it fails, and takes effect later. `hanging`: it fails after 20 s. */
+/**
+ * `lost`: the call takes effect, and then fails. `late`: it fails, and takes effect later.
+ * `hanging`: it fails after 20 s.
+ */
 export type CallFault = 'slow' | 'refused' | 'lost' | 'late' | 'hanging';
 
 /** More calls than this within one virtual second are a loop, in which time might never advance. */

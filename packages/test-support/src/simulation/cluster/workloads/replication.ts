@@ -38,7 +38,10 @@ export function replication(deployment: Deployment): Workload {
     apply: ({ count, values }, { key, text }) => [{ count: count + 1, values: { ...values, [key]: text } }, count],
   };
 
-  /** Records that a replica has applied a command, or answered it. `apply` cannot tell, because a leader also calls it before the commit. */
+  /**
+   * Records that a replica has applied a command, or answered it.
+   * `apply` cannot tell, because a leader also calls it before the commit.
+   */
   function applied(id: string, position: number): void {
     if (order[position] === undefined) ledger.delivered(id);
     order[position] ??= id;
