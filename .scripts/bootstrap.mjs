@@ -1,4 +1,5 @@
-// Makes a checkout ready to use: installs with pnpm, builds the packages and the inspector's page. Skips steps that are up to date.
+// Makes a checkout ready to use: installs with pnpm, builds the packages and the inspector's page. Skips steps that are
+// up to date.
 import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { mkdir, readFile, rm, stat, writeFile } from 'node:fs/promises';

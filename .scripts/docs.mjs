@@ -1,4 +1,5 @@
-// Fills the generated parts of the protocols' readmes and their tables in machines/README.md: `node .scripts/docs.mjs` writes, `--check` compares and fails.
+// Fills the generated parts of the protocols' readmes and their tables in machines/README.md: `node .scripts/docs.mjs`
+// writes, `--check` compares and fails.
 import { readFile, writeFile } from 'node:fs/promises';
 import { posix } from 'node:path';
 import { parseArgs } from 'node:util';

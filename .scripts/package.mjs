@@ -20,7 +20,9 @@ const publicName = (text) =>
 /** Whether a key of a package's `exports` is only for the other packages. */
 const isUnpublished = (path) => /^\.\/internal(\/|$)/.test(path);
 
-/** Rewrites the imports of unpublished entries in `file` to relative paths, because `synod` has no subpaths for them. */
+/**
+ * Rewrites the imports of unpublished entries in `file` to relative paths, because `synod` has no subpaths for them.
+ */
 const withRelativeInternals = (text, file, all) =>
   text.replace(/(?<=['"])(@synod\/[\w-]+)\/internal(\/[\w/-]+)?(?=['"])/g, (_, name, rest = '') => {
     const { to, manifest } = all.find((part) => part.manifest.name === name);
@@ -31,7 +33,8 @@ const withRelativeInternals = (text, file, all) =>
   });
 
 /**
- * Drops the last type arguments that tsc writes for a machine, which equal their defaults. XState accepts them only from 5.33 on.
+ * Drops the last type arguments that tsc writes for a machine, which equal their defaults. XState accepts them only
+ * from 5.33 on.
  */
 const forOlderXState = (text) => text.replaceAll(/(, import\("xstate"\)\.MetaObject)+>/g, '>');
 
@@ -48,7 +51,10 @@ function shortened(text, file) {
 const parts = async () =>
   (await publishedPackages()).map((part) => ({ ...part, to: `${OUT}/${part.manifest.name.slice('@synod/'.length)}` }));
 
-/** Copies declarations and other files, and bundles the code. Only the machines' sources are included, for users to read. */
+/**
+ * Copies declarations and other files, and bundles the code. Only the machines' sources are included, for users to
+ * read.
+ */
 export async function assemble() {
   await rm(join(root, OUT), { recursive: true, force: true });
   // Tests leave temporary files in `dist`: `elements-…`, `readme-example-…`.
@@ -70,7 +76,9 @@ export async function assemble() {
   await dropUnreachedTypes();
 }
 
-/** ELK's worker is 1.6 MB, so the page and Node share the custom elements' copy; as a dependency, ELK would bring 8 MB. */
+/**
+ * ELK's worker is 1.6 MB, so the page and Node share the custom elements' copy; as a dependency, ELK would bring 8 MB.
+ */
 async function shareElk(dist) {
   const [elk, worker] = [join(root, 'inspector/node_modules/elkjs'), join(dist, 'elements/elk-worker.min.js')];
   const assets = join(dist, 'page/assets');
@@ -119,7 +127,8 @@ export async function mergedManifest() {
   const all = await parts();
   const versions = await catalog();
   const merged = (field) => Object.assign({}, ...all.map(({ manifest }) => manifest[field]));
-  // A peer would conflict with a project's XState 6. As a dependency, XState is shared with a project on 5, and nested beside a 6.
+  // A peer would conflict with a project's XState 6. As a dependency, XState is shared with a project on 5, and nested
+  // beside a 6.
   const { xstate, ...peers } = merged('peerDependencies');
   // ws stays a dependency although it is bundled, because the types of `synod/runtime/wire/node` import it.
   const needed = Object.entries({ ...merged('dependencies'), xstate }).filter(

@@ -32,7 +32,9 @@ const WRONG_CALL = `// @ts-expect-error: the types come from the schemas
 export const wrong = (): Promise<string> => client.call.add({ a: 1, b: 2 });
 `;
 
-/** Without these caches, arethetypeswrong lists all files for each directory, and parses `package.json` for each file. */
+/**
+ * Without these caches, arethetypeswrong lists all files for each directory, and parses `package.json` for each file.
+ */
 const ATTW_CACHES = `import { Package } from '@arethetypeswrong/core';
 import { CompilerHostWrapper } from './node_modules/@arethetypeswrong/core/dist/internal/multiCompilerHost.js';
 const { createCompilerHost } = CompilerHostWrapper.prototype;

@@ -7,7 +7,10 @@ export interface RunTag {
   readonly name: string;
   /** The arguments of `synod`: `check`, `sim` with `--seed` and `--seconds`, or `inspect` with a model. */
   readonly of: string;
-  /** With `inspect`: the steps to take, separated by `;`. Each is a regular expression, and takes the first choice that matches. */
+  /**
+   * With `inspect`: the steps to take, separated by `;`. Each is a regular expression, and takes the first choice that
+   * matches.
+   */
   readonly steps?: string;
   /** Captions by step number, shown before the narrator's text: `4: n1 waits. | 5 7: n1 retries.` */
   readonly notes?: string;
@@ -15,7 +18,10 @@ export interface RunTag {
   readonly why?: string;
   /** The property that the run must violate. Without it, the run must violate none. */
   readonly violates?: string;
-  /** A regular expression that the narrator's text must match, so that a seeded run keeps showing what the page describes. */
+  /**
+   * A regular expression that the narrator's text must match, so that a seeded run keeps showing what the page
+   * describes.
+   */
   readonly tells?: string;
 }
 

@@ -1,6 +1,9 @@
 // Snippets that are run by a test other than snippets.test.ts. The site lists them.
 
-/** Assigns snippets to a test. `snippets` is matched against "LANGUAGE INFO", a newline, and the block's text or one command. */
+/**
+ * Assigns snippets to a test. `snippets` is matched against "LANGUAGE INFO", a newline, and the block's text or one
+ * command.
+ */
 export type SnippetRule = readonly [files: RegExp, snippets: RegExp, test: string];
 
 const ALL = /^/;

@@ -32,7 +32,9 @@ export function headingsOf(page: string): Heading[] {
   );
 }
 
-/** The text under a heading, with its subsections. Without an anchor: the text between the title and the next heading. */
+/**
+ * The text under a heading, with its subsections. Without an anchor: the text between the title and the next heading.
+ */
 export function sectionOf(page: string, anchor?: string): string | undefined {
   const headings = headingsOf(page);
   const heading = headings.find((each) => anchor === undefined || each.anchor === anchor);

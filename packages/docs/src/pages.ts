@@ -11,7 +11,10 @@ const resolved = (file: string, path: string): string =>
 
 const languageOf = (file: string): string => /\.(tsx?|m?js|json|ya?ml|html|css)$/.exec(file)?.[1] ?? 'text';
 
-/** Replaces each `<picture>` by its light and dark image. The site's CSS shows one, because `<picture>` ignores the theme switch. */
+/**
+ * Replaces each `<picture>` by its light and dark image. The site's CSS shows one, because `<picture>` ignores the
+ * theme switch.
+ */
 const withThemedImages = (page: string): string =>
   page.replace(/^<picture>.*?srcset="(.*?)".*?alt="(.*?)" src="(.*?)".*?<\/picture>/gms, '![$2]($3)![$2]($1)');
 
@@ -40,7 +43,9 @@ export const withRepositoryUrl = (page: string, repository = 'URL'): string =>
 export const isImage = (file: string): boolean => /\.(svg|png|webp)$/.test(file);
 const isFolder = (file: string): boolean => statSync(join(ROOT, file)).isDirectory();
 
-/** Rewrites a page's links from repository paths to site URLs. Adds the images and sources that it links to `linked`. */
+/**
+ * Rewrites a page's links from repository paths to site URLs. Adds the images and sources that it links to `linked`.
+ */
 export function withSiteLinks(file: string, page: string, linked: Set<string>): string {
   return mapLinks(page, (path, anchor) => {
     const target = resolved(file, path);

@@ -48,7 +48,10 @@ const key = (file: string): string => siteUrlOf(file).replace(/(synod)?\.html$/,
 
 const titleOf = (page: string): string => headingsOf(page)[0]?.text.replace(/[`\\]/g, '') ?? '';
 
-/** A folder's sidebar items: the links of its `index.md`. A link to another folder counts only at the start of a table row. */
+/**
+ * A folder's sidebar items: the links of its `index.md`. A link to another folder counts only at the start of a table
+ * row.
+ */
 function listedIn(folder: string, pages: Pages): Item[] {
   const index = `${DOCS}/${folder}/index.md`;
   const links = [...(pages.get(index) ?? '').matchAll(/(^\| )?\[([^\]]+)\]\((\S+?\.md)\)/gm)];

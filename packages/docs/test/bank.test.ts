@@ -58,7 +58,8 @@ async function openAccounts(servers: Servers, names: string[]): Promise<void> {
 
 /**
  * Moves money in both directions between new accounts, and resolves after some commits and aborts. Each two clients
- * compete for an account on `a`, and one of them repeats its requests on other nodes. Every fourth transfer would overdraw.
+ * compete for an account on `a`, and one of them repeats its requests on other nodes. Every fourth transfer would
+ * overdraw.
  */
 async function startClients(bank: Bank, servers: Servers, group: string) {
   const accounts = Array.from({ length: CLIENTS }, (_, client) => `${group}-${client}`);
@@ -233,7 +234,9 @@ async function preparedIds(pool: pg.Pool, prefix: string): Promise<string[]> {
   return rows.map(({ id }) => id).filter((id) => id.startsWith(prefix));
 }
 
-/** Pauses an instance while it holds a prepared transfer that must end with `outcome`, and returns the transfer's id. */
+/**
+ * Pauses an instance while it holds a prepared transfer that must end with `outcome`, and returns the transfer's id.
+ */
 async function pauseInTransfer(bank: Bank, pools: Pools, instance: string, outcome: string): Promise<string> {
   // The ids of one instance differ only in their last number.
   const sample = await bank.request(`sample-${instance}-${outcome}`, HELD, instance);

@@ -63,7 +63,10 @@ const TREATMENTS: readonly (readonly [RegExp, Treatment])[] = [
   [/^synod mutants/, { more: 'two-phase-commit', sign: /^\d+ of \d+ jobs|^Counterexamples/m, long: true }],
 ];
 
-/** Returns a function that runs commands on the host 10.0.0.1 of a network namespace. The commands share exported variables. */
+/**
+ * Returns a function that runs commands on the host 10.0.0.1 of a network namespace. The commands share exported
+ * variables.
+ */
 async function terminals(folder: string) {
   const network = await createNetwork();
   await network.add(1);

@@ -13,7 +13,10 @@ import { shell } from './support/shell.ts';
 const { files, commands } = frameworkGuide('Next.js');
 const [build = '', start = ''] = commands;
 
-/** Before you raise the version of Next.js, check that these settings and `next.config.js` below still keep it off the network. */
+/**
+ * Before you raise the version of Next.js, check that these settings and `next.config.js` below still keep it off the
+ * network.
+ */
 const OFFLINE = 'NEXT_TELEMETRY_DISABLED=1 NEXT_IGNORE_INCORRECT_LOCKFILE=1';
 const PACKAGES = ['next@16.5.3', 'react@19', 'react-dom@19', 'xstate@5', 'pg@8', 'typescript@7'];
 const TYPES = ['@types/node@20', '@types/pg@8', '@types/react@19', '@types/react-dom@19'];

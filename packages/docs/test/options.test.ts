@@ -152,7 +152,10 @@ async function functionOf({ owner, method, path }: OptionsParameter): Promise<(.
   return method ? (...args) => new exported(...args) : exported;
 }
 
-/** Calls a function with a mistake in its options. Returns what it logs and throws. A warning on the console ends the call. */
+/**
+ * Calls a function with a mistake in its options. Returns what it logs and throws. A warning on the console ends the
+ * call.
+ */
 async function reactionTo(parameter: OptionsParameter, mistake: object): Promise<string[]> {
   const { name, index } = parameter;
   const call = await functionOf(parameter);

@@ -74,7 +74,9 @@ function revealPressed({ el }: VNode): void {
     row.scrollBy(pressed.left - bounds.left - 12, 0);
 }
 
-/** Sets `data-drawn` once the chart has an SVG. Layout is asynchronous, and the element fires no event when it is done. */
+/**
+ * Sets `data-drawn` once the chart has an SVG. Layout is asynchronous, and the element fires no event when it is done.
+ */
 function markWhenDrawn({ el }: VNode): void {
   const chart = el as HTMLElement;
   const observer = new MutationObserver(() => chart.shadowRoot?.querySelector('svg') && mark());

@@ -14,7 +14,10 @@ async function load(name: string): Promise<Playback> {
   return (await response.json()) as Playback;
 }
 
-/** A run in a page; `../runs.ts` describes its attributes. It reserves its height, and loads when it comes near the screen. */
+/**
+ * A run in a page; `../runs.ts` describes its attributes. It reserves its height, and loads when it comes near the
+ * screen.
+ */
 export const RunFigure = defineComponent({
   // The other attributes are for the build.
   inheritAttrs: false,

@@ -46,8 +46,8 @@ export function exportsOf(entries: readonly Entry[]): Exported[] {
 }
 
 /**
- * Gives each public declaration a label that is unique in the package. The label is the exported name. Where declarations
- * share a name, the import path is appended, as in `specification$machines_raft`.
+ * Gives each public declaration a label that is unique in the package. The label is the exported name. Where
+ * declarations share a name, the import path is appended, as in `specification$machines_raft`.
  */
 export function labelsOf(all: readonly Exported[]): Map<ts.Symbol, Exported & { readonly label: string }> {
   const current = all.filter(({ isDeprecated }) => !isDeprecated);
@@ -63,7 +63,9 @@ export function labelsOf(all: readonly Exported[]): Map<ts.Symbol, Exported & { 
 
 const KINDS = ['value', 'typeof', 'type'] as const;
 
-/** Spells a name with its numbers of type arguments, as in `Actor<0-1>`. The result is empty if it is not of that kind. */
+/**
+ * Spells a name with its numbers of type arguments, as in `Actor<0-1>`. The result is empty if it is not of that kind.
+ */
 function spellings({ name, target, isValue }: Exported, kind: (typeof KINDS)[number]): string[] {
   if (kind !== 'type' && isValue !== (kind === 'value')) return [];
   const isType = (node: ts.Node) => ts.isInterfaceDeclaration(node) || ts.isTypeAliasDeclaration(node);

@@ -10,11 +10,17 @@ export interface ErrorCodeUse {
 
 const CODE = /^[A-Z][A-Z0-9]*(_[A-Z0-9]+)+$|^[A-Z]{5,}$/;
 
-/** Uppercase strings that are not Synod's error codes: constants of Node, ELK and HTTP, environment variables, and message types. */
+/**
+ * Uppercase strings that are not Synod's error codes: constants of Node, ELK and HTTP, environment variables, and
+ * message types.
+ */
 const NO_CODE = /^(SIG[A-Z]+|ENOSPC|EAI_AGAIN|FAULT_OVER|(WS_)?ERR_\w+|HPE_\w+|SYNOD_\w+|KRB_(\w+_RE[PQ]|ERROR))$/;
 const NO_CODES_IN = /^(packages\/(docs|examples|bench\/src\/testgen)|inspector\/(example|src\/pure\/chart))\//;
 
-/** Finds the error codes in the source: uppercase string literals. A literal without `_` counts only where it is passed as a code. */
+/**
+ * Finds the error codes in the source: uppercase string literals. A literal without `_` counts only where it is passed
+ * as a code.
+ */
 export function codesInSource(): Map<string, ErrorCodeUse[]> {
   const codes = new Map<string, ErrorCodeUse[]>();
   const files = filesBelow('').filter((file) => /(\/src|^inspector\/(page|elements))\/.*\.ts$/.test(file));

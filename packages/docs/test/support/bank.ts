@@ -49,7 +49,10 @@ export async function localGuide({ a, b }: Servers) {
   }));
 }
 
-/** Creates the guide's files and tables. With a protocol, the bank's processes are services, and otherwise equal instances. */
+/**
+ * Creates the guide's files and tables. With a protocol, the bank's processes are services, and otherwise equal
+ * instances.
+ */
 export async function openBank(servers: Servers, protocol?: string) {
   const folder = await appForCommands(await localGuide(servers));
   for (const side of SIDES) await sql(servers[side], await readFile(join(folder, 'schema.sql'), 'utf8'));

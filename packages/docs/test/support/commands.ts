@@ -4,7 +4,9 @@ export const commandWords = (command: string): string[] =>
     word.replace(/^(["'])(.*)\1$/, '$2'),
   );
 
-/** Limits a command to about a second. Commands with `--save` are not limited, because later commands read their file. */
+/**
+ * Limits a command to about a second. Commands with `--save` are not limited, because later commands read their file.
+ */
 export function withSmallBounds(args: readonly string[]): string[] {
   const without = (flags: RegExp) => args.filter((word, at) => !flags.test(word) && !flags.test(args[at - 1] ?? ''));
   if (args.includes('--save')) return [...args];

@@ -33,7 +33,10 @@ const withAssertions = (code: string): string =>
 
 const OTHER_MACHINES = /\b(10\.0\.0\.\d+|0\.0\.0\.0|\w+\.example|127\.0\.0\.1:7\d{3})\b/;
 
-/** Runs a snippet with the installed Synod, an in-memory network and free ports, and stops everything it started when the test ends. */
+/**
+ * Runs a snippet with the installed Synod, an in-memory network and free ports, and stops everything it started when
+ * the test ends.
+ */
 export class SnippetHost extends VirtualTime {
   readonly clock = runtime.createVirtualClock();
   readonly network = runtime.createMemoryNetwork();

@@ -27,7 +27,10 @@ export async function writeAppFiles(folder: string, files: Record<string, string
   }
 }
 
-/** Runs a server command of the guide on `port`, and waits until its handler answers. `status` is that of the server itself. */
+/**
+ * Runs a server command of the guide on `port`, and waits until its handler answers. `status` is that of the server
+ * itself.
+ */
 export async function startGuideServer(folder: string, command: string, port: number, variables = '') {
   const direct = command.replace('npx ', '').replace('3000', String(port));
   const server = shell(folder, `exec env DATABASE_URL= ROLE= ${variables} ${direct}`);

@@ -44,7 +44,9 @@ function missingOutput(output: string, expected: string): string | undefined {
   });
 }
 
-/** Does what a reader of a page does, from top to bottom, in a new project. `README.md` of this package has the rules. */
+/**
+ * Does what a reader of a page does, from top to bottom, in a new project. `README.md` of this package has the rules.
+ */
 export async function followPage(file: string, blocks: readonly FencedBlock[]): Promise<void> {
   const folder = await installedApp();
   const databaseUrl = needsDatabase(blocks) ? (await startPostgres()).url : '';
