@@ -1,3 +1,5 @@
+// XState's `SimulatedClock` is not used, because it fires a repeating timer only once in each `increment`.
+
 import { assert } from '@synod/protocol';
 import { VirtualTimers } from '@synod/protocol/internal';
 import { afterMicrotasks } from '#platform';

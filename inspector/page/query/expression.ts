@@ -1,3 +1,5 @@
+// Risky regular expressions are rejected, because a linear-time engine would be far larger than the query language.
+
 /** Why a regular expression is rejected, or undefined if it is safe. A browser cannot interrupt a runaway match. */
 export function regexProblem(source: string): string | undefined {
   try {

@@ -1,3 +1,6 @@
+// Queries have their own parser, because Lucene parsers lack times, record ranges and transitions, and report only an
+// offset for an error.
+
 import { regexProblem } from './expression.ts';
 import { isQueryField, QUERY_FIELDS } from './fields.ts';
 import {

@@ -1,3 +1,5 @@
+// Values are encoded without a library, because one pass must redact them, stop at limits, and be able to resume.
+
 import {
   describeError,
   entryName,

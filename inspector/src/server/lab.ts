@@ -25,6 +25,7 @@ export interface ContinueOptions {
 /**
  * Lets the user continue a run from any step, for example by exploring a model or forking a simulation. The host
  * application implements it. `at` is a record count. Each method rejects with a coded error on failure.
+ * The inspector has no lab of its own, because it may import neither the simulator nor the checker.
  */
 export interface Lab<Run extends LabRun = LabRun> extends Pick<LabAbilities, 'goesOn' | 'untilMs'> {
   readonly title: string;

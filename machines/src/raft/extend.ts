@@ -4,6 +4,7 @@ import type { act, delays, guard } from './rules.ts';
 
 // How extensions add to the chart of figure 2.
 // The result is an ordinary XState configuration, so extensions cost nothing in a step.
+// Extensions use each other's rules, so none can be left out. Settings switch their features on and off.
 
 type OneOrMore<T> = T | readonly T[];
 type Role = 'follower' | 'preCandidate' | 'candidate' | 'leader';

@@ -1,3 +1,5 @@
+// Shard leases do not use `coordinate`, because a fencing token must be in the store that checks it.
+
 import {
   emptyOwnershipTable,
   haveSameTokens,

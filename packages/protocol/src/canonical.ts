@@ -1,3 +1,6 @@
+// Libraries for stable serialisation are not used: they confuse maps, sets and class instances, or do not know
+// Immutable.js and `Sequence`.
+
 import { SynodError } from '@synod/statechart/internal';
 import { Sequence } from './sequence.ts';
 

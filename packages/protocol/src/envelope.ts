@@ -1,6 +1,7 @@
 import type { Address, Message } from '@synod/statechart/internal';
 import type { EventObject } from 'xstate';
 
+// Vector clocks count by node, because clocks by actor would grow with every temporary address of an `ask`.
 /** A vector clock (Fidge, Mattern): the number of known events by node. `@synod/clocks` has the operations. */
 export type VectorTimestamp = Readonly<Record<string, number>>;
 

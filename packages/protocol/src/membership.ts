@@ -3,6 +3,7 @@ import type { EventObject } from 'xstate';
 import type { Protocol } from './protocol.ts';
 
 // The interface between a host and its membership protocol.
+// The runtime may not import machines, so it depends only on these events. Any protocol that has them can replace SWIM.
 
 /** The status of a member, as another member sees it. `left`: it announced that it was leaving. */
 export type MemberStatus = 'alive' | 'suspect' | 'dead' | 'left';

@@ -1,3 +1,5 @@
+// The hash is implemented here, so that no update of a library can move a key on the ring.
+
 const encoder = new TextEncoder();
 /** A reusable buffer, because allocating one takes longer than hashing the text. */
 const scratch = new Uint8Array(1024);

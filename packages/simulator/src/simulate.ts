@@ -198,6 +198,7 @@ class SimulationRun {
   judgeHistory(): void {
     const { object } = this.#plan.configuration;
     if (!object || !this.#isRunning) return;
+    // The checker is imported, not passed in, because a swarm's worker threads cannot receive functions.
     const verdict = judgeLinearizable(object, this.#history.events, BOUNDS);
     this.#historyJudged = verdict.verdict !== 'unknown';
     if (verdict.verdict !== 'no') return;

@@ -1,3 +1,6 @@
+// Libraries of random generators are not used: they keep their state in an object, which a pure step would have to
+// copy.
+
 /** The state of a seeded random generator: one unsigned 32-bit integer, which a machine can keep in its context. */
 export type RandomState = number;
 

@@ -25,6 +25,7 @@ export function createCell(
     checkVersions(options);
     if (options.migrate) warnOfUnknownNames(logic, options, host);
     if (!options.persist && isMadeOfRules(logic)) return new RulesCell(host, address, bareProtocol(logic), options);
+    // A pure engine is preferred, because it is several times faster than XState's actors.
     const mayBeRestored = options.persist || options.version !== undefined || host.isResumed;
     const engine = !mayBeRestored && pureEngineFor(logic);
     return engine ? new MachineCell(host, address, engine, options) : new HostingCell(host, address, logic, options);

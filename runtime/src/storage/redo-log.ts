@@ -95,6 +95,7 @@ function readWhole(path: string): Buffer {
 /**
  * The write-ahead log. An append costs much less than an LMDB transaction. The log alternates between two halves: one
  * is written while the other is applied to the data file.
+ * Libraries for such logs either do not sync or bring their own database.
  */
 export class RedoLog {
   readonly path: string;

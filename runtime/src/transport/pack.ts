@@ -1,3 +1,5 @@
+// MessagePack is encoded here, because no library writes into shared memory.
+
 import { assert } from '@synod/protocol';
 import { allocate, copyInto } from '#platform';
 

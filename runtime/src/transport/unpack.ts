@@ -1,3 +1,6 @@
+// MessagePack is decoded here, because a library builds whatever a peer's extensions, lengths and `__proto__` keys ask
+// for, and checking them first would cost a second pass.
+
 import { SynodError } from '@synod/protocol';
 import { textOf } from '#platform';
 import type { ReplaceBinary } from './pack.ts';

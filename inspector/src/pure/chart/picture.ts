@@ -1,3 +1,5 @@
+// Statecharts are drawn here, because no library renders those of XState 5. ELK does only the layout.
+
 import type { Drawing, DrawnEdge, EdgeLabel, IconName, Point, StateBox, TextRow } from './drawing.ts';
 
 // Converts a drawing to an SVG tree, for rendering with Preact or as text.

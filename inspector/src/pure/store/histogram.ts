@@ -1,3 +1,5 @@
+// HdrHistogram is not used, because its JavaScript port needs WebAssembly and fixed ranges.
+
 /** Buckets per doubling. Each is 2.2 % wide, so the error is at most 1.1 %. */
 const STEPS = 32;
 /** Smaller values count as 0. For times in milliseconds, this is a nanosecond. */

@@ -1,3 +1,5 @@
+// The history checkers are implemented here, because JavaScript has no library of them.
+
 export type { ReadsAndWrites } from './accesses.ts';
 export { judgeCausal, judgePram } from './causal.ts';
 export { judgeConsistency } from './consistency.ts';

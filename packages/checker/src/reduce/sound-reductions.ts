@@ -1,3 +1,6 @@
+// Models declare their reductions. General partial-order reduction would prune little, because deliveries to one actor
+// depend on each other.
+
 import type { CheckOptions } from '../options.ts';
 import type { ModelProperty, StateSpace } from '../space/state-space.ts';
 

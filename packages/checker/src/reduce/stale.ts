@@ -7,6 +7,8 @@ import type { StateSpace, StateVector } from '../space/state-space.ts';
 /**
  * Removes the messages that the model declares stale, and verifies the declaration: a removed message must change and
  * send nothing in every later state of its receiver.
+ * The removal is sound because a stale delivery is an ample set: it commutes with every action, no property reads the
+ * network, and it shrinks the inbox, so no cycle has only such steps.
  */
 export class StaleReduction {
   readonly #space: StateSpace;

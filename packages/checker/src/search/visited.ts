@@ -7,6 +7,7 @@ const ENTRY = 3;
  * The set of visited states, keyed by fingerprint and numbered in order of discovery. It is an open-addressing table of
  * entries (number + 1, low, high), so a lookup needs one memory access. A state costs 24 to 48 bytes, plus 8 in the
  * lists. With `keepRows`, whole states are also stored and compared.
+ * A `Set` would need an object or a bigint for each fingerprint, which would take most of a search's time and memory.
  */
 export class VisitedStates {
   #table = new Int32Array(ENTRY << 6);

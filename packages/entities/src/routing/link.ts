@@ -1,3 +1,6 @@
+// Requests do not use `synod/rpc`, which detects duplicates only in memory. An entity's row records the requests that
+// it has applied.
+
 import type { OwnershipMember, ShardOwner } from '@synod/machines/internal/shard-ownership';
 import { isSynodError } from '@synod/protocol';
 import { describeError } from '@synod/protocol/internal';

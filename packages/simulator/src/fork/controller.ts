@@ -1,3 +1,5 @@
+// A fork repeats the run with deviations instead of copying it, because the simulator's state is mutable, for speed.
+
 import { type SimulationConfiguration, SynodError } from '@synod/protocol';
 import type { NetworkView } from '@synod/protocol/internal';
 import type { SimCluster } from '../cluster.ts';

@@ -175,6 +175,8 @@ function kindsOf(wanted: readonly CoverageKind[]): readonly CoverageKind[] {
 const INCLUDED_KINDS: Readonly<Partial<Record<CoverageKind, readonly CoverageKind[]>>> = {
   // Edge-pair coverage includes all paths of up to two transitions (Ammann and Offutt,
   // *Introduction to Software Testing*).
+  // Pairs also include effects: the actions may change nothing in the shortest run to a pair, and then no test would
+  // notice their removal.
   pairs: ['transitions', 'effects'],
   // These kinds start from the runs to each transition.
   refusals: ['transitions'],

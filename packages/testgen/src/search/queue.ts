@@ -16,7 +16,10 @@ const LARGE = 2_000;
  */
 export type CoverageNovelty = 'none' | 'new' | 'late';
 
-/** The states to explore. The order is breadth-first, but each repeat of a state value gets a lower priority. */
+/**
+ * The states to explore. The order is breadth-first, but each repeat of a state value gets a lower priority.
+ * A growing context therefore cannot block the search.
+ */
 export class SearchQueue {
   readonly #search = new StateSearch<SearchNode>();
   /**

@@ -1,3 +1,5 @@
+// JSON Schema is converted to fast-check here, because the only library for that needs fast-check 1.
+
 import { isObject, unlessThrown } from '@synod/protocol/internal';
 import fc from 'fast-check';
 
