@@ -368,6 +368,9 @@ importers:
       '@biomejs/biome':
         specifier: 2.6.8
         version: 2.6.8
+      '@jridgewell/sourcemap-codec':
+        specifier: ^1.6.0
+        version: 1.6.0
       '@swc/core':
         specifier: ^1.16.22
         version: 1.16.22

@@ -7,7 +7,7 @@ import { root } from '../run.mjs';
 import { filesBelow, withSlashes } from '../workspace.mjs';
 import { chunksOf, readsOwnPath } from './chunks.mjs';
 import { entriesOf, isBundled, modulesOf } from './entries.mjs';
-import { licences, pureConstants, shrinkLibraries } from './for-apps.mjs';
+import { licences, mapOnlyLines, pureConstants, shrinkLibraries } from './for-apps.mjs';
 import { externals, forProduction, requireAsImport, rxjsDeepImports } from './libraries.mjs';
 
 /** The package that imports no other. */
@@ -54,7 +54,7 @@ export async function bundle(parts, { forApps = false } = {}) {
       withoutEmptyChunks(),
       pureConstants(),
       withoutStaticBlocks(),
-      ...(forApps ? [shrinkLibraries(), licences()] : []),
+      ...(forApps ? [shrinkLibraries(), mapOnlyLines(), licences()] : []),
     ],
   });
   const { output } = await build.generate({

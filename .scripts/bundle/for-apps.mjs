@@ -1,6 +1,7 @@
 // Plugins for the installed package: tree shaking, install size and licences.
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { decode, encode } from '@jridgewell/sourcemap-codec';
 import { RolldownMagicString } from 'rolldown';
 import { minifySync } from 'rolldown/utils';
 import { root } from '../run.mjs';
@@ -44,6 +45,19 @@ export const shrinkLibraries = () => ({
       if (file.type !== 'chunk') delete files[name];
       else if (name.includes('echarts')) file.code = minifySync(name, file.code, { module: true }).code;
       else file.code = file.code.replace(/^\/\/# sourceMappingURL=.*/m, '');
+    }
+  },
+});
+
+/** Keeps the files and lines of the source maps. Their columns and names would take 3 MB more. */
+export const mapOnlyLines = () => ({
+  name: 'map-only-lines',
+  generateBundle(_, files) {
+    const startsLine = ([, file, line], at, all) => at === 0 || file !== all[at - 1][1] || line !== all[at - 1][2];
+    for (const file of Object.values(files).filter(({ fileName }) => fileName.endsWith('.js.map'))) {
+      const map = JSON.parse(file.source);
+      const lines = decode(map.mappings).map((segments) => segments.filter(startsLine).map((each) => each.slice(0, 4)));
+      file.source = JSON.stringify({ ...map, names: [], mappings: encode(lines) });
     }
   },
 });
