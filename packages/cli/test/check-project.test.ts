@@ -136,3 +136,8 @@ it('gives each machine its own modules, globals, environment and aliases, althou
     { reason: expect.stringContaining('1,1,b,alias,text300000') },
   ]);
 });
+
+it('names the states that no run reaches', async () => {
+  const folder = appFolder({ 'a.mjs': moduleOf(SOUND.replace('b: {}', 'b: {}, refunded: {}')) });
+  expect((await synod('check', folder)).out).toMatch(/a\.mjs#app\nNo step ended in: .*refunded/);
+});

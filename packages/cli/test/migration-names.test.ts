@@ -1,8 +1,8 @@
 import { entities } from '@synod/entities';
-import { createSystem, type Migration } from '@synod/runtime';
+import { createMemoryStorage, createSystem, type Migration } from '@synod/runtime';
 import { checkUpgrade } from '@synod/testgen';
 import { expect, it, onTestFinished } from 'vitest';
-import { fromPromise, setup } from 'xstate';
+import { type AnyStateMachine, fromPromise, raise, setup } from 'xstate';
 
 const same = <T>(old: T) => old;
 const fees = setup({}).createMachine({ id: 'fees', on: { FEE: {} } });
@@ -49,4 +49,68 @@ it('accepts known and renamed names', async () => {
 it('names the cause if a key has half an emoji', async () => {
   const { kind } = await open({});
   await expect(kind.get('a').send({ type: 'CREDIT' }, { key: '\ud83d' })).rejects.toThrow('half a character');
+});
+
+const reminding = (type: string, handled = type) =>
+  setup({}).createMachine({
+    id: 'booking',
+    initial: 'waiting',
+    states: { waiting: { entry: raise({ type }, { delay: 60_000 }), on: { [handled]: 'reminded' } }, reminded: {} },
+  });
+
+/** Stores an entity with the first machine. */
+async function storedBy(machine: AnyStateMachine) {
+  const system = await createSystem({ node: 'n' });
+  onTestFinished(() => system.shutdown());
+  const kind = await entities({ system, name: 'booking', machine, shards: 1 });
+  await kind.get('a').create();
+  return kind;
+}
+
+it.each<[string, Migration, boolean]>([
+  ['is not converted', {}, false],
+  ['is converted to a misspelt type', { events: { REMIND: () => ({ type: 'NOTIFI' }) } }, false],
+  ['is converted', { events: { REMIND: () => ({ type: 'NOTIFY' }) } }, true],
+  ['is kept on purpose', { events: { REMIND: same } }, true],
+])('both checks judge a renamed delayed event that %s', async (_, migration, passes) => {
+  const [before, after, versions] = [
+    reminding('REMIND'),
+    reminding('NOTIFY'),
+    { version: 2, migrate: { 1: migration } },
+  ];
+  for (const options of [versions, { ...versions, entities: await storedBy(before) }]) {
+    const checked = expect((async () => checkUpgrade(before, after, options))());
+    if (passes) await checked.resolves.toBeDefined();
+    else await checked.rejects.toThrow('no transition takes its delayed event REMIND');
+  }
+});
+
+it('accepts a delayed event that the old machine did not handle either', () => {
+  const machine = reminding('TICK', 'REMIND');
+  expect(checkUpgrade(machine, machine).snapshots).toBeGreaterThan(0);
+});
+
+it('logs a stored delayed event that the machine does not handle', async () => {
+  const [storage, logs] = [createMemoryStorage(), [] as string[]];
+  for (const type of ['REMIND', 'NOTIFY']) {
+    const system = await createSystem({ node: 'n', storage, log: ({ code, text }) => logs.push(`${code}: ${text}`) });
+    const kind = await entities({ system, name: 'booking', machine: reminding(type), shards: 1 });
+    await kind.get('a').getOrCreate();
+    if (type === 'NOTIFY') await kind.get('a').send({ type });
+    await system.shutdown();
+  }
+  expect(logs).toContainEqual(expect.stringMatching(/^MACHINE_CHANGED: .* REMIND/));
+});
+
+it('both checks list a context field that seems to be renamed without a migration', async () => {
+  const withContext = (context: object) => setup({}).createMachine({ id: 'booking', context });
+  const before = withContext({ total: 0 });
+  const [renamed, extended] = [withContext({ amount: 0 }), withContext({ total: 0, amount: 0 })];
+  const cause = expect.stringContaining('the context field "total"');
+  expect(checkUpgrade(before, renamed, { version: 2 }).unconverted).toEqual([cause]);
+  const { unconverted } = await checkUpgrade(before, renamed, { version: 2, entities: await storedBy(before) });
+  expect(unconverted).toMatchObject([{ cause }]);
+  expect(checkUpgrade(before, extended, { version: 2 }).unconverted).toEqual([]);
+  const migrate = { 1: { context: ({ total }) => ({ amount: total }) } };
+  expect(checkUpgrade(before, renamed, { version: 2, migrate }).unconverted).toEqual([]);
 });

@@ -28,6 +28,7 @@ import { candidateInputs, validateEvent } from './host-fields.ts';
 import type { JournalReceipt } from './journal.ts';
 import { bareProtocol, normaliseAppEffect } from './machine-cell.ts';
 import { type RecordedActor, recordActor } from './recorded-actor.ts';
+import { describeChanges } from './restore-warnings.ts';
 import { SavePolicy } from './save-policy.ts';
 import type { CellOptions } from './types.ts';
 
@@ -278,10 +279,8 @@ export abstract class ActorCell extends Cell implements ActorHost {
     const restored = restoreActor(this.name, machine, record, this.#options, this);
     this.live = restored.actor;
     this.restored?.(restored);
-    if (restored.added.length > 0 && (record.machineVersion ?? 1) === (this.#options.version ?? 1)) {
-      const text = `A stored actor of the machine "${machine.id}" got what it lacked: ${restored.added.join(', ')}. If that is intended, raise its version.`;
-      this.host.warn('MACHINE_CHANGED', text);
-    }
+    const isSameVersion = (record.machineVersion ?? 1) === (this.#options.version ?? 1);
+    for (const text of describeChanges(restored, machine.id, isSameVersion)) this.host.warn('MACHINE_CHANGED', text);
     return () => {
       const step = restored.start();
       step.isDirty ||= isNew;

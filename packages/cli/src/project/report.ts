@@ -58,10 +58,14 @@ function describeMachine(row: MachineRow, flags: AppCommandOptions): readonly st
   const lines =
     row.verdict === 'unchecked'
       ? [forTerminal(row.code === undefined ? row.reason : `${row.code}: ${row.reason}`)]
-      : [...forTerminal(row.notes), ...describeGaps(row), ...describeFindings(row, flags)];
+      : [...forTerminal(row.notes), ...describeGaps(row), ...describeFindings(row, flags), ...describeUnreached(row)];
   const title = row.name === undefined ? placeOf(row) : `${row.file}#${row.name}`;
   return lines.length > 0 ? [paint('bold', forTerminal(title), process.stdout), ...lines, ''] : [];
 }
+
+/** After a violation, the search may have ended before it could reach a state. */
+const describeUnreached = ({ verdict, unreached }: AppReport): readonly string[] =>
+  verdict !== 'violated' && unreached.length > 0 ? [forTerminal(`No step ended in: ${unreached.join(', ')}.`)] : [];
 
 function cellsOf(row: MachineRow): readonly string[] {
   const start = [row.name ?? '-', placeOf(row), row.verdict];

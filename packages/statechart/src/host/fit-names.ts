@@ -8,6 +8,12 @@ import type { Migration, Versions } from './migration.ts';
 const matches = (descriptor: string, type: string): boolean =>
   descriptor.endsWith('*') ? `${type}.`.startsWith(descriptor.slice(0, -1)) : descriptor === type;
 
+/** Whether any state of a machine has a transition for an event. */
+export const handlesEvent = (machine: AnyStateMachine, type: string): boolean =>
+  [...stateIndexOf(machine).byPath.values()].some(({ transitions }) =>
+    [...transitions.keys()].some((each) => matches(each, type)),
+  );
+
 /**
  * Describes the events and actors of a migration that a machine lacks.
  * `mayExist` accepts others, such as spawned actors.
@@ -19,10 +25,8 @@ export function* unknownNames(
 ): Generator<string> {
   const states = [...stateIndexOf(machine).byPath.values()];
   const unknown = (what: string) => `The migration names ${what}, which "${machine.id}" does not have`;
-  for (const type of Object.keys(events)) {
-    const isHandled = states.some(({ transitions }) => [...transitions.keys()].some((each) => matches(each, type)));
-    if (!isHandled && !mayExist(type)) yield unknown(`the event "${type}"`);
-  }
+  for (const type of Object.keys(events))
+    if (!handlesEvent(machine, type) && !mayExist(type)) yield unknown(`the event "${type}"`);
   for (const [name, migration] of Object.entries(actors)) {
     const invoke = states.flatMap((state) => state.invoke).find(({ id }) => id === name);
     const logic = machine.implementations.actors[name] ?? machine.implementations.actors[invoke?.src as string];

@@ -1,9 +1,12 @@
+import type { EventObject } from 'xstate';
+import { handlesEvent } from './fit-names.ts';
 import {
   isSelfOrSubstateOf,
   migratedStateOf,
   type SnapshotToRestore,
   unmigratedMachineHasState,
 } from './fit-states.ts';
+import { type InternalActor, isMachineSnapshot } from './internals.ts';
 import { hasEntries, migrationEntry } from './migration.ts';
 import { AFTER_TIMER_PREFIX, type MachineStateNode, type TimerRecord } from './record.ts';
 
@@ -89,3 +92,10 @@ function mayHaveFired({ source, eventType }: DelayedTransition): boolean {
     !target || (!reenter && target.every((to) => isSelfOrSubstateOf(to, source)));
   return transitions.every(({ guard }) => guard) || transitions.some(stays);
 }
+
+/** Whether a running machine has no transition for the event of a delayed `raise` or `sendTo`. */
+export const ignoresDelayedEvent = ({ _snapshot: snapshot }: InternalActor, { type }: EventObject): boolean =>
+  !type.startsWith(AFTER_TIMER_PREFIX) &&
+  isMachineSnapshot(snapshot) &&
+  snapshot.status === 'active' &&
+  !handlesEvent(snapshot.machine, type);

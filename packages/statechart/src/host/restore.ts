@@ -12,7 +12,7 @@ import {
   type SnapshotToRestore,
   stateLabelOf,
 } from './fit-states.ts';
-import { type DelayedTransition, type MigratedTimer, migrateTimers } from './fit-timers.ts';
+import { type DelayedTransition, ignoresDelayedEvent, type MigratedTimer, migrateTimers } from './fit-timers.ts';
 import { checkInput, migratedTimerEvent, migrateValues } from './fit-values.ts';
 import { addChild, explained, INIT, lengthOf } from './gained.ts';
 import { HostedActor } from './hosted-actor.ts';
@@ -46,6 +46,8 @@ export interface RestoreResult {
   readonly added: readonly string[];
   /** The values that a migration with `context` or `events` leaves as they are, such as `the input of "charge"`. */
   readonly unconverted: readonly string[];
+  /** The stored types of the delayed events for which their receiver has no transition in any state. */
+  readonly unhandled: readonly string[];
   /** Finds an actor by its path in the record, even if a migration has renamed it. */
   actorAt(path: ActorIdPath): InternalActor | undefined;
   /** Sets the timers, and takes the first step. */
@@ -92,6 +94,7 @@ const keyOf = (path: ActorIdPath): string => path.join('\0');
 class Restoration implements RestoreResult {
   readonly actor: HostedActor;
   readonly added: string[] = [];
+  readonly unhandled: string[] = [];
   readonly #decoder = new StorageDecoder();
   readonly #stored = new Map<string, DecodedTimer[]>();
   readonly #actors = new Map<string, { readonly actor: InternalActor; readonly plan: RestorePlan }>();
@@ -265,6 +268,9 @@ class Restoration implements RestoreResult {
       const event = linked(
         isConverted ? migratedTimerEvent(copyOfEvent(), plan.migrations) : timer.event,
       ) as EventObject;
+      // A conversion that keeps the type says that the event may go unhandled.
+      if (!(isConverted && event.type === timer.event.type) && ignoresDelayedEvent(target, event))
+        this.unhandled.push(timer.event.type);
       if (this.#isMigrated && Object.keys(event).length > 1)
         this.#values.push([
           `the delayed event ${event.type}`,

@@ -14,8 +14,7 @@ import type { AnyStateMachine } from 'xstate';
 import type { PayloadOptions } from '../payloads/options.ts';
 import { asRecord } from '../values/as-record.ts';
 import { judgeStep } from './judge.ts';
-import type { Release } from './repeat.ts';
-import { reasonOfFailure, restorerOf, started, upgradeFailed } from './restore.ts';
+import { type Release, reasonOfFailure, restorerOf, started, upgradeFailed } from './restore.ts';
 import { STORED_ENTITIES, type StoredEntity, type StoredMessage, type StoredSender } from './stored.ts';
 
 /** Options of `checkUpgrade` for stored entities. */
@@ -53,7 +52,10 @@ export interface EntityUpgradeReport {
   readonly outdated: readonly UpgradeFinding[];
   readonly different: readonly UpgradeFinding[];
   readonly unchecked: readonly UpgradeFinding[];
-  /** The stored values that stay as they are, although a migration has `context` or `events`. */
+  /**
+   * The stored values that stay as they are, although a migration has `context` or `events`. Also the context fields
+   * that seem to be renamed without a migration.
+   */
   readonly unconverted: readonly UpgradeFinding[];
   /** The timers, invokes and context fields that a restore adds. */
   readonly added: readonly string[];
@@ -112,7 +114,7 @@ class EntityCheck {
       { machine: before, version: from, migrate: earlier },
       { machine: after, version, migrate },
     ];
-    this.#restore = restorerOf(after, options);
+    this.#restore = restorerOf(this.#releases[0], after, options);
   }
 
   async check(entity: StoredEntity, signal: AbortSignal | undefined): Promise<void> {
@@ -121,8 +123,8 @@ class EntityCheck {
       record = entity.actor();
       if (!record) return;
       for (const id of childIdsOf(record.snapshot)) this.#storedNames.add(id);
-      const { added, unconverted } = started(this.#restore(record)).restored;
-      for (const each of added) this.#added.add(each);
+      const { restored, unconverted } = this.#restore(record);
+      for (const each of started(restored).restored.added) this.#added.add(each);
       for (const each of unconverted) this.#found.unconverted.add(each, entity.id);
     } catch (error) {
       const cause = record ? this.#causeWithoutSecrets(error, record, entity.redact(record)) : 'its row is unreadable';
@@ -166,7 +168,7 @@ class EntityCheck {
     const reason = reasonOfFailure(error);
     if (canonical(record) === canonical(redacted)) return redactValue(reason);
     try {
-      started(this.#restore(redacted));
+      started(this.#restore(redacted).restored);
       return WITHHELD;
     } catch (other) {
       const shown = reasonOfFailure(other);

@@ -1,7 +1,8 @@
 import { canonical, firstDifference, isPlain, redactValue, truncateText } from '@synod/protocol/internal';
 import { type ActorRecord, StorageDecoder } from '@synod/statechart/internal/host';
 import { displayValueOnOneLine } from '../values/literal.ts';
-import { migrated, type Release, type RepeatedStep, repeatStep, type StepToRepeat } from './repeat.ts';
+import { migrated, type RepeatedStep, repeatStep, type StepToRepeat } from './repeat.ts';
+import type { Release } from './restore.ts';
 import { examinesFields, isRedacted, redactedNamesIn, withNumberedSecrets, withoutNumberedSecrets } from './secrets.ts';
 
 /** `cause` is equal for similar steps, and `detail` has the values of one. */

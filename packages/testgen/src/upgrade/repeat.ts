@@ -11,17 +11,12 @@ import {
   type StepTransaction,
   saveActor,
   settleChild,
-  type Versions,
 } from '@synod/statechart/internal/host';
-import type { AnyEventObject, AnyMachineSnapshot, AnyStateMachine, InspectionEvent } from 'xstate';
+import type { AnyEventObject, AnyMachineSnapshot, InspectionEvent } from 'xstate';
 import { asRecord } from '../values/as-record.ts';
 import { deepCopy } from '../values/deep-copy.ts';
-import { IDLE_HOST, type Restored, started } from './restore.ts';
+import { IDLE_HOST, type Release, type Restored, started } from './restore.ts';
 import type { StoredEvent, StoredStep } from './stored.ts';
-
-export interface Release extends Versions {
-  readonly machine: AnyStateMachine;
-}
 
 /** A recorded step with the actor before it, which a creation lacks. */
 export interface StepToRepeat {

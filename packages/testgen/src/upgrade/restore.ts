@@ -1,9 +1,10 @@
 import { isSynodError, SynodError } from '@synod/protocol';
-import { describeError, isObject } from '@synod/protocol/internal';
+import { describeError, isObject, unlessThrown } from '@synod/protocol/internal';
 import {
   type ActorHost,
   type ActorRecord,
   dropFinishedChildren,
+  migrationsFrom,
   restoreActor,
   type StepTransaction,
   saveActor,
@@ -31,13 +32,19 @@ export const IDLE_HOST: ActorHost = {
   inspect() {},
 };
 
+export interface Release extends Versions {
+  readonly machine: AnyStateMachine;
+}
+
 /**
- * Returns a function that restores a record in a machine. It throws if the result cannot be stored, or lacks a field.
+ * Returns a function that restores a record of the `old` release in a machine. It throws if the result cannot be stored,
+ * lacks a field, or would lose a delayed event.
  */
 export function restorerOf(
+  old: Release,
   machine: AnyStateMachine,
   options: Versions & PayloadOptions,
-): (record: ActorRecord) => Restored {
+): (record: ActorRecord) => { readonly restored: Restored; readonly unconverted: readonly string[] } {
   const fieldsOf = memoizeWeak((each: AnyStateMachine) => initialFields(each, options));
   /** Throws if a restored machine, or a child machine, lacks a field that a new one has. */
   const checkFields = ({ machine: own, context, children }: AnyMachineSnapshot, what: string): void => {
@@ -47,11 +54,30 @@ export function restorerOf(
     for (const child of Object.values<AnyActorRef>(children))
       checkFields(child.getSnapshot(), `the context of its actor ${child.src}`);
   };
+  const checkEvents = (record: ActorRecord, { unhandled }: Restored): void => {
+    if (unhandled.length === 0) return;
+    const before = unlessThrown(() => restoreActor(machine.id, old.machine, record, old, IDLE_HOST).unhandled);
+    const lost = unhandled.find((type) => !before?.includes(type));
+    if (lost === undefined) return;
+    throw new Error(
+      `no transition takes its delayed event ${lost}; convert it in "events", or return it unchanged there to drop it`,
+    );
+  };
+  /** A field that is gone beside one that is new may have been renamed, and would then have lost its value. */
+  const renamedFields = (record: ActorRecord): readonly string[] => {
+    if (migrationsFrom(record.machineVersion ?? 1, options).some(({ context }) => context)) return [];
+    const [before, after] = [fieldsOf(old.machine), fieldsOf(machine)];
+    if (after.every((field) => before.includes(field))) return [];
+    return before
+      .filter((field) => !after.includes(field))
+      .map((field) => `the context field "${field}", which the new machine lacks`);
+  };
   return (record) => {
     const restored = restoreActor(machine.id, machine, record, options, IDLE_HOST);
     saveActor(machine.id, restored.actor, options.version);
     checkFields(restored.actor.snapshot, 'its context');
-    return restored;
+    checkEvents(record, restored);
+    return { restored, unconverted: [...restored.unconverted, ...renamedFields(record)] };
   };
 }
 

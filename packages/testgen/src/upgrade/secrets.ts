@@ -15,7 +15,8 @@ import { withHelpers } from '../influence/used.ts';
 import { asRecord } from '../values/as-record.ts';
 import { mapTexts } from '../values/map-fields.ts';
 import { memoizeWeak } from '../values/memoize.ts';
-import type { Release, RepeatedStep } from './repeat.ts';
+import type { RepeatedStep } from './repeat.ts';
+import type { Release } from './restore.ts';
 
 export const isRedacted = (value: unknown): boolean => typeof value === 'string' && value.includes(SECRET_PLACEHOLDER);
 

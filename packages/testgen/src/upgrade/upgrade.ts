@@ -57,7 +57,10 @@ export interface UpgradeReport {
   readonly isComplete: boolean;
   /** The timers, invokes and context fields that a restore adds. */
   readonly added: readonly string[];
-  /** The stored values that stay as they are, although a migration has `context` or `events`. */
+  /**
+   * The stored values that stay as they are, although a migration has `context` or `events`. Also the context fields
+   * that seem to be renamed without a migration.
+   */
   readonly unconverted: readonly string[];
 }
 
@@ -106,7 +109,7 @@ function checkReachable(before: AnyStateMachine, after: AnyStateMachine, options
   const [states, added, failures] = [new Set<string>(), new Set<string>(), new Map<string, string>()];
   const [childIds, unconverted] = [new Set<string>(), new Set<string>()];
   const machines = new Map([['', before]]);
-  const restore = restorerOf(after, options);
+  const restore = restorerOf({ machine: before, version: from }, after, options);
   let [snapshots, isComplete] = [0, true];
   for (const reached of reachable(before, options)) {
     isComplete = snapshots < maxSnapshots;
@@ -121,9 +124,9 @@ function checkReachable(before: AnyStateMachine, after: AnyStateMachine, options
       for (const { path } of activeStates(snapshot)) if (path.length > 0) states.add(prefix + path.join('.'));
     }
     try {
-      const restored = restore(saveActor(before.id, treeOf(open), from));
-      for (const each of restored.added) added.add(each);
-      for (const each of restored.unconverted) unconverted.add(each);
+      const result = restore(saveActor(before.id, treeOf(open), from));
+      for (const each of result.restored.added) added.add(each);
+      for (const each of result.unconverted) unconverted.add(each);
     } catch (error) {
       const reason = reasonOfFailure(error);
       const way = reached.step ? `After ${stepsTo(reached).map(describeStimulus).join(', ')}` : 'At the start';
