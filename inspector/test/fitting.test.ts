@@ -29,10 +29,12 @@ it.each([
 
 it('a chart folds its inactive states, the larger first, before it loses labels or scrolls', () => {
   const { variants, fallback } = actorChartPlan(chart, actor);
-  expect(variants.slice(2, 6).map(({ detail, folded }) => [detail, ...folded].join(' '))).toEqual([
+  const nameOf = ({ detail, folded, isTerse }: ChartVariant) => [isTerse ? 'terse' : detail, ...folded].join(' ');
+  expect(variants.slice(2, 7).map(nameOf)).toEqual([
     'compact',
     'compact m.c',
     'compact m.c m.b',
+    'terse m.c m.b',
     'outline',
   ]);
   expect(fallback.folded).toEqual(['m.c', 'm.b']);
