@@ -142,7 +142,9 @@ const testgenLayers = [
 ];
 
 /** The folders of an entity's owner, in the order of the table in packages/entities/DESIGN.md. */
-const OWNER_LAYERS = readFileSync(`${__dirname}/packages/entities/DESIGN.md`, 'utf8').match(/(?<=^\| `)(row|owner\/\w+)(?=\/`)/gm);
+const OWNER_LAYERS = readFileSync(`${__dirname}/packages/entities/DESIGN.md`, 'utf8').match(
+  /(?<=^\| `)(row|owner\/\w+)(?=\/`)/gm,
+);
 
 const ownerLayers = OWNER_LAYERS.map((folder, index) => ({
   name: `entities-${folder.replace('/', '-')}-imports`,
