@@ -17,7 +17,6 @@ export {
   conversionsOfEvent,
   leafPathsOf,
   type MessageValues,
-  MISSING_MIGRATION,
   type Migration,
   migratedEvent,
   migratedMessage,

@@ -76,6 +76,6 @@ export const AFTER_TIMER_PREFIX = 'xstate.after.';
 export const snapshotMismatchError = (actor: string, why: string, cause?: unknown): SynodError =>
   new SynodError(
     'SNAPSHOT_MISMATCH',
-    `The stored state of the actor "${actor}" does not fit its machine: ${why.replace(/\.$/, '')}. Nothing was changed; spawn it with the options version and migrate, or with the machine that stored it.`,
+    `The stored state of the actor "${actor}" does not fit its machine: ${why.replace(/\.$/, '')}. Nothing was changed; pass the options version and migrate, or the machine that stored it.`,
     { cause, details: { actor, reason: why } },
   );

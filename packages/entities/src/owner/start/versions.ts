@@ -1,4 +1,3 @@
-import { MISSING_MIGRATION } from '@synod/statechart/internal/host';
 import { entityParkedError } from '../../errors.ts';
 import { idOfRow } from '../../ids.ts';
 import type { EntityOperation } from '../../requests.ts';
@@ -18,11 +17,16 @@ function unpark({ machine, driver }: LoadedEntity, operation?: EntityOperation):
   return driver.commit();
 }
 
-/** Resumes an entity that a newer version parked without migrating it, or whose missing migration has been added. */
-export async function resumeAfterRollback(entity: LoadedEntity): Promise<void> {
-  const { error, parkedBy = 0 } = entity.row.state;
-  const isRepaired = error?.includes(MISSING_MIGRATION) && currentView(entity)?.mismatch === undefined;
-  if (isRepaired || (error !== null && parkedBy > entity.row.host.context.version)) await unpark(entity);
+/** Resumes an entity that a newer version parked without migrating it, or that did not fit its machine and now does. */
+export async function resumeAfterRollback(entity: LoadedEntity, first: EntityOperation | undefined): Promise<void> {
+  const { host, id, state } = entity.row;
+  const { actor, error, parkedBy = 0 } = state;
+  if (error === null) return;
+  const fits = () => actor !== null && restoreView(host.context, idOfRow(id), actor).mismatch === undefined;
+  // A request to resume does more: it stores the migration, and records its caller.
+  const isRequested = first?.type === 'resume' && !first.isMigration;
+  const isRepaired = error.startsWith('SNAPSHOT_MISMATCH') && !isRequested && fits();
+  if (isRepaired || parkedBy > host.context.version) await unpark(entity);
 }
 
 export async function resumeEntity(entity: LoadedEntity, operation: EntityOperation): Promise<undefined> {

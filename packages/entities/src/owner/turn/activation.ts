@@ -179,7 +179,7 @@ export class EntityActivation {
     if (entity.driver.writer.isDeposed) return this.#watchers.add(row.state);
     entity.machine.loaded();
     this.publish({ kind: 'step', state: row.state, messages: row.outbox?.messages ?? [] }, true);
-    await resumeAfterRollback(entity);
+    await resumeAfterRollback(entity, this.firstOperation);
   }
 
   async #takeTurns(loading: Promise<void> | undefined): Promise<void> {
