@@ -114,3 +114,19 @@ it('both checks list a context field that seems to be renamed without a migratio
   const migrate = { 1: { context: ({ total }) => ({ amount: total }) } };
   expect(checkUpgrade(before, renamed, { version: 2, migrate }).unconverted).toEqual([]);
 });
+
+it.each<[string, Migration['context'], boolean]>([
+  ['computes with a misspelt field', (old) => ({ note: old.note, cents: 100 * old.prise }), false],
+  ['copies a misspelt field', (old) => ({ note: old.note, cents: old.prise }), false],
+  ['converts a field', (old) => ({ note: old.note, cents: 100 * old.price }), true],
+  ['adds an optional field', (old) => ({ note: old.note, cents: 100 * old.price, coupon: undefined }), true],
+])('both checks judge a migration that %s', async (_, context, passes) => {
+  const before = setup({}).createMachine({ id: 'booking', context: { price: 9, note: undefined } });
+  const after = setup({}).createMachine({ id: 'booking', context: { cents: 900, note: undefined } });
+  const versions = { version: 2, migrate: { 1: { context } } };
+  for (const options of [versions, { ...versions, entities: await storedBy(before) }]) {
+    const checked = expect((async () => checkUpgrade(before, after, options))());
+    if (passes) await checked.resolves.toBeDefined();
+    else await checked.rejects.toThrow('gives NaN or undefined for cents');
+  }
+});

@@ -38,7 +38,7 @@ export interface Release extends Versions {
 
 /**
  * Returns a function that restores a record of the `old` release in a machine. It throws if the result cannot be stored,
- * lacks a field, or would lose a delayed event.
+ * lacks a field, or would lose a value or a delayed event.
  */
 export function restorerOf(
   old: Release,
@@ -54,9 +54,18 @@ export function restorerOf(
     for (const child of Object.values<AnyActorRef>(children))
       checkFields(child.getSnapshot(), `the context of its actor ${child.src}`);
   };
+  const restoreInOld = (record: ActorRecord) =>
+    unlessThrown(() => restoreActor(machine.id, old.machine, record, old, IDLE_HOST));
+  const convertsContext = (record: ActorRecord) =>
+    migrationsFrom(record.machineVersion ?? 1, options).some(({ context }) => context);
+  const checkValues = (record: ActorRecord, { actor }: Restored): void => {
+    const before = convertsContext(record) && restoreInOld(record)?.actor.snapshot.context;
+    const lost = isObject(before) ? emptiedFields(before, actor.snapshot.context, fieldsOf(machine)) : [];
+    if (lost.length > 0) throw new Error(`"context" gives NaN or undefined for ${lost.join(', ')}; check its names`);
+  };
   const checkEvents = (record: ActorRecord, { unhandled }: Restored): void => {
     if (unhandled.length === 0) return;
-    const before = unlessThrown(() => restoreActor(machine.id, old.machine, record, old, IDLE_HOST).unhandled);
+    const before = restoreInOld(record)?.unhandled;
     const lost = unhandled.find((type) => !before?.includes(type));
     if (lost === undefined) return;
     throw new Error(
@@ -65,7 +74,7 @@ export function restorerOf(
   };
   /** A field that is gone beside one that is new may have been renamed, and would then have lost its value. */
   const renamedFields = (record: ActorRecord): readonly string[] => {
-    if (migrationsFrom(record.machineVersion ?? 1, options).some(({ context }) => context)) return [];
+    if (convertsContext(record)) return [];
     const [before, after] = [fieldsOf(old.machine), fieldsOf(machine)];
     if (after.every((field) => before.includes(field))) return [];
     return before
@@ -76,9 +85,27 @@ export function restorerOf(
     const restored = restoreActor(machine.id, machine, record, options, IDLE_HOST);
     saveActor(machine.id, restored.actor, options.version);
     checkFields(restored.actor.snapshot, 'its context');
+    checkValues(record, restored);
     checkEvents(record, restored);
     return { restored, unconverted: [...restored.unconverted, ...renamedFields(record)] };
   };
+}
+
+/**
+ * Returns the fields that a migration has left without a value, as it does when it reads a misspelt name.
+ * A new field may be undefined on purpose, so that counts only if an old value is gone too.
+ */
+function emptiedFields(before: object, after: object, expected: readonly string[]): readonly string[] {
+  const emptyIn = (context: object) =>
+    Object.entries(context).filter(([, value]) => value === undefined || Number.isNaN(value));
+  const wasEmpty = new Map(emptyIn(before));
+  if (emptyIn(after).length <= wasEmpty.size) return [];
+  const isValueGone = Object.keys(before).some((field) => !wasEmpty.has(field) && !(field in after));
+  return emptyIn(after)
+    .filter(
+      ([field, value]) => !wasEmpty.has(field) && (value !== undefined || (isValueGone && expected.includes(field))),
+    )
+    .map(([field]) => field);
 }
 
 /** Starts a restored actor. Throws the error with which it fails. */
