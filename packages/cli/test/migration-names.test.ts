@@ -111,7 +111,7 @@ it('both checks list a context field that seems to be renamed without a migratio
   const { unconverted } = await checkUpgrade(before, renamed, { version: 2, entities: await storedBy(before) });
   expect(unconverted).toMatchObject([{ cause }]);
   expect(checkUpgrade(before, extended, { version: 2 }).unconverted).toEqual([]);
-  const migrate = { 1: { context: ({ total }) => ({ amount: total }) } };
+  const migrate = { 1: { context: ({ total }: { total: number }) => ({ amount: total }) } };
   expect(checkUpgrade(before, renamed, { version: 2, migrate }).unconverted).toEqual([]);
 });
 
