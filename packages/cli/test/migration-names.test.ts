@@ -115,7 +115,7 @@ it('both checks list a context field that seems to be renamed without a migratio
   expect(checkUpgrade(before, renamed, { version: 2, migrate }).unconverted).toEqual([]);
 });
 
-it.each<[string, Migration['context'], boolean]>([
+it.each<[string, (old: { note: unknown; price: number; prise: number }) => object, boolean]>([
   ['computes with a misspelt field', (old) => ({ note: old.note, cents: 100 * old.prise }), false],
   ['copies a misspelt field', (old) => ({ note: old.note, cents: old.prise }), false],
   ['converts a field', (old) => ({ note: old.note, cents: 100 * old.price }), true],

@@ -49,7 +49,7 @@ const isFolder = (file: string): boolean => statSync(join(ROOT, file)).isDirecto
 export function withSiteLinks(file: string, page: string, linked: Set<string>): string {
   return mapLinks(page, (path, anchor) => {
     const target = resolved(file, path);
-    if (target === file) return anchor;
+    if (target === file && anchor) return anchor;
     if (target.endsWith('.md')) return siteUrlOf(target) + anchor;
     if (!existsSync(join(ROOT, target))) throw new Error(`${file}: the link to ${path} leads to no file`);
     if (isFolder(target) && existsSync(join(ROOT, target, 'README.md'))) return siteUrlOf(`${target}/README.md`);
