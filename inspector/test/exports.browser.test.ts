@@ -99,6 +99,7 @@ async function startServers() {
     events: { OPEN: true },
     view: ({ value }) => ({ state: value }),
     create: { input: () => ({}) },
+    lists: { all: () => ({}) },
   });
   const given = { node: { ...shared, token, url: transport.url }, inspectorUrl: inspector.appUrl };
   return { origin, given, inspector, actor: await server.spawn('door', door) };

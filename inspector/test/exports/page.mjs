@@ -47,8 +47,8 @@ const synod = tracked('synod', protocol);
 const runtime = tracked('synod/runtime', runtimeExports);
 const rpc = tracked('synod/rpc', rpcExports);
 const { createKvClient } = tracked('synod/kv/client', kvClient);
-const { createEntityClient } = tracked('synod/entities/client', entitiesClient);
-const { useEntity } = tracked('synod/entities/react', entitiesReact);
+const { createEntityClient, createEntityList } = tracked('synod/entities/client', entitiesClient);
+const { useEntity, useEntityList } = tracked('synod/entities/react', entitiesReact);
 const { createSynodInspector } = tracked('synod/inspector/xstate', inspectorXState);
 const { defineSynodElements } = tracked('synod/inspector/elements', inspectorElements);
 const { SynodChart, SynodSpaceTime } = tracked('synod/inspector/react', inspectorReact);
@@ -248,6 +248,10 @@ const uses = {
     const entity = createEntityClient('/doors').get('1');
     await entity.create();
     await entity.send({ type: 'OPEN' });
+    const listed = render(() => String(useEntityList('/doors', 'all').items?.length));
+    const list = createEntityList(createEntityClient('/doors'), 'all');
+    list.subscribe(() => {});
+    await until(() => listed.textContent === '1' && list.getState().items?.length === 1);
     return until(() => host.textContent === 'open');
   },
 

@@ -6,7 +6,7 @@ import type { Protocol } from './protocol.ts';
 export const impureProtocol = ({ name }: Protocol, { state, does }: LiveActorReason): SynodError =>
   new SynodError(
     'PROTOCOL_IMPURE',
-    `The protocol "${name}" must be a pure function, but its state "${state}" ${does}. Spawn the machine itself instead of the protocol, or move this to another actor that the protocol sends messages to.`,
+    `The protocol "${name}" must be a pure function, but its state "${state}" ${does}. Spawn the machine itself, or move this to another actor.`,
     { details: { protocol: name, state } },
   );
 

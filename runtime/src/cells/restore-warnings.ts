@@ -10,5 +10,5 @@ export function* describeChanges(
   if (added.length > 0 && isSameVersion)
     yield `${actor} got what it lacked: ${added.join(', ')}. If that is intended, raise its version.`;
   for (const type of unhandled)
-    yield `${actor} has the delayed event ${type}, which no transition takes. If you have renamed it, convert it in "events" of a migration.`;
+    yield `${actor} has the delayed event ${type}, which no transition takes; convert it in "events".`;
 }

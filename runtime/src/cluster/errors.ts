@@ -21,7 +21,7 @@ export const notLocalActorError = (actor: Address, node: string, does: string) =
 export const seedsUnreachableError = (node: string, timeoutMs: number | undefined) =>
   new SynodError(
     'SEEDS_UNREACHABLE',
-    `${node} could not join through any seed within ${timeoutMs} ms; start the seeds, or check the addresses of the seeds. The node keeps trying.`,
+    `${node} could not join through any seed within ${timeoutMs} ms; start the seeds, or check their addresses. The node keeps trying.`,
     { definite: false },
   );
 

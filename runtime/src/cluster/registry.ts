@@ -100,5 +100,5 @@ const check = (name: string): void => checkRegistryName(name, 'service', 'SERVIC
 const full = (name: string, node: string) =>
   new SynodError(
     'REGISTRY_FULL',
-    `${node} cannot register another actor as "${name}"; the limits are ${MAX_NAMES} names, and ${MAX_ACTORS} actors per name. Register one actor that represents several.`,
+    `${node} cannot register another actor as "${name}"; the limits are ${MAX_NAMES} names, and ${MAX_ACTORS} actors per name. Register one actor for several.`,
   );

@@ -237,7 +237,7 @@ export class GuardedTransport extends SocketTransport {
 const noTokenError = (node: string) =>
   new SynodError(
     'HANDSHAKE_TOKEN',
-    `No valid token for the name ${node}; give the client the token that the option tokens of this node has for that name. If it is a node of yours, give all nodes the option trust, or list it in peers.`,
+    `No valid token for the name ${node}; give the client the token that the option tokens has for that name. For a node of yours, give all nodes the option trust, or list it in peers.`,
   );
 
 const callBackError = (node: string, code: string) =>

@@ -69,7 +69,7 @@ export const isElsewhere = ({ url }: Hello, takenAt: string | undefined): boolea
 export const duplicateHandshakeError = (node: string): SynodError =>
   new SynodError(
     'HANDSHAKE_DUPLICATE',
-    `A member named ${node} already exists at another address. If two nodes have the same name, rename one. If the node was restarted, it can join as soon as its old instance is detected as dead.`,
+    `A member named ${node} already exists at another address. If two nodes have the same name, rename one. A restarted node can join once its old instance is detected as dead.`,
   );
 
 /**

@@ -8,11 +8,11 @@ import type { Migration, Versions } from './migration.ts';
 const matches = (descriptor: string, type: string): boolean =>
   descriptor.endsWith('*') ? `${type}.`.startsWith(descriptor.slice(0, -1)) : descriptor === type;
 
+const statesOf = (machine: AnyStateMachine) => [...stateIndexOf(machine).byPath.values()];
+
 /** Whether any state of a machine has a transition for an event. */
 export const handlesEvent = (machine: AnyStateMachine, type: string): boolean =>
-  [...stateIndexOf(machine).byPath.values()].some(({ transitions }) =>
-    [...transitions.keys()].some((each) => matches(each, type)),
-  );
+  statesOf(machine).some(({ transitions }) => [...transitions.keys()].some((each) => matches(each, type)));
 
 /**
  * Describes the events and actors of a migration that a machine lacks.
@@ -23,12 +23,13 @@ export function* unknownNames(
   { events = {}, actors = {} }: Migration,
   mayExist: (name: string, ofActor?: Migration) => boolean,
 ): Generator<string> {
-  const states = [...stateIndexOf(machine).byPath.values()];
   const unknown = (what: string) => `The migration names ${what}, which "${machine.id}" does not have`;
   for (const type of Object.keys(events))
     if (!handlesEvent(machine, type) && !mayExist(type)) yield unknown(`the event "${type}"`);
   for (const [name, migration] of Object.entries(actors)) {
-    const invoke = states.flatMap((state) => state.invoke).find(({ id }) => id === name);
+    const invoke = statesOf(machine)
+      .flatMap((state) => state.invoke)
+      .find(({ id }) => id === name);
     const logic = machine.implementations.actors[name] ?? machine.implementations.actors[invoke?.src as string];
     if (isMachine(logic)) yield* unknownNames(logic, migration, mayExist);
     else if (!logic && !invoke && !mayExist(name, migration)) yield unknown(`the actor "${name}"`);

@@ -93,9 +93,6 @@ function mayHaveFired({ source, eventType }: DelayedTransition): boolean {
   return transitions.every(({ guard }) => guard) || transitions.some(stays);
 }
 
-/** Whether a running machine has no transition for the event of a delayed `raise` or `sendTo`. */
+/** Whether a machine has no transition for the event of a delayed `raise` or `sendTo`. */
 export const ignoresDelayedEvent = ({ _snapshot: snapshot }: InternalActor, { type }: EventObject): boolean =>
-  !type.startsWith(AFTER_TIMER_PREFIX) &&
-  isMachineSnapshot(snapshot) &&
-  snapshot.status === 'active' &&
-  !handlesEvent(snapshot.machine, type);
+  !type.startsWith(AFTER_TIMER_PREFIX) && isMachineSnapshot(snapshot) && !handlesEvent(snapshot.machine, type);
