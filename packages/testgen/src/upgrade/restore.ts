@@ -37,8 +37,8 @@ export interface Release extends Versions {
 }
 
 /**
- * Returns a function that restores a record of the `old` release in a machine. It throws if the result cannot be stored,
- * lacks a field, or would lose a value or a delayed event.
+ * Returns a function that restores a record of the `old` release in a machine. It throws if the result cannot be
+ * stored, lacks a field, or would lose a value or a delayed event.
  */
 export function restorerOf(
   old: Release,
