@@ -1,7 +1,7 @@
 import { MAX_COUNT } from './limits.ts';
 
 // The order of epochs: serial numbers as in RFC 1982. Epochs form a ring in which 1 follows `MAX_COUNT`.
-// Of two epochs, the later one is that with the shorter way forward to it.
+// Epochs wrap around. Epoch A is later than B if counting up from B to A takes fewer steps than from A to B.
 // So there is no last epoch: a node can always choose a later one than any that others claim.
 
 /** A placeholder epoch that is earlier than all real ones. */

@@ -19,7 +19,7 @@ import { identityFieldOf, isVoter, mayLead, notifyOutdatedDisk } from './recogni
 import { msUntilHeartbeat } from './settings.ts';
 
 // Figure 2, "Rules for Servers" and the receivers' parts of its RPCs.
-// What a leader does for its followers is in leader.ts.
+// The leader's rules for its followers are in leader.ts.
 // The extended server runs the same rules, so some of them also keep fields of extensions up to date.
 
 export type AppliedEntry = replicated.AppliedEntry<Entry>;

@@ -25,7 +25,7 @@ const pushPullMs = 3_000;
 /** The timeout for joining the cluster once a member has answered, in milliseconds. */
 const JOIN_MS = 60_000;
 
-/** What a node knows of its cluster before it connects. A joining node learns the number of shards from the members. */
+/** A node's configuration before it connects. A joining node learns the number of shards from the members. */
 type Known = Omit<NodeFile, 'shards'> & { readonly shards?: number };
 
 /** Runs one node until the signal is aborted. Rejects if the node cannot start, or fails. */

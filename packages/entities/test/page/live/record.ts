@@ -23,7 +23,7 @@ export interface Shown {
   readonly connection: string;
 }
 
-/** What the test knows of one entity, from the answers to its writes. */
+/** The expected state of one entity, derived from the answers to its writes. */
 export class EntityRecord {
   readonly name: string;
   /** Undefined while the entity is deleted. */
