@@ -4,6 +4,7 @@ import type { EntityCalls } from '../client/calls.ts';
 import { idOfRow } from '../ids.ts';
 import { needsRefresh } from '../row/details.ts';
 import { stateIfReadable, versionOf } from '../row/state.ts';
+import { isParkedAsUnfit } from '../row/view.ts';
 import type { EntitySettings } from '../settings.ts';
 import type { EntityRow, EntitySummary } from '../store.ts';
 import type { MigrateAllOptions, MigrationProgress } from '../types.ts';
@@ -26,7 +27,7 @@ export async function migrateEntities(
     if (!row || state?.actor === null) return undefined;
     const isCurrent = state && versionOf(state.actor) === settings.version;
     let stored: EntityRow | undefined = row;
-    if (!isCurrent || needsRefresh(settings, table, row)) {
+    if (!isCurrent || isParkedAsUnfit(state) || needsRefresh(settings, table, row)) {
       const [snapshot] = await calls.request(idOfRow(rowId), { type: 'read', isMigration: true, ...caller });
       if (!snapshot) return undefined;
       if (!isCurrent && snapshot.error !== undefined) return 'failed';

@@ -29,6 +29,9 @@ function isOutdated({ machine, version }: EntitySettings, actor: ActorRecord): b
   return typeof initial === 'object' && Object.keys(initial ?? {}).some((field) => !(field in actor.snapshot.context));
 }
 
+/** Whether the entity was parked because it did not fit its machine. */
+export const isParkedAsUnfit = ({ error }: EntityState): boolean => !!error?.startsWith('SNAPSHOT_MISMATCH');
+
 export function restoreView(settings: EntitySettings, id: string, record: ActorRecord): EntityView {
   const host: ActorHost = {
     defersEffects: true,

@@ -24,6 +24,8 @@ export class LoadedEntity {
   attempt: Attempt | undefined;
   /** How often in a row the machine has thrown on `entity.undelivered`. */
   refusedReports = 0;
+  /** Whether the parked entity has been tried against this instance's machine. */
+  isFitChecked = false;
   /** The actors of the promises and callbacks that the restore has started again. */
   repeatedEffects: WeakSet<object> | undefined;
   readonly #listener: EntityListener;

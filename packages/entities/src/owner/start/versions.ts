@@ -3,7 +3,7 @@ import { idOfRow } from '../../ids.ts';
 import type { EntityOperation } from '../../requests.ts';
 import { isStale } from '../../row/details.ts';
 import { newSecretNames } from '../../row/recording.ts';
-import { type EntityView, restoreView, viewOf } from '../../row/view.ts';
+import { type EntityView, isParkedAsUnfit, restoreView, viewOf } from '../../row/view.ts';
 import { requestEntry } from '../step/entries.ts';
 import type { LoadedEntity } from './loaded-entity.ts';
 
@@ -17,16 +17,18 @@ function unpark({ machine, driver }: LoadedEntity, operation?: EntityOperation):
   return driver.commit();
 }
 
-/** Resumes an entity that a newer version parked without migrating it, or that did not fit its machine and now does. */
-export async function resumeAfterRollback(entity: LoadedEntity, first: EntityOperation | undefined): Promise<void> {
+/** Resumes an entity that a newer version parked without migrating it. */
+export async function resumeAfterRollback(entity: LoadedEntity): Promise<void> {
+  const { error, parkedBy = 0 } = entity.row.state;
+  if (error !== null && parkedBy > entity.row.host.context.version) await unpark(entity);
+}
+
+/** Resumes an entity that did not fit its machine and now does. The machine cannot change while it is loaded. */
+export async function resumeIfRepaired(entity: LoadedEntity): Promise<void> {
   const { host, id, state } = entity.row;
-  const { actor, error, parkedBy = 0 } = state;
-  if (error === null) return;
-  const fits = () => actor !== null && restoreView(host.context, idOfRow(id), actor).mismatch === undefined;
-  // A request to resume does more: it stores the migration, and records its caller.
-  const isRequested = first?.type === 'resume' && !first.isMigration;
-  const isRepaired = error.startsWith('SNAPSHOT_MISMATCH') && !isRequested && fits();
-  if (isRepaired || parkedBy > host.context.version) await unpark(entity);
+  if (entity.isFitChecked || !state.actor || !isParkedAsUnfit(state)) return;
+  entity.isFitChecked = true;
+  if (restoreView(host.context, idOfRow(id), state.actor).mismatch === undefined) await unpark(entity);
 }
 
 export async function resumeEntity(entity: LoadedEntity, operation: EntityOperation): Promise<undefined> {
@@ -64,7 +66,7 @@ async function storeMigrated(entity: LoadedEntity, operation: EntityOperation): 
   const view = currentView(entity);
   if (!view || view.actor === row.state.actor) return;
   // The migration that parked it has been repaired.
-  if (row.state.error?.startsWith('SNAPSHOT_MISMATCH')) await unpark(entity, operation);
+  if (isParkedAsUnfit(row.state)) await unpark(entity, operation);
   if (row.state.error !== null) return;
   if (!machine.isRunning && !view.hasEffects && !row.state.isBusy)
     return machine.change({ actor: view.actor }, requestEntry('migrated', operation));

@@ -10,7 +10,7 @@ import type { Remains } from '../driver/driver.ts';
 import { OutboxDelivery } from '../outputs/delivery.ts';
 import { Watchers } from '../outputs/watchers.ts';
 import { LoadedEntity } from '../start/loaded-entity.ts';
-import { resumeAfterRollback } from '../start/versions.ts';
+import { resumeAfterRollback, resumeIfRepaired } from '../start/versions.ts';
 import type { Step } from '../step/step.ts';
 import { cleanUp, cleanUpDelayOf } from './clean-up.ts';
 import { expireRow } from './expiry.ts';
@@ -97,6 +97,7 @@ export class EntityActivation {
     return this.inTurn(async () => {
       await entity.driver.commit();
       if (revision > entity.driver.writer.revision) await entity.driver.confirm();
+      if (row.state.error !== null) await resumeIfRepaired(entity);
       if (row.state.actor) await entity.startIfDue();
       else if (entity.driver.writer.revision > 0) await expireRow(row);
       await this.#cleanUp();
@@ -179,7 +180,7 @@ export class EntityActivation {
     if (entity.driver.writer.isDeposed) return this.#watchers.add(row.state);
     entity.machine.loaded();
     this.publish({ kind: 'step', state: row.state, messages: row.outbox?.messages ?? [] }, true);
-    await resumeAfterRollback(entity, this.firstOperation);
+    await resumeAfterRollback(entity);
   }
 
   async #takeTurns(loading: Promise<void> | undefined): Promise<void> {

@@ -3,7 +3,7 @@ import type { EntityResult } from '../../requests.ts';
 import { findReceipt } from '../commit/side-rows.ts';
 import type { Watchers } from '../outputs/watchers.ts';
 import type { LoadedEntity } from '../start/loaded-entity.ts';
-import { prepareRead } from '../start/versions.ts';
+import { prepareRead, resumeIfRepaired } from '../start/versions.ts';
 import { performRequest } from './operations.ts';
 import type { QueuedWork } from './queue.ts';
 
@@ -32,6 +32,9 @@ export async function prepareTurn(entity: LoadedEntity, turn: readonly QueuedWor
   if (!type || type === 'delete' || entity.driver.isClosed) return undefined;
   if (entity.machine.isRunning && !isForMessage) return undefined;
   if (entity.awaitsNewerOwner) return 'its shard is moving to a newer version.';
+  // A plain read agrees with the lists. A request to resume also stores the migration, and records its caller.
+  const mayResume = type === 'read' ? isMigration : type !== 'resume';
+  if (mayResume && entity.row.state.error !== null) await resumeIfRepaired(entity);
   if (type === 'send') return entity.start(isForMessage).then(() => entity.obstacle);
   const { startUp, instance } = entity.row.host.context;
   // The machine of a new entity could send to a kind that is still opening, whose version is unknown.
