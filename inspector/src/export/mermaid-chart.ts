@@ -1,5 +1,6 @@
 import type { Chart } from '@synod/protocol';
 import { type ChartState, type ChartTransition, checkOptions } from '@synod/protocol/internal';
+import { withActorNames } from '../pure/chart/actor-names.ts';
 import { descendantsOf, historyKind, invokesOf } from './chart-parts.ts';
 import { escapeMermaidText, MermaidIds } from './mermaid-text.ts';
 import { triggerText } from './text.ts';
@@ -20,7 +21,7 @@ export interface MermaidChartOptions {
 export function mermaidChart(chart: Chart, options: MermaidChartOptions = {}): string {
   checkOptions('mermaidChart', options, 'detail');
   const { detail = 'full' } = options;
-  return new Diagram(chart, detail === 'full').text();
+  return new Diagram(withActorNames(chart), detail === 'full').text();
 }
 
 class Diagram {
@@ -192,7 +193,9 @@ class Diagram {
     return [
       ...(entry.length > 0 ? [`entry / ${escapeMermaidText(entry.join(', '))}`] : []),
       ...(exit.length > 0 ? [`exit / ${escapeMermaidText(exit.join(', '))}`] : []),
-      ...invokesOf(state).map(({ id, src }) => escapeMermaidText(`invokes ${src} as ${id}`)),
+      ...invokesOf(state).map(({ id, src }, at) =>
+        escapeMermaidText(`invokes ${src}${id === `${at}.${state.id}` ? '' : ` as ${id}`}`),
+      ),
       ...transitions.filter(({ targets }) => targets.length === 0).map((transition) => this.#label(transition)),
     ];
   }

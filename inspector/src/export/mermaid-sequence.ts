@@ -77,7 +77,7 @@ class Sequence {
         return this.#transition(record.actor, describeState(record.state));
       case 'drop':
         if (record.from !== undefined && record.to !== undefined)
-          return this.#arrow('-x', record.from, record.to, `${record.message ?? '?'} (${record.reason})`);
+          return this.#arrow('-x', record.from, record.to, `${eventName(record.message ?? '?')} (${record.reason})`);
         return this.#ofNode(record.node, lostMessageText(record));
       case 'emit':
         return this.#note(record.actor, `emits ${eventWithFields(record.event)}`);

@@ -158,7 +158,7 @@ class Spans {
     return {
       ...place,
       ...(isOfStep && { parentSpanId: step.spanId }),
-      name: `send ${message.type}`,
+      name: `send ${eventName(message.type)}`,
       kind: SPAN_KIND.producer,
       startTimeUnixNano: this.#time(record),
       endTimeUnixNano: this.#time(record),
@@ -204,7 +204,7 @@ class Spans {
     return {
       ...placeOf(`drop ${node} ${seq} ${id ?? ''}`),
       ...(sent && { traceId: sent.traceId, parentSpanId: sent.spanId }),
-      name: `lose ${message}`,
+      name: `lose ${eventName(message)}`,
       kind: SPAN_KIND.internal,
       startTimeUnixNano: this.#time(record),
       endTimeUnixNano: this.#time(record),

@@ -73,7 +73,12 @@ class Timeline {
       case 'send': {
         const track = this.#track(record.from, record.node);
         const { id, to, message } = record;
-        const slice = track.slot(at, `send ${message.type}`, 'send', { at, id, to, message: brief(message) });
+        const slice = track.slot(at, `send ${eventName(message.type)}`, 'send', {
+          at,
+          id,
+          to,
+          message: brief(message),
+        });
         this.#out.push(sliceEvent(slice), flow('s', slice, id));
         this.#noteSent(id, at, slice.ts);
         return;
@@ -156,7 +161,7 @@ class Timeline {
         return this.#instant(this.#track(record.actor, node), eventName(record.event.type), 'emit', facts);
       }
       case 'deliver':
-        return this.#instant(this.#track(record.to, node), `arrives: ${record.message}`, 'deliver', {
+        return this.#instant(this.#track(record.to, node), `arrives: ${eventName(record.message)}`, 'deliver', {
           at,
           id: record.id,
           from: record.from,

@@ -1,19 +1,17 @@
 import type { TraceRecord } from '@synod/protocol';
 import { type ChartTransition, describeEvent, describeFault, describeState } from '@synod/protocol/internal';
-import { delayLabel } from '../pure/time-text.ts';
+import { eventLabel } from '../pure/chart/rows.ts';
+import { shortEventName } from '../pure/store/record-text.ts';
 
 // Text formatting shared by all export formats.
 
 const AFTER = /^xstate\.after\.([^.]+)\./;
-const DONE = /^xstate\.done\.(?:state|actor)\.(.+)$/;
-const FAILED = /^xstate\.error\.actor\.(.+)$/;
 
 /** A readable name for an event type, simplifying XState's `after`, `done` and `error` events. */
 export const eventName = (type: string): string =>
   AFTER.exec(type)?.[1] ??
-  type
-    .replace(DONE, '$1 is done')
-    .replace(FAILED, '$1 failed')
+  shortEventName(type)
+    .replace(/(?<=^xstate\.snapshot\.)\d+\.(.*\.)?/, '')
     .replace(/^xstate\.init$/, 'start');
 
 /** Formats an event and its fields on one line. */
@@ -21,9 +19,9 @@ export const eventWithFields = (event: { readonly type: string }): string =>
   describeEvent({ ...event, type: eventName(event.type) });
 
 /** Formats a transition's trigger and guard: `after electionTimeout [isAlone]`. */
-export function triggerText({ kind, event, guard }: ChartTransition): string {
-  const named = event === '*' ? 'any message' : eventName(event);
-  const text = { after: `after ${delayLabel(event)}`, always: 'always', event: named }[kind];
+export function triggerText(transition: ChartTransition): string {
+  const { kind, event, guard } = transition;
+  const text = event === '*' ? 'any message' : `${kind === 'after' ? 'after ' : ''}${eventLabel(transition)}`;
   return guard === undefined ? text : `${text} [${guard}]`;
 }
 
@@ -39,7 +37,7 @@ export function recordSentence(record: TraceRecord): string {
     case 'send':
       return `${record.from} sends ${eventWithFields(record.message)} to ${record.to}`;
     case 'deliver':
-      return `${record.message} from ${record.from} reaches ${record.to}`;
+      return `${eventName(record.message)} from ${record.from} reaches ${record.to}`;
     case 'drop':
       return `${lostMessageText(record)}${record.from === undefined ? '' : `, from ${record.from}`}${record.to === undefined ? '' : ` to ${record.to}`}`;
     case 'timer.set':
@@ -67,7 +65,7 @@ export function recordSentence(record: TraceRecord): string {
 
 /** Describes a lost message and the reason. */
 export const lostMessageText = ({ message, reason }: Extract<TraceRecord, { type: 'drop' }>): string =>
-  `${message ?? 'something'} is lost (${reason})`;
+  `${eventName(message ?? 'something')} is lost (${reason})`;
 
 /** The actor that a record belongs to; undefined for records about a whole node. */
 export function actorOfRecord(record: TraceRecord): string | undefined {
