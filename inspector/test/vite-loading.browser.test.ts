@@ -90,24 +90,38 @@ it('warns a copied test of the imports of a machine that draw while they load', 
     id: 'export default crypto.randomUUID();',
     day: 'const today = () => new Date().getDay();\nexport default today();',
     start: 'export const start = new Date();',
+    seed: `import { roll } from './calm.js';\nglobalThis.seed = roll();`,
     calm: 'export const roll = () => Math.random() + Date.now();\nexport default new Date(5).getDay();',
   };
   const app = await project({
     ...Object.fromEntries(Object.entries(modules).map(([name, code]) => [`${name}.js`, code])),
     'index.html': FILES['index.html'],
-    'unrelated.js': modules.id,
+    'unrelated.js': `import 'unused';\n${modules.id}`,
+    'node_modules/unused/index.js': modules.id,
+    'node_modules/bundled/index.js': 'exports.id = Math.random();',
+    'node_modules/@shop/served/index.js': 'const at=Date.now();export{at};',
+    'node_modules/quiet/index.js': modules.calm,
+    'style.css': '',
     'machine.js': `${Object.keys(modules)
       .map((name) => `import './${name}.js';`)
       .join('')}
+import 'bundled';
+import '@shop/served';
+import 'quiet';
+import './style.css';
+import '@synod/inspector/xstate';
 import { createMachine } from 'xstate';
 export const machine = createMachine({ context: { isLate: Date.now() % 2 } });`,
     'main.js': `import './unrelated.js';
 import { createActor } from 'xstate';
 import { machine } from './machine.js';
-createActor(machine).start().send({ type: 'GO' });
-globalThis.functions = [Math.random, Date.now, crypto.randomUUID, Date.prototype.getDay].map(String);`,
+import './functions.js';
+createActor(machine).start().send({ type: 'GO' });`,
+    'functions.js':
+      'globalThis.functions = [Math.random, Date.now, crypto.randomUUID, Date.prototype.getDay].map(String);',
   });
-  const vite = await (await createServer({ ...app, server: { host: '127.0.0.1', port: 0 } })).listen();
+  const optimizeDeps = { exclude: ['@shop/served'] };
+  const vite = await (await createServer({ ...app, optimizeDeps, server: { host: '127.0.0.1', port: 0 } })).listen();
   onTestFinished(() => vite.close());
   const { host, origin } = new URL(vite.resolvedUrls?.local[0] ?? '');
   const { page } = await open(context, origin);
@@ -116,7 +130,9 @@ globalThis.functions = [Math.random, Date.now, crypto.randomUUID, Date.prototype
   const received = () => records().findIndex(({ type }) => type === 'receive');
   await expect.poll(received).toBeGreaterThan(0);
   expect(replayTest(records(), received()).warnings).toEqual(
-    ['deck', 'id', 'day', 'start', 'machine'].map((name) => expect.stringContaining(`'${name}.js' drew`)),
+    ['deck.js', 'id.js', 'day.js', 'start.js', 'seed.js', 'bundled.js', '@shop/served/index.js', 'machine.js'].map(
+      (name) => expect.stringContaining(`'${name}' drew`),
+    ),
   );
   expect(await page.evaluate('functions')).toEqual(Array(4).fill(expect.stringContaining('[native code]')));
 });

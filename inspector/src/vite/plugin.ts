@@ -25,6 +25,10 @@ export interface SynodPluginOptions {
 
 const FRAMEWORK = 'virtual:synod-framework';
 
+const DEPENDENCY = /^(?!\0).*\/node_modules\/.*\.m?[jt]sx?(\?v=\w+)?$/;
+/** Tells a module from a classic script, whose top-level names are global. */
+const MODULE_SYNTAX = /(^|[;}])(import|export)\b(?!\()/m;
+
 /** A module that was not loaded over HTTP has no dev server to connect to, and so no `url`. */
 const PRELUDE = `import { createSynodInspector as create } from '${CLIENT}';
 import { untrack } from '${FRAMEWORK}';
@@ -55,8 +59,17 @@ export function synod(options: SynodPluginOptions = {}): { readonly name: string
         if (code.includes('createMachine('))
           return { code: watchLoad(registerMachines(code, file, this.parse(code)), file), map: null };
         // A machine may import what another module of the app has drawn.
-        const isImportable = /^[^\0]*\.m?[jt]sx?$/.test(id) && /^export\b/m.test(code);
+        const isImportable = /^[^\0]*\.m?[jt]sx?$/.test(id) && MODULE_SYNTAX.test(code);
         return isImportable ? { code: watchLoad(code, file), map: null } : null;
+      },
+    },
+    {
+      // Vite hashes the names of plugins into the URLs of dependencies, so a browser drops its unwatched copies.
+      name: 'synod:loading-dependencies',
+      enforce: 'post',
+      transform(code, id, how) {
+        const isWatched = !how?.ssr && DEPENDENCY.test(id) && !id.includes('/vite/dist/') && MODULE_SYNTAX.test(code);
+        return isWatched ? { code: watchLoad(code, id.replace(/\?.*/, '')), map: null } : null;
       },
     },
     frameworkPlugin(),

@@ -2,7 +2,7 @@
 export const DRAWING_FILES = "(globalThis[Symbol.for('synod.drawingFiles')] ??= new Set())";
 
 /** A date that a module only stores calls none of the watched functions. */
-const STORED_DATE = /^(?:export )?(?:const|let|var) (?:(?!=>|function).)*\bnew Date\(\)/m;
+const STORED_DATE = /^(?:export )?(?:const|let|var) (?:(?!=>|function).)*?\bnew Date\(\)/m;
 
 /**
  * Makes a module note whether it draws while it loads, because a test loads it with other draws. All code stays on its

@@ -44,6 +44,10 @@ export function drawsIn(records: readonly ActorRecord[], values: TestValues): Dr
   return drawn.length > 0 ? Object.fromEntries(drawn) : undefined;
 }
 
+/** A file's name. That of a dependency begins with its package, unless Vite has bundled it under the package's name. */
+const shortFileName = (file: string): string =>
+  /.*\/node_modules\/(.*)/.exec(file)?.[1]?.replace(/^\..*\//, '') ?? file.replace(/.*\//, '');
+
 /** Says what the replayed machines may depend on, although the trace does not have it. */
 export function outerWarnings(replayed: readonly ActorRecord[]): readonly string[] {
   const spawns = replayed.flatMap(({ record }) => (record.type === 'spawn' ? [record] : []));
@@ -61,7 +65,7 @@ export function outerWarnings(replayed: readonly ActorRecord[]): readonly string
     ...(list ? [`The machine's code uses ${list} from outside. The test fails if it gets other values there.`] : []),
     ...[...files].map(
       (file) =>
-        `${stringLiteral(file.replace(/.*\//, ''))} drew a random value or read the clock while it loaded. The test may fail if the machine uses that value.`,
+        `${stringLiteral(shortFileName(file))} drew a random value or read the clock while it loaded. The test may fail if the machine uses that value.`,
     ),
   ];
 }
