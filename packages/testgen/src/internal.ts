@@ -61,6 +61,7 @@ export {
   replayProperty,
 } from './random/replay.ts';
 export { defaultAdapterRuns } from './random/system-runs.ts';
+export { caseSecretHider, withCaseSecrets } from './saved/case-secrets.ts';
 export { encodeSavedRun, parseSavedRun, type SavedRun, savedRunOf } from './saved/file.ts';
 export { writeRegressionTest, writeSystemTest } from './saved/write.ts';
 export { DEFAULT_BOUNDS, DEFAULT_SEARCH_WORK } from './search/bounds.ts';

@@ -52,7 +52,8 @@ export async function checkAppSource(
   const { machine } = source.subject;
   const { save } = flags;
   const begun = performance.now();
-  const result = await searchWithDomIfNeeded(source, { ...appOptionsOf(source, flags), ...control });
+  const options = appOptionsOf(source, flags);
+  const result = await searchWithDomIfNeeded(source, { ...options, ...control });
   const wallSeconds = (performance.now() - begun) / 1_000;
   const dom = isDomInstalled() && !source.subjects.needsDom && { dom: true };
   const about = { module, machine: machine.id, ...pick(flags, ['properties', 'cases']), ...dom, real: true };
@@ -61,7 +62,10 @@ export async function checkAppSource(
       { ...about, command: control.seeds ? 'sim' : 'check', seed: failure.seed ?? 1, settings: pick(flags, SETTINGS) },
       failure,
     );
-    return { ...failure, replay: typeof save === 'string' ? saveMachineRun(save, index, run, output) : null };
+    return {
+      ...failure,
+      replay: typeof save === 'string' ? saveMachineRun(save, index, run, { machine, options }, output) : null,
+    };
   });
   const hasRules = Boolean(source.options.properties?.length);
   return { machine: machine.id, module, ...result, failures, hasRules, notes: loadingNotesOf(source), wallSeconds };

@@ -133,9 +133,10 @@ function save(
   const first = resolve(typeof wanted === 'string' ? wanted : `synod-property-${fileNameOf(source)}-${seed}.json`);
   const place = { ...(role && { role }), ...(properties && { properties }), ...(cases && { cases }) };
   const about = { command: 'property', module, machine: source.subject.machine.id, seed, real, ...place } as const;
+  const checked = { machine: source.subject.machine, options: { cases: source.payloads.options ?? {} } };
   return failures.map((failure, at) => {
     const system = failure.kind === 'adapter' && adapter !== undefined && { adapter };
-    const path = saveMachineRun(first, at, savedRunOf({ ...about, ...system }, failure), output);
+    const path = saveMachineRun(first, at, savedRunOf({ ...about, ...system }, failure), checked, output);
     if (path === null) return null;
     const shown = relative('', path);
     const flags = Object.entries({ setup, deadline }).map(([flag, value]) =>

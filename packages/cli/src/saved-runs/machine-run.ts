@@ -7,6 +7,7 @@ import {
   parseSavedRun,
   replayProperty,
   replayRun,
+  withCaseSecrets,
 } from '@synod/testgen/internal';
 import { loadAppSource } from '../app/source.ts';
 import { loadPropertySource } from '../property/source.ts';
@@ -19,14 +20,17 @@ export type MachineRun = Awaited<ReturnType<typeof loadMachineRun>>;
  * `module` replaces the one that the file names.
  */
 export async function loadMachineRun({ path, text }: PropertyFile, module: string | undefined) {
-  const file = inFile(path, () => parseSavedRun(text));
-  const app = file.command === 'property' ? undefined : await loadAppSource(module ?? file.module, file);
-  const source = app ?? (await loadPropertySource(module ?? file.module, file.seed, file));
-  if (file.dom) await installDom(source.subjects.module);
-  const subjects = { ...source.subjects, ...(file.dom && { needsDom: true }) };
+  const read = (options?: AppOptions) =>
+    inFile(path, () => parseSavedRun(text, (json) => withCaseSecrets(json, options)));
+  const origin = read();
+  const app = origin.command === 'property' ? undefined : await loadAppSource(module ?? origin.module, origin);
+  const source = app ?? (await loadPropertySource(module ?? origin.module, origin.seed, origin));
+  if (origin.dom) await installDom(source.subjects.module);
+  const subjects = { ...source.subjects, ...(origin.dom && { needsDom: true }) };
   const { subject, properties } = source;
   const values = (source.payloads as PayloadSource).options ?? {};
-  const options: AppOptions = { cases: values, ...app?.options, ...file.settings };
+  const options: AppOptions = { cases: values, ...app?.options, ...origin.settings };
+  const file = read(options);
   const run = { property: file.broken.property, input: file.input, steps: file.steps };
   const search = (rules = options.properties ?? []) =>
     replayRun(subject.machine, run, { ...options, properties: rules });

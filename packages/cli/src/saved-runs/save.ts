@@ -3,7 +3,9 @@ import { writeText } from '@synod/files/internal';
 import { isSynodError } from '@synod/protocol';
 import { forTerminal } from '@synod/terminal/escape';
 import { type Output, withSlashes } from '@synod/terminal/output';
-import { encodeSavedRun, type SavedRun } from '@synod/testgen/internal';
+import type { AppOptions } from '@synod/testgen';
+import { caseSecretHider, encodeSavedRun, type SavedRun } from '@synod/testgen/internal';
+import type { AnyStateMachine } from 'xstate';
 import type { MachineSource } from '../generate/source.ts';
 
 const MODULE_FIELDS = ['module', 'properties', 'cases', 'adapter'] as const;
@@ -15,13 +17,19 @@ export function fileNameOf({ subject: { machine }, subjects: { module, name } }:
 }
 
 /** Writes a run. Runs after the first get a number. Returns the path, or null if a file cannot store its values. */
-export function saveMachineRun(first: string, index: number, run: SavedRun, output: Output): string | null {
+export function saveMachineRun(
+  first: string,
+  index: number,
+  run: SavedRun,
+  { machine, options }: { readonly machine: AnyStateMachine; readonly options: AppOptions },
+  output: Output,
+): string | null {
   const { dir, name, ext } = parse(first);
   const path = join(dir, `${name}${index === 0 ? '' : `-${index + 1}`}${ext}`);
   // A run that was saved on Windows must also find its modules elsewhere.
   const modules = MODULE_FIELDS.flatMap((key) => (run[key] === undefined ? [] : [[key, withSlashes(run[key])]]));
   try {
-    writeText(path, encodeSavedRun({ ...run, ...Object.fromEntries(modules) }));
+    writeText(path, encodeSavedRun({ ...run, ...Object.fromEntries(modules) }, caseSecretHider(run, machine, options)));
     return path;
   } catch (error) {
     if (!isSynodError(error, 'VALUE_UNWRITABLE')) throw error;

@@ -24,10 +24,15 @@ function showEvent(event: EventObject): string {
 const isSecretField = (holder: unknown, field: string, value: unknown): boolean =>
   typeof value !== 'boolean' && (value ?? '') !== '' && isCredentialField(asRecord(holder), field, value);
 
+/** The contexts of all actors in a state. */
+export const contextsOf = ({ worlds }: AppState) =>
+  [...worlds.values()].flatMap(({ open }) =>
+    [...open.actors.values()].map(({ snapshot }) => asRecord(snapshot.context)),
+  );
+
 /** Hides the texts in a line that the contexts of `state` have as credentials, such as a promise's bare result. */
-const withoutCopies = (line: string, { worlds }: AppState): string =>
-  [...worlds.values()]
-    .flatMap(({ open }) => [...open.actors.values()].map(({ snapshot }) => asRecord(snapshot.context)))
+const withoutCopies = (line: string, state: AppState): string =>
+  contextsOf(state)
     .flatMap((context) => Object.entries(context).filter((entry) => isSecretField(context, ...entry)))
     .filter(([, value]) => typeof value === 'string')
     .reduce((shown, [, value]) => shown.replaceAll(show(value), show(SECRET_PLACEHOLDER)), line);

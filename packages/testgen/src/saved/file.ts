@@ -66,10 +66,21 @@ export const savedRunOf = (
   ...(race && { race }),
 });
 
+/** Replaces the secrets in the encoded values of a run, and in its message. */
+interface Hider {
+  value(json: unknown): unknown;
+  message(text: string): string;
+}
+
+const NO_HIDER: Hider = { value: (json) => json, message: (text) => text };
+
 /** Encodes a run as JSON, with one step per line. @throws SynodError `VALUE_UNWRITABLE`. */
-export function encodeSavedRun({ steps, ...rest }: Omit<SavedRun, 'command'>): string {
-  const head = JSON.stringify(encodeDefined(rest), undefined, 2).slice(0, -2);
-  const lines = steps.map((step) => `\n    ${JSON.stringify(encodeReplayValue(step))}`);
+export function encodeSavedRun({ steps, ...rest }: Omit<SavedRun, 'command'>, hide = NO_HIDER): string {
+  const broken = { ...rest.broken, message: hide.message(rest.broken.message) };
+  const fields = asRecord(encodeDefined({ ...rest, broken }));
+  const values = { input: hide.value(fields.input), race: hide.value(fields.race) };
+  const head = JSON.stringify({ ...fields, ...values }, undefined, 2).slice(0, -2);
+  const lines = steps.map((step) => `\n    ${JSON.stringify(hide.value(encodeReplayValue(step)))}`);
   return `${head},\n  "steps": [${lines.join()}\n  ]\n}\n`;
 }
 
@@ -148,11 +159,11 @@ const fromVersion1 = ({ run, ...file }: Record<string, unknown>) =>
   run === undefined ? { ...file, command: 'property' } : { ...file, command: 'check', steps: run };
 
 /**
- * Reads a saved run of any release.
+ * Reads a saved run of any release. `restore` fills in the secrets that its JSON refers to.
  * @throws SynodError `PROPERTY_REPLAY_INVALID`, naming the part; `REPLAY_VERSION`.
  */
-export function parseSavedRun(json: string): SavedRun {
-  const value = asRecord(parseJson(json, 'The replay file', 'PROPERTY_REPLAY_INVALID'));
+export function parseSavedRun(json: string, restore = (value: unknown) => value): SavedRun {
+  const value = asRecord(restore(parseJson(json, 'The replay file', 'PROPERTY_REPLAY_INVALID')));
   if (typeof value.version === 'number' && ![1, SAVED_RUN_VERSION].includes(value.version))
     throw new SynodError(
       'REPLAY_VERSION',

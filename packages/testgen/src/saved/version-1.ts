@@ -15,7 +15,7 @@ export interface PropertyReplay extends Omit<SavedRun, 'command'> {
 const toVersion1 = ({ command, ...run }: SavedRun) =>
   ({ ...run, version: 1, ...(command !== 'property' && { run: run.steps, steps: [] }) }) as PropertyReplay;
 
-export const encodePropertyReplay: (file: PropertyReplay) => string = encodeSavedRun;
+export const encodePropertyReplay: (file: PropertyReplay) => string = (file) => encodeSavedRun(file);
 export const parsePropertyReplay = (json: string): PropertyReplay => toVersion1(parseSavedRun(json));
 export const recordPropertyReplay = (
   about: Pick<PropertyReplay, 'module' | 'role' | 'properties' | 'adapter' | 'machine' | 'seed' | 'real'>,

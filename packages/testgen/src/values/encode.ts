@@ -5,7 +5,7 @@ import { mapFields } from './map-fields.ts';
 import { isStub, returns } from './returns.ts';
 
 /** The key that tags values which JSON cannot represent. */
-const TAG = '$synod';
+export const TAG = '$synod';
 
 const tagged = (tag: string, inner: unknown) => ({ [TAG]: tag, value: encodeReplayValue(inner) });
 
