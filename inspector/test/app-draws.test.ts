@@ -153,7 +153,7 @@ it('an input or output is hidden if it copies a hidden value, even one that the 
 it('a copied test compares the other fields of an input, unless a whole object is hidden', () => {
   const actions = spawnChild(createMachine({}), { input: ({ context }: never) => ({ ...Object(context).form }) });
   const context = { form: { user: 'ann', password: 'hunter2', isAdmin: true } };
-  expect(go(actions, {}, { context }).code).toMatch(/user: 'ann',\s+password: expect.anything\(\),\s+isAdmin: true/);
+  expect(go(actions, {}, { context }).code).toMatch(/user: 'ann',\s+password: expect.toSatisfy\(.*\),\s+isAdmin: true/);
   expect(go(actions, {}, { context }).last('spawn').startedWith).toEqual({ ...context.form, password: '(secret)' });
   expect(go(actions, { redact: ['form'] }, { context }).last('spawn').startedWith).toBe('(secret)');
 });

@@ -37,7 +37,7 @@ function expectKills(
   isExported = true,
   lastEvent?: string,
 ) {
-  const { actor, records } = observeApp(machineOf(source));
+  const { actor, records } = observeApp(machineOf(source), { redact: ['email'] });
   use(actor);
   if (isExported) Object.assign(records[0] ?? {}, { exported: { file: 'machine.ts', name: 'machine' } });
   const { code } = replayTest(
@@ -74,6 +74,30 @@ describe('a copied test passes on its machine, and fails on mutants', () => {
     ],
   ])('of %s', (_, source) => {
     expectKills(source, (actor) => [go(actor), actor.stop()], [['100', '10']]);
+  });
+
+  it.each([
+    ['password', 'event.password', `''`, 'null', '7', '{}'],
+    ['accessToken', `'SEKRET'`, `''`, 'undefined', 'true'],
+    ['link', `'https://ann:' + event.password + '@shop.test'`, `''`, '7'],
+    ['pin', '1000 + 234', `''`, 'null'],
+    ['pin', 'event.pin', `''`],
+    ['email', `({ at: 'SEKRET' })`, `''`],
+    ['email', `new Map([['pin', 1234]])`, `''`],
+    ['codes', `new Map([['pin', 1234]])`, `new Map([['pin', '']])`],
+    ['email', 'null', `'SEKRET'`],
+    ['email', 'String()', `'SEKRET'`],
+  ])('of the hidden field %s with the value %s', (field, value, ...others) => {
+    const source = `{ context: { ${field}: '' }, on: { GO: { actions: assign({ ${field}: ({ event }) => ${value} }) } } }`;
+    const mutations = others.map((other) => [`=> ${value}`, `=> (${other})`]);
+    const code = expectKills(source, (actor) => actor.send({ type: 'GO', password: 'SEKRET', pin: 1234 }), mutations);
+    expect(code).not.toMatch(/SEKRET|1234/);
+  });
+
+  it.each(['password', 'pin'])('of an input that copies the hidden %s', (field) => {
+    const source = onGo(`spawnChild(fromCallback(() => {}), { input: ({ event }) => ({ copy: event.${field} }) })`);
+    const send = (actor: xstate.AnyActorRef) => actor.send({ type: 'GO', password: 'SEKRET', pin: 1234 });
+    expectKills(source, send, [[`event.${field}`, `''`]]);
   });
 
   it.each(['sort', 'toSorted'])('of a shuffle with %s, in an engine that compares in another order', (sort) => {

@@ -41,6 +41,8 @@ export type EncodingOptions = RecordingOptions & {
   readonly secretNames?: SecretNames | undefined;
   /** The hidden texts of the current step. An encoder adds those that it hides, and hides each text that equals one. */
   readonly hiddenTexts?: Set<string>;
+  /** An encoder adds the names of the fields that hold a hidden value which is not a text. */
+  readonly nonTextFields?: Set<string>;
 };
 
 /** A class instance counts as this many levels, because it often leads into a framework's internals. */

@@ -19,9 +19,13 @@ export function withoutSecrets(text: string, options: EncodingOptions): string {
   return withoutCredentials(shown, redactedNames(options));
 }
 
-/** Returns the placeholder for a value. A text is noted, so that its copies in the same step are hidden too. */
-export function hideValue(value: unknown, { hiddenTexts }: EncodingOptions): string {
-  if (typeof value === 'string' && value !== '') hiddenTexts?.add(value);
+/**
+ * Returns the placeholder for a value. A text is noted, so that its copies in the same step are hidden too.
+ * For any other value, the fields of its `path` are noted.
+ */
+export function hideValue(value: unknown, options: EncodingOptions, path: readonly string[] = []): string {
+  if (typeof value === 'string') options.hiddenTexts?.add(value);
+  else for (const key of path.slice(1)) if (/\D/.test(key)) options.nonTextFields?.add(withoutSecrets(key, options));
   return SECRET_PLACEHOLDER;
 }
 

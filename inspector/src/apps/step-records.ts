@@ -1,3 +1,4 @@
+import type { TraceRecord } from '@synod/protocol';
 import { isCredentialField, isListedName, type TraceEvent } from '@synod/protocol/internal';
 import type { AnyActor } from 'xstate';
 import { withTap } from './draw-tap.ts';
@@ -33,7 +34,12 @@ export class StepRecords {
    * Encodes a record. The result returns that encoding, or a new one if it shows a text that the step has hidden since.
    */
   encode(record: TraceEvent, options: RecordingOptions, keep: KeepOmitted): () => TraceEvent {
-    const encode = () => encodeAppValues(record, { ...options, hiddenTexts: this.#hiddenTexts }, keep);
+    const encode = (): TraceEvent & Pick<TraceRecord, 'hidden'> => {
+      const nonTextFields = new Set<string>();
+      const shown = encodeAppValues(record, { ...options, hiddenTexts: this.#hiddenTexts, nonTextFields }, keep);
+      // A copied test expects a text in any other hidden field.
+      return nonTextFields.size > 0 ? { ...shown, hidden: [...nonTextFields].sort() } : shown;
+    };
     const known = this.#hiddenTexts.size;
     const encoded = encode();
     return () => {

@@ -125,7 +125,7 @@ export class ValueEncoder {
       return (value ?? '') === '' ? value : SECRET_PLACEHOLDER;
     const isHidden =
       typeof redact === 'function' ? redact(value, [...this.#path]) : isListedName(redact, name) || undefined;
-    if (isHidden) return hideValue(value, this.#options);
+    if (isHidden) return (value ?? '') === '' ? value : hideValue(value, this.#options, this.#path);
     const isDefault = this.#secrecy === 'default' && !secretNames?.exempts(this.#path);
     if (isHidden === false || (key === 'value' && xstate.isMachineSnapshot(holder))) this.#secrecy = 'shown';
     else if (isDefault && isCredentialField(holder, name, value)) this.#secrecy = 'credential';
@@ -152,7 +152,7 @@ export class ValueEncoder {
     this.#left--;
     if (typeof value === 'string') return this.#string(value);
     if (this.#secrecy === 'credential' && (typeof value === 'number' || typeof value === 'bigint'))
-      return SECRET_PLACEHOLDER;
+      return hideValue(value, this.#options, this.#path);
     if (typeof value !== 'object' || value === null) return encodePrimitive(value);
     const raw = readable(value, this.#isUntracked);
     if (!raw) return this.#omitObject(value);

@@ -54,7 +54,8 @@ export const isNullish = (value: unknown): boolean => value == null || Object(va
 /** Replaces the parts of an encoded value that a replay computed differently. Returns `stored` if there are none. */
 export function withVaryingParts(stored: unknown, replayed: unknown): unknown {
   if (stored === replayed || Object(replayed).$ === 'actor') return stored;
-  if (typeof stored === 'string' && stored.includes(SECRET_PLACEHOLDER) && !isNullish(replayed)) return stored;
+  if (typeof stored === 'string' && stored.includes(SECRET_PLACEHOLDER) && !isNullish(replayed) && replayed !== '')
+    return stored;
   if (!stored || !replayed || typeof stored !== 'object' || typeof replayed !== 'object') return VARYING;
   const [own, other] = [stored, replayed] as Record<string, unknown>[] as [
     Record<string, unknown>,

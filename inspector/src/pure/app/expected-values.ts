@@ -25,6 +25,9 @@ const matcher = (name: string, ...args: unknown[]) => new SourceCode(`expect.${n
 /** The fields in which Firefox and Safari keep an error's position. */
 const POSITION_FIELD = /^(fileName|lineNumber|columnNumber|line|column|sourceURL)$/;
 
+/** The code that reads an input or an output. A copy of a hidden value in it is recorded without its kind. */
+const PASSED_VALUE = /\b(snapshot\.output|effects\.inputs)\b/;
+
 /** Where the values of a run come from. */
 interface Origins {
   /** The strings and numbers that the test passes in. */
@@ -35,10 +38,14 @@ interface Origins {
   readonly unchecked: object;
   /** Whether the machine's module is known, so that the test can load it a second time. */
   readonly canReload: boolean;
+  /** The fields in which a hidden value may be other than a text. Undefined if it may be anything, or empty. */
+  readonly nonTextFields: Pick<ReadonlySet<string>, 'has'> | undefined;
 }
 
+const ALL = { has: () => true };
+
 /** The origins of a run in which no value varies. */
-const ALL_GIVEN: Origins = { given: { has: () => true }, initial: [], unchecked: {}, canReload: false };
+const ALL_GIVEN: Origins = { given: ALL, initial: [], unchecked: {}, canReload: false, nonTextFields: ALL };
 
 /** Converts recorded values to arguments of `toEqual`, with matchers for what was not recorded or may vary. */
 export class ExpectedValues {
@@ -67,7 +74,7 @@ export class ExpectedValues {
       return items.length === value.length ? items : matcher('objectContaining', { ...items, length: lengthOf(value) });
     }
     if (isTaggedValue(value)) return this.#tagged(value, code, field);
-    return isObject(value) ? this.#object(value, code) : this.#leaf(value, value, field);
+    return isObject(value) ? this.#object(value, code) : this.#leaf(value, value, code, field);
   }
 
   #object(value: object, code: string): unknown {
@@ -99,7 +106,7 @@ export class ExpectedValues {
     }
     if ('custom' in value) return anything();
     if (value.$ === 'error') return this.#error(value, code);
-    if (value.$ === 'date' || value.$ === 'url') return this.#leaf(value.text, plain(value), field);
+    if (value.$ === 'date' || value.$ === 'url') return this.#leaf(value.text, plain(value), code, field);
     if (value.$ !== 'map' && value.$ !== 'list') return plain(value);
     const items = value.$ === 'map' ? value.entries : value.items;
     const isKeyed = value.$ === 'map' || value.name === 'Set';
@@ -137,8 +144,17 @@ export class ExpectedValues {
     return new SourceCode('recorded', [value]);
   }
 
-  #leaf(recorded: unknown, value: unknown, field: string): unknown {
-    if (typeof recorded === 'string' && recorded.includes(SECRET_PLACEHOLDER)) return matcher('anything');
+  /** A replay passes in each hidden value as a text, so a value of another kind may also be a text there. */
+  #hidden(value: unknown, code: string, field: string): unknown {
+    const { nonTextFields } = this.#origins;
+    if (!nonTextFields) return matcher('anything');
+    const isKnown = /\D/.test(field) && !field.includes(SECRET_PLACEHOLDER) && !PASSED_VALUE.test(code);
+    if (isKnown && typeof value === 'string' && !nonTextFields.has(field)) return matcher('stringMatching', /./s);
+    return matcher('toSatisfy', new SourceCode(`(value) => (value ?? '') !== ''`));
+  }
+
+  #leaf(recorded: unknown, value: unknown, code: string, field: string): unknown {
+    if (typeof recorded === 'string' && recorded.includes(SECRET_PLACEHOLDER)) return this.#hidden(value, code, field);
     if (this.#origins.given.has(recorded) || !mayVary(recorded, field)) return value;
     // A copy of an id must be the same id.
     const place = looksRandom(value) && this.#ids.get(value);

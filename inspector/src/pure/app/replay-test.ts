@@ -255,7 +255,10 @@ class TestWriter {
   #contextChecks(actor: ReplayedActor, context: object, fields: ReadonlySet<string>): readonly string[] {
     const { isMachine, spawn } = actor;
     const entries = Object.entries(context);
+    // An app that records no draws has a release that also hides empty values, and records no kinds.
+    const hasKinds = this.#root.spawn.draws !== undefined && !spawn.serialized;
     const values = new ExpectedValues({
+      nonTextFields: hasKinds ? new Set(this.#tree.flatMap(({ record }) => record.hidden ?? [])) : undefined,
       given: this.#values.given,
       canReload: this.#root.spawn.exported?.name !== undefined,
       initial: this.#actors.filter((each) => each.isMachine).map((each) => each.spawn.context),
