@@ -82,7 +82,7 @@ describe('on Windows, the command', () => {
     const file = join(await emptyDirectory(), 'run.json');
     const run = { command: 'check', module: 'src\\order.ts#order', properties: 'test\\rules.js', steps: [] };
     pretendPlatform('win32');
-    saveMachineRun(file, 0, run as never, undefined as never);
+    saveMachineRun(file, 0, { ...run, broken: { message: '' } } as never, { options: {} } as never, undefined as never);
     expect(JSON.parse(await readFile(file, 'utf8'))).toMatchObject({
       module: 'src/order.ts#order',
       properties: 'test/rules.js',
