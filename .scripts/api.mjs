@@ -3,6 +3,6 @@ import { bootstrap } from './bootstrap.mjs';
 import { run } from './run.mjs';
 
 await bootstrap();
-await import('./prepare.mjs');
+await import('./build-package.mjs');
 const args = ['packages/docs/src/api-report/main.ts', ...process.argv.slice(2)];
 process.exit(await run('packages/docs/node_modules/.bin/jiti', args, { tolerate: true }));

@@ -101,6 +101,17 @@ export async function whenPackageIsStale(work) {
   );
 }
 
+/** Generates the reference in `.package`, unless it is up to date. A new build of the package removes it. */
+export async function buildReference() {
+  // The reference takes its examples from the manual.
+  const inputs = [...['src', 'examples', 'api-report'].map((name) => `${SITE}/${name}`), ...manualFiles()];
+  await withLock('package.lock', async () =>
+    whenStale('reference', await sources(inputs), ['.package/reference/cli.md'], 'generating the reference', () =>
+      run(`${SITE}/node_modules/.bin/jiti`, [`${SITE}/src/reference/package.ts`], { quiet: true }),
+    ),
+  );
+}
+
 /** Calls `work` to write the tarball at `path`, if one of its files has changed. */
 export async function whenTarballIsStale(path, work) {
   const inputs = await sources(['.package', 'package.json', 'LICENSE', ...manualFiles()]);

@@ -58,8 +58,10 @@ const parts = async () =>
 export async function assemble() {
   await rm(join(root, OUT), { recursive: true, force: true });
   // Tests leave temporary files in `dist`: `elements-…`, `readme-example-…`.
-  const isWanted = (path) =>
-    !/\.(map|tsbuildinfo)$|^test$|^(elements|readme-example)-/.test(basename(path)) && !isBundled(path);
+  const isLeftover = (path) => /\.(map|tsbuildinfo)$|^test$|^(elements|readme-example)-/.test(basename(path));
+  // The package has the machines' pages at their paths in the repository, where their links resolve.
+  const isPage = (path) => path.endsWith('.md') && path.startsWith(join(root, 'machines/src'));
+  const isWanted = (path) => !isLeftover(path) && !isBundled(path) && !isPage(path);
   const all = await parts();
   for (const { from, to, manifest } of all)
     for (const file of manifest.files.filter((each) => each !== 'src' || from === 'machines'))

@@ -1,9 +1,7 @@
 // `prepare`: npm runs it before it packs `synod`, and when it installs it from git.
-import { bootstrap, buildElements, whenPackageIsStale } from './bootstrap.mjs';
-import { assemble } from './package.mjs';
+import { bootstrap, buildReference } from './bootstrap.mjs';
 
-await bootstrap({ site: false });
-await whenPackageIsStale(async () => {
-  await buildElements();
-  await assemble();
-});
+// The site's tools generate the reference.
+await bootstrap();
+await import('./build-package.mjs');
+await buildReference();

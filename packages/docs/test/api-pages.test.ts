@@ -11,7 +11,7 @@ describe('the API pages', { tags: ['exhaustive'] }, () => {
   const signatures = () => matches(/(?<= v-pre>).*?(?=<\/(pre|code)>)/g);
 
   beforeAll(async () => {
-    await runInCleanShell(ROOT, process.execPath, '.scripts/prepare.mjs');
+    await runInCleanShell(ROOT, process.execPath, '.scripts/build-package.mjs');
     const { apiPages } = await import('../src/reference/api.ts');
     for (const [file, page] of await apiPages())
       pages.set(

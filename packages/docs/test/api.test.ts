@@ -24,7 +24,7 @@ describe('the public API', () => {
   });
 
   it('has a doc comment for each name', { tags: ['exhaustive'] }, async () => {
-    await runInCleanShell(ROOT, process.execPath, '.scripts/prepare.mjs');
+    await runInCleanShell(ROOT, process.execPath, '.scripts/build-package.mjs');
     const { entriesOf } = await import('../src/api-report/entries.ts');
     const { exportsOf } = await import('../src/api-report/names.ts');
     const names = exportsOf(entriesOf(ROOT)).filter(({ isDeprecated }) => !isDeprecated);

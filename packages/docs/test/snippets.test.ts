@@ -1,14 +1,17 @@
 /** @module-tag slow */
 
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { cp, writeFile } from 'node:fs/promises';
 import { join, posix, resolve } from 'node:path';
+import { packTarball, runInCleanShell } from '@synod/test-support/command/packed';
+import { emptyDirectory } from '@synod/test-support/command/synod';
 import { lacksPostgres } from '@synod/test-support/postgres';
 import { afterAll, describe, expect, it } from 'vitest';
 import { BLOCKS_TESTED_ELSEWHERE, COMMANDS_TESTED_ELSEWHERE } from '../src/exceptions.ts';
-import { mapLinks } from '../src/markdown.ts';
+import { headingsOf, mapLinks } from '../src/markdown.ts';
 import { read } from '../src/pages.ts';
 import { pageFiles, ROOT } from '../src/paths.ts';
+import { namesByImport } from '../src/reference/api-names.ts';
 import { type Snippet, snippets } from '../src/snippets.ts';
 import { commandWords, withSmallBounds } from './support/commands.ts';
 import { followPage, needsDatabase, typeErrors } from './support/play.ts';
@@ -119,6 +122,36 @@ it('the installed package has each page, and all that it links', { tags: 'exhaus
   expect(await node.status, node.output).toBe(0);
   const named = node.output.match(/[\w./@+-]+\.md\b/g) ?? [];
   expect(named.map((file) => existsSync(resolve(folder, file)))).toEqual(Array(5).fill(true));
+});
+
+it('the tarball has the generated reference, and all that it links', { tags: 'exhaustive' }, async () => {
+  const folder = await emptyDirectory();
+  await runInCleanShell(folder, 'tar', '-xzf', await packTarball(), '--strip-components=1');
+  const packed = (file: string) => readFileSync(join(folder, file), 'utf8');
+  const pointers = ['AGENTS.md', ...['index', 'api', 'cli'].map((name) => `packages/docs/reference/${name}.md`)];
+  const named = pointers.map((file) => packed(file).match(/\.package\/reference\/[\w/-]+\.md/g) ?? []);
+  for (const files of named.slice(0, 2))
+    expect(files.toSorted()).toEqual(['.package/reference/api.md', '.package/reference/cli.md']);
+
+  // The loop also visits the pages that it adds.
+  const pages = new Set(named.flat());
+  for (const file of pages) {
+    expect(packed(file), file).not.toMatch(/^---|v-pre|&#\d+;|\{#|@synod\//);
+    expect(packed(file), file).not.toContain(ROOT);
+    mapLinks(packed(file), (path, anchor) => {
+      const target = posix.join(posix.dirname(file), path);
+      expect(packed(target).includes(anchor && `<a id="${anchor.slice(1)}">`), `${file}: ${path}${anchor}`).toBe(true);
+      if (target.startsWith('.package/')) pages.add(target);
+      return path;
+    });
+  }
+  expect([...pages].map((file) => headingsOf(packed(file))[0]?.text).sort()).toEqual(
+    ['API', 'Command line', 'Shapes', ...namesByImport('public').keys()].sort(),
+  );
+  expect(packed('.package/reference/cli.md')).toMatch(/^### synod kv shard move\n.*--from/ms);
+  expect(packed('.package/reference/api/entities.md')).toMatch(
+    /```ts\nentities<TMachine .*\n```\n\nOpens the entities/,
+  );
 });
 
 it('the installed package exports every value that a snippet imports from it', { tags: 'exhaustive' }, async () => {

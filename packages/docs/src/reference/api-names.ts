@@ -14,9 +14,9 @@ export function namesByImport(which: 'public' | 'deprecated'): Map<string, strin
 /** Replaces the workspace's import paths with those of the installed package. */
 export const withInstalledImports = (code: string): string =>
   code
-    .replaceAll("'@synod/protocol'", "'synod'")
-    .replaceAll("'@synod/inspector/vite'", "'synod/vite'")
-    .replaceAll("'@synod/", "'synod/");
+    .replace(/(['`])@synod\/protocol\1/g, '$1synod$1')
+    .replace(/(['`])@synod\/inspector\/vite\1/g, '$1synod/vite$1')
+    .replace(/(['`])@synod\//g, '$1synod/');
 
 /** The name of an import path's page and example, without an extension. */
 export const slugOf = (path: string): string => path.replace('synod/', '').replaceAll('/', '-');

@@ -6,7 +6,7 @@ import {
   ReflectionKind,
 } from 'typedoc';
 import { escapeMarkdown } from '../markdown.ts';
-import { slugOf } from './api-names.ts';
+import { slugOf, withInstalledImports } from './api-names.ts';
 import { headOf, type Line, membersOf } from './api-types.ts';
 
 export const apiFileOf = (name: string): string => `${slugOf(name)}.md`;
@@ -110,5 +110,5 @@ function prose(comment: Comment | undefined): string {
     ...(comment?.summary ?? []),
     ...(deprecated ? [{ kind: 'text', text: ' Deprecated: ' }, ...deprecated] : []),
   ];
-  return parts.map(({ kind, text }) => (kind === 'code' ? text : escapeMarkdown(text))).join('');
+  return parts.map(({ kind, text }) => (kind === 'code' ? withInstalledImports(text) : escapeMarkdown(text))).join('');
 }

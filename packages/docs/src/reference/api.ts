@@ -1,6 +1,6 @@
 import { mkdirSync, realpathSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import { basename, dirname, join } from 'node:path';
+import { basename, dirname, join, sep } from 'node:path';
 import {
   Application,
   Comment,
@@ -61,16 +61,20 @@ function resolveInferredAlias(context: Context, alias: DeclarationReflection): v
   });
 }
 
-/** The pages of the API, one for each import. TypeDoc reads the built declarations: it does not know TypeScript 7. */
-export async function apiPages(): Promise<Map<string, string>> {
+/**
+ * The pages of the API, one for each import. TypeDoc reads the built declarations: it does not know TypeScript 7.
+ * Its input files are written to `scratch`.
+ */
+export async function apiPages(scratch = `${DOCS}/.pages/api-entries`): Promise<Map<string, string>> {
   const byName = namesByImport('public');
-  const tsconfig = join(ROOT, DOCS, '.pages/api-entries/tsconfig.json');
+  const tsconfig = join(ROOT, scratch, 'tsconfig.json');
   const compilerOptions = { module: 'NodeNext', target: 'ESNext', strict: true, skipLibCheck: true, types: ['node'] };
   mkdirSync(dirname(tsconfig), { recursive: true });
   const files = [...byName].map(([path, names]) => writePublicEntry(dirname(tsconfig), path, names));
   writeFileSync(tsconfig, JSON.stringify({ compilerOptions, files }));
   const options = {
-    entryPoints: files,
+    // TypeDoc reads these as patterns, in which `\` is no separator.
+    entryPoints: files.map((file) => file.replaceAll(sep, '/')),
     tsconfig,
     plugin: [createRequire(import.meta.url).resolve('typedoc-plugin-missing-exports')],
     skipErrorChecking: true,

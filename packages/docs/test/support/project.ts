@@ -16,9 +16,12 @@ async function link(folder: string, name: string, target: string): Promise<void>
   await symlink(await realpath(target), path);
 }
 
-/** Installs a copy of the files that `npm pack` ships. Other packages are linked, so this needs no registry. */
+/**
+ * Installs a copy of the files that `npm pack` ships, but does not generate the reference. Other packages are linked,
+ * so this needs no registry.
+ */
 async function install() {
-  await runInCleanShell(ROOT, process.execPath, '.scripts/prepare.mjs');
+  await runInCleanShell(ROOT, process.execPath, '.scripts/build-package.mjs');
   const folder = await mkdtemp(join(tmpdir(), 'synod-app-'));
   const installed = join(folder, 'node_modules/synod');
   const { bin, files, dependencies } = JSON.parse(await readFile(join(ROOT, 'package.json'), 'utf8'));
