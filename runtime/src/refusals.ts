@@ -4,11 +4,13 @@ import * as v from 'valibot';
 import { isAskName, type PendingAsks } from './asks.ts';
 import { SYSTEM_ACTOR } from './watches.ts';
 
+const isCode = (text: string): boolean => /^[A-Z][A-Z0-9_]{0,63}$/.test(text);
+
 /** Tells the asking node that its message was refused, so that the `ask` fails without waiting for its timeout. */
 const refused = v.strictObject({
   type: v.literal('Refused'),
   request: v.pipe(v.string(), v.check(isName)),
-  code: v.pipe(v.string(), v.regex(/^[A-Z][A-Z0-9_]{0,63}$/)),
+  code: v.pipe(v.string(), v.check(isCode)),
   text: v.pipe(v.string(), v.maxLength(1_000)),
   // Nodes of 0.2.0 ignore a refusal with this field and time out, instead of mistaking it for a definite failure.
   definite: v.optional(v.literal(false)),

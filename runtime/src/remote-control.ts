@@ -1,11 +1,13 @@
 import { isActorName } from '@synod/protocol/internal';
 import * as v from 'valibot';
+import { oneOf } from './one-of.ts';
 
 const name = v.pipe(v.string(), v.check(isActorName));
 const mark = v.pipe(v.string(), v.maxLength(200));
+const STATUSES = ['running', 'ended', 'unknown'] as const;
 
 /** The messages with which the `system` actors of two nodes stream an actor's snapshots. */
-export const snapshotControlSchema = v.variant('type', [
+export const snapshotControlSchema = oneOf('type', [
   /**
    * Asks for the next snapshot after `seen`, the version that the reader has.
    * Repeated, so that it survives lost messages and restarts.
@@ -19,7 +21,7 @@ export const snapshotControlSchema = v.variant('type', [
     type: v.literal('Observed'),
     actor: name,
     life: mark,
-    status: v.picklist(['running', 'ended', 'unknown']),
+    status: v.custom<(typeof STATUSES)[number]>((value) => STATUSES.includes(value as never)),
     version: v.optional(mark),
     snapshot: v.optional(v.looseObject({ status: v.string(), omitted: v.array(v.string()) })),
   }),

@@ -1,5 +1,6 @@
-import { distinctUntilChanged, Observable, Subject } from 'rxjs';
+import { Observable, Subject } from 'rxjs';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
+import { relayTo } from './relay.ts';
 
 interface Subjects {
   readonly next$: Subject<AnyMachineSnapshot>;
@@ -25,10 +26,15 @@ export class ActorStreams {
   /** The current snapshot, once the machine has started, then each new one. */
   get all$(): Observable<AnyMachineSnapshot> {
     return new Observable<AnyMachineSnapshot>((subscriber) => {
-      const subscription = this.changes$.subscribe(subscriber);
-      if (this.#latest && !subscription.closed) subscriber.next(this.#latest);
-      return subscription;
-    }).pipe(distinctUntilChanged());
+      let last: AnyMachineSnapshot | undefined;
+      const next = (snapshot: AnyMachineSnapshot) => {
+        if (snapshot === last) return;
+        last = snapshot;
+        subscriber.next(snapshot);
+      };
+      subscriber.add(this.changes$.subscribe(relayTo(subscriber, next)));
+      if (this.#latest) next(this.#latest);
+    });
   }
 
   /** Each new snapshot from now on. As in XState, an app's machine has one for each event, even if it is unchanged. */

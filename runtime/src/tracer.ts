@@ -1,9 +1,10 @@
 import { type VectorClock, vectorMerge } from '@synod/clocks';
 import { type Address, nodeOf, type TraceRecord } from '@synod/protocol';
 import type { TraceBase, TraceEvent } from '@synod/protocol/internal';
-import { map, Observable, Subject } from 'rxjs';
+import { Observable, Subject } from 'rxjs';
 import type { Clock } from './clock.ts';
 import { ClockPruner } from './clock-pruner.ts';
+import { relayTo } from './relay.ts';
 
 /**
  * Each incarnation of a node gets this many values of its vector clock entry, so that values do not repeat after a
@@ -58,7 +59,8 @@ export class Tracer {
       if (this.#isPruned) subscriber.next(Object.assign(this.#stamp(this.#seq + ++more), PRUNED));
       this.subscribed$.next();
       if (more === 0) return this.#records.subscribe(subscriber);
-      return this.#records.pipe(map((record) => ({ ...record, seq: record.seq + more }))).subscribe(subscriber);
+      const next = (record: TraceRecord) => subscriber.next({ ...record, seq: record.seq + more });
+      return this.#records.subscribe(relayTo(subscriber, next));
     });
   }
 

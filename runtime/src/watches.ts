@@ -3,6 +3,7 @@ import { isActorName, isAddress } from '@synod/protocol/internal';
 import { Observable, type Subscriber } from 'rxjs';
 import * as v from 'valibot';
 import type { Clock, Timer } from './clock.ts';
+import { oneOf } from './one-of.ts';
 
 /** Notifies a watcher that an actor has ended permanently. A supervised restart does not count. */
 export interface Terminated extends Message {
@@ -15,7 +16,7 @@ const name = v.pipe(v.string(), v.check(isActorName));
 const addressSchema = v.custom<Address>(isAddress);
 
 /** Messages between the `system` actors of two nodes. */
-const control = v.variant('type', [
+const control = oneOf('type', [
   v.strictObject({ type: v.literal('Watch'), actor: name }),
   v.strictObject({ type: v.literal('Unwatch'), actor: name }),
   v.strictObject({ type: v.literal('Terminated'), actor: addressSchema, reason: v.string() }),

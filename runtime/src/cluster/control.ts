@@ -1,6 +1,7 @@
 import type { Message } from '@synod/protocol';
 import { isName } from '@synod/protocol/internal';
 import * as v from 'valibot';
+import { oneOf } from '../one-of.ts';
 
 const isMessage = (value: unknown): value is Message =>
   typeof value === 'object' &&
@@ -8,7 +9,7 @@ const isMessage = (value: unknown): value is Message =>
   !Array.isArray(value) &&
   typeof (value as Partial<Message>).type === 'string';
 
-const control = v.variant('type', [
+const control = oneOf('type', [
   /** Forwards a published message to the topic's subscribers on the receiving node. */
   v.strictObject({
     type: v.literal('Publish'),

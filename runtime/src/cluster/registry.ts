@@ -1,6 +1,7 @@
 import { type Address, actorOf, address, nodeOf, SynodError } from '@synod/protocol';
 import { isActorName } from '@synod/protocol/internal';
-import { distinctUntilChanged, filter, map, Observable } from 'rxjs';
+import { Observable } from 'rxjs';
+import { relayTo } from '../relay.ts';
 import { checkRegistryName, notLocalActorError } from './errors.ts';
 import type { GossipedFacts } from './facts.ts';
 
@@ -72,15 +73,17 @@ export class FactRegistry implements Registry {
 
   changes$(name: string): Observable<readonly Address[]> {
     check(name);
-    // `startWith` would add 3 kB to a bundle for browsers.
-    return new Observable<string>((subscriber) => {
-      subscriber.next(PREFIX + name);
-      return this.#host.facts.changed$.subscribe(subscriber);
-    }).pipe(
-      filter((key) => key === PREFIX + name),
-      map(() => this.lookup(name)),
-      distinctUntilChanged((a, b) => a.join() === b.join()),
-    );
+    return new Observable((subscriber) => {
+      let last: string | undefined;
+      const next = (key: string) => {
+        const actors = key === PREFIX + name && this.lookup(name);
+        if (!actors || actors.join() === last) return;
+        last = actors.join();
+        subscriber.next(actors);
+      };
+      next(PREFIX + name);
+      return this.#host.facts.changed$.subscribe(relayTo(subscriber, next));
+    });
   }
 
   #remove(name: string, actor: string): void {

@@ -1,10 +1,11 @@
 import * as v from 'valibot';
+import { oneOf } from '../one-of.ts';
 
 const snapshot = v.pipe(v.string(), v.maxLength(200));
-const count = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
+const count = v.custom<number>((value) => Number.isSafeInteger(value) && (value as number) >= 0);
 
 /** The messages with which the `system` actors of two nodes collect a system snapshot. */
-export const partMessageSchema = v.variant('type', [
+export const partMessageSchema = oneOf('type', [
   /** A chunk of the sender's recorded state, for the snapshot's initiator. `size` is the total in bytes. */
   v.strictObject({
     type: v.literal('SnapshotPart'),

@@ -1,5 +1,5 @@
 import { type Address, isSynodError, type Message, SynodError } from '@synod/protocol';
-import type { VectorTimestamp } from '@synod/protocol/internal';
+import { isObject, type VectorTimestamp } from '@synod/protocol/internal';
 import * as v from 'valibot';
 import type { RecordedActor } from '../cells/recorded-actor.ts';
 import { packValue, unpackValue } from '../transport/codec.ts';
@@ -47,11 +47,12 @@ export function decodeSnapshot(bytes: Uint8Array): SystemSnapshot {
   }
 }
 
-const shape = v.object({
+const actor = v.looseObject({ status: v.string(), version: v.number(), timers: v.custom(Array.isArray) });
+const shape = v.looseObject({
   id: v.string(),
-  actors: v.record(v.string(), v.object({ status: v.string(), version: v.number(), timers: v.array(v.unknown()) })),
-  messages: v.array(v.object({ from: v.string(), to: v.string(), message: v.object({ type: v.string() }) })),
-  cut: v.record(v.string(), v.unknown()),
+  actors: v.custom((value) => isObject(value) && v.is(v.array(actor), Object.values(value))),
+  messages: v.array(v.looseObject({ from: v.string(), to: v.string(), message: v.looseObject({ type: v.string() }) })),
+  cut: v.custom(isObject),
 });
 
 /** @throws SynodError `SNAPSHOT_INVALID`. */

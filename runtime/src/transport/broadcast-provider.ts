@@ -2,6 +2,7 @@ import { assert, SynodError } from '@synod/protocol';
 import { isName } from '@synod/protocol/internal';
 import * as v from 'valibot';
 import type { Clock } from '../clock.ts';
+import { oneOf } from '../one-of.ts';
 import type { Socket, SocketEvents } from './socket.ts';
 import type { SocketProvider } from './socket-provider.ts';
 
@@ -9,6 +10,7 @@ import type { SocketProvider } from './socket-provider.ts';
 const CLAIM_MS = 100;
 
 const name = v.custom<string>((value) => typeof value === 'string' && isName(value));
+const frame = v.custom<Uint8Array>((value) => value instanceof Uint8Array);
 const sender = { from: name, life: v.string() };
 const receiver = { to: v.string(), link: v.string() };
 const bare = <const K extends string>(kind: K) => v.strictObject({ kind: v.literal(kind), ...sender });
@@ -18,14 +20,14 @@ const linked = <const K extends string>(kind: K) => v.strictObject({ kind: v.lit
  * The messages on the channel, which every tab receives. `to` is a node name in `dial`, and otherwise an incarnation
  * id.
  */
-const schema = v.variant('kind', [
+const schema = oneOf('kind', [
   bare('claim'),
   bare('here'),
   bare('left'),
   v.strictObject({ kind: v.literal('taken'), ...sender, to: v.string() }),
   linked('dial'),
   linked('open'),
-  v.strictObject({ kind: v.literal('frame'), ...sender, ...receiver, frame: v.instance(Uint8Array) }),
+  v.strictObject({ kind: v.literal('frame'), ...sender, ...receiver, frame }),
   v.strictObject({ kind: v.literal('close'), ...sender, ...receiver, number: v.number() }),
 ]);
 

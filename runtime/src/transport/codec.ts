@@ -167,6 +167,7 @@ function withTraceparent(sent: Envelope): Envelope {
   return at < 1 ? sent : { ...sent, id: sent.id.slice(0, at), traceparent: sent.id.slice(at + 1) };
 }
 
+const notEmpty = <T extends string | unknown[]>() => v.check<T>(({ length }) => length > 0);
 const envelope = v.pipe(v.custom<Envelope>(isEnvelope, 'no envelope'), v.transform(withTraceparent));
 const name = v.custom<string>((value) => typeof value === 'string' && isName(value), 'no name');
 const text = v.custom<string>(isShortText, 'no text of 1 to 399 characters');
@@ -180,14 +181,14 @@ const schemas = new Map<unknown, v.GenericSchema<unknown, Frame>>([
       cluster: name,
       url: v.optional(text),
       keep: v.optional(v.literal(true)),
-      token: v.optional(v.pipe(v.string(), v.minLength(1), v.maxLength(MAX_TOKEN_LENGTH))),
+      token: v.optional(v.pipe(v.string(), notEmpty(), v.maxLength(MAX_TOKEN_LENGTH))),
     }),
   ],
   ['welcome', v.strictObject({ kind: v.literal('welcome') })],
   ['renew', v.strictObject({ kind: v.literal('renew') })],
   ['ping', v.strictObject({ kind: v.literal('ping'), text })],
   ['pong', v.strictObject({ kind: v.literal('pong'), text })],
-  ['batch', v.strictObject({ kind: v.literal('batch'), envelopes: v.pipe(v.array(envelope), v.minLength(1)) })],
+  ['batch', v.strictObject({ kind: v.literal('batch'), envelopes: v.pipe(v.array(envelope), notEmpty()) })],
 ]);
 
 function check(body: unknown): Frame {
