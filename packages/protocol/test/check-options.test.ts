@@ -25,6 +25,7 @@ describe('an unknown option', () => {
   it.each<[object, string]>([
     [{ timeoutMS: 1 }, '"timeoutMS"; the closest name is "timeoutMs".'],
     [{ timeout: 1 }, '"timeout"; the closest name is "timeoutMs".'],
+    [{ timeoutSeconds: 1 }, '"timeoutSeconds"; the closest name is "timeoutMs".'],
     [{ ulr: SECRET }, '"ulr"; the closest name is "url".'],
     [{ queue: { maxByte: 1 } }, '"queue.maxByte"; the closest name is "maxBytes".'],
     [{ maxBytes: 1 }, '"maxBytes"; "maxBytes" belongs to queue.'],

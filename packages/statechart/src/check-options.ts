@@ -108,7 +108,11 @@ function adviceFor(key: string, names: readonly string[], places: Places) {
     const place = Object.entries(places).find(([, list]) => namesIn(list).includes(meant))?.[0];
     return { meant, advice: `"${meant}" belongs to ${place}` };
   }
-  const closest = meant ?? names.find((name) => name.startsWith(key) || key.startsWith(name));
+  const closest =
+    meant ??
+    names.find((name) => name.startsWith(key) || key.startsWith(name)) ??
+    // Another form of the same word, as `migrations` for `migrate`.
+    names.find((name) => name.startsWith(key.slice(0, 6)));
   return { meant, advice: closest ? `the closest name is "${closest}"` : `use ${names.join(', ')}` };
 }
 
