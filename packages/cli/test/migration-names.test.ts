@@ -2,37 +2,77 @@ import { entities } from '@synod/entities';
 import { createMemoryStorage, createSystem, type Migration } from '@synod/runtime';
 import { checkUpgrade } from '@synod/testgen';
 import { expect, it, onTestFinished } from 'vitest';
-import { type AnyStateMachine, fromPromise, raise, setup } from 'xstate';
+import { type AnyStateMachine, assign, fromPromise, raise, setup } from 'xstate';
 
 const same = <T>(old: T) => old;
+const inCents = (old: { type: string; sum: number }) => ({ ...old, sum: 100 * old.sum });
+const renameTo = (type: string) => (old: object) => ({ ...old, type });
 const fees = setup({}).createMachine({ id: 'fees', on: { FEE: {} } });
 const machine = setup({ actors: { fees, pay: fromPromise(async () => 1) } }).createMachine({
   invoke: { id: 'child', src: 'fees' },
   on: { CREDIT: {}, 'card.*': {} },
 });
 
-async function open(migration: Migration) {
+async function open(...migrations: Migration[]) {
   const logs: string[] = [];
   const system = await createSystem({
     node: 'n',
     log: ({ code, text }) => code === 'MIGRATION_INVALID' && logs.push(text),
   });
   onTestFinished(() => system.shutdown());
-  const versions = { version: 2, migrate: { 1: migration } };
+  const migrate = Object.fromEntries(migrations.map((migration, at) => [at + 1, migration]));
+  const versions = { version: migrations.length + 1, migrate };
   const kind = await entities({ system, name: 'account', machine, shards: 1, ...versions });
   await kind.get('a').create();
   return { logs, versions, kind };
 }
 
 it.each<[string, Migration]>([
-  ['the event "CREDT"', { events: { CREDT: same } }],
+  ['the event "CREDT"', { events: { CREDT: inCents } }],
   ['the actor "pya"', { actors: { pya: { input: same } } }],
-  ['the event "FE"', { actors: { child: { events: { FE: same } } } }],
+  ['the event "FE"', { actors: { child: { events: { FE: inCents } } } }],
 ])('a migration of %s is logged, and fails both checks', async (text, migration) => {
   const { logs, versions, kind } = await open(migration);
   expect(logs).toEqual([expect.stringContaining(text)]);
   expect(() => checkUpgrade(machine, machine, versions)).toThrow(text);
   await expect(checkUpgrade(machine, machine, { ...versions, entities: kind })).rejects.toThrow(text);
+});
+
+const ofChild = (migration: Migration, name = 'child'): Migration => ({ actors: { [name]: migration } });
+
+it.each<[string, ...Migration[]]>([
+  ['renames an event', { events: { PAY: renameTo('CREDIT') } }],
+  ['renames an event twice', { events: { PAY: renameTo('ADD') } }, {}, { events: { ADD: renameTo('CREDIT') } }],
+  ['converts an event that is renamed later', { events: { PAY: inCents } }, { events: { PAY: renameTo('CREDIT') } }],
+  ['renames an event for a wildcard', { events: { LOST: renameTo('card.lost') } }],
+  ['renames an event with nested fields', { events: { PAY: (old) => ({ type: 'CREDIT', sum: old.price.sum }) } }],
+  [
+    'renames an event of a child',
+    ofChild({ events: { TAX: inCents } }),
+    ofChild({ events: { TAX: renameTo('FEE') } }, 'fees'),
+  ],
+  ['lets an event go unhandled', { events: { REMIND: same, TICK: (old) => ({ ...old }) } }],
+  ['converts an event that is dropped later', { events: { PAY: inCents } }, { events: { PAY: same } }],
+])('a migration that %s is not logged', async (_, ...migrations) => {
+  expect((await open(...migrations)).logs).toEqual([]);
+});
+
+it.each<[string, ...Migration[]]>([
+  ['CREDT', { events: { PAY: renameTo('CREDT') } }],
+  ['AD', { events: { PAY: renameTo('AD') } }, { events: { ADD: renameTo('CREDIT') } }],
+  ['CRDIT', { events: { CRDIT: (old) => ({ ...old, sum: old.price.sum }) } }],
+  ['CREIT', { events: { CREIT: (old) => (old.sum ? inCents(old) : old) } }],
+  // The events of a child are converted only in `actors`.
+  ['FEE', { events: { FEE: inCents } }],
+])('a migration that leads to the unknown event %s is logged', async (type, ...migrations) => {
+  expect((await open(...migrations)).logs).toEqual([expect.stringContaining(`the event "${type}"`)]);
+});
+
+it('checkUpgrade refuses a misspelt event that a migration renames or keeps', () => {
+  for (const CREDT of [same, renameTo('CREDIT')])
+    expect(() => checkUpgrade(machine, machine, { version: 2, migrate: { 1: { events: { CREDT } } } })).toThrow(
+      'CREDT',
+    );
 });
 
 it('accepts known and renamed names', async () => {
@@ -99,7 +139,9 @@ it('logs a stored delayed event that the machine does not handle', async () => {
     if (type === 'NOTIFY') await kind.get('a').send({ type });
     await system.shutdown();
   }
-  expect(logs).toContainEqual(expect.stringMatching(/^MACHINE_CHANGED: .* REMIND/));
+  expect(logs).toContainEqual(
+    expect.stringMatching(/^MACHINE_CHANGED: .*booking\/a.* REMIND; convert it in "events" of a migration/),
+  );
 });
 
 it('both checks list a context field that seems to be renamed without a migration', async () => {
@@ -115,18 +157,45 @@ it('both checks list a context field that seems to be renamed without a migratio
   expect(checkUpgrade(before, renamed, { version: 2, migrate }).unconverted).toEqual([]);
 });
 
-it.each<[string, (old: { note: unknown; price: number; prise: number }) => object, boolean]>([
-  ['computes with a misspelt field', (old) => ({ note: old.note, cents: 100 * old.prise }), false],
-  ['copies a misspelt field', (old) => ({ note: old.note, cents: old.prise }), false],
-  ['converts a field', (old) => ({ note: old.note, cents: 100 * old.price }), true],
-  ['adds an optional field', (old) => ({ note: old.note, cents: 100 * old.price, coupon: undefined }), true],
-])('both checks judge a migration that %s', async (_, context, passes) => {
+it.each<[string, (old: { note: unknown; price: number; prise: number }) => object, string?]>([
+  ['computes with a misspelt field', (old) => ({ note: old.note, cents: 100 * old.prise }), 'NaN for cents'],
+  ['loses a number in a nested field', (old) => ({ note: 'a', cents: { net: +old.prise } }), 'NaN for cents.net'],
+  ['copies a misspelt field', (old) => ({ note: old.note, cents: old.prise }), 'NaN or undefined for cents'],
+  ['converts a field', (old) => ({ note: old.note, cents: 100 * old.price })],
+  ['adds an optional field', (old) => ({ note: old.note, cents: 100 * old.price, coupon: undefined })],
+])('both checks judge a migration that %s', async (_, context, failure = '') => {
   const before = setup({}).createMachine({ id: 'booking', context: { price: 9, note: undefined } });
   const after = setup({}).createMachine({ id: 'booking', context: { cents: 900, note: undefined } });
   const versions = { version: 2, migrate: { 1: { context } } };
   for (const options of [versions, { ...versions, entities: await storedBy(before) }]) {
     const checked = expect((async () => checkUpgrade(before, after, options))());
-    if (passes) await checked.resolves.toBeDefined();
-    else await checked.rejects.toThrow('gives NaN or undefined for cents');
+    if (failure) await checked.rejects.toThrow(`gives ${failure}`);
+    else await checked.resolves.toBeDefined();
   }
+});
+
+it('checkUpgrade accepts a migration of items whose fields it cannot generate', () => {
+  const cart = setup({}).createMachine({
+    context: { items: [] as unknown[] },
+    on: { ADD: { actions: assign({ items: ({ context, event }) => [...context.items, event.item] }) } },
+  });
+  const context = ({ items }: { items: { price: number }[] }) => ({
+    items: items.map(({ price }) => ({ cents: 100 * price })),
+  });
+  expect(checkUpgrade(cart, cart, { version: 2, migrate: { 1: { context } }, maxSnapshots: 20 }).snapshots).toBe(20);
+});
+
+it.each([
+  ['migrations', 'migrate'],
+  ['migration', 'migrate'],
+  ['versions', 'version'],
+])('the option %s gets a warning that suggests %s', async (key, name) => {
+  const logs: string[] = [];
+  const system = await createSystem({ node: 'n', log: ({ text }) => logs.push(text) });
+  onTestFinished(() => system.shutdown());
+  await entities({ system, name: 'account', machine, shards: 1, [key]: {} });
+  await system.spawn('account', machine, { [key]: {} });
+  expect(logs).toEqual(
+    ['entities', 'spawn'].map((owner) => `${owner} has no option "${key}"; the closest name is "${name}".`),
+  );
 });

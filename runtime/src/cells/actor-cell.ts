@@ -17,6 +17,8 @@ import {
   restoreActor,
   type StepTransaction,
   saveActor,
+  warnOfAdditions,
+  warnOfRestore,
 } from '@synod/statechart/internal/host';
 import type { AnyStateMachine, EventObject, InspectionEvent } from 'xstate';
 import { Cell } from '../cell.ts';
@@ -28,7 +30,6 @@ import { candidateInputs, validateEvent } from './host-fields.ts';
 import type { JournalReceipt } from './journal.ts';
 import { bareProtocol, normaliseAppEffect } from './machine-cell.ts';
 import { type RecordedActor, recordActor } from './recorded-actor.ts';
-import { describeChanges } from './restore-warnings.ts';
 import { SavePolicy } from './save-policy.ts';
 import type { CellOptions } from './types.ts';
 
@@ -280,7 +281,8 @@ export abstract class ActorCell extends Cell implements ActorHost {
     this.live = restored.actor;
     this.restored?.(restored);
     const isSameVersion = (record.machineVersion ?? 1) === (this.#options.version ?? 1);
-    for (const text of describeChanges(restored, machine.id, isSameVersion)) this.host.warn('MACHINE_CHANGED', text);
+    if (isSameVersion) warnOfAdditions(machine.id, restored, this.host);
+    warnOfRestore(this.name, restored, this.host);
     return () => {
       const step = restored.start();
       step.isDirty ||= isNew;

@@ -1,5 +1,11 @@
 import { describeError } from '@synod/protocol/internal';
-import { type ActorHost, type ActorRecord, restoreActor, saveActor } from '@synod/statechart/internal/host';
+import {
+  type ActorHost,
+  type ActorRecord,
+  restoreActor,
+  saveActor,
+  warnOfRestore,
+} from '@synod/statechart/internal/host';
 import { entityActorName } from '../ids.ts';
 import type { StoredSnapshot } from '../requests.ts';
 import type { EntitySettings } from '../settings.ts';
@@ -48,6 +54,8 @@ export function restoreView(settings: EntitySettings, id: string, record: ActorR
     const { failure, effects, emitted, stopped, hasChanged } = restored.start();
     if (failure) throw failure.error;
     const actor = saveActor(name, restored.actor, settings.version, stopped);
+    // `migrateAll` stores this record without another restore.
+    warnOfRestore(name, restored, settings);
     return { actor, hasChanged, hasEffects: effects.length + emitted.length > 0 };
   } catch (error) {
     settings.warn('SNAPSHOT_MISMATCH', describeError(error), error);

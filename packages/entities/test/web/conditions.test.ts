@@ -148,7 +148,11 @@ describe('a reason', () => {
   it('is logged if it is misspelt or throws, and the refusal stays', async () => {
     const { detail, logs } = await refusals({ isTrun: 'Not your turn.', isSecret: throwSecret });
     expect(await detail('ann', { type: 'PEEK' })).toMatch(/^The entity does not take/);
-    expect(logs.map(({ code }) => code)).toEqual(['OPTION_UNKNOWN', 'ENTITY_HANDLER_FAILED']);
+    expect(logs).toMatchObject([
+      { code: 'OPTION_UNKNOWN', text: expect.stringContaining('"isTrun"') },
+      { code: 'OPTION_UNKNOWN', text: expect.stringContaining('"PASS"') },
+      { code: 'ENTITY_HANDLER_FAILED' },
+    ]);
   });
 });
 

@@ -8,7 +8,7 @@ export { StorageDecoder } from './decoder.ts';
 export { type EncoderOptions, StorageEncoder } from './encoder.ts';
 export { type EventReads, eventReadsOf } from './event-reads.ts';
 export { dropFinishedChildren } from './finished-children.ts';
-export { unknownNames, warnOfUnknownNames } from './fit-names.ts';
+export { eventDescriptorsOf, handlesEvent, unknownNames, warnOfUnknownNames } from './fit-names.ts';
 export { HostedActor } from './hosted-actor.ts';
 export { DELIVER, hasEffects, idPathOf, resolvePromise, settleChild } from './internals.ts';
 export {
@@ -28,6 +28,7 @@ export { type EventOutcome, outcomeOfEvent } from './outcome.ts';
 export { pureEngineFor } from './pure-engine.ts';
 export type { ActorRecord } from './record.ts';
 export { restoreActor } from './restore.ts';
+export { describeUnhandled, warnOfAdditions, warnOfRestore } from './restore-warnings.ts';
 export { type ActorTree, saveActor } from './save.ts';
 export type { HostedTimer } from './scheduler.ts';
 export { hasEscape, RESERVED } from './storable.ts';

@@ -5,6 +5,7 @@ import type { ActorHost } from './actor-host.ts';
 import { resolveLinks, StorageDecoder } from './decoder.ts';
 import { EndedActor } from './ended-actor.ts';
 import { type ActiveInvoke, type MigratedChild, migrateChildren } from './fit-children.ts';
+import { addedNaN, numbersIn } from './fit-numbers.ts';
 import {
   migrateContext,
   migrateHistory,
@@ -18,8 +19,7 @@ import { addChild, explained, INIT, lengthOf } from './gained.ts';
 import { HostedActor } from './hosted-actor.ts';
 import { type InternalActor, isMachineSnapshot } from './internals.ts';
 import {
-  changesValues,
-  conversionsOfEvent,
+  type ConvertedField,
   convertsEvent,
   type Migration,
   migratedValue,
@@ -40,14 +40,26 @@ import { type ActorLink, unescapeText } from './storable.ts';
 import { traitsByKey, type ValueTraits } from './traits.ts';
 import type { StepTransaction } from './transaction.ts';
 
+/** A value that migrations may convert. */
+export interface StoredValue {
+  /** Such as `the input of "charge"`. */
+  readonly name: string;
+  readonly migrations: readonly Migration[];
+  /** The field of a snapshot, or a function that copies a delayed event. */
+  readonly source: ConvertedField | (() => EventObject);
+}
+
 export interface RestoreResult {
   readonly actor: HostedActor;
   /** The timers, invokes and context fields that the restore has added, such as `the context field "discount"`. */
   readonly added: readonly string[];
-  /** The values that a migration with `context` or `events` leaves as they are, such as `the input of "charge"`. */
-  readonly unconverted: readonly string[];
+  /** The stored values of a migrated record, and the migrations of each of its actors. */
+  readonly values: readonly StoredValue[];
+  readonly migrations: readonly (readonly Migration[])[];
   /** The stored types of the delayed events for which their receiver has no transition in any state. */
   readonly unhandled: readonly string[];
+  /** For each context to which a migration has added NaN, the path of one such field. */
+  readonly notNumbers: readonly string[];
   /** Finds an actor by its path in the record, even if a migration has renamed it. */
   actorAt(path: ActorIdPath): InternalActor | undefined;
   /** Sets the timers, and takes the first step. */
@@ -94,7 +106,10 @@ const keyOf = (path: ActorIdPath): string => path.join('\0');
 class Restoration implements RestoreResult {
   readonly actor: HostedActor;
   readonly added: string[] = [];
+  readonly values: StoredValue[] = [];
+  readonly migrations: (readonly Migration[])[] = [];
   readonly unhandled: string[] = [];
+  readonly notNumbers: string[] = [];
   readonly #decoder = new StorageDecoder();
   readonly #stored = new Map<string, DecodedTimer[]>();
   readonly #actors = new Map<string, { readonly actor: InternalActor; readonly plan: RestorePlan }>();
@@ -104,10 +119,6 @@ class Restoration implements RestoreResult {
   readonly #ended = new Map<ActorLink, EndedActor>();
   readonly #isMigrated: boolean;
   readonly #now: number;
-  /** The stored values. Each tells for each migration whether that converts it. */
-  readonly #values: [name: string, conversions: () => boolean[]][] = [];
-  /** The positions of the migrations that change values of any actor. */
-  readonly #changing = new Set<number>();
 
   constructor(name: string, machine: AnyStateMachine, record: ActorRecord, versions: Versions, host: ActorHost) {
     const [from, to] = [record.machineVersion ?? 1, versions.version ?? 1];
@@ -137,11 +148,6 @@ class Restoration implements RestoreResult {
     this.#collect(this.actor.root, plan, snapshot);
     if (this.#decoder.hasLinks) for (const { actor } of this.#actors.values()) this.#link(actor);
     for (const each of this.#actors.values()) this.#complete(each.actor, each.plan);
-  }
-
-  get unconverted(): readonly string[] {
-    const isMissed = (isConverted: boolean, at: number) => !isConverted && this.#changing.has(at);
-    return this.#values.filter(([, conversions]) => conversions().some(isMissed)).map(([name]) => name);
   }
 
   actorAt(path: ActorIdPath): InternalActor | undefined {
@@ -189,9 +195,9 @@ class Restoration implements RestoreResult {
   #convert(snapshot: SnapshotRecord, migrations: readonly Migration[], path: ActorIdPath, name: string): void {
     const copyOf = this.#copiers.get(keyOf(path));
     if (!copyOf) return;
-    for (const [at, migration] of migrations.entries()) if (changesValues(migration)) this.#changing.add(at);
+    this.migrations.push(migrations);
     for (const field of migrateValues(snapshot, migrations, copyOf))
-      this.#values.push([`the ${field} of ${name}`, () => migrations.map((each) => !!each[field])]);
+      this.values.push({ name: `the ${field} of ${name}`, migrations, source: field });
   }
 
   /** Migrates a stored snapshot and its children's snapshots in place, so that XState can restore them. */
@@ -202,7 +208,10 @@ class Restoration implements RestoreResult {
     if (copyOf && path.length > 0) snapshot.context = copyOf('context') as SnapshotRecord['context'];
     const active = migrateStateValue(fitting);
     migrateHistory(fitting);
+    const numbers = copyOf && numbersIn(snapshot.context);
     for (const field of migrateContext(fitting)) this.added.push(`the context field "${field}"`);
+    const notNumber = numbers && addedNaN(numbers, numbersIn(snapshot.context));
+    if (notNumber) this.notNumbers.push(notNumber);
     const { kept, missing: invokes } = migrateChildren(fitting, active);
     const { kept: timers, missing: delays } = migrateTimers(fitting, active, this.#stored.get(keyOf(path)) ?? []);
     const children: RestorePlan['children'] = [];
@@ -272,10 +281,7 @@ class Restoration implements RestoreResult {
       if (!(isConverted && event.type === timer.event.type) && ignoresDelayedEvent(target, event))
         this.unhandled.push(timer.event.type);
       if (this.#isMigrated && Object.keys(event).length > 1)
-        this.#values.push([
-          `the delayed event ${event.type}`,
-          () => conversionsOfEvent(copyOfEvent(), plan.migrations),
-        ]);
+        this.values.push({ name: `the delayed event ${event.type}`, migrations: plan.migrations, source: copyOfEvent });
       const delayMs = delay ? lengthOf(source, delay) : timer.delayMs;
       const startedAt = Number.isFinite(timer.dueAt) ? timer.dueAt - timer.delayMs : this.#now;
       const dueAt = delay ? startedAt + delayMs : timer.dueAt;

@@ -3,6 +3,9 @@ import { describeError, isObject, unlessThrown } from '@synod/protocol/internal'
 import {
   type ActorHost,
   type ActorRecord,
+  changesValues,
+  conversionsOfEvent,
+  describeUnhandled,
   dropFinishedChildren,
   migrationsFrom,
   restoreActor,
@@ -67,10 +70,7 @@ export function restorerOf(
     if (unhandled.length === 0) return;
     const before = restoreInOld(record)?.unhandled;
     const lost = unhandled.find((type) => !before?.includes(type));
-    if (lost === undefined) return;
-    throw new Error(
-      `no transition takes its delayed event ${lost}; convert it in "events", or return it unchanged there to drop it`,
-    );
+    if (lost !== undefined) throw new Error(describeUnhandled(lost));
   };
   /** A field that is gone beside one that is new may have been renamed, and would then have lost its value. */
   const renamedFields = (record: ActorRecord): readonly string[] => {
@@ -87,8 +87,17 @@ export function restorerOf(
     checkFields(restored.actor.snapshot, 'its context');
     checkValues(record, restored);
     checkEvents(record, restored);
-    return { restored, unconverted: [...restored.unconverted, ...renamedFields(record)] };
+    return { restored, unconverted: [...unconvertedValues(restored), ...renamedFields(record)] };
   };
+}
+
+/** Names the values that a migration leaves as they are, although it has `context` or `events` for some actor. */
+function unconvertedValues({ values, migrations: all }: Restored): readonly string[] {
+  const isMissed = (isConverted: boolean, at: number) =>
+    !isConverted && all.some((own) => changesValues(own[at] ?? {}));
+  const conversionsOf = ({ source, migrations }: Restored['values'][number]) =>
+    typeof source === 'string' ? migrations.map((each) => !!each[source]) : conversionsOfEvent(source(), migrations);
+  return values.filter((each) => conversionsOf(each).some(isMissed)).map(({ name }) => name);
 }
 
 /**

@@ -1,7 +1,8 @@
 import type { StandardSchemaV1 } from '@standard-schema/spec';
 import { SynodError } from '@synod/protocol';
-import { checkNodeOptions, describeError } from '@synod/protocol/internal';
+import { checkNodeOptions, describeError, misspeltName } from '@synod/protocol/internal';
 import { withCaller } from '@synod/statechart/internal';
+import { eventDescriptorsOf, handlesEvent } from '@synod/statechart/internal/host';
 import { entityInvalidError } from '../../errors.ts';
 import { type EntitiesParts, partsOfEntities } from '../../observe/parts.ts';
 import type { OwnerContext } from '../../owner/context.ts';
@@ -45,6 +46,16 @@ function lossyKindOf(value: unknown): string | undefined {
   return tag === 'Object' || tag === 'Array' ? undefined : `an instance of ${tag}`;
 }
 
+/** It only warns, because the machine of another version may take the event. */
+function warnOfUnknownEvent(type: string, { machine, warn }: OwnerContext): void {
+  if (handlesEvent(machine, type)) return;
+  const known = [...new Set(eventDescriptorsOf(machine))].filter((each) => !each.startsWith('xstate.'));
+  const closest = misspeltName(type, known);
+  const advice = closest ? `the closest name is "${closest}"` : `the machine takes ${known.join(', ') || 'no event'}`;
+  const text = `The option events of serveEntities names "${type}", but no transition of "${machine.id}" takes it`;
+  warn('OPTION_UNKNOWN', `${text}; ${advice}.`);
+}
+
 function checkServeOptions(options: ServeOptions, log: OwnerContext): void {
   checkNodeOptions('serveEntities', options, OPTIONS, { within: { create: 'schema input' }, log });
   const check = (isValid: unknown, option: string, advice: string) => {
@@ -69,6 +80,7 @@ function checkServeOptions(options: ServeOptions, log: OwnerContext): void {
   for (const [type, rule] of Object.entries<StandardSchemaV1 | true>(events)) {
     check(rule === true || rule?.['~standard'], `events.${type}`, 'give a Standard Schema, or true');
     check(!/^xstate\.|\*$/.test(type), `events.${type}`, 'list no wildcard, and no event of XState itself');
+    warnOfUnknownEvent(type, log);
   }
   check(!create || typeof create.input === 'function', 'create', 'give an object with the function "input"');
   check(!create?.schema || create.schema['~standard'], 'create.schema', 'give a Standard Schema');

@@ -1,0 +1,39 @@
+// A migration that reads a field which does not exist computes NaN.
+
+type Numbers = ReadonlyMap<string, number>;
+
+/** The numbers at any depth of a context, by path. */
+export function numbersIn(context: object): Numbers {
+  const [numbers, seen] = [new Map<string, number>(), new Set<unknown>()];
+  const visit = (owner: object, prefix: string): void => {
+    if (seen.has(owner) || ArrayBuffer.isView(owner)) return;
+    seen.add(owner);
+    for (const [key, value] of owner instanceof Map ? owner : Object.entries(owner)) {
+      const path = prefix + (typeof key === 'string' || typeof key === 'number' ? key : '*');
+      if (typeof value === 'number') numbers.set(path, value);
+      else if (value && typeof value === 'object') visit(value, `${path}.`);
+    }
+  };
+  visit(context, '');
+  return numbers;
+}
+
+export const describeNaN = (path: string): string =>
+  `"context" of a migration gives NaN for ${path}; check the fields that it reads`;
+
+/**
+ * Returns the path of a NaN that migrations have added. It may be harmless, as when they compute with an optional field.
+ * Throws if a stored number is lost too: NaN has replaced it, or the context has fewer numbers.
+ */
+export function addedNaN(before: Numbers, after: Numbers): string | undefined {
+  const notNumbersOf = (numbers: Numbers) => [...numbers.keys()].filter((path) => Number.isNaN(numbers.get(path)));
+  const [old, all] = [notNumbersOf(before), notNumbersOf(after)];
+  if (all.length <= old.length) return undefined;
+  const added = all.filter((path) => !old.includes(path));
+  // A number in place of a list's item is no fault of the migration. `checkUpgrade` generates such items.
+  const hadNoItem = added.some((path) => before.has(path.replace(/(\.\d+)\..*/, '$1')));
+  const hasFewer = !hadNoItem && after.size - all.length < before.size - old.length;
+  const lost = added.find((path) => hasFewer || before.has(path));
+  if (lost) throw new Error(describeNaN(lost));
+  return added[0];
+}
