@@ -17,6 +17,7 @@ export {
   conversionsOfEvent,
   leafPathsOf,
   type MessageValues,
+  MISSING_MIGRATION,
   type Migration,
   migratedEvent,
   migratedMessage,

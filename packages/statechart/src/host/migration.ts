@@ -103,6 +103,9 @@ export const hasEntries = (migrations: readonly Migration[]): boolean => migrati
 /** Whether a migration may change the meaning of other values too. */
 export const changesValues = ({ context, events }: Migration): boolean => !!(context ?? events);
 
+/** Begins the reason why a value of an earlier version is refused. */
+export const MISSING_MIGRATION = 'migrate has no entry for version';
+
 /**
  * Returns the migrations from version `from` to the current version, in order. Throws if one follows a missing entry.
  * That entry may have been removed, and the later migration would then misread the data.
@@ -113,7 +116,7 @@ export function migrationsFrom(from: number, { migrate = {} }: Versions): readon
   const later = Object.entries(migrate).filter(([version]) => Number(version) >= from);
   if (later.some(([version, migration]) => Number(version) > missing && Object.keys(migration).length > 0))
     throw new Error(
-      `migrate has no entry for version ${missing}, but has a later one; add the entry that version ${missing + 1} had, or "${missing}: {}" if it had none`,
+      `${MISSING_MIGRATION} ${missing}, but has a later one; add the entry that version ${missing + 1} had, or "${missing}: {}" if it had none`,
     );
   return later.map(([, migration]) => migration);
 }

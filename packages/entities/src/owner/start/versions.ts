@@ -1,3 +1,4 @@
+import { MISSING_MIGRATION } from '@synod/statechart/internal/host';
 import { entityParkedError } from '../../errors.ts';
 import { idOfRow } from '../../ids.ts';
 import type { EntityOperation } from '../../requests.ts';
@@ -17,10 +18,11 @@ function unpark({ machine, driver }: LoadedEntity, operation?: EntityOperation):
   return driver.commit();
 }
 
-/** Resumes an entity that a newer version parked without migrating it. */
+/** Resumes an entity that a newer version parked without migrating it, or whose missing migration has been added. */
 export async function resumeAfterRollback(entity: LoadedEntity): Promise<void> {
   const { error, parkedBy = 0 } = entity.row.state;
   if (error !== null && parkedBy > entity.row.host.context.version) await unpark(entity);
+  else if (error?.includes(MISSING_MIGRATION)) await resumeIfRepaired(entity);
 }
 
 /** Resumes an entity that did not fit its machine and now does. The machine cannot change while it is loaded. */
