@@ -42,7 +42,10 @@ export interface TraceBase {
   readonly node: string;
   /** The node's vector clock after the event. */
   readonly clock: VectorTimestamp;
-  /** The names of the fields that this record replaces with `(secret)`. Absent if there are none. */
+  /**
+   * The names of the fields that this record replaces with `(secret)`. Absent if there are none.
+   * An app's record lists only those whose value is not a text.
+   */
   readonly hidden?: readonly string[];
 }
 
