@@ -53,9 +53,10 @@ export interface EntityPage {
 /**
  * The data of one Server-Sent Event, on one line. Each message replaces the earlier ones of its id.
  * An error without an id ends the stream. Only the streams of `serveKinds` name the `kind`.
- * `ms` is the stream's age when the message was written.
+ * `ms` is the stream's age up to which all changes have been sent.
+ * If the request's body has `ages: true`, comments have `ms` and `kind` too.
  */
-export type StreamMessage = { readonly kind?: string; readonly ms?: number } & (
+export type StreamMessage = { readonly kind?: string | undefined; readonly ms?: number } & (
   | (ViewedEntity & { readonly id: string })
   | { readonly id?: string; readonly error: EntityProblem }
 );

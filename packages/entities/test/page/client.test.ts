@@ -579,6 +579,85 @@ describe('the view', () => {
   });
 });
 
+describe('on a slow link', () => {
+  /** Delivers a body in parts, at this rate. `buffered` is the number of chunks that the network takes ahead. */
+  const throttled =
+    (bytesPerSecond: number, buffered = 1_000): Fault =>
+    async (forward) => {
+      const whole = await forward();
+      const link = new TransformStream<Uint8Array>(
+        {
+          async transform(chunk, out) {
+            for (let at = 0; at < chunk.length; at += bytesPerSecond) {
+              const part = chunk.subarray(at, at + bytesPerSecond);
+              await new Promise((resolve) => setTimeout(resolve, (1_000 * part.length) / bytesPerSecond));
+              out.enqueue(part);
+            }
+          },
+        },
+        { highWaterMark: buffered },
+      );
+      return new Response(whole.body?.pipeThrough(link), whole);
+    };
+
+  /** Starts with notes of `length` characters, and a link that carries all requests at this rate. */
+  async function startSlow(count: number, length: number, bytesPerSecond: number, buffered?: number) {
+    const ids = Array.from({ length: count }, (_, index) => `${100 + index}`);
+    const all = await start(ids);
+    const change = (id: string, text = 'a') => all.notes.get(id).send({ type: 'ADD', text });
+    for (const id of ids) await change(id, 'x'.repeat(length));
+    const link = throttled(bytesPerSecond, buffered);
+    Object.assign(all.net, { streams: Array(99).fill(link), writes: Array(99).fill(link) });
+    return { ...all, ids, change };
+  }
+
+  it('a load of 40 seconds finishes with its first request, and its views become live', async () => {
+    const { ids, watch, until, streams } = await startSlow(20, 2_000, 1_000);
+    const all = ids.map((id) => watch(id));
+    await until(() => all.every((each) => each.isLive()), 100);
+    expect(streams).toHaveLength(1);
+  });
+
+  it('a load finishes although an early entity keeps changing', async () => {
+    const { ids, watch, pass, change } = await startSlow(100, 1_000, 2_000);
+    const all = ids.map((id) => watch(id));
+    for (let turn = 0; turn < 8; turn++) await change('100').then(() => pass(10_000));
+    expect(all.filter(({ seen }) => seen.length === 0)).toEqual([]);
+  });
+
+  it('a list and the answer to a write arrive with their first requests', async () => {
+    const { client, until, writes } = await startSlow(1, 40_000, 1_000);
+    const written = client.get('100').send(add('a'));
+    await until(() => client.get('100').getState().pending === 0, 100);
+    expect((await written)?.text).toHaveLength(40_001);
+    const list = createEntityList(client, 'all');
+    onTestFinished(list.subscribe(() => {}));
+    await until(() => list.getState().items, 100);
+    expect(writes.map(({ method }) => method)).toEqual(['POST', 'GET']);
+  });
+
+  it('a view is not live while its change takes a minute to arrive, and becomes live again', async () => {
+    const { watch, until, pass, change } = await startSlow(1, 0, 1_000);
+    const note = watch('100');
+    await until(note.isLive, 100);
+    await change('100', 'x'.repeat(60_000));
+    await pass(21_000);
+    expect([note.isLive(), note.seen]).toEqual([false, ['']]);
+    await until(note.isLive, 100);
+    expect(note.seen.at(-1)).toHaveLength(60_000);
+  });
+
+  it('a view is not live while its change waits on the server behind those of others', async () => {
+    const { ids, watch, until, pass, change } = await startSlow(40, 0, 20_000, 1);
+    const all = ids.map((id) => watch(id));
+    await until(() => all.every((each) => each.isLive()), 100);
+    for (const id of ids) await change(id, 'x'.repeat(30_000));
+    await pass(25_000);
+    const outdated = all.filter(({ seen }) => seen.at(-1) === '');
+    expect([outdated.length > 0, outdated.filter((each) => each.isLive()).length]).toEqual([true, 0]);
+  });
+});
+
 describe('a list', () => {
   async function startList(ids: string[], options = {}) {
     const all = await start(ids);

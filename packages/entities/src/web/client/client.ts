@@ -1,7 +1,7 @@
 import type { ServedApi } from '../wire.ts';
-import { Entry, firstState } from './entry.ts';
+import { createEntry, type Entry, firstState } from './entry.ts';
 import type { Endpoint } from './http.ts';
-import { Stream } from './stream.ts';
+import { createStream } from './stream.ts';
 import type { EntityClientOptions, LiveEntities, LiveEntity, LiveEntityOptions, LiveWriteOptions } from './types.ts';
 import { prepareWrite } from './write.ts';
 
@@ -30,21 +30,21 @@ export function createEntityClient<TApi extends ServedApi = ServedApi>(
 
 export function clientOf(endpoint: Endpoint): Client {
   const entries = new Map<string, Entry>();
-  const watched = () => [...entries].filter(([, entry]) => entry.listeners.size > 0);
+  const watched = () => [...entries].filter(([, entry]) => entry.listeners.size);
   let timer: ReturnType<typeof setTimeout> | undefined;
   let resets = 0;
-  const stream = new Stream(endpoint, () => {
+  const stream = createStream(endpoint, () => {
     // The previous stream may have delivered views since their subscribers left.
     releaseIdle();
     return watched().map(([id, entry]) => [id, entry.watch()]);
   });
 
   function releaseIdle(): void {
-    const idle = [...entries].filter(([, entry]) => entry.listeners.size + entry.state.pending === 0);
+    const idle = [...entries].filter(([, entry]) => !entry.listeners.size && !entry.getState().pending);
     for (const [, entry] of idle) entry.release();
     // A pending write keeps its view, but no stream keeps that current.
     for (const [, entry] of entries)
-      if (!entry.listeners.size && entry.state.connection === 'live') entry.watch().ended();
+      if (!entry.listeners.size && entry.getState().connection === 'live') entry.watch().ended();
     for (const [id] of idle.slice(0, -MAX_IDLE)) entries.delete(id);
   }
 
@@ -64,12 +64,14 @@ export function clientOf(endpoint: Endpoint): Client {
   }
 
   function get(id: string, { initial }: LiveEntityOptions = {}): LiveEntity {
-    const [createdAt, loading, rendered] = [resets, firstState(), firstState(initial)];
+    const createdAt = resets;
+    const loading = firstState();
+    const rendered = firstState(initial);
     const usableInitial = () =>
       initial && createdAt === resets && (entries.get(id)?.accepts(initial) ?? true) && initial;
-    const getState = () => (usableInitial() ? rendered : (entries.get(id)?.state ?? loading));
+    const getState = () => (usableInitial() ? rendered : (entries.get(id)?.getState() ?? loading));
     const use = () => {
-      const entry = entries.get(id) ?? new Entry(() => stream.reread(id));
+      const entry = entries.get(id) ?? createEntry(() => stream.reread(id));
       entries.set(id, entry);
       return entry;
     };
@@ -85,7 +87,8 @@ export function clientOf(endpoint: Endpoint): Client {
       return written;
     };
     const subscribe: LiveEntity['subscribe'] = (listener) => {
-      const [entry, notify] = [use(), () => listener(getState())];
+      const entry = use();
+      const notify = () => listener(getState());
       entry.listeners.add(notify);
       // A render on the server has unsubscribed by then, so its view never reaches another request.
       queueMicrotask(() => entry.listeners.has(notify) && seed(entry));

@@ -3,7 +3,7 @@ import { HEARTBEAT_MS, type StreamMessage } from '../wire.ts';
 import { problemError, retryDelayOf, unreachableError } from './errors.ts';
 import { type Endpoint, withTimeout } from './http.ts';
 import { EVENT_STREAM } from './streamed-text.ts';
-import type { EntityClientError } from './types.ts';
+import type { EntityClientError, LiveEntityState } from './types.ts';
 
 // Carries the streams of a page's clients. Those of one `serveKinds` handler and one user share a request.
 
@@ -13,11 +13,17 @@ const SILENCE_MS = HEARTBEAT_MS + 5_000;
 export interface Reader {
   readonly endpoint: Endpoint;
   /** By id. `opened` is called for each request that carries it. */
-  readonly watchers: ReadonlyMap<string, { opened(): void }>;
-  next(id: string, message: StreamMessage): void;
+  readonly watchers: ReadonlyMap<
+    string,
+    { opened(): void; setConnection(connection: LiveEntityState['connection']): void }
+  >;
+  /** Returns whether all ids had their first message before this one. */
+  next(id: string, message: StreamMessage): boolean;
 }
 
 interface Part extends Reader {
+  /** Fires when the last line no longer shows that the views are current. */
+  lease?: ReturnType<typeof setTimeout>;
   extend(): void;
   ended(error: EntityClientError | undefined): void;
   /** The request that carries it. */
@@ -51,8 +57,14 @@ function abortIfUnused(request: AbortController | undefined): void {
   if (![...parts].some((part) => part.request === request)) request?.abort();
 }
 
+function setConnection(part: Part, connection: LiveEntityState['connection']): void {
+  for (const [, watcher] of part.watchers) watcher.setConnection(connection);
+}
+
 async function connect(first: Part): Promise<void> {
-  const [group, request, openedAt] = [groupOf(first), new AbortController(), Date.now()];
+  const group = groupOf(first);
+  const request = new AbortController();
+  const openedAt = Date.now();
   const carried = () => group.filter((part) => parts.has(part) && part.request === request);
   const isShared = group.length > 1;
   for (const part of group) {
@@ -62,27 +74,31 @@ async function connect(first: Part): Promise<void> {
     abortIfUnused(previous);
   }
   const kinds = Object.fromEntries(group.map(({ endpoint, watchers }) => [endpoint.kind, [...watchers.keys()]]));
-  const body = JSON.stringify(isShared ? { kinds } : { ids: [...first.watchers.keys()] });
+  const body = JSON.stringify(isShared ? { ages: true, kinds } : { ages: true, ids: [...first.watchers.keys()] });
   let rest: string | undefined;
   const take = (text: string) => {
     // The handler writes each message as one line.
     const lines = ((rest ?? '') + text).split('\n');
     rest = lines.pop();
     for (const part of carried()) part.extend();
-    for (const line of lines) {
-      if (!line.startsWith('data:')) continue;
-      const message: StreamMessage = JSON.parse(line.slice('data:'.length));
+    for (const line of lines.filter(Boolean)) {
+      // A comment is a message without an id. That of a handler of 0.4.0 is empty, and no line of it has an age.
+      const message: StreamMessage = JSON.parse(line.replace(/[^{]*/, '') || '{}');
       const { id, kind, ms } = message;
-      if (id === undefined && 'error' in message) return problemError(message.error);
+      if ('error' in message && !id) return problemError(message.error);
+      const leftMs = SILENCE_MS - (Date.now() - openedAt - (ms as number) || 0);
       for (const part of carried()) {
-        if (id === undefined || (isShared && part.endpoint.kind !== kind)) continue;
-        part.next(id, message);
+        if (isShared && part.endpoint.kind !== kind) continue;
+        clearTimeout(part.lease);
+        if (leftMs > 0) part.lease = setTimeout(() => setConnection(part, 'reconnecting'), leftMs);
+        setConnection(part, leftMs > 0 ? 'live' : 'reconnecting');
+        if (!id) continue;
+        // A link that is slower than the changes delivers ever older views. A new stream skips them.
+        if (part.next(id, message) && leftMs <= 0) return unreachableError('timed out');
         if (kind === part.endpoint.kind) continue;
         part.endpoint.kind = kind;
         if (parts.has(part) && groupOf(part).length > 1) void connect(part);
       }
-      // A link that is slower than the changes delivers ever older views. A handler of 0.4.0 sends no age.
-      if (Date.now() - openedAt - (ms as number) > SILENCE_MS) return unreachableError('timed out');
     }
     return undefined;
   };
@@ -95,7 +111,7 @@ async function connect(first: Part): Promise<void> {
       setTimeout(() => parts.has(part) && connect(part), retryDelayOf(0, error));
     } else {
       // A 401 within a stream means an expired token. Only the refusal of a new request takes views away.
-      part.ended(rest !== undefined && error?.status === 401 ? unreachableError(error) : error);
+      part.ended(error?.status === 401 && rest !== undefined ? unreachableError(error) : error);
     }
   }
 }
@@ -108,7 +124,11 @@ export function readStream(reader: Reader, closed: AbortSignal): Promise<EntityC
     (signal, extend) =>
       new Promise((ended) => {
         const part: Part = { ...reader, extend, ended };
-        signal.addEventListener('abort', () => parts.delete(part) && abortIfUnused(part.request));
+        signal.addEventListener('abort', () => {
+          parts.delete(part);
+          clearTimeout(part.lease);
+          abortIfUnused(part.request);
+        });
         parts.add(part);
         void connect(part);
       }),

@@ -34,169 +34,169 @@ export function callListeners(listeners: Iterable<() => void>): void {
   }
 }
 
-/** The client's knowledge of one entity. It merges the stream with answers to writes, which can overtake each other. */
-export class Entry {
-  state = firstState();
-  readonly listeners = new Set<() => void>();
-  readonly #requestRead: () => void;
-  /** Counts the requests for a new read. Each discards the later messages of the open stream. */
-  #rereads = 0;
-  #revision = 0;
-  /** Counts the answers to writes that were shown. */
-  #answers = 0;
-  /** Counts the events that make earlier views invalid, whatever their revision. */
-  #epoch = 0;
-  #isCreating = false;
-  #readError: EntityClientError | undefined;
-  #writeError: EntityClientError | undefined;
-  #queue: Promise<unknown> = Promise.resolve();
-  #writes = new AbortController();
-  #unconfirmed: ReturnType<typeof setTimeout> | undefined;
+export type Entry = ReturnType<typeof createEntry>;
 
-  constructor(requestRead: () => void) {
-    this.#requestRead = requestRead;
-  }
+/** The client's knowledge of one entity. It merges the stream with answers to writes, which can overtake each other. */
+// biome-ignore lint/complexity/noExcessiveLinesPerFunction: as a class, it would take the client past 5 kB
+export function createEntry(requestRead: () => void) {
+  const listeners = new Set<() => void>();
+  let state = firstState();
+  /** Counts the requests for a new read. Each discards the later messages of the open stream. */
+  let rereads = 0;
+  /** The highest revision that was shown. */
+  let latest = 0;
+  /** Counts the answers to writes that were shown. */
+  let answers = 0;
+  /** Counts the events that make earlier views invalid, whatever their revision. */
+  let epoch = 0;
+  let isCreating = false;
+  let readError: EntityClientError | undefined;
+  let writeError: EntityClientError | undefined;
+  let queue: Promise<unknown> = Promise.resolve();
+  let writes = new AbortController();
+  let unconfirmed: ReturnType<typeof setTimeout> | undefined;
 
   /** Whether a view from server rendering is the best that the client has. */
-  accepts({ revision }: ViewedEntity): boolean {
-    return this.state.snapshot === undefined && !this.#readError && revision >= this.#revision;
-  }
+  const accepts = ({ revision }: ViewedEntity): boolean => !state.snapshot && !readError && revision >= latest;
 
-  show({ revision, view, can }: ViewedEntity, change?: Partial<LiveEntityState>): void {
-    this.#revision = revision;
-    this.#update({
-      revision,
-      snapshot: stable(this.state.snapshot, view),
-      can: stable(this.state.can, can),
-      ...change,
-    });
+  function show({ revision, view, can }: ViewedEntity, change?: Partial<LiveEntityState>): void {
+    latest = revision;
+    update({ revision, snapshot: stable(state.snapshot, view), can: stable(state.can, can), ...change });
   }
 
   /** Drops the view, which nothing keeps current. The revision stays, to recognise an outdated `initial`. */
-  release(): void {
-    if (this.#readError && deniesAccess(this.#readError)) this.#revision++;
-    this.#readError = this.#writeError = this.#unconfirmed = void clearTimeout(this.#unconfirmed);
-    this.#publish({ ...firstState(), pending: this.state.pending });
+  function release(): void {
+    if (readError && deniesAccess(readError)) latest++;
+    readError = writeError = unconfirmed = void clearTimeout(unconfirmed);
+    publish({ ...firstState(), pending: state.pending });
   }
 
-  reset(): void {
-    this.#cancelWrites('the user has changed');
-    this.#epoch++;
-    this.release();
-    this.#revision = 0;
+  function reset(): void {
+    cancelWrites('the user has changed');
+    epoch++;
+    release();
+    latest = 0;
   }
 
   /** Returns the receiver for a stream that opens now. */
-  watch(): Watcher {
-    const [answers, rereads] = [this.#answers, this.#rereads];
-    const wasOvertaken = () => answers !== this.#answers;
+  function watch(): Watcher {
+    const answersBefore = answers;
+    const rereadsBefore = rereads;
     let streamed: number | undefined;
+    /** Whether the request's last message shows the entity or denies it. */
+    let isKnown = false;
+    let connection: LiveEntityState['connection'] = 'live';
     return {
-      opened: () => {
-        this.#unconfirmed ??= setTimeout(() => this.#update({ connection: 'reconnecting' }), CONFIRM_MS);
+      opened() {
+        isKnown = false;
+        unconfirmed ??= setTimeout(() => update({ connection: 'reconnecting' }), CONFIRM_MS);
       },
-      next: (viewed) => {
-        if (rereads !== this.#rereads) return;
+      setConnection(next) {
+        if (isKnown && rereads === rereadsBefore && next !== connection) update({ connection: next });
+        connection = next;
+      },
+      next(viewed) {
+        if (rereads !== rereadsBefore) return;
         const { revision } = viewed;
-        if (streamed !== undefined && revision < streamed) return this.#reread();
+        if (streamed && revision < streamed) return reread();
         // This view was read after the shown one. So a lower revision means a new entity, or a restored store.
-        if (streamed === undefined && !wasOvertaken() && revision < this.#revision) {
-          this.#revision = 0;
-          this.#epoch++;
+        if (!streamed && answers === answersBefore && revision < latest) {
+          latest = 0;
+          epoch++;
         }
         streamed = revision;
-        this.#readError = undefined;
-        if (revision >= this.#revision) this.show(viewed, { connection: 'live' });
-        else this.#update({ connection: 'live' });
+        isKnown = true;
+        readError = undefined;
+        if (revision < latest) update({ connection });
+        else show(viewed, { connection });
       },
-      refused: (error) => {
-        if (rereads !== this.#rereads) return;
-        if (deniesAccess(error)) {
+      refused(error) {
+        if (rereads !== rereadsBefore) return;
+        isKnown = deniesAccess(error);
+        if (isKnown && answers !== answersBefore) {
           // A refusal has no revision, so only a new read can order it against an answer.
-          if (wasOvertaken()) this.#reread();
+          reread();
           // The server may have looked for the entity just before this client created it.
-          if (wasOvertaken() && streamed === undefined) return;
-          streamed = undefined;
+          if (!streamed) return;
         }
-        this.#fail(error, deniesAccess(error) ? 'live' : 'reconnecting');
+        if (isKnown) streamed = undefined;
+        fail(error, isKnown ? connection : 'reconnecting');
       },
-      ended: (error) => this.#fail(error, 'reconnecting'),
+      ended: (error) => fail(error, 'reconnecting'),
     };
   }
 
   /** Runs a write after all earlier ones. */
-  write(run: (cancelled: AbortSignal) => Promise<WriteResult>, isCreation: boolean): Promise<unknown> {
-    const { signal } = this.#writes;
-    const written = this.#queue.then(async () => {
-      const epoch = this.#epoch;
-      this.#isCreating = isCreation;
+  function write(run: (cancelled: AbortSignal) => Promise<WriteResult>, isCreation: boolean): Promise<unknown> {
+    const { signal } = writes;
+    const written = queue.then(async () => {
+      const epochBefore = epoch;
+      isCreating = isCreation;
       const result = await run(signal);
-      this.#isCreating = false;
-      if (!signal.aborted) this.#answered(result, epoch);
-      this.#update({ pending: this.state.pending - 1 });
+      isCreating = false;
+      if (!signal.aborted) answered(result, epochBefore);
+      update({ pending: state.pending - 1 });
       if (result.error) throw result.error;
       return result.viewed?.view;
     });
     // This also marks the rejection as handled, for event handlers that ignore the promise.
-    this.#queue = written.catch(() => {});
-    this.#writeError = undefined;
-    this.#update({ pending: this.state.pending + 1 });
+    queue = written.catch(() => {});
+    writeError = undefined;
+    update({ pending: state.pending + 1 });
     return written;
   }
 
-  #answered({ viewed, error }: WriteResult, epoch: number): void {
-    this.#writeError = error ?? this.#writeError;
+  function answered({ viewed, error }: WriteResult, epochBefore: number): void {
+    writeError = error ?? writeError;
     // Later writes may depend on this one, so they go on only after a refusal.
     if (error && (!error.definite || error.status === 500 || isTransient(error)))
-      this.#cancelWrites('an earlier one has failed');
+      cancelWrites('an earlier one has failed');
     // The stream must confirm an answer that suggests a change of access.
-    if (error ? deniesAccess(error) : !viewed || this.#readError || epoch !== this.#epoch) this.#reread();
+    if (error ? deniesAccess(error) : !viewed || readError || epoch !== epochBefore) reread();
     if (error) return;
     if (!viewed) {
-      this.#revision++;
-      this.#update(NO_VIEW);
-      return;
+      latest++;
+      update(NO_VIEW);
+    } else if (epoch === epochBefore && (viewed.revision > latest || !state.snapshot)) {
+      answers++;
+      if (!state.snapshot) readError = undefined;
+      show(viewed);
     }
-    const isNewer = viewed.revision > this.#revision || this.state.snapshot === undefined;
-    if (epoch !== this.#epoch || !isNewer) return;
-    this.#answers++;
-    if (this.state.snapshot === undefined) this.#readError = undefined;
-    this.show(viewed);
   }
 
-  #reread(): void {
-    this.#rereads++;
-    this.#requestRead();
+  function reread(): void {
+    rereads++;
+    requestRead();
   }
 
-  #cancelWrites(reason: string): void {
-    this.#writes.abort(reason);
+  function cancelWrites(reason: string): void {
+    writes.abort(reason);
     // React Native's `abort` may drop the reason.
-    Object(this.#writes.signal).reason ??= reason;
-    this.#writes = new AbortController();
+    Object(writes.signal).reason ??= reason;
+    writes = new AbortController();
   }
 
-  #fail(error: EntityClientError | undefined, connection: LiveEntityState['connection']): void {
-    const isDenied = error !== undefined && deniesAccess(error);
+  function fail(error: EntityClientError | undefined, connection: LiveEntityState['connection']): void {
+    const isDenied = error && deniesAccess(error);
     // An entity is missing until its creation, so this refusal does not outdate the answer.
-    const isExpected = this.#isCreating && error?.status === 404 && this.state.snapshot === undefined;
-    if (isDenied && !isExpected) this.#epoch++;
+    const isExpected = isCreating && error?.status === 404 && !state.snapshot;
+    if (isDenied && !isExpected) epoch++;
     // An outage is no error while there is a view to show.
-    const matters =
-      error && (!isTransient(error) || isOverLimit(error) || (this.state.snapshot === undefined && !this.#readError));
-    if (matters && error.message !== this.#readError?.message) this.#readError = error;
-    this.#update({ connection, ...(isDenied && NO_VIEW) });
+    const matters = error && (!isTransient(error) || isOverLimit(error) || (!state.snapshot && !readError));
+    if (matters && error.message !== readError?.message) readError = error;
+    update({ connection, ...(isDenied && NO_VIEW) });
   }
 
-  #update(change: Partial<LiveEntityState>): void {
-    if (change.connection) this.#unconfirmed = void clearTimeout(this.#unconfirmed);
-    const next = { ...this.state, ...change, error: this.#writeError ?? this.#readError };
-    if (Object.entries(next).every(([key, value]) => value === this.state[key as keyof LiveEntityState])) return;
-    this.#publish(next);
+  function update(change: Partial<LiveEntityState>): void {
+    if (change.connection) unconfirmed = void clearTimeout(unconfirmed);
+    const next = { ...state, ...change, error: writeError ?? readError };
+    if (Object.entries(next).some(([key, value]) => value !== state[key as keyof LiveEntityState])) publish(next);
   }
 
-  #publish(state: LiveEntityState): void {
-    this.state = state;
-    callListeners(this.listeners);
+  function publish(next: LiveEntityState): void {
+    state = next;
+    callListeners(listeners);
   }
+
+  return { listeners, getState: () => state, accepts, show, release, reset, watch, write };
 }

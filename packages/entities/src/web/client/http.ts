@@ -35,7 +35,7 @@ export interface Call {
  * React Native's `URLSearchParams` would damage the query.
  */
 function urlOf(base: string, { id, query }: Call): string {
-  const [path = '', search = ''] = base.split('?');
+  const [path, search = ''] = base.split('?') as [string, string?];
   const isPlain = id && /^\w[\w-]*$/.test(id);
   const own = id && !isPlain ? `id=${encodeURIComponent(id)}` : query;
   const all = [...search.split('&').filter((each) => !(own && /^id(=|$)/.test(each))), own].filter(Boolean).join('&');
@@ -63,13 +63,37 @@ export async function request(endpoint: Endpoint, call: Call, signal: AbortSigna
   return response.status === 401 && typeof endpoint.options.headers === 'function' ? send() : response;
 }
 
-/** Returns undefined for a body that is not JSON. */
+/** Passes each part of a body to `take`, until that returns a result. */
+export async function readParts<T>(body: ReadableStream, take: (text: string) => T): Promise<T | undefined> {
+  const reader = body.getReader();
+  const decoder = new TextDecoder();
+  while (true) {
+    const { done, value } = await reader.read();
+    if (done) return undefined;
+    const result = take(decoder.decode(value, { stream: true }));
+    if (result) return result;
+  }
+}
+
+/** Returns undefined for a text that is not JSON. */
 export function jsonOf(text: string): unknown {
   try {
     return JSON.parse(text);
   } catch {
     return undefined;
   }
+}
+
+/** Reads a body as `jsonOf` does, and calls `onProgress` for each of its parts. React Native's `fetch` has no parts. */
+export async function readJson(response: Response, onProgress?: () => void): Promise<unknown> {
+  let text = '';
+  if (!response.body) text = await response.text();
+  else
+    await readParts(response.body, (part) => {
+      text += part;
+      onProgress?.();
+    });
+  return jsonOf(text);
 }
 
 /**

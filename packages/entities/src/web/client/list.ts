@@ -2,7 +2,7 @@ import { type EntityPage, MAX_PAGE_ITEMS, type ServedTypes } from '../wire.ts';
 import { type Client, changeListeners } from './client.ts';
 import { callListeners } from './entry.ts';
 import { deniesAccess, MAX_DELAY_MS, problemError, responseError, retryDelayOf, unreachableError } from './errors.ts';
-import { ATTEMPT_MS, type Endpoint, isAsleep, jsonOf, request, withTimeout } from './http.ts';
+import { ATTEMPT_MS, type Endpoint, isAsleep, readJson, request, withTimeout } from './http.ts';
 import type { EntityClientError, LiveEntities, LiveEntity, LiveList, LiveListOptions, LiveListState } from './types.ts';
 
 interface Result {
@@ -16,9 +16,9 @@ async function readItems(endpoint: Endpoint, name: string, count: number, closed
   do {
     const after = all.next ? `&after=${encodeURIComponent(all.next)}` : '';
     const query = `list=${encodeURIComponent(name)}&limit=${Math.min(count - all.items.length, MAX_PAGE_ITEMS)}${after}`;
-    const { page, error }: Result = await withTimeout(ATTEMPT_MS, closed, async (signal) => {
+    const { page, error }: Result = await withTimeout(ATTEMPT_MS, closed, async (signal, extend) => {
       const response = await request(endpoint, { method: 'GET', query }, signal);
-      const page = jsonOf(await response.text()) as EntityPage | undefined;
+      const page = (await readJson(response, extend)) as EntityPage | undefined;
       return page?.items ? { page } : { error: responseError(response, page) };
     }).catch((cause) => ({ error: unreachableError(cause) }));
     if (!page) return { error } as Result;

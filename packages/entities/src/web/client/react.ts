@@ -2,6 +2,7 @@ import { useEffect, useInsertionEffect, useMemo, useRef, useSyncExternalStore } 
 import type { ServedApi, ServedTypes } from '../wire.ts';
 import { type Client, clientOf } from './client.ts';
 import { firstState } from './entry.ts';
+import { browser } from './http.ts';
 import { createEntityList } from './list.ts';
 import type {
   EntityClientOptions,
@@ -44,17 +45,17 @@ function sharedClient(url: string, user: unknown): Shared {
   // The first value keeps hooks from sharing the connection of a client with other credentials.
   const shared = clients.get(key) ?? { ...clientOf({ url, options: {}, user: [0, user] }), mounted: new Set<object>() };
   // A server keeps nothing between requests.
-  if ('window' in globalThis) clients.set(key, shared);
+  if ('window' in browser) clients.set(key, shared);
   return shared;
 }
 
 /** Retires the clients without hooks, if another user has hooks for the same URL. */
 function retireReplaced(url: string): void {
   const rivals = [...used].filter(({ endpoint }) => endpoint.url === url);
-  if (rivals.every(({ mounted }) => mounted.size === 0)) return;
+  if (rivals.every(({ mounted }) => !mounted.size)) return;
   for (const shared of rivals) {
     const { endpoint, mounted } = shared;
-    endpoint.isRetired = mounted.size === 0;
+    endpoint.isRetired = !mounted.size;
     // The same commit may mount the client again, and an insertion effect must not cause updates.
     queueMicrotask(() => endpoint.isRetired && used.delete(shared) && shared.reset());
   }

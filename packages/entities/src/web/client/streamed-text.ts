@@ -1,5 +1,5 @@
 import { responseError } from './errors.ts';
-import { type Call, type Endpoint, jsonOf, request } from './http.ts';
+import { type Call, type Endpoint, readJson, readParts, request } from './http.ts';
 import type { EntityClientError } from './types.ts';
 
 export const EVENT_STREAM = 'text/event-stream';
@@ -16,12 +16,6 @@ export async function followText(
 ): Promise<EntityClientError | undefined> {
   const response = await request(endpoint, call, signal);
   if (!response.body || !response.headers.get('content-type')?.startsWith(EVENT_STREAM))
-    return responseError(response, jsonOf(await response.text()));
-  const [reader, decoder] = [response.body.getReader(), new TextDecoder()];
-  while (true) {
-    const { done, value } = await reader.read();
-    if (done || signal.aborted) return undefined;
-    const error = take(decoder.decode(value, { stream: true }));
-    if (error) return error;
-  }
+    return responseError(response, await readJson(response));
+  return readParts(response.body, (text) => (signal.aborted ? signal.reason : take(text)));
 }

@@ -8,7 +8,7 @@ import {
   retryDelayOf,
   unreachableError,
 } from './errors.ts';
-import { ATTEMPT_MS, type Call, type Endpoint, jsonOf, pause, request, withTimeout } from './http.ts';
+import { ATTEMPT_MS, type Call, type Endpoint, pause, readJson, request, withTimeout } from './http.ts';
 import type { EntityClientError, LiveWriteOptions } from './types.ts';
 
 const DEFAULT_TIMEOUT_MS = 300_000;
@@ -26,12 +26,12 @@ export interface WriteResult {
 const newKey = () =>
   (globalThis.crypto?.getRandomValues?.(new Uint32Array(4)) ?? [Date.now(), Math.random(), Math.random()]).join('-');
 
-async function attempt(endpoint: Endpoint, call: Call, signal: AbortSignal): Promise<WriteResult> {
+async function attempt(endpoint: Endpoint, call: Call, signal: AbortSignal, extend: () => void): Promise<WriteResult> {
   const response = await request(endpoint, call, signal);
   // A redirect can turn a write into a GET, whose answer looks like a success.
   if (response.redirected || response.headers.has(READ_HEADER)) return { error: responseError({ status: 302 }) };
   if (response.status === 204) return {};
-  const body = jsonOf(await response.text()) as ViewedEntity | undefined;
+  const body = (await readJson(response, extend)) as ViewedEntity | undefined;
   return response.ok && typeof body?.revision === 'number'
     ? { viewed: body }
     : { error: responseError(response, body) };
@@ -72,8 +72,8 @@ export function prepareWrite(
     let error = cancelledError('it timed out');
     let definite = true;
     for (let failures = 0; !cancelled.aborted && Date.now() < deadline; failures++) {
-      const result = await withTimeout(bounded(ATTEMPT_MS), cancelled, (signal) =>
-        attempt(endpoint, call, signal),
+      const result = await withTimeout(bounded(ATTEMPT_MS), cancelled, (signal, extend) =>
+        attempt(endpoint, call, signal, extend),
       ).catch((cause) => ({ error: unreachableError(cause) }));
       if (!result.error) return result;
       error = result.error;

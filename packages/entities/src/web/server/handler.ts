@@ -10,13 +10,24 @@ import { entityTagOf, Preconditions } from './preconditions.ts';
 import { HttpRefusal, NOT_VISIBLE, PRIVATE_HEADERS, responseOfProblem } from './problems.ts';
 import { entityIdOf, isRequest, refuseCrossSite } from './request.ts';
 import { EntityService, isDenial } from './service.ts';
-import { readStreamBody, responseOfStream, StreamSubscriptions, streamIdsOf } from './subscriptions.ts';
+import {
+  readStreamBody,
+  responseOfStream,
+  StreamSubscriptions,
+  type StreamWish,
+  streamIdsOf,
+} from './subscriptions.ts';
 import type { EntitiesHandler, Incoming, ServeOptions, TypesOf } from './types.ts';
 import { createForCaller, readHttpWrite, sendForCaller } from './writes.ts';
 
 const READ_HEADERS = { ...PRIVATE_HEADERS, [READ_HEADER]: '1' };
 
 const headersOf = (shown: ViewedEntity, others: object) => ({ ...others, etag: entityTagOf(shown.revision) });
+
+async function readStreamWish(request: Request): Promise<StreamWish> {
+  const { ids, ages } = await readStreamBody(request);
+  return { ids: streamIdsOf(ids), hasAges: !!ages };
+}
 
 async function answerRead(service: EntityService, incoming: Incoming, id: string | undefined): Promise<Response> {
   const { request } = incoming;
@@ -54,10 +65,10 @@ export function serveEntities<
 ): EntitiesHandler<TypesOf<TEvents, TView, TSchema, TList>, TCaller, TContext> {
   const service = new EntityService(entities as unknown as Entities, options as unknown as ServeOptions);
   const subscriptions = new StreamSubscriptions(service);
-  const openStream = async (incoming: Incoming, readIds: () => Promise<string[]>, kind?: string) => {
+  const openStream = async (incoming: Incoming, readWish: () => Promise<StreamWish>) => {
     refuseCrossSite(incoming.request, options.origins);
     new Preconditions(incoming.request).check(undefined);
-    return subscriptions.open(incoming, readIds, kind);
+    return subscriptions.open(incoming, readWish);
   };
   const handle = async (request: Request, context?: unknown) => {
     const incoming = { request, context };
@@ -68,10 +79,7 @@ export function serveEntities<
       if (!methods.includes(request.method))
         throw new HttpRefusal(405, 'ENTITY_METHOD_NOT_ALLOWED', `This path supports only ${methods.join(', ')}.`);
       if (request.method === 'GET' || request.method === 'HEAD') return await answerRead(service, incoming, id);
-      if (id === undefined)
-        return responseOfStream(
-          await openStream(incoming, async () => streamIdsOf((await readStreamBody(request)).ids)),
-        );
+      if (id === undefined) return responseOfStream(await openStream(incoming, () => readStreamWish(request)));
       refuseCrossSite(request, options.origins);
       const [perform, status] = request.method === 'PUT' ? [createForCaller, 201] : [sendForCaller, 200];
       const shown = await perform(service, await readHttpWrite(service, incoming, id));
@@ -86,8 +94,8 @@ export function serveEntities<
     const caller = isRequest(from) ? await service.findCaller({ request: from, context }) : await from;
     return !isDenial(caller) && isEntityId(id) ? service.read(id, caller) : undefined;
   };
-  streamOpeners.set(handle, (request, context, ids, kind) =>
-    openStream({ request, context }, async () => ids, kind).catch((error: unknown) => {
+  streamOpeners.set(handle, (request, context, wish) =>
+    openStream({ request, context }, async () => wish).catch((error: unknown) => {
       service.report(error);
       throw error;
     }),

@@ -23,8 +23,12 @@ const NOT_FOUND = publicProblemOf(NOT_VISIBLE);
 
 const encoder = new TextEncoder();
 
-/** The request of a stream, and the kind that its messages name. */
-type StreamRequest = Incoming & { readonly kind: string | undefined };
+export interface StreamFormat {
+  /** The kind that the messages name. */
+  readonly kind?: string;
+  /** Whether comments have the stream's age. A reader that was written for 0.4.0 may expect them to be empty. */
+  readonly hasAges: boolean;
+}
 
 const eventText = (message: StreamMessage): string => `data: ${JSON.stringify(message)}\n\n`;
 
@@ -37,11 +41,12 @@ export class ViewStream {
   readonly #service: EntityService;
   readonly #watches: ReadonlyMap<string, SharedWatch>;
   readonly #onEnd: () => void;
-  readonly #kind: string | undefined;
+  readonly #format: StreamFormat;
   readonly #openedAt: number;
   /** For each id that this stream has read, the fingerprint of its last message. */
   readonly #sent = new Map<string, string>();
-  readonly #changed = new Set<string>();
+  /** The ids whose change is not sent yet, each with the stream's age at that change. The oldest comes first. */
+  readonly #changed = new Map<string, number>();
   readonly #visible = new Set<string>();
   /** Undefined after the end. */
   #controller: ReadableStreamDefaultController<Uint8Array> | undefined;
@@ -52,14 +57,14 @@ export class ViewStream {
 
   constructor(
     service: EntityService,
-    request: StreamRequest,
+    request: Incoming & StreamFormat,
     watches: ReadonlyMap<string, SharedWatch>,
     onEnd: () => void,
   ) {
     this.#service = service;
     this.#watches = watches;
     this.#onEnd = onEnd;
-    this.#kind = request.kind;
+    this.#format = request;
     this.#openedAt = service.instance.clock.now();
     this.body = new ReadableStream({
       start: (controller) => {
@@ -92,9 +97,18 @@ export class ViewStream {
 
   readonly #onChange = (id: string): void => {
     if (!this.#sent.has(id)) return;
-    this.#changed.add(id);
+    if (!this.#changed.has(id)) this.#changed.set(id, this.#ageMs);
     this.#wake();
   };
+
+  get #ageMs(): number {
+    return Math.round(this.#service.instance.clock.now() - this.#openedAt);
+  }
+
+  /** The age up to which all changes have been sent. */
+  get #completeMs(): number {
+    return this.#changed.values().next().value ?? this.#ageMs;
+  }
 
   #write(text: string): void {
     if (text) this.#controller?.enqueue(encoder.encode(text));
@@ -107,7 +121,7 @@ export class ViewStream {
     if (ageMs % HEARTBEAT_MS === 0) {
       if (!this.#isReading) void this.#readAll();
       // The caller's rights may have changed.
-      for (const id of this.#sent.keys()) this.#changed.add(id);
+      for (const id of this.#sent.keys()) this.#onChange(id);
     }
     this.#wake();
   }
@@ -148,18 +162,19 @@ export class ViewStream {
   }
 
   #flush(caller: unknown): void {
-    const ms = Math.round(this.#service.instance.clock.now() - this.#openedAt);
     const hadAccess = this.#visible.size > 0;
-    let chunk = this.#isPingDue ? ':\n\n' : '';
-    this.#isPingDue = false;
-    for (const id of this.#changed) {
+    const { kind, hasAges } = this.#format;
+    let chunk = '';
+    for (const id of this.#changed.keys()) {
       if (chunk.length >= CHUNK_LENGTH) break;
       this.#changed.delete(id);
-      const text = eventText({ ...(this.#kind !== undefined && { kind: this.#kind }), ...this.#messageOf(id, caller) });
+      const text = eventText({ kind, ...this.#messageOf(id, caller) });
       const print = fingerprint(text);
-      if (print !== this.#sent.get(id)) chunk += `data: {"ms":${ms},${text.slice('data: {'.length)}`;
+      if (print !== this.#sent.get(id)) chunk += `data: {"ms":${this.#completeMs},${text.slice('data: {'.length)}`;
       this.#sent.set(id, print);
     }
+    if (this.#isPingDue) chunk += `:${hasAges ? JSON.stringify({ ms: this.#completeMs, kind }) : ''}\n\n`;
+    this.#isPingDue = false;
     this.#write(chunk);
     if (hadAccess && this.#visible.size === 0) this.end();
   }

@@ -8,7 +8,7 @@ import { callerIdentity } from './keys.ts';
 import { HttpRefusal, invalidField, PRIVATE_HEADERS } from './problems.ts';
 import { readJsonBody } from './request.ts';
 import type { EntityService } from './service.ts';
-import { ViewStream } from './stream.ts';
+import { type StreamFormat, ViewStream } from './stream.ts';
 import type { Incoming } from './types.ts';
 import { SharedWatches } from './watch.ts';
 
@@ -35,10 +35,13 @@ function streamsOf({ instance }: EntityService): Set<ViewStream> {
   return streams;
 }
 
+/** What the body of a stream's request asks for. */
+export type StreamWish = StreamFormat & { readonly ids: string[] };
+
 export const responseOfStream = (body: ReadableStream): Response =>
   new Response(body, { headers: { ...STREAM_HEADERS } });
 
-export const readStreamBody = async (request: Request): Promise<{ ids?: unknown; kinds?: object }> =>
+export const readStreamBody = async (request: Request): Promise<{ ids?: unknown; kinds?: object; ages?: unknown }> =>
   Object(await readJsonBody(request, MAX_IDS_BYTES));
 
 export function streamIdsOf(ids: unknown): string[] {
@@ -72,11 +75,11 @@ export class StreamSubscriptions {
     void service.instance.system.closed.then(close);
   }
 
-  async open(incoming: Incoming, readIds: () => Promise<string[]>, kind?: string): Promise<ReadableStream> {
+  async open(incoming: Incoming, readWish: () => Promise<StreamWish>): Promise<ReadableStream> {
     const { signal } = incoming.request;
     const siblings = streamsOf(this.#service);
     const identity = callerIdentity(await this.#service.authenticateInTime(incoming));
-    const ids = await readIds();
+    const { ids, ...format } = await readWish();
     for (let waitedMs = 0; waitedMs < REPLACE_MS; waitedMs += RECHECK_MS) {
       const fitsAsReplacement = !this.#refusalOf(identity, ids, this.#countsByCaller.get(identity));
       if (!this.#refusalOf(identity, ids) || !fitsAsReplacement) break;
@@ -87,7 +90,7 @@ export class StreamSubscriptions {
     this.#add(identity, ids.length);
     const watches = new Map(ids.map((id) => [id, this.watches.watchOf(id)]));
     const abort = () => stream.end();
-    const stream: ViewStream = new ViewStream(this.#service, { ...incoming, kind }, watches, () => {
+    const stream: ViewStream = new ViewStream(this.#service, { ...incoming, ...format }, watches, () => {
       signal.removeEventListener('abort', abort);
       this.#streams.delete(stream);
       siblings.delete(stream);
