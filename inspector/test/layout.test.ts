@@ -223,6 +223,42 @@ describe('a chart for a pane', () => {
     expect(listing.map(({ key }) => key)).toEqual(['step1', 'step2', 'step3', 'step4']);
   });
 
+  it('labels every transition of compound states whose borders edges cross', async () => {
+    const out = ring(4, {}, 'out');
+    const states = {
+      out: { ...out, states: { ...out.states, last: { on: { ENTER: '#m.in' } } }, on: { FINISH: '.last' } },
+      in: { ...ring(2, {}, 'in'), on: { LOCK: 'locked', LOGOUT: 'out' } },
+      locked: { on: { UNLOCK: 'in.in1', LOGOUT: 'out' } },
+    };
+    const chart = chartOf(createMachine({ id: 'm', initial: 'out', states }));
+    const active = ['m', 'm.out', 'm.out.out0'];
+    const { drawing } = await firstThatFits(
+      chart,
+      actorChartPlan(chart, { shown: active, active, folded: [], marked: [] }),
+      {
+        bounds: { width: 900, height: 560 },
+        least: 0.96,
+        draw: ({ detail, folded, listed, isDense, isSealed }) =>
+          layoutChart(chart, {
+            elk,
+            measure: estimateTextWidth,
+            detail,
+            ratio: 1.6,
+            paneWidth: isDense ? 900 : undefined,
+            folded: new Set(folded),
+            listed: new Set(listed),
+            isSealed,
+          }),
+      },
+    );
+    expect(layoutDefects(drawing)).toEqual([]);
+    expect(drawing.boxes.filter(({ folded, hidden }) => folded || hidden.length > 0)).toEqual([]);
+    expect(drawing.edges.filter(({ kind, label }) => kind === 'transition' && !label)).toEqual([]);
+    expect(drawnRefs(drawing).size).toBe(12);
+    const unlock = drawing.edges.find(({ refs }) => refs.includes('m.locked#UNLOCK[0]'));
+    expect([unlock?.to, unlock?.label?.rows[0]?.spans.at(-1)?.text]).toEqual(['m.in', '→ in1']);
+  });
+
   it('folds inner states before the state that contains them', async () => {
     const work = {
       initial: 'first',

@@ -40,7 +40,7 @@ export function chartKey(chart: Chart): string {
 /** Lays out a chart for a pane. The result is cached and shared by all nodes that run the same machine. */
 export function cachedChartLayout(
   chart: Chart,
-  { detail, folded, listed = [], isDense, isTerse, only }: ChartVariant,
+  { detail, folded, listed = [], isDense, isTerse, isSealed, only }: ChartVariant,
   bounds?: ElementSize,
   hasFigures = false,
 ): Promise<Drawing> {
@@ -54,11 +54,12 @@ export function cachedChartLayout(
     folded.toSorted(),
     listed.toSorted(),
     isTerse,
+    isSealed,
     only,
     chartKey(chart),
   ]);
   const options = { elk, detail, folded: new Set(folded), listed: new Set(listed), ratio, paneWidth, hasFigures };
   return remember(drawings, key, () =>
-    layoutChart(chart, { ...options, isTerse, only, measure: measureByCanvas(document.body) }),
+    layoutChart(chart, { ...options, isTerse, isSealed, only, measure: measureByCanvas(document.body) }),
   );
 }

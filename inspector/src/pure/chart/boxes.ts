@@ -24,6 +24,7 @@ export interface SizingContext extends ChartLettering {
   readonly hasFigures?: boolean;
   readonly listed?: ReadonlySet<TransitionRef>;
   readonly isTerse?: boolean | undefined;
+  readonly isSealed?: boolean | undefined;
   readonly paneWidth?: number | undefined;
   readonly only?: readonly string[] | undefined;
 }
@@ -167,6 +168,9 @@ const fullRows = (line: EdgeRoute, lettering: ChartLettering): TextRow[] =>
 function compactRows(line: EdgeRoute, { detail, listed, isTerse, ...lettering }: SizingContext): TextRow[] {
   const isListed = (member: Member) => listed?.has(refOf(member));
   const members = detail === 'compact' ? line.members : line.members.filter(isListed);
+  // An edge that ends at a border names the state inside.
+  if (lettering.isSealed && members.some(({ target }) => target !== undefined))
+    return members.map(({ transition, target }) => edgeLabelRow({ ...transition, actions: [] }, target, lettering));
   const transitions = members.map(({ transition }) => transition);
   const byEvent = new Map(transitions.map((transition) => [transition.kind + transition.event, transition]));
   const rows = [...byEvent].map(([key, transition]) => {

@@ -3,6 +3,7 @@ import type { ChartState, TransitionRef } from '@synod/protocol/internal';
 import type { ChartDetail, Drawing } from './drawing.ts';
 import { pathToState, transitionsByRef } from './lookup.ts';
 import { CHART_MARGIN } from './picture.ts';
+import { edgeRoutesOf } from './routes.ts';
 import { statesIn } from './states.ts';
 import { CHART_FONTS } from './text.ts';
 
@@ -24,6 +25,8 @@ export interface ChartVariant {
   readonly isTerse?: boolean;
   /** Whether the chart is packed for its pane. */
   readonly isDense?: boolean;
+  /** Whether edges end at the borders of compound states. */
+  readonly isSealed?: boolean;
   /** The ids of the only states to draw, at the detail `names`. */
   readonly only?: readonly string[];
   /** Replaces the least scale of the pane. */
@@ -113,7 +116,9 @@ export function actorChartPlan(
   const names = reduced('names').filter((each) => hasRegions || isFew(each));
   const least = hasRegions ? names.slice(mayOmitNext ? -2 : -1).map((each) => ({ ...each, only: actor.active })) : [];
   const terse = compact.slice(-1).map((variant) => ({ ...variant, isTerse: true }));
-  const variants = [full, whole, ...compact, ...terse, ...reduced('outline'), ...names, ...least];
+  // States whose borders edges cross are laid out in one direction, which can make a chart long and thin.
+  const sealed = edgeRoutesOf(chart).pierced.size > 0 ? compact.map((each) => ({ ...each, isSealed: true })) : [];
+  const variants = [full, whole, ...compact, ...sealed, ...terse, ...reduced('outline'), ...names, ...least];
   return { variants, fallback: least.at(-1) ?? compact.at(-1) ?? whole };
 }
 

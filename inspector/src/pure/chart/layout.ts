@@ -37,6 +37,8 @@ export interface ChartLayoutOptions {
   readonly isTerse?: boolean | undefined;
   /** The width of a pane that the chart should fit. With it, the layout is dense and puts size before reading order. */
   readonly paneWidth?: number | undefined;
+  /** Whether edges end at the borders of compound states, so that each of these gets a layout of its own. */
+  readonly isSealed?: boolean | undefined;
   /** The ids of the only states to draw, at the detail `names`. Their parents count the others. */
   readonly only?: readonly string[] | undefined;
 }
@@ -56,7 +58,7 @@ export async function layoutChart(whole: Chart, options: ChartLayoutOptions): Pr
       : truncateName(name, length, names);
   for (;;) {
     const refused = asRows.size;
-    const routes = edgeRoutesOf(chart, asRows, paneWidth !== undefined);
+    const routes = edgeRoutesOf(chart, asRows, paneWidth !== undefined, options.isSealed);
     const work: LayoutContext = { ...options, routes, shorten, ratio, asRows, folded };
     const { width, height, boxes, edges, dots } = await layoutState(chart.root, 0, work);
     // Some edges could not be routed and became text rows. That enlarges their boxes, so repeat the layout.
@@ -93,7 +95,8 @@ async function layoutState(state: ChartState, depth: number, work: LayoutContext
   const block = await layoutSubgraph(state, depth, blocks, work);
   const { ratio, paneWidth = Infinity, isFlattened } = work;
   const isTooTall = block.height * ratio > Math.max(block.width, paneWidth);
-  if (!isTooTall || isFlattened || isHopeless(block, work)) return block;
+  const isTooWide = work.isSealed && block.width > paneWidth;
+  if (!(isTooTall || isTooWide) || isFlattened || isHopeless(block, work)) return block;
   // Compound states that stand above each other need to be flatter than the pane.
   const flat = await inner(state, depth, { ...work, ratio: 3 * ratio, isFlattened: true });
   if ([...flat].every(([id, { height }]) => height === blocks.get(id)?.height)) return block;

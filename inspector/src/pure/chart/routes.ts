@@ -38,15 +38,21 @@ const MANY_SOURCES = 4;
 /**
  * Splits a chart's transitions into edges and rows. A transition becomes a row if it leaves a parallel region or runs
  * between the children of a state in `asRows`. With `listsMany`, so do many transitions from a state to its
- * descendants, and those of an event that many states handle alike.
+ * descendants, and those of an event that many states handle alike. With `isSealed`, no edge crosses the border of a
+ * compound state, as none crosses that of a parallel one.
  */
-export function edgeRoutesOf(chart: Chart, asRows: ReadonlySet<string> = new Set(), listsMany = false): ChartRoutes {
+export function edgeRoutesOf(
+  chart: Chart,
+  asRows: ReadonlySet<string> = new Set(),
+  listsMany = false,
+  isSealed = false,
+): ChartRoutes {
   const byId = new Map<string, ChartState>();
   const parentOf = new Map<string, ChartState>();
   index(chart.root, byId, parentOf);
   const lines = new Map<string, EdgeRoute>();
   const staying = new Map<string, InlineTransition[]>();
-  const tree: Tree = { byId, parentOf };
+  const tree: Tree = { byId, parentOf, isSealed };
 
   const add = (kind: EdgeRoute['kind'], { within, from, to }: Ends, member?: EdgeRoute['members'][number]): void => {
     const key = JSON.stringify([kind, within, from, to]);
@@ -96,7 +102,7 @@ function repeatedTransitions(states: readonly ChartState[]): Set<ChartTransition
 }
 
 type Ends = Pick<EdgeRoute, 'within' | 'from' | 'to'>;
-type Tree = Pick<ChartRoutes, 'byId' | 'parentOf'>;
+type Tree = Pick<ChartRoutes, 'byId' | 'parentOf'> & { readonly isSealed: boolean };
 
 interface Routing {
   readonly line?: Ends;
@@ -131,9 +137,9 @@ function route(tree: Tree, source: ChartState, transition: Pick<ChartTransition,
   const inner = around(tree, target);
   const within = outer.find((state) => inner.includes(state));
   if (!within || within.kind === 'parallel') return { target: words };
-  const reached = lastParallel(inner, within) ?? target;
+  const reached = lastSealed(tree, inner, within) ?? target;
   const indirect = targets.length > 1 || reached !== target;
-  const left = source === within ? undefined : lastParallel(outer.slice(1), within);
+  const left = source === within ? undefined : lastSealed(tree, outer.slice(1), within);
   if (left) return { target: words, hint: { within: within.id, from: left.id, to: reached.id } };
   return {
     line: { within: within.id, from: source.id, to: reached.id },
@@ -154,9 +160,9 @@ function selfLoop(tree: Tree, source: ChartState): Routing {
   return parent?.kind === 'parallel' || !parent ? {} : { line: { within: parent.id, from: source.id, to: source.id } };
 }
 
-/** The outermost parallel state on a path below `within`. */
-const lastParallel = (path: readonly ChartState[], within: ChartState): ChartState | undefined =>
-  path.slice(0, path.indexOf(within)).findLast((state) => state.kind === 'parallel');
+/** The outermost state on a path below `within` whose border no edge may cross. */
+const lastSealed = ({ isSealed }: Tree, path: readonly ChartState[], within: ChartState): ChartState | undefined =>
+  path.slice(0, path.indexOf(within)).findLast((state) => isSealed || state.kind === 'parallel');
 
 /** The states whose border an edge crosses. */
 function frames(tree: Tree, line: EdgeRoute): string[] {
