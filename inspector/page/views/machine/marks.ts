@@ -36,8 +36,10 @@ export function markFindings(host: Element, { chart }: ShownMachine, findings: r
   const drawn = [...host.querySelectorAll<SVGGElement>('.state[data-state]')];
   const counts = new Map<Element, number>();
   findings.forEach((finding, index) => {
-    const { place, kind } = finding;
-    if (place?.chart !== chart.id) return;
+    const { places, kind } = finding;
+    // Machines without ids have charts with the same id.
+    const place = places.find((each) => each.chart === chart.id && pathToState(chart, each.state).length > 0);
+    if (!place) return;
     const own = drawn.find(({ dataset }) => dataset.state === place.state);
     // A folded state stands for those inside it.
     const around = pathToState(chart, place.state).map(({ id }) => id);

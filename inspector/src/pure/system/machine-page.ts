@@ -109,8 +109,8 @@ export interface MachineFinding {
   /** An absolute path. */
   readonly file: string;
   readonly line: number;
-  /** The state to mark, and the id of its chart. */
-  readonly place?: { readonly chart: string; readonly state: string } | undefined;
+  /** States with the ids of their charts. A chart marks the first state that it has. */
+  readonly places: readonly { readonly chart: string; readonly state: string }[];
   readonly run?: PlayedRun | undefined;
 }
 

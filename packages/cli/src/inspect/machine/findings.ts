@@ -31,7 +31,7 @@ export async function checkForPage(module: string, source: AppSource, onProgress
   const app = new App(source.subject.machine, source.options);
   const placed = ({ file, line, input, steps }: AppReport['warnings' | 'failures'][number], property?: string) => {
     const run = followSteps(app, input, steps);
-    return { file: resolve(file), line, place: endOf(run), run: playedRunOf(run, input, property) };
+    return { file: resolve(file), line, places: endOf(run), run: playedRunOf(run, input, property) };
   };
   const findings: MachineFinding[] = [
     ...report.failures.map((failure) => ({
@@ -74,8 +74,8 @@ function describeWaysInto(chart: Chart, id: string): string {
   return ways.length > 0 ? `It is the target of ${ways.join(', ')}.` : '';
 }
 
-/** Returns the state that a run has entered last. */
-function endOf(run: readonly AppTransition[]): MachineFinding['place'] {
+/** Returns the state that a run has entered last, and then a state of the machine that the page opens with. */
+function endOf(run: readonly AppTransition[]): MachineFinding['places'] {
   const [last = [], before = []] = run
     .filter(({ isFatal }) => !isFatal)
     .slice(-2)
@@ -83,7 +83,8 @@ function endOf(run: readonly AppTransition[]): MachineFinding['place'] {
     .map(({ state }) =>
       machinesIn(state).flatMap((each) => leavesOf(each).map((id) => ({ chart: each.chart.id, state: id }))),
     );
-  return last.find(({ state }) => !before.some((each) => each.state === state)) ?? last[0];
+  const entered = last.filter(({ state }) => !before.some((each) => each.state === state));
+  return [...entered.slice(0, 1), ...last.slice(0, 1)];
 }
 
 /** Returns undefined if JSON cannot hold a value of the run. */
@@ -113,7 +114,7 @@ function unreachedOf({ roots }: App, { subjects }: AppSource, report: AppReport)
       detail: `${describeWaysInto(chart, id)}${doubt}`.trim(),
       ...code.locate({ state: machine.getStateNodeById(`#${id}`), keys: [] }),
       // Machines without ids can have states with the same id.
-      place: owners.length === 1 ? { chart: chart.id, state: id } : undefined,
+      places: owners.length === 1 ? [{ chart: chart.id, state: id }] : [],
     };
   });
 }
