@@ -28,10 +28,13 @@ async function inspect(context: TestContext, module: string, text: string, ...fl
   const shows = (selector: string, text: RegExp) =>
     expect.poll(async () => (await page.locator(selector).allTextContents()).join('\n'), PATIENT).toMatch(text);
   const copyTest = async (note: RegExp) => {
+    await page.evaluate("navigator.clipboard.writeText('')");
     await page.locator('.machine-run .copy').click();
     await shows('.machine-headline', note);
     await shows('.machine-run .copy', /Copied/);
-    return String(await page.evaluate('navigator.clipboard.readText()'));
+    const read = async () => String(await page.evaluate('navigator.clipboard.readText()'));
+    await expect.poll(read, PATIENT).not.toBe('');
+    return read();
   };
   /** Returns the result of each test file, in the order of their names. */
   const runTests = async () => {
@@ -181,4 +184,77 @@ it('offers steps that throw on the chart too, shows whole labels, and numbers fi
   expect.soft(await page.locator('#finding-0 .finding-number').allTextContents()).toEqual(['1']);
   const isCut = "[...document.querySelectorAll('.next-step button')].some((b) => b.scrollWidth > b.clientWidth)";
   expect(await page.evaluate(isCut)).toBe(false);
+});
+
+/** The second failure of an upload violates both rules, and the child is the last to enter a state. */
+const UPLOADS = `import { assign, createMachine, fromPromise, sendParent, sendTo } from 'xstate';
+const upload = createMachine({
+  id: 'upload',
+  context: { tries: 0 },
+  initial: 'sending',
+  states: {
+    sending: { invoke: { id: 'put', src: fromPromise(async () => {}), onDone: 'sent', onError: 'waiting' } },
+    waiting: {
+      entry: [assign({ tries: ({ context }) => context.tries + 1 }), sendParent({ type: 'FREE' })],
+      after: { 2000: { guard: ({ context }) => context.tries < 2, target: 'sending' } },
+    },
+    sent: { type: 'final', entry: ['log', sendParent({ type: 'SENT' })] },
+    aborted: { type: 'final', entry: ['log', sendParent({ type: 'SENT' })] },
+  },
+});
+export const uploads = createMachine({
+  id: 'uploads',
+  context: { active: 1 },
+  initial: 'busy',
+  on: { FREE: { actions: assign({ active: ({ context }) => context.active - 1 }) } },
+  states: {
+    busy: { invoke: { id: 'u', src: upload }, on: { CANCEL: { actions: sendTo('u', { type: 'ABORT' }) } } },
+  },
+});
+export const cases = { events: { CANCEL: [{}], FREE: [] } };
+export const properties = [
+  { name: 'Slots', kind: 'always', holds: ({ context }) => context.active >= 0 },
+  { name: 'One retry', kind: 'always', holds: ({ actors }) => actors.every((each) => !(each.context?.tries > 1)) },
+];`;
+
+it('marks the findings of a child on the first chart, and copies tests that notice each change', async (context) => {
+  const { page, save, shows, copyTest, runTests } = await inspect(context, 'uploads.js', UPLOADS);
+  const take = async (...names: string[]) => {
+    for (const name of names) {
+      const count = await page.locator('.machine-run li').count();
+      await page.locator('.machine-next').getByRole('button', { name }).click();
+      await page.locator('.machine-run li').nth(count).waitFor();
+    }
+  };
+  await shows('.machine-check', /“Slots” is violated.*“One retry” is violated/);
+  await page.locator('.leaf.active').waitFor();
+  expect.soft((await page.locator('.finding-badge title').allTextContents()).join()).toMatch(/Slots.*One retry/);
+  await take('rejects', 'CANCEL', 'after 2 s', 'resolves');
+  const passing = await copyTest(/It compares/);
+  await page.getByRole('button', { name: 'Undo' }).click();
+  await shows('.machine-headline', /is in busy/);
+  await expect.poll(() => page.locator('.machine-run li').count()).toBe(3);
+  await take('rejects');
+  const ofBoth = await copyTest(/violation of “Slots” or “One retry”/);
+  await page.locator('#finding-1 button').click();
+  await expect.poll(() => page.locator('.machine-run li').count()).toBe(3);
+  const ofSecond = await copyTest(/violation of “One retry”/);
+  expect.soft(ofSecond).toContain("it('One retry'");
+
+  const failing = [
+    [passing, '2000:', '1999:'],
+    [passing, "onDone: 'sent'", "onDone: 'aborted'"],
+    [passing, 'tries + 1', 'tries + 0'],
+    [passing, "{ actions: sendTo('u', { type: 'ABORT' }) }", '{}'],
+    [passing, "'log', ", ''],
+    [passing, "'SENT'", "'LOST'"],
+    [ofBoth, 'active - 1', 'active'],
+    [ofSecond, 'active - 1', 'active'],
+  ] as const;
+  for (const [at, [test, from, to]] of failing.entries()) {
+    save(`changed${at}.js`, UPLOADS.replace(from, to));
+    save(`b${at}.test.js`, test.replaceAll('./uploads', `./changed${at}`));
+  }
+  save('a.test.js', passing);
+  expect(await runTests()).toEqual(['passed', ...failing.map(() => 'failed')]);
 });

@@ -59,11 +59,12 @@ export async function replayMachineRun(
   return repeats;
 }
 
-/** Formats the saved run of a machine as the test file `out`. */
+/** Formats the saved run of a machine as the test file `out`. `others` are further rules that the test checks. */
 export async function testOfMachineRun(
   { file, run, subject, subjects, beside, options }: Omit<MachineRun, 'search' | 'walk'>,
   { setup, adapter = file.adapter }: MachineReplayFlags,
   out: string | undefined,
+  others: readonly string[] = [],
 ): Promise<string> {
   if (file.race)
     throw usageError(
@@ -99,5 +100,5 @@ export async function testOfMachineRun(
     ...(subject.hosted && { hosted: true }),
     steps: (file as PropertyRun).steps.map(stimulusOfStep),
   };
-  return writeRegressionTest({ ...run, ...ofProperty }, { ...machine, exported, settings, readsTypes });
+  return writeRegressionTest({ ...run, ...ofProperty }, { ...machine, exported, settings, readsTypes, others });
 }

@@ -47,6 +47,7 @@ export class ExpectationChecker {
       // An omitted list is expected to be empty.
       ...EFFECTS.map((field): Comparison => [field, expected[field] ?? [], observed[field]]),
       ['actors', this.#actors.toSorted(), actors?.map(({ path }) => path).sort()],
+      ['children', expected.children, expected.children && observed.children],
     ];
     this.compared += all.filter(([, , actual]) => actual !== undefined).length;
     const found = all.flatMap(([field, wanted, actual, isShown = actual !== undefined]) =>

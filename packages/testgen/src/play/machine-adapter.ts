@@ -37,6 +37,7 @@ import type { Adapter, Implementation } from '../steps/implementation.ts';
 import type { ActorPath, AnyEvent, Expectation, GuardResults } from '../steps/test-case.ts';
 import { withActorPaths } from '../values/refs.ts';
 import { withGuardResults, withGuardStubs } from '../world/guard-stubs.ts';
+import { ChildSteps } from './child-steps.ts';
 import { startingAt, withPlaceholderActors, withRecordedActions } from './stand-in.ts';
 
 // Patch `node:crypto` before the test file imports its machine, because `uuid` captures its functions on load.
@@ -93,6 +94,7 @@ export class MachineRun implements Implementation {
   #emitted: AnyEvent[] = [];
   #told: { readonly to: ActorPath; readonly event: AnyEvent }[] = [];
   #born = new Set<AnyActorRef>();
+  readonly #children = new ChildSteps();
 
   constructor(machine: AnyStateMachine, snapshot?: unknown, options: MachineRunOptions = {}) {
     this.#clock = options.clock ?? new VirtualTimers();
@@ -127,6 +129,7 @@ export class MachineRun implements Implementation {
       inspect: (inspection) => {
         if (inspection.type === '@xstate.actor') this.#replace(inspection.actorRef as AnyActor);
         this.#options.inspect?.(inspection);
+        this.#children.inspect(inspection);
         const target: unknown = inspection.actorRef;
         if (inspection.type === '@xstate.event' && target instanceof ActorStandIn)
           this.#tell(target.id, inspection.event);
@@ -165,7 +168,7 @@ export class MachineRun implements Implementation {
     this.step(() => takeActorStep(Object.fromEntries(fields), (path) => (path ? this.#actor(path) : this.#running)));
   }
 
-  observe(): Expectation {
+  observe(expected?: Expectation): Expectation {
     const { value, status, output, context } = this.#running.getSnapshot() as AnyMachineSnapshot;
     const observed: Expectation = {
       ...(value !== undefined && { state: value }),
@@ -179,7 +182,9 @@ export class MachineRun implements Implementation {
         path,
         ...(this.#born.has(ref) && ref.options.input !== undefined && { input: withActorPaths(ref.options.input) }),
       })),
+      ...(expected?.children && { children: this.#children.report() }),
     };
+    this.#children.clear();
     this.#actions = [];
     this.#emitted = [];
     this.#told = [];
@@ -231,6 +236,7 @@ export class MachineRun implements Implementation {
     if (!isChild) setParentStandIn(actor, new ParentStandIn((event) => this.#tell(PARENT, event)));
     const logic: AnyActorLogic | undefined = actor.logic;
     assert(logic, 'an actor has logic');
+    this.#children.adopt(actor);
     const { wholeApp, runActions = false } = this.#options;
     if (wholeApp && logicKindOf(logic) === 'transition') return;
     const prepared =
@@ -243,7 +249,8 @@ export class MachineRun implements Implementation {
           isSilent: wholeApp !== undefined,
           prepare: (event) => (this.#options.hosted ? withTimerTimestamp(event, this.#lateMs) : event),
           action: (type, params) => {
-            if (!isChild) this.#actions.push(params === undefined ? type : { type, params: withActorPaths(params) });
+            if (isChild) this.#children.add(actor, 'actions', params === undefined ? type : { type, params });
+            else this.#actions.push(params === undefined ? type : { type, params: withActorPaths(params) });
           },
         })
       : standInLogic(logic, (event) => this.#tell(pathOf(actor), event));

@@ -30,6 +30,15 @@ export interface Expectation {
   readonly told?: readonly { readonly to: ActorPath; readonly event: AnyEvent }[];
   /** The descendant actors that are running after the step. Actors that started in this step include their input. */
   readonly actors?: readonly { readonly path: ActorPath; readonly input?: unknown }[];
+  /**
+   * The child machines that took a step, sorted by path. If omitted, they are not checked.
+   * Each has its state and whole context. `received` and `sent` omit XState's own events. Empty fields are omitted.
+   */
+  readonly children?: readonly (Pick<Expectation, 'state' | 'context' | 'actions' | 'emitted'> & {
+    readonly path: ActorPath;
+    readonly received?: readonly AnyEvent[];
+    readonly sent?: readonly AnyEvent[];
+  })[];
 }
 
 /**

@@ -4,6 +4,7 @@ import { canonical, unlessThrown } from '@synod/protocol/internal';
 import {
   type AppTransition,
   NO_ERRORS,
+  propertyNamesOf,
   recordModelRun,
   replayRun,
   type Stimulus,
@@ -26,14 +27,17 @@ export async function testOfRun(machine: PlayedMachine, played: PlayedRun, setup
   const { run: untimed, shown } = machine.follow(played);
   const run = withTimes(machine.app, untimed);
   const { input } = (run[0] as AppTransition).state;
-  const violated = untimed.flatMap(({ violations }) => violations)[0]?.property ?? played.property;
+  const broken = new Set(untimed.flatMap(({ violations }) => violations.map(({ property }) => property)));
+  // A save may have removed the rule of the played finding.
+  const found = propertyNamesOf(machine.app).filter((rule) => rule === played.property);
+  const [violated, ...others] = new Set([...found, ...broken]);
   const stimuli = violated === undefined && !source.options.deploy ? stimuliOf(run) : undefined;
   if (stimuli && run.length === untimed.length && endsAlike(source, run, stimuli)) {
     const labels = shown.slice(0, run.length - 1).map(({ label }) => label);
     const globals = setup !== undefined && { setup: importPath(setup, out) };
     const options = { ...relativeImportOf(subjects, out), ...globals, ...destinationOf(out) };
     const code = writeSystemTest(subject, { input, steps: stimuli }, options, labels.join(', ') || 'starts');
-    return copied(code, 'It compares the state, the context and the actions after each step.');
+    return copied(code, 'It compares the state, context and actions of each machine after each step.');
   }
   const { options } = machine.sourceToCheck;
   const steps = untimed.flatMap(({ step }) => step ?? []);
@@ -45,8 +49,9 @@ export async function testOfRun(machine: PlayedMachine, played: PlayedRun, setup
   const property = violated ?? kept ?? (rules[0] as string);
   const origin = { module: subjects.module, machine: subject.machine.id, seed: 1, real: true };
   const file = savedRunOf({ command: 'check', ...origin }, { property, kind: 'always', message: '', input, steps });
-  const code = await testOfMachineRun({ ...source, file, run: { property, input, steps } }, { setup }, out);
-  if (kept === undefined) return copied(code, `It fails while these steps lead to a violation of “${property}”.`);
+  const code = await testOfMachineRun({ ...source, file, run: { property, input, steps } }, { setup }, out, others);
+  const names = [property, ...others].map((rule) => `“${rule}”`).join(' or ');
+  if (kept === undefined) return copied(code, `It fails while these steps lead to a violation of ${names}.`);
   return copied(code, `The run needs the model of the whole app, so the test checks only the rule “${property}”.`);
 }
 
@@ -56,6 +61,11 @@ function stimuliOf(run: readonly AppTransition[]): readonly Stimulus[] | undefin
   let nowMs = 0;
   for (const { atMs = nowMs, ...step } of run.flatMap((taken) => taken.step ?? [])) {
     const isTime = 'fire' in step || 'wait' in step;
+    // A step just before the timer shows that it does not fire early.
+    if ('fire' in step && atMs > nowMs + 1) {
+      stimuli.push({ wait: atMs - nowMs - 1 });
+      nowMs = atMs - 1;
+    }
     if (atMs > nowMs) stimuli.push({ wait: atMs - nowMs, ...(isTime && step.guards && { guards: step.guards }) });
     nowMs = atMs;
     if (isTime) continue;
