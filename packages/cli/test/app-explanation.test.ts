@@ -10,7 +10,7 @@ const bank = createMachine({
     LOGIN: { actions: assign({ password: ({ event }) => event.password ?? event.value }) },
     BET: {
       guard: ({ context }) => context.password !== '',
-      actions: assign({ players: players.with(3, { name: 'di', chips: -4 }) }),
+      actions: assign({ players: players.with(3, { name: 'dee', chips: -4 }) }),
     },
   },
 });
@@ -30,7 +30,7 @@ it.each(['password', 'value'])('a password in the field %s is hidden in the stor
   expect(JSON.stringify(steps)).toContain('SEKRET');
 });
 
-it('the evidence is the part of a long value that the last step changed', () => {
+it('the evidence is the part of a long value that the last step changed and the property read', () => {
   expect(explain().evidence).toBe('At the end, context.players[3].chips is -4.');
 });
 

@@ -120,7 +120,37 @@ it('opens a saved run at the end of its breaking step, and copies a test that im
   await page.getByRole('button', { name: 'Copy as test' }).click();
   const copied = () => page.evaluate<string>('navigator.clipboard.readText()');
   await expect.poll(copied).toContain("import { shop } from './race.mjs';");
+  for (const text of [await copied(), await page.locator('.test-caveats').textContent()])
+    expect(text).toMatch(/records the faulty behaviour.*synod replay found.json --as-test/s);
   expect(await copied()).toContain('does not compare them: actions, params.');
   expect(await copied()).toContain("delayed: [{ event: { type: 'LATE' } }]");
   expect(complaints).toEqual([]);
+});
+
+const BLAME = join(import.meta.dirname, 'fixtures/blame.mjs');
+
+it.for([
+  { name: 'shop', row: 'The rule is broken here.', says: 'sets stock to -1' },
+  { name: 'uploads', row: 'The rule is broken here.', says: 'child goes from sending to waiting' },
+  { name: 'editor', row: 'It goes wrong here.', says: 'editor stays in dirty' },
+])('check and Why? link the code of $name that is to blame', async ({ name, row, says }, context) => {
+  const file = join(await emptyDirectory(), 'found.json');
+  const line = (await readFile(BLAME, 'utf8')).split('\n').findIndex((text) => text.endsWith(`// ${name}`)) + 1;
+  const { out } = await synod('check', `${BLAME}#${name}`, '--save', file);
+  expect(out).toContain(`blame.mjs:${line}\n  0. start`);
+  const [url] = await startCommand(['replay', file, '--inspect']).saw(/http:\S+/);
+  const { page, complaints } = await open(context, url);
+  const step = page.locator('.why-app-steps li', { hasText: row });
+  expect(await step.textContent()).toContain(says);
+  expect(await step.locator('a').textContent()).toBe(`blame.mjs:${line}`);
+  expect((await page.locator('.why-fact').allTextContents()).join()).not.toMatch(/views|active/);
+  expect(complaints).toEqual([]);
+});
+
+it('the page of a machine names a parallel state with its regions', async (context) => {
+  const [url] = await startCommand(['inspect', `${BLAME}#editor`, '--port', '0']).saw(/http:\S+/);
+  const { page } = await open(context, url);
+  await expect
+    .poll(() => page.locator('.machine-headline h2').textContent(), { timeout: 20_000 })
+    .toBe('editor is in doc.dirty and net.online.');
 });

@@ -32,6 +32,7 @@ export { recordModelRun } from './conformance/suite.ts';
 export { mismatchOf } from './conformance/system.ts';
 export { startNotes } from './explore/starting-point.ts';
 export { stimulusOf } from './explore/stimuli.ts';
+export { type Blame, blameOf } from './findings/blame.ts';
 export { type AppFindings, searchLoadedMachine } from './findings/findings.ts';
 export { partNamedIn } from './findings/place.ts';
 export { inventedCasesOf } from './generate/invented.ts';

@@ -4,9 +4,11 @@ import type { AppEvent, LoggedRun } from '../../../src/pure/app/log.ts';
 import { replayTest } from '../../../src/pure/app/replay-test.ts';
 import { resendObstacleOf } from '../../../src/pure/app/resend.ts';
 import { ACCEPTS_EVENTS_FIELD } from '../../../src/pure/system/facts.ts';
+import { mainViolation } from '../../../src/pure/system/verdicts.ts';
 import { isRunConnected } from '../../state/app-runs.ts';
 import { sendEvent } from '../../state/connection.ts';
 import { canPerformActions, finalSystem, follow, notice, recording, trace } from '../../state/store.ts';
+import { verdicts } from '../../state/verdicts.ts';
 import { CopyButton } from '../../ui/copy-button.tsx';
 
 /** The warnings of the test that was copied last. */
@@ -29,6 +31,16 @@ export function TestCaveats({ event }: { event: AppEvent }) {
   );
 }
 
+/** Says that a test of a violating run is no regression test. */
+function violationWarnings(): readonly string[] {
+  if (!mainViolation(verdicts.value)) return [];
+  const file = /^\w[\w.-]*$/.exec(String(recording.value?.about?.file ?? ''))?.[0] ?? 'FILE';
+  return [
+    'This test records the faulty behaviour: it passes with the bug, and may fail once you fix it.',
+    `For a test that fails until you fix the bug, run: synod replay ${file} --as-test race.test.ts`,
+  ];
+}
+
 function testUpTo(event: AppEvent, { node, start, end }: LoggedRun): string {
   const store = trace.value;
   const records: TraceRecord[] = [];
@@ -37,11 +49,13 @@ function testUpTo(event: AppEvent, { node, start, end }: LoggedRun): string {
     if (index === event.index) position = records.length;
     if (store.node(index) === node) records.push(store.peekRecord(index));
   }
-  const { code, file, warnings } = replayTest(records, position);
+  const { code, file, warnings: gaps } = replayTest(records, position);
+  const faulty = violationWarnings();
+  const warnings = [...faulty, ...gaps];
   copied.value = { event, warnings };
   const hint = warnings.length > 0 ? ' Read the comment at its top.' : '';
   notice.value = { ok: true, text: `Save the test as ${file}, beside the machine.${hint}` };
-  return code;
+  return [...faulty.map((warning) => `// ${warning}`), code].join('\n');
 }
 
 interface ActionProps {

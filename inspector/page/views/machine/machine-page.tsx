@@ -1,4 +1,4 @@
-import { activeLeaves, stateLabel } from '../../../src/pure/chart/lookup.ts';
+import { activeLeaves, shortStateName } from '../../../src/pure/chart/lookup.ts';
 import { joinWithAnd, pluralize } from '../../../src/pure/narrator/phrases.ts';
 import type { ListedMachine, MachinePageState, ShownMachine } from '../../../src/pure/system/machine-page.ts';
 import { connected } from '../../state/store.ts';
@@ -92,7 +92,7 @@ function FileStatus({ state: { selected, isLoading, problem, savedAt } }: { stat
 function Headline({ state, machine }: { state: MachinePageState; machine: ShownMachine | undefined }) {
   const name = machine?.name || nameOf(state.selected);
   const leaves = machine ? activeLeaves(machine.chart, machine.state).filter((id) => id !== machine.chart.root.id) : [];
-  const where = machine && joinWithAnd(leaves.map((id) => stateLabel(machine.chart, id)));
+  const where = machine && joinWithAnd(leaves.map((id) => shortStateName(machine.chart, id, Infinity)));
   let title = where ? `${name} ${machine.isDone ? 'has ended' : 'is'} in ${where}.` : `${name} is running.`;
   if (!machine) title = state.isLoading ? `Loading ${name} …` : `${name} cannot be loaded.`;
   else if (machine.state === null) title = `${name} has not started.`;

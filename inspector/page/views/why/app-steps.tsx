@@ -18,9 +18,12 @@ const isListed = (entry: AppLogEntry): boolean =>
 /** The steps of an app's failing run, each with a link to its transition. */
 export function AppSteps({ report: { property, deciding } }: { report: ViolationReport }) {
   const [breaking] = property.at ?? [];
-  const entries = appRuns.value
-    .flatMap((run) => run.entries)
-    .filter((entry) => entry.index === breaking || isListed(entry))
+  const all = appRuns.value.flatMap((run) => run.entries);
+  const stepOf = ({ index }: AppLogEntry) => trace.value.at(index);
+  // A step in which nothing had an effect, such as a refused timer, is listed in full. Step 0 is the start.
+  const covered = new Set([0, ...all.filter(isListed).map(stepOf)]);
+  const entries = all
+    .filter((entry) => entry.index === breaking || isListed(entry) || !covered.has(stepOf(entry)))
     .sort((a, b) => a.index - b.index);
   const culprit = useRef<HTMLLIElement>(null);
   useEffect(() => culprit.current?.scrollIntoView({ block: 'nearest' }), [entries.length]);

@@ -97,14 +97,15 @@ function describeReads(property: MachineProperty, ...args: PropertyArguments): s
 
 function readsOf(property: MachineProperty, ...[first, second, stimulus]: PropertyArguments): readonly PropertyRead[] {
   const ask = (...views: object[]) => Reflect.apply(property.holds, property, [...views.map(withStateReads), stimulus]);
-  const reads = unlessThrown(() =>
-    second
-      ? valuesReadBy(({ before, after }) => ask(before, after), {
-          before: plainSnapshot(first),
-          after: plainSnapshot(second),
-        })
-      : valuesReadBy(ask, plainSnapshot(first)),
-  );
+  const plain = second ? { before: plainSnapshot(first), after: plainSnapshot(second) } : plainSnapshot(first);
+  const askOf = (view: object) => (second ? ask(Reflect.get(view, 'before'), Reflect.get(view, 'after')) : ask(view));
+  const reads = unlessThrown(() => valuesReadBy(askOf, plain));
+  // A method such as `every` counts as a read of the whole list, although its callback reads only some parts.
+  const isRead = ({ path }: PropertyRead) => {
+    let wasRead = false;
+    unlessThrown(() => askOf(withGetter(plain, path, () => (wasRead = true))));
+    return wasRead;
+  };
   // `other` has each value as it is at the other end of the last step.
   const [root, other] = second
     ? [
@@ -125,12 +126,22 @@ function readsOf(property: MachineProperty, ...[first, second, stimulus]: Proper
       isCut &&
       path.join() !== 'value' &&
       redactValue(path.reduce<unknown>((holder, key) => asRecord(holder)[key], other));
-    const parts = old ? changedParts(whole, shown, old) : [];
+    const parts = old ? changedParts(whole, shown, old).filter(isRead) : [];
     return (parts.length > 0 && parts.length <= MAX_VALUES ? parts : [whole]).map((read) => ({
       ...read,
       text: truncateText(read.text, MAX_CHARACTERS),
     }));
   });
+}
+
+/** Copies the objects on the way to `path`, so that a read of its last key calls `onRead`. */
+function withGetter(holder: unknown, [key = '', ...rest]: readonly string[], onRead: () => unknown): object {
+  const value = rest.length > 0 ? withGetter(asRecord(holder)[key], rest, onRead) : asRecord(holder)[key];
+  const get = () => {
+    if (rest.length === 0) onRead();
+    return value;
+  };
+  return Object.defineProperty(Array.isArray(holder) ? [...holder] : { ...asRecord(holder) }, key, { get });
 }
 
 /** The innermost parts of `value` that differ in `other`. */

@@ -3,14 +3,14 @@ import { setImmediate } from 'node:timers/promises';
 import { type DecidingStep, type Recording, recordApp } from '@synod/inspector/internal';
 import { SynodError, type TraceRecord } from '@synod/protocol';
 import { type ActorLike, describeLogic, unlessThrown } from '@synod/protocol/internal';
-import { type AppFailure, inspectPropertyRun, inspectRun, type PropertyRun } from '@synod/testgen/internal';
+import { App, type AppFailure, inspectPropertyRun, inspectRun, type PropertyRun } from '@synod/testgen/internal';
 import type { AnyStateMachine, InspectionEvent } from 'xstate';
 import { asRecord } from '../as-record.ts';
 import { type PropertyRead, withReadListener } from '../diagnosis/app-evidence.ts';
 import { loadMachineRun } from './machine-run.ts';
 import { recordRace } from './race-recording.ts';
 import type { PropertyFile } from './run-file.ts';
-import { breakingEvent, nodeOfMachine, sourceOfRule, sourcesOfSteps } from './violation-site.ts';
+import { blamedRecord, breakingEvent, nodeOfMachine, sourceOfRule, sourcesOfSteps } from './violation-site.ts';
 
 /**
  * Runs a saved run under XState, and records it for the inspector. Each deployed machine appears as a node.
@@ -68,13 +68,14 @@ export async function recordMachineRun(saved: PropertyFile, module: string | und
   const { property: name, message } = file.broken;
   const reads = ((walked?.sameFailure || failure) && explained[0]) || [];
   const main = [nodeOfMachine(subject.machine.id), ...nodes.keys()].find((node) => nodes.has(node)) ?? '';
-  const { at, facts } = breakingEvent(records, lastStepAt, { kind: file.broken.kind, reads }, main);
+  const blamed = failure && blamedRecord(records, new App(subject.machine, options), failure, main);
+  const { at, facts } = breakingEvent(records, lastStepAt, { kind: file.broken.kind, reads, blamed }, main);
   const root = records.find((each) => each.type === 'spawn' && each.node === main && !each.parent);
   if (root?.type === 'spawn' && root.protocol === subject.machine.id && !subjects.role) {
     const isExport = !subjects.isLocal && !subjects.recipe;
     Object.assign(root, { exported: { file: resolve(subjects.module), ...(isExport && { name: subjects.name }) } });
   }
-  const sources = sourcesOfSteps(records, machines, subjects, message);
+  const sources = sourcesOfSteps(records, machines, subjects, message, blamed);
   const definedAt = sourceOfRule(name, file.properties ?? subjects.module);
   return {
     unit: 'step',

@@ -5,7 +5,15 @@ import type { DescribedFact, Diagnosis, RecordRange } from '@synod/inspector/int
 import type { TraceRecord } from '@synod/protocol';
 import type { SourcePosition } from '@synod/protocol/internal';
 import { unlessThrown } from '@synod/protocol/internal';
-import { ChartSource, partNamedIn } from '@synod/testgen/internal';
+import {
+  type App,
+  type AppFailure,
+  type Blame,
+  blameOf,
+  ChartSource,
+  followSteps,
+  partNamedIn,
+} from '@synod/testgen/internal';
 import type { AnyStateMachine } from 'xstate';
 import { asRecord } from '../as-record.ts';
 import type { PropertyRead } from '../diagnosis/app-evidence.ts';
@@ -34,14 +42,48 @@ function factOf({ path, label, text }: PropertyRead, records: readonly TraceReco
 const beginsEntry = (record: TraceRecord): boolean =>
   record.type === 'receive' ? record.event.type !== 'xstate.stop' : record.type === 'drop' || record.type === 'note';
 
+type BlamedRecord = { readonly part: Blame['part']; readonly record: number } | undefined;
+
+/** Finds the record of the transition that is to blame, or of the event that its guard refused. */
+export function blamedRecord(
+  records: readonly TraceRecord[],
+  app: App,
+  failure: AppFailure,
+  main: string,
+): BlamedRecord {
+  const blame = blameOf(app, followSteps(app, failure.input, failure.steps), failure);
+  if (!blame) return undefined;
+  const { step, member, actor, transition } = blame;
+  const node = member.name ? nodeOfMachine(member.name) : main;
+  const isActor = (address: string) =>
+    records.some(
+      (each) =>
+        each.type === 'spawn' &&
+        each.actor === address &&
+        (each.parent ? each.identity?.id === actor.ref.id : actor.path === ''),
+    );
+  const own = [...records.entries()].flatMap(([index, each]) =>
+    each.type === 'transition' && each.at === step && each.node === node && isActor(each.actor)
+      ? { index, taken: each.transitions }
+      : [],
+  );
+  const found = own.findLast(({ taken }) => taken.includes(transition)) ?? own[0];
+  return found && { part: blame.part, record: found.index };
+}
+
 /**
- * Finds the event that breaks a rule in the last step, which begins at the record `from`. It is the last one that
- * changes a value that the rule read, or the one that throws or is lost, or else the last that takes a transition.
+ * Finds the event that breaks a rule in the last step, which begins at the record `from`. It is that of the record
+ * `blamed`, or the last one that changes a value that the rule read, or the one that throws or is lost.
+ * If none is known, it is the event with which the step begins.
  */
 export function breakingEvent(
   records: readonly TraceRecord[],
   from: number,
-  { kind, reads }: { readonly kind: string; readonly reads: readonly PropertyRead[] },
+  {
+    kind,
+    reads,
+    blamed,
+  }: { readonly kind: string; readonly reads: readonly PropertyRead[]; readonly blamed: BlamedRecord },
   main: string,
 ): { readonly at: RecordRange; readonly facts: readonly DescribedFact[] } {
   const read = reads.map((each) => factOf(each, records, main));
@@ -50,10 +92,11 @@ export function breakingEvent(
   // With `&&` and `||`, the last value that was read decides.
   const facts = read.map((fact) => ({ ...fact, isWrong: isChanged(fact) || fact === read.at(-1) }));
   const candidates = [
+    blamed?.record ?? -1,
     written,
     kind === 'error' ? records.findIndex(({ type }, at) => at >= from && type === 'crash') : -1,
     kind === 'stopped' ? records.findLastIndex(({ type }) => type === 'drop') : -1,
-    records.findLastIndex((each) => each.type === 'transition' && each.transitions.length > 0),
+    records.findIndex((each, at) => at >= from && each.type === 'transition'),
   ];
   const cause = candidates.find((index) => index >= from) ?? -1;
   const actor = asRecord(records[cause]).actor;
@@ -68,24 +111,34 @@ export function breakingEvent(
   return { at: [start, end < 0 ? records.length : end], facts };
 }
 
-/** The line of the first transition or the error of each record. `machines` has the root machine of each node. */
+/**
+ * The line that is to blame, and then the line of each record that has an error or exactly one transition.
+ * `machines` has the root machine of each node.
+ */
 export function sourcesOfSteps(
   records: readonly TraceRecord[],
   machines: ReadonlyMap<string, AnyStateMachine>,
   { module, name }: { readonly module: string; readonly name: string },
   message: string,
+  blamed: BlamedRecord,
 ): NonNullable<Diagnosis['sources']> {
   const source = new ChartSource(module, name);
-  return records.flatMap((each, record) => {
-    if (each.type === 'crash' && each.thrownAt && !isLibrary(each.thrownAt.file)) return { ...each.thrownAt, record };
-    // XState reports no transition for a step that throws, but the violation's message names it.
-    const ref = each.type === 'transition' ? each.transitions[0] : each.type === 'crash' && message;
-    const machine = machines.get(each.node);
-    const part = ref && machine && partNamedIn(ref, machine);
-    if (!part) return [];
+  const sourceOf = (part: Blame['part'], record: number) => {
     const { file, line } = source.locate(part);
     return { file: resolve(file), line, column: 1, record };
+  };
+  const sources = records.flatMap((each, record) => {
+    if (each.type === 'crash' && each.thrownAt && !isLibrary(each.thrownAt.file)) return { ...each.thrownAt, record };
+    // XState reports no transition for a step that throws, but the violation's message names it.
+    const ref =
+      each.type === 'transition'
+        ? each.transitions.length === 1 && each.transitions[0]
+        : each.type === 'crash' && message;
+    const machine = machines.get(each.node);
+    const part = ref && machine && partNamedIn(ref, machine);
+    return part ? sourceOf(part, record) : [];
   });
+  return blamed ? [sourceOf(blamed.part, blamed.record), ...sources] : sources;
 }
 
 /** The line of a module that has a property's name in quotes. */

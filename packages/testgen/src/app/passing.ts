@@ -23,9 +23,10 @@ const SHOWN_STEPS = 3;
 
 /**
  * Lists replacements for the rest of a run, which is `step` and then `later`.
- * `pending` are the steps that the app can take by itself.
+ * `pending` are the steps that the app can take by itself, and `events` are those that can come from outside.
  */
-type Variation = (step: AppStep, later: readonly AppStep[], pending: readonly AppStep[]) => (readonly AppStep[])[];
+type Variation = (step: AppStep, later: Steps, pending: Steps, events: Steps) => Steps[];
+type Steps = readonly AppStep[];
 
 const isOtherOutcome = (other: AppStep, step: AppStep): boolean =>
   'fail' in other || 'fire' in other || ('done' in other && 'done' in step && other.done === step.done);
@@ -36,7 +37,10 @@ const anotherOrder: Variation = (step, later, pending) => [
 ];
 const anotherOutcome: Variation = (step, later, pending) =>
   pending.filter((other) => isOtherOutcome(other, step)).map((other) => [other, step, ...later]);
-const withoutStep: Variation = (step, later) => (causeOf(step) === 'app' ? [] : [later]);
+const otherEvents: Variation = (step, later, _, events) => [
+  ...(causeOf(step) === 'app' ? [] : [later]),
+  ...events.map((event) => [event, step, ...later]),
+];
 
 /** Adds the step at which a failing run leaves the nearest passing one. Calls `onTry` for each run that it tries. */
 export function withDecidingStep(
@@ -62,14 +66,16 @@ function findDecidingStep(app: App, failure: AppFailure, onTry?: () => void): Ap
   const steps = stepsOf(failing);
   let withLostEvent: AppFailure['deciding'];
   // A failed request avoids most races without explaining them, so other orders come first.
-  for (const vary of [anotherOrder, anotherOutcome, withoutStep]) {
+  for (const vary of [anotherOrder, anotherOutcome, otherEvents]) {
     const limit = app.coverage.steps + MAX_STEPS_PER_VARIATION;
     for (const [at, step] of [...steps.entries()].reverse()) {
       const { state } = failing[at] as AppTransition;
-      for (const rest of vary(step, steps.slice(at + 1), pendingSteps(app, state))) {
+      const later = steps.slice(at + 1);
+      const events = allChoices(app, state).filter((each) => causeOf(each) === 'outside');
+      for (const rest of vary(step, later, pendingSteps(app, state), events)) {
         if (app.coverage.steps > limit) break;
         onTry?.();
-        if (vary !== withoutStep && !tryAppStep(app, state, rest[0] as AppStep).taken) continue;
+        if (rest !== later && !tryAppStep(app, state, rest[0] as AppStep).taken) continue;
         const run = finishPending(app, followSteps(app, failure.input, [...steps.slice(0, at), ...rest]));
         const other = run[at + 1]?.step;
         if ((other && isSameValue(other, step)) || !passes(app, run, failure)) continue;

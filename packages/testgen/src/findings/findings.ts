@@ -9,6 +9,7 @@ import type { AppOptions } from '../app/options.ts';
 import { withDecidingStep } from '../app/passing.ts';
 import type { AppFailure, AppResult, AppWarning } from '../app/result.ts';
 import { type ChartPart, ChartSource, type SourceLine } from '../load/chart-source.ts';
+import { blameOf } from './blame.ts';
 import { partOfPlace, placeOfRun } from './place.ts';
 import { findRaisedEvents } from './raised-event.ts';
 import { PromiseSamples } from './warnings.ts';
@@ -39,10 +40,11 @@ export async function searchLoadedMachine(
     return part && locate(part);
   });
   const onTry = () => options.onProgress?.(result.states);
-  const failures = result.failures.map((failure) => ({
-    ...withDecidingStep(machine, options, failure, onTry),
-    ...locate(placeOfRun(followSteps(app, failure.input, failure.steps), failure)),
-  }));
+  const failures = result.failures.map((found) => {
+    const failure = withDecidingStep(machine, options, found, onTry);
+    const run = followSteps(app, failure.input, failure.steps);
+    return { ...failure, ...locate(blameOf(app, run, failure)?.part ?? placeOfRun(run, failure)) };
+  });
   const effect = effectsOf(app)[0]?.fn;
   const guesses = [...result.warnings, ...(await findRaisedEvents(app, result))].map((warning) => ({
     ...warning,

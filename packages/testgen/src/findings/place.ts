@@ -6,11 +6,13 @@ import {
   invocationsOf,
   type PureActorRef,
   type PureActorState,
+  type PureStepResult,
   parentOf,
 } from '@synod/statechart/internal';
 import type { AnyStateMachine, AnyStateNode } from 'xstate';
 import type { AssumedPlace } from '../app/assumptions.ts';
 import { lastOf, type TakenRun } from '../app/confirm.ts';
+import type { AppMember } from '../app/member.ts';
 import type { MemberStep } from '../app/state.ts';
 import type { ChartPart, SourceLine } from '../load/chart-source.ts';
 import type { MachineViolation } from '../properties/property.ts';
@@ -18,7 +20,7 @@ import { asRecord } from '../values/as-record.ts';
 import { invocationOf } from './probe.ts';
 
 /** The violations that concern the state in which a run stays. */
-const STUCK: readonly string[] = ['leadsTo', 'eventually', 'deadlock'];
+export const STUCK: readonly string[] = ['leadsTo', 'eventually', 'deadlock'];
 
 /** Returns the code or the part of a chart that the end of a run concerns. */
 export function placeOfRun(run: TakenRun, violation?: MachineViolation): ChartPart | SourceLine | undefined {
@@ -33,17 +35,51 @@ export function placeOfRun(run: TakenRun, violation?: MachineViolation): ChartPa
   const path = ('path' in action && action.path) || '';
   const last = lastOf(run).step;
   const promise = last && 'effect' in last ? last.effect : step.isUnhandled && path;
-  const taken = step.result?.transitions ?? [];
-  const mover = taken.findLast(({ actor }) => actor === '') ?? taken.at(-1);
   const state = innermostState(machineAt(path) ?? machineAt(''));
   if (promise) return invocationAt(actors, promise) ?? state;
   if (step.failure) return throwingCode(step) ?? partNamedIn(step.failure.message, step.member.machine) ?? state;
   if (STUCK.includes(violation?.kind ?? '')) return innermostState(machineAt(''));
-  // The first transition of an actor is the one that its event caused.
-  const cause = taken.find(({ actor }) => actor === mover?.actor);
-  const machine = (cause && machineAt(cause.actor)?.snapshot.machine) ?? step.member.machine;
-  return (cause && partNamedIn(cause.transition, machine)) ?? state;
+  const [first, ...others] = movesOf(run, index, ({ transitions }) => transitions);
+  if (!first || others.every(({ transition }) => transition === first.transition)) return first?.part ?? state;
+  // Any of the transitions may be the cause, so the place is the state that contains them all.
+  const around = lineageOf(first.part.state).findLast((each) =>
+    others.every(({ part }) => lineageOf(part.state).includes(each)),
+  );
+  return { state: around ?? step.member.machine.root, keys: [] };
 }
+
+/** Lists the states from the root down to a state. */
+export const lineageOf = (state: AnyStateNode): readonly AnyStateNode[] =>
+  state.parent ? [...lineageOf(state.parent), state] : [state];
+
+/** A transition of one actor. */
+export interface Move {
+  readonly member: AppMember;
+  /** The actor after the step, or before it if the step has removed it. */
+  readonly actor: PureActorState;
+  readonly transition: string;
+  readonly part: ChartPart;
+  readonly actions: readonly unknown[];
+  readonly targets: readonly AnyStateNode[];
+}
+
+/** Finds the transitions that `select` names in the step with the number `index`. */
+export const movesOf = (
+  run: TakenRun,
+  index: number,
+  select: (result: PureStepResult) => PureStepResult['transitions'],
+): readonly Move[] =>
+  (run[index]?.members ?? []).flatMap(({ member, world, result }) => {
+    const worlds = [world, run[index - 1]?.state.worlds.get(member)];
+    const actors = worlds.flatMap((each) => [...(each?.open.actors.values() ?? [])]);
+    return (result ? select(result) : []).flatMap(({ actor: path, transition }) => {
+      const actor = actors.find((each) => each.path === path && each.kind === 'machine');
+      const root = actor?.snapshot.machine?.root;
+      const [, part, code] = (root && [...namedParts(root)].find(([name]) => name === transition)) ?? [];
+      if (!actor || !part || !code) return [];
+      return { member, actor, transition, part, actions: code.actions, targets: code.target ?? [] };
+    });
+  });
 
 function invocationAt(actors: readonly PureActorState[], path: string): ChartPart | undefined {
   const ref = actors.find((each) => each.path === path)?.ref as PureActorRef;
@@ -87,9 +123,10 @@ export function partOfPlace(place: AssumedPlace, roots: readonly AnyStateMachine
   return undefined;
 }
 
-type NamedPart = readonly [name: string, part: ChartPart, code: Parameters<typeof functionsIn>[1]];
+type Code = Parameters<typeof functionsIn>[1] & { readonly target?: readonly AnyStateNode[] | undefined };
+type NamedPart = readonly [name: string, part: ChartPart, code: Code];
 
-function* namedParts(state: AnyStateNode): Generator<NamedPart> {
+export function* namedParts(state: AnyStateNode): Generator<NamedPart> {
   for (const key of ['entry', 'exit'] as const)
     yield [`the ${key} of ${state.id} `, { state, keys: [key] }, { actions: state[key] }];
   for (const [event, candidates] of [...state.transitions, ['always', state.always ?? []] as const])

@@ -63,6 +63,14 @@ describe('the deciding step', () => {
     expect(failure && replayRun(machine, failure, options)).toEqual(failure);
   });
 
+  it('is the last step that an outside event can avert', async () => {
+    const held = { after: { 10: 'bad' }, on: { CONFIRM: 'ok' } };
+    const machine = createMachine({ initial: 'idle', states: { idle: { on: { GO: 'held' } }, held, ok: {}, bad: {} } });
+    const [failure] = (await searchMachine(machine, options)).failures;
+    expect(failure?.deciding).toEqual({ step: 2, instead: ['CONFIRM arrives'] });
+    expect(failure && replayRun(machine, failure, options)).toEqual(failure);
+  });
+
   it('is missing if every run fails', async () => {
     const { failures } = await searchMachine(loader('bad', 'bad'), options);
     expect(failures.map(({ deciding }) => deciding)).toEqual([undefined]);

@@ -7,11 +7,14 @@ import type { AppProperty } from '../../src/app/options.ts';
 import { searchLoadedMachine } from '../../src/findings/findings.ts';
 import { loadMachine } from '../../src/load/machine.ts';
 
-const IMPORT = "import { assign, createMachine, fromPromise, sendTo } from 'xstate';\n";
+const IMPORT = "import { assign, createMachine, fromPromise, sendParent, sendTo } from 'xstate';\n";
 const properties: AppProperty[] = [
   { name: 'Never bad', kind: 'always', holds: ({ value }) => value !== 'bad' },
   { name: 'Leaves', kind: 'leadsTo', when: ({ value }) => String(value).startsWith('stuck'), holds: () => false },
+  { name: 'Small', kind: 'always', holds: ({ actors }) => actors.every(({ context }) => !Object(context).big) },
+  { name: 'No x', kind: 'always', holds: ({ value }) => !JSON.stringify(value).includes('"x"') },
 ];
+const regions = (one: string, two: string) => `a: { type: 'parallel', states: {${one}, ${two}} }`;
 
 it.each([
   ['a transition', "a: { on: {\nGO: [{ guard: ({ context }) => context.no },\n{ target: 'bad' }, // here\n] } }", ''],
@@ -36,6 +39,51 @@ it.each([
     'a child',
     'a: { invoke: { src: part } }',
     "createMachine({ id: 'child',\ninvoke: { src: fromPromise(() => fetch(url)) } // here\n})",
+  ],
+  [
+    'the region that sets the value',
+    regions(
+      'p: { on: { GO: { actions: assign({ seen: 1 }) } } }',
+      '\nq: { on: { GO: { actions: assign(() => ({ big: 1 })) } } } // here\n',
+    ),
+    '',
+  ],
+  [
+    'the region that enters the state',
+    regions(
+      "\np: { initial: 'i', states: { i: { on: { GO: 'j' } }, j: {} } }",
+      "\nq: { initial: 'i', states: { i: { on: { GO: 'x' } }, x: {} } } // here\n, r: { on: { GO: {} } }",
+    ),
+    '',
+  ],
+  [
+    'the state around two transitions that may both set the value',
+    regions(
+      '// here\np: { on: { GO: { actions: assign(() => ({ seen: 1 })) } } }',
+      '\nq: { on: { GO: { actions: assign(() => ({ big: 1 })) } } }',
+    ),
+    '',
+  ],
+  [
+    'the transition of a chain that enters the state',
+    `a: { on: { GO: 'b' } },
+    b: { always: 'x' }, // here
+    x: { initial: 'i', states: { i: { always: 'j' }, j: {} } }`,
+    '',
+  ],
+  [
+    'the entry of a child that sets the value',
+    'a: { invoke: { src: part }, on: { FREE: { actions: assign({ seen: 1 }) } } }',
+    `createMachine({ id: 'child', initial: 'i', states: { i: { after: { 5: 'j' } }, j: {
+      entry: [assign({ big: 1 }), sendParent({ type: 'FREE' })] // here
+    } } })`,
+  ],
+  [
+    'the transition that sends to a child that has ended',
+    `a: { entry: assign({ child: ({ spawn }) => spawn(part, { id: 'c' }) }), on: {
+      'xstate.done.actor.c': { actions: sendTo(({ context }) => context.child, { type: 'X' }) } // here
+    } }`,
+    "createMachine({ id: 'child', initial: 'i', states: { i: { after: { 5: 'j' } }, j: { type: 'final' } } })",
   ],
 ])('names the line of %s', async (_, states, part) => {
   const folder = appFolder({
