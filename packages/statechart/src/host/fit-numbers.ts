@@ -22,7 +22,7 @@ export const describeNaN = (path: string): string =>
   `"context" of a migration gives NaN for ${path}; check the fields that it reads`;
 
 /**
- * Returns the path of a NaN that migrations have added. It may be harmless, as when they compute with an optional field.
+ * Returns the path of a NaN that migrations have added. It may be harmless, as when they use an optional field.
  * Throws if a stored number is lost too: NaN has replaced it, or the context has fewer numbers.
  */
 export function addedNaN(before: Numbers, after: Numbers): string | undefined {
