@@ -100,7 +100,8 @@ const APP_VIEWS: readonly PaneView[] = [
     title: 'Why?',
     panes: ['side'],
     component: WhyView,
-    isOffered: () => shownExplanation.value?.deciding !== undefined,
+    // A race is explained by the history of its clients.
+    isOffered: () => !!shownExplanation.value && !!verdicts.value?.diagnosis && !verdicts.value.history,
   },
   { id: 'events', title: 'Events', panes: ['side'], component: AppEventList },
   { id: 'story', title: 'Story', panes: ['side'], component: StoryPanel },

@@ -127,6 +127,23 @@ it('opens a saved run at the end of its breaking step, and copies a test that im
   expect(complaints).toEqual([]);
 });
 
+it.for(['check', 'property'])('a run of %s that no change averts opens on Why? too', async (command, context) => {
+  const folder = await emptyDirectory();
+  const [module, file] = [join(folder, 'timer.mjs'), join(folder, 'found.json')];
+  await writeFile(
+    module,
+    `import { assign, createMachine } from '${createRequire(import.meta.url).resolve('xstate')}';
+    const states = { waiting: { after: { 1000: { target: 'over', actions: assign({ n: -1 }) } } }, over: {} };
+    export const timer = createMachine({ id: 'timer', context: { n: 0 }, initial: 'waiting', states });
+    export const properties = [{ name: 'Positive', kind: 'always', holds: ({ context }) => context.n >= 0 }];`,
+  );
+  expect((await synod(command, module, '--save', file)).out).not.toContain('It goes wrong');
+  const [url] = await startCommand(['replay', file, '--inspect']).saw(/http:\S+/);
+  const { page, complaints } = await open(context, url);
+  expect(await page.locator('.why-app-steps .culprit').textContent()).toContain('sets n to -1');
+  expect(complaints).toEqual([]);
+});
+
 const BLAME = join(import.meta.dirname, 'fixtures/blame.mjs');
 
 it.for([

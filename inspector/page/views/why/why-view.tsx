@@ -52,7 +52,7 @@ function WhyOfApp({ report }: { report: ViolationReport }) {
       )}
       <Facts facts={facts} />
       <AppSteps report={report} />
-      {deciding ? <Decision deciding={deciding} /> : <p>{NO_PASSING_RUN}</p>}
+      {deciding && <Decision deciding={deciding} />}
     </section>
   );
 }
