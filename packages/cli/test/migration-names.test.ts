@@ -45,6 +45,7 @@ it.each<[string, ...Migration[]]>([
   ['renames an event twice', { events: { PAY: renameTo('ADD') } }, {}, { events: { ADD: renameTo('CREDIT') } }],
   ['converts an event that is renamed later', { events: { PAY: inCents } }, { events: { PAY: renameTo('CREDIT') } }],
   ['renames an event for a wildcard', { events: { LOST: renameTo('card.lost') } }],
+  ['builds a type from a field', { events: { PAY: (old) => ({ ...old, type: `pay.${old.method}` }) } }],
   ['renames an event with nested fields', { events: { PAY: (old) => ({ type: 'CREDIT', sum: old.price.sum }) } }],
   [
     'renames an event of a child',
@@ -160,7 +161,7 @@ it('both checks list a context field that seems to be renamed without a migratio
 it.each<[string, (old: { note: unknown; price: number; prise: number }) => object, string?]>([
   ['computes with a misspelt field', (old) => ({ note: old.note, cents: 100 * old.prise }), 'NaN for cents'],
   ['loses a number in a nested field', (old) => ({ note: 'a', cents: { net: +old.prise } }), 'NaN for cents.net'],
-  ['copies a misspelt field', (old) => ({ note: old.note, cents: old.prise }), 'NaN or undefined for cents'],
+  ['copies a misspelt field', (old) => ({ note: old.note, cents: old.prise }), 'undefined for cents'],
   ['converts a field', (old) => ({ note: old.note, cents: 100 * old.price })],
   ['adds an optional field', (old) => ({ note: old.note, cents: 100 * old.price, coupon: undefined })],
 ])('both checks judge a migration that %s', async (_, context, failure = '') => {

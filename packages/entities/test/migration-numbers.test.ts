@@ -6,9 +6,8 @@ import { entities } from '../src/index.ts';
 type Convert = NonNullable<Migration['context']>;
 
 /** Stores an entity and an actor with a context. Returns a function that restarts with migrations. */
-async function stored(context: object) {
+async function stored(context: object, initial?: object) {
   const [storage, logs] = [createMemoryStorage(), [] as string[]];
-  const machine = createMachine({ context: () => context, on: { TOUCH: {} } });
   let stop = async () => {};
   onTestFinished(() => stop());
   const restart = async (...conversions: Convert[]) => {
@@ -17,6 +16,8 @@ async function stored(context: object) {
     stop = () => system.shutdown();
     const migrate = Object.fromEntries(conversions.map((context, at) => [at + 1, { context }]));
     const versions = { version: conversions.length + 1, migrate };
+    const first = conversions.length > 0 && initial ? initial : () => context;
+    const machine = createMachine({ context: first, on: { TOUCH: {} } });
     const orders = await entities({ system, name: 'order', machine, shards: 1, ...versions });
     return { orders, logs, spawn: () => system.spawn('cart', machine, { persist: true, ...versions }) };
   };
@@ -43,6 +44,18 @@ it.each<[string, object, Convert]>([
   expect((await spawn()).getSnapshot().context).toEqual(context);
 });
 
+it.each<[string, Convert, object?]>([
+  ['a misspelt name', (old) => ({ cents: old.totl })],
+  ['a wrong name for a field with an initial value', (old) => ({ cents: old.amount }), { cents: 0 }],
+])('a migration that reads %s fails, and changes nothing', async (_, convert, initial) => {
+  const restart = await stored({ total: 900 }, initial);
+  const wrong = await restart(convert);
+  await expect(wrong.spawn()).rejects.toThrow('drops total, and gives undefined for cents;');
+  await expect(wrong.orders.get('17').send({ type: 'TOUCH' })).rejects.toMatchObject({ code: 'ENTITY_PARKED' });
+  const { orders } = await restart((old) => ({ cents: old.total }));
+  expect((await orders.get('17').send({ type: 'TOUCH' })).context).toEqual({ cents: 900 });
+});
+
 it('a migration that computes with an optional field is logged, also by migrateAll', async () => {
   const restart = await stored({ price: 9 });
   const { orders, spawn, logs } = await restart((old) => ({ cents: 100 * old.price, tip: 100 * old.tip }));
@@ -56,6 +69,8 @@ it('a migration that computes with an optional field is logged, also by migrateA
 
 it.each<[string, object, ...Convert[]]>([
   ['moves a stored NaN', { mean: Number.NaN, count: 0 }, ({ mean }) => ({ average: mean })],
+  ['drops a field beside an optional one', { id: 1, legacy: 2 }, (old) => ({ id: old.id, coupon: old.code })],
+  ['drops a field by name', { note: 'a' }, ({ note: _, ...rest }) => ({ ...rest, text: rest.notes })],
   ['a later one repairs', { price: 9 }, (old) => ({ price: +old.prise }), () => ({ price: 1 })],
 ])('a migration that %s is accepted', async (_, context, ...conversions) => {
   const { orders, spawn, logs } = await (await stored(context))(...conversions);

@@ -32,7 +32,8 @@ function typeAfter(type: string, { events }: Migration): string | undefined {
   // The function needs the fields, so only its text can tell whether it may set a type.
   if (!converted?.type) return /\btype\b/.test(String(convert)) ? undefined : type;
   const isKept = converted.type === type && read.size === 1 && Object.keys(converted).length === 1;
-  return isKept ? undefined : converted.type;
+  // A type may be built from a field.
+  return isKept || /undefined/.test(converted.type) ? undefined : converted.type;
 }
 
 /**
