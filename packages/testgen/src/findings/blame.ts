@@ -17,18 +17,20 @@ export type Blame = Move & { readonly step: number };
 
 /** Returns undefined unless the run shows which transition is to blame. */
 export function blameOf(app: App, run: TakenRun, { kind, property, deciding }: AppFailure): Blame | undefined {
-  const isStuck = STUCK.includes(kind);
-  const step = (isStuck && deciding?.step) || run.length - 1;
+  const step = run.length - 1;
+  if (STUCK.includes(kind)) return (deciding && refusingMove(run, deciding.step)) ?? refusingMove(run, step);
   const moves = movesOf(run, step, ({ transitions }) => transitions);
   let move: Move | undefined;
   if (kind === 'stopped') move = soleRunner(moves, (action) => asRecord(action).type === 'xstate.sendTo');
   else if (kind === 'always' || kind === 'step') move = breakingMove(app, run, property, moves);
-  else if (isStuck && deciding && moves.length === 0) {
-    // The guards of the deciding step have refused its event.
-    const refused = movesOf(run, step, ({ guards }) => guards);
-    if (refused.every(({ transition }) => transition === refused[0]?.transition)) move = refused[0];
-  }
   return move && { ...move, step };
+}
+
+/** Returns the only transition whose guard has refused the event of a step. */
+function refusingMove(run: TakenRun, step: number): Blame | undefined {
+  if (movesOf(run, step, ({ transitions }) => transitions).length > 0) return undefined;
+  const [first, ...others] = movesOf(run, step, ({ guards }) => guards);
+  return first && others.every(({ transition }) => transition === first.transition) ? { ...first, step } : undefined;
 }
 
 /** Undoes each change of the last step by itself. Returns the move whose change the property cannot bear. */

@@ -102,3 +102,22 @@ it.each([
   const lines = failures.map(({ file, line }) => readFileSync(file, 'utf8').split('\n')[line - 1]);
   expect(lines).toEqual([expect.stringContaining('// here')]);
 });
+
+it('names the guard that keeps one of several regions stuck', async () => {
+  const folder = appFolder({
+    'app.ts': `${IMPORT}export const app = createMachine({ type: 'parallel', context: { late: false }, states: {
+      flow: { initial: 'failed', states: { booked: {},
+        failed: { on: { RETRY: { guard: ({ context }) => !context.late, target: 'booked' } } } } }, // here
+      banner: { initial: 'off', states: { off: { after: { 5: { target: 'on', actions: assign({ late: true }) } } }, on: {} } },
+    } });`,
+  });
+  const { machine, file: module, name } = await loadMachine(`${folder}/app.ts`);
+  const canBook = {
+    name: 'Can book',
+    kind: 'eventually',
+    holds: (state) => state.matches({ flow: 'booked' }),
+  } as const;
+  const { failures } = await searchLoadedMachine(machine, { module, name }, { properties: [canBook] });
+  const lines = failures.map(({ file, line }) => readFileSync(file, 'utf8').split('\n')[line - 1]);
+  expect(lines).toEqual([expect.stringContaining('// here')]);
+});
