@@ -11,7 +11,8 @@ import { libraryOf } from './libraries.mjs';
 const COMMON = /^(xstate|valibot|#platform)$/;
 
 /** Modules that count as entries, so that `synod check` loads them without the rest of their packages. */
-const LOADED_ALONE = /\/(inspector\/src\/apps\/predicate-reads|testgen\/src\/(findings\/findings|saved\/file))\.ts$/;
+const LOADED_ALONE =
+  /\/(inspector\/src\/apps\/predicate-reads|testgen\/src\/(findings\/findings|saved\/(file|case-secrets)))\.ts$/;
 
 /**
  * Whether a module reads its own path. A chunk may hold only one such module, so that it can be written to that
