@@ -618,6 +618,21 @@ describe('on a slow link', () => {
     expect(streams).toHaveLength(1);
   });
 
+  it('a long load is not repeated because one entity keeps changing', async () => {
+    const { ids, watch, pass, change, streams } = await startSlow(20, 2_000, 1_000);
+    const all = ids.map((id) => watch(id));
+    for (let turn = 0; turn < 12; turn++) await change('100').then(() => pass(10_000));
+    expect([streams.length, all.every((each) => each.isLive())]).toEqual([1, true]);
+  });
+
+  it('a write has time to upload a large event', async () => {
+    const { net, client, until, writes, stored } = await start();
+    net.writes = Array(9).fill((forward) => new Promise((resolve) => setTimeout(resolve, 30_000)).then(forward));
+    void client.get('1').send(add('x'.repeat(90_000)));
+    await until(() => client.get('1').getState().pending === 0, 200);
+    expect([writes.length, (await stored())?.length]).toEqual([1, 90_000]);
+  });
+
   it('a load finishes although an early entity keeps changing', async () => {
     const { ids, watch, pass, change } = await startSlow(100, 1_000, 2_000);
     const all = ids.map((id) => watch(id));

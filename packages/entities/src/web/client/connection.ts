@@ -17,7 +17,7 @@ export interface Reader {
     string,
     { opened(): void; setConnection(connection: LiveEntityState['connection']): void }
   >;
-  /** Returns whether all ids had their first message before this one. */
+  /** Returns whether this is the id's first message. */
   next(id: string, message: StreamMessage): boolean;
 }
 
@@ -75,6 +75,8 @@ async function connect(first: Part): Promise<void> {
   }
   const kinds = Object.fromEntries(group.map(({ endpoint, watchers }) => [endpoint.kind, [...watchers.keys()]]));
   const body = JSON.stringify(isShared ? { ages: true, kinds } : { ages: true, ids: [...first.watchers.keys()] });
+  /** When the latest first view of an id arrived. */
+  let loadedAt = Date.now();
   let rest: string | undefined;
   const take = (text: string) => {
     // The handler writes each message as one line.
@@ -93,8 +95,10 @@ async function connect(first: Part): Promise<void> {
         if (leftMs > 0) part.lease = setTimeout(() => setConnection(part, 'reconnecting'), leftMs);
         setConnection(part, leftMs > 0 ? 'live' : 'reconnecting');
         if (!id) continue;
-        // A link that is slower than the changes delivers ever older views. A new stream skips them.
-        if (part.next(id, message) && leftMs <= 0) return unreachableError('timed out');
+        if (part.next(id, message)) loadedAt = Date.now();
+        // A link that is slower than the changes delivers ever older views. A new stream skips them, but must load all
+        // views again. So it helps only if this one is further behind than its load took.
+        if (Date.now() - loadedAt - (ms as number) > SILENCE_MS) return unreachableError('timed out');
         if (kind === part.endpoint.kind) continue;
         part.endpoint.kind = kind;
         if (parts.has(part) && groupOf(part).length > 1) void connect(part);

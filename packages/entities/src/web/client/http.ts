@@ -75,16 +75,10 @@ export async function readParts<T>(body: ReadableStream, take: (text: string) =>
   }
 }
 
-/** Returns undefined for a text that is not JSON. */
-export function jsonOf(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
-}
-
-/** Reads a body as `jsonOf` does, and calls `onProgress` for each of its parts. React Native's `fetch` has no parts. */
+/**
+ * Returns undefined for a body that is not JSON. Calls `onProgress` for each part of it.
+ * React Native's `fetch` gives no parts.
+ */
 export async function readJson(response: Response, onProgress?: () => void): Promise<unknown> {
   let text = '';
   if (!response.body) text = await response.text();
@@ -93,7 +87,11 @@ export async function readJson(response: Response, onProgress?: () => void): Pro
       text += part;
       onProgress?.();
     });
-  return jsonOf(text);
+  try {
+    return JSON.parse(text);
+  } catch {
+    return undefined;
+  }
 }
 
 /**

@@ -90,13 +90,13 @@ export function createStream(endpoint: Endpoint, watch: () => [id: string, Watch
     const unread = new Set(watchers.keys());
     let loading: ReturnType<typeof setTimeout> | undefined;
     const next: Reader['next'] = (id, message) => {
-      const isLoaded = !unread.size;
       admitted.add(id);
       loading ??= setTimeout(onLoaded, LOADING_MS);
-      if (unread.delete(id) && !unread.size) onLoaded();
+      const isFirst = unread.delete(id);
+      if (!unread.size) onLoaded();
       if ('error' in message) watchers.get(id)?.refused(problemError(message.error));
       else watchers.get(id)?.next(message);
-      return isLoaded;
+      return isFirst;
     };
     const error = await readStream({ endpoint, watchers, next }, signal);
     clearTimeout(loading);

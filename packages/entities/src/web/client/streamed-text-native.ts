@@ -1,6 +1,6 @@
 // Replaces `streamed-text.ts` outside browsers, where the platform may be React Native.
 import { responseError } from './errors.ts';
-import { jsonOf, prepare } from './http.ts';
+import { prepare, readJson } from './http.ts';
 import { followText as byFetch, EVENT_STREAM } from './streamed-text.ts';
 
 type Follow = typeof byFetch;
@@ -38,7 +38,8 @@ const byXhr: Follow = async (endpoint, call, signal, take) => {
       const { status, responseText } = xhr;
       const headers = { get: (name: string) => xhr.getResponseHeader(name) };
       xhr.onprogress();
-      resolve(isStream() ? undefined : responseError({ status, headers }, jsonOf(responseText)));
+      if (isStream()) resolve(undefined);
+      else resolve(readJson(new Response(responseText)).then((body) => responseError({ status, headers }, body)));
     };
     xhr.onerror = xhr.ontimeout = () => reject(new TypeError('Network request failed'));
     xhr.open(method, url);

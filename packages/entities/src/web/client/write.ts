@@ -62,6 +62,8 @@ export function prepareWrite(
     'idempotency-key': `"${KEY_PREFIX}${newKey()}"`,
     ...(tag && { 'if-match': tag }),
   };
+  // A page cannot see the progress of an upload, so it allows for 1 kB per second.
+  const uploadMs = body?.length ?? 0;
   const call = { method, id, body, headers };
   // Timers stop while a device sleeps. The time of day does not, so a write cannot outlive its key.
   const deadline = Date.now() + (endpoint.options.timeoutMs ?? DEFAULT_TIMEOUT_MS);
@@ -72,7 +74,7 @@ export function prepareWrite(
     let error = cancelledError('it timed out');
     let definite = true;
     for (let failures = 0; !cancelled.aborted && Date.now() < deadline; failures++) {
-      const result = await withTimeout(bounded(ATTEMPT_MS), cancelled, (signal, extend) =>
+      const result = await withTimeout(bounded(ATTEMPT_MS + uploadMs), cancelled, (signal, extend) =>
         attempt(endpoint, call, signal, extend),
       ).catch((cause) => ({ error: unreachableError(cause) }));
       if (!result.error) return result;
