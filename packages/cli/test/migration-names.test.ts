@@ -159,9 +159,10 @@ it('both checks list a context field that seems to be renamed without a migratio
 });
 
 it.each<[string, (old: { note: unknown; price: number; prise: number }) => object, string?]>([
-  ['computes with a misspelt field', (old) => ({ note: old.note, cents: 100 * old.prise }), 'NaN for cents'],
-  ['loses a number in a nested field', (old) => ({ note: 'a', cents: { net: +old.prise } }), 'NaN for cents.net'],
-  ['copies a misspelt field', (old) => ({ note: old.note, cents: old.prise }), 'undefined for cents'],
+  ['computes with a misspelt field', (old) => ({ note: old.note, cents: 100 * old.prise }), 'gives NaN for cents'],
+  ['loses a number in a nested field', (old) => ({ note: 'a', cents: { net: +old.prise } }), 'gives NaN for cents.net'],
+  ['copies a misspelt field', (old) => ({ note: old.note, cents: old.prise }), 'missing prise, and drops price'],
+  ['resets a field, and drops another', () => ({ note: 'a', cents: undefined })],
   ['converts a field', (old) => ({ note: old.note, cents: 100 * old.price })],
   ['adds an optional field', (old) => ({ note: old.note, cents: 100 * old.price, coupon: undefined })],
 ])('both checks judge a migration that %s', async (_, context, failure = '') => {
@@ -170,9 +171,18 @@ it.each<[string, (old: { note: unknown; price: number; prise: number }) => objec
   const versions = { version: 2, migrate: { 1: { context } } };
   for (const options of [versions, { ...versions, entities: await storedBy(before) }]) {
     const checked = expect((async () => checkUpgrade(before, after, options))());
-    if (failure) await checked.rejects.toThrow(`gives ${failure}`);
+    if (failure) await checked.rejects.toThrow(failure);
     else await checked.resolves.toBeDefined();
   }
+});
+
+it('checkUpgrade lists a field that a migration drops while it reads a missing one', () => {
+  const before = setup({}).createMachine({ context: { items: [{ price: 1 }, { price: 2 }] } });
+  const after = setup({}).createMachine({ context: { items: [] } });
+  const context = (old: { items: { cost: number }[] }) => ({ items: old.items.map(({ cost }) => ({ cents: cost })) });
+  expect(checkUpgrade(before, after, { version: 2, migrate: { 1: { context } } }).unconverted).toEqual([
+    expect.stringContaining('the context field "items[].price"'),
+  ]);
 });
 
 it('checkUpgrade accepts a migration of items whose fields it cannot generate', () => {

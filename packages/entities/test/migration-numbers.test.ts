@@ -5,9 +5,12 @@ import { entities } from '../src/index.ts';
 
 type Convert = NonNullable<Migration['context']>;
 
+const toAmount = (item: { prise: number }) => ({ amount: item.prise });
+
 /** Stores an entity and an actor with a context. Returns a function that restarts with migrations. */
-async function stored(context: object, initial?: object) {
+async function stored(context: object) {
   const [storage, logs] = [createMemoryStorage(), [] as string[]];
+  const machine = createMachine({ context: () => context, on: { TOUCH: {} } });
   let stop = async () => {};
   onTestFinished(() => stop());
   const restart = async (...conversions: Convert[]) => {
@@ -16,8 +19,6 @@ async function stored(context: object, initial?: object) {
     stop = () => system.shutdown();
     const migrate = Object.fromEntries(conversions.map((context, at) => [at + 1, { context }]));
     const versions = { version: conversions.length + 1, migrate };
-    const first = conversions.length > 0 && initial ? initial : () => context;
-    const machine = createMachine({ context: first, on: { TOUCH: {} } });
     const orders = await entities({ system, name: 'order', machine, shards: 1, ...versions });
     return { orders, logs, spawn: () => system.spawn('cart', machine, { persist: true, ...versions }) };
   };
@@ -44,16 +45,28 @@ it.each<[string, object, Convert]>([
   expect((await spawn()).getSnapshot().context).toEqual(context);
 });
 
-it.each<[string, Convert, object?]>([
-  ['a misspelt name', (old) => ({ cents: old.totl })],
-  ['a wrong name for a field with an initial value', (old) => ({ cents: old.amount }), { cents: 0 }],
-])('a migration that reads %s fails, and changes nothing', async (_, convert, initial) => {
-  const restart = await stored({ total: 900 }, initial);
+it.each<[string, object, Convert]>([
+  ['totl, and drops total', { total: 900 }, (old) => ({ cents: old.totl })],
+  ['totl, and drops total', { total: 900 }, (old) => ({ total: old.totl })],
+  ['totl, and drops total', { total: 900 }, (old) => ({ ...old, total: old.totl })],
+  ['citty, and drops city', { city: 'Oslo' }, (old) => ({ address: { town: old.citty } })],
+  ['items.0.prise, and drops price', { items: [{ price: 5 }] }, (old) => ({ items: old.items.map(toAmount) })],
+])('a migration that reads the missing %s fails, and changes nothing', async (text, context, convert) => {
+  const restart = await stored(context);
   const wrong = await restart(convert);
-  await expect(wrong.spawn()).rejects.toThrow('drops total, and gives undefined for cents;');
+  await expect(wrong.spawn()).rejects.toThrow(`reads the missing ${text}`);
   await expect(wrong.orders.get('17').send({ type: 'TOUCH' })).rejects.toMatchObject({ code: 'ENTITY_PARKED' });
-  const { orders } = await restart((old) => ({ cents: old.total }));
-  expect((await orders.get('17').send({ type: 'TOUCH' })).context).toEqual({ cents: 900 });
+  const { orders } = await restart((old) => old);
+  expect((await orders.get('17').send({ type: 'TOUCH' })).context).toEqual(context);
+});
+
+it('a misspelt field in the second of two migrations fails too', async () => {
+  const restart = await stored({ sum: 9 });
+  const { spawn } = await restart(
+    (old) => ({ total: old.sum }),
+    (old) => ({ cents: old.totl }),
+  );
+  await expect(spawn()).rejects.toThrow('reads the missing totl, and drops total');
 });
 
 it('a migration that computes with an optional field is logged, also by migrateAll', async () => {
@@ -71,6 +84,10 @@ it.each<[string, object, ...Convert[]]>([
   ['moves a stored NaN', { mean: Number.NaN, count: 0 }, ({ mean }) => ({ average: mean })],
   ['drops a field beside an optional one', { id: 1, legacy: 2 }, (old) => ({ id: old.id, coupon: old.code })],
   ['drops a field by name', { note: 'a' }, ({ note: _, ...rest }) => ({ ...rest, text: rest.notes })],
+  ['drops a field that resembles a variable', { id: 1, content: '' }, (context) => ({ note: context.note })],
+  ['passes on a similar field', { user: { notes: 'a' } }, ({ user }) => ({ user, note: user.note })],
+  ['resets a field', { error: 'a', tries: 1 }, ({ tries: _, ...rest }) => ({ ...rest, error: undefined })],
+  ['keeps a Map', { prices: new Map([['tea', 1]]) }, (old) => ({ tea: old.prices.get('tea'), note: old.note })],
   ['a later one repairs', { price: 9 }, (old) => ({ price: +old.prise }), () => ({ price: 1 })],
 ])('a migration that %s is accepted', async (_, context, ...conversions) => {
   const { orders, spawn, logs } = await (await stored(context))(...conversions);

@@ -1,25 +1,78 @@
+// A migration that copies a field which does not exist gives undefined. That is correct if the field is optional.
+
 import { misspeltName } from '../check-options.ts';
-import type { Migration } from './migration.ts';
+import { unlessThrown } from '../errors.ts';
+import { addedNaN, leavesIn } from './fit-numbers.ts';
+import { migrateContext, type SnapshotToRestore } from './fit-states.ts';
+import { type Migration, migratedValue } from './migration.ts';
+
+/** The reads of one object. `kept` has its fields with a value, and whether each was read or passed on. */
+interface Reads {
+  readonly prefix: string;
+  readonly kept: Map<string, boolean>;
+  readonly missing: Set<string>;
+}
+
+/** Runs migrations on a copy of a context, and records what they read. */
+function readsOf(copy: unknown, migrations: readonly Migration[]): readonly Reads[] {
+  const all: Reads[] = [];
+  const proxies = new Map<unknown, object>();
+  const watched = (value: unknown, prefix: string): unknown => {
+    // The methods of a Map or a Date fail on a proxy.
+    if (!Array.isArray(value) && value?.constructor !== Object) return value;
+    if (proxies.has(value)) return proxies.get(value);
+    const fields = Object.entries(value).filter(([, each]) => each !== undefined);
+    const reads: Reads = { prefix, kept: new Map(fields.map(([key]) => [key, false])), missing: new Set() };
+    const get = (owner: object, key: string | symbol) => {
+      if (typeof key !== 'string') return Reflect.get(owner, key);
+      if (reads.kept.has(key)) reads.kept.set(key, true);
+      else if (!(key in owner)) reads.missing.add(key);
+      return watched(Reflect.get(owner, key), `${prefix}${key}.`);
+    };
+    if (!Array.isArray(value)) all.push(reads);
+    return proxies.set(value, new Proxy(value, { get })).get(value);
+  };
+  const migrate = (context: unknown, migration: Migration) => {
+    const result = migratedValue(watched(context, ''), 'context', [migration]);
+    // Visiting the result reads all that it has taken over.
+    leavesIn(result as object);
+    return result;
+  };
+  return unlessThrown(() => migrations.reduce(migrate, copy)) ? all : [];
+}
 
 /**
- * Throws if migrations seem to have read a renamed field under a wrong name: a new field is undefined, and a stored
- * one is gone that their code never names. The new field may be optional, so it takes one more sign. Either the machine
- * gives it an initial value, or the code has a word that resembles the lost name.
+ * Returns the fields that migrations drop from an object in which they read a missing field.
+ * Throws if the missing name resembles that of a dropped field. `empty` has the undefined fields of their result.
  */
-export function checkRenamedFields(
-  stored: readonly string[],
-  context: Readonly<Record<string, unknown>>,
-  initial: unknown,
-  migrations: readonly Migration[],
-): void {
-  const empty = Object.keys(context).filter((field) => context[field] === undefined && !stored.includes(field));
-  if (empty.length === 0) return;
-  const words = migrations.flatMap((each) => String(each.context ?? '').split(/[^\p{L}\d_$]+/u));
-  const lost = stored.filter((field) => !(field in context) && !words.includes(field));
-  const isRequired = typeof initial === 'object' && empty.some((field) => (Object(initial)[field] ?? null) !== null);
-  const isMisspelt = (word: string) => !(word in context) && !stored.includes(word) && misspeltName(word, lost);
-  if (lost.length > 0 && (isRequired || words.some(isMisspelt)))
-    throw new Error(
-      `"context" of a migration drops ${lost.join(', ')}, and gives undefined for ${empty.join(', ')}; check the fields that it reads`,
-    );
+function droppedFields(copy: unknown, migrations: readonly Migration[], empty: ReadonlySet<string>): string[] {
+  return readsOf(copy, migrations).flatMap(({ prefix, kept, missing }) => {
+    const dropped = [...kept.keys()].filter((key) => missing.size > 0 && (!kept.get(key) || empty.has(prefix + key)));
+    for (const key of missing) {
+      const meant = misspeltName(key, dropped);
+      if (meant) throw new Error(`"context" of a migration reads the missing ${prefix}${key}, and drops ${meant}`);
+    }
+    return dropped.map((key) => prefix + key);
+  });
+}
+
+/**
+ * Migrates a context, and returns its added fields and the signs of a wrong name. Throws if a value would be lost.
+ * `copy` returns a copy of the stored context. It is given only if a migration converts the context.
+ */
+export function fitContext(
+  fitting: SnapshotToRestore,
+  copy: (() => unknown) | false | undefined,
+): {
+  readonly added: readonly string[];
+  readonly notNumber?: string | undefined;
+  readonly dropped?: readonly string[];
+} {
+  if (!copy) return { added: migrateContext(fitting) };
+  const before = leavesIn(fitting.snapshot.context);
+  const added = migrateContext(fitting);
+  const { numbers, empty } = leavesIn(fitting.snapshot.context);
+  const notNumber = addedNaN(before.numbers, numbers);
+  const isEmptied = [...empty].some((path) => !before.empty.has(path));
+  return { added, notNumber, dropped: isEmptied ? droppedFields(copy(), fitting.migrations, empty) : [] };
 }

@@ -1,5 +1,4 @@
 import type { AnyStateMachine, StateValue } from 'xstate';
-import { checkRenamedFields } from './fit-fields.ts';
 import { hasEntries, leafPathsOf, type Migration, migratedStatePath, StateIndex } from './migration.ts';
 import type { MachineStateNode, SnapshotRecord } from './record.ts';
 
@@ -113,7 +112,6 @@ export function migrateContext({ machine, migrations, snapshot }: SnapshotToRest
     snapshot.context = migrated as SnapshotRecord['context'];
   }
   const initial: unknown = machine.config.context;
-  checkRenamedFields(stored, snapshot.context, initial, migrations);
   if (typeof initial !== 'object' || initial === null) return [];
   const added = Object.keys(initial).filter((field) => !(field in snapshot.context));
   const lost = added.filter((field) => stored.includes(field));

@@ -5,14 +5,8 @@ import type { ActorHost } from './actor-host.ts';
 import { resolveLinks, StorageDecoder } from './decoder.ts';
 import { EndedActor } from './ended-actor.ts';
 import { type ActiveInvoke, type MigratedChild, migrateChildren } from './fit-children.ts';
-import { addedNaN, numbersIn } from './fit-numbers.ts';
-import {
-  migrateContext,
-  migrateHistory,
-  migrateStateValue,
-  type SnapshotToRestore,
-  stateLabelOf,
-} from './fit-states.ts';
+import { fitContext } from './fit-fields.ts';
+import { migrateHistory, migrateStateValue, type SnapshotToRestore, stateLabelOf } from './fit-states.ts';
 import { type DelayedTransition, ignoresDelayedEvent, type MigratedTimer, migrateTimers } from './fit-timers.ts';
 import { checkInput, migratedTimerEvent, migrateValues } from './fit-values.ts';
 import { addChild, explained, INIT, lengthOf } from './gained.ts';
@@ -60,6 +54,8 @@ export interface RestoreResult {
   readonly unhandled: readonly string[];
   /** For each context to which a migration has added NaN, the path of one such field. */
   readonly notNumbers: readonly string[];
+  /** The paths of the context fields that a migration drops, while it reads a missing field beside them. */
+  readonly dropped: readonly string[];
   /** Finds an actor by its path in the record, even if a migration has renamed it. */
   actorAt(path: ActorIdPath): InternalActor | undefined;
   /** Sets the timers, and takes the first step. */
@@ -110,6 +106,7 @@ class Restoration implements RestoreResult {
   readonly migrations: (readonly Migration[])[] = [];
   readonly unhandled: string[] = [];
   readonly notNumbers: string[] = [];
+  readonly dropped: string[] = [];
   readonly #decoder = new StorageDecoder();
   readonly #stored = new Map<string, DecodedTimer[]>();
   readonly #actors = new Map<string, { readonly actor: InternalActor; readonly plan: RestorePlan }>();
@@ -208,10 +205,10 @@ class Restoration implements RestoreResult {
     if (copyOf && path.length > 0) snapshot.context = copyOf('context') as SnapshotRecord['context'];
     const active = migrateStateValue(fitting);
     migrateHistory(fitting);
-    const numbers = copyOf && numbersIn(snapshot.context);
-    for (const field of migrateContext(fitting)) this.added.push(`the context field "${field}"`);
-    const notNumber = numbers && addedNaN(numbers, numbersIn(snapshot.context));
+    const { added, notNumber, dropped = [] } = fitContext(fitting, copyOf && (() => copyOf('context')));
+    for (const field of added) this.added.push(`the context field "${field}"`);
     if (notNumber) this.notNumbers.push(notNumber);
+    this.dropped.push(...dropped);
     const { kept, missing: invokes } = migrateChildren(fitting, active);
     const { kept: timers, missing: delays } = migrateTimers(fitting, active, this.#stored.get(keyOf(path)) ?? []);
     const children: RestorePlan['children'] = [];

@@ -63,8 +63,8 @@ export function restorerOf(
     migrationsFrom(record.machineVersion ?? 1, options).some(({ context }) => context);
   const checkValues = (record: ActorRecord, { actor }: Restored): void => {
     const before = convertsContext(record) && restoreInOld(record)?.actor.snapshot.context;
-    const lost = isObject(before) ? emptiedFields(before, actor.snapshot.context, fieldsOf(machine)) : [];
-    if (lost.length > 0) throw new Error(`"context" gives NaN or undefined for ${lost.join(', ')}; check its names`);
+    const lost = isObject(before) ? addedNaNFields(before, actor.snapshot.context) : [];
+    if (lost.length > 0) throw new Error(`"context" gives NaN for ${lost.join(', ')}; check its names`);
   };
   const checkEvents = (record: ActorRecord, { unhandled }: Restored): void => {
     if (unhandled.length === 0) return;
@@ -87,7 +87,8 @@ export function restorerOf(
     checkFields(restored.actor.snapshot, 'its context');
     checkValues(record, restored);
     checkEvents(record, restored);
-    return { restored, unconverted: [...unconvertedValues(restored), ...renamedFields(record)] };
+    const fields = [...renamedFields(record), ...droppedFieldsOf(restored)];
+    return { restored, unconverted: [...unconvertedValues(restored), ...fields] };
   };
 }
 
@@ -100,22 +101,19 @@ function unconvertedValues({ values, migrations: all }: Restored): readonly stri
   return values.filter((each) => conversionsOf(each).some(isMissed)).map(({ name }) => name);
 }
 
-/**
- * Returns the fields that a migration has left without a value, as it does when it reads a misspelt name.
- * A new field may be undefined on purpose, so that counts only if an old value is gone too.
- */
-function emptiedFields(before: object, after: object, expected: readonly string[]): readonly string[] {
-  const emptyIn = (context: object) =>
-    Object.entries(context).filter(([, value]) => value === undefined || Number.isNaN(value));
-  const wasEmpty = new Map(emptyIn(before));
-  if (emptyIn(after).length <= wasEmpty.size) return [];
-  const isValueGone = Object.keys(before).some((field) => !wasEmpty.has(field) && !(field in after));
-  return emptyIn(after)
-    .filter(
-      ([field, value]) => !wasEmpty.has(field) && (value !== undefined || (isValueGone && expected.includes(field))),
-    )
-    .map(([field]) => field);
+/** Returns the top-level fields in which a migration has computed NaN, as it does with a misspelt name. */
+function addedNaNFields(before: object, after: object): readonly string[] {
+  const [old = [], all = []] = [before, after].map((context) =>
+    Object.entries(context).flatMap(([field, value]) => (Number.isNaN(value) ? field : [])),
+  );
+  return all.length > old.length ? all.filter((field) => !old.includes(field)) : [];
 }
+
+/** Describes the fields that a migration may have lost to a wrong name, once for all items of a list. */
+const droppedFieldsOf = ({ dropped }: Restored): readonly string[] =>
+  [...new Set(dropped.map((path) => path.replace(/\.\d+(?=\.)/g, '[]')))].map(
+    (path) => `the context field "${path}", which the migration drops while it reads a missing field`,
+  );
 
 /** Starts a restored actor. Throws the error with which it fails. */
 export function started(restored: Restored): Pick<StepTransaction, 'stopped'> & { readonly restored: Restored } {
