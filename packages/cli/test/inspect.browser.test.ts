@@ -160,6 +160,7 @@ it.for([
   const step = page.locator('.why-app-steps li', { hasText: row });
   expect(await step.textContent()).toContain(says);
   expect(await step.locator('a').textContent()).toBe(`blame.mjs:${line}`);
+  expect(await page.getByText('The run is still stuck here.').count()).toBe(name === 'editor' ? 1 : 0);
   expect((await page.locator('.why-fact').allTextContents()).join()).not.toMatch(/views|active/);
   expect(complaints).toEqual([]);
 });

@@ -34,7 +34,7 @@ export { startNotes } from './explore/starting-point.ts';
 export { stimulusOf } from './explore/stimuli.ts';
 export { type Blame, blameOf } from './findings/blame.ts';
 export { type AppFindings, searchLoadedMachine } from './findings/findings.ts';
-export { partNamedIn } from './findings/place.ts';
+export { partNamedIn, STUCK } from './findings/place.ts';
 export { inventedCasesOf } from './generate/invented.ts';
 export { actionTitle } from './influence/actions.ts';
 export { ChartSource } from './load/chart-source.ts';

@@ -27,7 +27,9 @@ export function AppSteps({ report: { property, deciding } }: { report: Violation
     .sort((a, b) => a.index - b.index);
   const culprit = useRef<HTMLLIElement>(null);
   useEffect(() => culprit.current?.scrollIntoView({ block: 'nearest' }), [entries.length]);
-  const sources = verdicts.value?.diagnosis?.sources ?? [];
+  const { sources = [], isStuck } = verdicts.value?.diagnosis ?? {};
+  // No single step breaks a rule that demands progress.
+  const mark = isStuck ? 'The run is still stuck here.' : 'The rule is broken here.';
   const whens = entries.map(({ index }) => formatTime(trace.value.at(index), timeUnit.value));
   return (
     <>
@@ -49,7 +51,7 @@ export function AppSteps({ report: { property, deciding } }: { report: Violation
                 <span>
                   <strong>{who}</strong> {text} {detail}{' '}
                   {isFirst && whens[at] === deciding?.when && <strong class="why-mark">It goes wrong here.</strong>}{' '}
-                  {isBreaking && <strong class="why-mark">The rule is broken here.</strong>}
+                  {isBreaking && <strong class="why-mark">{mark}</strong>}
                 </span>
               </button>
               {source && <CodeLink position={source} isShort />}

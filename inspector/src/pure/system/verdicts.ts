@@ -136,6 +136,8 @@ export interface Diagnosis {
   readonly waits: readonly EvidenceWait[];
   readonly deciding?: DecidingStep | undefined;
   readonly mutatedSteps: readonly MutatedStep[];
+  /** In an app: whether the run violates its property by making no progress. */
+  readonly isStuck?: boolean;
   /** In an app: the line of the property. */
   readonly definedAt?: SourcePosition | undefined;
   /** In an app: the lines of the transitions and errors of records. */

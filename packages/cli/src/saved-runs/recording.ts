@@ -3,7 +3,7 @@ import { setImmediate } from 'node:timers/promises';
 import { type DecidingStep, type Recording, recordApp } from '@synod/inspector/internal';
 import { SynodError, type TraceRecord } from '@synod/protocol';
 import { type ActorLike, describeLogic, unlessThrown } from '@synod/protocol/internal';
-import { App, type AppFailure, inspectPropertyRun, inspectRun, type PropertyRun } from '@synod/testgen/internal';
+import { App, type AppFailure, inspectPropertyRun, inspectRun, type PropertyRun, STUCK } from '@synod/testgen/internal';
 import type { AnyStateMachine, InspectionEvent } from 'xstate';
 import { asRecord } from '../as-record.ts';
 import { type PropertyRead, withReadListener } from '../diagnosis/app-evidence.ts';
@@ -94,6 +94,7 @@ export async function recordMachineRun(saved: PropertyFile, module: string | und
         mutatedSteps: [],
         sources,
         definedAt,
+        isStuck: STUCK.includes(file.broken.kind),
       },
     },
   } satisfies Recording;

@@ -16,9 +16,14 @@ import { lineageOf, type Move, movesOf, namedParts, STUCK } from './place.ts';
 export type Blame = Move & { readonly step: number };
 
 /** Returns undefined unless the run shows which transition is to blame. */
-export function blameOf(app: App, run: TakenRun, { kind, property, deciding }: AppFailure): Blame | undefined {
+export function blameOf(app: App, run: TakenRun, failure: AppFailure): Blame | undefined {
+  const { kind, property, deciding, story } = failure;
   const step = run.length - 1;
-  if (STUCK.includes(kind)) return (deciding && refusingMove(run, deciding.step)) ?? refusingMove(run, step);
+  if (STUCK.includes(kind)) {
+    // A refusal at the end matters only if the passing run takes that event.
+    const isNeeded = deciding?.instead.includes(story[step]?.[0] ?? '');
+    return deciding && (refusingMove(run, deciding.step) ?? (isNeeded ? refusingMove(run, step) : undefined));
+  }
   const moves = movesOf(run, step, ({ transitions }) => transitions);
   let move: Move | undefined;
   if (kind === 'stopped') move = soleRunner(moves, (action) => asRecord(action).type === 'xstate.sendTo');
