@@ -178,6 +178,9 @@ it('a large chart follows the active state, unless the user turns that off', asy
   for (let step = 0; step < 135; step++) actor.send({ type: 'NEXT' });
   await lists(breadcrumb).toEqual(['wizard', 'page135']);
   await expect.poll(isInSight).toBe(true);
+  // A layout that is still on its way would follow the state again, and move the overview.
+  await page.locator('.explained .chart[aria-busy=false]').waitFor();
+  for (let frame = 0; frame < 5; frame++) await page.evaluate(() => new Promise(requestAnimationFrame));
   await page.getByRole('img', { name: 'Whole chart' }).click({ position: { x: 3, y: 3 } });
   await expect.poll(isInSight).toBe(false);
   await press(page, 'Follow the active state');
