@@ -10,14 +10,8 @@ import { entityTagOf, Preconditions } from './preconditions.ts';
 import { HttpRefusal, NOT_VISIBLE, PRIVATE_HEADERS, responseOfProblem } from './problems.ts';
 import { entityIdOf, isRequest, refuseCrossSite } from './request.ts';
 import { EntityService, isDenial } from './service.ts';
-import {
-  readStreamBody,
-  responseOfStream,
-  StreamSubscriptions,
-  type StreamWish,
-  streamIdsOf,
-} from './subscriptions.ts';
-import type { EntitiesHandler, Incoming, ServeOptions, TypesOf } from './types.ts';
+import { readStreamBody, responseOfStream, StreamSubscriptions, streamIdsOf } from './subscriptions.ts';
+import type { EntitiesHandler, Incoming, ServeOptions, StreamWish, TypesOf } from './types.ts';
 import { createForCaller, readHttpWrite, sendForCaller } from './writes.ts';
 
 const READ_HEADERS = { ...PRIVATE_HEADERS, [READ_HEADER]: '1' };

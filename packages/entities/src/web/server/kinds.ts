@@ -2,7 +2,8 @@ import { processWide } from '@synod/protocol/internal';
 import { entityInvalidError } from '../../errors.ts';
 import { HttpRefusal, invalidField, publicProblemOf, responseOfProblem } from './problems.ts';
 import { entityIdOf, isRequest } from './request.ts';
-import { readStreamBody, responseOfStream, type StreamWish, streamIdsOf } from './subscriptions.ts';
+import { readStreamBody, responseOfStream, streamIdsOf } from './subscriptions.ts';
+import type { StreamWish } from './types.ts';
 
 /** Opens a stream with all the checks of one handler. Its messages name their `kind`. */
 export type OpenStream = (request: Request, context: unknown, wish: StreamWish) => Promise<ReadableStream>;

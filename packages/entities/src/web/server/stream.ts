@@ -4,7 +4,7 @@ import { fingerprint } from '../../ids.ts';
 import { HEARTBEAT_MS, type StreamMessage } from '../wire.ts';
 import { NOT_VISIBLE, publicProblemOf } from './problems.ts';
 import type { EntityService } from './service.ts';
-import type { Incoming } from './types.ts';
+import type { Incoming, StreamFormat } from './types.ts';
 import type { SharedWatch } from './watch.ts';
 
 /** The age at which a stream ends. This frees the subscriptions of a reader that is stuck or gone. */
@@ -22,13 +22,6 @@ const PARALLEL_READS = 32;
 const NOT_FOUND = publicProblemOf(NOT_VISIBLE);
 
 const encoder = new TextEncoder();
-
-export interface StreamFormat {
-  /** The kind that the messages name. */
-  readonly kind?: string;
-  /** Whether comments have the stream's age. A reader that was written for 0.4.0 may expect them to be empty. */
-  readonly hasAges: boolean;
-}
 
 const eventText = (message: StreamMessage): string => `data: ${JSON.stringify(message)}\n\n`;
 

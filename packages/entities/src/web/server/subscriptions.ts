@@ -8,8 +8,8 @@ import { callerIdentity } from './keys.ts';
 import { HttpRefusal, invalidField, PRIVATE_HEADERS } from './problems.ts';
 import { readJsonBody } from './request.ts';
 import type { EntityService } from './service.ts';
-import { type StreamFormat, ViewStream } from './stream.ts';
-import type { Incoming } from './types.ts';
+import { ViewStream } from './stream.ts';
+import type { Incoming, StreamWish } from './types.ts';
 import { SharedWatches } from './watch.ts';
 
 const MAX_IDS_BYTES = 1_048_576;
@@ -34,9 +34,6 @@ function streamsOf({ instance }: EntityService): Set<ViewStream> {
   reloadableStreams.set(instance, streams);
   return streams;
 }
-
-/** What the body of a stream's request asks for. */
-export type StreamWish = StreamFormat & { readonly ids: string[] };
 
 export const responseOfStream = (body: ReadableStream): Response =>
   new Response(body, { headers: { ...STREAM_HEADERS } });

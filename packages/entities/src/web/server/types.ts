@@ -11,6 +11,16 @@ export interface Incoming {
   readonly context: unknown;
 }
 
+export interface StreamFormat {
+  /** The kind that the messages name. */
+  readonly kind?: string;
+  /** Whether comments have the stream's age. A reader that was written for 0.4.0 may expect them to be empty. */
+  readonly hasAges: boolean;
+}
+
+/** What the body of a stream's request asks for. */
+export type StreamWish = StreamFormat & { readonly ids: string[] };
+
 type Awaitable<T> = T | Promise<T>;
 
 type Denial = undefined | null | false | 0 | '';
