@@ -86,6 +86,7 @@ it.each<[string, object, ...Convert[]]>([
   ['drops a field by name', { note: 'a' }, ({ note: _, ...rest }) => ({ ...rest, text: rest.notes })],
   ['drops a field that resembles a variable', { id: 1, content: '' }, (context) => ({ note: context.note })],
   ['passes on a similar field', { user: { notes: 'a' } }, ({ user }) => ({ user, note: user.note })],
+  ['drops the plural of an optional field', { errors: [] }, (old) => ({ error: old.error })],
   ['resets a field', { error: 'a', tries: 1 }, ({ tries: _, ...rest }) => ({ ...rest, error: undefined })],
   ['keeps a Map', { prices: new Map([['tea', 1]]) }, (old) => ({ tea: old.prices.get('tea'), note: old.note })],
   ['a later one repairs', { price: 9 }, (old) => ({ price: +old.prise }), () => ({ price: 1 })],

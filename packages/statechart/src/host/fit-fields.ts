@@ -49,7 +49,9 @@ function droppedFields(copy: unknown, migrations: readonly Migration[], empty: R
   return readsOf(copy, migrations).flatMap(({ prefix, kept, missing }) => {
     const dropped = [...kept.keys()].filter((key) => missing.size > 0 && (!kept.get(key) || empty.has(prefix + key)));
     for (const key of missing) {
-      const meant = misspeltName(key, dropped);
+      // `error` and `errors` are often two fields.
+      const others = dropped.filter((each) => each !== `${key}s` && key !== `${each}s`);
+      const meant = misspeltName(key, others);
       if (meant) throw new Error(`"context" of a migration reads the missing ${prefix}${key}, and drops ${meant}`);
     }
     return dropped.map((key) => prefix + key);
