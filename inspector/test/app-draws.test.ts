@@ -59,16 +59,17 @@ describe('the recording of draws', () => {
   });
 
   it('has a date of the first context, and one that only an emitted event holds', () => {
-    const context = () => ({ at: new Date() });
+    const dates: Date[] = [];
+    const now = () => dates[dates.push(new Date()) - 1];
     const { records, draws } = go(
-      emit(() => ({ type: 'OUT', at: new Date() })),
+      emit(() => ({ type: 'OUT', at: now() })),
       {},
-      { context },
+      { context: () => ({ at: now() }) },
     );
-    expect([Object(records.find(({ type }) => type === 'spawn')).draws.date, draws.date]).toEqual([
-      [expect.any(Number)],
-      [expect.any(Number)],
-    ]);
+    const [first, emitted] = dates.map(Number);
+    expect(Object(records.find(({ type }) => type === 'spawn')).draws.date).toEqual([first]);
+    // A step that begins in the millisecond of the first date also records that one.
+    expect([[emitted], [first, emitted]]).toContainEqual(draws.date);
   });
 
   it('warns of times that a replay may not repeat', () => {

@@ -149,6 +149,15 @@ it('does not record a transition that another region preempts', () => {
   expect(all('transition')).toMatchObject([{ transitions: ['m.both.first#GO[0]', 'm.both.third#GO[0]'] }]);
 });
 
+function collectGarbage(): void {
+  setFlagsFromString('--expose-gc');
+  // A pending job of V8's background compiler keeps its function's closure alive.
+  setFlagsFromString('--allow-natives-syntax');
+  runInNewContext('%FinalizeOptimization()');
+  setFlagsFromString('--no-allow-natives-syntax');
+  runInNewContext('gc')();
+}
+
 it('lets the garbage collector take an actor that the app drops without stopping it', async () => {
   const { observer, inspect, all } = watch();
   const owner = createMachine({
@@ -166,8 +175,7 @@ it('lets the garbage collector take an actor that the app drops without stopping
   const kept = createActor(lamp, { id: 'kept', inspect: inspect() }).start();
   const dropped = drop();
   await nextTurn();
-  setFlagsFromString('--expose-gc');
-  runInNewContext('gc')();
+  collectGarbage();
   expect(dropped.deref() === undefined).toBe(true);
 
   for (const to of ['owner@app', 'kept@app']) observer.deliver(to, () => ({ type: 'FLIP' }));
@@ -187,12 +195,7 @@ it.for([true, false])(
     const actors = Array.from({ length: 12 }, () => new WeakRef(createActor(lamp, { inspect }).start()));
     actors[5]?.deref()?.stop();
     await nextTurn();
-    setFlagsFromString('--expose-gc');
-    // A pending job of V8's background compiler keeps its function's closure alive.
-    setFlagsFromString('--allow-natives-syntax');
-    runInNewContext('%FinalizeOptimization()');
-    setFlagsFromString('--no-allow-natives-syntax');
-    runInNewContext('gc')();
+    collectGarbage();
     expect(actors.flatMap((actor, at) => (actor.deref() ? [at] : []))).toEqual(
       acceptEvents ? [2, 3, 4, 6, 7, 8, 9, 10, 11] : [],
     );
