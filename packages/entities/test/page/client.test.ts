@@ -627,7 +627,7 @@ describe('on a slow link', () => {
 
   it('a write has time to upload a large event', async () => {
     const { net, client, until, writes, stored } = await start();
-    net.writes = Array(9).fill((forward) => new Promise((resolve) => setTimeout(resolve, 30_000)).then(forward));
+    net.writes = Array<Fault>(9).fill((forward) => new Promise((resolve) => setTimeout(resolve, 30_000)).then(forward));
     void client.get('1').send(add('x'.repeat(90_000)));
     await until(() => client.get('1').getState().pending === 0, 200);
     expect([writes.length, (await stored())?.length]).toEqual([1, 90_000]);

@@ -115,7 +115,7 @@ it('names the guard that keeps one of several regions stuck', async () => {
   const canBook = {
     name: 'Can book',
     kind: 'eventually',
-    holds: (state) => state.matches({ flow: 'booked' }),
+    holds: (state: { matches(value: { flow: string }): boolean }) => state.matches({ flow: 'booked' }),
   } as const;
   const { failures } = await searchLoadedMachine(machine, { module, name }, { properties: [canBook] });
   const lines = failures.map(({ file, line }) => readFileSync(file, 'utf8').split('\n')[line - 1]);

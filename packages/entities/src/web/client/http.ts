@@ -79,7 +79,7 @@ export async function readParts<T>(body: ReadableStream, take: (text: string) =>
  * Returns undefined for a body that is not JSON. Calls `onProgress` for each part of it.
  * React Native's `fetch` gives no parts.
  */
-export async function readJson(response: Response, onProgress?: () => void): Promise<unknown> {
+export async function readJson(response: Pick<Response, 'body' | 'text'>, onProgress?: () => void): Promise<unknown> {
   let text = '';
   if (!response.body) text = await response.text();
   else

@@ -38,8 +38,9 @@ const byXhr: Follow = async (endpoint, call, signal, take) => {
       const { status, responseText } = xhr;
       const headers = { get: (name: string) => xhr.getResponseHeader(name) };
       xhr.onprogress();
-      if (isStream()) resolve(undefined);
-      else resolve(readJson(new Response(responseText)).then((body) => responseError({ status, headers }, body)));
+      if (isStream()) return resolve(undefined);
+      const problem = readJson({ body: null, text: async () => responseText });
+      resolve(problem.then((body) => responseError({ status, headers }, body)));
     };
     xhr.onerror = xhr.ontimeout = () => reject(new TypeError('Network request failed'));
     xhr.open(method, url);
