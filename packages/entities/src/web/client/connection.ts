@@ -75,7 +75,7 @@ async function connect(first: Part): Promise<void> {
   }
   const kinds = Object.fromEntries(group.map(({ endpoint, watchers }) => [endpoint.kind, [...watchers.keys()]]));
   const body = JSON.stringify(isShared ? { ages: true, kinds } : { ages: true, ids: [...first.watchers.keys()] });
-  /** When the latest first view of an id arrived. */
+  /** The time at which the last id so far got its first message. */
   let loadedAt = Date.now();
   let rest: string | undefined;
   const take = (text: string) => {

@@ -11,14 +11,14 @@ import { HttpRefusal, NOT_VISIBLE, PRIVATE_HEADERS, responseOfProblem } from './
 import { entityIdOf, isRequest, refuseCrossSite } from './request.ts';
 import { EntityService, isDenial } from './service.ts';
 import { readStreamBody, responseOfStream, StreamSubscriptions, streamIdsOf } from './subscriptions.ts';
-import type { EntitiesHandler, Incoming, ServeOptions, StreamWish, TypesOf } from './types.ts';
+import type { EntitiesHandler, Incoming, ServeOptions, StreamOptions, TypesOf } from './types.ts';
 import { createForCaller, readHttpWrite, sendForCaller } from './writes.ts';
 
 const READ_HEADERS = { ...PRIVATE_HEADERS, [READ_HEADER]: '1' };
 
 const headersOf = (shown: ViewedEntity, others: object) => ({ ...others, etag: entityTagOf(shown.revision) });
 
-async function readStreamWish(request: Request): Promise<StreamWish> {
+async function readStreamOptions(request: Request): Promise<StreamOptions> {
   const { ids, ages } = await readStreamBody(request);
   return { ids: streamIdsOf(ids), hasAges: !!ages };
 }
@@ -59,10 +59,10 @@ export function serveEntities<
 ): EntitiesHandler<TypesOf<TEvents, TView, TSchema, TList>, TCaller, TContext> {
   const service = new EntityService(entities as unknown as Entities, options as unknown as ServeOptions);
   const subscriptions = new StreamSubscriptions(service);
-  const openStream = async (incoming: Incoming, readWish: () => Promise<StreamWish>) => {
+  const openStream = async (incoming: Incoming, readOptions: () => Promise<StreamOptions>) => {
     refuseCrossSite(incoming.request, options.origins);
     new Preconditions(incoming.request).check(undefined);
-    return subscriptions.open(incoming, readWish);
+    return subscriptions.open(incoming, readOptions);
   };
   const handle = async (request: Request, context?: unknown) => {
     const incoming = { request, context };
@@ -73,7 +73,7 @@ export function serveEntities<
       if (!methods.includes(request.method))
         throw new HttpRefusal(405, 'ENTITY_METHOD_NOT_ALLOWED', `This path supports only ${methods.join(', ')}.`);
       if (request.method === 'GET' || request.method === 'HEAD') return await answerRead(service, incoming, id);
-      if (id === undefined) return responseOfStream(await openStream(incoming, () => readStreamWish(request)));
+      if (id === undefined) return responseOfStream(await openStream(incoming, () => readStreamOptions(request)));
       refuseCrossSite(request, options.origins);
       const [perform, status] = request.method === 'PUT' ? [createForCaller, 201] : [sendForCaller, 200];
       const shown = await perform(service, await readHttpWrite(service, incoming, id));
@@ -88,8 +88,8 @@ export function serveEntities<
     const caller = isRequest(from) ? await service.findCaller({ request: from, context }) : await from;
     return !isDenial(caller) && isEntityId(id) ? service.read(id, caller) : undefined;
   };
-  streamOpeners.set(handle, (request, context, wish) =>
-    openStream({ request, context }, async () => wish).catch((error: unknown) => {
+  streamOpeners.set(handle, (request, context, wanted) =>
+    openStream({ request, context }, async () => wanted).catch((error: unknown) => {
       service.report(error);
       throw error;
     }),

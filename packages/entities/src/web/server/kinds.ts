@@ -3,10 +3,10 @@ import { entityInvalidError } from '../../errors.ts';
 import { HttpRefusal, invalidField, publicProblemOf, responseOfProblem } from './problems.ts';
 import { entityIdOf, isRequest } from './request.ts';
 import { readStreamBody, responseOfStream, streamIdsOf } from './subscriptions.ts';
-import type { StreamWish } from './types.ts';
+import type { StreamOptions } from './types.ts';
 
 /** Opens a stream with all the checks of one handler. Its messages name their `kind`. */
-export type OpenStream = (request: Request, context: unknown, wish: StreamWish) => Promise<ReadableStream>;
+export type OpenStream = (request: Request, context: unknown, options: StreamOptions) => Promise<ReadableStream>;
 
 /** The keys are the results of `serveEntities`. */
 export const streamOpeners = processWide('entityStreamOpeners', () => new WeakMap<object, OpenStream>());
@@ -52,10 +52,10 @@ export function serveKinds<THandlers extends Readonly<Record<string, Handler>>>(
     const wanted = Object.entries(body.kinds ?? { [own]: body.ids }).map(([kind, ids]) => {
       const open = streamOpeners.get(kinds.get(kind) ?? {});
       if (!open) throw invalidField('kinds', 'The server has no such kind.');
-      return { open, wish: { kind, ids: streamIdsOf(ids), hasAges: !!body.ages } };
+      return { open, options: { kind, ids: streamIdsOf(ids), hasAges: !!body.ages } };
     });
     if (wanted.length === 0) throw invalidField('kinds', 'Name at least one kind.');
-    const results = await Promise.allSettled(wanted.map(({ open, wish }) => open(request, context, wish)));
+    const results = await Promise.allSettled(wanted.map(({ open, options }) => open(request, context, options)));
     const streams = results.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : []));
     const refusal = results.find((result) => result.status === 'rejected');
     if (!refusal) return responseOfStream(streams.length > 1 ? joinStreams(streams) : (streams[0] as ReadableStream));

@@ -9,7 +9,7 @@ import { HttpRefusal, invalidField, PRIVATE_HEADERS } from './problems.ts';
 import { readJsonBody } from './request.ts';
 import type { EntityService } from './service.ts';
 import { ViewStream } from './stream.ts';
-import type { Incoming, StreamWish } from './types.ts';
+import type { Incoming, StreamOptions } from './types.ts';
 import { SharedWatches } from './watch.ts';
 
 const MAX_IDS_BYTES = 1_048_576;
@@ -72,11 +72,11 @@ export class StreamSubscriptions {
     void service.instance.system.closed.then(close);
   }
 
-  async open(incoming: Incoming, readWish: () => Promise<StreamWish>): Promise<ReadableStream> {
+  async open(incoming: Incoming, readOptions: () => Promise<StreamOptions>): Promise<ReadableStream> {
     const { signal } = incoming.request;
     const siblings = streamsOf(this.#service);
     const identity = callerIdentity(await this.#service.authenticateInTime(incoming));
-    const { ids, ...format } = await readWish();
+    const { ids, ...format } = await readOptions();
     for (let waitedMs = 0; waitedMs < REPLACE_MS; waitedMs += RECHECK_MS) {
       const fitsAsReplacement = !this.#refusalOf(identity, ids, this.#countsByCaller.get(identity));
       if (!this.#refusalOf(identity, ids) || !fitsAsReplacement) break;

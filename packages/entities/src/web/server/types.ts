@@ -18,8 +18,8 @@ export interface StreamFormat {
   readonly hasAges: boolean;
 }
 
-/** What the body of a stream's request asks for. */
-export type StreamWish = StreamFormat & { readonly ids: string[] };
+/** The ids and the format that the request for a stream names. */
+export type StreamOptions = StreamFormat & { readonly ids: string[] };
 
 type Awaitable<T> = T | Promise<T>;
 
