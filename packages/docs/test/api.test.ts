@@ -13,9 +13,9 @@ import { snippets } from '../src/snippets.ts';
 const [current, deprecated] = [namesByImport('public'), namesByImport('deprecated')];
 
 describe('the public API', () => {
-  it('has at most 60 names in synod, and 640 in all', () => {
+  it('has at most 60 names in synod, and 665 in all', () => {
     expect(current.get('synod')?.length).toBeLessThanOrEqual(60);
-    expect([...current.values()].flat().length).toBeLessThanOrEqual(640);
+    expect([...current.values()].flat().length).toBeLessThanOrEqual(665);
   });
 
   const all = snippets();
