@@ -192,6 +192,13 @@ it('a machine finds its child by systemId and can log, also after a restore', as
   await send('GO');
   await test.clock.advance(5_000);
   await send('GO');
+  const linesOfGo = [['job/1'], ['child', { n: 1 }]];
+  expect(printed.mock.calls).toEqual([...linesOfGo, ...linesOfGo]);
+  // The second greeting reaches the restored child, not the one from before the eviction.
+  const ofChild = records.filter((record) => /^{type:(spawn|receive),actor:job\/1\.aide@a/.test(record));
+  expect(ofChild).toEqual(
+    ['recovered:false', 'HELLO', 'recovered:true', 'HELLO'].map((text) => expect.stringContaining(text)),
+  );
   expect({ printed: printed.mock.calls, records }).toMatchSnapshot();
 });
 
@@ -267,16 +274,20 @@ it.each([
   expect({ lines, answers, records }).toMatchSnapshot();
 });
 
-it('a callback throws at a restore', async () => {
+it('a callback that throws at a restore is logged, and the entity restarts and takes events', async () => {
   let starts = 0;
   const invoke = { id: 'child', src: fromCallback(() => void (++starts === 2 && fail())) };
-  const { test, jobs, machine, lines, answers, create, trace } = await open(() => ({ invoke }));
+  const on = { ADD: { actions: count } };
+  const { test, jobs, machine, lines, answers, create, trace } = await open(() => ({ invoke, on }));
   await create();
   await test.settle(jobs.close());
   const records = trace();
-  await test.open('a', machine, { shards: 1 });
+  const reopened = await test.open('a', machine, { shards: 1 });
   await test.until(() => starts === 3);
+  expect(lines).toEqual([expect.stringMatching(/^log ACTOR_CRASHED: job\/1@a failed: broken\. It restarts/)]);
   expect({ lines, answers, records }).toMatchSnapshot();
+  const { status, context } = await test.settle(reopened.get('1').send({ type: 'ADD' }));
+  expect({ status, context, starts }).toEqual({ status: 'active', context: { n: 1 }, starts: 3 });
 });
 
 it('promises that settle at once finish before an event that is already waiting', async () => {
