@@ -1,13 +1,15 @@
-import { mkdir, mkdtemp, realpath, rm, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, readdir, realpath, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { createLogger, createServer, type InlineConfig, resolveConfig } from 'vite';
+import { createLmdbStorage, createSystem } from '@synod/runtime';
+import { createLogger, createServer, type FileSystemServeOptions, type InlineConfig, resolveConfig } from 'vite';
 import { expect, it, onTestFinished, vi } from 'vitest';
+import { createMachine } from 'xstate';
 import { serveApp } from '../src/vite/plugin.ts';
 
 const PATIENCE = { timeout: 30_000 };
 
-async function start(files: Record<string, string>, plugin = serveApp('app.js')) {
+async function start(files: Record<string, string>, plugin = serveApp('app.js'), fs: FileSystemServeOptions = {}) {
   const root = await realpath(await mkdtemp(join(tmpdir(), 'synod-serve-app-')));
   onTestFinished(() => rm(root, { recursive: true, force: true, maxRetries: 5 }));
   const write = async (name: string, text: string) => {
@@ -21,7 +23,7 @@ async function start(files: Record<string, string>, plugin = serveApp('app.js'))
     configFile: false,
     plugins: [plugin],
     customLogger: { ...createLogger('silent'), error: (text) => void errors.push(text) },
-    server: { host: '127.0.0.1', port: 0 },
+    server: { host: '127.0.0.1', port: 0, fs },
   });
   onTestFinished(() => server.close());
   await server.listen();
@@ -69,19 +71,24 @@ it('neither serves nor watches a storage, in any folder', async () => {
 const resolved = (config: InlineConfig, command: 'serve' | 'build' = 'serve') =>
   resolveConfig({ configFile: false, ...config }, command);
 
-it('keeps the files that Vite or the config denies', async () => {
+it('keeps the files that Vite denies', async () => {
   const denied = async (config: InlineConfig) => (await resolved(config)).server.fs.deny;
   const plugins = [serveApp('app.js')];
   expect(await denied({ plugins })).toEqual(expect.arrayContaining(await denied({})));
-  expect(await denied({ plugins, server: { fs: { deny: ['mine'] } } })).toEqual([
-    'mine',
-    '*.mdb',
-    '*.mdb-lock',
-    '*.sock',
-    'redo.log',
-    'lock',
-    'witness',
-  ]);
+});
+
+it('with a list of denied files in the config, denies those and each file of an open storage', async () => {
+  const files = { 'app.js': 'export default () => {};', 'mine.txt': 'text', 'key.pem': 'text' };
+  const { root, ask } = await start(files, undefined, { deny: ['mine.txt'] });
+  const system = await createSystem({ node: 'a', storage: createLmdbStorage({ directory: join(root, 'orders') }) });
+  onTestFinished(() => system.shutdown());
+  await system.spawn('order', createMachine({}), { persist: true });
+  const stored = await readdir(join(root, 'orders'));
+  expect(stored).toContain('data.mdb');
+  for (const path of ['/mine.txt', ...stored.map((name) => `/orders/${name}`)])
+    expect((await ask(path)).status, path).toBe(403);
+  // As without the plugin, the config's list replaces that of Vite.
+  expect((await ask('/key.pem')).status).toBe(200);
 });
 
 it('does nothing in a build or under Vitest', async () => {
