@@ -5,7 +5,7 @@ import { createKvClient } from '@synod/kv/client';
 import { expectAccessible } from '@synod/test-support/axe';
 import { useBrowser } from '@synod/test-support/browser';
 import { emptyDirectory, startCommand } from '@synod/test-support/command/synod';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 
 const open = useBrowser();
 
@@ -59,19 +59,28 @@ it('with shards, the story does not follow another client’s write of the same 
   const field = page.getByLabel('Value', { exact: true });
   await field.waitFor();
   // Each new client gives its first write the same number.
-  const rival = () => createKvClient({ endpoints: [new URL(api).origin] }).put('greeting', 'noise');
-  const revisions: number[] = [];
+  const connect = () => createKvClient({ endpoints: [new URL(api).origin] });
+  const changes: { value: unknown; revision: number }[] = [];
+  const { position } = await connect().list({ prefix: 'greeting' });
+  const watch = connect()
+    .watch({ prefix: 'greeting' }, position)
+    .subscribe((change) => changes.push(change));
+  onTestFinished(() => watch.unsubscribe());
   let isWritten = false;
   const write = async () => {
     await field.press('Enter');
     await page.getByText('“greeting” is written.').waitFor();
   };
   const race = async () => {
-    while (!isWritten) revisions.push((await rival()).revision);
+    while (!isWritten) await connect().put('greeting', 'noise');
   };
   await Promise.all([race(), race(), write().finally(() => (isWritten = true))]);
   const appended = await page.locator('.told-line p', { hasText: 'appended “greeting”' }).textContent();
-  expect(revisions).not.toContain(Number(/entry (\d+)/.exec(appended ?? '')?.[1]));
+  const revisionsOf = (text: string) => changes.filter(({ value }) => value === text).map(({ revision }) => revision);
+  await expect.poll(() => revisionsOf('hello')).toHaveLength(1);
+  await expect.poll(() => revisionsOf('noise')).not.toHaveLength(0);
+  expect(appended).toContain(`as entry ${revisionsOf('hello')[0]}.`);
+  watch.unsubscribe();
   launcher.child.kill('SIGINT');
   expect((await launcher.ended).code).toBe(0);
 });
