@@ -197,11 +197,20 @@ describe('with versions', () => {
   });
 
   it('a rollback works until a new command was used', async () => {
-    const { execute, read, deploy } = await start();
+    const { cluster, execute, read, deploy } = await start();
     await deploy(version2, ...NAMES);
     await execute('a', 'old');
     await deploy(oldCode, ...NAMES);
     expect(await read('a')).toEqual(['first', 'old']);
+
+    await deploy(version2, ...NAMES);
+    expect(await execute('a', 'new')).toBeNull();
+    await deploy(oldCode, ...NAMES);
+    await cluster.clock.advance(3_000);
+    for (const name of NAMES) {
+      expect(await read(name)).toBe(OUTDATED);
+      expect(cluster.node(name).status().problem?.message).toContain('needs version 2');
+    }
   });
 
   it('older code refuses a state of a newer version, even in a snapshot and after a change of members', async () => {
