@@ -131,7 +131,10 @@ function activate(tap: DrawTap | undefined): void {
   if (tap.clock === 'all') replaceDate();
 }
 
-/** Runs synchronous code whose draws pass through `tap`. Without one, the code has the real globals. */
+/**
+ * Runs synchronous code whose random values and clock readings `tap` records.
+ * Without a tap, the code has the real globals.
+ */
 export function withTap<T>(tap: DrawTap | undefined, run: () => T): T {
   const outer = active;
   if (tap === outer) return run();

@@ -142,7 +142,7 @@ function rowsOf(state: ChartState, sizing: SizingContext): TextRow[] {
   return isCounted ? [...rows, noteRow(`+ ${omitted} handlers`, sizing)] : rows;
 }
 
-/** The transitions of a state that have no edge below full detail. */
+/** The transitions of a state that get no arrow when the chart has less than full detail. */
 const withoutEdge = ({ id }: ChartState, { routes }: SizingContext): Member[] => [
   ...(routes.staying.get(id) ?? []),
   ...routes.lines.filter((line) => line.from === id && isSelfLoop(line)).flatMap(({ members }) => members),
