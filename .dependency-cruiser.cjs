@@ -1,110 +1,21 @@
 // Enforces the table of packages in ARCHITECTURE.md.
 
 const { readFileSync } = require('node:fs');
+const { basename } = require('node:path');
 
-const ALLOWED_IMPORTS = {
-  'packages/statechart': [],
-  'packages/protocol': ['packages/statechart'],
-  'packages/clocks': [],
-  'packages/quorum': [],
-  machines: ['packages/protocol', 'packages/clocks', 'packages/quorum'],
-  'packages/compiler': ['packages/statechart'],
-  'packages/files': ['packages/protocol'],
-  'packages/terminal': ['packages/protocol'],
-  'packages/trace': ['packages/protocol', 'packages/clocks', 'packages/files'],
-  'packages/checker': ['packages/protocol', 'packages/trace'],
-  'packages/simulator': [
-    'packages/protocol',
-    'packages/clocks',
-    'packages/files',
-    'packages/trace',
-    'packages/checker',
-  ],
-  runtime: ['packages/statechart', 'packages/protocol', 'packages/clocks'],
-  'packages/testgen': [
-    'packages/statechart',
-    'packages/protocol',
-    'packages/files',
-    'packages/trace',
-    'packages/checker',
-    'packages/simulator',
-    'runtime',
-  ],
-  'packages/validator': ['packages/protocol', 'packages/trace', 'packages/testgen'],
-  inspector: ['packages/statechart', 'packages/protocol', 'packages/trace'],
-  'packages/examples': [],
-  'packages/replicated': ['packages/protocol', 'machines', 'runtime'],
-  'packages/kv': ['packages/protocol', 'packages/quorum', 'machines', 'runtime', 'packages/replicated'],
-  'packages/ntp': ['packages/protocol', 'machines', 'runtime'],
-  'packages/rpc': ['packages/protocol', 'machines', 'runtime'],
-  'packages/transactions': ['packages/protocol', 'machines', 'runtime'],
-  'packages/entities': [
-    'packages/files',
-    'packages/statechart',
-    'packages/protocol',
-    'packages/quorum',
-    'machines',
-    'runtime',
-    'packages/replicated',
-    'packages/rpc',
-  ],
-  'packages/nats': ['packages/protocol', 'runtime'],
-  'packages/cluster': [
-    'packages/protocol',
-    'packages/files',
-    'packages/terminal',
-    'machines',
-    'runtime',
-    'inspector',
-    'packages/replicated',
-    'packages/kv',
-    'packages/nats',
-  ],
-  'packages/torture': [
-    'packages/entities',
-    'packages/protocol',
-    'packages/files',
-    'packages/terminal',
-    'packages/checker',
-    'runtime',
-    'packages/kv',
-    'packages/cluster',
-  ],
-  'packages/experiments': [
-    'packages/protocol',
-    'packages/files',
-    'packages/terminal',
-    'machines',
-    'packages/checker',
-    'packages/simulator',
-  ],
-  'packages/cli': [
-    'packages/protocol',
-    'packages/files',
-    'packages/terminal',
-    'machines',
-    'packages/trace',
-    'packages/checker',
-    'packages/simulator',
-    'packages/validator',
-    'packages/testgen',
-    'runtime',
-    'inspector',
-    'packages/replicated',
-    'packages/entities',
-    'packages/kv',
-    'packages/nats',
-    'packages/cluster',
-    'packages/torture',
-    'packages/experiments',
-  ],
-};
+const rows = [...readFileSync(`${__dirname}/ARCHITECTURE.md`, 'utf8').matchAll(/^\| `([a-z/-]+)` \| (.+) \|$/gm)];
 
-// The private packages may import every published one, but not the reverse.
-const published = Object.keys(ALLOWED_IMPORTS);
-ALLOWED_IMPORTS['packages/test-support'] = published;
-ALLOWED_IMPORTS['packages/bench'] = published;
-ALLOWED_IMPORTS['packages/docs'] = [...published, 'packages/test-support'];
+/** The folders that each package may import, by its own folder. */
+const ALLOWED_IMPORTS = {};
+for (const [, folder, imports] of rows) {
+  const above = Object.keys(ALLOWED_IMPORTS);
+  const folderOf = (name) => {
+    const found = above.find((each) => basename(each) === name);
+    if (!found) throw new Error(`ARCHITECTURE.md: ${folder} imports ${name}, which has no row above it.`);
+    return found;
+  };
+  ALLOWED_IMPORTS[folder] = imports === 'all above' ? above : (imports.match(/[a-z-]+/g) ?? []).map(folderOf);
+}
 
 const all = Object.keys(ALLOWED_IMPORTS);
 const pattern = (folders) => `^(${folders.join('|')})/`;

@@ -513,6 +513,9 @@ importers:
       '@synod/quorum':
         specifier: workspace:^
         version: link:../packages/quorum
+      '@synod/statechart':
+        specifier: workspace:^
+        version: link:../packages/statechart
       immutable:
         specifier: 'catalog:'
         version: 5.2.1
@@ -646,6 +649,9 @@ importers:
       '@synod/protocol':
         specifier: workspace:^
         version: link:../protocol
+      '@synod/statechart':
+        specifier: workspace:^
+        version: link:../statechart
       '@synod/trace':
         specifier: workspace:^
         version: link:../trace
@@ -695,6 +701,9 @@ importers:
       '@synod/simulator':
         specifier: workspace:^
         version: link:../simulator
+      '@synod/statechart':
+        specifier: workspace:^
+        version: link:../statechart
       '@synod/terminal':
         specifier: workspace:^
         version: link:../terminal
@@ -770,6 +779,9 @@ importers:
       '@synod/runtime':
         specifier: workspace:^
         version: link:../../runtime
+      '@synod/statechart':
+        specifier: workspace:^
+        version: link:../statechart
       '@synod/terminal':
         specifier: workspace:^
         version: link:../terminal
@@ -1076,6 +1088,9 @@ importers:
       '@synod/protocol':
         specifier: workspace:^
         version: link:../protocol
+      '@synod/statechart':
+        specifier: workspace:^
+        version: link:../statechart
       fflate:
         specifier: 'catalog:'
         version: 0.8.4
@@ -1115,6 +1130,9 @@ importers:
       '@synod/runtime':
         specifier: workspace:^
         version: link:../../runtime
+      '@synod/statechart':
+        specifier: workspace:^
+        version: link:../statechart
       '@valibot/to-json-schema':
         specifier: 'catalog:'
         version: 1.8.0(valibot@1.5.0(typescript@7.1.2))
@@ -1164,6 +1182,9 @@ importers:
       '@synod/runtime':
         specifier: workspace:^
         version: link:../../runtime
+      '@synod/statechart':
+        specifier: workspace:^
+        version: link:../statechart
       valibot:
         specifier: 'catalog:'
         version: 1.5.0(typescript@7.1.2)
@@ -1229,6 +1250,9 @@ importers:
       '@synod/runtime':
         specifier: workspace:^
         version: link:../../runtime
+      '@synod/statechart':
+        specifier: workspace:^
+        version: link:../statechart
       immutable:
         specifier: 'catalog:'
         version: 5.2.1
@@ -1263,6 +1287,9 @@ importers:
       '@synod/runtime':
         specifier: workspace:^
         version: link:../../runtime
+      '@synod/statechart':
+        specifier: workspace:^
+        version: link:../statechart
       rxjs:
         specifier: 'catalog:'
         version: 7.8.2
@@ -1300,6 +1327,9 @@ importers:
       '@synod/protocol':
         specifier: workspace:^
         version: link:../protocol
+      '@synod/statechart':
+        specifier: workspace:^
+        version: link:../statechart
       '@synod/trace':
         specifier: workspace:^
         version: link:../trace
@@ -1331,6 +1361,9 @@ importers:
       '@synod/protocol':
         specifier: workspace:^
         version: link:../protocol
+      '@synod/statechart':
+        specifier: workspace:^
+        version: link:../statechart
       cli-progress:
         specifier: 'catalog:'
         version: 3.12.0
@@ -1471,6 +1504,9 @@ importers:
       '@synod/runtime':
         specifier: workspace:^
         version: link:../../runtime
+      '@synod/statechart':
+        specifier: workspace:^
+        version: link:../statechart
       '@synod/terminal':
         specifier: workspace:^
         version: link:../terminal
@@ -1502,6 +1538,9 @@ importers:
       '@synod/protocol':
         specifier: workspace:^
         version: link:../protocol
+      '@synod/statechart':
+        specifier: workspace:^
+        version: link:../statechart
     devDependencies:
       xstate:
         specifier: 'catalog:'
@@ -1518,6 +1557,9 @@ importers:
       '@synod/runtime':
         specifier: workspace:^
         version: link:../../runtime
+      '@synod/statechart':
+        specifier: workspace:^
+        version: link:../statechart
       msgpackr:
         specifier: 'catalog:'
         version: 2.1.3
@@ -1540,6 +1582,9 @@ importers:
       '@synod/protocol':
         specifier: workspace:^
         version: link:../protocol
+      '@synod/statechart':
+        specifier: workspace:^
+        version: link:../statechart
       '@synod/testgen':
         specifier: workspace:^
         version: link:../testgen

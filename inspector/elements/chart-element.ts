@@ -1,5 +1,5 @@
 import { type Chart, chartOf, SynodError } from '@synod/protocol';
-import type { GuardOutcome, TransitionRef } from '@synod/protocol/internal';
+import type { GuardOutcome, TransitionRef } from '@synod/statechart/internal';
 import { isXState6, xstate6Error } from '@synod/statechart/internal';
 import type { AnyActorRef, AnyStateMachine, StateValue } from 'xstate';
 import { measureByCanvas } from '../page/chart/measure.ts';

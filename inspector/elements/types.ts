@@ -1,5 +1,5 @@
 import type { Chart, SynodError, TraceRecord } from '@synod/protocol';
-import type { GuardOutcome, TransitionRef } from '@synod/protocol/internal';
+import type { GuardOutcome, TransitionRef } from '@synod/statechart/internal';
 import type { AnyActorRef, AnyStateMachine, StateValue } from 'xstate';
 
 /** `auto` follows the operating system's setting. */

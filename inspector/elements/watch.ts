@@ -1,4 +1,3 @@
-import type { GuardOutcome, TransitionRef } from '@synod/protocol/internal';
 import {
   type ActorLike,
   asInspectionEvent,
@@ -6,6 +5,7 @@ import {
   type LogicDescription,
   type SnapshotLike,
 } from '@synod/protocol/internal';
+import type { GuardOutcome, TransitionRef } from '@synod/statechart/internal';
 import { GuardRecorder, takenTransitionsOf, timersOf, transitionsOf } from '@synod/statechart/internal';
 import type { AnyActorRef } from 'xstate';
 import type { ChartTimers } from './types.ts';

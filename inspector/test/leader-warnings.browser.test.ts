@@ -2,7 +2,7 @@
 
 import { protocol as raft } from '@synod/machines/raft';
 import { chartOf, type TraceRecord } from '@synod/protocol';
-import type { ProtocolView } from '@synod/protocol/internal';
+import type { ProtocolView } from '@synod/statechart/internal';
 import { showView, useBrowser } from '@synod/test-support/browser';
 import { connectPublisher } from '@synod/test-support/inspector';
 import { expect, it, onTestFinished } from 'vitest';

@@ -1,7 +1,7 @@
 import { protocol as raft } from '@synod/machines/raft';
 import type { Chart } from '@synod/protocol';
 import { chartOf } from '@synod/protocol';
-import type { ProtocolView } from '@synod/protocol/internal';
+import type { ProtocolView } from '@synod/statechart/internal';
 import { describe, expect, it } from 'vitest';
 import { quorumProgressOf } from '../page/state/quorums.ts';
 import { logTables } from '../page/views/logs/logs.ts';

@@ -1,7 +1,8 @@
 /** @module-tag slow */
 
 import { chartOf, encodeTrace, type TraceRecord } from '@synod/protocol';
-import { faultBegins, faultEnds, type ProtocolView } from '@synod/protocol/internal';
+import { faultBegins, faultEnds } from '@synod/protocol/internal';
+import type { ProtocolView } from '@synod/statechart/internal';
 import { describe, expect, it } from 'vitest';
 import { createMachine } from 'xstate';
 import { Storyteller } from '../src/index.ts';

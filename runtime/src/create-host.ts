@@ -1,5 +1,5 @@
 import { nodeOf } from '@synod/protocol';
-import { describeError, seedFrom } from '@synod/protocol/internal';
+import { describeError, seedFrom } from '@synod/statechart/internal';
 import type { CellRegistry } from './cells/cells.ts';
 import type { CellHost } from './host.ts';
 import type { Reporter } from './log.ts';

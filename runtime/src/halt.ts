@@ -1,5 +1,6 @@
 import { type Address, actorOf, SynodError } from '@synod/protocol';
-import { type DurableState, describeError } from '@synod/protocol/internal';
+import type { DurableState } from '@synod/protocol/internal';
+import { describeError } from '@synod/statechart/internal';
 import type { Storage } from './storage/storage.ts';
 
 // A broken assertion of a protocol with durable fields means that its stored state and its peers disagree.

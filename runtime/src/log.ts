@@ -1,5 +1,6 @@
 import { type Address, actorOf, isSynodError } from '@synod/protocol';
-import { type DropReason, describeError } from '@synod/protocol/internal';
+import type { DropReason } from '@synod/protocol/internal';
+import { describeError } from '@synod/statechart/internal';
 import type { Clock } from './clock.ts';
 import type { Directive } from './supervision.ts';
 import { printable } from './transport/text.ts';

@@ -1,5 +1,5 @@
 import { SynodError } from '@synod/protocol';
-import { processWide } from '@synod/protocol/internal';
+import { processWide } from '@synod/statechart/internal';
 import type { NodeSystem } from './node-system.ts';
 
 /** Returns this process's running system for `key`, or creates it. Calls with the same key run one at a time. */

@@ -1,5 +1,6 @@
 import type { Address } from '@synod/protocol';
-import { describeError, withoutSecrets } from '@synod/protocol/internal';
+import { withoutSecrets } from '@synod/protocol/internal';
+import { describeError } from '@synod/statechart/internal';
 import type { Subscription } from 'rxjs';
 import type { AnyMachineSnapshot } from 'xstate';
 import type { Cell } from './cell.ts';

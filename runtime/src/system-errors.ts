@@ -1,5 +1,5 @@
 import { type Address, SynodError } from '@synod/protocol';
-import { describeError } from '@synod/protocol/internal';
+import { describeError } from '@synod/statechart/internal';
 
 export const nameInvalidError = (what: 'a node' | 'an actor', name: string) => {
   const advice =

@@ -1,6 +1,7 @@
 // Checks the names of a system's options.
 // Only other packages of Synod pass `hasExpired` and `delivery`, so no warning offers them.
-import { checkNodeOptions, checkOptions, type OptionLog } from '@synod/protocol/internal';
+import { checkNodeOptions } from '@synod/protocol/internal';
+import { checkOptions, type OptionLog } from '@synod/statechart/internal';
 import type { AskOptions } from './asks.ts';
 import type { LeasedCellOptions } from './cells/types.ts';
 

@@ -1,7 +1,7 @@
 // XState's `SimulatedClock` is not used, because it fires a repeating timer only once in each `increment`.
 
 import { assert } from '@synod/protocol';
-import { VirtualTimers } from '@synod/protocol/internal';
+import { VirtualTimers } from '@synod/statechart/internal';
 import { afterMicrotasks } from '#platform';
 import type { Clock } from './clock.ts';
 

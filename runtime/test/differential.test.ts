@@ -1,7 +1,7 @@
 /** @module-tag slow */
 
 import { streamOf } from '@synod/protocol';
-import { activeStates, mayNeedActor, VirtualTimers } from '@synod/protocol/internal';
+import { activeStates, mayNeedActor, VirtualTimers } from '@synod/statechart/internal';
 import { few } from '@synod/test-support/few';
 import { EVENTS, type Outside, randomMachine } from '@synod/test-support/random-machine';
 import { expect, it, onTestFinished, vi } from 'vitest';

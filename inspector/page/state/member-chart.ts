@@ -1,5 +1,5 @@
 import type { Chart } from '@synod/protocol';
-import type { ChartState } from '@synod/protocol/internal';
+import type { ChartState } from '@synod/statechart/internal';
 import { isRecordObject } from '../../src/pure/lists.ts';
 import { noTimers, noTransitionCounts } from '../../src/pure/system/activity.ts';
 import type { SeenMember } from '../../src/pure/system/members.ts';

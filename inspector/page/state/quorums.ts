@@ -1,4 +1,5 @@
-import { affectsLink, isPartitioned, type QuorumView } from '@synod/protocol/internal';
+import { affectsLink, isPartitioned } from '@synod/protocol/internal';
+import type { QuorumView } from '@synod/statechart/internal';
 import { topLevelStateText } from '../../src/pure/chart/active.ts';
 import { isRecordObject, readTraceList, stringsOf } from '../../src/pure/lists.ts';
 import { byName } from '../../src/pure/system/by-name.ts';

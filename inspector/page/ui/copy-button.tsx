@@ -1,5 +1,5 @@
 import { useSignal } from '@preact/signals';
-import { describeError } from '@synod/protocol/internal';
+import { describeError } from '@synod/statechart/internal';
 import { useRef } from 'preact/hooks';
 import { saveBlob } from '../open/save.ts';
 import { notice } from '../state/store.ts';

@@ -1,4 +1,5 @@
-import type { GuardExplainer, GuardRead, SourcePosition, TracedGuard } from '@synod/protocol/internal';
+import type { GuardRead, SourcePosition, TracedGuard } from '@synod/protocol/internal';
+import type { GuardExplainer } from '@synod/statechart/internal';
 import { type Escapes, escapesOfField, escapesWhole, parameterEscapes } from './parameter-uses.ts';
 import { callerOf } from './stack.ts';
 

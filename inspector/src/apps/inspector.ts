@@ -1,6 +1,6 @@
 import { assert } from '@synod/protocol';
-import { asInspectionEvent, checkOptions, describeError, traceHeader } from '@synod/protocol/internal';
-import { isXState6, xstate6Error } from '@synod/statechart/internal';
+import { asInspectionEvent, traceHeader } from '@synod/protocol/internal';
+import { checkOptions, describeError, isXState6, xstate6Error } from '@synod/statechart/internal';
 import * as v from 'valibot';
 import type { AnyActorRef, EventObject, InspectionEvent } from 'xstate';
 import { openSocket } from '#socket';

@@ -2,21 +2,21 @@ import { SynodError } from '@synod/protocol';
 import {
   type ActorLike,
   actionTargetName,
-  checkOptions,
-  checkSupported,
   type Draws,
   describeLogic,
-  logicKindOf,
   preferredActorName,
-  timersOf,
 } from '@synod/protocol/internal';
 import {
   type ActorStep,
+  checkOptions,
+  checkSupported,
   effectOf,
+  logicKindOf,
   pathOf,
   standInLogic,
   type TimerStep,
   takeActorStep,
+  timersOf,
   wrapActorActions,
 } from '@synod/statechart/internal';
 import type {

@@ -1,5 +1,5 @@
-import { type Draws, isMachine, logicKindOf, type RecordedDraws } from '@synod/protocol/internal';
-import { wrapActorActions } from '@synod/statechart/internal';
+import type { Draws, RecordedDraws } from '@synod/protocol/internal';
+import { isMachine, logicKindOf, wrapActorActions } from '@synod/statechart/internal';
 import type { AnyActor, AnyStateMachine } from 'xstate';
 import { type DrawTap, watchingDates, withTap, wrapSteps } from './draw-tap.ts';
 import { hiddenFieldsOf } from './hidden-fields.ts';

@@ -1,7 +1,6 @@
 // Values are encoded without a library, because one pass must redact them, stop at limits, and be able to resume.
 
 import {
-  describeError,
   entryName,
   isCredentialField,
   isListedName,
@@ -9,6 +8,7 @@ import {
   keyWithoutCredentials,
   SECRET_PLACEHOLDER,
 } from '@synod/protocol/internal';
+import { describeError } from '@synod/statechart/internal';
 import * as xstate from 'xstate';
 import {
   type EncodedFields,

@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 import type { Chart } from '@synod/protocol';
-import { checkOptions } from '@synod/protocol/internal';
+import { checkOptions } from '@synod/statechart/internal';
 import type { Drawing } from '../pure/chart/drawing.ts';
 import type { Elk } from '../pure/chart/elk.ts';
 import { type ChartLayoutOptions, layoutChart } from '../pure/chart/layout.ts';

@@ -1,5 +1,5 @@
 import { type Chart, SynodError, type TraceRecord } from '@synod/protocol';
-import { checkOptions } from '@synod/protocol/internal';
+import { checkOptions } from '@synod/statechart/internal';
 import { applyRecords, emptySystem, type TracedActor } from '../pure/system/state.ts';
 import { type Records, recordsUntil, type TracePosition, unknownNameError } from './records.ts';
 

@@ -1,5 +1,5 @@
 import type { Chart } from '@synod/protocol';
-import { type ChartState, type ChartTransition, checkOptions } from '@synod/protocol/internal';
+import { type ChartState, type ChartTransition, checkOptions } from '@synod/statechart/internal';
 import { withActorNames } from '../pure/chart/actor-names.ts';
 import { descendantsOf, historyKind, invokesOf } from './chart-parts.ts';
 import { escapeMermaidText, MermaidIds } from './mermaid-text.ts';

@@ -1,5 +1,6 @@
 import { SynodError, type TraceRecord } from '@synod/protocol';
-import { checkOptions, describeFault, describeState, truncateText } from '@synod/protocol/internal';
+import { describeFault, describeState, truncateText } from '@synod/protocol/internal';
+import { checkOptions } from '@synod/statechart/internal';
 import { NODE_UP } from '../pure/system/state.ts';
 import { escapeMermaidText, MermaidIds } from './mermaid-text.ts';
 import { eventName, eventWithFields, lostMessageText } from './text.ts';

@@ -1,5 +1,5 @@
 import { type Address, actorOf, type TraceRecord } from '@synod/protocol';
-import { checkOptions } from '@synod/protocol/internal';
+import { checkOptions } from '@synod/statechart/internal';
 import { hashToHexId } from './hash.ts';
 import {
   OTLP_SCOPE,

@@ -1,4 +1,4 @@
-import type { ChartTransition } from '@synod/protocol/internal';
+import type { ChartTransition } from '@synod/statechart/internal';
 
 // Event names in SCXML: names are dot-separated tokens, and a descriptor matches by prefix.
 

@@ -1,5 +1,5 @@
 import type { Chart } from '@synod/protocol';
-import { type ChartState, type ChartTransition, checkOptions } from '@synod/protocol/internal';
+import { type ChartState, type ChartTransition, checkOptions } from '@synod/statechart/internal';
 import { historyKind, invokesOf, statesOf } from './chart-parts.ts';
 import { prefixMatches, scxmlEventName, sortedForScxml } from './scxml-events.ts';
 import { XmlIds, xmlComment, xmlElement } from './xml.ts';

@@ -1,5 +1,5 @@
 import { assert, SynodError, type TraceRecord } from '@synod/protocol';
-import { checkOptions } from '@synod/protocol/internal';
+import { checkOptions } from '@synod/statechart/internal';
 import type { EventIndex } from '../pure/spacetime/event-index.ts';
 import { laneGeometry } from '../pure/spacetime/frame.ts';
 import type { Palette } from '../pure/spacetime/pen.ts';

@@ -1,5 +1,6 @@
 import type { TraceRecord } from '@synod/protocol';
-import { type ChartTransition, describeEvent, describeFault, describeState } from '@synod/protocol/internal';
+import { describeEvent, describeFault, describeState } from '@synod/protocol/internal';
+import type { ChartTransition } from '@synod/statechart/internal';
 import { eventLabel } from '../pure/chart/rows.ts';
 import { shortEventName } from '../pure/store/record-text.ts';
 

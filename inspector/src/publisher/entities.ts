@@ -1,5 +1,6 @@
 import { type Address, actorOf, chartOf, type TraceRecord } from '@synod/protocol';
-import { describeError, SecretNames } from '@synod/protocol/internal';
+import { SecretNames } from '@synod/protocol/internal';
+import { describeError } from '@synod/statechart/internal';
 import * as v from 'valibot';
 import { EntityDebugger } from '../apps/entities/debugger.ts';
 import { tryParseJson } from '../json.ts';

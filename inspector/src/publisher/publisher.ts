@@ -1,4 +1,5 @@
-import { checkOptions, traceHeader } from '@synod/protocol/internal';
+import { traceHeader } from '@synod/protocol/internal';
+import { checkOptions } from '@synod/statechart/internal';
 import { WebSocket } from 'ws';
 import { ON_DEMAND_FIELD } from '../apps/back-channel.ts';
 import { type Publisher, publish, type TraceSource } from './connection.ts';

@@ -1,6 +1,6 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { SynodError } from '@synod/protocol';
-import { describeError } from '@synod/protocol/internal';
+import { describeError } from '@synod/statechart/internal';
 import type { AccessControl } from './access.ts';
 import { cookieName, hostOf, parseRequestUrl } from './access.ts';
 import { SECURITY_HEADERS } from './headers.ts';

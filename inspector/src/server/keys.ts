@@ -1,5 +1,6 @@
 import { isSynodError, SynodError } from '@synod/protocol';
-import { describeError, withoutCredentials } from '@synod/protocol/internal';
+import { withoutCredentials } from '@synod/protocol/internal';
+import { describeError } from '@synod/statechart/internal';
 import { failedWriteNote, sentWriteNote } from '../pure/narrator/writes.ts';
 import type { KeyFrame } from '../pure/system/control-frame.ts';
 import type { Controls } from './controls.ts';

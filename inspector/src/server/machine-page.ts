@@ -1,4 +1,4 @@
-import { describeError } from '@synod/protocol/internal';
+import { describeError } from '@synod/statechart/internal';
 import * as v from 'valibot';
 import type { WebSocket } from 'ws';
 import { tryParseJson } from '../json.ts';

@@ -1,5 +1,5 @@
 import { isSynodError, nodeOf, SynodError } from '@synod/protocol';
-import { describeError } from '@synod/protocol/internal';
+import { describeError } from '@synod/statechart/internal';
 import * as v from 'valibot';
 import type { WebSocket } from 'ws';
 import { tryParseJson } from '../json.ts';

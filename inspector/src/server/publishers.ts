@@ -1,5 +1,6 @@
 import { type Address, assert, decodeTrace, isSynodError, nodeOf, SynodError, type TraceRecord } from '@synod/protocol';
-import { describeError, isName, type TraceHeader } from '@synod/protocol/internal';
+import { isName, type TraceHeader } from '@synod/protocol/internal';
+import { describeError } from '@synod/statechart/internal';
 import type { RawData, WebSocket } from 'ws';
 import type { EventObject } from 'xstate';
 import { encodeEventFrame, encodeWatchFrame, ON_DEMAND_FIELD } from '../apps/back-channel.ts';

@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
-import { describeError, isName } from '@synod/protocol/internal';
+import { isName } from '@synod/protocol/internal';
+import { describeError } from '@synod/statechart/internal';
 import type { RawData, WebSocket } from 'ws';
 import { readStatelyFrame } from '../apps/stately/frames.ts';
 import { StatelyTranslator } from '../apps/stately/translator.ts';

@@ -1,4 +1,4 @@
-import { describeError } from '@synod/protocol/internal';
+import { describeError } from '@synod/statechart/internal';
 import type { WebSocket } from 'ws';
 import { encodeTextFrame } from '../pure/system/lines.ts';
 import type { TourInfo } from '../pure/system/tours.ts';

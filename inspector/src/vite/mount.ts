@@ -2,7 +2,7 @@ import type { EventEmitter } from 'node:events';
 import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { SynodError } from '@synod/protocol';
-import { describeError } from '@synod/protocol/internal';
+import { describeError } from '@synod/statechart/internal';
 import type { ViteDevServer } from 'vite';
 import { AccessControl, hostOf, parseRequestUrl, type Session } from '../server/access.ts';
 import { sendText } from '../server/http.ts';

@@ -1,5 +1,6 @@
 import { assert } from '@synod/protocol';
-import { checkNodeOptions, checkOptions } from '@synod/protocol/internal';
+import { checkNodeOptions } from '@synod/protocol/internal';
+import { checkOptions } from '@synod/statechart/internal';
 import type { Plugin } from 'vite';
 import { assertAppOptions } from '../apps/options.ts';
 import { CLIENT, CONNECTED, clientPlugins, isDevelopment } from './client.ts';

@@ -1,7 +1,8 @@
 import { existsSync, type Stats } from 'node:fs';
 import { resolve } from 'node:path';
 import { SynodError } from '@synod/protocol';
-import { checkNodeOptions, describeError } from '@synod/protocol/internal';
+import { checkNodeOptions } from '@synod/protocol/internal';
+import { describeError } from '@synod/statechart/internal';
 import type { Plugin, ViteDevServer } from 'vite';
 import { isDevelopment } from './client.ts';
 

@@ -1,7 +1,7 @@
 /** @module-tag exhaustive */
 
 import type { TraceRecord } from '@synod/protocol';
-import { AssertionError } from '@synod/protocol/internal';
+import { AssertionError } from '@synod/statechart/internal';
 import { describe, expect, it } from 'vitest';
 import { select, shiviz } from '../../src/export/index.ts';
 import { SHIVIZ_PATTERN } from '../../src/export/shiviz.ts';

@@ -1,4 +1,4 @@
-import { assign, emit } from '@synod/protocol/internal';
+import { assign, emit } from '@synod/statechart/internal';
 import { setup } from 'xstate';
 
 export interface ActivationContext {

@@ -1,4 +1,4 @@
-import { withWildcardFallback } from '@synod/protocol/internal';
+import { withWildcardFallback } from '@synod/statechart/internal';
 import { setup } from 'xstate';
 import type { StateMachine } from '../_shared/replicated/index.ts';
 import { initialContext } from './context.ts';

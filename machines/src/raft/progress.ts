@@ -1,5 +1,5 @@
 import type { Address } from '@synod/protocol';
-import { createEngine } from '@synod/protocol/internal';
+import { createEngine } from '@synod/statechart';
 import { setup } from 'xstate';
 
 type ProgressEvent =

@@ -1,5 +1,5 @@
 import { defineProtocol } from '@synod/protocol';
-import { withWildcardFallback } from '@synod/protocol/internal';
+import { withWildcardFallback } from '@synod/statechart/internal';
 import * as v from 'valibot';
 import { clientRequest, clientRequests, registerClient, type StateMachine } from '../_shared/replicated/index.ts';
 import { figure2Machine } from './figure2.ts';

@@ -1,5 +1,5 @@
 import type { Address, Message, Protocol } from '@synod/protocol';
-import { engineFor } from '@synod/protocol/internal';
+import { engineFor } from '@synod/statechart';
 import type { EventObject } from 'xstate';
 
 // A shard keeps each chart as a record in its replicated state, and each step of a chart is part of an entry of its

@@ -1,5 +1,5 @@
 import type { Protocol } from '@synod/protocol';
-import { machineClassOf } from '@synod/protocol/internal';
+import { machineClassOf } from '@synod/statechart/internal';
 
 interface Extension extends Pick<Protocol, 'name' | 'messages'> {
   readonly on: Readonly<Record<string, { readonly actions: string }>>;

@@ -1,4 +1,5 @@
-import { engineFor, type MemberStatus } from '@synod/protocol/internal';
+import type { MemberStatus } from '@synod/protocol/internal';
+import { engineFor } from '@synod/statechart';
 import type { SnapshotFrom } from 'xstate';
 import { isUp } from './claims.ts';
 import type { SwimContext } from './context.ts';

@@ -1,5 +1,6 @@
 import type { Address, Message } from '@synod/protocol';
-import { createEngine, type Effect, type Engine, step, toReceivedEvent, toTimedEvent } from '@synod/protocol/internal';
+import { toReceivedEvent, toTimedEvent } from '@synod/protocol/internal';
+import { createEngine, type Effect, type Engine, step } from '@synod/statechart';
 import type { AnyMachineSnapshot, AnyStateMachine, EventObject } from 'xstate';
 
 /** The types of one protocol's machine. */

@@ -1,5 +1,6 @@
 import { type CheckConfiguration, nextRandom, SynodError } from '@synod/protocol';
-import { checkOptions, type NetworkView, type Roles } from '@synod/protocol/internal';
+import type { NetworkView, Roles } from '@synod/protocol/internal';
+import { checkOptions } from '@synod/statechart/internal';
 import type { ActorChange } from '@synod/trace/internal';
 import { actorChangesOf, type Counterexample, counterexampleOf } from './counterexample.ts';
 import { describeAction, type StepDescription } from './describe.ts';

@@ -1,5 +1,6 @@
 import type { CheckConfiguration } from '@synod/protocol';
-import { checkOptions, type Roles } from '@synod/protocol/internal';
+import type { Roles } from '@synod/protocol/internal';
+import { checkOptions } from '@synod/statechart/internal';
 import { counterexampleOf } from './counterexample.ts';
 import type { CheckOptions } from './options.ts';
 import type { Normaliser } from './reduce/normaliser.ts';

@@ -1,13 +1,6 @@
 import type { Envelope, TraceRecord } from '@synod/protocol';
-import {
-  durableChanges,
-  durableRecord,
-  faultBegins,
-  faultEnds,
-  type GuardOutcome,
-  type TraceFault,
-  type TransitionRef,
-} from '@synod/protocol/internal';
+import { durableChanges, durableRecord, faultBegins, faultEnds, type TraceFault } from '@synod/protocol/internal';
+import type { GuardOutcome, TransitionRef } from '@synod/statechart/internal';
 import { Recorder } from '@synod/trace';
 import type { ActorChange } from '@synod/trace/internal';
 import type { AnyMachineSnapshot } from 'xstate';

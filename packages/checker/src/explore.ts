@@ -1,5 +1,6 @@
 import type { Address, CheckConfiguration, Message, NodeView } from '@synod/protocol';
-import { canonical, type Roles, type TransitionRef } from '@synod/protocol/internal';
+import { canonical, type Roles } from '@synod/protocol/internal';
+import type { TransitionRef } from '@synod/statechart/internal';
 import type { EventObject } from 'xstate';
 import {
   ancestorStates,

@@ -1,5 +1,5 @@
 import type { Protocol } from '@synod/protocol';
-import type { Engine } from '@synod/protocol/internal';
+import type { Engine } from '@synod/statechart';
 
 /** The options of `check`. */
 export interface CheckOptions {

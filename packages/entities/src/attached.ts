@@ -1,4 +1,4 @@
-import { processWide } from '@synod/protocol/internal';
+import { processWide } from '@synod/statechart/internal';
 
 /** Returns a function that gives each object one value, which all copies of Synod in the process share under `name`. */
 export function attached<Key extends object, Value>(name: string, create: (key: Key) => Value): (key: Key) => Value {

@@ -1,5 +1,5 @@
 import { SynodError } from '@synod/protocol';
-import { describeError } from '@synod/protocol/internal';
+import { describeError } from '@synod/statechart/internal';
 
 /** Names an entity in messages, as `order "17"`. */
 export const entityLabel = (name: string, id: string): string => `${name} ${JSON.stringify(id.slice(0, 100))}`;

@@ -1,5 +1,5 @@
 import type { OwnerHealth, OwnershipMember } from '@synod/machines/internal/shard-ownership';
-import { describeError } from '@synod/protocol/internal';
+import { describeError } from '@synod/statechart/internal';
 import { distinctUntilChanged, map, type Observable, Subject } from 'rxjs';
 import type { BatchedTable } from './batched-table.ts';
 import { receiptRowId } from './ids.ts';

@@ -8,9 +8,9 @@ import {
   type VersionDemand,
 } from '@synod/machines/internal/shard-ownership';
 import { instance } from '@synod/machines/shard-ownership';
-import { describeError } from '@synod/protocol/internal';
 import type { Actor } from '@synod/runtime';
 import { internalsOf } from '@synod/runtime/internal/hosting';
+import { describeError } from '@synod/statechart/internal';
 import { BehaviorSubject, filter, firstValueFrom, takeUntil } from 'rxjs';
 import type { EmittedFrom } from 'xstate';
 import type { HostHealth } from './health.ts';

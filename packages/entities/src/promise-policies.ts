@@ -1,4 +1,4 @@
-import { checkOptions } from '@synod/protocol/internal';
+import { checkOptions } from '@synod/statechart/internal';
 import { isHostedPromise } from '@synod/statechart/internal/host';
 import type { AnyActorLogic, AnyStateMachine } from 'xstate';
 import { entityInvalidError } from './errors.ts';

@@ -1,5 +1,6 @@
 import { type Protocol, SynodError } from '@synod/protocol';
-import { describeError, describeIssues } from '@synod/protocol/internal';
+import { describeIssues } from '@synod/protocol/internal';
+import { describeError } from '@synod/statechart/internal';
 import type { AnyStateMachine, EventObject } from 'xstate';
 import { entityInvalidError } from './errors.ts';
 

@@ -1,5 +1,6 @@
 import { type Message, sendToActor } from '@synod/protocol';
-import { checkOptions, ENTITY_OUTBOX } from '@synod/protocol/internal';
+import { ENTITY_OUTBOX } from '@synod/protocol/internal';
+import { checkOptions } from '@synod/statechart/internal';
 import type { AnyActorLogic, EventFromLogic, EventObject, InputFrom, MachineContext } from 'xstate';
 
 /** The message that `sendToEntity` sends to `ENTITY_OUTBOX`. */

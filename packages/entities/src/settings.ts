@@ -1,6 +1,6 @@
-import { checkSupported } from '@synod/protocol/internal';
 import { type Clock, randomKey } from '@synod/runtime';
 import { internalsOf, wallTime } from '@synod/runtime/internal/hosting';
+import { checkSupported } from '@synod/statechart/internal';
 import { checkVersions, warnOfUnknownNames } from '@synod/statechart/internal/host';
 import { entityInvalidError } from './errors.ts';
 import { checkEntitiesName, instanceIdOf } from './ids.ts';

@@ -1,6 +1,6 @@
 import { RAFT_OPTIONS } from '@synod/machines/internal/_shared';
 import { nodeOf } from '@synod/protocol';
-import { checkNodeOptions, checkOptions } from '@synod/protocol/internal';
+import { checkNodeOptions } from '@synod/protocol/internal';
 import {
   type LeaderState,
   type MemberChange,
@@ -13,6 +13,7 @@ import {
 } from '@synod/replicated/internal/replica';
 import { type Clock, systemClock } from '@synod/runtime';
 import { logOf } from '@synod/runtime/internal/hosting';
+import { checkOptions } from '@synod/statechart/internal';
 import { map, type Observable, takeUntil } from 'rxjs';
 import type { KvApi, KvOptions } from './api.ts';
 import { backupSourceOf, writeBackup } from './backup/write.ts';

@@ -1,5 +1,5 @@
 import { assert } from '@synod/protocol';
-import { checkOptions, type OptionLog } from '@synod/protocol/internal';
+import { checkOptions, type OptionLog } from '@synod/statechart/internal';
 import type { Observable } from 'rxjs';
 import * as v from 'valibot';
 import type {

@@ -13,8 +13,8 @@ import {
   UserAuthenticationExpiredError,
 } from '@nats-io/transport-node';
 import { SynodError } from '@synod/protocol';
-import { describeError } from '@synod/protocol/internal';
 import { printable, systemClock } from '@synod/runtime/internal/wire';
+import { describeError } from '@synod/statechart/internal';
 import { type NatsOptions, natsOptionsError, serverUrlsOf } from './options.ts';
 import { watchServer } from './watch-server.ts';
 

@@ -1,9 +1,9 @@
 import { isForeign, profileQuestion, type RaftMessage, requiredVersion } from '@synod/machines/internal/raft';
 import type { ChangeMembersReply, RaftContext, ReadReply } from '@synod/machines/raft';
 import { type Address, actorOf, isSynodError, type Message, nodeOf } from '@synod/protocol';
-import { checkOptions } from '@synod/protocol/internal';
 import type { Clock, System } from '@synod/runtime';
 import { logOf } from '@synod/runtime/internal/hosting';
+import { checkOptions } from '@synod/statechart/internal';
 import type { RequestOptions } from './client.ts';
 import type { RequestErrors } from './errors.ts';
 import { type ChangeCheck, type MemberChange, POLL_MS, type ServerChange } from './members.ts';

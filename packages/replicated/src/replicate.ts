@@ -1,10 +1,11 @@
 import { RAFT_OPTIONS } from '@synod/machines/internal/_shared';
 import { applyCommand } from '@synod/machines/internal/raft';
 import { isSynodError, SynodError } from '@synod/protocol';
-import { checkNodeOptions, checkOptions, describeIssues, type OptionLog } from '@synod/protocol/internal';
+import { checkNodeOptions, describeIssues } from '@synod/protocol/internal';
 import { systemClock } from '@synod/runtime';
 import { checkSerialisable } from '@synod/runtime/internal';
 import { internalsOf, logOf } from '@synod/runtime/internal/hosting';
+import { checkOptions, type OptionLog } from '@synod/statechart/internal';
 import { distinctUntilChanged, map, mergeMap, type Observable, takeUntil } from 'rxjs';
 import { DEFAULT_TIMEOUT_MS, millisecondsOf } from './client.ts';
 import type { RaftActor } from './detector.ts';

@@ -1,7 +1,8 @@
 // The entry point of this package in browsers: no listener, and no threads.
 
-import { checkNodeOptions, checkOptions } from '@synod/protocol/internal';
+import { checkNodeOptions } from '@synod/protocol/internal';
 import { logOf, PageSocket, systemClock } from '@synod/runtime/internal/wire';
+import { checkOptions } from '@synod/statechart/internal';
 import {
   type Client,
   dialerFor,

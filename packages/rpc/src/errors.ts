@@ -1,6 +1,6 @@
 import type { Failure } from '@synod/machines/internal/rpc';
 import { SynodError } from '@synod/protocol';
-import { recogniseAcrossCopies } from '@synod/protocol/internal';
+import { recogniseAcrossCopies } from '@synod/statechart/internal';
 
 export interface RpcErrorOptions {
   /** Plain data that travels to the caller. */

@@ -1,18 +1,16 @@
 import type { CallId } from '@synod/machines/internal/rpc';
 import { type Address, nodeOf, type Protocol } from '@synod/protocol';
 import {
-  type Effect,
-  type Engine,
-  engineFor,
   eventRecord,
   spawnRecord,
   stepRecord,
   type TraceEvent,
-  type TransitionRef,
   toReceivedEvent,
   toTimedEvent,
 } from '@synod/protocol/internal';
 import type { Clock, Tracer } from '@synod/runtime/internal/wire';
+import { type Effect, type Engine, engineFor } from '@synod/statechart';
+import type { TransitionRef } from '@synod/statechart/internal';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
 import { PEER_ADDRESS, type RpcLink } from './links/link.ts';
 import type { Marshaller } from './marshaller.ts';

@@ -1,5 +1,5 @@
 import { nextRandom } from '@synod/protocol';
-import { seedFrom } from '@synod/protocol/internal';
+import { seedFrom } from '@synod/statechart/internal';
 import { few } from '@synod/test-support/few';
 import { take } from 'rxjs';
 import { describe, expect, it } from 'vitest';

@@ -4,21 +4,18 @@ import {
   type DurableChange,
   type DurableState,
   durableRecord,
-  type GuardOutcome,
-  type GuardOutcomeListener,
   type HostStep,
   type HostValueSource,
   isSentBeforeDurable,
   refuseImpure,
   Stepper,
   seededEntropy,
-  seedFrom,
   type TimerEffect,
   type TraceEvent,
-  type TransitionRef,
   toTimedEvent,
   withHostValues,
 } from '@synod/protocol/internal';
+import { type GuardOutcome, type GuardOutcomeListener, seedFrom, type TransitionRef } from '@synod/statechart/internal';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
 import type { CoverageCallback, NodeResources, SimHost, UnsentMessage } from './host.ts';
 import type { ScheduledEvent } from './queue.ts';

@@ -1,4 +1,5 @@
-import { checkOptions, escapeSource, sourceOf, stringLiteral } from '@synod/protocol/internal';
+import { escapeSource, sourceOf, stringLiteral } from '@synod/protocol/internal';
+import { checkOptions } from '@synod/statechart/internal';
 import { optionsOfReplay, type ReplayFile } from './replay.ts';
 
 export interface AsTestOptions {

@@ -1,5 +1,6 @@
 import { chartOf } from '@synod/protocol';
-import type { ChartState, Roles, TransitionRef } from '@synod/protocol/internal';
+import type { Roles } from '@synod/protocol/internal';
+import type { ChartState, TransitionRef } from '@synod/statechart/internal';
 import type { CoverageCallback } from './host.ts';
 
 /** Coverage of one role's chart: transitions taken, sorted by name, and transitions not taken, in document order. */

@@ -1,5 +1,6 @@
 import { assert, encodeTrace, type Specification, SynodError, type TraceRecord } from '@synod/protocol';
-import { checkOptions, describeIssues, faultsOfNotes, traceRecordSchema } from '@synod/protocol/internal';
+import { describeIssues, faultsOfNotes, traceRecordSchema } from '@synod/protocol/internal';
+import { checkOptions } from '@synod/statechart/internal';
 import { behaviourOf, firstDifference } from '@synod/trace';
 import { parseJson, type TraceDifference } from '@synod/trace/internal';
 import * as v from 'valibot';

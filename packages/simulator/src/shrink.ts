@@ -1,5 +1,5 @@
 import { nodeOf, type SimulationConfiguration, type Specification } from '@synod/protocol';
-import { checkOptions } from '@synod/protocol/internal';
+import { checkOptions } from '@synod/statechart/internal';
 import { BUSIEST, type Fault, nodesInFault, type Schedule } from './faults.ts';
 import { TurnController } from './fork/controller.ts';
 import { minimiseFailingItems } from './minimise.ts';

@@ -1,6 +1,7 @@
 import { drawHistory, judgeLinearizable } from '@synod/checker/history';
 import type { Specification, TraceRecord } from '@synod/protocol';
-import { checkOptions, LINEARIZABILITY, type NetworkView } from '@synod/protocol/internal';
+import { LINEARIZABILITY, type NetworkView } from '@synod/protocol/internal';
+import { checkOptions } from '@synod/statechart/internal';
 import { Recorder } from '@synod/trace';
 import { SimCluster } from './cluster.ts';
 import { type Coverage, TransitionCounter } from './coverage.ts';

@@ -1,7 +1,7 @@
 import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { assert, SynodError } from '@synod/protocol';
-import { checkOptions } from '@synod/protocol/internal';
+import { checkOptions } from '@synod/statechart/internal';
 import Tinypool from 'tinypool';
 import type { SpecificationReference } from './load/specification.ts';
 import { RUN_OPTIONS, WITHIN_SIMULATE } from './options.ts';

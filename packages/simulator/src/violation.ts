@@ -1,5 +1,6 @@
 import type { Address } from '@synod/protocol';
-import { AssertionError, describeError, redactValue } from '@synod/protocol/internal';
+import { redactValue } from '@synod/protocol/internal';
+import { AssertionError, describeError } from '@synod/statechart/internal';
 
 /**
  * The kind of a violation: the kind of the property; `assertion` if a machine threw; `progress` if the cluster made no

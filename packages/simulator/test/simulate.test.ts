@@ -1,7 +1,8 @@
 /** @module-tag slow */
 
 import type { NodeView, Property } from '@synod/protocol';
-import { AssertionError, type Simulation } from '@synod/protocol/internal';
+import type { Simulation } from '@synod/protocol/internal';
+import { AssertionError } from '@synod/statechart/internal';
 import { few } from '@synod/test-support/few';
 import { describe, expect, it } from 'vitest';
 import { setup } from 'xstate';

@@ -1,6 +1,6 @@
 import { styleText } from 'node:util';
 import { isSynodError, SynodError } from '@synod/protocol';
-import { describeError } from '@synod/protocol/internal';
+import { describeError } from '@synod/statechart/internal';
 import { forTerminal } from './escape.ts';
 import { writeErr, writeOut } from './stdout.ts';
 

@@ -1,7 +1,7 @@
 import { Console } from 'node:console';
 import { Writable } from 'node:stream';
 import { setImmediate } from 'node:timers/promises';
-import { describeError } from '@synod/protocol/internal';
+import { describeError } from '@synod/statechart/internal';
 import { escapeFor } from './escape.ts';
 import { CapturedOutput } from './printed.ts';
 

@@ -1,11 +1,8 @@
 // Released names of `synod/testgen` that are not public. They keep working for existing programs.
 
 export {
-  /** @deprecated Use `inVirtualTime` of `synod/testgen/play`. */
-  inVirtualTime,
   /** @deprecated Internal. */
-  stringLiteral,
-  /** @deprecated Internal. */
+  stringLiteral /** @deprecated Internal. */,
   stringLiteral as quoted,
 } from '@synod/protocol/internal';
 export {
@@ -32,6 +29,10 @@ export {
   /** @deprecated Internal. */
   referenceOf,
 } from '@synod/simulator/internal';
+export {
+  /** @deprecated Use `inVirtualTime` of `synod/testgen/play`. */
+  inVirtualTime,
+} from '@synod/statechart/internal';
 export {
   /** @deprecated Internal. */
   describeAppCoverage,

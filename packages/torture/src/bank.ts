@@ -2,7 +2,7 @@ import { setTimeout } from 'node:timers/promises';
 import type { KvClient } from '@synod/kv/client';
 import type { KvBackup } from '@synod/kv/internal';
 import { isSynodError } from '@synod/protocol';
-import { describeError } from '@synod/protocol/internal';
+import { describeError } from '@synod/statechart/internal';
 import { ACCOUNT_COUNT, OPENING_BALANCE } from './bank-judge.ts';
 import {
   type ClientPlacement,

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import type { LaunchedKvCluster } from '@synod/cluster/launcher/cluster';
 import { isSynodError } from '@synod/protocol';
-import { describeError } from '@synod/protocol/internal';
+import { describeError } from '@synod/statechart/internal';
 import { untilAborted } from '@synod/terminal/interrupt';
 import { newClient } from './clients.ts';
 import { type RaftReplicaStatus, replicaStatusesOf } from './healed.ts';

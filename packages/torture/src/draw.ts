@@ -1,5 +1,5 @@
 import { nextRandom, type RandomState } from '@synod/protocol';
-import { seedFrom } from '@synod/protocol/internal';
+import { seedFrom } from '@synod/statechart/internal';
 
 /** A seeded random generator. Each purpose has its own, so that drawing for one does not change the others. */
 export class SeededRandom {

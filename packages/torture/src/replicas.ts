@@ -1,6 +1,7 @@
 import type { KvChange } from '@synod/kv/internal';
 import { isSynodError } from '@synod/protocol';
-import { describeError, formatCompact } from '@synod/protocol/internal';
+import { formatCompact } from '@synod/protocol/internal';
+import { describeError } from '@synod/statechart/internal';
 import { lastValueFrom, takeWhile, timeout, toArray } from 'rxjs';
 import { longTimeoutClient, type OperationRecorder } from './clients.ts';
 

@@ -1,8 +1,9 @@
 import { setTimeout } from 'node:timers/promises';
 import type { LaunchedKvCluster } from '@synod/cluster/launcher/cluster';
 import { isSynodError } from '@synod/protocol';
-import { affectsLink, describeError, hasNoEffect, isPartitioned, type LinkFault } from '@synod/protocol/internal';
+import { affectsLink, hasNoEffect, isPartitioned, type LinkFault } from '@synod/protocol/internal';
 import type { StorageFaults } from '@synod/runtime';
+import { describeError } from '@synod/statechart/internal';
 import type { RestoreCheck } from './backups.ts';
 import type { MemberChangeKind, NodeChanges } from './changes.ts';
 

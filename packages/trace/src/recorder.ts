@@ -3,14 +3,13 @@ import { type Address, type Envelope, type Message, nodeOf, type Protocol, type 
 import {
   type DropReason,
   eventRecord,
-  type GuardOutcome,
   redactRecord,
   spawnRecord,
   stepRecord,
   type TracedSnapshot,
   type TraceEvent,
-  type TransitionRef,
 } from '@synod/protocol/internal';
+import type { GuardOutcome, TransitionRef } from '@synod/statechart/internal';
 import type { EventObject } from 'xstate';
 
 /** An event that an actor receives, and for a message its envelope. */

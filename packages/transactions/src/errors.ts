@@ -1,5 +1,6 @@
 import { isSynodError, SynodError } from '@synod/protocol';
-import { describeError, truncateText } from '@synod/protocol/internal';
+import { truncateText } from '@synod/protocol/internal';
+import { describeError } from '@synod/statechart/internal';
 
 /**
  * Describes an error of a resource.

@@ -1,7 +1,8 @@
 // Checks the arguments that an app passes.
 
 import { type Address, actorOf } from '@synod/protocol';
-import { checkNodeOptions, checkOptions, isAddress, isName, type UnknownOption } from '@synod/protocol/internal';
+import { checkNodeOptions, isAddress, isName } from '@synod/protocol/internal';
+import { checkOptions, type UnknownOption } from '@synod/statechart/internal';
 import { packOperation } from './codec.ts';
 import type { DecisionStore } from './decisions.ts';
 import { optionInvalidError, transactionInvalidError } from './errors.ts';

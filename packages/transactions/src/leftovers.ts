@@ -1,5 +1,5 @@
-import { describeError } from '@synod/protocol/internal';
 import { wallTime } from '@synod/runtime/internal/hosting';
+import { describeError } from '@synod/statechart/internal';
 import { notAppliedError, notResolvedError } from './errors.ts';
 import type { NodeContext } from './node.ts';
 import type { Held, Resources } from './resources.ts';

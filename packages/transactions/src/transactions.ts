@@ -1,7 +1,7 @@
 import { SynodError } from '@synod/protocol';
-import { processWide } from '@synod/protocol/internal';
 import type { System } from '@synod/runtime';
 import { internalsOf } from '@synod/runtime/internal/hosting';
+import { processWide } from '@synod/statechart/internal';
 import { optionInvalidError, stoppedError } from './errors.ts';
 import { handOver } from './handover.ts';
 import { checkDecision, checkId, readRunRequest, readSettings, type Settings } from './input.ts';

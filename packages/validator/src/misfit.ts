@@ -1,5 +1,5 @@
 import type { Address } from '@synod/protocol';
-import type { TransitionRef } from '@synod/protocol/internal';
+import type { TransitionRef } from '@synod/statechart/internal';
 import type { StateValue } from 'xstate';
 
 /** The reason why a trace does not match the machines. The codes are stable. */

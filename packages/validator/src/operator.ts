@@ -1,5 +1,5 @@
 import { isSynodError, SynodError, type TraceRecord } from '@synod/protocol';
-import { checkOptions, describeError } from '@synod/protocol/internal';
+import { checkOptions, describeError } from '@synod/statechart/internal';
 import {
   asyncScheduler,
   Observable,

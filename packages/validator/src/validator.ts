@@ -1,5 +1,6 @@
 import { type Address, nodeOf, type TraceRecord } from '@synod/protocol';
-import { checkSupported, VIEWER_LIMITS } from '@synod/protocol/internal';
+import { VIEWER_LIMITS } from '@synod/protocol/internal';
+import { checkSupported } from '@synod/statechart/internal';
 import { type Misfit, Mismatch } from './misfit.ts';
 import { ActorReplay } from './replay/actor.ts';
 import { type ReplayContext, replayRoleOf } from './replay/context.ts';

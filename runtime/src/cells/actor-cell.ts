@@ -1,13 +1,6 @@
 import { type Address, actorOf, type Message, senderOf, withSender } from '@synod/protocol';
-import {
-  type ActorOutput,
-  type DurableChange,
-  describeError,
-  type MessageValidation,
-  type TraceEvent,
-  toEmitEffect,
-} from '@synod/protocol/internal';
-import { withCaller } from '@synod/statechart/internal';
+import type { ActorOutput, DurableChange, MessageValidation, TraceEvent } from '@synod/protocol/internal';
+import { describeError, toEmitEffect, withCaller } from '@synod/statechart/internal';
 import {
   type ActorHost,
   type ActorRecord,

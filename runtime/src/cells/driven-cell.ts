@@ -1,5 +1,6 @@
 import { type Address, address, type Message, nodeOf, SynodError } from '@synod/protocol';
-import { describeError, durableRecord, isSentBeforeDurable } from '@synod/protocol/internal';
+import { durableRecord, isSentBeforeDurable } from '@synod/protocol/internal';
+import { describeError } from '@synod/statechart/internal';
 import {
   dropFinishedChildren,
   type HostedTimer,

@@ -1,13 +1,7 @@
 import { type Address, type Message, type Protocol, senderOf, withSender } from '@synod/protocol';
-import {
-  type Effect,
-  type Engine,
-  inputForTrace,
-  isAddress,
-  type MessageValidation,
-  type Step,
-  type TimerEffect,
-} from '@synod/protocol/internal';
+import { isAddress, type MessageValidation, type TimerEffect } from '@synod/protocol/internal';
+import type { Effect, Engine, Step } from '@synod/statechart';
+import { inputForTrace } from '@synod/statechart/internal';
 import { type EventReads, eventReadsOf } from '@synod/statechart/internal/host';
 import type { AnyMachineSnapshot, AnyStateMachine, EventObject } from 'xstate';
 import type { CellHost } from '../host.ts';

@@ -3,27 +3,29 @@ import {
   type DurableState,
   durableChanges,
   durableState,
-  type Engine,
   eventRecord,
-  type GuardOutcome,
   type HostStep,
   type HostValueSource,
   type MessageValidation,
-  persistedSnapshotOf,
-  restoredSnapshotOf,
   Stepper,
-  type StoredActor,
-  type StoredTimer,
   spawnRecord,
   stepRecord,
   type TimerEffect,
   type TraceEvent,
-  type TransitionRef,
   toReceivedEvent,
   toTimedEvent,
   validateMessage,
   withHostValues,
 } from '@synod/protocol/internal';
+import type { Engine } from '@synod/statechart';
+import {
+  type GuardOutcome,
+  persistedSnapshotOf,
+  restoredSnapshotOf,
+  type StoredActor,
+  type StoredTimer,
+  type TransitionRef,
+} from '@synod/statechart/internal';
 import { type ActorRecord, StorageDecoder, StorageEncoder } from '@synod/statechart/internal/host';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
 import { Cell } from '../cell.ts';

@@ -1,4 +1,4 @@
-import type { StoredTimer } from '@synod/protocol/internal';
+import type { StoredTimer } from '@synod/statechart/internal';
 import type { ActorRecord } from '@synod/statechart/internal/host';
 import type { StateValue } from 'xstate';
 

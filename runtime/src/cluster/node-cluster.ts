@@ -8,7 +8,7 @@ import type {
   Metadata,
   ServiceRecipe,
 } from '@synod/protocol/internal';
-import { checkOptions } from '@synod/protocol/internal';
+import { checkOptions } from '@synod/statechart/internal';
 import { Subject } from 'rxjs';
 import { duplicateHandshakeError } from '../transport/handshake.ts';
 import { SYSTEM_ACTOR } from '../watches.ts';

@@ -1,4 +1,5 @@
-import { type MembershipCalls, type MembershipRequest, type MemberView, seedFrom } from '@synod/protocol/internal';
+import type { MembershipCalls, MembershipRequest, MemberView } from '@synod/protocol/internal';
+import { seedFrom } from '@synod/statechart/internal';
 import type { Timer } from '../clock.ts';
 import { type Attendance, hasLeft, NEVER, sidesOf } from './attendance.ts';
 import { inTurn } from './in-turn.ts';

@@ -1,5 +1,6 @@
 import { serialize } from 'node:v8';
-import { checkOptions, type DurableChange, type DurableState } from '@synod/protocol/internal';
+import type { DurableChange, DurableState } from '@synod/protocol/internal';
+import { checkOptions } from '@synod/statechart/internal';
 import { BehaviorSubject, combineLatest, map, type Observable, of } from 'rxjs';
 import { type Clock, systemClock } from '../clock.ts';
 import { createSeededRandom } from '../random.ts';

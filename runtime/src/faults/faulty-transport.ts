@@ -7,8 +7,8 @@ import {
   type LinkFault,
   type NetworkFaults,
   noNetworkFaults,
-  seedFrom,
 } from '@synod/protocol/internal';
+import { seedFrom } from '@synod/statechart/internal';
 import { type Clock, systemClock } from '../clock.ts';
 import { createSeededRandom } from '../random.ts';
 import type { Transport, TransportEvents } from '../transport/transport.ts';

@@ -1,5 +1,5 @@
 import type { EventEmitter } from 'node:events';
-import { processWide } from '@synod/protocol/internal';
+import { processWide } from '@synod/statechart/internal';
 import { AbandonedSessions } from './abandoned.ts';
 import { isLockTimeout, type PostgresQuery, postgresFailedError } from './query.ts';
 import type { PostgresClient, PostgresPool } from './types.ts';

@@ -1,6 +1,6 @@
 import type { EventEmitter } from 'node:events';
 import { SynodError } from '@synod/protocol';
-import { describeError } from '@synod/protocol/internal';
+import { describeError } from '@synod/statechart/internal';
 import type { PostgresClient } from './types.ts';
 
 /**

@@ -16,7 +16,7 @@ import type {
   SnapshotRequest,
   VectorTimestamp,
 } from '@synod/protocol/internal';
-import { checkOptions } from '@synod/protocol/internal';
+import { checkOptions } from '@synod/statechart/internal';
 import * as v from 'valibot';
 import type { Cell } from '../cell.ts';
 import type { Clock, Timer } from '../clock.ts';

@@ -1,6 +1,6 @@
 import { linkSync, readFileSync, renameSync, rmSync, unlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { processWide } from '@synod/protocol/internal';
+import { processWide } from '@synod/statechart/internal';
 import { isListening, listen, removeSocket } from './lock-socket.ts';
 import { errnoOf, storageLockedError, storageOpenTwiceError } from './storage-errors.ts';
 

@@ -1,11 +1,6 @@
 import { assert, isSynodError } from '@synod/protocol';
-import {
-  checkNodeOptions,
-  type DurableChange,
-  type DurableState,
-  describeError,
-  isName,
-} from '@synod/protocol/internal';
+import { checkNodeOptions, type DurableChange, type DurableState, isName } from '@synod/protocol/internal';
+import { describeError } from '@synod/statechart/internal';
 import { BehaviorSubject, Subject } from 'rxjs';
 import { erasureBatches, headWithoutValue, readActor, readFieldHeads, scanValues } from './actor-records.ts';
 import { type DirectoryLock, lockDirectory } from './directory-lock.ts';

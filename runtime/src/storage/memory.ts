@@ -1,4 +1,5 @@
-import { applyDurable, checkOptions, type DurableChange, type DurableState } from '@synod/protocol/internal';
+import { applyDurable, type DurableChange, type DurableState } from '@synod/protocol/internal';
+import { checkOptions } from '@synod/statechart/internal';
 import { Subject } from 'rxjs';
 import { createMemoryTable } from './memory-table.ts';
 import { assertStorableChange } from './storable.ts';

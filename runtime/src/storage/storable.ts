@@ -1,5 +1,6 @@
 import { Sequence, SynodError } from '@synod/protocol';
-import { AssertionError, type DurableChange } from '@synod/protocol/internal';
+import type { DurableChange } from '@synod/protocol/internal';
+import { AssertionError } from '@synod/statechart/internal';
 
 const MAX_DEPTH = 500;
 

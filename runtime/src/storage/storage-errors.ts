@@ -1,5 +1,5 @@
 import { SynodError } from '@synod/protocol';
-import { describeError } from '@synod/protocol/internal';
+import { describeError } from '@synod/statechart/internal';
 
 /** The `code` of a failed system call, `ENOSPC` for example. */
 export const errnoOf = (error: unknown): string | undefined => {

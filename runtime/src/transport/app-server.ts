@@ -4,7 +4,7 @@ import type { Server } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { Server as TlsServer } from 'node:tls';
 import { SynodError } from '@synod/protocol';
-import { processWide } from '@synod/protocol/internal';
+import { processWide } from '@synod/statechart/internal';
 
 type UpgradeHandler = (request: IncomingMessage, head: Buffer) => void;
 

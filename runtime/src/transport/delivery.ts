@@ -1,5 +1,5 @@
 import type { Envelope, Message } from '@synod/protocol';
-import { processWide } from '@synod/protocol/internal';
+import { processWide } from '@synod/statechart/internal';
 
 /** The detail of the `drop` of a withdrawn request. */
 export const WITHDRAWN = 'MESSAGE_UNDELIVERED: The request was withdrawn before it left this node.';

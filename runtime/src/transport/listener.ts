@@ -4,7 +4,7 @@ import type { AddressInfo, Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import type { SecureContextOptions, TLSSocket } from 'node:tls';
 import { assert, isSynodError, SynodError } from '@synod/protocol';
-import { processWide } from '@synod/protocol/internal';
+import { processWide } from '@synod/statechart/internal';
 import { WebSocketServer } from 'ws';
 import { pathOf } from './app-server.ts';
 import type { AuthMethod, PeerProof } from './credentials.ts';

@@ -1,5 +1,6 @@
 import { assert, type Envelope, isSynodError, SynodError } from '@synod/protocol';
-import { type DropReason, describeError } from '@synod/protocol/internal';
+import type { DropReason } from '@synod/protocol/internal';
+import { describeError } from '@synod/statechart/internal';
 import type { Timer } from '../clock.ts';
 import { Backoff } from './backoff.ts';
 import { BATCH_OVERHEAD } from './codec.ts';

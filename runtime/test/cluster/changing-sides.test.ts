@@ -2,7 +2,7 @@
 
 import { swim } from '@synod/machines/swim';
 import { nextRandom } from '@synod/protocol';
-import { seedFrom } from '@synod/protocol/internal';
+import { seedFrom } from '@synod/statechart/internal';
 import { describe, expect, it } from 'vitest';
 import type { SplitBrainStrategy } from '../../src/cluster/split-brain.ts';
 import type { Node } from './support.ts';

@@ -1,4 +1,5 @@
-import { describeError, type SourcePosition } from '@synod/protocol/internal';
+import type { SourcePosition } from '@synod/protocol/internal';
+import { describeError } from '@synod/statechart/internal';
 import { shownRun } from '../../state/app-runs.ts';
 import { notice, recording } from '../../state/store.ts';
 

@@ -1,4 +1,4 @@
-import type { CallView } from '@synod/protocol/internal';
+import type { CallView } from '@synod/statechart/internal';
 import { isRecordObject } from '../../../src/pure/lists.ts';
 import { TraceScan } from '../../../src/pure/store/scan.ts';
 import type { TraceStore } from '../../../src/pure/store/trace-store.ts';

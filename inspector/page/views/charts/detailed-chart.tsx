@@ -1,5 +1,5 @@
 import { useSignal } from '@preact/signals';
-import type { TransitionRef } from '@synod/protocol/internal';
+import type { TransitionRef } from '@synod/statechart/internal';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { activeStates, shortenStateText } from '../../../src/pure/chart/active.ts';
 import type { Drawing } from '../../../src/pure/chart/drawing.ts';

@@ -1,5 +1,5 @@
 import { signal } from '@preact/signals';
-import type { ChartState } from '@synod/protocol/internal';
+import type { ChartState } from '@synod/statechart/internal';
 import { useRef } from 'preact/hooks';
 import { activeLeaves, nearestActiveLeaves, nearestActiveState, pathToState } from '../../../src/pure/chart/lookup.ts';
 import type { TracedActor } from '../../../src/pure/system/state.ts';

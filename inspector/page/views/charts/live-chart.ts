@@ -1,5 +1,5 @@
 import type { Chart } from '@synod/protocol';
-import type { GuardOutcome, TransitionRef } from '@synod/protocol/internal';
+import type { GuardOutcome, TransitionRef } from '@synod/statechart/internal';
 import {
   type CountsByTransition,
   HEAT_LEVELS,

@@ -1,4 +1,4 @@
-import type { ChartTransition, GuardOutcome, TransitionRef } from '@synod/protocol/internal';
+import type { ChartTransition, GuardOutcome, TransitionRef } from '@synod/statechart/internal';
 import { transitionsByRef } from '../../../src/pure/chart/lookup.ts';
 import { transitionCount } from '../../../src/pure/system/activity.ts';
 import type { TracedActor } from '../../../src/pure/system/state.ts';

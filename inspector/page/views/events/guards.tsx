@@ -1,4 +1,4 @@
-import type { GuardOutcome } from '@synod/protocol/internal';
+import type { GuardOutcome } from '@synod/statechart/internal';
 import { Wrapped } from '../../ui/name.tsx';
 
 /** A table of guard results, in order of evaluation. */

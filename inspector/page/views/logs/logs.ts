@@ -1,4 +1,5 @@
-import { formatCompact, type LogView } from '@synod/protocol/internal';
+import { formatCompact } from '@synod/protocol/internal';
+import type { LogView } from '@synod/statechart/internal';
 import { isRecordObject, readTraceList } from '../../../src/pure/lists.ts';
 import { byName } from '../../../src/pure/system/by-name.ts';
 import type { SystemState, TracedActor } from '../../../src/pure/system/state.ts';

@@ -1,4 +1,4 @@
-import type { ChartState } from '@synod/protocol/internal';
+import type { ChartState } from '@synod/statechart/internal';
 import { memo } from 'preact/compat';
 import { useMemo, useRef } from 'preact/hooks';
 import { isHealthy, leafStateText, stateHue } from '../../../src/pure/chart/active.ts';

@@ -1,5 +1,5 @@
 import type { Chart } from '@synod/protocol';
-import type { ChartState, ChartTransition } from '@synod/protocol/internal';
+import type { ChartState, ChartTransition } from '@synod/statechart/internal';
 import { eventLabel } from '../../../src/pure/chart/rows.ts';
 import { statesIn } from '../../../src/pure/chart/states.ts';
 import { truncateName } from '../../../src/pure/chart/text.ts';

@@ -1,5 +1,5 @@
 import type { Chart } from '@synod/protocol';
-import type { ChartState, ChartTransition } from '@synod/protocol/internal';
+import type { ChartState, ChartTransition } from '@synod/statechart/internal';
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import { activeStates } from '../../../src/pure/chart/active.ts';
 import { statesIn } from '../../../src/pure/chart/states.ts';

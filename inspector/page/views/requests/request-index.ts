@@ -1,4 +1,4 @@
-import type { LogView, RequestView } from '@synod/protocol/internal';
+import type { LogView, RequestView } from '@synod/statechart/internal';
 import { TraceScan } from '../../../src/pure/store/scan.ts';
 import type { TraceStore } from '../../../src/pure/store/trace-store.ts';
 import type { SystemState } from '../../../src/pure/system/state.ts';

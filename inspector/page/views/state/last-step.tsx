@@ -1,4 +1,4 @@
-import type { ChartTransition } from '@synod/protocol/internal';
+import type { ChartTransition } from '@synod/statechart/internal';
 import { guardsOf } from '../../../src/pure/app/guard-results.ts';
 import { transitionsByRef } from '../../../src/pure/chart/lookup.ts';
 import { shortEventName } from '../../../src/pure/store/record-text.ts';

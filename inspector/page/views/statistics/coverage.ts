@@ -1,5 +1,5 @@
 import type { Chart } from '@synod/protocol';
-import type { ChartState, ChartTransition } from '@synod/protocol/internal';
+import type { ChartState, ChartTransition } from '@synod/statechart/internal';
 import type { TraceStatistics } from '../../../src/pure/store/statistics.ts';
 
 /** How often each transition of a machine was taken. */

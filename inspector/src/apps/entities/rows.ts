@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
-import { type ActorLike, describeError, describeLogic, isObject } from '@synod/protocol/internal';
+import { type ActorLike, describeLogic, isObject } from '@synod/protocol/internal';
+import { describeError } from '@synod/statechart/internal';
 import { changeSummary, contextChanges } from '../../pure/app/changes.ts';
 import { stateText } from '../../pure/app/entity-status.ts';
 import { explainFalseGuard } from '../../pure/app/guard-results.ts';

@@ -1,5 +1,5 @@
-import { describeError, SourceCode, sourceOf } from '@synod/protocol/internal';
-import { type ActorStep, stepOfEvent, type TimerStep, withCaller } from '@synod/statechart/internal';
+import { SourceCode, sourceOf } from '@synod/protocol/internal';
+import { type ActorStep, describeError, stepOfEvent, type TimerStep, withCaller } from '@synod/statechart/internal';
 import type { AnyEventObject, AnyMachineSnapshot } from 'xstate';
 import { withClock } from '../clock.ts';
 import { type MachineReplay, replayMachine } from '../replay.ts';

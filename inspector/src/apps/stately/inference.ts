@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
-import { createEngine, type Engine, type TransitionRef } from '@synod/protocol/internal';
+import { createEngine, type Engine } from '@synod/statechart';
+import type { TransitionRef } from '@synod/statechart/internal';
 import { type AnyMachineSnapshot, createMachine, type EventObject } from 'xstate';
 import { toMachineConfig } from './config.ts';
 import type { ParsedDefinition, ParsedState } from './definition.ts';

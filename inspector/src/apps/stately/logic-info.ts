@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { type Chart, chartOf } from '@synod/protocol';
-import { describeError, statusChart } from '@synod/protocol/internal';
+import { statusChart } from '@synod/protocol/internal';
+import { describeError } from '@synod/statechart/internal';
 import { createMachine } from 'xstate';
 import { invokeSources, toMachineConfig } from './config.ts';
 import { readDefinition } from './definition.ts';

@@ -8,10 +8,10 @@ import {
   plainJson,
   statusTransitions,
   type TraceEvent,
-  type TransitionRef,
   VIEWER_LIMITS,
   withoutCredentials,
 } from '@synod/protocol/internal';
+import type { TransitionRef } from '@synod/statechart/internal';
 import type { EventObject } from 'xstate';
 import { AppRecorder } from '../recorder.ts';
 import type { StatelyFrame, StatelySnapshot } from './frames.ts';

@@ -1,5 +1,5 @@
 import type { Chart } from '@synod/protocol';
-import type { ChartState } from '@synod/protocol/internal';
+import type { ChartState } from '@synod/statechart/internal';
 import { activeStates } from '../chart/active.ts';
 import { activeLeaves, type PlacedTransition, pathToState, transitionsByRef } from '../chart/lookup.ts';
 

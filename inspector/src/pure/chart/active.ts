@@ -1,5 +1,5 @@
 import type { Chart } from '@synod/protocol';
-import type { ChartState } from '@synod/protocol/internal';
+import type { ChartState } from '@synod/statechart/internal';
 import { truncateToFit } from './text.ts';
 
 /** The ids of the states that a state value makes active, outermost first. */

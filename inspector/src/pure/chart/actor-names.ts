@@ -1,5 +1,5 @@
 import type { Chart } from '@synod/protocol';
-import type { ChartState } from '@synod/protocol/internal';
+import type { ChartState } from '@synod/statechart/internal';
 
 const OF_ACTOR = /^(xstate\.(?:done|error)\.actor\.|xstate\.snapshot\.)(.+)$/;
 

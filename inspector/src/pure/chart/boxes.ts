@@ -1,4 +1,4 @@
-import type { ChartState, TransitionRef } from '@synod/protocol/internal';
+import type { ChartState, TransitionRef } from '@synod/statechart/internal';
 import type { ChartDetail, EdgeLabel, StateBadge, StateBox, TextRow } from './drawing.ts';
 import type { FoldedContents } from './fold.ts';
 import type { ChartRoutes, EdgeRoute } from './routes.ts';

@@ -1,4 +1,4 @@
-import type { ChartState, TransitionRef } from '@synod/protocol/internal';
+import type { ChartState, TransitionRef } from '@synod/statechart/internal';
 
 // A laid-out chart: the output of the layout and the input for SVG rendering.
 

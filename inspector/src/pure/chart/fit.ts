@@ -1,5 +1,5 @@
 import type { Chart } from '@synod/protocol';
-import type { ChartState, TransitionRef } from '@synod/protocol/internal';
+import type { ChartState, TransitionRef } from '@synod/statechart/internal';
 import type { ChartDetail, Drawing } from './drawing.ts';
 import { pathToState, transitionsByRef } from './lookup.ts';
 import { CHART_MARGIN } from './picture.ts';

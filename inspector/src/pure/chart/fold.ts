@@ -1,5 +1,5 @@
 import type { Chart } from '@synod/protocol';
-import type { ChartState, ChartTransition, TransitionRef } from '@synod/protocol/internal';
+import type { ChartState, ChartTransition, TransitionRef } from '@synod/statechart/internal';
 import { statesIn } from './states.ts';
 
 /** The hidden contents of a folded state. */

@@ -1,4 +1,4 @@
-import type { ChartState } from '@synod/protocol/internal';
+import type { ChartState } from '@synod/statechart/internal';
 import type { LayoutBlock } from './block.ts';
 import { edgeLabel, isSelfLoop, type SizingContext } from './boxes.ts';
 import type { DrawnEdge, EdgeLabel } from './drawing.ts';

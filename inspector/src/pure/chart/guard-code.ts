@@ -1,12 +1,12 @@
 import type { Chart } from '@synod/protocol';
+import { isCredentialField, SECRET_PLACEHOLDER, withoutCredentials } from '@synod/protocol/internal';
 import {
   type ChartState,
   type ChartTransition,
-  isCredentialField,
-  SECRET_PLACEHOLDER,
-  withoutCredentials,
-} from '@synod/protocol/internal';
-import { guardName, guardsByTransition, implementationName } from '@synod/statechart/internal';
+  guardName,
+  guardsByTransition,
+  implementationName,
+} from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 
 type NameTest = (name: string) => boolean;

@@ -1,5 +1,5 @@
 import type { Chart } from '@synod/protocol';
-import type { ChartState, TransitionRef } from '@synod/protocol/internal';
+import type { ChartState, TransitionRef } from '@synod/statechart/internal';
 import { withActorNames } from './actor-names.ts';
 import { encloseBlocks, growBlock, type LayoutBlock, moveBlock } from './block.ts';
 import { type SizingContext, stateBox } from './boxes.ts';

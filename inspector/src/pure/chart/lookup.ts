@@ -1,5 +1,5 @@
 import type { Chart } from '@synod/protocol';
-import type { ChartState, ChartTransition, TransitionRef } from '@synod/protocol/internal';
+import type { ChartState, ChartTransition, TransitionRef } from '@synod/statechart/internal';
 import { activeStates } from './active.ts';
 
 /** A transition and the state that has it. */

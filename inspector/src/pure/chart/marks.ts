@@ -1,4 +1,4 @@
-import { checkOptions } from '@synod/protocol/internal';
+import { checkOptions } from '@synod/statechart/internal';
 import { heatLevel, transitionIndexes } from '../system/activity.ts';
 import type { TracedActor } from '../system/state.ts';
 import { activeStates } from './active.ts';

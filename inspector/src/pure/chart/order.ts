@@ -1,4 +1,4 @@
-import type { ChartState } from '@synod/protocol/internal';
+import type { ChartState } from '@synod/statechart/internal';
 import type { ChartRoutes } from './routes.ts';
 import { statesIn } from './states.ts';
 

@@ -1,4 +1,4 @@
-import type { ChartState } from '@synod/protocol/internal';
+import type { ChartState } from '@synod/statechart/internal';
 import { encloseBlocks, type LayoutBlock, moveBlock } from './block.ts';
 import { type SizingContext, stateBox } from './boxes.ts';
 import type { DrawnEdge, InitialDot, Point, Rect, StateBox } from './drawing.ts';

@@ -1,5 +1,5 @@
 import type { Chart } from '@synod/protocol';
-import type { ChartState, ChartTransition } from '@synod/protocol/internal';
+import type { ChartState, ChartTransition } from '@synod/statechart/internal';
 
 // Decides which transitions are drawn as edges and which as rows inside a state.
 

@@ -1,4 +1,4 @@
-import type { ChartState, ChartTransition } from '@synod/protocol/internal';
+import type { ChartState, ChartTransition } from '@synod/statechart/internal';
 import { delayLabel } from '../time-text.ts';
 import type { IconName, Rect, TextRow, TextSpan } from './drawing.ts';
 import type { ChartFont, ChartLettering } from './text.ts';

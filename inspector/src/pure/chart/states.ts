@@ -1,5 +1,5 @@
 import type { Chart } from '@synod/protocol';
-import type { ChartState } from '@synod/protocol/internal';
+import type { ChartState } from '@synod/statechart/internal';
 
 /** A state and all states within it, in document order. */
 export const statesIn = (state: ChartState): ChartState[] => [state, ...state.states.flatMap(statesIn)];

@@ -1,4 +1,4 @@
-import { checkOptions } from '@synod/protocol/internal';
+import { checkOptions } from '@synod/statechart/internal';
 import { type Theme, themeValues } from '../theme.ts';
 import { escapeXmlAttribute, escapeXmlText } from '../xml-text.ts';
 import type { Drawing } from './drawing.ts';

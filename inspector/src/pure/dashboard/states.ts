@@ -1,5 +1,5 @@
 import type { Chart } from '@synod/protocol';
-import type { ChartState } from '@synod/protocol/internal';
+import type { ChartState } from '@synod/statechart/internal';
 import type { EntityCounts } from '../system/entity-scans.ts';
 
 const below = ({ states }: ChartState, prefix: string): [string, ChartState][] =>

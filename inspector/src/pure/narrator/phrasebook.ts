@@ -1,5 +1,5 @@
 import type { Chart } from '@synod/protocol';
-import type { ChartTransition } from '@synod/protocol/internal';
+import type { ChartTransition } from '@synod/statechart/internal';
 import * as v from 'valibot';
 import { isRecordObject, readTraceList } from '../lists.ts';
 

@@ -1,5 +1,5 @@
 import type { Chart } from '@synod/protocol';
-import type { ChartTransition, TransitionRef } from '@synod/protocol/internal';
+import type { ChartTransition, TransitionRef } from '@synod/statechart/internal';
 
 // Tracks an actor's running timers and transition counts, with size limits against malformed traces.
 

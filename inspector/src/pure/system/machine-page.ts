@@ -1,6 +1,6 @@
 // The frames between the server and the page on which a user plays a machine.
 import type { Chart } from '@synod/protocol';
-import type { TransitionRef } from '@synod/protocol/internal';
+import type { TransitionRef } from '@synod/statechart/internal';
 import * as v from 'valibot';
 
 /**

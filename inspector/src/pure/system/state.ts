@@ -1,5 +1,6 @@
 import type { Chart, TraceRecord } from '@synod/protocol';
-import type { GuardOutcome, InDoubtReport, TransitionRef } from '@synod/protocol/internal';
+import type { InDoubtReport } from '@synod/protocol/internal';
+import type { GuardOutcome, TransitionRef } from '@synod/statechart/internal';
 import {
   addTransitionCounts,
   type CountsByTransition,

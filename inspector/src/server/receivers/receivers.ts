@@ -1,5 +1,6 @@
 import { type Address, actorOf, type Chart, isSynodError, nodeOf, type TraceRecord } from '@synod/protocol';
-import { describeError, isAddress } from '@synod/protocol/internal';
+import { isAddress } from '@synod/protocol/internal';
+import { describeError } from '@synod/statechart/internal';
 import type { ReceiverEvent } from '@xstate/inspect';
 import * as v from 'valibot';
 import type { WebSocket } from 'ws';

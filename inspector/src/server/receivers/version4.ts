@@ -1,5 +1,5 @@
 import type { Chart } from '@synod/protocol';
-import type { ChartState, ChartTransition } from '@synod/protocol/internal';
+import type { ChartState, ChartTransition } from '@synod/statechart/internal';
 import type { EventObject } from 'xstate';
 
 // Converts XState v5 charts, states and events to the v4 format that `@xstate/inspect` receivers expect.

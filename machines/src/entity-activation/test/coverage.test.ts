@@ -2,7 +2,7 @@
 
 import { check } from '@synod/checker';
 import { type Chart, chartOf, replacing } from '@synod/protocol';
-import { compile, type Engine } from '@synod/protocol/internal';
+import { compile, type Engine } from '@synod/statechart';
 import { expect, it } from 'vitest';
 import { activationMachine } from '../activation.ts';
 import { driving, modelOwner } from '../verify/owner.ts';

@@ -1,4 +1,4 @@
-import type { Engine } from '@synod/protocol/internal';
+import type { Engine } from '@synod/statechart';
 import type { StateValue } from 'xstate';
 import type { ModelAnswer, ModelRequest, ModelRow, ToRowStore } from '../messages.ts';
 import type { ActivationCommand, ActivationContext, ActivationEvent } from '../rules.ts';

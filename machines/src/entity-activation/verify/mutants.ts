@@ -1,5 +1,7 @@
 import { replacing } from '@synod/protocol';
-import { assign, compile, type Mutant, raise } from '@synod/protocol/internal';
+import type { Mutant } from '@synod/protocol/internal';
+import { compile } from '@synod/statechart';
+import { assign, raise } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import { activationMachine } from '../activation.ts';
 import type { ActivationContext } from '../rules.ts';

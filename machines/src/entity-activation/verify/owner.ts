@@ -1,5 +1,5 @@
 import { defineProtocol, type Received, rulesFor } from '@synod/protocol';
-import { compile, type Engine } from '@synod/protocol/internal';
+import { compile, type Engine } from '@synod/statechart';
 import { setup } from 'xstate';
 import { activationMachine } from '../activation.ts';
 import * as messages from '../messages.ts';

@@ -1,6 +1,6 @@
 import type { Address, Message, Protocol } from '@synod/protocol';
-import { createEngine, type Effect, type Engine, step, toReceivedEvent } from '@synod/protocol/internal';
-import { compile } from '@synod/statechart';
+import { toReceivedEvent } from '@synod/protocol/internal';
+import { compile, createEngine, type Effect, type Engine, step } from '@synod/statechart';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
 import type { ReplicaContext, ReplicaInput } from '../context.ts';
 import type { Delta } from '../messages.ts';

@@ -1,5 +1,7 @@
 import type { Address, Message } from '@synod/protocol';
-import { type Effect, type Engine, type Step, seedFrom, toReceivedEvent } from '@synod/protocol/internal';
+import { toReceivedEvent } from '@synod/protocol/internal';
+import type { Effect, Engine, Step } from '@synod/statechart';
+import { seedFrom } from '@synod/statechart/internal';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
 
 // Runs the machines in synchronous cycles, like the paper's simulations.

@@ -1,5 +1,6 @@
 import type { Protocol } from '@synod/protocol';
-import { checkOptions, createEngine, type Engine } from '@synod/protocol/internal';
+import { createEngine, type Engine } from '@synod/statechart';
+import { checkOptions } from '@synod/statechart/internal';
 import type { EventObject } from 'xstate';
 import type { AntiEntropySettings, ReplicaContext } from '../context.ts';
 import { replicaProtocol, rumorProtocol } from '../protocol.ts';

@@ -1,6 +1,6 @@
 import type { Address } from '@synod/protocol';
-import { createEngine } from '@synod/protocol/internal';
 import { type Schedule, simulate } from '@synod/simulator';
+import { createEngine } from '@synod/statechart';
 import { describe, expect, it } from 'vitest';
 import { detectorMachine } from '../machine.ts';
 import { MONITORED_ADDRESS } from '../verify/cluster.ts';

@@ -1,4 +1,4 @@
-import { AssertionError } from '@synod/protocol/internal';
+import { AssertionError } from '@synod/statechart/internal';
 import { describe, expect, it } from 'vitest';
 import { PaxosTestCluster } from './cluster.ts';
 import { accept, b, n2, n3, only, passive, prepare, proposal, protocol, register, word } from './support.ts';

@@ -1,5 +1,5 @@
 import { type NodeView, nodeOf, type Protocol } from '@synod/protocol';
-import { AssertionError } from '@synod/protocol/internal';
+import { AssertionError } from '@synod/statechart/internal';
 import { type ScriptedEnvelope as LetterOf, ScriptedCluster } from '../../../test/support/scripted-cluster.ts';
 import type { ReplicaContext } from '../context.ts';
 import {

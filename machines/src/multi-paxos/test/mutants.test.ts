@@ -1,7 +1,7 @@
 /** @module-tag slow */
 
 import type { Protocol } from '@synod/protocol';
-import { AssertionError } from '@synod/protocol/internal';
+import { AssertionError } from '@synod/statechart/internal';
 import { describe, expect, it } from 'vitest';
 import type { StateMachine } from '../../_shared/replicated/index.ts';
 import { mutantsOf } from '../verify/mutants.ts';

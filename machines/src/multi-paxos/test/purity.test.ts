@@ -1,6 +1,6 @@
 /** @module-tag slow */
 
-import { createEngine, step } from '@synod/protocol/internal';
+import { createEngine, step } from '@synod/statechart';
 import { describe, expect, it } from 'vitest';
 import type { StateMachine } from '../../_shared/replicated/index.ts';
 import { replicaMachine } from '../machine.ts';

@@ -1,5 +1,5 @@
 import type { Address } from '@synod/protocol';
-import { createEngine } from '@synod/protocol/internal';
+import { createEngine } from '@synod/statechart';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
 import type { NtpContext, NtpInput } from '../context.ts';
 import { errorBound, ntp, read } from '../index.ts';

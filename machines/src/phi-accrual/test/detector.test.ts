@@ -1,4 +1,4 @@
-import { createEngine, type Effect } from '@synod/protocol/internal';
+import { createEngine, type Effect } from '@synod/statechart';
 import { describe, expect, it } from 'vitest';
 import type { PhiInput } from '../context.ts';
 import { phi } from '../index.ts';

@@ -1,4 +1,4 @@
-import { AssertionError } from '@synod/protocol/internal';
+import { AssertionError } from '@synod/statechart/internal';
 import { describe, expect, it } from 'vitest';
 import { append, noop, register, requestVote, vote } from './builders.ts';
 import { candidate, engine, follower, leader, members, n1, n2, n3, n4, only, sent, stranger } from './support.ts';

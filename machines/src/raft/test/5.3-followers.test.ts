@@ -1,4 +1,5 @@
-import { AssertionError, durableChanges } from '@synod/protocol/internal';
+import { durableChanges } from '@synod/protocol/internal';
+import { AssertionError } from '@synod/statechart/internal';
 import { describe, expect, it } from 'vitest';
 import { append, noop, word } from './builders.ts';
 import { follower, n2, only } from './support.ts';

@@ -2,8 +2,9 @@
 
 import { check } from '@synod/checker';
 import { address, defineSpecification, inRole, type NodeView } from '@synod/protocol';
-import { compile, withMutant } from '@synod/protocol/internal';
+import { withMutant } from '@synod/protocol/internal';
 import { simulate } from '@synod/simulator';
+import { compile } from '@synod/statechart';
 import { describe, expect, it } from 'vitest';
 import { client, keyValue, keyValueObject, simulatedKvClients } from '../../_shared/replicated/index.ts';
 import type { RaftContext } from '../context.ts';

@@ -1,7 +1,7 @@
 /** @module-tag slow */
 
 import { nextRandom } from '@synod/protocol';
-import { createEngine, step } from '@synod/protocol/internal';
+import { createEngine, step } from '@synod/statechart';
 import { describe, expect, it } from 'vitest';
 import { raftMachine } from '../machine.ts';
 import { register, request } from './builders.ts';

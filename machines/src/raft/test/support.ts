@@ -1,5 +1,5 @@
 import { type Address, nodeOf, Sequence } from '@synod/protocol';
-import { createEngine } from '@synod/protocol/internal';
+import { createEngine } from '@synod/statechart';
 import * as v from 'valibot';
 import type { EventObject, SnapshotFrom } from 'xstate';
 import { DrivenMachine, type DrivenStep as OutcomeOf } from '../../../test/support/driven.ts';

@@ -1,5 +1,6 @@
 import { type Address, type Message, nodeOf } from '@synod/protocol';
-import { createEngine, type Effect, type MemberView, type Step } from '@synod/protocol/internal';
+import type { MemberView } from '@synod/protocol/internal';
+import { createEngine, type Effect, type Step } from '@synod/statechart';
 import type { EventObject, SnapshotFrom } from 'xstate';
 import type { SwimContext, SwimInput } from '../context.ts';
 import { swimMachine } from '../machine.ts';

@@ -8,7 +8,7 @@ import {
   type EpidemicResult,
 } from '@synod/machines/internal/gossip';
 import type { Protocol } from '@synod/protocol';
-import type { Engine } from '@synod/protocol/internal';
+import type { Engine } from '@synod/statechart';
 import { compile } from '@synod/statechart';
 import { describeFit, fitLog, type LogFit } from './fit.ts';
 import { formatBenchTable, formatNumber, type ProgressCallback } from './table.ts';

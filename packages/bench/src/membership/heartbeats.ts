@@ -1,5 +1,5 @@
 import { nextRandom } from '@synod/protocol';
-import { seedFrom } from '@synod/protocol/internal';
+import { seedFrom } from '@synod/statechart/internal';
 import { probit } from 'simple-statistics';
 
 /** Network conditions for a period of time. */

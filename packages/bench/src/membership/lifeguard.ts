@@ -1,6 +1,6 @@
 import { nextRandom } from '@synod/protocol';
-import { seedFrom } from '@synod/protocol/internal';
 import { type Fault, simulate } from '@synod/simulator';
+import { seedFrom } from '@synod/statechart/internal';
 import { MemberObserver } from './observer.ts';
 import { numberedNodeNames, swimCluster } from './swim-cluster.ts';
 import { formatBenchTable, formatNumber, type ProgressCallback } from './table.ts';

@@ -1,8 +1,8 @@
 import type { PhiInput } from '@synod/machines/internal/phi-accrual';
 import { phiProtocol } from '@synod/machines/phi-accrual';
 import type { Address } from '@synod/protocol';
-import { type Engine, toReceivedEvent } from '@synod/protocol/internal';
-import { compile } from '@synod/statechart';
+import { toReceivedEvent } from '@synod/protocol/internal';
+import { compile, type Engine } from '@synod/statechart';
 import type { FailureDetector } from './detectors.ts';
 
 const HEART: Address = 'heart@p';

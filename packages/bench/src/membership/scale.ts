@@ -1,6 +1,6 @@
 import { nextRandom } from '@synod/protocol';
-import { seedFrom } from '@synod/protocol/internal';
 import { type Fault, simulate } from '@synod/simulator';
+import { seedFrom } from '@synod/statechart/internal';
 import { mean, standardDeviation } from 'simple-statistics';
 import { describeFit, fitLog, type LogFit } from './fit.ts';
 import { MemberObserver } from './observer.ts';

@@ -1,5 +1,5 @@
 import { type Address, nextRandom, type Protocol } from '@synod/protocol';
-import { seedFrom } from '@synod/protocol/internal';
+import { seedFrom } from '@synod/statechart/internal';
 import { mean } from 'simple-statistics';
 import type { ProgressCallback } from '../membership/table.ts';
 import { ALGORITHMS, maxRequestSetSize } from './algorithms.ts';

@@ -1,6 +1,6 @@
 import { type Address, address, assert, nodeOf, type Protocol } from '@synod/protocol';
-import { type Engine, step, toReceivedEvent } from '@synod/protocol/internal';
-import { compile } from '@synod/statechart';
+import { toReceivedEvent } from '@synod/protocol/internal';
+import { compile, type Engine, step } from '@synod/statechart';
 import TinyQueue from 'tinyqueue';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
 

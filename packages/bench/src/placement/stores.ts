@@ -7,8 +7,8 @@ import {
   type StoreRequest,
 } from '@synod/machines/internal/store-comparison';
 import { type Address, actorOf, type Member, nextRandom, nodeOf, type Protocol, upTo } from '@synod/protocol';
-import { seedFrom } from '@synod/protocol/internal';
 import { createSystem, createWebSocketTransport, type System } from '@synod/runtime';
+import { seedFrom } from '@synod/statechart/internal';
 import { quantile } from 'simple-statistics';
 import { formatBenchTable, formatNumber } from '../membership/table.ts';
 import type { PlacementBenchOptions } from './part.ts';

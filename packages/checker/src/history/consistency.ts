@@ -1,5 +1,5 @@
 import type { SequentialObject } from '@synod/protocol';
-import { checkOptions } from '@synod/protocol/internal';
+import { checkOptions } from '@synod/statechart/internal';
 import type { ReadsAndWrites } from './accesses.ts';
 import { judgeCausal, judgePram } from './causal.ts';
 import { type EventualOptions, judgeEventual } from './eventual.ts';

@@ -1,4 +1,5 @@
-import { checkOptions, truncateText } from '@synod/protocol/internal';
+import { truncateText } from '@synod/protocol/internal';
+import { checkOptions } from '@synod/statechart/internal';
 import { describeOperation, groupBy, type Operation } from './operations.ts';
 
 export interface DrawOptions {

@@ -1,4 +1,5 @@
-import { checkOptions, formatCompact } from '@synod/protocol/internal';
+import { formatCompact } from '@synod/protocol/internal';
+import { checkOptions } from '@synod/statechart/internal';
 import { parseAccesses, type ReadsAndWrites, type VersionedAccess } from './accesses.ts';
 import { groupBy, type History, type Operation } from './operations.ts';
 import { type Verdict, violationVerdict, YES_VERDICT } from './verdict.ts';

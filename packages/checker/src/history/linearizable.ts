@@ -1,5 +1,6 @@
 import { type SequentialObject, SynodError } from '@synod/protocol';
-import { checkOptions, describeError, formatCompact } from '@synod/protocol/internal';
+import { formatCompact } from '@synod/protocol/internal';
+import { checkOptions, describeError } from '@synod/statechart/internal';
 import { minimalViolation, type OrderConstraints } from './explain.ts';
 import {
   effectiveOperations,

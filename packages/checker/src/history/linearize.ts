@@ -1,5 +1,5 @@
 import type { SequentialObject } from '@synod/protocol';
-import { checkOptions } from '@synod/protocol/internal';
+import { checkOptions } from '@synod/statechart/internal';
 import { operationsByKey, searchLinearizationsByKey } from './linearizable.ts';
 import { effectiveOperations, type History, type Operation } from './operations.ts';
 import { findOperationOrder, type PlacedOperation } from './search.ts';

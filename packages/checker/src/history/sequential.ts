@@ -1,5 +1,5 @@
 import type { SequentialObject } from '@synod/protocol';
-import { checkOptions } from '@synod/protocol/internal';
+import { checkOptions } from '@synod/statechart/internal';
 import type { ReadsAndWrites } from './accesses.ts';
 import { minimalViolation, type OrderConstraints } from './explain.ts';
 import { isLinearizable } from './linearizable.ts';

@@ -1,4 +1,4 @@
-import { checkOptions } from '@synod/protocol/internal';
+import { checkOptions } from '@synod/statechart/internal';
 import { parseAccesses, type ReadsAndWrites, type VersionedAccess } from './accesses.ts';
 import { groupBy, type History, inProgramOrder } from './operations.ts';
 import { BitMatrixRelation } from './relation.ts';

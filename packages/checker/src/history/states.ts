@@ -1,5 +1,6 @@
 import { type SequentialObject, SynodError } from '@synod/protocol';
-import { canonical, describeError, formatCompact } from '@synod/protocol/internal';
+import { canonical, formatCompact } from '@synod/protocol/internal';
+import { describeError } from '@synod/statechart/internal';
 
 /** An upper bound on the number of distinct inputs. A history with more would not fit in memory. */
 const MAX_INPUTS = 2 ** 26;

@@ -3,20 +3,18 @@ import { isSynodError, nodeOf } from '@synod/protocol';
 import {
   type ActorOutput,
   canonical,
-  describeError,
   durableState,
-  type Engine,
   evaluateProperty,
-  type GuardOutcomeListener,
   type HostStep,
   redactValue,
   refuseImpure,
   type StepProperty,
   Stepper,
-  type TakenTransitions,
   toReceivedEvent,
   viewOf,
 } from '@synod/protocol/internal';
+import type { Engine } from '@synod/statechart';
+import { describeError, type GuardOutcomeListener, type TakenTransitions } from '@synod/statechart/internal';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
 import {
   type ActorEvent,

@@ -10,14 +10,8 @@ import {
   type Protocol,
   SynodError,
 } from '@synod/protocol';
-import {
-  checkPropertyKinds,
-  type Engine,
-  isAddress,
-  LINEARIZABILITY,
-  type NetworkView,
-  type Roles,
-} from '@synod/protocol/internal';
+import { checkPropertyKinds, isAddress, LINEARIZABILITY, type NetworkView, type Roles } from '@synod/protocol/internal';
+import type { Engine } from '@synod/statechart';
 import { ModelActor } from './actor.ts';
 import type { ModelDelivery, StepOutcome } from './actor-state.ts';
 import { HistorySummaries } from './histories.ts';

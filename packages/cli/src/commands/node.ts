@@ -1,6 +1,6 @@
 import { NODE_OPTIONS, type NodeOption } from '@synod/cluster/standalone/options';
 import { isSynodError } from '@synod/protocol';
-import { describeError } from '@synod/protocol/internal';
+import { describeError } from '@synod/statechart/internal';
 import { interruptible } from '@synod/terminal/interrupt';
 import { parseFilePath, usageError } from '@synod/terminal/options';
 import { countWithNoun, EXIT, exitCode, Output } from '@synod/terminal/output';

@@ -7,8 +7,8 @@ import {
   redactValue,
   SECRET_PLACEHOLDER,
   truncateText,
-  unlessThrown,
 } from '@synod/protocol/internal';
+import { unlessThrown } from '@synod/statechart/internal';
 import type { MachineProperty } from '@synod/testgen';
 import { type AppSnapshot, stateBefore, validateProperties } from '@synod/testgen/internal';
 import type { StateValue } from 'xstate';

@@ -8,7 +8,7 @@ import {
   type TraceRecord,
 } from '@synod/protocol';
 import type { NetworkView, Roles, StateProperty } from '@synod/protocol/internal';
-import { unlessThrown } from '@synod/protocol/internal';
+import { unlessThrown } from '@synod/statechart/internal';
 import type { ActorChange } from '@synod/trace/internal';
 import { type DescribedEvidence, evidenceOfState, evidenceOfStep } from './evidence.ts';
 import { evidenceOfHistory } from './history.ts';

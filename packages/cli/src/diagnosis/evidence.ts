@@ -2,14 +2,13 @@ import type { DescribedFact } from '@synod/inspector/internal';
 import type { Evidence, NodeView, Oracle, Property } from '@synod/protocol';
 import {
   canonical,
-  describeError,
   describeState,
   isAddress,
   redactValue,
   type StateProperty,
   type StepProperty,
-  unlessThrown,
 } from '@synod/protocol/internal';
+import { describeError, unlessThrown } from '@synod/statechart/internal';
 import { asRecord } from '../as-record.ts';
 import type { RunStates, ViewChange } from './run-states.ts';
 import { describeDifferences, describeValue, isSameValue, partOf } from './values.ts';

@@ -1,7 +1,6 @@
 import type { ComparedValue, Diagnosis, MutatedStep } from '@synod/inspector/internal';
 import type { Address, ClusterConfiguration, Protocol } from '@synod/protocol';
 import {
-  describeError,
   describeState,
   durableState,
   type HostStep,
@@ -11,9 +10,9 @@ import {
   Stepper,
   type TimerEffect,
   toTimedEvent,
-  unlessThrown,
   VIEWER_LIMITS,
 } from '@synod/protocol/internal';
+import { describeError, unlessThrown } from '@synod/statechart/internal';
 import { type Fields, missedEffect, type RepeatedStep, repeat, withDiskOfCrash } from './repeat.ts';
 import type { RunStates, ViewChange } from './run-states.ts';
 import { describeDifferences, describeValue, isSameValue } from './values.ts';

@@ -2,9 +2,9 @@ import type { ModelBrowser } from '@synod/checker';
 import type { ModelRun } from '@synod/checker/internal';
 import type { DecidingStep } from '@synod/inspector/internal';
 import type { Specification, TraceRecord } from '@synod/protocol';
-import { unlessThrown } from '@synod/protocol/internal';
 import { type SimulateOptions, simulate, simulateUntil } from '@synod/simulator';
 import { DEFAULT_CHOICE_ID, describeFault, type StoppedRun } from '@synod/simulator/internal';
+import { unlessThrown } from '@synod/statechart/internal';
 
 /** The record that stands for a step: its fault or transition, or else its first record. */
 function mainRecord(trace: readonly TraceRecord[], isOfStep: (record: TraceRecord, index: number) => boolean): number {

@@ -7,7 +7,7 @@ import {
   resumeStored,
   type StoredKind,
 } from '@synod/entities/internal/operator';
-import { checkSupported } from '@synod/protocol/internal';
+import { checkSupported } from '@synod/statechart/internal';
 import { interruptible } from '@synod/terminal/interrupt';
 import { usageError } from '@synod/terminal/options';
 import { EXIT, formatCount, Output } from '@synod/terminal/output';

@@ -1,6 +1,6 @@
 import { withUserCause } from '@synod/files/internal/modules';
 import { SynodError } from '@synod/protocol';
-import { describeError } from '@synod/protocol/internal';
+import { describeError } from '@synod/statechart/internal';
 import type { GeneratedSuite } from '@synod/testgen';
 import { inventedCasesOf, withoutInternalIds } from '@synod/testgen/internal';
 import type { MachineSource } from './source.ts';

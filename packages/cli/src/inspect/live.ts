@@ -1,6 +1,6 @@
 import type { InspectorOptions, InspectorServer } from '@synod/inspector';
 import { isSynodError } from '@synod/protocol';
-import { describeError } from '@synod/protocol/internal';
+import { describeError } from '@synod/statechart/internal';
 import { interruptible, untilAborted } from '@synod/terminal/interrupt';
 import { refusePort, usageError } from '@synod/terminal/options';
 import { type Output, paint } from '@synod/terminal/output';

@@ -1,6 +1,6 @@
 import { missingGlobalAdvice, withUserCause } from '@synod/files/internal/modules';
 import { isSynodError } from '@synod/protocol';
-import { describeError } from '@synod/protocol/internal';
+import { describeError } from '@synod/statechart/internal';
 
 /** Turns the error of a machine's process into data for its parent. */
 export function describeLoadFailure(thrown: unknown): { readonly code: string; readonly reason: string } {

@@ -1,7 +1,7 @@
 import { createRequire } from 'node:module';
 import { referenceOf } from '@synod/files/internal/modules';
 import { SynodError } from '@synod/protocol';
-import { describeError } from '@synod/protocol/internal';
+import { describeError } from '@synod/statechart/internal';
 import type { AnyAdapter } from '@synod/testgen/internal';
 import { loadAdapter } from '@synod/testgen/load';
 

@@ -4,7 +4,7 @@
 import { closeSync } from 'node:fs';
 import { runInNewContext } from 'node:vm';
 import { Worker } from 'node:worker_threads';
-import { describeError } from '@synod/protocol/internal';
+import { describeError } from '@synod/statechart/internal';
 import { EXIT } from '@synod/terminal/output';
 import { exitCommand, writeErr } from '@synod/terminal/stdout';
 import { type AnyAdapter, mismatchOf, type PropertyFailure, realTime, StepTimer } from '@synod/testgen/internal';

@@ -4,7 +4,7 @@ import { isLibrary } from '@synod/files/internal/modules';
 import type { DescribedFact, Diagnosis, RecordRange } from '@synod/inspector/internal';
 import type { TraceRecord } from '@synod/protocol';
 import type { SourcePosition } from '@synod/protocol/internal';
-import { unlessThrown } from '@synod/protocol/internal';
+import { unlessThrown } from '@synod/statechart/internal';
 import {
   type App,
   type AppFailure,

@@ -1,5 +1,6 @@
 import type { Protocol, Specification } from '@synod/protocol';
-import { isMachine, isProtocol } from '@synod/protocol/internal';
+import { isProtocol } from '@synod/protocol/internal';
+import { isMachine } from '@synod/statechart/internal';
 import { usageError } from '@synod/terminal/options';
 import { loadMachine } from '@synod/testgen';
 import { loadExport, loadModule, referenceOf } from '@synod/testgen/internal';

@@ -1,8 +1,8 @@
 import { withUserCause } from '@synod/files/internal/modules';
 import { isSynodError, type Specification } from '@synod/protocol';
-import { describeError } from '@synod/protocol/internal';
 import type { SimulateOptions } from '@synod/simulator';
 import { loadSpecification, runSeeds } from '@synod/simulator/internal';
+import { describeError } from '@synod/statechart/internal';
 import { searchModel } from '../check/search.ts';
 import { runMutantSearch } from '../mutants/worker.ts';
 import { findModel } from '../specifications.ts';

@@ -1,5 +1,5 @@
 import { isSynodError, SynodError } from '@synod/protocol';
-import { describeError } from '@synod/protocol/internal';
+import { describeError } from '@synod/statechart/internal';
 import type { Hono } from 'hono';
 import { stream } from 'hono/streaming';
 import * as v from 'valibot';

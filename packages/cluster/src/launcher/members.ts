@@ -1,5 +1,6 @@
 import type { FaultState, NodeClockSkew, PartitionGroups } from '@synod/inspector/internal';
-import { describeError, type FaultEvent, type LinkFault } from '@synod/protocol/internal';
+import type { FaultEvent, LinkFault } from '@synod/protocol/internal';
+import { describeError } from '@synod/statechart/internal';
 import { ActiveFaults, allFaultsCleared } from './active-faults.ts';
 import { clusterStopping, nodeDown, nodePaused, nodeRunning, nodeUnknown } from './errors.ts';
 import type { ClusterContext, ClusterKind, ManagedCluster, MemberStatusCounts, NodeInfo } from './managed-cluster.ts';

@@ -1,7 +1,8 @@
 import { join } from 'node:path';
 import type { KvMemberChange } from '@synod/kv/internal';
 import { isSynodError } from '@synod/protocol';
-import { describeError, type FaultEvent } from '@synod/protocol/internal';
+import type { FaultEvent } from '@synod/protocol/internal';
+import { describeError } from '@synod/statechart/internal';
 import { fetchNodeStatuses, type KvNodeStatus } from '../client/status.ts';
 import type { ActiveFaults } from './active-faults.ts';
 import { nodeNumberOf } from './config-file.ts';

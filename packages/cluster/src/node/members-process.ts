@@ -1,5 +1,6 @@
 import { isSynodError } from '@synod/protocol';
-import { describeError, type NetworkFaults, noNetworkFaults } from '@synod/protocol/internal';
+import { type NetworkFaults, noNetworkFaults } from '@synod/protocol/internal';
+import { describeError } from '@synod/statechart/internal';
 import type { FromMemberWorker, ToMemberWorker, WorkerCommand, WorkerConfig } from '../launcher/member-messages.ts';
 import { HostedMember } from './member.ts';
 import type { MutexUserEvents } from './mutex-user.ts';

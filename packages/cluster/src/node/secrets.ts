@@ -5,8 +5,8 @@ import { jsonFault, parseJson } from '@synod/files/internal/text';
 import type { KvUsers } from '@synod/kv';
 import { checkKvUsers, type KvCertificates } from '@synod/kv/internal';
 import { SynodError } from '@synod/protocol';
-import { describeError } from '@synod/protocol/internal';
 import type { Trust } from '@synod/runtime';
+import { describeError } from '@synod/statechart/internal';
 import type { SecretSources } from '../launcher/messages.ts';
 
 /** How often a node reads the files, in milliseconds. Watching them would miss a folder that is replaced. */

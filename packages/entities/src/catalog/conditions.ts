@@ -1,4 +1,4 @@
-import type { UnknownOption } from '@synod/protocol/internal';
+import type { UnknownOption } from '@synod/statechart/internal';
 import { entityInvalidError } from '../errors.ts';
 import { storedFieldOf } from '../fields.ts';
 import type { EntityFields, RowFilter } from '../store.ts';

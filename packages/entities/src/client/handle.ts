@@ -1,5 +1,5 @@
 import { isSynodError } from '@synod/protocol';
-import { checkOptions } from '@synod/protocol/internal';
+import { checkOptions } from '@synod/statechart/internal';
 import { filter, firstValueFrom, fromEvent, Observable, type Subscription, takeUntil, throwIfEmpty } from 'rxjs';
 import type { EventObject } from 'xstate';
 import type { BatchedTable } from '../batched-table.ts';

@@ -1,4 +1,4 @@
-import { describeError } from '@synod/protocol/internal';
+import { describeError } from '@synod/statechart/internal';
 import { entryTimeOf, longestStays } from '../catalog/filter.ts';
 import { countsOfGroups } from '../catalog/results.ts';
 import { groupRows, pagesOfRows, searchRows } from '../catalog/rows.ts';

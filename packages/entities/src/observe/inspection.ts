@@ -1,5 +1,5 @@
 import { chartOf } from '@synod/protocol';
-import { describeError } from '@synod/protocol/internal';
+import { describeError } from '@synod/statechart/internal';
 import { entityBusyError } from '../errors.ts';
 import { idOfRow, rowIdOf, shardOfRow } from '../ids.ts';
 import { keptKeysOf } from '../operator/kept-messages.ts';

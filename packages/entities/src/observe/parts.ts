@@ -1,4 +1,4 @@
-import { processWide } from '@synod/protocol/internal';
+import { processWide } from '@synod/statechart/internal';
 import type { EntityCalls } from '../client/calls.ts';
 import type { OwnerContext } from '../owner/context.ts';
 import type { EntityServer } from '../owner/shards/server.ts';

@@ -1,6 +1,7 @@
 import { SynodError } from '@synod/protocol';
-import { checkOptions, redactValue, SecretNames, unredactedJson } from '@synod/protocol/internal';
+import { redactValue, SecretNames, unredactedJson } from '@synod/protocol/internal';
 import { internalsOf } from '@synod/runtime/internal/hosting';
+import { checkOptions } from '@synod/statechart/internal';
 import { LOAD_PAGE } from '../catalog/rows.ts';
 import { entitiesClosedError } from '../errors.ts';
 import { Redactor } from '../history/redact.ts';

@@ -1,5 +1,6 @@
 import { isSynodError, SynodError } from '@synod/protocol';
-import { checkOptions, describeError, withoutCredentials } from '@synod/protocol/internal';
+import { withoutCredentials } from '@synod/protocol/internal';
+import { checkOptions, describeError } from '@synod/statechart/internal';
 import { filterOfQuery } from '../catalog/conditions.ts';
 import { LOAD_PAGE, pagesOfRows } from '../catalog/rows.ts';
 import type { EntityListQuery } from '../catalog/types.ts';

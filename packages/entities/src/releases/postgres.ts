@@ -1,8 +1,8 @@
 // The PostgreSQL store runs on schema 1 while an instance of 0.3.0 does, and then migrates it.
 
 import type { OwnershipMember } from '@synod/machines/internal/shard-ownership';
-import { describeError } from '@synod/protocol/internal';
 import { sqlStateOf, sqlText } from '@synod/runtime/internal/postgres';
+import { describeError } from '@synod/statechart/internal';
 import { isUpgraded } from './hosts.ts';
 
 /** The least time between two looks at whether schema 1 was migrated, in milliseconds. */

@@ -1,6 +1,6 @@
 import { isSynodError } from '@synod/protocol';
-import { describeError, processWide } from '@synod/protocol/internal';
 import type { Clock, System } from '@synod/runtime';
+import { describeError, processWide } from '@synod/statechart/internal';
 import { Observable } from 'rxjs';
 import { checkEntityId } from '../ids.ts';
 import { type EntitiesParts, partsOfEntities } from '../observe/parts.ts';

@@ -1,4 +1,4 @@
-import { processWide } from '@synod/protocol/internal';
+import { processWide } from '@synod/statechart/internal';
 import type { Ownership } from '../ownership.ts';
 import type { EntitySettings } from '../settings.ts';
 

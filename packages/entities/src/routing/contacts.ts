@@ -1,6 +1,6 @@
 import type { OwnerHealth, OwnershipMember } from '@synod/machines/internal/shard-ownership';
 import { isSynodError } from '@synod/protocol';
-import { describeError } from '@synod/protocol/internal';
+import { describeError } from '@synod/statechart/internal';
 import { hasNoTransport } from '../ids.ts';
 import { PROBE_BATCH, standsAsideIfCutOff, usesBundles } from '../releases/hosts.ts';
 import type { EntitySettings } from '../settings.ts';

@@ -3,8 +3,8 @@
 
 import type { OwnershipMember, ShardOwner } from '@synod/machines/internal/shard-ownership';
 import { isSynodError } from '@synod/protocol';
-import { describeError } from '@synod/protocol/internal';
 import { RequestDelivery } from '@synod/runtime/internal/wire';
+import { describeError } from '@synod/statechart/internal';
 import { usesBundles } from '../releases/hosts.ts';
 import { argumentBytesOf, type EntityBatch, type EntityResult, LONG_POLL_MS, unpackResults } from '../requests.ts';
 import type { EntitySettings } from '../settings.ts';

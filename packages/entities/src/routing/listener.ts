@@ -1,7 +1,7 @@
 import type { OwnershipMember } from '@synod/machines/internal/shard-ownership';
 import { nodeOf, SynodError } from '@synod/protocol';
-import { describeError } from '@synod/protocol/internal';
 import { startRequestHandler } from '@synod/replicated/internal/request-handler';
+import { describeError } from '@synod/statechart/internal';
 import { rowIdOf, shardOfRow } from '../ids.ts';
 import type { EntityServer } from '../owner/shards/server.ts';
 import type { Ownership } from '../ownership.ts';

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { describeError } from '@synod/protocol/internal';
+import { describeError } from '@synod/statechart/internal';
 import { type ActorRecord, traitsByKey } from '@synod/statechart/internal/host';
 import type { BatchedTable } from '../batched-table.ts';
 import { entityLabel } from '../errors.ts';

@@ -1,5 +1,5 @@
 import { type Message, SynodError } from '@synod/protocol';
-import { describeError } from '@synod/protocol/internal';
+import { describeError } from '@synod/statechart/internal';
 import { type MessageValues, migratedMessage, type Versions } from '@synod/statechart/internal/host';
 import { packArgument, unpackArgument } from '../values.ts';
 import type { OutboxMessage } from './state.ts';

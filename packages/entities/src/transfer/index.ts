@@ -1,5 +1,5 @@
-import { checkOptions } from '@synod/protocol/internal';
 import { logOf } from '@synod/runtime/internal/hosting';
+import { checkOptions } from '@synod/statechart/internal';
 import type { ExportEntitiesOptions, ImportEntitiesOptions, TransferProgress } from './types.ts';
 
 /** A stream that fails before it is used must not end the process. Its first use reports the error. */

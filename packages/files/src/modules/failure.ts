@@ -2,7 +2,8 @@ import { normalize, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { inspect } from 'node:util';
 import { isSynodError, SynodError } from '@synod/protocol';
-import { describeError, redactValue } from '@synod/protocol/internal';
+import { redactValue } from '@synod/protocol/internal';
+import { describeError } from '@synod/statechart/internal';
 import { missingGlobalAdvice } from './dom.ts';
 
 const MISSING = ['MODULE_NOT_FOUND', 'ERR_MODULE_NOT_FOUND', 'ERR_PACKAGE_PATH_NOT_EXPORTED'];

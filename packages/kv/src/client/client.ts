@@ -1,5 +1,5 @@
 import { isSynodError } from '@synod/protocol';
-import { checkOptions } from '@synod/protocol/internal';
+import { checkOptions } from '@synod/statechart/internal';
 import * as v from 'valibot';
 import { checkedLifetime, checkedTransaction, checkPrefix } from '../checks.ts';
 import { partlyDeletedError } from '../errors.ts';

@@ -1,5 +1,5 @@
 import { isSynodError, type SynodError } from '@synod/protocol';
-import { engineFor } from '@synod/protocol/internal';
+import { engineFor } from '@synod/statechart';
 import type { EventObject } from 'xstate';
 import { endpointUnreachableError, failureKindOf } from './errors.ts';
 import { type AttemptReport, type FailoverEmitted, failoverMachine } from './failover.ts';

@@ -1,7 +1,7 @@
 import { isSynodError } from '@synod/protocol';
-import { checkOptions } from '@synod/protocol/internal';
 import { type Clock, systemClock } from '@synod/runtime';
 import { printable } from '@synod/runtime/internal/wire/node';
+import { checkOptions } from '@synod/statechart/internal';
 
 /** From the least to the most severe. */
 export const KV_LOG_LEVELS = ['info', 'warning', 'error'] as const;

@@ -1,4 +1,4 @@
-import { checkNodeOptions, checkOptions } from '@synod/protocol/internal';
+import { checkNodeOptions } from '@synod/protocol/internal';
 import {
   type LeaderState,
   type MemberChange,
@@ -6,6 +6,7 @@ import {
   startRequestHandler,
 } from '@synod/replicated/internal/replica';
 import { logOf } from '@synod/runtime/internal/hosting';
+import { checkOptions } from '@synod/statechart/internal';
 import { map, merge, type Observable, of, takeUntil } from 'rxjs';
 import type { KvOptions } from '../api.ts';
 import { writeBackup } from '../backup/write.ts';

@@ -1,6 +1,6 @@
 import { foundingState } from '@synod/machines/internal/raft';
-import { checkOptions } from '@synod/protocol/internal';
 import type { Storage } from '@synod/runtime';
+import { checkOptions } from '@synod/statechart/internal';
 import { Map as immutableMap } from 'immutable';
 import type { KvBackup } from '../backup/format.ts';
 import { nextIndex, storageNotEmptyError, writeInitialState } from '../backup/restore.ts';

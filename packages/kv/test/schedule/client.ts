@@ -1,7 +1,7 @@
 import type { ClientReply, ClientRequest, RegisterClientReply } from '@synod/machines/raft';
 import { address, type Message, nextRandom } from '@synod/protocol';
-import { seedFrom } from '@synod/protocol/internal';
 import { type Clock, createSystem, type MemoryNetwork, type System } from '@synod/runtime';
+import { seedFrom } from '@synod/statechart/internal';
 
 /** A client that writes one unique entry after another, each until it is acknowledged, over any server that answers. */
 export class Client {

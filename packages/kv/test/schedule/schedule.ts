@@ -1,7 +1,6 @@
 import { type RaftEmitted, type RaftMessage, raftProperties } from '@synod/machines/internal/raft';
 import { raft, type StateMachine } from '@synod/machines/raft';
 import { type Address, address, encodeTrace, nextRandom, type TraceRecord } from '@synod/protocol';
-import { seedFrom } from '@synod/protocol/internal';
 import {
   type Actor,
   createMemoryNetwork,
@@ -10,6 +9,7 @@ import {
   createVirtualClock,
   type System,
 } from '@synod/runtime';
+import { seedFrom } from '@synod/statechart/internal';
 import * as v from 'valibot';
 import { Client } from './client.ts';
 

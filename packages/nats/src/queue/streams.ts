@@ -16,8 +16,8 @@ import {
   TimeoutError,
 } from '@nats-io/transport-node';
 import { SynodError } from '@synod/protocol';
-import { describeError } from '@synod/protocol/internal';
 import { printable } from '@synod/runtime/internal/wire';
+import { describeError } from '@synod/statechart/internal';
 import { natsError } from '../connect.ts';
 import { jobSubject } from './messages.ts';
 

@@ -1,9 +1,10 @@
 import { RAFT_OPTIONS } from '@synod/machines/internal/_shared';
 import type { Protocol } from '@synod/protocol';
-import { checkNodeOptions, checkOptions } from '@synod/protocol/internal';
+import { checkNodeOptions } from '@synod/protocol/internal';
 import { type SpawnOptions, systemClock } from '@synod/runtime';
 import type { SpawnArguments } from '@synod/runtime/internal';
 import { logOf } from '@synod/runtime/internal/hosting';
+import { checkOptions } from '@synod/statechart/internal';
 import { BehaviorSubject, distinctUntilChanged, map, shareReplay } from 'rxjs';
 import type { AnyStateMachine } from 'xstate';
 import { isRemoved } from '../members.ts';

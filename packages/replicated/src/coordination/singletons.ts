@@ -8,11 +8,12 @@ import {
   type Protocol,
   SynodError,
 } from '@synod/protocol';
-import { checkOptions, checkSupported, describeError, isActorName, isProtocol } from '@synod/protocol/internal';
+import { isActorName, isProtocol } from '@synod/protocol/internal';
 import type { AskOptions, Clock, SpawnOptions, System } from '@synod/runtime';
 import type { EventOf } from '@synod/runtime/internal';
 import { internalsOf, type LeasedCellOptions, logOf } from '@synod/runtime/internal/hosting';
 import { RequestDelivery, type TrackedAskOptions } from '@synod/runtime/internal/wire';
+import { checkOptions, checkSupported, describeError } from '@synod/statechart/internal';
 import { BehaviorSubject, filter, firstValueFrom, type Observable } from 'rxjs';
 import type { AnyStateMachine } from 'xstate';
 import type { Elections, Leadership } from './elections.ts';

@@ -1,7 +1,7 @@
 import type { ConnectionOptions } from 'node:tls';
 import { MessagePort, Worker } from 'node:worker_threads';
-import { checkOptions } from '@synod/protocol/internal';
 import { WS_CLOSE_OPTIONS, WsSocket } from '@synod/runtime/internal/wire/node';
+import { checkOptions } from '@synod/statechart/internal';
 import { WebSocket } from 'ws';
 import type { Interface, Procedures } from '../interface.ts';
 import { offerLocalLink } from '../links/local.ts';

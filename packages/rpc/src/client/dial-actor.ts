@@ -1,6 +1,6 @@
 import { type Address, address, isSynodError } from '@synod/protocol';
-import { describeError } from '@synod/protocol/internal';
 import type { System } from '@synod/runtime';
+import { describeError } from '@synod/statechart/internal';
 import { spawnGateway } from '../links/gateway.ts';
 import {
   checkFrame,

@@ -1,5 +1,6 @@
 import type { Specification, TraceRecord } from '@synod/protocol';
-import { checkOptions, type NetworkView } from '@synod/protocol/internal';
+import type { NetworkView } from '@synod/protocol/internal';
+import { checkOptions } from '@synod/statechart/internal';
 import { resolveSimulationPlan, SIMULATE_OPTIONS, type SimulateOptions, WITHIN_SIMULATE } from '../options.ts';
 import { type SimulationResult, simulatePlan } from '../simulate.ts';
 import type { SimulationChoice } from './choices.ts';

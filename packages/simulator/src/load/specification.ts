@@ -3,7 +3,7 @@ import { isAbsolute } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { loadModule } from '@synod/files/internal/modules';
 import { isSynodError, type Specification, SynodError } from '@synod/protocol';
-import { describeError, refuseXState6 } from '@synod/protocol/internal';
+import { describeError, refuseXState6 } from '@synod/statechart/internal';
 
 /** The location of a specification. Each worker thread loads it again, because threads cannot share functions. */
 export interface SpecificationReference {

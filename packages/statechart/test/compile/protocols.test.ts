@@ -3,13 +3,13 @@
 import { existsSync, readdirSync } from 'node:fs';
 import type { Address, Member, Message, Specification } from '@synod/protocol';
 import {
-  type Effect,
   type ExternalRequest,
   type Roles,
   seededEntropy,
   toReceivedEvent,
   withHostValues,
 } from '@synod/protocol/internal';
+import type { Effect } from '@synod/statechart';
 import { few } from '@synod/test-support/few';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';

@@ -1,5 +1,6 @@
 import { nextRandom } from '@synod/protocol';
-import type { ChartState, RecordedLine } from '@synod/protocol/internal';
+import type { RecordedLine } from '@synod/protocol/internal';
+import type { ChartState } from '@synod/statechart/internal';
 import type { MisfitCode } from '@synod/validator/internal';
 
 type TraceLine = RecordedLine;

@@ -1,4 +1,4 @@
-import { checkSupported, fitsDescriptor, machineAndDescendants } from '@synod/protocol/internal';
+import { checkSupported, fitsDescriptor, machineAndDescendants } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import { hiddenPartsOf } from '../code/captured.ts';
 import { constantsComparedIn } from '../influence/used.ts';

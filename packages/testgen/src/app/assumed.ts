@@ -1,5 +1,10 @@
-import { functionsOf, invocationsOf, machineAndDescendants } from '@synod/protocol/internal';
-import { parentOf, usedGuardNamesOf } from '@synod/statechart/internal';
+import {
+  functionsOf,
+  invocationsOf,
+  machineAndDescendants,
+  parentOf,
+  usedGuardNamesOf,
+} from '@synod/statechart/internal';
 import { distance } from 'fastest-levenshtein';
 import type { AnyStateMachine } from 'xstate';
 import { actionTitle } from '../influence/actions.ts';

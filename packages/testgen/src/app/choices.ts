@@ -1,5 +1,12 @@
-import { canonical, fitsDescriptor, unlessThrown } from '@synod/protocol/internal';
-import { activeStates, type PureActorState, parentOf, pathOf } from '@synod/statechart/internal';
+import { canonical } from '@synod/protocol/internal';
+import {
+  activeStates,
+  fitsDescriptor,
+  type PureActorState,
+  parentOf,
+  pathOf,
+  unlessThrown,
+} from '@synod/statechart/internal';
 import type { EventObject } from 'xstate';
 import { type Callable, parseFunction } from '../code/source.ts';
 import { stimulusOf } from '../explore/stimuli.ts';

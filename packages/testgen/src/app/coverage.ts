@@ -1,8 +1,10 @@
-import { functionsOn, isMachine, machineAndDescendants } from '@synod/protocol/internal';
 import {
   activeStates,
   type Decision,
   type DecisionCall,
+  functionsOn,
+  isMachine,
+  machineAndDescendants,
   type PureActorState,
   transitionRefs,
 } from '@synod/statechart/internal';

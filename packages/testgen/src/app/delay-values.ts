@@ -1,5 +1,5 @@
-import { functionsOf, machineAndDescendants, unlessThrown } from '@synod/protocol/internal';
 import type { PureActorState } from '@synod/statechart/internal';
+import { functionsOf, machineAndDescendants, unlessThrown } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import { membersUsedBy } from '../influence/used.ts';
 import { atStart } from '../payloads/contexts.ts';

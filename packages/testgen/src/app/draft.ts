@@ -1,5 +1,6 @@
-import { canonical, describeError, ENTITY_OUTBOX } from '@synod/protocol/internal';
+import { canonical, ENTITY_OUTBOX } from '@synod/protocol/internal';
 import {
+  describeError,
   logicKindOf,
   type PureActorRef,
   type PureActorState,

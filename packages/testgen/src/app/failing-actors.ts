@@ -1,5 +1,4 @@
-import { fitsDescriptor } from '@synod/protocol/internal';
-import { activeStates, type PureActorState } from '@synod/statechart/internal';
+import { activeStates, fitsDescriptor, type PureActorState } from '@synod/statechart/internal';
 import { isCallable } from '../code/source.ts';
 import { tryReadProperty } from '../code/term.ts';
 import { canReject } from '../influence/summary.ts';

@@ -1,5 +1,6 @@
 import { isSynodError } from '@synod/protocol';
-import { canonical, describeError, isPlain, machineAndDescendants } from '@synod/protocol/internal';
+import { canonical, isPlain } from '@synod/protocol/internal';
+import { describeError, machineAndDescendants } from '@synod/statechart/internal';
 import { partsOf, type Reference } from '../influence/reference.ts';
 import { outerReadsOf, outsideCallsOf } from '../influence/summary.ts';
 import { membersUsedByFunction } from '../influence/used.ts';

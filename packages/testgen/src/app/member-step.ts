@@ -1,6 +1,7 @@
 import { missingGlobalAdvice } from '@synod/files/internal/modules';
 import { isSynodError, SynodError } from '@synod/protocol';
-import { describeError, isPlainObject } from '@synod/protocol/internal';
+import { isPlainObject } from '@synod/protocol/internal';
+import { describeError } from '@synod/statechart/internal';
 import { MACHINE_ERRORS, NO_ERRORS, violationOfError } from '../properties/errors.ts';
 import { actorTitle } from '../targets/titles.ts';
 import { displayValueOnOneLine } from '../values/literal.ts';

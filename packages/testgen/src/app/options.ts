@@ -1,12 +1,6 @@
 import { SynodError } from '@synod/protocol';
-import {
-  checkOptions,
-  checkSupported,
-  describeIssues,
-  isAddress,
-  isMachine,
-  type UnknownOption,
-} from '@synod/protocol/internal';
+import { describeIssues, isAddress } from '@synod/protocol/internal';
+import { checkOptions, checkSupported, isMachine, type UnknownOption } from '@synod/statechart/internal';
 import * as v from 'valibot';
 import type { AnyStateMachine } from 'xstate';
 import type { PayloadOptions } from '../payloads/options.ts';

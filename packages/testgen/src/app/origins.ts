@@ -1,4 +1,4 @@
-import { fitsDescriptor, functionsOf, functionsOn, machineAndDescendants } from '@synod/protocol/internal';
+import { fitsDescriptor, functionsOf, functionsOn, machineAndDescendants } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import { stateNodesOf } from '../code/machine-parts.ts';
 import { ANY_FIELD, type Callable, nodesIn, parseFunction } from '../code/source.ts';

@@ -1,4 +1,4 @@
-import { machineAndDescendants } from '@synod/protocol/internal';
+import { machineAndDescendants } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import { callbackEventTypesOf, sentEventTypesOf } from '../payloads/sent-events.ts';
 import { eventDescriptorsOf } from '../world/unhandled.ts';

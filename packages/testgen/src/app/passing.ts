@@ -1,5 +1,5 @@
 import { isSynodError } from '@synod/protocol';
-import { withPatchedGlobals } from '@synod/protocol/internal';
+import { withPatchedGlobals } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import { walk } from '../explore/walk.ts';
 import { type AppStep, causeOf, withoutTime } from '../steps/app-step.ts';

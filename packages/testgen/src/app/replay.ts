@@ -1,5 +1,6 @@
 import { SynodError } from '@synod/protocol';
-import { describeIssues, withPatchedGlobals } from '@synod/protocol/internal';
+import { describeIssues } from '@synod/protocol/internal';
+import { withPatchedGlobals } from '@synod/statechart/internal';
 import * as v from 'valibot';
 import type { AnyStateMachine } from 'xstate';
 import { APP_STEP_SCHEMA, type AppStep, withoutTime } from '../steps/app-step.ts';

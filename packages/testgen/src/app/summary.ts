@@ -1,6 +1,6 @@
 import { userPlaceOf } from '@synod/files/internal/modules';
 import { isSynodError } from '@synod/protocol';
-import { describeError, machineAndDescendants } from '@synod/protocol/internal';
+import { describeError, machineAndDescendants } from '@synod/statechart/internal';
 import { NO_ERRORS } from '../properties/errors.ts';
 import { distinctByValue } from '../values/identity.ts';
 import type { App } from './app.ts';

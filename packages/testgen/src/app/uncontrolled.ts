@@ -1,4 +1,5 @@
-import { contextFactoryOf, isMachine, isObject, isPlain, machineAndDescendants } from '@synod/protocol/internal';
+import { isObject, isPlain } from '@synod/protocol/internal';
+import { contextFactoryOf, isMachine, machineAndDescendants } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import { unbound } from '../code/captured.ts';
 import { type Callable, isCallable, isNative } from '../code/source.ts';

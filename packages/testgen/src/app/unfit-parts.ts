@@ -1,5 +1,6 @@
 import { isSynodError } from '@synod/protocol';
-import { functionsOn, isPlainObject, machineAndDescendants } from '@synod/protocol/internal';
+import { isPlainObject } from '@synod/protocol/internal';
+import { functionsOn, machineAndDescendants } from '@synod/statechart/internal';
 import { Reference } from '../influence/reference.ts';
 import { summaryOf } from '../influence/summary.ts';
 import { ID_PATH } from '../payloads/names.ts';

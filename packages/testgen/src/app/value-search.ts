@@ -1,12 +1,6 @@
-import {
-  contextFactoryOf,
-  functionsOn,
-  isPlain,
-  isPlainObject,
-  machineAndDescendants,
-  unlessThrown,
-} from '@synod/protocol/internal';
+import { isPlain, isPlainObject } from '@synod/protocol/internal';
 import type { DecisionCall } from '@synod/statechart/internal';
+import { contextFactoryOf, functionsOn, machineAndDescendants, unlessThrown } from '@synod/statechart/internal';
 import { ANY_FIELD } from '../code/source.ts';
 import { tryReadProperty } from '../code/term.ts';
 import { constantsUsedBy, membersUsedBy } from '../influence/used.ts';

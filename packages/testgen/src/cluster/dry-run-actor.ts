@@ -1,5 +1,6 @@
 import type { Member, Protocol } from '@synod/protocol';
-import { canonical, durableState, type HostStep, Stepper, type TransitionRef, viewOf } from '@synod/protocol/internal';
+import { canonical, durableState, type HostStep, Stepper, viewOf } from '@synod/protocol/internal';
+import type { TransitionRef } from '@synod/statechart/internal';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
 import type { Fields } from '../values/filled.ts';
 import { targetsCoveredBy } from './targets.ts';

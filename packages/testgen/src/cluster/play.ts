@@ -1,5 +1,6 @@
 import { type Address, nodeOf } from '@synod/protocol';
-import { canonical, checkOptions } from '@synod/protocol/internal';
+import { canonical } from '@synod/protocol/internal';
+import { checkOptions } from '@synod/statechart/internal';
 import type { EventObject } from 'xstate';
 import type { Fields } from '../values/filled.ts';
 import { maskIgnoredValues } from '../values/instance.ts';

@@ -1,5 +1,6 @@
 import { syntaxOfFile } from '@synod/files/internal/modules';
-import { checkOptions, layOutItems, stringLiteral } from '@synod/protocol/internal';
+import { layOutItems, stringLiteral } from '@synod/protocol/internal';
+import { checkOptions } from '@synod/statechart/internal';
 import { entryOf } from '../values/memoize.ts';
 import type { OmittedTest } from '../write/contents.ts';
 import { finishFile } from '../write/finish.ts';

@@ -1,4 +1,4 @@
-import { invocationsOf } from '@synod/protocol/internal';
+import { invocationsOf } from '@synod/statechart/internal';
 import type { AnyStateMachine, AnyStateNode } from 'xstate';
 import { type Callable, isCallable } from './source.ts';
 import { tryReadProperty } from './term.ts';

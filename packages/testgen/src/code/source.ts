@@ -1,4 +1,4 @@
-import { unlessThrown } from '@synod/protocol/internal';
+import { unlessThrown } from '@synod/statechart/internal';
 import { type AnyNode, parseExpressionAt } from 'acorn';
 import { memoizeWeak } from '../values/memoize.ts';
 

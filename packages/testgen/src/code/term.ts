@@ -1,4 +1,4 @@
-import { unlessThrown } from '@synod/protocol/internal';
+import { unlessThrown } from '@synod/statechart/internal';
 import type { AnyNode } from 'acorn';
 import { type ContextLookup, type FieldLens, IDENTITY_LENS } from './lens.ts';
 

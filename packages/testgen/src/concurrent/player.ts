@@ -1,7 +1,6 @@
 import type { Operation } from '@synod/checker/history';
 import { isSynodError, SynodError } from '@synod/protocol';
-import { withPatchedGlobals } from '@synod/protocol/internal';
-import { eventWithCaller } from '@synod/statechart/internal';
+import { eventWithCaller, withPatchedGlobals } from '@synod/statechart/internal';
 import { StepTimer } from '../conformance/step-timer.ts';
 import { recordModelRun } from '../conformance/suite.ts';
 import { findMismatch, mismatchOf, mismatchWith, type SystemMismatch } from '../conformance/system.ts';

@@ -1,5 +1,5 @@
 import { SynodError } from '@synod/protocol';
-import { withPatchedGlobals } from '@synod/protocol/internal';
+import { withPatchedGlobals } from '@synod/statechart/internal';
 import { type ModelPath, stimuliOfPath } from '../conformance/graph.ts';
 import { sendablePath } from '../conformance/preconditions.ts';
 import type { ModelSurvey } from '../conformance/survey.ts';

@@ -1,4 +1,5 @@
-import { canonical, withPatchedGlobals } from '@synod/protocol/internal';
+import { canonical } from '@synod/protocol/internal';
+import { withPatchedGlobals } from '@synod/statechart/internal';
 import { type ModelPath, stimuliOfPath } from '../conformance/graph.ts';
 import { sendablePath } from '../conformance/preconditions.ts';
 import { IdRenumberer } from '../conformance/renumber.ts';

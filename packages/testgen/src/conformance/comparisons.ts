@@ -1,5 +1,10 @@
-import { assignmentOf, isMachine, mapGuardConditions, rebuildMachine } from '@synod/protocol/internal';
-import { enqueueCallbackOf } from '@synod/statechart/internal';
+import {
+  assignmentOf,
+  enqueueCallbackOf,
+  isMachine,
+  mapGuardConditions,
+  rebuildMachine,
+} from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import * as xstate from 'xstate';
 import { chartIndexOf } from '../targets/chart-index.ts';

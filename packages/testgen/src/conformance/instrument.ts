@@ -1,4 +1,5 @@
-import { isObject, unlessThrown } from '@synod/protocol/internal';
+import { isObject } from '@synod/protocol/internal';
+import { unlessThrown } from '@synod/statechart/internal';
 import type { AnyNode } from 'acorn';
 import { closureOf } from '../code/closure.ts';
 import { astChildren, type Callable, type FunctionNode, parseFunction } from '../code/source.ts';

@@ -1,5 +1,5 @@
 import { isSynodError } from '@synod/protocol';
-import { describeError } from '@synod/protocol/internal';
+import { describeError } from '@synod/statechart/internal';
 import { keyWithoutPayload } from '../explore/stimuli.ts';
 import { describeStimulus } from '../play/play.ts';
 import type { SubjectState } from '../steps/subject.ts';

@@ -1,4 +1,4 @@
-import { withPatchedGlobals } from '@synod/protocol/internal';
+import { withPatchedGlobals } from '@synod/statechart/internal';
 import { runPaced } from '../explore/pace.ts';
 import { DEFAULT_BOUNDS, DEFAULT_SEARCH_WORK } from '../search/bounds.ts';
 import { searchForCoverage } from '../search/search.ts';

@@ -1,7 +1,7 @@
 // Keeps the refused events that `play` skips out of plans, counts and reports.
 
 import { SynodError } from '@synod/protocol';
-import { fitsDescriptor, machineAndDescendants } from '@synod/protocol/internal';
+import { fitsDescriptor, machineAndDescendants } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import { type Refusals, sendsRefused } from '../play/refusals.ts';
 import { isRefusal } from '../steps/step.ts';

@@ -1,5 +1,5 @@
 import { isSynodError, streamOf } from '@synod/protocol';
-import { withPatchedGlobals } from '@synod/protocol/internal';
+import { withPatchedGlobals } from '@synod/statechart/internal';
 import { dataOfExpectation, type Id, IdFields, type KindedId, keyOfId } from '../play/id-fields.ts';
 import { expectedOutcome, hasResults, modelStepOf, pathOfResult } from '../play/results.ts';
 import type { AnyImplementation } from '../steps/implementation.ts';

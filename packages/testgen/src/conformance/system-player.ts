@@ -1,5 +1,5 @@
 import { isSynodError } from '@synod/protocol';
-import { withPatchedGlobals } from '@synod/protocol/internal';
+import { withPatchedGlobals } from '@synod/statechart/internal';
 import { createImplementation, type PlayOptions, type UnnamedTestCase } from '../play/play.ts';
 import { isSkipped } from '../play/refusals.ts';
 import type { AnyAdapter, AnyImplementation } from '../steps/implementation.ts';

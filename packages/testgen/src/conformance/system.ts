@@ -1,5 +1,5 @@
 import { isSynodError, SynodError } from '@synod/protocol';
-import { describeError } from '@synod/protocol/internal';
+import { describeError } from '@synod/statechart/internal';
 import { StepFailed } from '../play/failure.ts';
 import { type PlayOptions, play, type UnnamedTestCase } from '../play/play.ts';
 import { LINGER_MS, UncaughtError, UncaughtGuard } from '../play/uncaught.ts';

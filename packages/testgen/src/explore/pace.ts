@@ -1,4 +1,4 @@
-import { withPatchedGlobals } from '@synod/protocol/internal';
+import { withPatchedGlobals } from '@synod/statechart/internal';
 import { realTime } from '../values/real-time.ts';
 
 const YIELD_INTERVAL_MS = 50;

@@ -1,6 +1,13 @@
 import { SynodError } from '@synod/protocol';
-import { describeError, invocationsOf, isMachine, isObject, snapshotOf } from '@synod/protocol/internal';
-import { activeStates, type StartingPoint } from '@synod/statechart/internal';
+import { isObject } from '@synod/protocol/internal';
+import {
+  activeStates,
+  describeError,
+  invocationsOf,
+  isMachine,
+  type StartingPoint,
+  snapshotOf,
+} from '@synod/statechart/internal';
 import type { AnyMachineSnapshot, AnyStateMachine, Snapshot, StateValue } from 'xstate';
 import type { Payloads, TestSubject } from '../steps/subject.ts';
 import { asRecord } from '../values/as-record.ts';

@@ -1,6 +1,12 @@
 // Finds the transition that is to blame for a violation, among those of one step.
-import { isObject, unlessThrown } from '@synod/protocol/internal';
-import { activeStates, assignmentOf, enqueueCallbackOf, type PureActorState } from '@synod/statechart/internal';
+import { isObject } from '@synod/protocol/internal';
+import {
+  activeStates,
+  assignmentOf,
+  enqueueCallbackOf,
+  type PureActorState,
+  unlessThrown,
+} from '@synod/statechart/internal';
 import type { AnyMachineSnapshot, AnyStateNode, StateValue } from 'xstate';
 import type { App } from '../app/app.ts';
 import { lastOf, type TakenRun } from '../app/confirm.ts';

@@ -1,5 +1,4 @@
-import { fitsDescriptor } from '@synod/protocol/internal';
-import { activeStates } from '@synod/statechart/internal';
+import { activeStates, fitsDescriptor } from '@synod/statechart/internal';
 import type { EventObject } from 'xstate';
 import type { TakenRun } from '../app/confirm.ts';
 import { isSameValue } from '../app/describe.ts';

@@ -1,5 +1,5 @@
 import { relative } from 'node:path';
-import { withPatchedGlobals } from '@synod/protocol/internal';
+import { withPatchedGlobals } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import { App } from '../app/app.ts';
 import { searchApp } from '../app/check.ts';

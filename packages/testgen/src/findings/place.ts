@@ -1,9 +1,9 @@
 import { userPlaceOf } from '@synod/files/internal/modules';
-import { machineAndDescendants } from '@synod/protocol/internal';
 import {
   activeStates,
   functionsIn,
   invocationsOf,
+  machineAndDescendants,
   type PureActorRef,
   type PureActorState,
   type PureStepResult,

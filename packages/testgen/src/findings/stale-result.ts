@@ -1,4 +1,5 @@
-import { isPlainObject, unlessThrown } from '@synod/protocol/internal';
+import { isPlainObject } from '@synod/protocol/internal';
+import { unlessThrown } from '@synod/statechart/internal';
 import { lastOf, stepsOf, type TakenRun } from '../app/confirm.ts';
 import { differingFields, isSameValue } from '../app/describe.ts';
 import { isCallable } from '../code/source.ts';

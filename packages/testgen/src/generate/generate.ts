@@ -1,5 +1,5 @@
 import { SynodError } from '@synod/protocol';
-import { checkOptions, withPatchedGlobals } from '@synod/protocol/internal';
+import { checkOptions, withPatchedGlobals } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import { untestedSides } from '../conformance/candidate-runs.ts';
 import { ConformanceSuite } from '../conformance/suite.ts';

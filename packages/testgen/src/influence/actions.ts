@@ -1,5 +1,5 @@
-import { isMachine, isObject, isPlain, isPlainObject, machineAndDescendants } from '@synod/protocol/internal';
-import { parentOf } from '@synod/statechart/internal';
+import { isObject, isPlain, isPlainObject } from '@synod/protocol/internal';
+import { isMachine, machineAndDescendants, parentOf } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import { isMock } from '../code/captured.ts';
 import { ANY_FIELD, type Callable, isCallable, isNative, parseFunction } from '../code/source.ts';

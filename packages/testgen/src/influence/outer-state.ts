@@ -1,4 +1,5 @@
-import { contextFactoryOf, functionsOf, isObject, machineAndDescendants } from '@synod/protocol/internal';
+import { isObject } from '@synod/protocol/internal';
+import { contextFactoryOf, functionsOf, machineAndDescendants } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import { actorCodeOf } from '../code/machine-parts.ts';
 import { type Callable, isCallable } from '../code/source.ts';

@@ -1,5 +1,5 @@
-import { isObject, unlessThrown } from '@synod/protocol/internal';
-import { parentOf } from '@synod/statechart/internal';
+import { isObject } from '@synod/protocol/internal';
+import { parentOf, unlessThrown } from '@synod/statechart/internal';
 import type { AnyActorRef } from 'xstate';
 import { hiddenPartsOf } from '../code/captured.ts';
 import { tryReadProperty } from '../code/term.ts';

@@ -1,6 +1,7 @@
 import { describeUserCause, missingGlobalAdvice } from '@synod/files/internal/modules';
 import { SynodError } from '@synod/protocol';
-import { describeError, truncateText } from '@synod/protocol/internal';
+import { truncateText } from '@synod/protocol/internal';
+import { describeError } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import { displayValueOnOneLine } from '../values/literal.ts';
 import { callFactory, type MachineFactory, type MachineRecipe, toMachine } from './to-machine.ts';

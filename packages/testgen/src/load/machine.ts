@@ -11,8 +11,7 @@ import {
 } from '@synod/files/internal/modules';
 import { JSON_DEPTHS, parseJson } from '@synod/files/internal/text';
 import { SynodError } from '@synod/protocol';
-import { isMachine, loadInVirtualTime } from '@synod/protocol/internal';
-import { isXState4, isXState6 } from '@synod/statechart/internal';
+import { isMachine, isXState4, isXState6, loadInVirtualTime } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import type { AnyAdapter } from '../steps/implementation.ts';
 import { asRecord } from '../values/as-record.ts';

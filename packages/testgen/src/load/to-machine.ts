@@ -1,7 +1,9 @@
 import { SynodError } from '@synod/protocol';
-import { describeError, isMachine, isPlainObject } from '@synod/protocol/internal';
+import { isPlainObject } from '@synod/protocol/internal';
 import {
   checkSupported,
+  describeError,
+  isMachine,
   isSynodError,
   isXState6,
   rebuildMachine,

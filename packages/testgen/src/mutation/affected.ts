@@ -1,4 +1,4 @@
-import { assignmentOf } from '@synod/protocol/internal';
+import { assignmentOf } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import { type ContextFieldSet, fieldsAssignedBy, withDerivedFields } from '../influence/fields.ts';
 

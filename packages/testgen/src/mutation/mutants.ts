@@ -6,7 +6,7 @@ import {
   type TransitionConfig,
   type TransitionRef,
   unlessThrown,
-} from '@synod/protocol/internal';
+} from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import * as xstate from 'xstate';
 import { BOUNDARY_DISTANCES, withGuardListeners } from '../conformance/comparisons.ts';

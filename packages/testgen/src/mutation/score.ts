@@ -1,5 +1,5 @@
 import { SynodError } from '@synod/protocol';
-import { checkOptions, withPatchedGlobals } from '@synod/protocol/internal';
+import { checkOptions, withPatchedGlobals } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import { childEventsSentIn } from '../explore/direct.ts';
 import { withLateTimers } from '../explore/late-timers.ts';

@@ -1,12 +1,5 @@
-import {
-  canonical,
-  evaluatorsOn,
-  isObject,
-  isPlainObject,
-  type MachineEvaluator,
-  machineAndDescendants,
-  unlessThrown,
-} from '@synod/protocol/internal';
+import { canonical, isObject, isPlainObject } from '@synod/protocol/internal';
+import { evaluatorsOn, type MachineEvaluator, machineAndDescendants, unlessThrown } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import { mutationsAsAssigns, withContextRollback } from '../in-place/as-assign.ts';
 import { distinctByValue } from '../values/identity.ts';

@@ -1,4 +1,4 @@
-import { contextFactoryOf, unlessThrown, VirtualEnvironment, withVirtualEnvironment } from '@synod/protocol/internal';
+import { contextFactoryOf, unlessThrown, VirtualEnvironment, withVirtualEnvironment } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import type { ActorView, SubjectState } from '../steps/subject.ts';
 

@@ -1,4 +1,4 @@
-import { checkSupported } from '@synod/protocol/internal';
+import { checkSupported } from '@synod/statechart/internal';
 import type { AnyStateMachine, EventObject } from 'xstate';
 import { membersUsedBy, membersUsedByFunction } from '../influence/used.ts';
 import type { Payloads } from '../steps/subject.ts';

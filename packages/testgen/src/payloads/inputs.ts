@@ -1,4 +1,4 @@
-import { contextFactoryOf, evaluatorsOn, machineAndDescendants, unlessThrown } from '@synod/protocol/internal';
+import { contextFactoryOf, evaluatorsOn, machineAndDescendants, unlessThrown } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import { distinctByValue } from '../values/identity.ts';
 import { NO_EVENT } from './choose.ts';

@@ -1,4 +1,4 @@
-import { invocationsOf, machineAndDescendants } from '@synod/protocol/internal';
+import { invocationsOf, machineAndDescendants } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import { eventDescriptorsOf } from '../world/unhandled.ts';
 import { inferEventModel, inferInputModel, type PayloadModel } from './infer/model.ts';

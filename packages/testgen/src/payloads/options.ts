@@ -1,14 +1,14 @@
 import { SynodError } from '@synod/protocol';
+import { isObject } from '@synod/protocol/internal';
 import {
   checkOptions,
   fitsDescriptor,
   functionsOf,
   invocationsOf,
-  isObject,
   machineAndDescendants,
   misspeltName,
   type UnknownOption,
-} from '@synod/protocol/internal';
+} from '@synod/statechart/internal';
 import type fc from 'fast-check';
 import type { AnyStateMachine } from 'xstate';
 import { allActionsOf } from '../code/machine-parts.ts';

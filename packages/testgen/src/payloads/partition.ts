@@ -1,4 +1,5 @@
-import { isPlain, unlessThrown } from '@synod/protocol/internal';
+import { isPlain } from '@synod/protocol/internal';
+import { unlessThrown } from '@synod/statechart/internal';
 import type { ContextLookup } from '../code/lens.ts';
 import { encodeFieldPath } from '../code/term.ts';
 import { distinctByValue, structuralKey } from '../values/identity.ts';

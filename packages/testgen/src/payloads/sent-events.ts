@@ -1,11 +1,12 @@
+import { isPlainObject } from '@synod/protocol/internal';
 import {
   fitsDescriptor,
   functionsOf,
   invocationsOf,
-  isPlainObject,
+  logicKindOf,
   machineAndDescendants,
-} from '@synod/protocol/internal';
-import { logicKindOf, PARENT } from '@synod/statechart/internal';
+  PARENT,
+} from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import { typesWrittenIn } from '../code/event-types.ts';
 import { type LiteralFields, literalFieldsOf } from '../code/literal-fields.ts';

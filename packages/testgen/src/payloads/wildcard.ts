@@ -1,4 +1,4 @@
-import { fitsDescriptor, machineAndDescendants } from '@synod/protocol/internal';
+import { fitsDescriptor, machineAndDescendants } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import { typesComparedIn } from '../code/event-types.ts';
 import { actorCodeOf } from '../code/machine-parts.ts';

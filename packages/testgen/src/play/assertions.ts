@@ -1,7 +1,7 @@
 // The assertions for states: those in an adapter's `states`, and those in the model's `meta.test`.
 
 import { SynodError } from '@synod/protocol';
-import { checkSupported } from '@synod/protocol/internal';
+import { checkSupported } from '@synod/statechart/internal';
 import { type AnyStateMachine, type AnyStateNode, matchesState, type StateValue } from 'xstate';
 import { stateNodesOf } from '../code/machine-parts.ts';
 import type { AnyAdapter, AnyImplementation, StateAssertion } from '../steps/implementation.ts';

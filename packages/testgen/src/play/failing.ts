@@ -1,4 +1,4 @@
-import { describeError } from '@synod/protocol/internal';
+import { describeError } from '@synod/statechart/internal';
 import type { TestSubject } from '../steps/subject.ts';
 import type { TestCase } from '../steps/test-case.ts';
 import { machineAdapter } from './machine-adapter.ts';

@@ -1,4 +1,4 @@
-import { checkOptions } from '@synod/protocol/internal';
+import { checkOptions } from '@synod/statechart/internal';
 import type { AnyAdapter } from '../steps/implementation.ts';
 import { isForModel } from './assertions.ts';
 import { type PlayOptions, play as playUnguarded, type UnnamedTestCase } from './play.ts';

@@ -1,9 +1,12 @@
 import { assert, SynodError } from '@synod/protocol';
-import { checkOptions, checkSupported, describeLogicAs, isMachine, withPatchedGlobals } from '@synod/protocol/internal';
+import { describeLogicAs } from '@synod/protocol/internal';
 import {
   ActorStandIn,
   type ActorStep,
   callerOf,
+  checkOptions,
+  checkSupported,
+  isMachine,
   logicKindOf,
   nameUnnamed,
   PARENT,
@@ -17,6 +20,7 @@ import {
   VirtualEnvironment,
   VirtualTimers,
   type WholeAppOptions,
+  withPatchedGlobals,
   withTimerTimestamp,
   withVirtualEnvironment,
 } from '@synod/statechart/internal';

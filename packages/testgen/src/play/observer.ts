@@ -1,4 +1,5 @@
-import { canonical, describeError } from '@synod/protocol/internal';
+import { canonical } from '@synod/protocol/internal';
+import { describeError } from '@synod/statechart/internal';
 import type { AnyImplementation, ModelStep } from '../steps/implementation.ts';
 import type { Expectation } from '../steps/test-case.ts';
 import { asRecord } from '../values/as-record.ts';

@@ -1,6 +1,5 @@
 import { SynodError } from '@synod/protocol';
-import { describeError } from '@synod/protocol/internal';
-import { callerOf, eventWithCaller } from '@synod/statechart/internal';
+import { callerOf, describeError, eventWithCaller } from '@synod/statechart/internal';
 import type { Implementation, ModelStep } from '../steps/implementation.ts';
 import type { SendStep } from '../steps/step.ts';
 import type { SubjectState, SubjectStep } from '../steps/subject.ts';

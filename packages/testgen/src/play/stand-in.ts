@@ -1,9 +1,9 @@
-import { supplyActors } from '@synod/protocol/internal';
 import {
   firstSnapshot,
   type StartingPoint,
   silenced,
   standInLogic,
+  supplyActors,
   withExecutor,
   withRealEnvironment,
 } from '@synod/statechart/internal';

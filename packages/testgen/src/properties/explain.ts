@@ -1,4 +1,4 @@
-import { describeError } from '@synod/protocol/internal';
+import { describeError } from '@synod/statechart/internal';
 import type { Stimulus } from '../steps/test-case.ts';
 import type { MachineProperty, MachineState, MachineViolation, PropertyExplanation } from './property.ts';
 

@@ -1,5 +1,5 @@
 import { SynodError } from '@synod/protocol';
-import { checkOptions, describeError } from '@synod/protocol/internal';
+import { checkOptions, describeError } from '@synod/statechart/internal';
 import type { RunEnd } from './explain.ts';
 import type { LeadsToProperty, MachineProperty, MachineViolation } from './property.ts';
 import { UnknownStateError } from './state-names.ts';

@@ -1,16 +1,9 @@
 import { check } from '@synod/checker';
 import type { Address, Member, NodeView, Protocol, Specification, TraceRecord } from '@synod/protocol';
-import {
-  canonical,
-  durableState,
-  type Engine,
-  engineFor,
-  evaluateWithoutNetwork,
-  type StateProperty,
-  unlessThrown,
-  viewOf,
-} from '@synod/protocol/internal';
+import { canonical, durableState, evaluateWithoutNetwork, type StateProperty, viewOf } from '@synod/protocol/internal';
 import { simulate } from '@synod/simulator';
+import { type Engine, engineFor } from '@synod/statechart';
+import { unlessThrown } from '@synod/statechart/internal';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
 import type { Fields } from '../values/filled.ts';
 import { entryOf } from '../values/memoize.ts';

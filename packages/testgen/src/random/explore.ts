@@ -1,4 +1,4 @@
-import { checkOptions } from '@synod/protocol/internal';
+import { checkOptions } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import { validateClients } from '../concurrent/runs.ts';
 import { RunSeries } from '../conformance/run-series.ts';

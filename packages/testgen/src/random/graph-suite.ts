@@ -1,5 +1,5 @@
 import { SynodError } from '@synod/protocol';
-import { snapshotOf } from '@synod/protocol/internal';
+import { snapshotOf } from '@synod/statechart/internal';
 import type { AnyMachineSnapshot, AnyStateMachine, EventObject } from 'xstate';
 import { escapedPathOf } from '../play/assertions.ts';
 import type { AnyAdapter, Implementation } from '../steps/implementation.ts';

@@ -1,5 +1,5 @@
 import { SynodError } from '@synod/protocol';
-import { checkOptions } from '@synod/protocol/internal';
+import { checkOptions } from '@synod/statechart/internal';
 import type { AnyStateMachine, EventFromLogic, SnapshotFrom } from 'xstate';
 import { createImplementation } from '../play/play.ts';
 import type { AnyAdapter } from '../steps/implementation.ts';

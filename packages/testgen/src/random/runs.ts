@@ -1,4 +1,4 @@
-import { describeError } from '@synod/protocol/internal';
+import { describeError } from '@synod/statechart/internal';
 import fc from 'fast-check';
 import { keyWithoutPayload, possibleInputs } from '../explore/stimuli.ts';
 import type { PayloadSource } from '../payloads/create.ts';

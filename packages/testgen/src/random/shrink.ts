@@ -1,4 +1,4 @@
-import { unlessThrown } from '@synod/protocol/internal';
+import { unlessThrown } from '@synod/statechart/internal';
 import fc from 'fast-check';
 import { minimiseSteps } from '../explore/minimise.ts';
 import type { MachineViolation } from '../properties/property.ts';

@@ -7,9 +7,9 @@ import {
   isCredentialField,
   isPlainObject,
   SECRET_PLACEHOLDER,
-  unlessThrown,
   withoutCredentials,
 } from '@synod/protocol/internal';
+import { unlessThrown } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import { App } from '../app/app.ts';
 import { followSteps } from '../app/confirm.ts';

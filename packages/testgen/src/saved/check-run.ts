@@ -1,5 +1,5 @@
 import { SynodError } from '@synod/protocol';
-import { checkOptions, checkSupported } from '@synod/protocol/internal';
+import { checkOptions, checkSupported } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import { describeAppFailure } from '../app/describe.ts';
 import { APP_OPTIONS, type AppOptions, appOptionsError } from '../app/options.ts';

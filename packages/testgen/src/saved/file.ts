@@ -1,5 +1,6 @@
 import { SynodError } from '@synod/protocol';
-import { describeError, describeIssues } from '@synod/protocol/internal';
+import { describeIssues } from '@synod/protocol/internal';
+import { describeError } from '@synod/statechart/internal';
 import { parseJson } from '@synod/trace/internal';
 import * as v from 'valibot';
 import type { AppOptions } from '../app/options.ts';

@@ -1,5 +1,6 @@
 import type { SynodError } from '@synod/protocol';
-import { describeError, truncateText } from '@synod/protocol/internal';
+import { truncateText } from '@synod/protocol/internal';
+import { describeError } from '@synod/statechart/internal';
 import { describeStimulus } from '../play/play.ts';
 import { type IndexedTransition, relativeStateName, selfAndDescendants } from '../targets/chart-index.ts';
 import { isRival } from '../targets/dead.ts';

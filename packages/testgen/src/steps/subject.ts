@@ -1,5 +1,5 @@
 import type { Chart } from '@synod/protocol';
-import type { TransitionRef } from '@synod/protocol/internal';
+import type { TransitionRef } from '@synod/statechart/internal';
 import type { AnyStateMachine, EventObject, StateValue } from 'xstate';
 import type { StubCalls } from '../values/returns.ts';
 import type { ActorPath, Expectation, Stimulus } from './test-case.ts';

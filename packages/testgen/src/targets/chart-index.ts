@@ -1,6 +1,6 @@
 import type { Chart } from '@synod/protocol';
 import { chartOf } from '@synod/protocol';
-import type { ChartState, ChartTransition, TransitionRef } from '@synod/protocol/internal';
+import type { ChartState, ChartTransition, TransitionRef } from '@synod/statechart/internal';
 import type { AnyStateMachine, StateValue } from 'xstate';
 import { entryOf, memoizeWeak } from '../values/memoize.ts';
 

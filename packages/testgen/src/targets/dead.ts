@@ -1,4 +1,4 @@
-import type { ChartTransition, TransitionRef } from '@synod/protocol/internal';
+import type { ChartTransition, TransitionRef } from '@synod/statechart/internal';
 import {
   type ChartIndex,
   defaultEntryStates,

@@ -1,4 +1,4 @@
-import type { TransitionRef } from '@synod/protocol/internal';
+import type { TransitionRef } from '@synod/statechart/internal';
 import { type ChartIndex, type IndexedTransition, idsOf, rememberedBy, selfAndDescendants } from './chart-index.ts';
 
 /**

@@ -1,4 +1,4 @@
-import { guardConditions, invocationsOf, isMachine, type TransitionRef } from '@synod/protocol/internal';
+import { guardConditions, invocationsOf, isMachine, type TransitionRef } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import type { ActorPath } from '../steps/test-case.ts';
 import { type ChartIndex, type IndexedState, idsOf, relativeStateName, substatesOf } from './chart-index.ts';

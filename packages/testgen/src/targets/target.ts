@@ -1,4 +1,4 @@
-import type { TransitionRef } from '@synod/protocol/internal';
+import type { TransitionRef } from '@synod/statechart/internal';
 import type { ActorPath } from '../steps/test-case.ts';
 
 /** The kinds of coverage that find mistakes in a separate implementation of the machine. */

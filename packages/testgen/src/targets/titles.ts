@@ -1,4 +1,4 @@
-import type { ChartTransition } from '@synod/protocol/internal';
+import type { ChartTransition } from '@synod/statechart/internal';
 import { type ChartIndex, type IndexedState, type IndexedTransition, relativeStateName } from './chart-index.ts';
 
 /** Formats a transition's trigger: `SUBMIT`, `pay done`, `after 1000 ms`. */

@@ -1,5 +1,5 @@
 import type { Chart } from '@synod/protocol';
-import type { TransitionRef } from '@synod/protocol/internal';
+import type { TransitionRef } from '@synod/statechart/internal';
 import type { StateValue } from 'xstate';
 import type { SubjectState, SubjectStep, TestSubject } from '../steps/subject.ts';
 import type { ActorPath, Stimulus } from '../steps/test-case.ts';

@@ -1,5 +1,6 @@
 import { isSynodError, SynodError } from '@synod/protocol';
-import { canonical, describeError, redactValue, withPatchedGlobals } from '@synod/protocol/internal';
+import { canonical, redactValue } from '@synod/protocol/internal';
+import { describeError, withPatchedGlobals } from '@synod/statechart/internal';
 import {
   type ActorRecord,
   changesValues,

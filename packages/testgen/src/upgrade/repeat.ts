@@ -1,5 +1,10 @@
-import { describeError, unlessThrown } from '@synod/protocol/internal';
-import { VirtualEnvironment, withCaller, withVirtualEnvironment } from '@synod/statechart/internal';
+import {
+  describeError,
+  unlessThrown,
+  VirtualEnvironment,
+  withCaller,
+  withVirtualEnvironment,
+} from '@synod/statechart/internal';
 import {
   type ActorRecord,
   HostedActor,

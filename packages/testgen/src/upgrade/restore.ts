@@ -1,5 +1,6 @@
 import { isSynodError, SynodError } from '@synod/protocol';
-import { describeError, isObject, unlessThrown } from '@synod/protocol/internal';
+import { isObject } from '@synod/protocol/internal';
+import { describeError, unlessThrown } from '@synod/statechart/internal';
 import {
   type ActorHost,
   type ActorRecord,

@@ -1,13 +1,13 @@
 import { isSynodError, SynodError } from '@synod/protocol';
 import {
   type ActorTreeState,
+  activeStates,
   checkOptions,
   checkSupported,
   isMachine,
   type PureActorRef,
   withPatchedGlobals,
-} from '@synod/protocol/internal';
-import { activeStates } from '@synod/statechart/internal';
+} from '@synod/statechart/internal';
 import {
   type ActorTree,
   checkVersions,

@@ -1,4 +1,5 @@
-import { builtInStateOf, canonical, isPlain, unlessThrown } from '@synod/protocol/internal';
+import { builtInStateOf, canonical, isPlain } from '@synod/protocol/internal';
+import { unlessThrown } from '@synod/statechart/internal';
 import { asRecord } from './as-record.ts';
 import { anything, instance, maskIgnoredValues } from './instance.ts';
 import { mapFields } from './map-fields.ts';

@@ -1,5 +1,6 @@
 import { SynodError } from '@synod/protocol';
-import { type ActorTreeState, canonical, isObject } from '@synod/protocol/internal';
+import { canonical, isObject } from '@synod/protocol/internal';
+import type { ActorTreeState } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import { functionsByUse } from '../influence/outer-state.ts';
 import { summaryOf } from '../influence/summary.ts';

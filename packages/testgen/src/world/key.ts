@@ -1,12 +1,12 @@
+import { isPlainObject } from '@synod/protocol/internal';
 import {
   type ActorTreeState,
+  activeStates,
   isMachine,
-  isPlainObject,
   isRunning,
   type PureActorRef,
   type PureActorState,
-} from '@synod/protocol/internal';
-import { activeStates } from '@synod/statechart/internal';
+} from '@synod/statechart/internal';
 import type { AnyMachineSnapshot, AnyStateMachine, AnyStateNode } from 'xstate';
 import { hiddenPartsOf } from '../code/captured.ts';
 import { ValueInterner } from '../values/interner.ts';

@@ -1,13 +1,14 @@
 import { isSynodError } from '@synod/protocol';
-import { checkSupported, unlessThrown } from '@synod/protocol/internal';
 import {
   callerOf,
+  checkSupported,
   createPureMachine,
   isMachine,
   machineAndDescendants,
   type PureMachine,
   type PureStepInput,
   type PureStepResult,
+  unlessThrown,
   type WholeAppOptions,
   withCaller,
 } from '@synod/statechart/internal';

@@ -4,7 +4,7 @@ import {
   type PureActorState,
   type PureStepResult,
   snapshotOf,
-} from '@synod/protocol/internal';
+} from '@synod/statechart/internal';
 import type { AnyEvent, Expectation } from '../steps/test-case.ts';
 import { hasSameHiddenContent } from '../values/equality.ts';
 import type { Fields } from '../values/filled.ts';

@@ -1,13 +1,14 @@
 import { type Chart, chartOf } from '@synod/protocol';
 import {
   type ActorTreeState,
+  activeStates,
   checkOptions,
+  eventWithCaller,
   invocationsOf,
   isMachine,
   type PureStepInput,
   snapshotOf,
-} from '@synod/protocol/internal';
-import { activeStates, eventWithCaller } from '@synod/statechart/internal';
+} from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import type { PendingStimulus, SubjectState, TestSubject } from '../steps/subject.ts';
 import type { ActorPath, Stimulus } from '../steps/test-case.ts';

@@ -1,6 +1,6 @@
 import { chartOf } from '@synod/protocol';
-import { fitsDescriptor } from '@synod/protocol/internal';
 import type { activeStates } from '@synod/statechart/internal';
+import { fitsDescriptor } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import { flattenStates } from '../targets/chart-index.ts';
 import { memoizeWeak } from '../values/memoize.ts';

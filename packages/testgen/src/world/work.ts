@@ -1,4 +1,5 @@
-import { type ActorTreeState, isObject, type PureStepResult } from '@synod/protocol/internal';
+import { isObject } from '@synod/protocol/internal';
+import type { ActorTreeState, PureStepResult } from '@synod/statechart/internal';
 import { asRecord } from '../values/as-record.ts';
 import { memoizeWeak } from '../values/memoize.ts';
 import { realTime } from '../values/real-time.ts';

@@ -1,5 +1,10 @@
-import { type ActorTreeState, type PureActorState, type PureStepResult, snapshotOf } from '@synod/protocol/internal';
-import { transitionRefs } from '@synod/statechart/internal';
+import {
+  type ActorTreeState,
+  type PureActorState,
+  type PureStepResult,
+  snapshotOf,
+  transitionRefs,
+} from '@synod/statechart/internal';
 import type { AnyMachineSnapshot, AnyStateMachine, AnyStateNode, StateValue } from 'xstate';
 import type { ActorView, ArmedTimer, SubjectState, SubjectStep } from '../steps/subject.ts';
 import type { Expectation } from '../steps/test-case.ts';

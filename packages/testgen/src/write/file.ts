@@ -1,4 +1,5 @@
-import { checkOptions, layOutItems } from '@synod/protocol/internal';
+import { layOutItems } from '@synod/protocol/internal';
+import { checkOptions } from '@synod/statechart/internal';
 import { headingOf, readPreviousFile } from '../previous/file.ts';
 import { withoutMark } from '../steps/step.ts';
 import type { TestCase, TestStep } from '../steps/test-case.ts';

@@ -1,7 +1,7 @@
 /** @module-tag slow */
 
 import nodeCrypto, { randomBytes, randomInt, randomUUID } from 'node:crypto';
-import { inVirtualTime } from '@synod/protocol/internal';
+import { inVirtualTime } from '@synod/statechart/internal';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { type AnyStateMachine, assign, createMachine, raise } from 'xstate';
 import { generateTests } from '../../src/generate/generate.ts';

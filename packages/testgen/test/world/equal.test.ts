@@ -1,6 +1,6 @@
 /** @module-tag exhaustive */
 
-import type { ChartState } from '@synod/protocol/internal';
+import type { ChartState } from '@synod/statechart/internal';
 import { few } from '@synod/test-support/few';
 import fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';

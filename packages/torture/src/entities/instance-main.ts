@@ -5,8 +5,8 @@ import { type Entities, entities } from '@synod/entities';
 import { postgresStore } from '@synod/entities/postgres';
 import { replicatedStore } from '@synod/entities/replicated';
 import { isSynodError } from '@synod/protocol';
-import { describeError } from '@synod/protocol/internal';
 import { createFaultyTransport, createLmdbStorage, createSystem, createWebSocketTransport } from '@synod/runtime';
+import { describeError } from '@synod/statechart/internal';
 import { accountMachine, accountMigrations } from './account.ts';
 import { loadPg } from './database.ts';
 import {

@@ -1,4 +1,4 @@
-import { seedFrom } from '@synod/protocol/internal';
+import { seedFrom } from '@synod/statechart/internal';
 
 export const OPENING_BALANCE = 1_000;
 

@@ -1,5 +1,6 @@
 import { SynodError, type TraceRecord } from '@synod/protocol';
-import { checkOptions, type TraceHeader } from '@synod/protocol/internal';
+import type { TraceHeader } from '@synod/protocol/internal';
+import { checkOptions } from '@synod/statechart/internal';
 import { DiagramLine, type DiagramPainter } from './canvas.ts';
 import { columnsOf, type DiagramColumns } from './columns.ts';
 import { RowRenderer } from './drawing.ts';

@@ -1,8 +1,8 @@
 // Assembles a host whose records are on the node's storage.
 
 import { nodeOf } from '@synod/protocol';
-import { describeError } from '@synod/protocol/internal';
 import type { System } from '@synod/runtime';
+import { describeError } from '@synod/statechart/internal';
 import { optionInvalidError } from '../errors.ts';
 import { Leftovers } from '../leftovers.ts';
 import type { Item } from '../messages.ts';

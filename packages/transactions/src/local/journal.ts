@@ -1,6 +1,6 @@
-import { describeError } from '@synod/protocol/internal';
 import type { Storage } from '@synod/runtime';
 import type { internalsOf } from '@synod/runtime/internal/hosting';
+import { describeError } from '@synod/statechart/internal';
 import { pack, unpack } from '../codec.ts';
 import { backOffMs, type Scheduler, type Timer } from '../scheduler.ts';
 

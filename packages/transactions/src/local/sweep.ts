@@ -1,7 +1,7 @@
 // Asks the charts of expired transactions to forget them.
 
-import { describeError } from '@synod/protocol/internal';
 import { wallTime } from '@synod/runtime/internal/hosting';
+import { describeError } from '@synod/statechart/internal';
 import { processesOf, storageOf } from '../messages.ts';
 import type { HostContext } from './context.ts';
 import type { Part } from './part.ts';

@@ -1,6 +1,6 @@
 import { hash } from 'node:crypto';
-import { describeError } from '@synod/protocol/internal';
 import { sqlStateOf, sqlText } from '@synod/runtime/internal/postgres';
+import { describeError } from '@synod/statechart/internal';
 import type { CallDetails } from '../call.ts';
 import { keyTakenError } from '../errors.ts';
 import { batching } from './batches.ts';

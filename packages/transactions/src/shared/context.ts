@@ -1,4 +1,4 @@
-import { describeError } from '@synod/protocol/internal';
+import { describeError } from '@synod/statechart/internal';
 import type { DecisionStore } from '../decisions.ts';
 import type { NodeContext } from '../node.ts';
 import type { Resources } from '../resources.ts';

@@ -1,13 +1,7 @@
 import { type Address, actorOf, type Message } from '@synod/protocol';
-import {
-  type DurableState,
-  describeError,
-  type HostStep,
-  Stepper,
-  toReceivedEvent,
-  toTimedEvent,
-} from '@synod/protocol/internal';
+import { type DurableState, type HostStep, Stepper, toReceivedEvent, toTimedEvent } from '@synod/protocol/internal';
 import { wallTime } from '@synod/runtime/internal/hosting';
+import { describeError } from '@synod/statechart/internal';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
 import { CHARTS, pathOf, RESOURCE } from '../charts.ts';
 import type { RecordChange, StoredRecord } from '../decisions.ts';

@@ -1,5 +1,6 @@
 import type { Chart } from '@synod/protocol';
-import { checkOptions, plainJson } from '@synod/protocol/internal';
+import { plainJson } from '@synod/protocol/internal';
+import { checkOptions } from '@synod/statechart/internal';
 import { describeStimulus, type Payloads, type SubjectState, type TestSubject } from '@synod/testgen/internal';
 import type { AllowedSteps } from '../misfit.ts';
 import { allowedStepsIn } from '../replay/allowed.ts';

@@ -1,11 +1,6 @@
 import { type Address, receivedAt, withSender } from '@synod/protocol';
-import {
-  type ActorOutput,
-  describeError,
-  type HostStep,
-  type TransitionRef,
-  toTimedEvent,
-} from '@synod/protocol/internal';
+import { type ActorOutput, type HostStep, toTimedEvent } from '@synod/protocol/internal';
+import { describeError, type TransitionRef } from '@synod/statechart/internal';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
 import { type MisfitCode, Mismatch, type MismatchFacts } from '../misfit.ts';
 import { shortValueText } from '../same.ts';

@@ -1,5 +1,5 @@
 import { type Chart, chartOf, type Protocol } from '@synod/protocol';
-import type { ChartState } from '@synod/protocol/internal';
+import type { ChartState } from '@synod/statechart/internal';
 import type { StateValue } from 'xstate';
 import type { AllowedSteps, AllowedTransition } from '../misfit.ts';
 

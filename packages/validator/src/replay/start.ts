@@ -1,5 +1,6 @@
 import { SynodError } from '@synod/protocol';
-import { type DurableState, describeError, type HostStep, inputFromTrace, plainJson } from '@synod/protocol/internal';
+import { type DurableState, type HostStep, plainJson } from '@synod/protocol/internal';
+import { describeError, inputFromTrace } from '@synod/statechart/internal';
 import type { AnyMachineSnapshot } from 'xstate';
 import { Mismatch } from '../misfit.ts';
 import { jsonDifference, shortValueText } from '../same.ts';

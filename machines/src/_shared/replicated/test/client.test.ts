@@ -1,4 +1,5 @@
-import { createEngine, type Effect, step, toReceivedEvent } from '@synod/protocol/internal';
+import { toReceivedEvent } from '@synod/protocol/internal';
+import { createEngine, type Effect, step } from '@synod/statechart';
 import { describe, expect, it } from 'vitest';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
 import { client } from '../client.ts';

@@ -1,6 +1,7 @@
 import { join, parse, relative } from 'node:path';
 import type { CopiedTest, PlayedRun } from '@synod/inspector/internal';
-import { canonical, unlessThrown } from '@synod/protocol/internal';
+import { canonical } from '@synod/protocol/internal';
+import { unlessThrown } from '@synod/statechart/internal';
 import {
   type AppTransition,
   NO_ERRORS,

@@ -8,7 +8,7 @@ import {
   transitionsByRef,
 } from '@synod/inspector/internal';
 import type { Chart } from '@synod/protocol';
-import { machineAndDescendants, unlessThrown } from '@synod/protocol/internal';
+import { machineAndDescendants, unlessThrown } from '@synod/statechart/internal';
 import { Output } from '@synod/terminal/output';
 import {
   App,

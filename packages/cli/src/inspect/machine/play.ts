@@ -8,7 +8,8 @@ import type {
   StepSample,
 } from '@synod/inspector/internal';
 import { isSynodError, SynodError } from '@synod/protocol';
-import { describeError, truncateText } from '@synod/protocol/internal';
+import { truncateText } from '@synod/protocol/internal';
+import { describeError } from '@synod/statechart/internal';
 import {
   App,
   type AppState,

@@ -10,7 +10,7 @@ import type {
   ShownStep,
 } from '@synod/inspector/internal';
 import { isSynodError, SynodError } from '@synod/protocol';
-import { describeError } from '@synod/protocol/internal';
+import { describeError } from '@synod/statechart/internal';
 import type { GlobalsOptions } from '../../commands/machine-options.ts';
 import { MachineProcess, type SpareProcess } from './process.ts';
 import { TypeCache } from './types.ts';

@@ -2,7 +2,7 @@ import { type ChildProcess, fork } from 'node:child_process';
 import { setPriority } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { SynodError } from '@synod/protocol';
-import { unlessThrown } from '@synod/protocol/internal';
+import { unlessThrown } from '@synod/statechart/internal';
 import type { TypeProcess } from '@synod/testgen/internal/types';
 import { describeExit } from '../../project/isolate.ts';
 import { answerRequests, HAS_PIPE } from '../../project/requests.ts';

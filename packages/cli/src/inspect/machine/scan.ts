@@ -4,7 +4,7 @@ import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { importedFile, isLibrary, referenceOf } from '@synod/files/internal/modules';
 import type { ListedMachine } from '@synod/inspector/internal';
-import { unlessThrown } from '@synod/protocol/internal';
+import { unlessThrown } from '@synod/statechart/internal';
 import { findMachines, readSourceFiles } from '@synod/testgen/internal';
 
 const MODULE = /\.[cm]?[jt]sx?$/;

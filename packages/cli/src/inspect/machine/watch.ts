@@ -1,5 +1,5 @@
 import { statSync } from 'node:fs';
-import { unlessThrown } from '@synod/protocol/internal';
+import { unlessThrown } from '@synod/statechart/internal';
 
 const statsOf = (path: string) => unlessThrown(() => statSync(path));
 

@@ -13,7 +13,8 @@ import {
   withGuardCode,
 } from '@synod/inspector/internal';
 import { type Chart, chartOf } from '@synod/protocol';
-import { isMachine, machineAndDescendants, truncateText, unlessThrown } from '@synod/protocol/internal';
+import { truncateText } from '@synod/protocol/internal';
+import { isMachine, machineAndDescendants, unlessThrown } from '@synod/statechart/internal';
 import {
   type App,
   type AppState,

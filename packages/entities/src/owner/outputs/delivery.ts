@@ -1,5 +1,6 @@
 import { isSynodError, type SynodError } from '@synod/protocol';
-import { type ActorOutput, describeError, ENTITY_OUTBOX } from '@synod/protocol/internal';
+import { type ActorOutput, ENTITY_OUTBOX } from '@synod/protocol/internal';
+import { describeError } from '@synod/statechart/internal';
 import { entityLabel, entityTooLargeError } from '../../errors.ts';
 import { checkEntitiesName, checkEntityId, idOfRow } from '../../ids.ts';
 import { UNKNOWN_VERSION } from '../../receiver-versions.ts';

@@ -1,5 +1,5 @@
-import { describeError } from '@synod/protocol/internal';
 import type { Timer } from '@synod/runtime';
+import { describeError } from '@synod/statechart/internal';
 import { groupOfKeptRow } from '../../ids.ts';
 import { KEEP_MS, keptRows, MAX_KEPT } from '../../row/kept.ts';
 import { KEPT_FROM, stateIfReadable } from '../../row/state.ts';

@@ -1,5 +1,5 @@
-import { describeError } from '@synod/protocol/internal';
 import type { Timer } from '@synod/runtime';
+import { describeError } from '@synod/statechart/internal';
 import { isSideRowId } from '../../ids.ts';
 import { WAKE_AHEAD_MS, WAKE_SCAN_MS } from '../../row/retention.ts';
 import type { DueRow } from '../../store.ts';

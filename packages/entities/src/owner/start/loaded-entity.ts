@@ -1,5 +1,5 @@
 import { isSynodError, SynodError } from '@synod/protocol';
-import { describeError } from '@synod/protocol/internal';
+import { describeError } from '@synod/statechart/internal';
 import { entityStrandedError } from '../../errors.ts';
 import type { EntityOperation, NumberedRequest } from '../../requests.ts';
 import { WAKE_AHEAD_MS } from '../../row/retention.ts';

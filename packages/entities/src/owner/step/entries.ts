@@ -1,5 +1,5 @@
-import { describeError } from '@synod/protocol/internal';
 import type { ActorStep, JournalCause } from '@synod/runtime/internal/hosting';
+import { describeError } from '@synod/statechart/internal';
 import { StorageEncoder } from '@synod/statechart/internal/host';
 import type { AnyEventObject } from 'xstate';
 import type { HistoryEntry } from '../../history/format.ts';

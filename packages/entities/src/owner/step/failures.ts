@@ -1,6 +1,6 @@
 import { isSynodError } from '@synod/protocol';
-import { describeError } from '@synod/protocol/internal';
 import type { JournalCause, JournalFailure } from '@synod/runtime/internal/hosting';
+import { describeError } from '@synod/statechart/internal';
 import type { ActorRecord } from '@synod/statechart/internal/host';
 import type { NumberedRequest } from '../../requests.ts';
 import { redactedError } from '../../row/details.ts';

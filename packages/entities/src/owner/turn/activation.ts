@@ -1,6 +1,6 @@
 import { isSynodError } from '@synod/protocol';
-import { describeError } from '@synod/protocol/internal';
 import type { Timer } from '@synod/runtime';
+import { describeError } from '@synod/statechart/internal';
 import type { EntityOperation, EntityResult, NumberedRequest } from '../../requests.ts';
 import { wakeTimeOf } from '../../row/state.ts';
 import { CachedRow } from '../commit/cached-row.ts';

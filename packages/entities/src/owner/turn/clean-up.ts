@@ -1,4 +1,4 @@
-import { describeError } from '@synod/protocol/internal';
+import { describeError } from '@synod/statechart/internal';
 import { expiryDelayOf, MAX_RECORDS, planExpiry } from '../../history/expire.ts';
 import type { HistoryMark } from '../../history/format.ts';
 import {

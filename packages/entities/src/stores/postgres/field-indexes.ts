@@ -1,8 +1,8 @@
 // Creates an index for each field of a served list. Queries are right without these indexes.
 
 import { createHash } from 'node:crypto';
-import { describeError } from '@synod/protocol/internal';
 import { sqlStateOf, sqlText } from '@synod/runtime/internal/postgres';
+import { describeError } from '@synod/statechart/internal';
 import type { PostgresSet } from './set.ts';
 
 /** The milliseconds until the next look at an index: while another session is at work, and otherwise. */

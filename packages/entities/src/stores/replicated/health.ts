@@ -1,7 +1,7 @@
 import type { OwnershipMember } from '@synod/machines/internal/shard-ownership';
-import { describeError } from '@synod/protocol/internal';
 import type { System } from '@synod/runtime';
 import { internalsOf } from '@synod/runtime/internal/hosting';
+import { describeError } from '@synod/statechart/internal';
 import type { TableReplica } from './state.ts';
 
 /** How long reads may take while heartbeats succeed, in milliseconds. */

@@ -1,7 +1,7 @@
 import { RAFT_OPTIONS } from '@synod/machines/internal/_shared';
 import type { RaftSettings } from '@synod/machines/raft';
 import { address, assert, nodeOf, SynodError } from '@synod/protocol';
-import { checkNodeOptions, checkOptions } from '@synod/protocol/internal';
+import { checkNodeOptions } from '@synod/protocol/internal';
 import {
   askRequestHandler,
   type MemberChange,
@@ -12,6 +12,7 @@ import {
 } from '@synod/replicated/internal/replica';
 import type { System } from '@synod/runtime';
 import { internalsOf, logOf } from '@synod/runtime/internal/hosting';
+import { checkOptions } from '@synod/statechart/internal';
 import * as v from 'valibot';
 import { throwAsFull } from '../../full-disk.ts';
 import { answerIdentity, limitedWrite, replicasLimitation } from '../../releases/replicas.ts';

@@ -1,8 +1,8 @@
 // Each node notes the members of its Raft groups in a table, so that a new name gets them even if it is opened first.
 
-import { processWide } from '@synod/protocol/internal';
 import type { System } from '@synod/runtime';
 import { internalsOf } from '@synod/runtime/internal/hosting';
+import { processWide } from '@synod/statechart/internal';
 import { isOldGroupOfStore } from '../../releases/replicas.ts';
 import { raftActorOf, storedRaftState } from '../sorted/node-data.ts';
 import { storageTableOf } from '../sorted/storage-tables.ts';

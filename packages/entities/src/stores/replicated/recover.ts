@@ -1,8 +1,9 @@
 import { foundingState, survivingState } from '@synod/machines/internal/raft';
 import { address, peerAddresses } from '@synod/protocol';
-import { checkOptions, durableChanges } from '@synod/protocol/internal';
+import { durableChanges } from '@synod/protocol/internal';
 import type { System } from '@synod/runtime';
 import { internalsOf, logOf } from '@synod/runtime/internal/hosting';
+import { checkOptions } from '@synod/statechart/internal';
 import { entityInvalidError } from '../../errors.ts';
 import { checkEntitiesName } from '../../ids.ts';
 import { FIRST_ROW_KEY, numberIn, successor } from '../sorted/keys.ts';

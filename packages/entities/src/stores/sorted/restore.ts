@@ -2,9 +2,9 @@
 // that empties the journal. Until then, a failure or the next start deletes the rows again.
 
 import { assert, SynodError } from '@synod/protocol';
-import { processWide } from '@synod/protocol/internal';
 import type { System } from '@synod/runtime';
 import { internalsOf } from '@synod/runtime/internal/hosting';
+import { processWide } from '@synod/statechart/internal';
 import { checkDiskSpace } from '../../full-disk.ts';
 import { checkEntitiesName } from '../../ids.ts';
 import type { StorePart } from '../../store.ts';

@@ -2,10 +2,10 @@
 // replaces in a scratch table. So a snapshot needs no memory, holds up no write, and works on any storage.
 
 import { SynodError } from '@synod/protocol';
-import { describeError } from '@synod/protocol/internal';
 import type { StorageTable, System } from '@synod/runtime';
 import type { TableChange, TableReader } from '@synod/runtime/internal';
 import { internalsOf } from '@synod/runtime/internal/hosting';
+import { describeError } from '@synod/statechart/internal';
 import { attached } from '../../attached.ts';
 import { checkDiskSpace } from '../../full-disk.ts';
 import { firstInOrder, NO_BYTES, nextTurn, tolerantReader } from './keys.ts';

@@ -1,4 +1,4 @@
-import { processWide } from '@synod/protocol/internal';
+import { processWide } from '@synod/statechart/internal';
 import { entityInvalidError } from '../../errors.ts';
 import { HttpRefusal, invalidField, publicProblemOf, responseOfProblem } from './problems.ts';
 import { entityIdOf, isRequest } from './request.ts';

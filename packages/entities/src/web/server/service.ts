@@ -1,7 +1,7 @@
 import type { StandardSchemaV1 } from '@standard-schema/spec';
 import { SynodError } from '@synod/protocol';
-import { checkNodeOptions, describeError, misspeltName } from '@synod/protocol/internal';
-import { withCaller } from '@synod/statechart/internal';
+import { checkNodeOptions } from '@synod/protocol/internal';
+import { describeError, misspeltName, withCaller } from '@synod/statechart/internal';
 import { eventDescriptorsOf, handlesEvent } from '@synod/statechart/internal/host';
 import { entityInvalidError } from '../../errors.ts';
 import { type EntitiesParts, partsOfEntities } from '../../observe/parts.ts';

@@ -1,5 +1,5 @@
-import { processWide } from '@synod/protocol/internal';
 import { internalsOf } from '@synod/runtime/internal/hosting';
+import { processWide } from '@synod/statechart/internal';
 import { entitiesClosedError } from '../../errors.ts';
 import { isEntityId } from '../../ids.ts';
 import { maxServedOf } from '../../requests.ts';

@@ -1,6 +1,7 @@
 import { isSynodError, upTo } from '@synod/protocol';
-import { describeError, type RandomStream } from '@synod/protocol/internal';
+import type { RandomStream } from '@synod/protocol/internal';
 import type { Clock, System } from '@synod/runtime';
+import { describeError } from '@synod/statechart/internal';
 import { createMachine } from 'xstate';
 import type { Coordination } from '../../../src/coordination/coordinate.ts';
 import type { Leadership } from '../../../src/coordination/elections.ts';

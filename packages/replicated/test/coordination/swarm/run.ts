@@ -1,5 +1,5 @@
 import { type Envelope, nodeOf, streamOf } from '@synod/protocol';
-import { describeError, type RandomStream } from '@synod/protocol/internal';
+import type { RandomStream } from '@synod/protocol/internal';
 import {
   createMemoryNetwork,
   createMemoryStorage,
@@ -8,6 +8,7 @@ import {
   type LogEntry,
   type System,
 } from '@synod/runtime';
+import { describeError } from '@synod/statechart/internal';
 import { VirtualProcess } from '@synod/test-support/simulation/process';
 import { type Coordination, coordinate } from '../../../src/coordination/coordinate.ts';
 import { RandomCallers } from './app.ts';

@@ -1,7 +1,8 @@
 import { type Entities, type Entity, type EntityStore, entities } from '@synod/entities';
 import { replicatedStore } from '@synod/entities/replicated';
-import { processWide, type RandomStream } from '@synod/protocol/internal';
+import type { RandomStream } from '@synod/protocol/internal';
 import type { LogEntry } from '@synod/runtime';
+import { processWide } from '@synod/statechart/internal';
 import { localStore } from '../../../../entities/src/stores/local/index.ts';
 import type { Incarnation, SimulatedWorld, Stop } from '../world.ts';
 import { SimulatedApp } from './app.ts';

@@ -1,4 +1,4 @@
-import { functionsOf, type MachineFunction, machineAndDescendants } from '@synod/protocol/internal';
+import { functionsOf, type MachineFunction, machineAndDescendants } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import { ARGUMENTS_TERM, termFromValue } from '../../code/bind.ts';
 import { CALLER_TERM, CALLERS_FIELD } from '../../code/caller.ts';

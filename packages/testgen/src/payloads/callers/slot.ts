@@ -1,4 +1,4 @@
-import type { MachineEvaluator } from '@synod/protocol/internal';
+import type { MachineEvaluator } from '@synod/statechart/internal';
 import { withCaller } from '@synod/statechart/internal';
 import type { EventObject } from 'xstate';
 import { CALLERS_FIELD } from '../../code/caller.ts';

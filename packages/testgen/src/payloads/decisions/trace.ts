@@ -1,5 +1,5 @@
-import { isObject, unlessThrown } from '@synod/protocol/internal';
-import { type Decision, type DecisionCall, mapGuardConditions } from '@synod/statechart/internal';
+import { isObject } from '@synod/protocol/internal';
+import { type Decision, type DecisionCall, mapGuardConditions, unlessThrown } from '@synod/statechart/internal';
 import { ANY_FIELD } from '../../code/source.ts';
 import { writtenCallbacks } from '../../in-place/as-assign.ts';
 import { ContextCheckpoint } from '../../in-place/checkpoint.ts';

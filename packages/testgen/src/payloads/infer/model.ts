@@ -4,7 +4,7 @@ import {
   functionsOn,
   type MachineFunction,
   machineAndDescendants,
-} from '@synod/protocol/internal';
+} from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import { ARGUMENTS_TERM, argumentsTerm, termFromValue } from '../../code/bind.ts';
 import { calledWith } from '../../code/called.ts';

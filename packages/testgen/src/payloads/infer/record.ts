@@ -1,4 +1,4 @@
-import { unlessThrown } from '@synod/protocol/internal';
+import { unlessThrown } from '@synod/statechart/internal';
 import type { FieldRoot } from '../../code/term.ts';
 import { type InferredType, SourceFacts } from './facts.ts';
 

@@ -1,6 +1,7 @@
 // JSON Schema is converted to fast-check here, because the only library for that needs fast-check 1.
 
-import { isObject, unlessThrown } from '@synod/protocol/internal';
+import { isObject } from '@synod/protocol/internal';
+import { unlessThrown } from '@synod/statechart/internal';
 import fc from 'fast-check';
 
 /** A JSON Schema of draft 2020-12, draft 7 or OpenAPI 3.0. */

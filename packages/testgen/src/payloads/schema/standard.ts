@@ -1,6 +1,7 @@
 import type { StandardJSONSchemaV1, StandardSchemaV1 } from '@standard-schema/spec';
 import { SynodError } from '@synod/protocol';
-import { describeError, describeIssues, isPlain, unlessThrown } from '@synod/protocol/internal';
+import { describeIssues, isPlain } from '@synod/protocol/internal';
+import { describeError, unlessThrown } from '@synod/statechart/internal';
 import { toJsonSchema } from '@valibot/to-json-schema';
 import type fc from 'fast-check';
 import { CUSTOM_TYPE_KEYWORD, type JsonSchema, jsonSchemaArbitrary } from './json-schema.ts';

@@ -1,7 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { referenceOf, referenceText } from '@synod/files/internal/modules';
-import { describeError } from '@synod/protocol/internal';
-import { checkSupported, xstate6Error } from '@synod/statechart/internal';
+import { checkSupported, describeError, xstate6Error } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import { membersUsedBy } from '../../influence/used.ts';
 import { readExportTypes, type TypeAnswer, type TypeRequest } from './exports.ts';

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { unlessThrown } from '@synod/protocol/internal';
+import { unlessThrown } from '@synod/statechart/internal';
 import type { API, ParsedCommandLine, Program } from 'typescript/sync';
 
 type Compiler = typeof import('typescript/sync');
