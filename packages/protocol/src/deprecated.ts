@@ -135,10 +135,6 @@ export {
 } from './evaluate.ts';
 export {
   /** @deprecated Internal. */
-  redactRecord,
-  /** @deprecated Internal. */
-  redactRecord as concealed,
-  /** @deprecated Internal. */
   withoutSecrets,
 } from './hide-secrets.ts';
 export {
@@ -325,6 +321,12 @@ export {
   /** @deprecated Internal. */
   seedOf,
 } from './random-stream.ts';
+export {
+  /** @deprecated Internal. */
+  redactRecord,
+  /** @deprecated Internal. */
+  redactRecord as concealed,
+} from './redact-record.ts';
 export {
   /** @deprecated Internal. */
   type Outcome,

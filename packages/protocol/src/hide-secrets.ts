@@ -1,7 +1,6 @@
 import { AssertionError, SynodError } from '@synod/statechart/internal';
 import { SECRET_PLACEHOLDER } from './credentials.ts';
 import { secretsOfEvent } from './secret-marks.ts';
-import type { TraceEvent } from './trace.ts';
 
 type Found = (name: string, value: unknown) => void;
 
@@ -19,7 +18,7 @@ const entriesOf = (value: object): (readonly [string, unknown])[] => {
 };
 
 /** Replaces secrets, copying only the containers that hold one. A nested message adds the secret fields of its type. */
-function hide(value: unknown, outer: readonly string[], found: Found, around: Set<object>): unknown {
+export function hide(value: unknown, outer: readonly string[], found: Found, around: Set<object>): unknown {
   if (typeof value !== 'object' || value === null || ArrayBuffer.isView(value)) return value;
   // Returning the original object would expose the secret through the cycle.
   if (around.has(value)) return '(cycle)';
@@ -41,39 +40,6 @@ function hide(value: unknown, outer: readonly string[], found: Found, around: Se
 /** A value with `(secret)` in all fields of these names, at any depth. The value itself does not change. */
 export const withoutSecrets = <T>(value: T, names: readonly string[] = [], found: Found = () => {}): T =>
   names.length === 0 ? value : (hide(value, names, found, new Set()) as T);
-
-/** The fields of records that hold data of a machine. */
-const DATA: Readonly<Partial<Record<TraceEvent['type'], readonly string[]>>> = {
-  spawn: ['context', 'input'],
-  transition: ['changed'],
-  receive: ['event'],
-  emit: ['event'],
-  send: ['message'],
-};
-
-/**
- * Returns a record with its secrets replaced, and their names in `hidden`. Every host applies this before it publishes
- * a record. `secretsOf` returns the secret fields of a local actor; for an empty list, messages in the actor's data are
- * still searched.
- */
-export function redactRecord(
-  record: TraceEvent,
-  secretsOf: (actor: string) => readonly string[] | undefined,
-): TraceEvent {
-  const fields = DATA[record.type];
-  if (!fields) return record;
-  const data = record as unknown as Readonly<Record<string, unknown>>;
-  const [own, others] =
-    record.type === 'send' ? [secretsOf(record.from), secretsOf(record.to)] : [secretsOf(data.actor as string)];
-  const typed = secretsOfEvent(record.type === 'send' ? record.message : data.event);
-  if (!own && !others && typed.length === 0) return record;
-  const names = [...(own ?? []), ...(others ?? []), ...typed];
-  const hidden = new Set<string>();
-  const shown = fields
-    .filter((field) => field in data)
-    .map((field) => [field, hide(data[field], names, (name) => hidden.add(name), new Set())]);
-  return hidden.size === 0 ? record : { ...record, ...Object.fromEntries(shown), hidden: [...hidden].sort() };
-}
 
 /** The texts and numbers within a secret. */
 function leavesOf(value: unknown, around = new Set<object>()): string[] {

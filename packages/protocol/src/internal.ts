@@ -28,7 +28,7 @@ export { applyDurable, type DurableChange, type DurableState, durableChanges, du
 export { toReceivedEvent, toTimedEvent, type VectorTimestamp } from './envelope.ts';
 export { escapeLine, escapeSource, escapeText } from './escape.ts';
 export { checkPropertyKinds, evaluateProperty, evaluateWithoutNetwork } from './evaluate.ts';
-export { redactRecord, withoutSecrets } from './hide-secrets.ts';
+export { withoutSecrets } from './hide-secrets.ts';
 export { LINEARIZABILITY } from './history.ts';
 export { impureProtocol, refuseImpure } from './impure.ts';
 export { contentsOf, isIterator, isReadable, withSymbolFields } from './instance-contents.ts';
@@ -92,6 +92,7 @@ export {
 } from './property.ts';
 export { isProtocol } from './protocol.ts';
 export { RandomStream, seedOf } from './random-stream.ts';
+export { redactRecord } from './redact-record.ts';
 export { redactValue } from './redact-value.ts';
 export { perform } from './released.ts';
 export { areThereSecrets } from './secret-marks.ts';
