@@ -1,4 +1,4 @@
-import { isObject } from '@synod/protocol/internal';
+import { isObject } from '@synod/protocol/internal/values';
 import { OMITTED_FIELDS_KEY, type OmittedValue } from '../../src/pure/app/values.ts';
 import { isGetter } from '../../src/pure/values/markers.ts';
 import { isOmitted, MAX_VALUE_DEPTH } from '../../src/pure/values/shape.ts';

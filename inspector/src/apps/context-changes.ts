@@ -1,4 +1,5 @@
-import { type ContextChange, isObject, isPlain } from '@synod/protocol/internal';
+import type { ContextChange } from '@synod/protocol/internal';
+import { isObject, isPlain } from '@synod/protocol/internal/values';
 import * as xstate from 'xstate';
 import { SNAPSHOT_FIELDS } from '../pure/app/values.ts';
 import { encodeLeafObject } from './leaf-values.ts';

@@ -1,4 +1,4 @@
-import { isObject } from '@synod/protocol/internal';
+import { isObject } from '@synod/protocol/internal/values';
 
 /**
  * Divides the limit on values among the fields of a context or an event. Each field may use what the earlier ones have

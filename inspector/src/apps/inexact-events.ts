@@ -1,4 +1,5 @@
-import { BUILT_IN_ERRORS, type TraceEvent } from '@synod/protocol/internal';
+import type { TraceEvent } from '@synod/protocol/internal';
+import { BUILT_IN_ERRORS } from '@synod/protocol/internal/values';
 import { fieldCode } from '../pure/app/generated-values.ts';
 import { MAX_EVENT_BYTES } from '../pure/app/resend.ts';
 import { classNameOf } from './leaf-values.ts';

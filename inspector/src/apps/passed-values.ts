@@ -1,4 +1,5 @@
-import { isPlain, SECRET_PLACEHOLDER, type TraceEvent } from '@synod/protocol/internal';
+import { SECRET_PLACEHOLDER, type TraceEvent } from '@synod/protocol/internal';
+import { isPlain } from '@synod/protocol/internal/values';
 import type { AnyActor } from 'xstate';
 import type { RecordingOptions } from './options.ts';
 import { GETTER, ownValue, readable } from './quiet-reads.ts';

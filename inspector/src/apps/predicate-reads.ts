@@ -1,4 +1,5 @@
-import { type GuardRead, isPlainObject } from '@synod/protocol/internal';
+import type { GuardRead } from '@synod/protocol/internal';
+import { isPlainObject } from '@synod/protocol/internal/values';
 
 /** The built-in methods that compare identities, and those that change their object. */
 const LOOKUP = /^(includes|indexOf|lastIndexOf|has|get)$/;

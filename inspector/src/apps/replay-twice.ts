@@ -1,4 +1,4 @@
-import { isPlainObject } from '@synod/protocol/internal';
+import { isPlainObject } from '@synod/protocol/internal/values';
 import type { AnyStateMachine } from 'xstate';
 import { looksGenerated, RANDOM_UUID } from '../pure/app/generated-values.ts';
 import { withClock } from './clock.ts';

@@ -4,10 +4,10 @@ import {
   entryName,
   isCredentialField,
   isListedName,
-  isPlainObject,
   keyWithoutCredentials,
   SECRET_PLACEHOLDER,
 } from '@synod/protocol/internal';
+import { isPlainObject } from '@synod/protocol/internal/values';
 import { describeError } from '@synod/statechart/internal';
 import * as xstate from 'xstate';
 import {

@@ -1,4 +1,4 @@
-import { isObject, isPlain } from '@synod/protocol/internal';
+import { isObject, isPlain } from '@synod/protocol/internal/values';
 import { encodeLeafObject } from './leaf-values.ts';
 import { isVueRef, itemsOf, ownValue, readable, vueRefValue } from './quiet-reads.ts';
 

@@ -1,10 +1,5 @@
-import {
-  canonical,
-  type MemberChanged,
-  type MembershipRefused,
-  type MemberView,
-  type Metadata,
-} from '@synod/protocol/internal';
+import type { MemberChanged, MembershipRefused, MemberView, Metadata } from '@synod/protocol/internal';
+import { canonical } from '@synod/protocol/internal/values';
 import type { SwimContext } from './context.ts';
 import { MAX_INCARNATION } from './limits.ts';
 import type { SuspectUpdate, Update } from './messages.ts';

@@ -1,4 +1,5 @@
-import { canonical, redactValue } from '@synod/protocol/internal';
+import { redactValue } from '@synod/protocol/internal';
+import { canonical } from '@synod/protocol/internal/values';
 import type { ModelAction } from './search/path.ts';
 import type { ActionKind } from './space/action.ts';
 import type { ModelActor } from './space/actor.ts';

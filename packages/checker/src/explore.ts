@@ -1,5 +1,6 @@
 import type { Address, CheckConfiguration, Message, NodeView } from '@synod/protocol';
-import { canonical, type Roles } from '@synod/protocol/internal';
+import type { Roles } from '@synod/protocol/internal';
+import { canonical } from '@synod/protocol/internal/values';
 import type { TransitionRef } from '@synod/statechart/internal';
 import type { EventObject } from 'xstate';
 import {

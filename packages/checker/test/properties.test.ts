@@ -1,7 +1,8 @@
 /** @module-tag slow */
 
 import { type CheckConfiguration, defineProtocol, type NodeView, restrictToRole, send } from '@synod/protocol';
-import { canonical, type StateProperty } from '@synod/protocol/internal';
+import type { StateProperty } from '@synod/protocol/internal';
+import { canonical } from '@synod/protocol/internal/values';
 import { describe, expect, it } from 'vitest';
 import { createMachine } from 'xstate';
 import { check, ModelBrowser } from '../src/index.ts';

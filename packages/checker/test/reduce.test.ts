@@ -11,7 +11,8 @@ import {
   Sequence,
   send,
 } from '@synod/protocol';
-import { canonical, type Roles } from '@synod/protocol/internal';
+import type { Roles } from '@synod/protocol/internal';
+import { canonical } from '@synod/protocol/internal/values';
 import { describe, expect, it } from 'vitest';
 import { assign, setup } from 'xstate';
 import { type CheckOptions, check } from '../src/index.ts';

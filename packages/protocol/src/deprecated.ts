@@ -53,12 +53,6 @@ export {
 } from './address.ts';
 export {
   /** @deprecated Internal. */
-  SequenceComparer,
-  /** @deprecated Internal. */
-  SequenceComparer as Agreements,
-} from './agreement.ts';
-export {
-  /** @deprecated Internal. */
   describeEvent,
   /** @deprecated Internal. */
   describeState,
@@ -71,10 +65,6 @@ export {
   /** @deprecated Internal. */
   truncateText as cut,
 } from './brief.ts';
-export {
-  /** @deprecated Internal. */
-  canonical,
-} from './canonical.ts';
 export type {
   /** @deprecated Use `ClusterConfiguration`. */
   ClusterConfiguration as Cluster,
@@ -87,14 +77,6 @@ export {
   /** @deprecated Internal. */
   SECRET_PLACEHOLDER,
 } from './credentials.ts';
-export {
-  /** @deprecated Internal. */
-  type Difference,
-  /** @deprecated Internal. */
-  type Equality,
-  /** @deprecated Internal. */
-  firstDifference,
-} from './difference.ts';
 export {
   /** @deprecated Internal. */
   applyDurable,
@@ -119,12 +101,6 @@ export {
   /** @deprecated Internal. */
   type VectorTimestamp,
 } from './envelope.ts';
-export {
-  /** @deprecated Internal. */
-  escapeLine,
-  /** @deprecated Internal. */
-  escapeText,
-} from './escape.ts';
 export {
   /** @deprecated Internal. */
   checkPropertyKinds,
@@ -285,14 +261,6 @@ export {
 } from './observer/status-chart.ts';
 export {
   /** @deprecated Internal. */
-  isObject,
-  /** @deprecated Internal. */
-  isPlain,
-  /** @deprecated Internal. */
-  isPlainObject,
-} from './plain.ts';
-export {
-  /** @deprecated Internal. */
   plainJson,
   /** @deprecated Internal. */
   type TraceLimits,
@@ -315,12 +283,6 @@ export {
   /** @deprecated Internal. */
   isProtocol,
 } from './protocol.ts';
-export {
-  /** @deprecated Internal. */
-  RandomStream,
-  /** @deprecated Internal. */
-  seedOf,
-} from './random-stream.ts';
 export {
   /** @deprecated Internal. */
   redactRecord,
@@ -485,3 +447,41 @@ export {
   /** @deprecated Internal. */
   faultsOfNotes,
 } from './trace-version-1.ts';
+export {
+  /** @deprecated Internal. */
+  SequenceComparer,
+  /** @deprecated Internal. */
+  SequenceComparer as Agreements,
+} from './values/agreement.ts';
+export {
+  /** @deprecated Internal. */
+  canonical,
+} from './values/canonical.ts';
+export {
+  /** @deprecated Internal. */
+  type Difference,
+  /** @deprecated Internal. */
+  type Equality,
+  /** @deprecated Internal. */
+  firstDifference,
+} from './values/difference.ts';
+export {
+  /** @deprecated Internal. */
+  escapeLine,
+  /** @deprecated Internal. */
+  escapeText,
+} from './values/escape.ts';
+export {
+  /** @deprecated Internal. */
+  isObject,
+  /** @deprecated Internal. */
+  isPlain,
+  /** @deprecated Internal. */
+  isPlainObject,
+} from './values/plain.ts';
+export {
+  /** @deprecated Internal. */
+  RandomStream,
+  /** @deprecated Internal. */
+  seedOf,
+} from './values/random-stream.ts';

@@ -9,10 +9,7 @@ export {
   type TracedSnapshot,
 } from './actor-records.ts';
 export { isActorName, isAddress, isName } from './address.ts';
-export { SequenceComparer } from './agreement.ts';
 export { describeEvent, describeState, formatCompact, truncateText } from './brief.ts';
-export { builtInStateOf } from './built-in-state.ts';
-export { canonical } from './canonical.ts';
 export { checkNodeOptions } from './check-node-options.ts';
 export type { ExternalRequest } from './cluster.ts';
 export {
@@ -23,16 +20,12 @@ export {
   SECRET_PLACEHOLDER,
 } from './credentials.ts';
 export { keyWithoutCredentials, withoutCredentials } from './credentials-in-text.ts';
-export { type Equality, firstDifference } from './difference.ts';
 export { applyDurable, type DurableChange, type DurableState, durableChanges, durableState } from './durable.ts';
 export { toReceivedEvent, toTimedEvent, type VectorTimestamp } from './envelope.ts';
-export { escapeLine, escapeSource, escapeText } from './escape.ts';
 export { checkPropertyKinds, evaluateProperty, evaluateWithoutNetwork } from './evaluate.ts';
 export { withoutSecrets } from './hide-secrets.ts';
 export { LINEARIZABILITY } from './history.ts';
 export { impureProtocol, refuseImpure } from './impure.ts';
-export { contentsOf, isIterator, isReadable, withSymbolFields } from './instance-contents.ts';
-export * from './literal.ts';
 export type {
   FactChanged,
   GossipRequest,
@@ -80,7 +73,6 @@ export {
 } from './observer/observed.ts';
 export { isStatusChart, statusChart, statusTransitions } from './observer/status-chart.ts';
 export { type Held, holdWeakly } from './observer/weak.ts';
-export { isObject, isPlain, isPlainObject } from './plain.ts';
 export { plainJson, type TraceLimits, unredactedJson } from './plain-json.ts';
 export {
   type EvidenceFact,
@@ -91,7 +83,6 @@ export {
   viewOf,
 } from './property.ts';
 export { isProtocol } from './protocol.ts';
-export { RandomStream, seedOf } from './random-stream.ts';
 export { redactRecord } from './redact-record.ts';
 export { redactValue } from './redact-value.ts';
 export { perform } from './released.ts';

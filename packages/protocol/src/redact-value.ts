@@ -2,7 +2,7 @@ import { type Exemption, isHiddenEntry, isHiddenInTrace, SECRET_PLACEHOLDER } fr
 import { keyWithoutCredentials, withoutCredentials } from './credentials-in-text.ts';
 import { isList, isMap } from './hide-secrets.ts';
 import { secretsOfEvent } from './secret-marks.ts';
-import { Sequence } from './sequence.ts';
+import { Sequence } from './values/sequence.ts';
 
 /**
  * Prepares a value for display. Hides what a trace file hides: the fields in `names`, the secrets of messages, and

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { SequenceComparer } from '../src/agreement.ts';
 import { Sequence } from '../src/index.ts';
+import { SequenceComparer } from '../src/values/agreement.ts';
 
 const agreements = () => new SequenceComparer<number>((a, b) => a === b);
 

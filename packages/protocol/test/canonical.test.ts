@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { Map as ImmutableMap, Set as ImmutableSet, List, OrderedMap } from 'immutable';
 import { describe, expect, it } from 'vitest';
-import { canonical } from '../src/canonical.ts';
 import { Sequence } from '../src/index.ts';
+import { canonical } from '../src/values/canonical.ts';
 
 class Point {
   readonly x: number;

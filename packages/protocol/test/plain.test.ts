@@ -1,4 +1,4 @@
-import { isObject, isPlain, isPlainObject } from '@synod/protocol/internal';
+import { isObject, isPlain, isPlainObject } from '@synod/protocol/internal/values';
 import { expect, it } from 'vitest';
 
 it.each([

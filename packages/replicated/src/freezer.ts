@@ -1,5 +1,5 @@
 import { assert } from '@synod/protocol';
-import { isPlain } from '@synod/protocol/internal';
+import { isPlain } from '@synod/protocol/internal/values';
 
 const MAX_DEPTH = 200;
 

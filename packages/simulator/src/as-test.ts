@@ -1,4 +1,4 @@
-import { escapeSource, sourceOf, stringLiteral } from '@synod/protocol/internal';
+import { escapeSource, sourceOf, stringLiteral } from '@synod/protocol/internal/values';
 import { checkOptions } from '@synod/statechart/internal';
 import { optionsOfReplay, type ReplayFile } from './replay.ts';
 

@@ -1,4 +1,5 @@
-import { applyDurable, type DurableChange, type DurableState, type RandomStream } from '@synod/protocol/internal';
+import { applyDurable, type DurableChange, type DurableState } from '@synod/protocol/internal';
+import type { RandomStream } from '@synod/protocol/internal/values';
 import { type Micros, micros } from './time.ts';
 
 export interface DiskOptions {

@@ -1,5 +1,5 @@
 import type { RandomState } from '@synod/protocol';
-import { RandomStream } from '@synod/protocol/internal';
+import { RandomStream } from '@synod/protocol/internal/values';
 import type { ScheduledLinkFault } from './faults.ts';
 import { type Micros, micros } from './time.ts';
 

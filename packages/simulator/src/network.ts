@@ -1,4 +1,4 @@
-import { seedOf } from '@synod/protocol/internal';
+import { seedOf } from '@synod/protocol/internal/values';
 import type { ScheduledLinkFault } from './faults.ts';
 import { type LinkOptions, SharedLinkSettings, SimLink } from './link.ts';
 import type { LinkCut } from './partition.ts';

@@ -1,4 +1,4 @@
-import { seedOf } from '@synod/protocol/internal';
+import { seedOf } from '@synod/protocol/internal/values';
 import { describe, expect, it } from 'vitest';
 import type { ScheduledLinkFault } from '../src/faults.ts';
 import { estimateBytes, type LinkOptions, SharedLinkSettings, SimLink } from '../src/link.ts';

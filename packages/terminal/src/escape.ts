@@ -1,5 +1,5 @@
 import { styleText } from 'node:util';
-import { escapeLine, escapeText, isPlainObject } from '@synod/protocol/internal';
+import { escapeLine, escapeText, isPlainObject } from '@synod/protocol/internal/values';
 
 /** The colours and weights that reports use. None of them can hide or move text. */
 // biome-ignore lint/suspicious/noControlCharactersInRegex: these sequences start with ESC

@@ -1,6 +1,6 @@
 // An adapter's fake timers may replace the global `performance`.
 import { performance } from 'node:perf_hooks';
-import { escapeLine } from '@synod/protocol/internal';
+import { escapeLine } from '@synod/protocol/internal/values';
 import { SingleBar } from 'cli-progress';
 import { type Output, paint } from './output.ts';
 

@@ -1,4 +1,4 @@
-import { escapeLine, escapeText } from '@synod/protocol/internal';
+import { escapeLine, escapeText } from '@synod/protocol/internal/values';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { Output } from '../src/output.ts';
 

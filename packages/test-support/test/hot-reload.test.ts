@@ -17,7 +17,7 @@ const EXPORTS = {
   'packages/entities/src/stores/postgres/index.ts': 'postgresStore',
   'packages/statechart/src/errors.ts': 'isSynodError, SynodError',
   'packages/rpc/src/errors.ts': 'RpcError',
-  'packages/protocol/src/sequence.ts': 'Sequence',
+  'packages/protocol/src/values/sequence.ts': 'Sequence',
   'packages/protocol/src/secret-marks.ts': 'declareSecrets, secretsOfEvent',
   'node_modules/xstate/dist/xstate.esm.js': 'assign, createMachine',
 };

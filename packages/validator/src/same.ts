@@ -1,4 +1,5 @@
-import { type Equality, firstDifference, isObject, truncateText } from '@synod/protocol/internal';
+import { truncateText } from '@synod/protocol/internal';
+import { type Equality, firstDifference, isObject } from '@synod/protocol/internal/values';
 
 /** JSON has no undefined: it writes null in its place. */
 const AS_JSON: Equality = { hasFields: isObject, isSame: (a, b) => (a ?? null) === (b ?? null) };

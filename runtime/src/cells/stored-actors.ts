@@ -1,5 +1,5 @@
 import { isSynodError, SynodError } from '@synod/protocol';
-import { isObject } from '@synod/protocol/internal';
+import { isObject } from '@synod/protocol/internal/values';
 import type { ActorRecord } from '@synod/statechart/internal/host';
 import type { Subscription } from 'rxjs';
 import type { AnyMachineSnapshot, StateValue } from 'xstate';

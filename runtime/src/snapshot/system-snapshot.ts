@@ -1,5 +1,6 @@
 import { type Address, isSynodError, type Message, SynodError } from '@synod/protocol';
-import { isObject, type VectorTimestamp } from '@synod/protocol/internal';
+import type { VectorTimestamp } from '@synod/protocol/internal';
+import { isObject } from '@synod/protocol/internal/values';
 import * as v from 'valibot';
 import type { RecordedActor } from '../cells/recorded-actor.ts';
 import { packValue, unpackValue } from '../transport/codec.ts';

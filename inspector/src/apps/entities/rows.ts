@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
-import { type ActorLike, describeLogic, isObject } from '@synod/protocol/internal';
+import { type ActorLike, describeLogic } from '@synod/protocol/internal';
+import { isObject } from '@synod/protocol/internal/values';
 import { describeError } from '@synod/statechart/internal';
 import { changeSummary, contextChanges } from '../../pure/app/changes.ts';
 import { stateText } from '../../pure/app/entity-status.ts';

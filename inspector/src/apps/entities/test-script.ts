@@ -1,4 +1,4 @@
-import { SourceCode, sourceOf } from '@synod/protocol/internal';
+import { SourceCode, sourceOf } from '@synod/protocol/internal/values';
 import { type ActorStep, describeError, stepOfEvent, type TimerStep, withCaller } from '@synod/statechart/internal';
 import type { AnyEventObject, AnyMachineSnapshot } from 'xstate';
 import { withClock } from '../clock.ts';

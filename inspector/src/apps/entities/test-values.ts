@@ -1,4 +1,5 @@
-import { isObject, SECRET_PLACEHOLDER } from '@synod/protocol/internal';
+import { SECRET_PLACEHOLDER } from '@synod/protocol/internal';
+import { isObject } from '@synod/protocol/internal/values';
 import type { ActorRecord } from '@synod/statechart/internal/host';
 import { decodeWith, type EncodedFields, isTaggedValue } from '../../pure/app/values.ts';
 import { type EntitySource, encodeFields } from './source.ts';

@@ -1,4 +1,5 @@
-import { isIdentifier, isObject, SECRET_PLACEHOLDER, stringLiteral } from '@synod/protocol/internal';
+import { SECRET_PLACEHOLDER } from '@synod/protocol/internal';
+import { isIdentifier, isObject, stringLiteral } from '@synod/protocol/internal/values';
 import { decodeFieldName, isTaggedValue } from './values.ts';
 
 /** Whether a value looks like a random id or a timestamp. A numbered name, like `address1` or `sku-1234`, does not. */

@@ -1,4 +1,4 @@
-import { sourceOf, stringLiteral } from '@synod/protocol/internal';
+import { sourceOf, stringLiteral } from '@synod/protocol/internal/values';
 import { looksRandom, mayVary, placesIn } from './generated-values.ts';
 import type { ActorRecord, ReplayedActor } from './replay-steps.ts';
 import { lostPartOf } from './resend.ts';

@@ -1,4 +1,5 @@
-import { type Draws, SourceCode, sourceOf, stringLiteral } from '@synod/protocol/internal';
+import type { Draws } from '@synod/protocol/internal';
+import { SourceCode, sourceOf, stringLiteral } from '@synod/protocol/internal/values';
 import type { ExpectedValues } from './expected-values.ts';
 import type { ActorRecord, ReplayedActor } from './replay-steps.ts';
 import { RANDOM_NAME } from './run.ts';

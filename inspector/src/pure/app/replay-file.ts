@@ -1,4 +1,4 @@
-import { isIdentifier, stringLiteral } from '@synod/protocol/internal';
+import { isIdentifier, stringLiteral } from '@synod/protocol/internal/values';
 
 /** Names that the machine's import cannot have in the test. */
 const RESERVED = [

@@ -1,4 +1,5 @@
-import { SECRET_PLACEHOLDER, stringLiteral, type TracedGuard } from '@synod/protocol/internal';
+import { SECRET_PLACEHOLDER, type TracedGuard } from '@synod/protocol/internal';
+import { stringLiteral } from '@synod/protocol/internal/values';
 import type { ActorRecord, ReplayedActor } from './replay-steps.ts';
 
 type Step = readonly ActorRecord[];

@@ -1,4 +1,4 @@
-import { isObject, SourceCode, sourceOf } from '@synod/protocol/internal';
+import { isObject, SourceCode, sourceOf } from '@synod/protocol/internal/values';
 import { entryCode, idsIn, looksGenerated } from './generated-values.ts';
 import type { ActorRecord, ReplayedActor } from './replay-steps.ts';
 import { decodeFieldName, isTaggedValue } from './values.ts';

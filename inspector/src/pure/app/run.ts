@@ -1,4 +1,4 @@
-import { isObject } from '@synod/protocol/internal';
+import { isObject } from '@synod/protocol/internal/values';
 
 /** The metadata (`about`) of an app's node. Apps built with earlier releases have none of it. */
 export interface AppRun {

@@ -1,4 +1,5 @@
-import { isObject, SECRET_PLACEHOLDER, SourceCode, sourceOf } from '@synod/protocol/internal';
+import { SECRET_PLACEHOLDER } from '@synod/protocol/internal';
+import { isObject, SourceCode, sourceOf } from '@synod/protocol/internal/values';
 import { decodeWith, isTaggedValue, type TaggedValue } from './values.ts';
 
 export const TYPED_ARRAY = /^(Big)?(Int|Uint|Float)\d+(Clamped)?Array$/;

@@ -1,4 +1,4 @@
-import { BUILT_IN_ERRORS, isObject } from '@synod/protocol/internal';
+import { BUILT_IN_ERRORS, isObject } from '@synod/protocol/internal/values';
 
 /** A value in an app's trace. JSON stands for itself, and any other value is an object with the key `$`. */
 export type EncodedValue = null | boolean | number | string | readonly EncodedValue[] | EncodedFields | TaggedValue;

@@ -1,4 +1,5 @@
-import { isObject, SECRET_PLACEHOLDER } from '@synod/protocol/internal';
+import { SECRET_PLACEHOLDER } from '@synod/protocol/internal';
+import { isObject } from '@synod/protocol/internal/values';
 import { shortenStateText } from '../chart/active.ts';
 import { shortEventName } from '../store/record-text.ts';
 import type { TraceStore } from '../store/trace-store.ts';

@@ -1,4 +1,5 @@
-import { isObject, truncateText } from '@synod/protocol/internal';
+import { truncateText } from '@synod/protocol/internal';
+import { isObject } from '@synod/protocol/internal/values';
 import { isRecordObject, readTraceList } from '../lists.ts';
 
 // Formats values and fills sentence templates.

@@ -1,4 +1,4 @@
-import { isObject } from '@synod/protocol/internal';
+import { isObject } from '@synod/protocol/internal/values';
 import { decodeFieldName, isTaggedValue, type OmittedValue, type TaggedValue } from '../app/values.ts';
 
 // Presents a trace's values as a browser's console does.

@@ -1,5 +1,5 @@
 import { type Member, nodeOf, upTo } from '@synod/protocol';
-import type { RandomStream } from '@synod/protocol/internal';
+import type { RandomStream } from '@synod/protocol/internal/values';
 
 /** The candidate values of each setting in a swarm simulation. */
 type Choices = Readonly<Record<string, readonly unknown[]>>;

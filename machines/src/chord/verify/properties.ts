@@ -1,5 +1,6 @@
 import { type Address, inRole, type NodeView } from '@synod/protocol';
-import { canonical, type StateProperty } from '@synod/protocol/internal';
+import type { StateProperty } from '@synod/protocol/internal';
+import { canonical } from '@synod/protocol/internal/values';
 import { describeFirst, listOf } from '../../_shared/evidence.ts';
 import type { ChordContext } from '../context.ts';
 import { idealFingers, idealNeighbours, sortClockwise } from '../ideal.ts';

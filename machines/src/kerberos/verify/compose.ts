@@ -1,4 +1,4 @@
-import { canonical } from '@synod/protocol/internal';
+import { canonical } from '@synod/protocol/internal/values';
 import { checksum, drawKey, type EncryptedPart, type Key } from '../crypto.ts';
 import { KRBTGT, type Ticket } from '../messages.ts';
 import {

@@ -1,4 +1,4 @@
-import { canonical } from '@synod/protocol/internal';
+import { canonical } from '@synod/protocol/internal/values';
 import type { EncryptedPart, Key } from '../crypto.ts';
 import type { KerberosReply, KerberosRequest, Ticket } from '../messages.ts';
 import { AP_AUTHENTICATOR, AP_REP_PART, AS_REP_PART, TGS_AUTHENTICATOR, TGS_REP_PART, TICKET } from '../parts.ts';

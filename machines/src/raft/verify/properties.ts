@@ -1,5 +1,5 @@
 import { type NodeView, type Property, restrictToRole, Sequence } from '@synod/protocol';
-import { canonical, SequenceComparer } from '@synod/protocol/internal';
+import { canonical, SequenceComparer } from '@synod/protocol/internal/values';
 import { describeFirstPair } from '../../_shared/evidence.ts';
 import type { RaftContext } from '../context.ts';
 import { isInSnapshot, type Log, lastIndex, termAt } from '../log.ts';

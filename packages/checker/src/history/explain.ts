@@ -1,5 +1,5 @@
 import type { SequentialObject } from '@synod/protocol';
-import { canonical } from '@synod/protocol/internal';
+import { canonical } from '@synod/protocol/internal/values';
 import { groupBy, type Operation } from './operations.ts';
 import { findOperationOrder, type PlacedOperation } from './search.ts';
 import { ObjectStates } from './states.ts';

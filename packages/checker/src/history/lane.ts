@@ -1,4 +1,4 @@
-import { canonical } from '@synod/protocol/internal';
+import { canonical } from '@synod/protocol/internal/values';
 import { groupBy, type Operation, precedes } from './operations.ts';
 import type { ObjectStates } from './states.ts';
 

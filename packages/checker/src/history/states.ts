@@ -1,5 +1,6 @@
 import { type SequentialObject, SynodError } from '@synod/protocol';
-import { canonical, formatCompact } from '@synod/protocol/internal';
+import { formatCompact } from '@synod/protocol/internal';
+import { canonical } from '@synod/protocol/internal/values';
 import { describeError } from '@synod/statechart/internal';
 
 /** An upper bound on the number of distinct inputs. A history with more would not fit in memory. */

@@ -1,5 +1,5 @@
 import type { SequentialObject } from '@synod/protocol';
-import { canonical } from '@synod/protocol/internal';
+import { canonical } from '@synod/protocol/internal/values';
 import { parseAccesses, type ReadsAndWrites, type VersionedAccess } from './accesses.ts';
 import { groupBy, type Operation } from './operations.ts';
 import type { OrderResult } from './search.ts';

@@ -1,5 +1,5 @@
 import { type Address, SynodError } from '@synod/protocol';
-import { canonical } from '@synod/protocol/internal';
+import { canonical } from '@synod/protocol/internal/values';
 import type { ModelActor } from '../space/actor.ts';
 import type { ActorEvent, ActorState } from '../space/actor-state.ts';
 import type { Inboxes } from '../space/inbox.ts';

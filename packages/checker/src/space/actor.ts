@@ -2,7 +2,6 @@ import type { Address, CheckConfiguration, Member, Message, Protocol } from '@sy
 import { isSynodError, nodeOf } from '@synod/protocol';
 import {
   type ActorOutput,
-  canonical,
   durableState,
   evaluateProperty,
   type HostStep,
@@ -13,6 +12,7 @@ import {
   toReceivedEvent,
   viewOf,
 } from '@synod/protocol/internal';
+import { canonical } from '@synod/protocol/internal/values';
 import type { Engine } from '@synod/statechart';
 import { describeError, type GuardOutcomeListener, type TakenTransitions } from '@synod/statechart/internal';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';

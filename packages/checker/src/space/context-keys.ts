@@ -1,4 +1,4 @@
-import { canonical } from '@synod/protocol/internal';
+import { canonical } from '@synod/protocol/internal/values';
 import type { ExactKeys } from './exact-keys.ts';
 import { Interner } from './interner.ts';
 

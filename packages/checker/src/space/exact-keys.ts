@@ -1,4 +1,4 @@
-import { contentsOf, isPlainObject, isReadable, withSymbolFields } from '@synod/protocol/internal';
+import { contentsOf, isPlainObject, isReadable, withSymbolFields } from '@synod/protocol/internal/values';
 
 /** One object, with the objects that it refers to. */
 interface ObjectNode {

@@ -1,5 +1,5 @@
 import type { Address, OperationEvent, SequentialObject } from '@synod/protocol';
-import { canonical } from '@synod/protocol/internal';
+import { canonical } from '@synod/protocol/internal/values';
 import { invalidHistoryError } from '../history/operations.ts';
 import { ObjectStates } from '../history/states.ts';
 import { ExactKeys } from './exact-keys.ts';

@@ -1,4 +1,5 @@
-import { canonical, type HostStep } from '@synod/protocol/internal';
+import type { HostStep } from '@synod/protocol/internal';
+import { canonical } from '@synod/protocol/internal/values';
 import type { AnyMachineSnapshot } from 'xstate';
 import type { ModelTimer } from './actor-state.ts';
 import { ContextKeys } from './context-keys.ts';

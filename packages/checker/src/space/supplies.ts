@@ -1,5 +1,6 @@
 import type { Address, Protocol } from '@synod/protocol';
-import { canonical, seededEntropy, withHostValues } from '@synod/protocol/internal';
+import { seededEntropy, withHostValues } from '@synod/protocol/internal';
+import { canonical } from '@synod/protocol/internal/values';
 import type { EventObject } from 'xstate';
 
 /**

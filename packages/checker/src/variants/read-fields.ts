@@ -1,4 +1,4 @@
-import { isPlainObject } from '@synod/protocol/internal';
+import { isPlainObject } from '@synod/protocol/internal/values';
 import type { ExactKeys } from '../space/exact-keys.ts';
 
 /** The variants of a state or message, as far as the conditions have read them. */

@@ -2,12 +2,11 @@ import { valuesReadBy } from '@synod/inspector/internal';
 import {
   describeState,
   isCredentialField,
-  isObject,
-  isPlain,
   redactValue,
   SECRET_PLACEHOLDER,
   truncateText,
 } from '@synod/protocol/internal';
+import { isObject, isPlain } from '@synod/protocol/internal/values';
 import { unlessThrown } from '@synod/statechart/internal';
 import type { MachineProperty } from '@synod/testgen';
 import { type AppSnapshot, stateBefore, validateProperties } from '@synod/testgen/internal';

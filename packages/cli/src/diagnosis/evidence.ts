@@ -1,13 +1,7 @@
 import type { DescribedFact } from '@synod/inspector/internal';
 import type { Evidence, NodeView, Oracle, Property } from '@synod/protocol';
-import {
-  canonical,
-  describeState,
-  isAddress,
-  redactValue,
-  type StateProperty,
-  type StepProperty,
-} from '@synod/protocol/internal';
+import { describeState, isAddress, redactValue, type StateProperty, type StepProperty } from '@synod/protocol/internal';
+import { canonical } from '@synod/protocol/internal/values';
 import { describeError, unlessThrown } from '@synod/statechart/internal';
 import { asRecord } from '../as-record.ts';
 import type { RunStates, ViewChange } from './run-states.ts';

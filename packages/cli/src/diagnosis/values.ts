@@ -1,5 +1,6 @@
 import { Sequence } from '@synod/protocol';
-import { canonical, isAddress, isObject, SECRET_PLACEHOLDER, truncateText } from '@synod/protocol/internal';
+import { isAddress, SECRET_PLACEHOLDER, truncateText } from '@synod/protocol/internal';
+import { canonical, isObject } from '@synod/protocol/internal/values';
 import { asRecord } from '../as-record.ts';
 
 const MAX_ITEMS = 6;

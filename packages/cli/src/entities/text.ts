@@ -1,4 +1,5 @@
-import { escapeLine, formatCompact, withoutCredentials } from '@synod/protocol/internal';
+import { formatCompact, withoutCredentials } from '@synod/protocol/internal';
+import { escapeLine } from '@synod/protocol/internal/values';
 import { formatCount, formatTable, paint } from '@synod/terminal/output';
 import { writeErr } from '@synod/terminal/stdout';
 

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { type Chart, chartOf } from '@synod/protocol';
-import { escapeText } from '@synod/protocol/internal';
+import { escapeText } from '@synod/protocol/internal/values';
 import { usageError } from '@synod/terminal/options';
 import { formatCount, type Output } from '@synod/terminal/output';
 import { createStatusLine } from '@synod/terminal/progress';

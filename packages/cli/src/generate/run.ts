@@ -3,7 +3,7 @@ import { writeFile } from 'node:fs/promises';
 import { dirname, isAbsolute, relative, resolve, sep } from 'node:path';
 import { installDomFor, missingGlobalAdvice, referenceOf } from '@synod/files/internal/modules';
 import { isSynodError, SynodError } from '@synod/protocol';
-import { escapeLine, escapeSource } from '@synod/protocol/internal';
+import { escapeLine, escapeSource } from '@synod/protocol/internal/values';
 import { forTerminal } from '@synod/terminal/escape';
 import { interruptible } from '@synod/terminal/interrupt';
 import { usageError } from '@synod/terminal/options';

@@ -1,6 +1,7 @@
 import { basename } from 'node:path';
 import type { Specification } from '@synod/protocol';
-import { isPlain, truncateText } from '@synod/protocol/internal';
+import { truncateText } from '@synod/protocol/internal';
+import { isPlain } from '@synod/protocol/internal/values';
 import { checkOptions, misspeltName } from '@synod/statechart/internal';
 import { usageError } from '@synod/terminal/options';
 import { createPayloads, createSubject, loadMachine, loadTypes, type PayloadOptions } from '@synod/testgen';

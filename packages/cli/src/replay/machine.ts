@@ -1,5 +1,5 @@
 import { referenceOf } from '@synod/files/internal/modules';
-import { isPlainObject } from '@synod/protocol/internal';
+import { isPlainObject } from '@synod/protocol/internal/values';
 import { forTerminal } from '@synod/terminal/escape';
 import { usageError } from '@synod/terminal/options';
 import { EXIT, failureLine, type Output, successLine } from '@synod/terminal/output';

@@ -1,7 +1,7 @@
 import { readFileSync, statSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
 import { SynodError } from '@synod/protocol';
-import { isPlainObject } from '@synod/protocol/internal';
+import { isPlainObject } from '@synod/protocol/internal/values';
 import { evaluateCompiled, importCompiled } from './compiler.ts';
 import { isDomInstalled } from './dom.ts';
 import { moduleLoadError } from './failure.ts';

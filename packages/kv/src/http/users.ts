@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { SynodError } from '@synod/protocol';
-import { isObject } from '@synod/protocol/internal';
+import { isObject } from '@synod/protocol/internal/values';
 import * as v from 'valibot';
 import { TOKEN_PATTERN } from '../client/token.ts';
 

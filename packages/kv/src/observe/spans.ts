@@ -9,7 +9,7 @@ import {
   trace,
 } from '@opentelemetry/api';
 import { type Address, actorOf, type Message, nodeOf } from '@synod/protocol';
-import { isObject } from '@synod/protocol/internal';
+import { isObject } from '@synod/protocol/internal/values';
 import { contextBelow, parseTraceparent, traceparentOf } from '@synod/replicated/internal/observe';
 import type { SpanOfStep, Spans } from '@synod/runtime/internal';
 

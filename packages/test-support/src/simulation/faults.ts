@@ -1,4 +1,4 @@
-import type { RandomStream } from '@synod/protocol/internal';
+import type { RandomStream } from '@synod/protocol/internal/values';
 import type { SimulatedNetwork } from './network.ts';
 import type { VirtualProcess } from './process.ts';
 import type { Incarnation, SimulatedWorld } from './world.ts';

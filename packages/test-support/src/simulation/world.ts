@@ -1,5 +1,5 @@
 import { streamOf } from '@synod/protocol';
-import type { RandomStream } from '@synod/protocol/internal';
+import type { RandomStream } from '@synod/protocol/internal/values';
 import {
   type ClusterSystemOptions,
   createSystem,

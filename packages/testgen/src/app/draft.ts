@@ -1,4 +1,5 @@
-import { canonical, ENTITY_OUTBOX } from '@synod/protocol/internal';
+import { ENTITY_OUTBOX } from '@synod/protocol/internal';
+import { canonical } from '@synod/protocol/internal/values';
 import {
   describeError,
   logicKindOf,

@@ -1,5 +1,5 @@
 import { isSynodError } from '@synod/protocol';
-import { canonical, isPlain } from '@synod/protocol/internal';
+import { canonical, isPlain } from '@synod/protocol/internal/values';
 import { describeError, machineAndDescendants } from '@synod/statechart/internal';
 import { partsOf, type Reference } from '../influence/reference.ts';
 import { outerReadsOf, outsideCallsOf } from '../influence/summary.ts';

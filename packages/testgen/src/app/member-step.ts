@@ -1,6 +1,6 @@
 import { missingGlobalAdvice } from '@synod/files/internal/modules';
 import { isSynodError, SynodError } from '@synod/protocol';
-import { isPlainObject } from '@synod/protocol/internal';
+import { isPlainObject } from '@synod/protocol/internal/values';
 import { describeError } from '@synod/statechart/internal';
 import { MACHINE_ERRORS, NO_ERRORS, violationOfError } from '../properties/errors.ts';
 import { actorTitle } from '../targets/titles.ts';

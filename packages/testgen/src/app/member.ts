@@ -1,5 +1,5 @@
 import { type Address, actorOf, nodeOf } from '@synod/protocol';
-import { isPlainObject } from '@synod/protocol/internal';
+import { isPlainObject } from '@synod/protocol/internal/values';
 import {
   inputFromTrace,
   type PureActorRef,

@@ -1,5 +1,5 @@
 import { streamOf } from '@synod/protocol';
-import type { RandomStream } from '@synod/protocol/internal';
+import type { RandomStream } from '@synod/protocol/internal/values';
 import { minimiseSteps } from '../explore/minimise.ts';
 import { walk } from '../explore/walk.ts';
 import { type AppStep, causeOf, isEventStep } from '../steps/app-step.ts';

@@ -1,4 +1,4 @@
-import { canonical } from '@synod/protocol/internal';
+import { canonical } from '@synod/protocol/internal/values';
 import {
   type ActorStep,
   isProcessingEvents,

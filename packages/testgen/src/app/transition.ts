@@ -1,6 +1,6 @@
 import { missingGlobalAdvice } from '@synod/files/internal/modules';
 import { isSynodError, SynodError } from '@synod/protocol';
-import { canonical } from '@synod/protocol/internal';
+import { canonical } from '@synod/protocol/internal/values';
 import { pathOf, VirtualEnvironment } from '@synod/statechart/internal';
 import { type AppStep, isEventStep } from '../steps/app-step.ts';
 import type { Stimulus } from '../steps/test-case.ts';

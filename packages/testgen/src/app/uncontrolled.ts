@@ -1,4 +1,4 @@
-import { isObject, isPlain } from '@synod/protocol/internal';
+import { isObject, isPlain } from '@synod/protocol/internal/values';
 import { contextFactoryOf, isMachine, machineAndDescendants } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import { unbound } from '../code/captured.ts';

@@ -1,5 +1,5 @@
 import { isSynodError } from '@synod/protocol';
-import { isPlainObject } from '@synod/protocol/internal';
+import { isPlainObject } from '@synod/protocol/internal/values';
 import { functionsOn, machineAndDescendants } from '@synod/statechart/internal';
 import { Reference } from '../influence/reference.ts';
 import { summaryOf } from '../influence/summary.ts';

@@ -1,4 +1,4 @@
-import { isPlain, isPlainObject } from '@synod/protocol/internal';
+import { isPlain, isPlainObject } from '@synod/protocol/internal/values';
 import type { DecisionCall } from '@synod/statechart/internal';
 import { contextFactoryOf, functionsOn, machineAndDescendants, unlessThrown } from '@synod/statechart/internal';
 import { ANY_FIELD } from '../code/source.ts';

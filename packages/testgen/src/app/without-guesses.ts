@@ -1,4 +1,4 @@
-import { canonical } from '@synod/protocol/internal';
+import { canonical } from '@synod/protocol/internal/values';
 import { withActorPaths } from '../values/refs.ts';
 import { Budget } from '../world/work.ts';
 import { App } from './app.ts';

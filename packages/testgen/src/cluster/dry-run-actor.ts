@@ -1,5 +1,6 @@
 import type { Member, Protocol } from '@synod/protocol';
-import { canonical, durableState, type HostStep, Stepper, viewOf } from '@synod/protocol/internal';
+import { durableState, type HostStep, Stepper, viewOf } from '@synod/protocol/internal';
+import { canonical } from '@synod/protocol/internal/values';
 import type { TransitionRef } from '@synod/statechart/internal';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
 import type { Fields } from '../values/filled.ts';

@@ -1,6 +1,7 @@
 import type { RunStep } from '@synod/checker/internal';
 import { type Address, type Message, nodeOf } from '@synod/protocol';
-import { canonical, toReceivedEvent, viewOf } from '@synod/protocol/internal';
+import { toReceivedEvent, viewOf } from '@synod/protocol/internal';
+import { canonical } from '@synod/protocol/internal/values';
 import type { EventObject } from 'xstate';
 import type { Fields } from '../values/filled.ts';
 import type { ClusterAction, ClusterExpectation, ClusterStart, ClusterStep, ExpectedMessage } from './case.ts';

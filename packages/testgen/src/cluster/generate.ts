@@ -1,6 +1,6 @@
 import { type ActorStep, type ExploredRun, Explorer, type RunStep } from '@synod/checker/internal';
 import { isSynodError, type Specification } from '@synod/protocol';
-import { canonical } from '@synod/protocol/internal';
+import { canonical } from '@synod/protocol/internal/values';
 import { checkOptions } from '@synod/statechart/internal';
 import { realTime } from '../values/real-time.ts';
 import { type ClusterUnderTest, clusterOf, nodeCountOf } from './cluster.ts';

@@ -1,5 +1,5 @@
 import { type Address, nodeOf } from '@synod/protocol';
-import { canonical } from '@synod/protocol/internal';
+import { canonical } from '@synod/protocol/internal/values';
 import { checkOptions } from '@synod/statechart/internal';
 import type { EventObject } from 'xstate';
 import type { Fields } from '../values/filled.ts';

@@ -1,5 +1,5 @@
 import { syntaxOfFile } from '@synod/files/internal/modules';
-import { layOutItems, stringLiteral } from '@synod/protocol/internal';
+import { layOutItems, stringLiteral } from '@synod/protocol/internal/values';
 import { checkOptions } from '@synod/statechart/internal';
 import { entryOf } from '../values/memoize.ts';
 import type { OmittedTest } from '../write/contents.ts';

@@ -1,5 +1,5 @@
 import { streamOf } from '@synod/protocol';
-import type { RandomStream } from '@synod/protocol/internal';
+import type { RandomStream } from '@synod/protocol/internal/values';
 import { type ModelEdge, type ModelPath, pathBefore } from '../conformance/graph.ts';
 import { partsOfPayload } from '../conformance/parts.ts';
 import type { ModelSurvey } from '../conformance/survey.ts';

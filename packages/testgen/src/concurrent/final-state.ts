@@ -1,4 +1,4 @@
-import { canonical } from '@synod/protocol/internal';
+import { canonical } from '@synod/protocol/internal/values';
 import { EFFECTS } from '../play/compare.ts';
 import { StepFailed } from '../play/failure.ts';
 import { accumulate, MAX_POLL_INTERVAL_MS, StepObserver } from '../play/observer.ts';

@@ -1,7 +1,7 @@
 import type { Operation } from '@synod/checker/history';
 import { searchLinearizationsByKey } from '@synod/checker/internal/history';
 import { isSynodError, type SequentialObject, SynodError } from '@synod/protocol';
-import { canonical } from '@synod/protocol/internal';
+import { canonical } from '@synod/protocol/internal/values';
 import { withPatchedGlobals } from '@synod/statechart/internal';
 import { EFFECTS } from '../play/compare.ts';
 import type { IdBindings } from '../play/ids.ts';

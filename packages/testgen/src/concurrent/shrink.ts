@@ -1,4 +1,4 @@
-import { canonical } from '@synod/protocol/internal';
+import { canonical } from '@synod/protocol/internal/values';
 import { withPatchedGlobals } from '@synod/statechart/internal';
 import { type ModelPath, stimuliOfPath } from '../conformance/graph.ts';
 import { sendablePath } from '../conformance/preconditions.ts';

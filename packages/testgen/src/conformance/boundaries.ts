@@ -1,5 +1,5 @@
 import { streamOf } from '@synod/protocol';
-import { isPlainObject, type RandomStream } from '@synod/protocol/internal';
+import { isPlainObject, type RandomStream } from '@synod/protocol/internal/values';
 import type { Stimulus } from '../steps/test-case.ts';
 import { type GuardComparison, offsetFromBoundary } from './comparisons.ts';
 import type { GivenValues } from './given.ts';

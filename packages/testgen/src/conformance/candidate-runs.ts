@@ -1,4 +1,5 @@
-import { canonical, truncateText } from '@synod/protocol/internal';
+import { truncateText } from '@synod/protocol/internal';
+import { canonical } from '@synod/protocol/internal/values';
 import { stimulusKey } from '../explore/stimuli.ts';
 import { describeStimulus } from '../play/play.ts';
 import { headingOf, type PreviousTest } from '../previous/file.ts';

@@ -1,4 +1,4 @@
-import { isPlainObject } from '@synod/protocol/internal';
+import { isPlainObject } from '@synod/protocol/internal/values';
 import { leafPathsOf } from '@synod/statechart/internal/host';
 import type { ArmedTimer, SubjectState } from '../steps/subject.ts';
 import { asRecord } from '../values/as-record.ts';

@@ -1,5 +1,5 @@
 import { isSynodError } from '@synod/protocol';
-import { canonical } from '@synod/protocol/internal';
+import { canonical } from '@synod/protocol/internal/values';
 import { VirtualEnvironment } from '@synod/statechart/internal';
 import { stimulusKey, stimulusKind } from '../explore/stimuli.ts';
 import { classifyStateGrowth } from '../search/growth.ts';

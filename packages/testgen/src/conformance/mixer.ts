@@ -1,4 +1,4 @@
-import type { RandomStream } from '@synod/protocol/internal';
+import type { RandomStream } from '@synod/protocol/internal/values';
 import type { Stimulus } from '../steps/test-case.ts';
 import { entryOf } from '../values/memoize.ts';
 import type { GivenValues } from './given.ts';

@@ -1,4 +1,4 @@
-import { isPlainObject } from '@synod/protocol/internal';
+import { isPlainObject } from '@synod/protocol/internal/values';
 import type { Stimulus } from '../steps/test-case.ts';
 import { memoizeWeak } from '../values/memoize.ts';
 

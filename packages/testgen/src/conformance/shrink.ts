@@ -1,4 +1,4 @@
-import { canonical } from '@synod/protocol/internal';
+import { canonical } from '@synod/protocol/internal/values';
 import type { UnnamedTestCase } from '../play/play.ts';
 import { stimulusOfStep } from '../steps/step.ts';
 import type { Stimulus } from '../steps/test-case.ts';

@@ -1,4 +1,4 @@
-import type { RandomStream } from '@synod/protocol/internal';
+import type { RandomStream } from '@synod/protocol/internal/values';
 import { countAddedValues } from '../search/growth.ts';
 import type { Stimulus } from '../steps/test-case.ts';
 import type { ModelEdge, ModelPath } from './graph.ts';

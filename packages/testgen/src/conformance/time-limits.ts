@@ -1,4 +1,4 @@
-import type { RandomStream } from '@synod/protocol/internal';
+import type { RandomStream } from '@synod/protocol/internal/values';
 import { stimulusKey } from '../explore/stimuli.ts';
 import type { Stimulus } from '../steps/test-case.ts';
 import { entryOf } from '../values/memoize.ts';

@@ -1,4 +1,4 @@
-import { canonical } from '@synod/protocol/internal';
+import { canonical } from '@synod/protocol/internal/values';
 import { leastWait, WAITS } from '../search/clock.ts';
 import { asRecord } from '../values/as-record.ts';
 import { memoizeWeak } from '../values/memoize.ts';

@@ -1,5 +1,5 @@
 import { SynodError } from '@synod/protocol';
-import { isObject } from '@synod/protocol/internal';
+import { isObject } from '@synod/protocol/internal/values';
 import {
   activeStates,
   describeError,

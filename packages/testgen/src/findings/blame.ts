@@ -1,5 +1,5 @@
 // Finds the transition that is to blame for a violation, among those of one step.
-import { isObject } from '@synod/protocol/internal';
+import { isObject } from '@synod/protocol/internal/values';
 import {
   activeStates,
   assignmentOf,

@@ -1,4 +1,4 @@
-import { isPlainObject } from '@synod/protocol/internal';
+import { isPlainObject } from '@synod/protocol/internal/values';
 import { unlessThrown } from '@synod/statechart/internal';
 import { lastOf, stepsOf, type TakenRun } from '../app/confirm.ts';
 import { differingFields, isSameValue } from '../app/describe.ts';

@@ -1,4 +1,4 @@
-import { isObject, isPlainObject } from '@synod/protocol/internal';
+import { isObject, isPlainObject } from '@synod/protocol/internal/values';
 import { ActorStandIn } from '@synod/statechart/internal';
 import { firstVariablesOf } from '../code/captured.ts';
 import { type Callable, isCallable } from '../code/source.ts';

@@ -1,4 +1,4 @@
-import { isObject } from '@synod/protocol/internal';
+import { isObject } from '@synod/protocol/internal/values';
 import { type Callable, isCallable, isNative } from '../code/source.ts';
 import { tryReadProperty } from '../code/term.ts';
 import { isActorOrSystem, partsOf, type Reference } from '../influence/reference.ts';

@@ -1,4 +1,4 @@
-import { isObject, isPlain, isPlainObject } from '@synod/protocol/internal';
+import { isObject, isPlain, isPlainObject } from '@synod/protocol/internal/values';
 import { isMachine, machineAndDescendants, parentOf } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import { isMock } from '../code/captured.ts';

@@ -1,4 +1,4 @@
-import { isPlainObject } from '@synod/protocol/internal';
+import { isPlainObject } from '@synod/protocol/internal/values';
 import { tryReadProperty } from '../code/term.ts';
 import { asRecord } from '../values/as-record.ts';
 import { entryOf, memoizeWeak } from '../values/memoize.ts';

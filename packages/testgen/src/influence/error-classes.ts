@@ -1,4 +1,4 @@
-import { isPlain, isPlainObject } from '@synod/protocol/internal';
+import { isPlain, isPlainObject } from '@synod/protocol/internal/values';
 import type { AnyStateMachine } from 'xstate';
 import { mapFields } from '../values/map-fields.ts';
 import { errorClassesUsedBy } from './used.ts';

@@ -1,4 +1,4 @@
-import { isObject } from '@synod/protocol/internal';
+import { isObject } from '@synod/protocol/internal/values';
 import { contextFactoryOf, functionsOf, machineAndDescendants } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import { actorCodeOf } from '../code/machine-parts.ts';

@@ -1,4 +1,4 @@
-import { isPlainObject } from '@synod/protocol/internal';
+import { isPlainObject } from '@synod/protocol/internal/values';
 import { entryOf } from '../values/memoize.ts';
 import { EACH, KEYS, type Place, type PlaceKey, WHOLE } from './place.ts';
 import { OTHER_NAME, type Shape } from './shape.ts';

@@ -1,4 +1,4 @@
-import { isObject } from '@synod/protocol/internal';
+import { isObject } from '@synod/protocol/internal/values';
 import { parentOf, unlessThrown } from '@synod/statechart/internal';
 import type { AnyActorRef } from 'xstate';
 import { hiddenPartsOf } from '../code/captured.ts';

@@ -1,4 +1,4 @@
-import { isPlainObject } from '@synod/protocol/internal';
+import { isPlainObject } from '@synod/protocol/internal/values';
 import type { AnyNode } from 'acorn';
 import { firstVariablesOf, pathOf, variablesOf } from '../code/captured.ts';
 import { isCallable, isNative, nodesIn } from '../code/source.ts';

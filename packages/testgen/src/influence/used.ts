@@ -1,4 +1,4 @@
-import { isObject } from '@synod/protocol/internal';
+import { isObject } from '@synod/protocol/internal/values';
 import type { AnyNode } from 'acorn';
 import type { AnyStateMachine } from 'xstate';
 import { isCallerOf } from '../code/caller.ts';

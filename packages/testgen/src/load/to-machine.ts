@@ -1,5 +1,5 @@
 import { SynodError } from '@synod/protocol';
-import { isPlainObject } from '@synod/protocol/internal';
+import { isPlainObject } from '@synod/protocol/internal/values';
 import {
   checkSupported,
   describeError,

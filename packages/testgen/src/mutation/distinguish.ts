@@ -1,4 +1,4 @@
-import { canonical } from '@synod/protocol/internal';
+import { canonical } from '@synod/protocol/internal/values';
 import { type DirectChildEvents, NO_CHILD_EVENTS } from '../explore/direct.ts';
 import { type RunNode, StateSearch, stepsTo } from '../explore/search.ts';
 import { directStimuliOf, possibleInputs, possibleStimuli, stimulusKey } from '../explore/stimuli.ts';

@@ -1,5 +1,5 @@
 import { isSynodError } from '@synod/protocol';
-import { canonical } from '@synod/protocol/internal';
+import { canonical } from '@synod/protocol/internal/values';
 import type { AnyStateMachine } from 'xstate';
 import type { TestSubject } from '../steps/subject.ts';
 import type { TestCase } from '../steps/test-case.ts';

@@ -1,4 +1,4 @@
-import { canonical, isObject, isPlainObject } from '@synod/protocol/internal';
+import { canonical, isObject, isPlainObject } from '@synod/protocol/internal/values';
 import { evaluatorsOn, type MachineEvaluator, machineAndDescendants, unlessThrown } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import { mutationsAsAssigns, withContextRollback } from '../in-place/as-assign.ts';

@@ -1,4 +1,4 @@
-import { isObject, isPlain } from '@synod/protocol/internal';
+import { isObject, isPlain } from '@synod/protocol/internal/values';
 import { decodeFieldPath, encodeFieldPath, tryReadProperty } from '../code/term.ts';
 import { varyIdByIndex } from './names.ts';
 

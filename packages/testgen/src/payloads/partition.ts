@@ -1,4 +1,4 @@
-import { isPlain } from '@synod/protocol/internal';
+import { isPlain } from '@synod/protocol/internal/values';
 import { unlessThrown } from '@synod/statechart/internal';
 import type { ContextLookup } from '../code/lens.ts';
 import { encodeFieldPath } from '../code/term.ts';

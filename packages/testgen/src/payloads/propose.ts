@@ -1,4 +1,4 @@
-import { canonical } from '@synod/protocol/internal';
+import { canonical } from '@synod/protocol/internal/values';
 import fc from 'fast-check';
 import { type ContextLookup, MAX_LENGTH } from '../code/lens.ts';
 import { encodeFieldPath } from '../code/term.ts';

@@ -1,4 +1,4 @@
-import { isObject } from '@synod/protocol/internal';
+import { isObject } from '@synod/protocol/internal/values';
 import type { ContextLookup } from '../code/lens.ts';
 import { errorOfClass } from '../influence/error-classes.ts';
 import { distinctByValue, structuralKey } from '../values/identity.ts';

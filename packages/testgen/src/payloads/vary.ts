@@ -1,4 +1,4 @@
-import { isObject, isPlain, isPlainObject } from '@synod/protocol/internal';
+import { isObject, isPlain, isPlainObject } from '@synod/protocol/internal/values';
 import { deepCopy } from '../values/deep-copy.ts';
 import { FORMATS } from './defaults.ts';
 import { collectionKeys, collectionValues } from './lookup.ts';

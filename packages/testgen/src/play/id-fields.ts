@@ -1,5 +1,5 @@
 import { SynodError } from '@synod/protocol';
-import { isPlainObject } from '@synod/protocol/internal';
+import { isPlainObject } from '@synod/protocol/internal/values';
 import type { IdNames } from '../steps/implementation.ts';
 import type { Expectation, Stimulus } from '../steps/test-case.ts';
 import { isError } from '../values/equality.ts';

@@ -1,5 +1,5 @@
 import { SynodError } from '@synod/protocol';
-import { canonical } from '@synod/protocol/internal';
+import { canonical } from '@synod/protocol/internal/values';
 import type { Implementation } from '../steps/implementation.ts';
 import type { Expectation, Stimulus } from '../steps/test-case.ts';
 import { isError, matches } from '../values/equality.ts';

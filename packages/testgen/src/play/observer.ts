@@ -1,4 +1,4 @@
-import { canonical } from '@synod/protocol/internal';
+import { canonical } from '@synod/protocol/internal/values';
 import { describeError } from '@synod/statechart/internal';
 import type { AnyImplementation, ModelStep } from '../steps/implementation.ts';
 import type { Expectation } from '../steps/test-case.ts';

@@ -1,4 +1,4 @@
-import { canonical } from '@synod/protocol/internal';
+import { canonical } from '@synod/protocol/internal/values';
 import type { Expectation } from '../steps/test-case.ts';
 import { asRecord } from '../values/as-record.ts';
 import type { FieldMismatch } from './compare.ts';

@@ -1,4 +1,4 @@
-import { canonical } from '@synod/protocol/internal';
+import { canonical } from '@synod/protocol/internal/values';
 import { type AnyNode, parse } from 'acorn';
 import { stimulusOfStep, withoutMark } from '../steps/step.ts';
 import type { Stimulus, TestCase } from '../steps/test-case.ts';

@@ -1,5 +1,6 @@
 import { type Address, isSynodError, type Protocol, type Specification } from '@synod/protocol';
-import { type Cases, canonical, validateMessage, viewOf } from '@synod/protocol/internal';
+import { type Cases, validateMessage, viewOf } from '@synod/protocol/internal';
+import { canonical } from '@synod/protocol/internal/values';
 import type { EventObject } from 'xstate';
 import { createPayloads } from '../payloads/create.ts';
 import { interleaveLists } from '../payloads/types/samples.ts';

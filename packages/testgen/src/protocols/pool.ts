@@ -1,5 +1,5 @@
 import { type Address, nodeOf } from '@synod/protocol';
-import { canonical, isPlainObject } from '@synod/protocol/internal';
+import { canonical, isPlainObject } from '@synod/protocol/internal/values';
 import type { EventObject } from 'xstate';
 import type { Fields } from '../values/filled.ts';
 import { distinctByValue } from '../values/identity.ts';

@@ -1,4 +1,4 @@
-import { canonical } from '@synod/protocol/internal';
+import { canonical } from '@synod/protocol/internal/values';
 import type { AnyStateMachine } from 'xstate';
 import type { RunInspector } from '../app/real-run.ts';
 import { replayRace } from '../concurrent/replay.ts';

@@ -1,4 +1,5 @@
-import { canonical, firstDifference, isObject, isPlain, truncateText } from '@synod/protocol/internal';
+import { truncateText } from '@synod/protocol/internal';
+import { canonical, firstDifference, isObject, isPlain } from '@synod/protocol/internal/values';
 import { describeError } from '@synod/statechart/internal';
 import { EFFECTS } from '../play/compare.ts';
 import { MachineRun } from '../play/machine-adapter.ts';

@@ -1,5 +1,5 @@
 import { isSynodError, SynodError } from '@synod/protocol';
-import { canonical } from '@synod/protocol/internal';
+import { canonical } from '@synod/protocol/internal/values';
 import { describeError } from '@synod/statechart/internal';
 import { MACHINE_ERRORS, NO_ERRORS, violationOfError } from '../properties/errors.ts';
 import { explainProperty, type RunEnd } from '../properties/explain.ts';

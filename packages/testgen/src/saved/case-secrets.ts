@@ -2,13 +2,8 @@
 // The functions here work on the JSON of `encodeReplayValue`.
 
 import { SynodError } from '@synod/protocol';
-import {
-  entryName,
-  isCredentialField,
-  isPlainObject,
-  SECRET_PLACEHOLDER,
-  withoutCredentials,
-} from '@synod/protocol/internal';
+import { entryName, isCredentialField, SECRET_PLACEHOLDER, withoutCredentials } from '@synod/protocol/internal';
+import { isPlainObject } from '@synod/protocol/internal/values';
 import { unlessThrown } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import { App } from '../app/app.ts';

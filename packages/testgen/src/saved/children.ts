@@ -1,4 +1,4 @@
-import { canonical, isPlain } from '@synod/protocol/internal';
+import { canonical, isPlain } from '@synod/protocol/internal/values';
 import { MachineRun } from '../play/machine-adapter.ts';
 import { applyStimulus, startImplementation, type UnnamedTestCase } from '../play/play.ts';
 import type { TestSubject } from '../steps/subject.ts';

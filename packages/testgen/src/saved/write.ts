@@ -1,5 +1,5 @@
 import { SynodError } from '@synod/protocol';
-import { isIdentifier, stringLiteral } from '@synod/protocol/internal';
+import { isIdentifier, stringLiteral } from '@synod/protocol/internal/values';
 import type { AppOptions } from '../app/options.ts';
 import { recordModelRun } from '../conformance/suite.ts';
 import type { PropertyRun } from '../random/replay.ts';

@@ -1,4 +1,4 @@
-import { isObject } from '@synod/protocol/internal';
+import { isObject } from '@synod/protocol/internal/values';
 import type { AnyStateMachine } from 'xstate';
 import { type ContextFieldSet, type RelevantFieldOptions, relevantContextFields } from '../influence/fields.ts';
 import type { SubjectState, TestSubject } from '../steps/subject.ts';

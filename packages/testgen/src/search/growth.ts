@@ -1,4 +1,4 @@
-import { isObject } from '@synod/protocol/internal';
+import { isObject } from '@synod/protocol/internal/values';
 import type { SubjectState } from '../steps/subject.ts';
 import { sizeOf } from '../values/size.ts';
 import type { LazySubjectState } from '../world/world.ts';

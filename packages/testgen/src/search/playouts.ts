@@ -1,4 +1,4 @@
-import { RandomStream } from '@synod/protocol/internal';
+import { RandomStream } from '@synod/protocol/internal/values';
 import { isSynodError } from '@synod/statechart/internal';
 import { minimiseSteps } from '../explore/minimise.ts';
 import { keyWithoutPayload, possibleInputs } from '../explore/stimuli.ts';

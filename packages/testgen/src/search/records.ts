@@ -1,4 +1,4 @@
-import { isPlainObject } from '@synod/protocol/internal';
+import { isPlainObject } from '@synod/protocol/internal/values';
 import { entryOf } from '../values/memoize.ts';
 
 /** Maximum nesting depth to scan. */

@@ -1,4 +1,4 @@
-import { canonical } from '@synod/protocol/internal';
+import { canonical } from '@synod/protocol/internal/values';
 import type { CoverageSearchResult } from '../search/result.ts';
 import type { SearchStep } from '../search/run.ts';
 import { toMarkedStep } from '../steps/step.ts';

@@ -1,5 +1,6 @@
 import { isSynodError, SynodError } from '@synod/protocol';
-import { canonical, redactValue } from '@synod/protocol/internal';
+import { redactValue } from '@synod/protocol/internal';
+import { canonical } from '@synod/protocol/internal/values';
 import { describeError, withPatchedGlobals } from '@synod/statechart/internal';
 import {
   type ActorRecord,

@@ -1,4 +1,5 @@
-import { canonical, firstDifference, isPlain, redactValue, truncateText } from '@synod/protocol/internal';
+import { redactValue, truncateText } from '@synod/protocol/internal';
+import { canonical, firstDifference, isPlain } from '@synod/protocol/internal/values';
 import { type ActorRecord, StorageDecoder } from '@synod/statechart/internal/host';
 import { displayValueOnOneLine } from '../values/literal.ts';
 import { migrated, type RepeatedStep, repeatStep, type StepToRepeat } from './repeat.ts';

@@ -1,5 +1,5 @@
 import { isSynodError, SynodError } from '@synod/protocol';
-import { isObject } from '@synod/protocol/internal';
+import { isObject } from '@synod/protocol/internal/values';
 import { describeError, unlessThrown } from '@synod/statechart/internal';
 import {
   type ActorHost,

@@ -1,4 +1,4 @@
-import { escapeSource } from '@synod/protocol/internal';
+import { escapeSource } from '@synod/protocol/internal/values';
 
 /** A value of a generated file that may become a constant. */
 export interface ConstantCandidate {

@@ -1,5 +1,5 @@
 import { SynodError } from '@synod/protocol';
-import { isPlainObject } from '@synod/protocol/internal';
+import { isPlainObject } from '@synod/protocol/internal/values';
 import { ActorStandIn } from '@synod/statechart/internal';
 import { mapFields } from './map-fields.ts';
 import { isStub, returns } from './returns.ts';

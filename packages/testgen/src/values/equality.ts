@@ -1,4 +1,4 @@
-import { builtInStateOf, canonical, isPlain } from '@synod/protocol/internal';
+import { builtInStateOf, canonical, isPlain } from '@synod/protocol/internal/values';
 import { unlessThrown } from '@synod/statechart/internal';
 import { asRecord } from './as-record.ts';
 import { anything, instance, maskIgnoredValues } from './instance.ts';

@@ -1,4 +1,4 @@
-import { builtInStateOf, canonical, isPlain } from '@synod/protocol/internal';
+import { builtInStateOf, canonical, isPlain } from '@synod/protocol/internal/values';
 import { memoizeWeak } from './memoize.ts';
 
 /** Returns a key that is equal for structurally equal values. It includes an error's own fields. */

@@ -1,4 +1,4 @@
-import { isObject, isPlain, isPlainObject } from '@synod/protocol/internal';
+import { isObject, isPlain, isPlainObject } from '@synod/protocol/internal/values';
 import { ActorStandIn } from '@synod/statechart/internal';
 
 /**

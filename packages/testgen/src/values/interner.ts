@@ -1,4 +1,4 @@
-import { canonical, isPlainObject } from '@synod/protocol/internal';
+import { canonical, isPlainObject } from '@synod/protocol/internal/values';
 import { entryOf } from './memoize.ts';
 import { internFunction, withInternedFunctions } from './refs.ts';
 

@@ -6,7 +6,7 @@ import {
   type LiteralPosition,
   LiteralWriter,
   stringLiteral,
-} from '@synod/protocol/internal';
+} from '@synod/protocol/internal/values';
 import { ActorStandIn } from '@synod/statechart/internal';
 import { type FileConstants, onOneLine } from './constants.ts';
 import { isBuffer, isData } from './equality.ts';

@@ -1,4 +1,4 @@
-import { isPlainObject } from '@synod/protocol/internal';
+import { isPlainObject } from '@synod/protocol/internal/values';
 
 /** Maps an array's items or an object's fields into a plain copy. Returns the value itself if none changes. */
 export function mapFields(value: object, map: (part: unknown) => unknown): object {

@@ -1,4 +1,4 @@
-import { isObject, isPlain } from '@synod/protocol/internal';
+import { isObject, isPlain } from '@synod/protocol/internal/values';
 import { ActorStandIn, pathOf } from '@synod/statechart/internal';
 import type { AnyActorRef } from 'xstate';
 import { mapFields } from './map-fields.ts';

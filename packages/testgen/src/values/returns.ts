@@ -1,4 +1,4 @@
-import { canonical } from '@synod/protocol/internal';
+import { canonical } from '@synod/protocol/internal/values';
 import { deepCopy } from './deep-copy.ts';
 import { entryOf } from './memoize.ts';
 import { ScopedValue } from './scoped.ts';

@@ -1,4 +1,4 @@
-import { isPlain } from '@synod/protocol/internal';
+import { isPlain } from '@synod/protocol/internal/values';
 
 /** Counts the nested values, and stops beyond `most`. Digits and bytes count as characters. */
 export function sizeOf(roots: readonly unknown[], most = Infinity) {

@@ -5,7 +5,7 @@ import {
   isPlainObject,
   isReadable,
   withSymbolFields,
-} from '@synod/protocol/internal';
+} from '@synod/protocol/internal/values';
 import { callerOf } from '@synod/statechart/internal';
 import type { EventObject } from 'xstate';
 import type { ValueInterner } from './interner.ts';

@@ -1,5 +1,5 @@
 import { SynodError } from '@synod/protocol';
-import { canonical, isObject } from '@synod/protocol/internal';
+import { canonical, isObject } from '@synod/protocol/internal/values';
 import type { ActorTreeState } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import { functionsByUse } from '../influence/outer-state.ts';

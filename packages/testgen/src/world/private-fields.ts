@@ -1,4 +1,4 @@
-import { isPlain } from '@synod/protocol/internal';
+import { isPlain } from '@synod/protocol/internal/values';
 import { hiddenPartsOf } from '../code/captured.ts';
 
 /** Reading private fields is slow, so only the first instances of each class are watched. */

@@ -1,4 +1,4 @@
-import { canonical, isPlain } from '@synod/protocol/internal';
+import { canonical, isPlain } from '@synod/protocol/internal/values';
 import { anything } from '../values/instance.ts';
 import type { ValueInterner } from '../values/interner.ts';
 import { maskedContexts } from './masked.ts';

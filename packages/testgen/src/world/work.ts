@@ -1,4 +1,4 @@
-import { isObject } from '@synod/protocol/internal';
+import { isObject } from '@synod/protocol/internal/values';
 import type { ActorTreeState, PureStepResult } from '@synod/statechart/internal';
 import { asRecord } from '../values/as-record.ts';
 import { memoizeWeak } from '../values/memoize.ts';

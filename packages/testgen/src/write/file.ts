@@ -1,4 +1,4 @@
-import { layOutItems } from '@synod/protocol/internal';
+import { layOutItems } from '@synod/protocol/internal/values';
 import { checkOptions } from '@synod/statechart/internal';
 import { headingOf, readPreviousFile } from '../previous/file.ts';
 import { withoutMark } from '../steps/step.ts';

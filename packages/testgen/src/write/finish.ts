@@ -1,5 +1,5 @@
 import { syntaxOfFile } from '@synod/files/internal/modules';
-import { escapeSource } from '@synod/protocol/internal';
+import { escapeSource } from '@synod/protocol/internal/values';
 import { tokenizer } from 'acorn';
 import type { FileOptions } from './options.ts';
 

@@ -1,4 +1,4 @@
-import { escapeLine } from '@synod/protocol/internal';
+import { escapeLine } from '@synod/protocol/internal/values';
 import { describeStimulus } from '../play/play.ts';
 import { COVERAGE_KINDS } from '../targets/target.ts';
 import type { UnwritableValue } from '../values/literal.ts';

@@ -1,5 +1,5 @@
 import type { FileSyntax } from '@synod/files/internal/modules';
-import { stringLiteral } from '@synod/protocol/internal';
+import { stringLiteral } from '@synod/protocol/internal/values';
 import type { TestSourceWriter } from './steps.ts';
 
 /** The names that a generated file imports from one module: `{ play }` from `@synod/testgen/play`. */

@@ -1,5 +1,5 @@
 import { type FileSyntax, syntaxOfFile } from '@synod/files/internal/modules';
-import { stringLiteral } from '@synod/protocol/internal';
+import { stringLiteral } from '@synod/protocol/internal/values';
 import { formatImports, type ImportClause, importing } from './imports.ts';
 import type { FileOptions } from './options.ts';
 import { RUNNER_SYNTAX } from './runners.ts';

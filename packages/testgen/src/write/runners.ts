@@ -1,4 +1,4 @@
-import { stringLiteral } from '@synod/protocol/internal';
+import { stringLiteral } from '@synod/protocol/internal/values';
 import type { TestCase } from '../steps/test-case.ts';
 
 /** The test runners for which a file can be written. */

@@ -1,4 +1,4 @@
-import { layOutItems } from '@synod/protocol/internal';
+import { layOutItems } from '@synod/protocol/internal/values';
 import type { FileConstants } from '../values/constants.ts';
 import { literal, type TestHelperName, type UnwritableValue } from '../values/literal.ts';
 import type { OmittedTest } from './contents.ts';

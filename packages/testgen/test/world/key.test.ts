@@ -1,6 +1,6 @@
 /** @module-tag slow */
 
-import { canonical } from '@synod/protocol/internal';
+import { canonical } from '@synod/protocol/internal/values';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { assign, cancel, createMachine, fromPromise, raise, spawnChild, stopChild } from 'xstate';

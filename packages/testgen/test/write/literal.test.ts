@@ -1,5 +1,5 @@
 import { Sequence } from '@synod/protocol';
-import { canonical } from '@synod/protocol/internal';
+import { canonical } from '@synod/protocol/internal/values';
 import * as immutable from 'immutable';
 import { describe, expect, it } from 'vitest';
 import { anything, instance } from '../../src/values/instance.ts';

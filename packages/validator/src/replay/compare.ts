@@ -1,5 +1,6 @@
 import type { HostValues, Protocol } from '@synod/protocol';
-import { canonical, plainJson, withHostValues } from '@synod/protocol/internal';
+import { plainJson, withHostValues } from '@synod/protocol/internal';
+import { canonical } from '@synod/protocol/internal/values';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
 import type { MisfitCode } from '../misfit.ts';
 import { jsonDifference, sameJson, shortValueText } from '../same.ts';

@@ -1,5 +1,5 @@
 import { SynodError } from '@synod/protocol';
-import { canonical } from '@synod/protocol/internal';
+import { canonical } from '@synod/protocol/internal/values';
 import { Validator } from '../validator.ts';
 import type { TraceVerdict, ValidationSummary, ValidationTarget, ValidatorOptions } from '../verdict.ts';
 import { mergeTraces, type TraceReader } from './read.ts';

@@ -1,6 +1,6 @@
 import { join, parse, relative } from 'node:path';
 import type { CopiedTest, PlayedRun } from '@synod/inspector/internal';
-import { canonical } from '@synod/protocol/internal';
+import { canonical } from '@synod/protocol/internal/values';
 import { unlessThrown } from '@synod/statechart/internal';
 import {
   type AppTransition,

@@ -1,7 +1,7 @@
 // Reads and checks the parts of an untrusted request.
 
 import type { StandardSchemaV1 } from '@standard-schema/spec';
-import { isPlainObject } from '@synod/protocol/internal';
+import { isPlainObject } from '@synod/protocol/internal/values';
 import { RESERVED } from '@synod/statechart/internal/host';
 import { isEntityId } from '../../ids.ts';
 import { fieldOfIssue } from '../../schemas.ts';

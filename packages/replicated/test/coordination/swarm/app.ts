@@ -1,5 +1,5 @@
 import { isSynodError, upTo } from '@synod/protocol';
-import type { RandomStream } from '@synod/protocol/internal';
+import type { RandomStream } from '@synod/protocol/internal/values';
 import type { Clock, System } from '@synod/runtime';
 import { describeError } from '@synod/statechart/internal';
 import { createMachine } from 'xstate';

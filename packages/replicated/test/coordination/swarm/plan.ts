@@ -1,5 +1,5 @@
 import { streamOf, upTo } from '@synod/protocol';
-import type { RandomStream } from '@synod/protocol/internal';
+import type { RandomStream } from '@synod/protocol/internal/values';
 
 export const FAULTS = [
   'crash',

@@ -1,5 +1,5 @@
 import { type Envelope, nodeOf, streamOf } from '@synod/protocol';
-import type { RandomStream } from '@synod/protocol/internal';
+import type { RandomStream } from '@synod/protocol/internal/values';
 import {
   createMemoryNetwork,
   createMemoryStorage,

@@ -1,5 +1,5 @@
 import type { Entities } from '@synod/entities';
-import type { RandomStream } from '@synod/protocol/internal';
+import type { RandomStream } from '@synod/protocol/internal/values';
 import { EntityNemesis } from '../entities/nemesis.ts';
 import { type RunResult, SimulatedWorld, STOPS, type WorldOptions } from '../world.ts';
 import { BankFleet } from './fleet.ts';

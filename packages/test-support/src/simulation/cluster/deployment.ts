@@ -1,5 +1,5 @@
 import { swim } from '@synod/machines/swim';
-import type { RandomStream } from '@synod/protocol/internal';
+import type { RandomStream } from '@synod/protocol/internal/values';
 import type { LogEntry } from '@synod/runtime';
 import { RequestLedger } from '../ledger.ts';
 import { bytesPerMs } from '../link.ts';

@@ -1,4 +1,4 @@
-import type { RandomStream } from '@synod/protocol/internal';
+import type { RandomStream } from '@synod/protocol/internal/values';
 import { injectNodeFault, type Repair } from '../faults.ts';
 import { STOPS } from '../world.ts';
 import type { Deployment } from './deployment.ts';

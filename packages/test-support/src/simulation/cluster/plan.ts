@@ -1,7 +1,7 @@
 import type { RaftSettings } from '@synod/machines/raft';
 import type { SwimOptions } from '@synod/machines/swim';
 import { streamOf, upTo } from '@synod/protocol';
-import type { RandomStream } from '@synod/protocol/internal';
+import type { RandomStream } from '@synod/protocol/internal/values';
 import type { ClusterSystemOptions, WebSocketTransportOptions } from '@synod/runtime';
 import type { LinkQuality } from '../link.ts';
 

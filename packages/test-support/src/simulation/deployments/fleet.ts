@@ -1,4 +1,4 @@
-import type { RandomStream } from '@synod/protocol/internal';
+import type { RandomStream } from '@synod/protocol/internal/values';
 import { type Replicated, replicate, type StateMachine } from '@synod/replicated';
 import type { LogEntry } from '@synod/runtime';
 import { type Incarnation, type SimulatedWorld, STOPS } from '../world.ts';

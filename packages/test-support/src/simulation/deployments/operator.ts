@@ -1,5 +1,5 @@
 import { upTo } from '@synod/protocol';
-import type { RandomStream } from '@synod/protocol/internal';
+import type { RandomStream } from '@synod/protocol/internal/values';
 import type { MemberChange } from '@synod/replicated';
 import { injectNodeFault } from '../faults.ts';
 import type { SimulatedWorld } from '../world.ts';

@@ -1,5 +1,5 @@
 import { recoverStore } from '@synod/entities/replicated';
-import type { RandomStream } from '@synod/protocol/internal';
+import type { RandomStream } from '@synod/protocol/internal/values';
 import type { Incarnation, SimulatedWorld } from '../world.ts';
 import { ANSWER_MS, type Callers } from './callers.ts';
 import type { Fleet } from './fleet.ts';

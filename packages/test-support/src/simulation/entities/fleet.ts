@@ -1,6 +1,6 @@
 import { type Entities, type Entity, type EntityStore, entities } from '@synod/entities';
 import { replicatedStore } from '@synod/entities/replicated';
-import type { RandomStream } from '@synod/protocol/internal';
+import type { RandomStream } from '@synod/protocol/internal/values';
 import type { LogEntry } from '@synod/runtime';
 import { processWide } from '@synod/statechart/internal';
 import { localStore } from '../../../../entities/src/stores/local/index.ts';

@@ -1,5 +1,5 @@
 import type { EntityStore } from '@synod/entities';
-import type { RandomStream } from '@synod/protocol/internal';
+import type { RandomStream } from '@synod/protocol/internal/values';
 import type { Repair } from '../faults.ts';
 import type { Incarnation, SimulatedWorld } from '../world.ts';
 

@@ -1,4 +1,4 @@
-import type { RandomStream } from '@synod/protocol/internal';
+import type { RandomStream } from '@synod/protocol/internal/values';
 import type { Attempt, Callers } from './callers.ts';
 import { READER } from './fleet.ts';
 import type { Task } from './machine.ts';

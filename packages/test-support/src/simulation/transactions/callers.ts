@@ -1,4 +1,4 @@
-import type { RandomStream } from '@synod/protocol/internal';
+import type { RandomStream } from '@synod/protocol/internal/values';
 import { isSimulated } from './calls.ts';
 import type { Fleet } from './fleet.ts';
 import type { Decision, Request } from './oracle.ts';

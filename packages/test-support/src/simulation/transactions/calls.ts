@@ -1,4 +1,4 @@
-import type { RandomStream } from '@synod/protocol/internal';
+import type { RandomStream } from '@synod/protocol/internal/values';
 import type { Incarnation, SimulatedWorld } from '../world.ts';
 
 /** The name of the database that has the shared decisions. */

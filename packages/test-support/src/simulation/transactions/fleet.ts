@@ -1,4 +1,4 @@
-import type { RandomStream } from '@synod/protocol/internal';
+import type { RandomStream } from '@synod/protocol/internal/values';
 import type { LogEntry } from '@synod/runtime';
 import { type Transactions, transactions } from '@synod/transactions';
 import type { Incarnation, SimulatedWorld, Stop } from '../world.ts';

@@ -1,4 +1,4 @@
-import type { RandomStream } from '@synod/protocol/internal';
+import type { RandomStream } from '@synod/protocol/internal/values';
 import type { SimulatedWorld } from '../world.ts';
 import type { Callers } from './callers.ts';
 import { type Fleet, GATEWAY, type Instance } from './fleet.ts';

@@ -1,4 +1,4 @@
-import { isObject } from '@synod/protocol/internal';
+import { isObject } from '@synod/protocol/internal/values';
 import { type Decision, type DecisionCall, mapGuardConditions, unlessThrown } from '@synod/statechart/internal';
 import { ANY_FIELD } from '../../code/source.ts';
 import { writtenCallbacks } from '../../in-place/as-assign.ts';

@@ -1,6 +1,6 @@
 // JSON Schema is converted to fast-check here, because the only library for that needs fast-check 1.
 
-import { isObject } from '@synod/protocol/internal';
+import { isObject } from '@synod/protocol/internal/values';
 import { unlessThrown } from '@synod/statechart/internal';
 import fc from 'fast-check';
 

@@ -1,4 +1,4 @@
-import { isObject } from '@synod/protocol/internal';
+import { isObject } from '@synod/protocol/internal/values';
 import { ActorStandIn } from '@synod/statechart/internal';
 import { constrainsValues, type TypeShape } from './shape.ts';
 

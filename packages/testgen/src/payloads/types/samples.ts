@@ -1,4 +1,4 @@
-import { isPlainObject } from '@synod/protocol/internal';
+import { isPlainObject } from '@synod/protocol/internal/values';
 import { ActorStandIn } from '@synod/statechart/internal';
 import { returns } from '../../values/returns.ts';
 import { defaultFieldValues } from '../defaults.ts';

@@ -1,4 +1,4 @@
-import { isObject, isPlainObject } from '@synod/protocol/internal';
+import { isObject, isPlainObject } from '@synod/protocol/internal/values';
 import type { AnyStateMachine } from 'xstate';
 import { membersUsedBy } from '../../influence/used.ts';
 import { distinctByValue, structuralKey } from '../../values/identity.ts';
