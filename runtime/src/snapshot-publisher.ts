@@ -1,5 +1,5 @@
 import type { Address } from '@synod/protocol';
-import { withoutSecrets } from '@synod/protocol/internal';
+import { withoutSecrets } from '@synod/protocol/internal/secrets';
 import { describeError } from '@synod/statechart/internal';
 import type { Subscription } from 'rxjs';
 import type { AnyMachineSnapshot } from 'xstate';

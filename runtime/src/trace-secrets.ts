@@ -1,5 +1,6 @@
 import { type Address, actorOf, nodeOf } from '@synod/protocol';
-import { areThereSecrets, redactRecord, type TraceEvent } from '@synod/protocol/internal';
+import { redactRecord, type TraceEvent } from '@synod/protocol/internal';
+import { areThereSecrets } from '@synod/protocol/internal/secrets';
 
 type SecretsByActor = ReadonlyMap<string, { readonly secrets: readonly string[] | undefined }>;
 

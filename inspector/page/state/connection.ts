@@ -1,5 +1,5 @@
 import { computed } from '@preact/signals';
-import { withoutCredentials } from '@synod/protocol/internal';
+import { withoutCredentials } from '@synod/protocol/internal/secrets';
 import { type ControlRequest, controlOf, type KeyRequest } from '../../src/pure/system/controls.ts';
 import { abandonEntityQueries, internalActors, setEntityQuerySender, showsInternalActors } from './entities.ts';
 import { ACTIONS_DISABLED_TEXT, isShowingLive } from './faults.ts';

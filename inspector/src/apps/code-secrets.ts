@@ -1,4 +1,4 @@
-import { isCredentialField, withoutCredentials } from '@synod/protocol/internal';
+import { isCredentialField, withoutCredentials } from '@synod/protocol/internal/secrets';
 import { NO_NAME, withoutLiterals } from '../pure/chart/guard-code.ts';
 import { type RecordingOptions, redactedNames } from './options.ts';
 

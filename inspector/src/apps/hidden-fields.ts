@@ -1,4 +1,4 @@
-import { SECRET_PLACEHOLDER } from '@synod/protocol/internal';
+import { SECRET_PLACEHOLDER } from '@synod/protocol/internal/secrets';
 import { decodeFieldName } from '../pure/app/values.ts';
 import { ownValue, readable } from './quiet-reads.ts';
 

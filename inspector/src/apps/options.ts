@@ -1,6 +1,6 @@
 import { assert } from '@synod/protocol';
-import type { SecretNames } from '@synod/protocol/internal';
 import { isName } from '@synod/protocol/internal';
+import type { SecretNames } from '@synod/protocol/internal/secrets';
 import type { AnyEventObject } from 'xstate';
 
 /** How much of a value a record holds. The page loads the rest on demand, while the app still has it. */

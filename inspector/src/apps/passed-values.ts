@@ -1,4 +1,5 @@
-import { SECRET_PLACEHOLDER, type TraceEvent } from '@synod/protocol/internal';
+import type { TraceEvent } from '@synod/protocol/internal';
+import { SECRET_PLACEHOLDER } from '@synod/protocol/internal/secrets';
 import { isPlain } from '@synod/protocol/internal/values';
 import type { AnyActor } from 'xstate';
 import type { RecordingOptions } from './options.ts';

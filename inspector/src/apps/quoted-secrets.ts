@@ -1,4 +1,4 @@
-import { SECRET_PLACEHOLDER, withoutCredentials } from '@synod/protocol/internal';
+import { SECRET_PLACEHOLDER, withoutCredentials } from '@synod/protocol/internal/secrets';
 import { encodeLeafObject } from './leaf-values.ts';
 import { type EncodingOptions, redactedNames } from './options.ts';
 import { itemsOf, ownValue, readable } from './quiet-reads.ts';

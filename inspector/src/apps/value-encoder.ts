@@ -6,7 +6,7 @@ import {
   isListedName,
   keyWithoutCredentials,
   SECRET_PLACEHOLDER,
-} from '@synod/protocol/internal';
+} from '@synod/protocol/internal/secrets';
 import { isPlainObject } from '@synod/protocol/internal/values';
 import { describeError } from '@synod/statechart/internal';
 import * as xstate from 'xstate';

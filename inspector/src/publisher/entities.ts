@@ -1,5 +1,5 @@
 import { type Address, actorOf, chartOf, type TraceRecord } from '@synod/protocol';
-import { SecretNames } from '@synod/protocol/internal';
+import { SecretNames } from '@synod/protocol/internal/secrets';
 import { describeError } from '@synod/statechart/internal';
 import * as v from 'valibot';
 import { EntityDebugger } from '../apps/entities/debugger.ts';

@@ -1,5 +1,5 @@
 import { isSynodError, SynodError } from '@synod/protocol';
-import { withoutCredentials } from '@synod/protocol/internal';
+import { withoutCredentials } from '@synod/protocol/internal/secrets';
 import { describeError } from '@synod/statechart/internal';
 import { failedWriteNote, sentWriteNote } from '../pure/narrator/writes.ts';
 import type { KeyFrame } from '../pure/system/control-frame.ts';

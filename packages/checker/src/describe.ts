@@ -1,4 +1,4 @@
-import { redactValue } from '@synod/protocol/internal';
+import { redactValue } from '@synod/protocol/internal/secrets';
 import { canonical } from '@synod/protocol/internal/values';
 import type { ModelAction } from './search/path.ts';
 import type { ActionKind } from './space/action.ts';

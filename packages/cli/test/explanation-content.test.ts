@@ -11,7 +11,7 @@ import {
   rulesFor,
   Sequence,
 } from '@synod/protocol';
-import { redactValue } from '@synod/protocol/internal';
+import { redactValue } from '@synod/protocol/internal/secrets';
 import { spaceTime } from '@synod/trace';
 import * as v from 'valibot';
 import { describe, expect, it } from 'vitest';

@@ -1,4 +1,4 @@
-import { isExemption, SecretNames } from '@synod/protocol/internal';
+import { isExemption, SecretNames } from '@synod/protocol/internal/secrets';
 import { MIN_KEEP_MS } from './row/state.ts';
 import type { EntitySettings } from './settings.ts';
 

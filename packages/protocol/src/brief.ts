@@ -1,4 +1,4 @@
-import { redactValue } from './redact-value.ts';
+import { redactValue } from './secrets/redact-value.ts';
 import { canonical } from './values/canonical.ts';
 
 /** Formats a value on one line, as short as possible. Strings are quoted only where necessary. */

@@ -75,10 +75,6 @@ export type {
 } from './cluster.ts';
 export {
   /** @deprecated Internal. */
-  SECRET_PLACEHOLDER,
-} from './credentials.ts';
-export {
-  /** @deprecated Internal. */
   applyDurable,
   /** @deprecated Internal. */
   type DurableChange,
@@ -109,10 +105,6 @@ export {
   /** @deprecated Internal. */
   evaluateWithoutNetwork,
 } from './evaluate.ts';
-export {
-  /** @deprecated Internal. */
-  withoutSecrets,
-} from './hide-secrets.ts';
 export {
   /** @deprecated Internal. */
   LINEARIZABILITY,
@@ -299,8 +291,16 @@ export {
 } from './released.ts';
 export {
   /** @deprecated Internal. */
+  SECRET_PLACEHOLDER,
+} from './secrets/credentials.ts';
+export {
+  /** @deprecated Internal. */
+  withoutSecrets,
+} from './secrets/hide-secrets.ts';
+export {
+  /** @deprecated Internal. */
   areThereSecrets,
-} from './secret-marks.ts';
+} from './secrets/secret-marks.ts';
 export type {
   /** @deprecated Internal. */
   DiskLoss,

@@ -35,7 +35,7 @@ export { peerAddresses } from './peers.ts';
 export { type Evidence, inRole, type NodeView, type Property, restrictToRole } from './property.ts';
 export { defineProtocol, type HostInput, type Protocol, type ProtocolDefinition } from './protocol.ts';
 export { send } from './released.ts';
-export { secret } from './secret-marks.ts';
+export { secret } from './secrets/secret-marks.ts';
 export { sendToActor } from './send-to-actor.ts';
 export type { Oracle, SimulationConfiguration } from './simulation.ts';
 export { type CheckConfiguration, type Specification, upTo } from './specification.ts';

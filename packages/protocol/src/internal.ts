@@ -12,18 +12,9 @@ export { isActorName, isAddress, isName } from './address.ts';
 export { describeEvent, describeState, formatCompact, truncateText } from './brief.ts';
 export { checkNodeOptions } from './check-node-options.ts';
 export type { ExternalRequest } from './cluster.ts';
-export {
-  entryName,
-  isCredentialField,
-  isHiddenInTrace,
-  isListedName,
-  SECRET_PLACEHOLDER,
-} from './credentials.ts';
-export { keyWithoutCredentials, withoutCredentials } from './credentials-in-text.ts';
 export { applyDurable, type DurableChange, type DurableState, durableChanges, durableState } from './durable.ts';
 export { toReceivedEvent, toTimedEvent, type VectorTimestamp } from './envelope.ts';
 export { checkPropertyKinds, evaluateProperty, evaluateWithoutNetwork } from './evaluate.ts';
-export { withoutSecrets } from './hide-secrets.ts';
 export { LINEARIZABILITY } from './history.ts';
 export { impureProtocol, refuseImpure } from './impure.ts';
 export type {
@@ -84,10 +75,7 @@ export {
 } from './property.ts';
 export { isProtocol } from './protocol.ts';
 export { redactRecord } from './redact-record.ts';
-export { redactValue } from './redact-value.ts';
 export { perform } from './released.ts';
-export { areThereSecrets } from './secret-marks.ts';
-export { isExemption, SecretNames } from './secret-names.ts';
 export { ENTITY_OUTBOX } from './send-to-actor.ts';
 export type { DiskLoss, MajorityProgress, ObservedStep, Simulation } from './simulation.ts';
 export type { ChannelMessage, SnapshotEvent, SnapshotRecipe, SnapshotRequest } from './snapshot.ts';

@@ -9,7 +9,7 @@ import {
 } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import type { Property } from './property.ts';
-import { declareSecrets, secretFieldsOfSchema } from './secret-marks.ts';
+import { declareSecrets, secretFieldsOfSchema } from './secrets/secret-marks.ts';
 import type { HostValues } from './supplies.ts';
 
 /**

@@ -2,8 +2,8 @@ import { type Effect, type Engine, engineFor } from '@synod/statechart';
 import type { Address, GuardOutcomeListener, Message, TakenTransitions } from '@synod/statechart/internal';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
 import { type DurableChange, type DurableState, durableChanges } from './durable.ts';
-import { redactError } from './hide-secrets.ts';
 import type { HostInput, Protocol } from './protocol.ts';
+import { redactError } from './secrets/hide-secrets.ts';
 
 /**
  * An output of an actor: a message to one receiver, or an event emitted to its embedder.

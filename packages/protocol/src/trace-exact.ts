@@ -1,5 +1,5 @@
-import { isHiddenEntry, isHiddenInTrace } from './credentials.ts';
-import { withoutCredentials } from './credentials-in-text.ts';
+import { isHiddenEntry, isHiddenInTrace } from './secrets/credentials.ts';
+import { withoutCredentials } from './secrets/credentials-in-text.ts';
 import { Sequence } from './values/sequence.ts';
 
 /**

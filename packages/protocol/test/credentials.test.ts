@@ -1,8 +1,8 @@
 /** @module-tag slow */
 
 import { describe, expect, it } from 'vitest';
-import { withoutCredentials } from '../src/credentials-in-text.ts';
 import { plainJson } from '../src/plain-json.ts';
+import { withoutCredentials } from '../src/secrets/credentials-in-text.ts';
 import type { TraceRecord } from '../src/trace.ts';
 import { encodeRecording, encodeTrace } from '../src/trace-json.ts';
 

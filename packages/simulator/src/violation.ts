@@ -1,5 +1,5 @@
 import type { Address } from '@synod/protocol';
-import { redactValue } from '@synod/protocol/internal';
+import { redactValue } from '@synod/protocol/internal/secrets';
 import { AssertionError, describeError } from '@synod/statechart/internal';
 
 /**

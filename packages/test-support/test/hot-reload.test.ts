@@ -18,7 +18,7 @@ const EXPORTS = {
   'packages/statechart/src/errors.ts': 'isSynodError, SynodError',
   'packages/rpc/src/errors.ts': 'RpcError',
   'packages/protocol/src/values/sequence.ts': 'Sequence',
-  'packages/protocol/src/secret-marks.ts': 'declareSecrets, secretsOfEvent',
+  'packages/protocol/src/secrets/secret-marks.ts': 'declareSecrets, secretsOfEvent',
   'node_modules/xstate/dist/xstate.esm.js': 'assign, createMachine',
 };
 let home: string;

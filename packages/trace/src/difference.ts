@@ -1,5 +1,6 @@
 import { encodeTrace, type TraceRecord } from '@synod/protocol';
-import { formatCompact, plainJson, SECRET_PLACEHOLDER, truncateText } from '@synod/protocol/internal';
+import { formatCompact, plainJson, truncateText } from '@synod/protocol/internal';
+import { SECRET_PLACEHOLDER } from '@synod/protocol/internal/secrets';
 
 /** The first difference between two traces. */
 export interface TraceDifference {

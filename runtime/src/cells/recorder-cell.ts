@@ -1,4 +1,4 @@
-import { areThereSecrets } from '@synod/protocol/internal';
+import { areThereSecrets } from '@synod/protocol/internal/secrets';
 import type { ArrivedMessage, MailboxEntry } from '../mailbox.ts';
 import { ProtocolCell } from './protocol-cell.ts';
 

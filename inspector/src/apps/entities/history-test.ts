@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { SECRET_PLACEHOLDER } from '@synod/protocol/internal';
+import { SECRET_PLACEHOLDER } from '@synod/protocol/internal/secrets';
 import { sourceOf, stringLiteral } from '@synod/protocol/internal/values';
 import { stateText } from '../../pure/app/entity-status.ts';
 import { ExpectedValues } from '../../pure/app/expected-values.ts';

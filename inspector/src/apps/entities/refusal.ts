@@ -1,4 +1,5 @@
-import { SECRET_PLACEHOLDER, SecretNames, type TracedGuard } from '@synod/protocol/internal';
+import type { TracedGuard } from '@synod/protocol/internal';
+import { SECRET_PLACEHOLDER, SecretNames } from '@synod/protocol/internal/secrets';
 import { callerOf, GuardReplay, withCaller } from '@synod/statechart/internal';
 import { restoreActor } from '@synod/statechart/internal/host';
 import type { AnyEventObject, AnyMachineSnapshot, AnyStateMachine } from 'xstate';

@@ -1,4 +1,4 @@
-import { SecretNames, withoutCredentials } from '@synod/protocol/internal';
+import { SecretNames, withoutCredentials } from '@synod/protocol/internal/secrets';
 import type { ActorRecord } from '@synod/statechart/internal/host';
 import type { AnyEventObject, AnyStateMachine, StateValue } from 'xstate';
 import type { EncodedFields } from '../../pure/app/values.ts';

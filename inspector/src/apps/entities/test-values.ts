@@ -1,4 +1,4 @@
-import { SECRET_PLACEHOLDER } from '@synod/protocol/internal';
+import { SECRET_PLACEHOLDER } from '@synod/protocol/internal/secrets';
 import { isObject } from '@synod/protocol/internal/values';
 import type { ActorRecord } from '@synod/statechart/internal/host';
 import { decodeWith, type EncodedFields, isTaggedValue } from '../../pure/app/values.ts';

@@ -9,8 +9,8 @@ import {
   statusTransitions,
   type TraceEvent,
   VIEWER_LIMITS,
-  withoutCredentials,
 } from '@synod/protocol/internal';
+import { withoutCredentials } from '@synod/protocol/internal/secrets';
 import type { TransitionRef } from '@synod/statechart/internal';
 import type { EventObject } from 'xstate';
 import { AppRecorder } from '../recorder.ts';

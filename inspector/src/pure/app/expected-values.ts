@@ -1,4 +1,4 @@
-import { SECRET_PLACEHOLDER } from '@synod/protocol/internal';
+import { SECRET_PLACEHOLDER } from '@synod/protocol/internal/secrets';
 import { isObject, SourceCode, sourceOf } from '@synod/protocol/internal/values';
 import {
   entryCode,

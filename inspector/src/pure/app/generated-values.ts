@@ -1,4 +1,4 @@
-import { SECRET_PLACEHOLDER } from '@synod/protocol/internal';
+import { SECRET_PLACEHOLDER } from '@synod/protocol/internal/secrets';
 import { isIdentifier, isObject, stringLiteral } from '@synod/protocol/internal/values';
 import { decodeFieldName, isTaggedValue } from './values.ts';
 

@@ -1,4 +1,5 @@
-import { SECRET_PLACEHOLDER, type TracedGuard } from '@synod/protocol/internal';
+import type { TracedGuard } from '@synod/protocol/internal';
+import { SECRET_PLACEHOLDER } from '@synod/protocol/internal/secrets';
 import { stringLiteral } from '@synod/protocol/internal/values';
 import type { ActorRecord, ReplayedActor } from './replay-steps.ts';
 

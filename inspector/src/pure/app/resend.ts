@@ -1,4 +1,4 @@
-import { SECRET_PLACEHOLDER } from '@synod/protocol/internal';
+import { SECRET_PLACEHOLDER } from '@synod/protocol/internal/secrets';
 import { BUILT_IN_ERRORS, isObject } from '@synod/protocol/internal/values';
 import { fieldCode } from './generated-values.ts';
 import { decodeFieldName, isOmittedRest, isTaggedValue, SNAPSHOT_FIELDS, type TaggedValue } from './values.ts';

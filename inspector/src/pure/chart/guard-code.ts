@@ -1,5 +1,5 @@
 import type { Chart } from '@synod/protocol';
-import { isCredentialField, SECRET_PLACEHOLDER, withoutCredentials } from '@synod/protocol/internal';
+import { isCredentialField, SECRET_PLACEHOLDER, withoutCredentials } from '@synod/protocol/internal/secrets';
 import {
   type ChartState,
   type ChartTransition,

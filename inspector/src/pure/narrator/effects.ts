@@ -1,4 +1,4 @@
-import { SECRET_PLACEHOLDER } from '@synod/protocol/internal';
+import { SECRET_PLACEHOLDER } from '@synod/protocol/internal/secrets';
 import { isObject } from '@synod/protocol/internal/values';
 import { shortenStateText } from '../chart/active.ts';
 import { shortEventName } from '../store/record-text.ts';

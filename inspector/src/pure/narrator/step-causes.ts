@@ -1,4 +1,4 @@
-import { redactValue } from '@synod/protocol/internal';
+import { redactValue } from '@synod/protocol/internal/secrets';
 import { RECORD_KIND_CODES } from '../system/read.ts';
 import { sendsOfStep } from './effects.ts';
 import { describeInterruption } from './interruption.ts';

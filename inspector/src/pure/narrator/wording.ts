@@ -1,4 +1,4 @@
-import { SECRET_PLACEHOLDER } from '@synod/protocol/internal';
+import { SECRET_PLACEHOLDER } from '@synod/protocol/internal/secrets';
 import { formatStateValue } from '../chart/active.ts';
 import { isRecordObject } from '../lists.ts';
 import { shortEventName } from '../store/record-text.ts';

@@ -10,7 +10,8 @@ import {
   type Specification,
   type TraceRecord,
 } from '@synod/protocol';
-import { type Model, withoutSecrets } from '@synod/protocol/internal';
+import type { Model } from '@synod/protocol/internal';
+import { withoutSecrets } from '@synod/protocol/internal/secrets';
 import { createMemoryNetwork, createSystem, type LogEntry, randomKey } from '@synod/runtime';
 import { simulate } from '@synod/simulator';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';

@@ -5,13 +5,13 @@ import {
   durableState,
   evaluateProperty,
   type HostStep,
-  redactValue,
   refuseImpure,
   type StepProperty,
   Stepper,
   toReceivedEvent,
   viewOf,
 } from '@synod/protocol/internal';
+import { redactValue } from '@synod/protocol/internal/secrets';
 import { canonical } from '@synod/protocol/internal/values';
 import type { Engine } from '@synod/statechart';
 import { describeError, type GuardOutcomeListener, type TakenTransitions } from '@synod/statechart/internal';

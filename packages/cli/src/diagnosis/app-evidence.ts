@@ -1,11 +1,6 @@
 import { valuesReadBy } from '@synod/inspector/internal';
-import {
-  describeState,
-  isCredentialField,
-  redactValue,
-  SECRET_PLACEHOLDER,
-  truncateText,
-} from '@synod/protocol/internal';
+import { describeState, truncateText } from '@synod/protocol/internal';
+import { isCredentialField, redactValue, SECRET_PLACEHOLDER } from '@synod/protocol/internal/secrets';
 import { isObject, isPlain } from '@synod/protocol/internal/values';
 import { unlessThrown } from '@synod/statechart/internal';
 import type { MachineProperty } from '@synod/testgen';

@@ -6,12 +6,12 @@ import {
   type HostStep,
   type Mutant,
   plainJson,
-  redactValue,
   Stepper,
   type TimerEffect,
   toTimedEvent,
   VIEWER_LIMITS,
 } from '@synod/protocol/internal';
+import { redactValue } from '@synod/protocol/internal/secrets';
 import { describeError, unlessThrown } from '@synod/statechart/internal';
 import { type Fields, missedEffect, type RepeatedStep, repeat, withDiskOfCrash } from './repeat.ts';
 import type { RunStates, ViewChange } from './run-states.ts';

@@ -1,5 +1,6 @@
 import type { Address, ClusterConfiguration, NodeView } from '@synod/protocol';
-import { type Roles, redactValue, viewOf } from '@synod/protocol/internal';
+import { type Roles, viewOf } from '@synod/protocol/internal';
+import { redactValue } from '@synod/protocol/internal/secrets';
 import type { ActorChange } from '@synod/trace/internal';
 
 /** A start, step or crash, with the actor as properties see it before and after. */

@@ -9,7 +9,8 @@ import {
   storedSecretNames,
   warningsOf,
 } from '@synod/entities/internal/operator';
-import { redactValue, SecretNames, truncateText } from '@synod/protocol/internal';
+import { truncateText } from '@synod/protocol/internal';
+import { redactValue, SecretNames } from '@synod/protocol/internal/secrets';
 import { usageError } from '@synod/terminal/options';
 import { countWithNoun, formatCount, Output } from '@synod/terminal/output';
 import { writeOut } from '@synod/terminal/stdout';

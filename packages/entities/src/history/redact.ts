@@ -6,7 +6,7 @@ import {
   SECRET_PLACEHOLDER,
   SecretNames,
   withoutCredentials,
-} from '@synod/protocol/internal';
+} from '@synod/protocol/internal/secrets';
 import type { ActorRecord } from '@synod/statechart/internal/host';
 import type { HistoryEntry } from './format.ts';
 

@@ -1,4 +1,5 @@
-import { plainJson, redactValue, SecretNames, unredactedJson, VIEWER_LIMITS } from '@synod/protocol/internal';
+import { plainJson, unredactedJson, VIEWER_LIMITS } from '@synod/protocol/internal';
+import { redactValue, SecretNames } from '@synod/protocol/internal/secrets';
 import type { ActorRecord } from '@synod/statechart/internal/host';
 import { Redactor } from '../history/redact.ts';
 import type { OwnerContext } from '../owner/context.ts';

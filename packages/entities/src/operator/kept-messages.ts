@@ -1,5 +1,6 @@
 import { SynodError } from '@synod/protocol';
-import { redactValue, SecretNames, unredactedJson } from '@synod/protocol/internal';
+import { unredactedJson } from '@synod/protocol/internal';
+import { redactValue, SecretNames } from '@synod/protocol/internal/secrets';
 import { internalsOf } from '@synod/runtime/internal/hosting';
 import { checkOptions } from '@synod/statechart/internal';
 import { LOAD_PAGE } from '../catalog/rows.ts';

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { isExemption } from '@synod/protocol/internal';
+import { isExemption } from '@synod/protocol/internal/secrets';
 import {
   entityInvalidError,
   entityLabel,

@@ -1,5 +1,5 @@
 import { isSynodError, SynodError } from '@synod/protocol';
-import { withoutCredentials } from '@synod/protocol/internal';
+import { withoutCredentials } from '@synod/protocol/internal/secrets';
 import { checkOptions, describeError } from '@synod/statechart/internal';
 import { filterOfQuery } from '../catalog/conditions.ts';
 import { LOAD_PAGE, pagesOfRows } from '../catalog/rows.ts';

@@ -1,4 +1,4 @@
-import { isExemption } from '@synod/protocol/internal';
+import { isExemption } from '@synod/protocol/internal/secrets';
 import type { ActorRecord } from '@synod/statechart/internal/host';
 import { appendRecord, hasRecords } from '../history/append.ts';
 import type { HistoryEntry, HistoryMark, HistoryRules } from '../history/format.ts';

@@ -2,7 +2,7 @@ import { normalize, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { inspect } from 'node:util';
 import { isSynodError, SynodError } from '@synod/protocol';
-import { redactValue } from '@synod/protocol/internal';
+import { redactValue } from '@synod/protocol/internal/secrets';
 import { describeError } from '@synod/statechart/internal';
 import { missingGlobalAdvice } from './dom.ts';
 

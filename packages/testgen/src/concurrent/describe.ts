@@ -1,5 +1,5 @@
 import { drawHistory, type Operation } from '@synod/checker/history';
-import { redactValue } from '@synod/protocol/internal';
+import { redactValue } from '@synod/protocol/internal/secrets';
 import { describeOutcome } from '../play/results.ts';
 import type { ClientCoverage, FailedRace } from '../steps/race.ts';
 import { describeCaller, displayValueOnOneLine } from '../values/literal.ts';

@@ -2,7 +2,7 @@
 // The functions here work on the JSON of `encodeReplayValue`.
 
 import { SynodError } from '@synod/protocol';
-import { entryName, isCredentialField, SECRET_PLACEHOLDER, withoutCredentials } from '@synod/protocol/internal';
+import { entryName, isCredentialField, SECRET_PLACEHOLDER, withoutCredentials } from '@synod/protocol/internal/secrets';
 import { isPlainObject } from '@synod/protocol/internal/values';
 import { unlessThrown } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';

@@ -1,4 +1,5 @@
-import { redactValue, truncateText } from '@synod/protocol/internal';
+import { truncateText } from '@synod/protocol/internal';
+import { redactValue } from '@synod/protocol/internal/secrets';
 import { canonical, firstDifference, isPlain } from '@synod/protocol/internal/values';
 import { type ActorRecord, StorageDecoder } from '@synod/statechart/internal/host';
 import { displayValueOnOneLine } from '../values/literal.ts';

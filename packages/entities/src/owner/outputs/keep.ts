@@ -1,4 +1,4 @@
-import { isExemption } from '@synod/protocol/internal';
+import { isExemption } from '@synod/protocol/internal/secrets';
 import { keptRowOf } from '../../row/kept.ts';
 import type { KeptRecord, OutboxMessage } from '../../row/state.ts';
 import { eventTypeOf } from '../../row/waiting.ts';

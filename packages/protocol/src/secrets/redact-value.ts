@@ -1,8 +1,8 @@
+import { Sequence } from '../values/sequence.ts';
 import { type Exemption, isHiddenEntry, isHiddenInTrace, SECRET_PLACEHOLDER } from './credentials.ts';
 import { keyWithoutCredentials, withoutCredentials } from './credentials-in-text.ts';
 import { isList, isMap } from './hide-secrets.ts';
 import { secretsOfEvent } from './secret-marks.ts';
-import { Sequence } from './values/sequence.ts';
 
 /**
  * Prepares a value for display. Hides what a trace file hides: the fields in `names`, the secrets of messages, and
