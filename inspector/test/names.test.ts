@@ -1,4 +1,5 @@
-import { ActorAddresses, isAddress } from '@synod/protocol/internal';
+import { ActorAddresses } from '@synod/protocol/internal';
+import { isAddress } from '@synod/protocol/internal/define';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 

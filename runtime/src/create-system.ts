@@ -1,4 +1,5 @@
-import { checkNodeOptions, isName } from '@synod/protocol/internal';
+import { checkNodeOptions } from '@synod/protocol/internal';
+import { isName } from '@synod/protocol/internal/define';
 import { systemClock } from './clock.ts';
 import { checkClusterOptions } from './cluster/options.ts';
 import { Reporter } from './log.ts';

@@ -1,7 +1,7 @@
 import type { Address, Envelope, Message, Protocol, TraceRecord } from '@synod/protocol';
 import { address, assert, isSynodError } from '@synod/protocol';
 import type { FaultEvent, SnapshotRecipe } from '@synod/protocol/internal';
-import { isActorName } from '@synod/protocol/internal';
+import { isActorName } from '@synod/protocol/internal/define';
 import { checkOptions, describeError } from '@synod/statechart/internal';
 import type { Observable } from 'rxjs';
 import type { AnyStateMachine, EventObject } from 'xstate';

@@ -1,5 +1,5 @@
 import { type Address, actorOf, address, type Message, nodeOf, SynodError } from '@synod/protocol';
-import { isName } from '@synod/protocol/internal';
+import { isName } from '@synod/protocol/internal/define';
 import * as v from 'valibot';
 import { isAskName, type PendingAsks } from './asks.ts';
 import { SYSTEM_ACTOR } from './watches.ts';

@@ -1,4 +1,4 @@
-import { isActorName } from '@synod/protocol/internal';
+import { isActorName } from '@synod/protocol/internal/define';
 import * as v from 'valibot';
 import { oneOf } from './one-of.ts';
 

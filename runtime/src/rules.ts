@@ -1,5 +1,5 @@
 import { actorOf, type Envelope, nodeOf, SynodError } from '@synod/protocol';
-import { isActorName } from '@synod/protocol/internal';
+import { isActorName } from '@synod/protocol/internal/define';
 import type { PendingAsks } from './asks.ts';
 import { printable } from './transport/text.ts';
 import { SYSTEM_ACTOR } from './watches.ts';

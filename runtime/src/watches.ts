@@ -1,5 +1,5 @@
 import { type Address, actorOf, address, type Message, nodeOf } from '@synod/protocol';
-import { isActorName, isAddress } from '@synod/protocol/internal';
+import { isActorName, isAddress } from '@synod/protocol/internal/define';
 import { Observable, type Subscriber } from 'rxjs';
 import * as v from 'valibot';
 import type { Clock, Timer } from './clock.ts';

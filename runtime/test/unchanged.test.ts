@@ -1,7 +1,7 @@
 /** @module-tag slow */
 
 import { nodeOf, receivedAt, senderOf, sendToActor, withSender } from '@synod/protocol';
-import { perform } from '@synod/protocol/internal';
+import { perform } from '@synod/protocol/internal/define';
 import { firstValueFrom } from 'rxjs';
 import { describe, expect, expectTypeOf, it, vi } from 'vitest';
 import {

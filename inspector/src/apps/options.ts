@@ -1,5 +1,5 @@
 import { assert } from '@synod/protocol';
-import { isName } from '@synod/protocol/internal';
+import { isName } from '@synod/protocol/internal/define';
 import type { SecretNames } from '@synod/protocol/internal/secrets';
 import type { AnyEventObject } from 'xstate';
 

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { isName } from '@synod/protocol/internal';
+import { isName } from '@synod/protocol/internal/define';
 import { describeError } from '@synod/statechart/internal';
 import type { RawData, WebSocket } from 'ws';
 import { readStatelyFrame } from '../apps/stately/frames.ts';

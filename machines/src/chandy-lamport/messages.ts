@@ -1,5 +1,6 @@
 import type { Address, Received } from '@synod/protocol';
-import { isAddress, type SnapshotRequest } from '@synod/protocol/internal';
+import type { SnapshotRequest } from '@synod/protocol/internal';
+import { isAddress } from '@synod/protocol/internal/define';
 import * as v from 'valibot';
 
 const member = v.custom<Address>((value) => typeof value === 'string' && isAddress(value));

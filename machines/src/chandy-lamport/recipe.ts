@@ -1,5 +1,6 @@
 import { assert } from '@synod/protocol';
-import { checkNodeOptions, isName, type SnapshotRecipe } from '@synod/protocol/internal';
+import { checkNodeOptions, type SnapshotRecipe } from '@synod/protocol/internal';
+import { isName } from '@synod/protocol/internal/define';
 import { recorder } from './recorder.ts';
 
 /** The options of `chandyLamport`. */

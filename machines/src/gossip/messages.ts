@@ -1,5 +1,6 @@
 import type { Received } from '@synod/protocol';
-import { type GossipRequest, isName } from '@synod/protocol/internal';
+import type { GossipRequest } from '@synod/protocol/internal';
+import { isName } from '@synod/protocol/internal/define';
 import * as v from 'valibot';
 import {
   MAX_COUNT,

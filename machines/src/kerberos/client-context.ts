@@ -1,5 +1,5 @@
 import { type Address, type HostInput, type HostValues, rulesFor } from '@synod/protocol';
-import { isAddress } from '@synod/protocol/internal';
+import { isAddress } from '@synod/protocol/internal/define';
 import * as v from 'valibot';
 import type { WithClockOffset } from './clock.ts';
 import type { Key } from './crypto.ts';

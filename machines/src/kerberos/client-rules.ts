@@ -1,5 +1,5 @@
 import type { Address, HostValues } from '@synod/protocol';
-import { isAddress } from '@synod/protocol/internal';
+import { isAddress } from '@synod/protocol/internal/define';
 import * as v from 'valibot';
 import { act, type ClientContext, type Credentials, delay, guard, type PendingExchange } from './client-context.ts';
 import { adjustedTimeOf, applyClockOffset } from './clock.ts';

@@ -1,5 +1,5 @@
 import { type Address, type HostInput, type Received, rulesFor, Sequence } from '@synod/protocol';
-import { isAddress } from '@synod/protocol/internal';
+import { isAddress } from '@synod/protocol/internal/define';
 import type { StoreReply, StoreRequest } from '../_shared/store/messages.ts';
 import {
   checkAddresses,

@@ -1,5 +1,5 @@
 import type { Received } from '@synod/protocol';
-import { isName } from '@synod/protocol/internal';
+import { isName } from '@synod/protocol/internal/define';
 import * as v from 'valibot';
 import { MAX_CLUSTER_NAME_LENGTH, MAX_MEMBERS, MAX_METADATA, MAX_UPDATES } from './limits.ts';
 

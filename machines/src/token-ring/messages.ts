@@ -1,5 +1,5 @@
 import type { Address, Received } from '@synod/protocol';
-import { isAddress } from '@synod/protocol/internal';
+import { isAddress } from '@synod/protocol/internal/define';
 import * as v from 'valibot';
 import type { MemberDown, MutexRequest } from '../_shared/mutual-exclusion/embedder.ts';
 

@@ -1,5 +1,5 @@
 import type { Address, Message } from '@synod/protocol';
-import { toReceivedEvent, toTimedEvent } from '@synod/protocol/internal';
+import { toReceivedEvent, toTimedEvent } from '@synod/protocol/internal/define';
 import { createEngine, type Effect, type Engine, step } from '@synod/statechart';
 import type { AnyMachineSnapshot, AnyStateMachine, EventObject } from 'xstate';
 

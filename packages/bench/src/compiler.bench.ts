@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { protocol } from '@synod/machines/raft';
 import type { Address } from '@synod/protocol';
-import { toReceivedEvent } from '@synod/protocol/internal';
+import { toReceivedEvent } from '@synod/protocol/internal/define';
 import { compile, createEngine, type Effect, type Engine } from '@synod/statechart';
 import type { EventObject } from 'xstate';
 import { JSON_OPTION, parseArgumentsOrExit } from './arguments.ts';

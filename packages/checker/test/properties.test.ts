@@ -1,7 +1,7 @@
 /** @module-tag slow */
 
 import { type CheckConfiguration, defineProtocol, type NodeView, restrictToRole, send } from '@synod/protocol';
-import type { StateProperty } from '@synod/protocol/internal';
+import type { StateProperty } from '@synod/protocol/internal/define';
 import { canonical } from '@synod/protocol/internal/values';
 import { describe, expect, it } from 'vitest';
 import { createMachine } from 'xstate';

@@ -2,7 +2,8 @@
 
 import { check } from '@synod/checker';
 import { assert, type Property, Sequence, type Specification } from '@synod/protocol';
-import { type StateProperty, withMutant } from '@synod/protocol/internal';
+import { withMutant } from '@synod/protocol/internal';
+import type { StateProperty } from '@synod/protocol/internal/define';
 import type { Schedule } from '@synod/simulator';
 import { falseClaims, reportOf } from '@synod/test-support/why/report';
 import { type AppSnapshot, replayRun } from '@synod/testgen/internal';

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { isActorName } from '@synod/protocol/internal';
+import { isActorName } from '@synod/protocol/internal/define';
 import { murmur3 } from '@synod/quorum/internal';
 import { entityInvalidError } from './errors.ts';
 import { RELEASE_MARK } from './releases/hosts.ts';

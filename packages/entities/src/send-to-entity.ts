@@ -1,5 +1,5 @@
 import { type Message, sendToActor } from '@synod/protocol';
-import { ENTITY_OUTBOX } from '@synod/protocol/internal';
+import { ENTITY_OUTBOX } from '@synod/protocol/internal/define';
 import { checkOptions } from '@synod/statechart/internal';
 import type { AnyActorLogic, EventFromLogic, EventObject, InputFrom, MachineContext } from 'xstate';
 

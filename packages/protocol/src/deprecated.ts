@@ -43,16 +43,6 @@ export {
 } from './actor-records.ts';
 export {
   /** @deprecated Internal. */
-  isActorName,
-  /** @deprecated Internal. */
-  isAddress,
-  /** @deprecated Internal. */
-  isName,
-  /** @deprecated Internal. */
-  parseAddress,
-} from './address.ts';
-export {
-  /** @deprecated Internal. */
   describeEvent,
   /** @deprecated Internal. */
   describeState,
@@ -75,16 +65,14 @@ export type {
 } from './cluster.ts';
 export {
   /** @deprecated Internal. */
-  applyDurable,
+  isActorName,
   /** @deprecated Internal. */
-  type DurableChange,
+  isAddress,
   /** @deprecated Internal. */
-  type DurableState,
+  isName,
   /** @deprecated Internal. */
-  durableChanges,
-  /** @deprecated Internal. */
-  durableState,
-} from './durable.ts';
+  parseAddress,
+} from './define/address.ts';
 export {
   /** @deprecated Internal. */
   toReceivedEvent,
@@ -96,7 +84,59 @@ export {
   toTimedEvent as timed,
   /** @deprecated Internal. */
   type VectorTimestamp,
-} from './envelope.ts';
+} from './define/envelope.ts';
+export {
+  /** @deprecated Internal. */
+  type EvidenceFact,
+  /** @deprecated Internal. */
+  type EvidenceWait,
+  /** @deprecated Internal. */
+  type NetworkView,
+  /** @deprecated Internal. */
+  type StateProperty,
+  /** @deprecated Internal. */
+  type StepProperty,
+  /** @deprecated Internal. */
+  viewOf,
+} from './define/property.ts';
+export {
+  /** @deprecated Internal. */
+  isProtocol,
+} from './define/protocol.ts';
+export {
+  /** @deprecated Internal. */
+  type Outcome,
+  /** @deprecated Internal. */
+  perform,
+  /** @deprecated Internal. */
+  providing,
+} from './define/released.ts';
+export {
+  /** @deprecated Internal. */
+  type HostValueSource,
+  /** @deprecated Internal. */
+  type HostValueSource as Supplier,
+  /** @deprecated Use `HostValues`. */
+  type HostValues as Supplies,
+  /** @deprecated Internal. */
+  seededEntropy,
+  /** @deprecated Internal. */
+  withHostValues,
+  /** @deprecated Internal. */
+  withHostValues as supplied,
+} from './define/supplies.ts';
+export {
+  /** @deprecated Internal. */
+  applyDurable,
+  /** @deprecated Internal. */
+  type DurableChange,
+  /** @deprecated Internal. */
+  type DurableState,
+  /** @deprecated Internal. */
+  durableChanges,
+  /** @deprecated Internal. */
+  durableState,
+} from './durable.ts';
 export {
   /** @deprecated Internal. */
   checkPropertyKinds,
@@ -259,36 +299,10 @@ export {
 } from './plain-json.ts';
 export {
   /** @deprecated Internal. */
-  type EvidenceFact,
-  /** @deprecated Internal. */
-  type EvidenceWait,
-  /** @deprecated Internal. */
-  type NetworkView,
-  /** @deprecated Internal. */
-  type StateProperty,
-  /** @deprecated Internal. */
-  type StepProperty,
-  /** @deprecated Internal. */
-  viewOf,
-} from './property.ts';
-export {
-  /** @deprecated Internal. */
-  isProtocol,
-} from './protocol.ts';
-export {
-  /** @deprecated Internal. */
   redactRecord,
   /** @deprecated Internal. */
   redactRecord as concealed,
 } from './redact-record.ts';
-export {
-  /** @deprecated Internal. */
-  type Outcome,
-  /** @deprecated Internal. */
-  perform,
-  /** @deprecated Internal. */
-  providing,
-} from './released.ts';
 export {
   /** @deprecated Internal. */
   SECRET_PLACEHOLDER,
@@ -361,20 +375,6 @@ export {
   /** @deprecated Internal. */
   type TimerEffect,
 } from './stepper.ts';
-export {
-  /** @deprecated Internal. */
-  type HostValueSource,
-  /** @deprecated Internal. */
-  type HostValueSource as Supplier,
-  /** @deprecated Use `HostValues`. */
-  type HostValues as Supplies,
-  /** @deprecated Internal. */
-  seededEntropy,
-  /** @deprecated Internal. */
-  withHostValues,
-  /** @deprecated Internal. */
-  withHostValues as supplied,
-} from './supplies.ts';
 export {
   /** @deprecated Internal. */
   type DropReason,

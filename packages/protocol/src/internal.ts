@@ -8,12 +8,10 @@ export {
   type TracedSnapshot as Seen,
   type TracedSnapshot,
 } from './actor-records.ts';
-export { isActorName, isAddress, isName } from './address.ts';
 export { describeEvent, describeState, formatCompact, truncateText } from './brief.ts';
 export { checkNodeOptions } from './check-node-options.ts';
 export type { ExternalRequest } from './cluster.ts';
 export { applyDurable, type DurableChange, type DurableState, durableChanges, durableState } from './durable.ts';
-export { toReceivedEvent, toTimedEvent, type VectorTimestamp } from './envelope.ts';
 export { checkPropertyKinds, evaluateProperty, evaluateWithoutNetwork } from './evaluate.ts';
 export { LINEARIZABILITY } from './history.ts';
 export { impureProtocol, refuseImpure } from './impure.ts';
@@ -65,24 +63,12 @@ export {
 export { isStatusChart, statusChart, statusTransitions } from './observer/status-chart.ts';
 export { type Held, holdWeakly } from './observer/weak.ts';
 export { plainJson, type TraceLimits, unredactedJson } from './plain-json.ts';
-export {
-  type EvidenceFact,
-  type EvidenceWait,
-  type NetworkView,
-  type StateProperty,
-  type StepProperty,
-  viewOf,
-} from './property.ts';
-export { isProtocol } from './protocol.ts';
 export { redactRecord } from './redact-record.ts';
-export { perform } from './released.ts';
-export { ENTITY_OUTBOX } from './send-to-actor.ts';
 export type { DiskLoss, MajorityProgress, ObservedStep, Simulation } from './simulation.ts';
 export type { ChannelMessage, SnapshotEvent, SnapshotRecipe, SnapshotRequest } from './snapshot.ts';
 export type { Cases, CheckFaults, Model, Mutant, NetworkOrder, Roles } from './specification.ts';
 export { withMutant } from './specification.ts';
 export { type ActorOutput, type HostStep, isSentBeforeDurable, Stepper, type TimerEffect } from './stepper.ts';
-export { type HostValueSource, seededEntropy, withHostValues } from './supplies.ts';
 export { type DropReason, TRACE_VERSION, type TraceBase, type TraceEvent, type TraceHeader } from './trace.ts';
 export type {
   ActionTarget,

@@ -1,9 +1,9 @@
 import type { Address, Message } from '@synod/statechart/internal';
 import type { AnyStateMachine, EventObject } from 'xstate';
 import type { ClusterConfiguration, ExternalRequest } from './cluster.ts';
+import type { NetworkView, NodeView } from './define/property.ts';
+import type { Protocol } from './define/protocol.ts';
 import type { SequentialObject } from './history.ts';
-import type { NetworkView, NodeView } from './property.ts';
-import type { Protocol } from './protocol.ts';
 import type { Simulation } from './simulation.ts';
 
 /** A protocol's roles by name, as in the paper: `{ coordinator, participant }`. Symmetric protocols have one role. */

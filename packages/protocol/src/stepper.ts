@@ -1,8 +1,8 @@
 import { type Effect, type Engine, engineFor } from '@synod/statechart';
 import type { Address, GuardOutcomeListener, Message, TakenTransitions } from '@synod/statechart/internal';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
+import type { HostInput, Protocol } from './define/protocol.ts';
 import { type DurableChange, type DurableState, durableChanges } from './durable.ts';
-import type { HostInput, Protocol } from './protocol.ts';
 import { redactError } from './secrets/hide-secrets.ts';
 
 /**

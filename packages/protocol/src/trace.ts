@@ -1,6 +1,6 @@
 import type { Address, Chart, Message, TransitionRef } from '@synod/statechart/internal';
 import type { EventObject, StateValue } from 'xstate';
-import type { VectorTimestamp } from './envelope.ts';
+import type { VectorTimestamp } from './define/envelope.ts';
 import type { TraceLimits } from './plain-json.ts';
 import type {
   ActionParams,

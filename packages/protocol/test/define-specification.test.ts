@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { setup } from 'xstate';
+import { viewOf } from '../src/define/property.ts';
 import { address, defineProtocol, defineSpecification, type NodeView } from '../src/index.ts';
-import { viewOf } from '../src/property.ts';
 
 const machine = setup({ types: { context: {} as { readonly token: number } } }).createMachine({
   context: { token: 0 },

@@ -2,8 +2,8 @@ import { AssertionError, describeError, seedFrom } from '@synod/statechart/inter
 import * as v from 'valibot';
 import { describe, expect, it } from 'vitest';
 import { createMachine } from 'xstate';
-import { isAddress, parseAddress } from '../src/address.ts';
-import { toReceivedEvent } from '../src/envelope.ts';
+import { isAddress, parseAddress } from '../src/define/address.ts';
+import { toReceivedEvent } from '../src/define/envelope.ts';
 import { actorOf, address, defineProtocol, nextRandom, nodeOf, SynodError } from '../src/index.ts';
 import { validateMessage } from '../src/messages.ts';
 

@@ -2,13 +2,13 @@ import * as v from 'valibot';
 import { describe, expect, it } from 'vitest';
 import { createMachine } from 'xstate';
 import { describeEvent } from '../src/brief.ts';
+import type { ProtocolDefinition } from '../src/define/protocol.ts';
+import { seededEntropy } from '../src/define/supplies.ts';
 import { assert, decodeTrace, defineProtocol, encodeTrace, Sequence, SynodError, secret } from '../src/index.ts';
 import { validateMessage } from '../src/messages.ts';
-import type { ProtocolDefinition } from '../src/protocol.ts';
 import { redactRecord } from '../src/redact-record.ts';
 import { withoutSecrets } from '../src/secrets/hide-secrets.ts';
 import { Stepper } from '../src/stepper.ts';
-import { seededEntropy } from '../src/supplies.ts';
 
 const PIN = 'correct horse';
 

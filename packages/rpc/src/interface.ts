@@ -1,7 +1,7 @@
 import type { StandardSchemaV1 } from '@standard-schema/spec';
 import { SEMANTICS, type Semantics } from '@synod/machines/internal/rpc';
 import { SynodError } from '@synod/protocol';
-import { isName } from '@synod/protocol/internal';
+import { isName } from '@synod/protocol/internal/define';
 import type { Observable } from 'rxjs';
 
 /** The schemas may be of any library with the Standard Schema interface. They must be synchronous. */

@@ -1,6 +1,6 @@
 import { type ToCallee, type ToCaller, toCallee, toCaller } from '@synod/machines/internal/rpc';
 import { type Address, SynodError } from '@synod/protocol';
-import { isAddress, isName } from '@synod/protocol/internal';
+import { isAddress, isName } from '@synod/protocol/internal/define';
 import { MAX_TOKEN_LENGTH } from '@synod/runtime/internal/wire';
 import * as v from 'valibot';
 import { compileFastCheck } from './accepts.ts';

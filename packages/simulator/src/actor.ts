@@ -5,16 +5,13 @@ import {
   type DurableState,
   durableRecord,
   type HostStep,
-  type HostValueSource,
   isSentBeforeDurable,
   refuseImpure,
   Stepper,
-  seededEntropy,
   type TimerEffect,
   type TraceEvent,
-  toTimedEvent,
-  withHostValues,
 } from '@synod/protocol/internal';
+import { type HostValueSource, seededEntropy, toTimedEvent, withHostValues } from '@synod/protocol/internal/define';
 import { type GuardOutcome, type GuardOutcomeListener, seedFrom, type TransitionRef } from '@synod/statechart/internal';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
 import type { CoverageCallback, NodeResources, SimHost, UnsentMessage } from './host.ts';

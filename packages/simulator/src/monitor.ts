@@ -1,12 +1,6 @@
 import type { Address, NodeView, Oracle, Property } from '@synod/protocol';
-import {
-  evaluateProperty,
-  evaluateWithoutNetwork,
-  type NetworkView,
-  type ObservedStep,
-  type StateProperty,
-  type StepProperty,
-} from '@synod/protocol/internal';
+import { evaluateProperty, evaluateWithoutNetwork, type ObservedStep } from '@synod/protocol/internal';
+import type { NetworkView, StateProperty, StepProperty } from '@synod/protocol/internal/define';
 import { propertyBit, TrackedViews } from './tracked.ts';
 import type { Violation } from './violation.ts';
 

@@ -1,4 +1,4 @@
-import type { NetworkView } from '@synod/protocol/internal';
+import type { NetworkView } from '@synod/protocol/internal/define';
 import type { SimCluster } from './cluster.ts';
 
 /** The network of a simulated cluster, as properties see it between two events. */

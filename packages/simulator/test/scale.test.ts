@@ -1,5 +1,5 @@
 import { type Address, defineProtocol, defineSpecification, nextRandom, type Protocol } from '@synod/protocol';
-import { perform } from '@synod/protocol/internal';
+import { perform } from '@synod/protocol/internal/define';
 import * as v from 'valibot';
 import { describe, expect, it } from 'vitest';
 import { setup } from 'xstate';

@@ -1,7 +1,7 @@
 // The messages between the hosts of different nodes.
 
 import type { Address } from '@synod/protocol';
-import { isAddress } from '@synod/protocol/internal';
+import { isAddress } from '@synod/protocol/internal/define';
 import * as v from 'valibot';
 
 export const MAX_PARTICIPANTS = 64;

@@ -1,5 +1,6 @@
 import { type Address, type Message, nodeOf, SynodError } from '@synod/protocol';
-import { isAddress, type MessageValidation } from '@synod/protocol/internal';
+import type { MessageValidation } from '@synod/protocol/internal';
+import { isAddress } from '@synod/protocol/internal/define';
 import { isObject } from '@synod/protocol/internal/values';
 import { defineHidden } from '@synod/statechart/internal/host';
 import type { AnyStateMachine } from 'xstate';

@@ -1,5 +1,6 @@
 import { type Address, type Message, type Protocol, senderOf, withSender } from '@synod/protocol';
-import { isAddress, type MessageValidation, type TimerEffect } from '@synod/protocol/internal';
+import type { MessageValidation, TimerEffect } from '@synod/protocol/internal';
+import { isAddress } from '@synod/protocol/internal/define';
 import type { Effect, Engine, Step } from '@synod/statechart';
 import { inputForTrace } from '@synod/statechart/internal';
 import { type EventReads, eventReadsOf } from '@synod/statechart/internal/host';

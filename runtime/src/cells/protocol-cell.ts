@@ -5,18 +5,15 @@ import {
   durableState,
   eventRecord,
   type HostStep,
-  type HostValueSource,
   type MessageValidation,
   Stepper,
   spawnRecord,
   stepRecord,
   type TimerEffect,
   type TraceEvent,
-  toReceivedEvent,
-  toTimedEvent,
   validateMessage,
-  withHostValues,
 } from '@synod/protocol/internal';
+import { type HostValueSource, toReceivedEvent, toTimedEvent, withHostValues } from '@synod/protocol/internal/define';
 import type { Engine } from '@synod/statechart';
 import {
   type GuardOutcome,

@@ -1,5 +1,5 @@
 import type { Message } from '@synod/protocol';
-import { isName } from '@synod/protocol/internal';
+import { isName } from '@synod/protocol/internal/define';
 import * as v from 'valibot';
 import { oneOf } from '../one-of.ts';
 

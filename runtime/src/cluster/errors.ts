@@ -1,5 +1,5 @@
 import { type Address, SynodError } from '@synod/protocol';
-import { isName } from '@synod/protocol/internal';
+import { isName } from '@synod/protocol/internal/define';
 
 /**
  * Validates the name of a service or topic.

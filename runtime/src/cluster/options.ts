@@ -1,5 +1,6 @@
 import { assert, type Membership, SynodError } from '@synod/protocol';
-import { isName, type MembershipCalls, type Metadata } from '@synod/protocol/internal';
+import type { MembershipCalls, Metadata } from '@synod/protocol/internal';
+import { isName } from '@synod/protocol/internal/define';
 import { checkMetadata } from './metadata.ts';
 import { DEFAULT_STABLE_MS, type SplitBrainOptions } from './split-brain.ts';
 

@@ -1,5 +1,5 @@
 import { type Address, actorOf, address, nodeOf, SynodError } from '@synod/protocol';
-import { isActorName } from '@synod/protocol/internal';
+import { isActorName } from '@synod/protocol/internal/define';
 import { Observable } from 'rxjs';
 import { relayTo } from '../relay.ts';
 import { checkRegistryName, notLocalActorError } from './errors.ts';

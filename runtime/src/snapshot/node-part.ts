@@ -1,5 +1,5 @@
 import { type Address, actorOf, type Envelope, type Message } from '@synod/protocol';
-import type { VectorTimestamp } from '@synod/protocol/internal';
+import type { VectorTimestamp } from '@synod/protocol/internal/define';
 import { isAskName } from '../asks.ts';
 import type { Cell } from '../cell.ts';
 import type { RecordedActor } from '../cells/recorded-actor.ts';

@@ -1,5 +1,5 @@
 import { type Address, isSynodError, type Message, SynodError } from '@synod/protocol';
-import type { VectorTimestamp } from '@synod/protocol/internal';
+import type { VectorTimestamp } from '@synod/protocol/internal/define';
 import { isObject } from '@synod/protocol/internal/values';
 import * as v from 'valibot';
 import type { RecordedActor } from '../cells/recorded-actor.ts';

@@ -1,5 +1,5 @@
 import { assert, SynodError } from '@synod/protocol';
-import { isName } from '@synod/protocol/internal';
+import { isName } from '@synod/protocol/internal/define';
 import * as v from 'valibot';
 import type { Clock } from '../clock.ts';
 import { oneOf } from '../one-of.ts';

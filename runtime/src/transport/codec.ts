@@ -1,5 +1,5 @@
 import { assert, type Envelope, type Message, SynodError } from '@synod/protocol';
-import { isAddress, isName } from '@synod/protocol/internal';
+import { isAddress, isName } from '@synod/protocol/internal/define';
 import * as v from 'valibot';
 import { copyOf, joined } from '#platform';
 import { pack, type ReplaceBinary } from './pack.ts';

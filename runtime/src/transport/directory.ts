@@ -1,5 +1,5 @@
 import { isSynodError, SynodError } from '@synod/protocol';
-import { isName } from '@synod/protocol/internal';
+import { isName } from '@synod/protocol/internal/define';
 import { printable } from './text.ts';
 
 /** The URLs of other nodes, as an object or a lookup function. */

@@ -1,5 +1,5 @@
 import { SynodError } from '@synod/protocol';
-import { isName } from '@synod/protocol/internal';
+import { isName } from '@synod/protocol/internal/define';
 
 /** Maximum nesting depth of a message. Deeper nesting is treated as a cycle. */
 export const MAX_DEPTH = 64;

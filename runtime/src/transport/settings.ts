@@ -1,5 +1,5 @@
 import { assert, SynodError } from '@synod/protocol';
-import { isName } from '@synod/protocol/internal';
+import { isName } from '@synod/protocol/internal/define';
 import { type Clock, systemClock } from '../clock.ts';
 import { type BackoffOptions, DEFAULT_BACKOFF } from './backoff.ts';
 import { BATCH_OVERHEAD, MAX_TOKEN_LENGTH } from './codec.ts';

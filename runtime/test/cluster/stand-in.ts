@@ -7,16 +7,16 @@ import {
   type Received,
   type SendEvent,
 } from '@synod/protocol';
-import {
-  type FactChanged,
-  type GossipRequest,
-  type MemberStatus,
-  type MembershipEvent,
-  type MembershipRequest,
-  type MemberView,
-  type Metadata,
-  perform,
+import type {
+  FactChanged,
+  GossipRequest,
+  MemberStatus,
+  MembershipEvent,
+  MembershipRequest,
+  MemberView,
+  Metadata,
 } from '@synod/protocol/internal';
+import { perform } from '@synod/protocol/internal/define';
 import * as v from 'valibot';
 import { assign, setup } from 'xstate';
 

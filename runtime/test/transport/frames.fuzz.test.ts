@@ -3,7 +3,7 @@
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { isSynodError, SynodError } from '@synod/protocol';
-import { isAddress } from '@synod/protocol/internal';
+import { isAddress } from '@synod/protocol/internal/define';
 import { damagedText, damagedValue, fuzzRuns, randomlySpliced } from '@synod/test-support/fuzz';
 import { createAuthority } from '@synod/test-support/transport/authority';
 import {

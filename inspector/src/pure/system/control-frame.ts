@@ -1,5 +1,6 @@
 import type { Address } from '@synod/protocol';
-import { isAddress, linkFaultSchema } from '@synod/protocol/internal';
+import { linkFaultSchema } from '@synod/protocol/internal';
+import { isAddress } from '@synod/protocol/internal/define';
 import * as v from 'valibot';
 import { LINK_CONTROLS, MAX_KEY_LENGTH, MAX_VALUE_LENGTH, NODE_CONTROLS } from './controls.ts';
 

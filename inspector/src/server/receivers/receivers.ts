@@ -1,5 +1,5 @@
 import { type Address, actorOf, type Chart, isSynodError, nodeOf, type TraceRecord } from '@synod/protocol';
-import { isAddress } from '@synod/protocol/internal';
+import { isAddress } from '@synod/protocol/internal/define';
 import { describeError } from '@synod/statechart/internal';
 import type { ReceiverEvent } from '@xstate/inspect';
 import * as v from 'valibot';

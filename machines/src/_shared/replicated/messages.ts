@@ -1,5 +1,5 @@
 import type { Address } from '@synod/protocol';
-import { isAddress } from '@synod/protocol/internal';
+import { isAddress } from '@synod/protocol/internal/define';
 import * as v from 'valibot';
 
 /** An integer from 0: a term, index or count. */

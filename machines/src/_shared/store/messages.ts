@@ -1,5 +1,5 @@
 import type { Address } from '@synod/protocol';
-import { isAddress } from '@synod/protocol/internal';
+import { isAddress } from '@synod/protocol/internal/define';
 import * as v from 'valibot';
 
 export const countSchema = v.pipe(v.number(), v.safeInteger(), v.minValue(0));

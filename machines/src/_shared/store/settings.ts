@@ -1,5 +1,5 @@
 import { type Address, SynodError } from '@synod/protocol';
-import { isAddress } from '@synod/protocol/internal';
+import { isAddress } from '@synod/protocol/internal/define';
 
 export const invalidSettingError = (self: Address, name: string, given: unknown, wanted: string): SynodError =>
   new SynodError(

@@ -1,5 +1,5 @@
 import { actorOf, inRole, type NodeView, type Property } from '@synod/protocol';
-import type { StateProperty } from '@synod/protocol/internal';
+import type { StateProperty } from '@synod/protocol/internal/define';
 import { describeFirstPair, namesOf } from '../../_shared/evidence.ts';
 import type { BenOrContext } from '../context.ts';
 import type { Bit } from '../messages.ts';

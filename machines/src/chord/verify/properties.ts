@@ -1,5 +1,5 @@
 import { type Address, inRole, type NodeView } from '@synod/protocol';
-import type { StateProperty } from '@synod/protocol/internal';
+import type { StateProperty } from '@synod/protocol/internal/define';
 import { canonical } from '@synod/protocol/internal/values';
 import { describeFirst, listOf } from '../../_shared/evidence.ts';
 import type { ChordContext } from '../context.ts';

@@ -1,5 +1,5 @@
 import type { NodeView, Property } from '@synod/protocol';
-import type { NetworkView } from '@synod/protocol/internal';
+import type { NetworkView } from '@synod/protocol/internal/define';
 import type { SafraContext } from '../machine.ts';
 
 type Nodes = readonly NodeView<SafraContext>[];

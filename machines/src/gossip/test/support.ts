@@ -1,5 +1,5 @@
 import type { Address, Message, Protocol } from '@synod/protocol';
-import { toReceivedEvent } from '@synod/protocol/internal';
+import { toReceivedEvent } from '@synod/protocol/internal/define';
 import { compile, createEngine, type Effect, type Engine, step } from '@synod/statechart';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
 import type { ReplicaContext, ReplicaInput } from '../context.ts';

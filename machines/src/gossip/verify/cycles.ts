@@ -1,5 +1,5 @@
 import type { Address, Message } from '@synod/protocol';
-import { toReceivedEvent } from '@synod/protocol/internal';
+import { toReceivedEvent } from '@synod/protocol/internal/define';
 import type { Effect, Engine, Step } from '@synod/statechart';
 import { seedFrom } from '@synod/statechart/internal';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';

@@ -1,5 +1,5 @@
 import { inRole, type NodeView, type Property } from '@synod/protocol';
-import type { StateProperty, StepProperty } from '@synod/protocol/internal';
+import type { StateProperty, StepProperty } from '@synod/protocol/internal/define';
 import { describeFirstPair, listOf, namesOf } from '../../_shared/evidence.ts';
 import type { ReplicaContext } from '../context.ts';
 import { isLaterEpoch } from '../epochs.ts';

@@ -1,5 +1,6 @@
 import type { CheckConfiguration, NodeView, Property } from '@synod/protocol';
-import type { Model, NetworkView } from '@synod/protocol/internal';
+import type { Model } from '@synod/protocol/internal';
+import type { NetworkView } from '@synod/protocol/internal/define';
 import { detectorCluster, detectorViews, MONITORED_ADDRESS, properties } from './cluster.ts';
 
 /**

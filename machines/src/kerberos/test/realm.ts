@@ -1,5 +1,6 @@
 import type { Address, Message, Protocol } from '@synod/protocol';
-import { Stepper, seededEntropy, toReceivedEvent, validateMessage, withHostValues } from '@synod/protocol/internal';
+import { Stepper, validateMessage } from '@synod/protocol/internal';
+import { seededEntropy, toReceivedEvent, withHostValues } from '@synod/protocol/internal/define';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
 import type { ClientContext } from '../client-context.ts';
 import { specification } from '../index.ts';

@@ -1,5 +1,5 @@
 import { type Evidence, inRole, type NodeView, type Property } from '@synod/protocol';
-import type { StateProperty } from '@synod/protocol/internal';
+import type { StateProperty } from '@synod/protocol/internal/define';
 import { isQuorum } from '@synod/quorum';
 import { describeFirst, listOf, namesOf } from '../../_shared/evidence.ts';
 import { type Ballot, compareBallots, isHigherBallot, sameBallot } from '../ballot.ts';

@@ -1,5 +1,5 @@
 import { inRole, type NodeView, type Property } from '@synod/protocol';
-import type { StateProperty } from '@synod/protocol/internal';
+import type { StateProperty } from '@synod/protocol/internal/define';
 import { describeFirst } from '../../_shared/evidence.ts';
 import type { CalleeContext } from '../callee-context.ts';
 import type { CallerContext, Semantics } from '../caller-context.ts';

@@ -1,5 +1,5 @@
 import type { NodeView, Property } from '@synod/protocol';
-import type { StateProperty } from '@synod/protocol/internal';
+import type { StateProperty } from '@synod/protocol/internal/define';
 import { describeFirst, describeFirstPair, describeSplitDecision, namesOf } from '../../_shared/evidence.ts';
 import { keptWhileNeeded } from '../../two-phase-commit/verify/app-requests.ts';
 import type { CoordinatorContext, ParticipantContext } from '../context.ts';

@@ -1,5 +1,6 @@
 import { defineSpecification, inRole, type NodeView, type Property, replacing } from '@synod/protocol';
-import type { ExternalRequest, NetworkView } from '@synod/protocol/internal';
+import type { ExternalRequest } from '@synod/protocol/internal';
+import type { NetworkView } from '@synod/protocol/internal/define';
 import { describeFirstPair, namesOf } from '../../_shared/evidence.ts';
 import {
   isAccurateSuspicion,

@@ -1,5 +1,5 @@
 import { inRole, type NodeView, type Property } from '@synod/protocol';
-import type { StateProperty } from '@synod/protocol/internal';
+import type { StateProperty } from '@synod/protocol/internal/define';
 import { matchesState } from 'xstate';
 import { describeFirst, describeSplitDecision, namesOf } from '../../_shared/evidence.ts';
 import type { CoordinatorContext, ParticipantContext } from '../context.ts';

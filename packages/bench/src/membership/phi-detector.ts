@@ -1,7 +1,7 @@
 import type { PhiInput } from '@synod/machines/internal/phi-accrual';
 import { phiProtocol } from '@synod/machines/phi-accrual';
 import type { Address } from '@synod/protocol';
-import { toReceivedEvent } from '@synod/protocol/internal';
+import { toReceivedEvent } from '@synod/protocol/internal/define';
 import { compile, type Engine } from '@synod/statechart';
 import type { FailureDetector } from './detectors.ts';
 

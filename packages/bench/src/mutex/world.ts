@@ -1,5 +1,5 @@
 import { type Address, address, assert, nodeOf, type Protocol } from '@synod/protocol';
-import { toReceivedEvent } from '@synod/protocol/internal';
+import { toReceivedEvent } from '@synod/protocol/internal/define';
 import { compile, type Engine, step } from '@synod/statechart';
 import TinyQueue from 'tinyqueue';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';

@@ -1,4 +1,4 @@
-import type { StateProperty } from '@synod/protocol/internal';
+import type { StateProperty } from '@synod/protocol/internal/define';
 import { counterexampleOf } from '../counterexample.ts';
 import type { Normaliser } from '../reduce/normaliser.ts';
 import type { PropertyResult } from '../result.ts';

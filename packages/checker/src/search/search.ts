@@ -1,4 +1,4 @@
-import type { StepProperty } from '@synod/protocol/internal';
+import type { StepProperty } from '@synod/protocol/internal/define';
 import { StateExpansion } from '../space/expansion.ts';
 import type { ModelProperty, StateSpace, StateVector } from '../space/state-space.ts';
 import { PropertyEvaluator } from './evaluator.ts';

@@ -6,11 +6,9 @@ import {
   evaluateProperty,
   type HostStep,
   refuseImpure,
-  type StepProperty,
   Stepper,
-  toReceivedEvent,
-  viewOf,
 } from '@synod/protocol/internal';
+import { type StepProperty, toReceivedEvent, viewOf } from '@synod/protocol/internal/define';
 import { redactValue } from '@synod/protocol/internal/secrets';
 import { canonical } from '@synod/protocol/internal/values';
 import type { Engine } from '@synod/statechart';

@@ -1,5 +1,5 @@
 import type { Message } from '@synod/protocol';
-import type { NetworkView } from '@synod/protocol/internal';
+import type { NetworkView } from '@synod/protocol/internal/define';
 import type { StateSpace, StateVector } from './state-space.ts';
 
 /** The network of a state. It lists the messages only if they are read, so it is valid only until `row` changes. */

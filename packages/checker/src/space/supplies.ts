@@ -1,5 +1,5 @@
 import type { Address, Protocol } from '@synod/protocol';
-import { seededEntropy, withHostValues } from '@synod/protocol/internal';
+import { seededEntropy, withHostValues } from '@synod/protocol/internal/define';
 import { canonical } from '@synod/protocol/internal/values';
 import type { EventObject } from 'xstate';
 

@@ -1,5 +1,5 @@
 import type { Message, NodeView } from '@synod/protocol';
-import type { NetworkView } from '@synod/protocol/internal';
+import type { NetworkView } from '@synod/protocol/internal/define';
 import { fingerprint } from '../search/fingerprint.ts';
 import type { IntList } from '../search/int-list.ts';
 import { VisitedStates } from '../search/visited.ts';

@@ -1,6 +1,7 @@
 import type { DescribedFact } from '@synod/inspector/internal';
 import type { Evidence, NodeView, Oracle, Property } from '@synod/protocol';
-import { describeState, isAddress, type StateProperty, type StepProperty } from '@synod/protocol/internal';
+import { describeState } from '@synod/protocol/internal';
+import { isAddress, type StateProperty, type StepProperty } from '@synod/protocol/internal/define';
 import { redactValue } from '@synod/protocol/internal/secrets';
 import { canonical } from '@synod/protocol/internal/values';
 import { describeError, unlessThrown } from '@synod/statechart/internal';

@@ -8,9 +8,9 @@ import {
   plainJson,
   Stepper,
   type TimerEffect,
-  toTimedEvent,
   VIEWER_LIMITS,
 } from '@synod/protocol/internal';
+import { toTimedEvent } from '@synod/protocol/internal/define';
 import { redactValue } from '@synod/protocol/internal/secrets';
 import { describeError, unlessThrown } from '@synod/statechart/internal';
 import { type Fields, missedEffect, type RepeatedStep, repeat, withDiskOfCrash } from './repeat.ts';

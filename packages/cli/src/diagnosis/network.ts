@@ -1,6 +1,6 @@
 import type { DescribedFact } from '@synod/inspector/internal';
 import type { NodeView } from '@synod/protocol';
-import type { NetworkView, StateProperty } from '@synod/protocol/internal';
+import type { NetworkView, StateProperty } from '@synod/protocol/internal/define';
 import { type DescribedEvidence, evidenceOfState } from './evidence.ts';
 import type { RunStates } from './run-states.ts';
 import { describeValue } from './values.ts';

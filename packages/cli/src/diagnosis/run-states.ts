@@ -1,5 +1,6 @@
 import type { Address, ClusterConfiguration, NodeView } from '@synod/protocol';
-import { type Roles, viewOf } from '@synod/protocol/internal';
+import type { Roles } from '@synod/protocol/internal';
+import { viewOf } from '@synod/protocol/internal/define';
 import { redactValue } from '@synod/protocol/internal/secrets';
 import type { ActorChange } from '@synod/trace/internal';
 

@@ -1,5 +1,6 @@
 import { Sequence } from '@synod/protocol';
-import { isAddress, truncateText } from '@synod/protocol/internal';
+import { truncateText } from '@synod/protocol/internal';
+import { isAddress } from '@synod/protocol/internal/define';
 import { SECRET_PLACEHOLDER } from '@synod/protocol/internal/secrets';
 import { canonical, isObject } from '@synod/protocol/internal/values';
 import { asRecord } from '../as-record.ts';

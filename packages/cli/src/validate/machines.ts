@@ -1,5 +1,5 @@
 import type { Protocol, Specification } from '@synod/protocol';
-import { isProtocol } from '@synod/protocol/internal';
+import { isProtocol } from '@synod/protocol/internal/define';
 import { isMachine } from '@synod/statechart/internal';
 import { usageError } from '@synod/terminal/options';
 import { loadMachine } from '@synod/testgen';

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { SynodError } from '@synod/protocol';
-import { isName } from '@synod/protocol/internal';
+import { isName } from '@synod/protocol/internal/define';
 import { createLmdbStorage, type Storage } from '@synod/runtime';
 import * as v from 'valibot';
 import { checkShards } from '../launcher/config-file.ts';

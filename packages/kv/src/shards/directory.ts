@@ -1,5 +1,5 @@
 import type { StateMachine } from '@synod/machines/raft';
-import { isName } from '@synod/protocol/internal';
+import { isName } from '@synod/protocol/internal/define';
 import { OrderedMap } from 'immutable';
 import * as v from 'valibot';
 import { countSchema } from '../schemas.ts';

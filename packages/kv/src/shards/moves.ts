@@ -1,4 +1,4 @@
-import { isName } from '@synod/protocol/internal';
+import { isName } from '@synod/protocol/internal/define';
 import type { MemberChange } from '@synod/replicated/internal/replica';
 import { partlyAppliedError } from '../errors.ts';
 import { requestErrors } from '../request-errors.ts';

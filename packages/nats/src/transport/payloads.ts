@@ -1,5 +1,5 @@
 import { SynodError } from '@synod/protocol';
-import { isName } from '@synod/protocol/internal';
+import { isName } from '@synod/protocol/internal/define';
 import { unpackValue } from '@synod/runtime/internal/wire';
 import * as v from 'valibot';
 

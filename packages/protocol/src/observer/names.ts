@@ -1,5 +1,5 @@
 import type { Address } from '@synod/statechart/internal';
-import { address } from '../address.ts';
+import { address } from '../define/address.ts';
 
 const MAX_NAME = 100;
 

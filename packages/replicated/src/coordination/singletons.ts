@@ -8,7 +8,7 @@ import {
   type Protocol,
   SynodError,
 } from '@synod/protocol';
-import { isActorName, isProtocol } from '@synod/protocol/internal';
+import { isActorName, isProtocol } from '@synod/protocol/internal/define';
 import type { AskOptions, Clock, SpawnOptions, System } from '@synod/runtime';
 import type { EventOf } from '@synod/runtime/internal';
 import { internalsOf, type LeasedCellOptions, logOf } from '@synod/runtime/internal/hosting';

@@ -1,7 +1,7 @@
 // A fork repeats the run with deviations instead of copying it, because the simulator's state is mutable, for speed.
 
 import { type SimulationConfiguration, SynodError } from '@synod/protocol';
-import type { NetworkView } from '@synod/protocol/internal';
+import type { NetworkView } from '@synod/protocol/internal/define';
 import type { SimCluster } from '../cluster.ts';
 import type { Schedule } from '../faults.ts';
 import { networkViewOf } from '../network-view.ts';

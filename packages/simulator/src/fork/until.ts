@@ -1,5 +1,5 @@
 import type { Specification, TraceRecord } from '@synod/protocol';
-import type { NetworkView } from '@synod/protocol/internal';
+import type { NetworkView } from '@synod/protocol/internal/define';
 import { checkOptions } from '@synod/statechart/internal';
 import { resolveSimulationPlan, SIMULATE_OPTIONS, type SimulateOptions, WITHIN_SIMULATE } from '../options.ts';
 import { type SimulationResult, simulatePlan } from '../simulate.ts';

@@ -2,13 +2,8 @@
 
 import { existsSync, readdirSync } from 'node:fs';
 import type { Address, Member, Message, Specification } from '@synod/protocol';
-import {
-  type ExternalRequest,
-  type Roles,
-  seededEntropy,
-  toReceivedEvent,
-  withHostValues,
-} from '@synod/protocol/internal';
+import type { ExternalRequest, Roles } from '@synod/protocol/internal';
+import { seededEntropy, toReceivedEvent, withHostValues } from '@synod/protocol/internal/define';
 import type { Effect } from '@synod/statechart';
 import { few } from '@synod/test-support/few';
 import fc from 'fast-check';

@@ -1,4 +1,4 @@
-import { ENTITY_OUTBOX } from '@synod/protocol/internal';
+import { ENTITY_OUTBOX } from '@synod/protocol/internal/define';
 import { canonical } from '@synod/protocol/internal/values';
 import {
   describeError,

@@ -1,6 +1,6 @@
 import type { RunStep } from '@synod/checker/internal';
 import { type Address, type Message, nodeOf } from '@synod/protocol';
-import { toReceivedEvent, viewOf } from '@synod/protocol/internal';
+import { toReceivedEvent, viewOf } from '@synod/protocol/internal/define';
 import { canonical } from '@synod/protocol/internal/values';
 import type { EventObject } from 'xstate';
 import type { Fields } from '../values/filled.ts';

@@ -1,5 +1,6 @@
 import { type Address, isSynodError, type Protocol, type Specification } from '@synod/protocol';
-import { type Cases, validateMessage, viewOf } from '@synod/protocol/internal';
+import { type Cases, validateMessage } from '@synod/protocol/internal';
+import { viewOf } from '@synod/protocol/internal/define';
 import { canonical } from '@synod/protocol/internal/values';
 import type { EventObject } from 'xstate';
 import { createPayloads } from '../payloads/create.ts';

@@ -1,6 +1,7 @@
 import { check } from '@synod/checker';
 import type { Address, Member, NodeView, Protocol, Specification, TraceRecord } from '@synod/protocol';
-import { durableState, evaluateWithoutNetwork, type StateProperty, viewOf } from '@synod/protocol/internal';
+import { durableState, evaluateWithoutNetwork } from '@synod/protocol/internal';
+import { type StateProperty, viewOf } from '@synod/protocol/internal/define';
 import { canonical } from '@synod/protocol/internal/values';
 import { simulate } from '@synod/simulator';
 import { type Engine, engineFor } from '@synod/statechart';

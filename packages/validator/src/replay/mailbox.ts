@@ -1,5 +1,6 @@
 import type { Address, Protocol } from '@synod/protocol';
-import { plainJson, toReceivedEvent, validateMessage } from '@synod/protocol/internal';
+import { plainJson, validateMessage } from '@synod/protocol/internal';
+import { toReceivedEvent } from '@synod/protocol/internal/define';
 import type { EventObject } from 'xstate';
 import { Mismatch } from '../misfit.ts';
 import { sameJson } from '../same.ts';

@@ -1,5 +1,5 @@
 import type { TraceRecord } from '@synod/protocol';
-import type { VectorTimestamp } from '@synod/protocol/internal';
+import type { VectorTimestamp } from '@synod/protocol/internal/define';
 import { Mismatch } from '../misfit.ts';
 import { shortValueText } from '../same.ts';
 

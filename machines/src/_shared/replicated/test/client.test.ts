@@ -1,4 +1,4 @@
-import { toReceivedEvent } from '@synod/protocol/internal';
+import { toReceivedEvent } from '@synod/protocol/internal/define';
 import { createEngine, type Effect, step } from '@synod/statechart';
 import { describe, expect, it } from 'vitest';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';

@@ -1,5 +1,5 @@
 import { address } from '@synod/protocol';
-import { ENTITY_OUTBOX } from '@synod/protocol/internal';
+import { ENTITY_OUTBOX } from '@synod/protocol/internal/define';
 import {
   type ActorStep,
   type CellDriver,

@@ -1,5 +1,6 @@
 import { isSynodError, type SynodError } from '@synod/protocol';
-import { type ActorOutput, ENTITY_OUTBOX } from '@synod/protocol/internal';
+import type { ActorOutput } from '@synod/protocol/internal';
+import { ENTITY_OUTBOX } from '@synod/protocol/internal/define';
 import { describeError } from '@synod/statechart/internal';
 import { entityLabel, entityTooLargeError } from '../../errors.ts';
 import { checkEntitiesName, checkEntityId, idOfRow } from '../../ids.ts';

@@ -8,8 +8,8 @@ import {
   type RandomState,
 } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
+import { declareSecrets, secretFieldsOfSchema } from '../secrets/secret-marks.ts';
 import type { Property } from './property.ts';
-import { declareSecrets, secretFieldsOfSchema } from './secrets/secret-marks.ts';
 import type { HostValues } from './supplies.ts';
 
 /**

@@ -1,0 +1,17 @@
+// The definition of a protocol, its addresses and its messages.
+// This entry is for Synod's other packages, and is not published.
+
+export { isActorName, isAddress, isName } from './address.ts';
+export { toReceivedEvent, toTimedEvent, type VectorTimestamp } from './envelope.ts';
+export {
+  type EvidenceFact,
+  type EvidenceWait,
+  type NetworkView,
+  type StateProperty,
+  type StepProperty,
+  viewOf,
+} from './property.ts';
+export { isProtocol } from './protocol.ts';
+export { perform } from './released.ts';
+export { ENTITY_OUTBOX } from './send-to-actor.ts';
+export { type HostValueSource, seededEntropy, withHostValues } from './supplies.ts';
