@@ -1,5 +1,6 @@
 import { type Address, actorOf, assert, type Message, type Protocol, type SynodError } from '@synod/protocol';
-import type { DurableState, MessageValidation, TraceEvent } from '@synod/protocol/internal';
+import type { TraceEvent } from '@synod/protocol/internal';
+import type { DurableState, MessageValidation } from '@synod/protocol/internal/host';
 import { describeError } from '@synod/statechart/internal';
 import type { Observable } from 'rxjs';
 import type { EventObject } from 'xstate';

@@ -1,5 +1,5 @@
-import { checkNodeOptions } from '@synod/protocol/internal';
 import { isName } from '@synod/protocol/internal/define';
+import { checkNodeOptions } from '@synod/protocol/internal/host';
 import { systemClock } from './clock.ts';
 import { checkClusterOptions } from './cluster/options.ts';
 import { Reporter } from './log.ts';

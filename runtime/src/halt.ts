@@ -1,5 +1,5 @@
 import { type Address, actorOf, SynodError } from '@synod/protocol';
-import type { DurableState } from '@synod/protocol/internal';
+import type { DurableState } from '@synod/protocol/internal/host';
 import { describeError } from '@synod/statechart/internal';
 import type { Storage } from './storage/storage.ts';
 

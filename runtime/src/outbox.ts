@@ -1,4 +1,4 @@
-import type { ActorOutput } from '@synod/protocol/internal';
+import type { ActorOutput } from '@synod/protocol/internal/host';
 
 const NONE: readonly ActorOutput[] = [];
 

@@ -1,6 +1,6 @@
 // Checks the names of a system's options.
 // Only other packages of Synod pass `hasExpired` and `delivery`, so no warning offers them.
-import { checkNodeOptions } from '@synod/protocol/internal';
+import { checkNodeOptions } from '@synod/protocol/internal/host';
 import { checkOptions, type OptionLog } from '@synod/statechart/internal';
 import type { AskOptions } from './asks.ts';
 import type { LeasedCellOptions } from './cells/types.ts';

@@ -1,4 +1,4 @@
-import type { MemberStatus } from '@synod/protocol/internal';
+import type { MemberStatus } from '@synod/protocol/internal/host';
 import { byName } from '../../src/pure/system/by-name.ts';
 import type { SeenMember, SeenMembers } from '../../src/pure/system/members.ts';
 import type { SystemState } from '../../src/pure/system/state.ts';

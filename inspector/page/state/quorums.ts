@@ -1,4 +1,4 @@
-import { affectsLink, isPartitioned } from '@synod/protocol/internal';
+import { affectsLink, isPartitioned } from '@synod/protocol/internal/host';
 import type { QuorumView } from '@synod/statechart/internal';
 import { topLevelStateText } from '../../src/pure/chart/active.ts';
 import { isRecordObject, readTraceList, stringsOf } from '../../src/pure/lists.ts';

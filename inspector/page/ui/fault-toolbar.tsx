@@ -1,4 +1,4 @@
-import { describeLinkFault, type LinkFault } from '@synod/protocol/internal';
+import { describeLinkFault, type LinkFault } from '@synod/protocol/internal/host';
 import { byName } from '../../src/pure/system/by-name.ts';
 import type { ControlRequest, NodeControl } from '../../src/pure/system/controls.ts';
 import { requestControl } from '../state/connection.ts';

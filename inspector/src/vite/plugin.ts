@@ -1,5 +1,5 @@
 import { assert } from '@synod/protocol';
-import { checkNodeOptions } from '@synod/protocol/internal';
+import { checkNodeOptions } from '@synod/protocol/internal/host';
 import { checkOptions } from '@synod/statechart/internal';
 import type { Plugin } from 'vite';
 import { assertAppOptions } from '../apps/options.ts';

@@ -1,7 +1,7 @@
 import { existsSync, type Stats } from 'node:fs';
 import { resolve } from 'node:path';
 import { SynodError } from '@synod/protocol';
-import { checkNodeOptions } from '@synod/protocol/internal';
+import { checkNodeOptions } from '@synod/protocol/internal/host';
 import { describeError } from '@synod/statechart/internal';
 import type { Plugin, ViteDevServer } from 'vite';
 import { isDevelopment } from './client.ts';

@@ -1,6 +1,6 @@
 import { protocol as raft } from '@synod/machines/raft';
 import type { TraceRecord } from '@synod/protocol';
-import { addLinkFault, type LinkFault } from '@synod/protocol/internal';
+import { addLinkFault, type LinkFault } from '@synod/protocol/internal/host';
 import {
   createFaultyTransport,
   createSkewedClock,

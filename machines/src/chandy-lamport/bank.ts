@@ -1,6 +1,6 @@
 import { type VectorClock, vectorMerge, vectorTick } from '@synod/clocks';
 import { defineProtocol, type HostInput, rulesFor } from '@synod/protocol';
-import type { SnapshotEvent } from '@synod/protocol/internal';
+import type { SnapshotEvent } from '@synod/protocol/internal/host';
 import { setup } from 'xstate';
 import { type Marker, marker, type ProcessEvent, type Transfer, transfer } from './messages.ts';
 import { actions, guards, type RecorderContext, recorderStates, recorderTransitions } from './rules.ts';

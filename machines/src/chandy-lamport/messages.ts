@@ -1,6 +1,6 @@
 import type { Address, Received } from '@synod/protocol';
-import type { SnapshotRequest } from '@synod/protocol/internal';
 import { isAddress } from '@synod/protocol/internal/define';
+import type { SnapshotRequest } from '@synod/protocol/internal/host';
 import * as v from 'valibot';
 
 const member = v.custom<Address>((value) => typeof value === 'string' && isAddress(value));

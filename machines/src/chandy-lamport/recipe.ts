@@ -1,6 +1,6 @@
 import { assert } from '@synod/protocol';
-import { checkNodeOptions, type SnapshotRecipe } from '@synod/protocol/internal';
 import { isName } from '@synod/protocol/internal/define';
+import { checkNodeOptions, type SnapshotRecipe } from '@synod/protocol/internal/host';
 import { recorder } from './recorder.ts';
 
 /** The options of `chandyLamport`. */

@@ -1,5 +1,5 @@
 import { type Address, type HostInput, rulesFor } from '@synod/protocol';
-import type { ChannelMessage, SnapshotEvent } from '@synod/protocol/internal';
+import type { ChannelMessage, SnapshotEvent } from '@synod/protocol/internal/host';
 import type { Marker, ProcessEvent, Transfer } from './messages.ts';
 
 /** A process's recording for one snapshot. */

@@ -1,5 +1,5 @@
 import type { Address } from '@synod/protocol';
-import type { MembershipRefused } from '@synod/protocol/internal';
+import type { MembershipRefused } from '@synod/protocol/internal/host';
 import type { ReplicaContext } from './context.ts';
 import { joinParts, sendDeltas, sendUpdate } from './deliver.ts';
 import { isLaterEpoch, nextEpoch, UNKNOWN_EPOCH } from './epochs.ts';

@@ -1,6 +1,6 @@
 import type { Received } from '@synod/protocol';
-import type { GossipRequest } from '@synod/protocol/internal';
 import { isName } from '@synod/protocol/internal/define';
+import type { GossipRequest } from '@synod/protocol/internal/host';
 import * as v from 'valibot';
 import {
   MAX_COUNT,

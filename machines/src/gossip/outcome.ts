@@ -1,5 +1,5 @@
 import { type Address, rulesFor } from '@synod/protocol';
-import type { FactChanged, MembershipRefused } from '@synod/protocol/internal';
+import type { FactChanged, MembershipRefused } from '@synod/protocol/internal/host';
 import type { ReplicaContext, ReplicaInput } from './context.ts';
 import { emptyOwnerFacts, type FactChange, type OwnerFacts } from './facts.ts';
 import type { ReplicaEvent, ReplicaMessage } from './messages.ts';

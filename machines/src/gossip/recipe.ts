@@ -1,4 +1,4 @@
-import { checkNodeOptions, type ServiceRecipe } from '@synod/protocol/internal';
+import { checkNodeOptions, type ServiceRecipe } from '@synod/protocol/internal/host';
 import type { AntiEntropySettings, ReplicaInput } from './context.ts';
 import { replicaProtocol } from './protocol.ts';
 

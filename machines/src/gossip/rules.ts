@@ -1,5 +1,5 @@
 import { nextRandom } from '@synod/protocol';
-import type { MembershipRefused } from '@synod/protocol/internal';
+import type { MembershipRefused } from '@synod/protocol/internal/host';
 import type { ReplicaContext } from './context.ts';
 import { sendUpdate } from './deliver.ts';
 import * as facts from './facts.ts';

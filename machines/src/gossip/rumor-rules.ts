@@ -1,5 +1,5 @@
 import { type Address, nextRandom, rulesFor } from '@synod/protocol';
-import type { MembershipRefused } from '@synod/protocol/internal';
+import type { MembershipRefused } from '@synod/protocol/internal/host';
 import { MAX_RUMOR_LENGTH } from './limits.ts';
 import type { RumorEvent, RumorMessage } from './messages.ts';
 import { drawPeers } from './peers.ts';

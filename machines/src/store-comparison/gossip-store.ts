@@ -1,6 +1,6 @@
 import { compareLamport } from '@synod/clocks';
 import { type Received, rulesFor } from '@synod/protocol';
-import type { GossipRequest } from '@synod/protocol/internal';
+import type { GossipRequest } from '@synod/protocol/internal/host';
 import {
   read,
   type StoreReply,

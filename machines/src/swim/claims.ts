@@ -1,4 +1,4 @@
-import type { MemberChanged, MembershipRefused, MemberView, Metadata } from '@synod/protocol/internal';
+import type { MemberChanged, MembershipRefused, MemberView, Metadata } from '@synod/protocol/internal/host';
 import { canonical } from '@synod/protocol/internal/values';
 import type { SwimContext } from './context.ts';
 import { MAX_INCARNATION } from './limits.ts';

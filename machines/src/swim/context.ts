@@ -8,8 +8,8 @@ import {
   nodeOf,
   type RandomState,
 } from '@synod/protocol';
-import type { Metadata } from '@synod/protocol/internal';
 import { isName } from '@synod/protocol/internal/define';
+import type { Metadata } from '@synod/protocol/internal/host';
 import { type List as ImmutableList, type Map as ImmutableMap, List, Map as map } from 'immutable';
 import {
   fitsMetadataLimits,

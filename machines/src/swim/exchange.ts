@@ -1,5 +1,5 @@
 import { nodeOf } from '@synod/protocol';
-import type { MembershipEvent } from '@synod/protocol/internal';
+import type { MembershipEvent } from '@synod/protocol/internal/host';
 import { isRefutable, isUp, memberChanged, refusalEvent } from './claims.ts';
 import { memberAddress, type SwimContext } from './context.ts';
 import { drawInteger, drawMembers } from './draws.ts';

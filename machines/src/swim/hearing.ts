@@ -1,4 +1,4 @@
-import type { MemberChanged, MembershipRefused, Metadata } from '@synod/protocol/internal';
+import type { MemberChanged, MembershipRefused, Metadata } from '@synod/protocol/internal/host';
 import {
   compareClaims,
   compareMetadata,

@@ -1,4 +1,4 @@
-import type { Metadata } from '@synod/protocol/internal';
+import type { Metadata } from '@synod/protocol/internal/host';
 
 // Limits for the content of messages, so that no sender can exhaust a receiver's memory.
 

@@ -1,6 +1,6 @@
 import { assert, type Membership } from '@synod/protocol';
-import { checkNodeOptions, type Metadata } from '@synod/protocol/internal';
 import { isName } from '@synod/protocol/internal/define';
+import { checkNodeOptions, type Metadata } from '@synod/protocol/internal/host';
 import { type GossipOptions, gossipRecipe } from '../gossip/index.ts';
 import { GOSSIP_OPTIONS } from '../gossip/recipe.ts';
 import { DEFAULT_PERIOD_MS, type SwimSettings } from './context.ts';

@@ -1,5 +1,5 @@
 import { nodeOf, type Received, rulesFor, type SendEvent } from '@synod/protocol';
-import type { MembershipEvent, MembershipRequest } from '@synod/protocol/internal';
+import type { MembershipEvent, MembershipRequest } from '@synod/protocol/internal/host';
 import { isUp, nextIncarnation, refusalEvent, sameMetadata } from './claims.ts';
 import type { SwimContext, SwimInput } from './context.ts';
 import { processClaims, processTimeout } from './hearing.ts';

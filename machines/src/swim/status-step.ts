@@ -1,4 +1,4 @@
-import type { MemberStatus } from '@synod/protocol/internal';
+import type { MemberStatus } from '@synod/protocol/internal/host';
 import { engineFor } from '@synod/statechart';
 import type { SnapshotFrom } from 'xstate';
 import { isUp } from './claims.ts';

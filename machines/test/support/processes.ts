@@ -1,6 +1,6 @@
 import { type Address, type Message, type NodeView, nodeOf, type Protocol } from '@synod/protocol';
-import { durableState } from '@synod/protocol/internal';
 import { toReceivedEvent } from '@synod/protocol/internal/define';
+import { durableState } from '@synod/protocol/internal/host';
 import type { EventObject } from 'xstate';
 import { DrivenMachine, type DrivenStep, engineOf } from './driven.ts';
 

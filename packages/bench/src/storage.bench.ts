@@ -2,7 +2,7 @@ import { mkdtemp, open, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Sequence } from '@synod/protocol';
-import { durableChanges } from '@synod/protocol/internal';
+import { durableChanges } from '@synod/protocol/internal/host';
 import { createLmdbStorage } from '@synod/runtime';
 import { JSON_OPTION, parseArgumentsOrExit } from './arguments.ts';
 

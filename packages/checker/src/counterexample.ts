@@ -1,5 +1,6 @@
 import type { Envelope, TraceRecord } from '@synod/protocol';
-import { durableChanges, durableRecord, faultBegins, faultEnds, type TraceFault } from '@synod/protocol/internal';
+import { durableRecord, faultBegins, faultEnds, type TraceFault } from '@synod/protocol/internal';
+import { durableChanges } from '@synod/protocol/internal/host';
 import type { GuardOutcome, TransitionRef } from '@synod/statechart/internal';
 import { Recorder } from '@synod/trace';
 import type { ActorChange } from '@synod/trace/internal';

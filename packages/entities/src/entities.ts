@@ -1,5 +1,5 @@
 import { isSynodError, SynodError } from '@synod/protocol';
-import { checkNodeOptions } from '@synod/protocol/internal';
+import { checkNodeOptions } from '@synod/protocol/internal/host';
 import { logOf } from '@synod/runtime/internal/hosting';
 import { Subject } from 'rxjs';
 import type { AnyStateMachine, EventObject } from 'xstate';

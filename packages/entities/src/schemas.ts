@@ -1,5 +1,5 @@
 import { type Protocol, SynodError } from '@synod/protocol';
-import { describeIssues } from '@synod/protocol/internal';
+import { describeIssues } from '@synod/protocol/internal/host';
 import { describeError } from '@synod/statechart/internal';
 import type { AnyStateMachine, EventObject } from 'xstate';
 import { entityInvalidError } from './errors.ts';

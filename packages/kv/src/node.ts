@@ -1,6 +1,6 @@
 import { RAFT_OPTIONS } from '@synod/machines/internal/_shared';
 import { nodeOf } from '@synod/protocol';
-import { checkNodeOptions } from '@synod/protocol/internal';
+import { checkNodeOptions } from '@synod/protocol/internal/host';
 import {
   type LeaderState,
   type MemberChange,

@@ -1,8 +1,8 @@
 import type { NtpContext, NtpInput } from '@synod/machines/internal/ntp';
 import { ntp } from '@synod/machines/ntp';
 import type { Address, Message, Protocol } from '@synod/protocol';
-import { Stepper } from '@synod/protocol/internal';
 import { toTimedEvent } from '@synod/protocol/internal/define';
+import { Stepper } from '@synod/protocol/internal/host';
 import type { Clock, Timer } from '@synod/runtime';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
 

@@ -1,5 +1,5 @@
 import { SynodError } from '@synod/protocol';
-import { describeIssues } from '@synod/protocol/internal';
+import { describeIssues } from '@synod/protocol/internal/host';
 import type { Clock } from '@synod/runtime';
 import * as v from 'valibot';
 

@@ -9,7 +9,7 @@ import {
 } from '@synod/statechart/internal';
 import type { EventObject, StateValue } from 'xstate';
 import type { Protocol } from './define/protocol.ts';
-import type { DurableChange } from './durable.ts';
+import type { DurableChange } from './host/durable.ts';
 import type { TraceEvent } from './trace.ts';
 
 // Builds the trace records of an actor. All hosts use these functions.

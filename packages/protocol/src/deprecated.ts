@@ -127,18 +127,6 @@ export {
 } from './define/supplies.ts';
 export {
   /** @deprecated Internal. */
-  applyDurable,
-  /** @deprecated Internal. */
-  type DurableChange,
-  /** @deprecated Internal. */
-  type DurableState,
-  /** @deprecated Internal. */
-  durableChanges,
-  /** @deprecated Internal. */
-  durableState,
-} from './durable.ts';
-export {
-  /** @deprecated Internal. */
   checkPropertyKinds,
   /** @deprecated Internal. */
   evaluateProperty,
@@ -157,10 +145,22 @@ export {
 } from './history.ts';
 export {
   /** @deprecated Internal. */
+  applyDurable,
+  /** @deprecated Internal. */
+  type DurableChange,
+  /** @deprecated Internal. */
+  type DurableState,
+  /** @deprecated Internal. */
+  durableChanges,
+  /** @deprecated Internal. */
+  durableState,
+} from './host/durable.ts';
+export {
+  /** @deprecated Internal. */
   impureProtocol,
   /** @deprecated Internal. */
   refuseImpure,
-} from './impure.ts';
+} from './host/impure.ts';
 export type {
   /** @deprecated Internal. */
   FactChanged,
@@ -186,7 +186,7 @@ export type {
   Metadata,
   /** @deprecated Internal. */
   ServiceRecipe,
-} from './membership.ts';
+} from './host/membership.ts';
 export {
   /** @deprecated Internal. */
   describeIssues,
@@ -196,7 +196,7 @@ export {
   type MessageValidation as Validated,
   /** @deprecated Internal. */
   validateMessage,
-} from './messages.ts';
+} from './host/messages.ts';
 export {
   /** @deprecated Internal. */
   addLinkFault,
@@ -224,7 +224,33 @@ export {
   type NetworkFaults,
   /** @deprecated Internal. */
   noNetworkFaults,
-} from './network-faults.ts';
+} from './host/network-faults.ts';
+export type {
+  /** @deprecated Internal. */
+  ChannelMessage,
+  /** @deprecated Internal. */
+  SnapshotEvent,
+  /** @deprecated Internal. */
+  SnapshotRecipe,
+  /** @deprecated Internal. */
+  SnapshotRequest,
+} from './host/snapshot.ts';
+export {
+  /** @deprecated Internal. */
+  type ActorOutput,
+  /** @deprecated Internal. */
+  type ActorOutput as Output,
+  /** @deprecated Internal. */
+  type HostStep,
+  /** @deprecated Internal. */
+  isSentBeforeDurable,
+  /** @deprecated Internal. */
+  isSentBeforeDurable as isEarly,
+  /** @deprecated Internal. */
+  Stepper,
+  /** @deprecated Internal. */
+  type TimerEffect,
+} from './host/stepper.ts';
 export {
   /** @deprecated Internal. */
   ActorObserver,
@@ -329,16 +355,6 @@ export type {
 } from './simulation.ts';
 export type {
   /** @deprecated Internal. */
-  ChannelMessage,
-  /** @deprecated Internal. */
-  SnapshotEvent,
-  /** @deprecated Internal. */
-  SnapshotRecipe,
-  /** @deprecated Internal. */
-  SnapshotRequest,
-} from './snapshot.ts';
-export type {
-  /** @deprecated Internal. */
   Cases,
   /** @deprecated Internal. */
   CheckFaults,
@@ -359,22 +375,6 @@ export {
   /** @deprecated Internal. */
   withMutant,
 } from './specification.ts';
-export {
-  /** @deprecated Internal. */
-  type ActorOutput,
-  /** @deprecated Internal. */
-  type ActorOutput as Output,
-  /** @deprecated Internal. */
-  type HostStep,
-  /** @deprecated Internal. */
-  isSentBeforeDurable,
-  /** @deprecated Internal. */
-  isSentBeforeDurable as isEarly,
-  /** @deprecated Internal. */
-  Stepper,
-  /** @deprecated Internal. */
-  type TimerEffect,
-} from './stepper.ts';
 export {
   /** @deprecated Internal. */
   type DropReason,

@@ -35,7 +35,7 @@ export {
 } from './define-specification.ts';
 export * from './deprecated.ts';
 export type { OperationEvent, SequentialObject } from './history.ts';
-export type { Membership } from './membership.ts';
+export type { Membership } from './host/membership.ts';
 export { forgetting, replacing } from './mutate.ts';
 export { secret } from './secrets/secret-marks.ts';
 export type { Oracle, SimulationConfiguration } from './simulation.ts';

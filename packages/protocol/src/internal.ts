@@ -9,38 +9,9 @@ export {
   type TracedSnapshot,
 } from './actor-records.ts';
 export { describeEvent, describeState, formatCompact, truncateText } from './brief.ts';
-export { checkNodeOptions } from './check-node-options.ts';
 export type { ExternalRequest } from './cluster.ts';
-export { applyDurable, type DurableChange, type DurableState, durableChanges, durableState } from './durable.ts';
 export { checkPropertyKinds, evaluateProperty, evaluateWithoutNetwork } from './evaluate.ts';
 export { LINEARIZABILITY } from './history.ts';
-export { impureProtocol, refuseImpure } from './impure.ts';
-export type {
-  FactChanged,
-  GossipRequest,
-  MemberChanged,
-  MemberHeard,
-  MemberStatus,
-  MembershipCalls,
-  MembershipEvent,
-  MembershipRefused,
-  MembershipRequest,
-  MemberView,
-  Metadata,
-  ServiceRecipe,
-} from './membership.ts';
-export { describeIssues, type MessageValidation, validateMessage } from './messages.ts';
-export {
-  addLinkFault,
-  affectsLink,
-  describeLinkFault,
-  hasNoEffect,
-  isPartitioned,
-  type LinkFault,
-  linkFaultSchema,
-  type NetworkFaults,
-  noNetworkFaults,
-} from './network-faults.ts';
 export { ActorObserver } from './observer/actor-observer.ts';
 export { changedFields } from './observer/changed-fields.ts';
 export type { ContextChange } from './observer/host.ts';
@@ -65,10 +36,8 @@ export { type Held, holdWeakly } from './observer/weak.ts';
 export { plainJson, type TraceLimits, unredactedJson } from './plain-json.ts';
 export { redactRecord } from './redact-record.ts';
 export type { DiskLoss, MajorityProgress, ObservedStep, Simulation } from './simulation.ts';
-export type { ChannelMessage, SnapshotEvent, SnapshotRecipe, SnapshotRequest } from './snapshot.ts';
 export type { Cases, CheckFaults, Model, Mutant, NetworkOrder, Roles } from './specification.ts';
 export { withMutant } from './specification.ts';
-export { type ActorOutput, type HostStep, isSentBeforeDurable, Stepper, type TimerEffect } from './stepper.ts';
 export { type DropReason, TRACE_VERSION, type TraceBase, type TraceEvent, type TraceHeader } from './trace.ts';
 export type {
   ActionTarget,

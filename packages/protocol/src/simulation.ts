@@ -2,8 +2,8 @@ import type { Address, Message } from '@synod/statechart/internal';
 import type { EventObject } from 'xstate';
 import type { ClusterConfiguration, ExternalRequest } from './cluster.ts';
 import type { Evidence, NodeView } from './define/property.ts';
-import type { DurableState } from './durable.ts';
 import type { SequentialObject } from './history.ts';
+import type { DurableState } from './host/durable.ts';
 
 /** The parameters of one run. Tools that only need the members leave out `seed` and `seconds`. */
 export interface SimulationParameters {

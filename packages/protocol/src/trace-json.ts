@@ -1,6 +1,6 @@
 import { assert, checkOptions, SynodError } from '@synod/statechart/internal';
 import * as v from 'valibot';
-import { describeIssues } from './messages.ts';
+import { describeIssues } from './host/messages.ts';
 import { plainJson, type TraceLimits } from './plain-json.ts';
 import { TRACE_VERSION, type TraceHeader, type TraceRecord } from './trace.ts';
 import { type TypeNote, typeNotes } from './trace-exact.ts';

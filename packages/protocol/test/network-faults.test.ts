@@ -7,7 +7,7 @@ import {
   isPartitioned,
   type LinkFault,
   linkFaultSchema,
-} from '../src/network-faults.ts';
+} from '../src/host/network-faults.ts';
 
 const drop = (chance: number, from?: string[], to?: string[]): LinkFault => ({
   kind: 'drop',

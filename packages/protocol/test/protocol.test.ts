@@ -4,8 +4,8 @@ import { describe, expect, it } from 'vitest';
 import { createMachine } from 'xstate';
 import { isAddress, parseAddress } from '../src/define/address.ts';
 import { toReceivedEvent } from '../src/define/envelope.ts';
+import { validateMessage } from '../src/host/messages.ts';
 import { actorOf, address, defineProtocol, nextRandom, nodeOf, SynodError } from '../src/index.ts';
-import { validateMessage } from '../src/messages.ts';
 
 describe('an address', () => {
   it.each(['a@n', 'raft@n1', 'a.b-c_d@host.example'])('%s is valid', (text) => {

@@ -4,11 +4,11 @@ import { createMachine } from 'xstate';
 import { describeEvent } from '../src/brief.ts';
 import type { ProtocolDefinition } from '../src/define/protocol.ts';
 import { seededEntropy } from '../src/define/supplies.ts';
+import { validateMessage } from '../src/host/messages.ts';
+import { Stepper } from '../src/host/stepper.ts';
 import { assert, decodeTrace, defineProtocol, encodeTrace, Sequence, SynodError, secret } from '../src/index.ts';
-import { validateMessage } from '../src/messages.ts';
 import { redactRecord } from '../src/redact-record.ts';
 import { withoutSecrets } from '../src/secrets/hide-secrets.ts';
-import { Stepper } from '../src/stepper.ts';
 
 const PIN = 'correct horse';
 

@@ -5,7 +5,7 @@ import { runInNewContext } from 'node:vm';
 import { AssertionError } from '@synod/statechart/internal';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { applyDurable, durableChanges } from '../src/durable.ts';
+import { applyDurable, durableChanges } from '../src/host/durable.ts';
 import { Sequence } from '../src/index.ts';
 
 /** An operation on a sequence: append some items, or take or drop a fraction of it. */

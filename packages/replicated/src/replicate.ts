@@ -1,7 +1,7 @@
 import { RAFT_OPTIONS } from '@synod/machines/internal/_shared';
 import { applyCommand } from '@synod/machines/internal/raft';
 import { isSynodError, SynodError } from '@synod/protocol';
-import { checkNodeOptions, describeIssues } from '@synod/protocol/internal';
+import { checkNodeOptions, describeIssues } from '@synod/protocol/internal/host';
 import { systemClock } from '@synod/runtime';
 import { checkSerialisable } from '@synod/runtime/internal';
 import { internalsOf, logOf } from '@synod/runtime/internal/hosting';

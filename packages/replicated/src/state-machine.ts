@@ -2,7 +2,7 @@ import type { StandardSchemaV1 } from '@standard-schema/spec';
 import { sizeOf } from '@synod/machines/internal/raft';
 import type { StateMachine as RaftStateMachine } from '@synod/machines/raft';
 import { assert } from '@synod/protocol';
-import { describeIssues } from '@synod/protocol/internal';
+import { describeIssues } from '@synod/protocol/internal/host';
 import { checkSerialisable } from '@synod/runtime/internal';
 import * as v from 'valibot';
 import { StateFreezer } from './freezer.ts';

@@ -1,5 +1,5 @@
 import { nodeOf } from '@synod/protocol';
-import { durableChanges } from '@synod/protocol/internal';
+import { durableChanges } from '@synod/protocol/internal/host';
 import { createMemoryStorage, createVirtualClock, type System } from '@synod/runtime';
 import { agreedLeader, MemoryNodes } from '@synod/test-support/memory-nodes';
 import { VirtualTime } from '@synod/test-support/virtual-time';

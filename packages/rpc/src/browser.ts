@@ -1,6 +1,6 @@
 // The entry point of this package in browsers: no listener, and no threads.
 
-import { checkNodeOptions } from '@synod/protocol/internal';
+import { checkNodeOptions } from '@synod/protocol/internal/host';
 import { logOf, PageSocket, systemClock } from '@synod/runtime/internal/wire';
 import { checkOptions } from '@synod/statechart/internal';
 import {

@@ -1,17 +1,16 @@
 import { type Address, assert, type Member, nodeOf, type Protocol } from '@synod/protocol';
+import { durableRecord, type TraceEvent } from '@synod/protocol/internal';
+import { type HostValueSource, seededEntropy, toTimedEvent, withHostValues } from '@synod/protocol/internal/define';
 import {
   type ActorOutput,
   type DurableChange,
   type DurableState,
-  durableRecord,
   type HostStep,
   isSentBeforeDurable,
   refuseImpure,
   Stepper,
   type TimerEffect,
-  type TraceEvent,
-} from '@synod/protocol/internal';
-import { type HostValueSource, seededEntropy, toTimedEvent, withHostValues } from '@synod/protocol/internal/define';
+} from '@synod/protocol/internal/host';
 import { type GuardOutcome, type GuardOutcomeListener, seedFrom, type TransitionRef } from '@synod/statechart/internal';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
 import type { CoverageCallback, NodeResources, SimHost, UnsentMessage } from './host.ts';

@@ -1,4 +1,4 @@
-import { applyDurable, type DurableChange, type DurableState } from '@synod/protocol/internal';
+import { applyDurable, type DurableChange, type DurableState } from '@synod/protocol/internal/host';
 import type { RandomStream } from '@synod/protocol/internal/values';
 import { type Micros, micros } from './time.ts';
 

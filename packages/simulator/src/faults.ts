@@ -1,5 +1,5 @@
 import { SynodError } from '@synod/protocol';
-import { describeIssues } from '@synod/protocol/internal';
+import { describeIssues } from '@synod/protocol/internal/host';
 import * as v from 'valibot';
 
 // A fault schedule is plain data.

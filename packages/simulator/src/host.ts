@@ -1,5 +1,6 @@
 import type { Address, Message } from '@synod/protocol';
-import type { DurableChange, HostStep, ObservedStep } from '@synod/protocol/internal';
+import type { ObservedStep } from '@synod/protocol/internal';
+import type { DurableChange, HostStep } from '@synod/protocol/internal/host';
 import type { TakenTransitions } from '@synod/statechart/internal';
 import type { Recorder } from '@synod/trace';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';

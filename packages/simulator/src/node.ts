@@ -1,6 +1,6 @@
 import { streamOf } from '@synod/protocol';
-import type { DurableChange } from '@synod/protocol/internal';
 import { toTimedEvent } from '@synod/protocol/internal/define';
+import type { DurableChange } from '@synod/protocol/internal/host';
 import type { SimActor } from './actor.ts';
 import { NodeClock } from './clock.ts';
 import { type DiskImage, type DiskOptions, SimDisk } from './disk.ts';

@@ -1,5 +1,6 @@
 import { assert, encodeTrace, type Specification, SynodError, type TraceRecord } from '@synod/protocol';
-import { describeIssues, faultsOfNotes, traceRecordSchema } from '@synod/protocol/internal';
+import { faultsOfNotes, traceRecordSchema } from '@synod/protocol/internal';
+import { describeIssues } from '@synod/protocol/internal/host';
 import { checkOptions } from '@synod/statechart/internal';
 import { behaviourOf, firstDifference } from '@synod/trace';
 import { parseJson, type TraceDifference } from '@synod/trace/internal';

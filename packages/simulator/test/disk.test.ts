@@ -1,7 +1,7 @@
 /** @module-tag slow */
 
 import { defineProtocol, type Protocol, rulesFor, streamOf } from '@synod/protocol';
-import type { DurableChange } from '@synod/protocol/internal';
+import type { DurableChange } from '@synod/protocol/internal/host';
 import * as v from 'valibot';
 import { describe, expect, it } from 'vitest';
 import { setup } from 'xstate';

@@ -1,4 +1,4 @@
-import { describeLinkFault, type LinkFault } from '@synod/protocol/internal';
+import { describeLinkFault, type LinkFault } from '@synod/protocol/internal/host';
 import { usageError } from '@synod/terminal/options';
 import type { MemberChangeKind } from './changes.ts';
 import type { SeededRandom } from './draw.ts';

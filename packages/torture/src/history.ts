@@ -3,7 +3,7 @@ import { linesOf } from '@synod/files/internal';
 import { FILE_LIMITS, formatOf } from '@synod/files/internal/text';
 import { MAX_SHARDS } from '@synod/kv/internal';
 import { SynodError } from '@synod/protocol';
-import { describeIssues } from '@synod/protocol/internal';
+import { describeIssues } from '@synod/protocol/internal/host';
 import * as v from 'valibot';
 import { countSchema, timeSchema, trackedRecords } from './tracked/records.ts';
 

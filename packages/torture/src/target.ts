@@ -1,7 +1,7 @@
 import { setTimeout } from 'node:timers/promises';
 import type { LaunchedKvCluster } from '@synod/cluster/launcher/cluster';
 import { isSynodError } from '@synod/protocol';
-import { affectsLink, hasNoEffect, isPartitioned, type LinkFault } from '@synod/protocol/internal';
+import { affectsLink, hasNoEffect, isPartitioned, type LinkFault } from '@synod/protocol/internal/host';
 import type { StorageFaults } from '@synod/runtime';
 import { describeError } from '@synod/statechart/internal';
 import type { RestoreCheck } from './backups.ts';

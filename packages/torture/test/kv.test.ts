@@ -4,7 +4,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { LaunchedKvCluster } from '@synod/cluster/launcher/cluster';
 import { SynodError } from '@synod/protocol';
-import type { NetworkFaults } from '@synod/protocol/internal';
+import type { NetworkFaults } from '@synod/protocol/internal/host';
 import { Output } from '@synod/terminal/output';
 import { refused } from '@synod/test-support/command/refused';
 import { emptyDirectory, startCommand, synod } from '@synod/test-support/command/synod';

@@ -2,7 +2,7 @@
 
 import { quorumCoordinator, quorumParticipant } from '@synod/machines/internal/three-phase-commit';
 import { coordinator, participant } from '@synod/machines/internal/two-phase-commit';
-import { type DurableState, Stepper } from '@synod/protocol/internal';
+import { type DurableState, Stepper } from '@synod/protocol/internal/host';
 import type { StateValue } from 'xstate';
 import type { CommitProtocol } from './types.ts';
 

@@ -1,8 +1,8 @@
 // Checks the arguments that an app passes.
 
 import { type Address, actorOf } from '@synod/protocol';
-import { checkNodeOptions } from '@synod/protocol/internal';
 import { isAddress, isName } from '@synod/protocol/internal/define';
+import { checkNodeOptions } from '@synod/protocol/internal/host';
 import { checkOptions, type UnknownOption } from '@synod/statechart/internal';
 import { packOperation } from './codec.ts';
 import type { DecisionStore } from './decisions.ts';

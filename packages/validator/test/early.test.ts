@@ -1,6 +1,6 @@
 /** @module-tag slow */
 
-import type { ActorOutput } from '@synod/protocol/internal';
+import type { ActorOutput } from '@synod/protocol/internal/host';
 import { simulate } from '@synod/simulator';
 import { judgeLive, SIMULATED_GUARANTEES, specificationOf } from '@synod/test-support/validator/simulated';
 import { describe, expect, it } from 'vitest';

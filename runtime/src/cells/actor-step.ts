@@ -1,4 +1,4 @@
-import type { ActorOutput } from '@synod/protocol/internal';
+import type { ActorOutput } from '@synod/protocol/internal/host';
 import { logicKindOf } from '@synod/statechart/internal';
 import { type ActorRecord, type HostedActor, hasEffects, type StepTransaction } from '@synod/statechart/internal/host';
 import type { AnyActorLogic } from 'xstate';

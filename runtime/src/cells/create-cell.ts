@@ -1,6 +1,6 @@
 import { type Address, type Protocol, SynodError } from '@synod/protocol';
-import { impureProtocol } from '@synod/protocol/internal';
 import { isProtocol } from '@synod/protocol/internal/define';
+import { impureProtocol } from '@synod/protocol/internal/host';
 import { checkSupported, liveActorReasonOf } from '@synod/statechart/internal';
 import { checkVersions, isMadeOfRules, pureEngineFor, warnOfUnknownNames } from '@synod/statechart/internal/host';
 import type { AnyStateMachine } from 'xstate';

@@ -1,6 +1,6 @@
 import { type Address, type Message, nodeOf, SynodError } from '@synod/protocol';
-import type { MessageValidation } from '@synod/protocol/internal';
 import { isAddress } from '@synod/protocol/internal/define';
+import type { MessageValidation } from '@synod/protocol/internal/host';
 import { isObject } from '@synod/protocol/internal/values';
 import { defineHidden } from '@synod/statechart/internal/host';
 import type { AnyStateMachine } from 'xstate';

@@ -1,6 +1,6 @@
 import { isSynodError, SynodError } from '@synod/protocol';
-import type { DurableChange, DurableState } from '@synod/protocol/internal';
 import { ENTITY_OUTBOX } from '@synod/protocol/internal/define';
+import type { DurableChange, DurableState } from '@synod/protocol/internal/host';
 import type { ActorRecord, HostedActor, StepTransaction } from '@synod/statechart/internal/host';
 import { actorCrashedError } from '../system-errors.ts';
 import { ACTOR_FIELD, ActorCell, actorFieldChanges, outputsOf, type StepCause } from './actor-cell.ts';

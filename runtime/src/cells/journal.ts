@@ -1,5 +1,5 @@
 import type { Address } from '@synod/protocol';
-import type { ActorOutput } from '@synod/protocol/internal';
+import type { ActorOutput } from '@synod/protocol/internal/host';
 import {
   type ActorRecord,
   type EventOutcome,

@@ -1,6 +1,6 @@
 import { type Address, type Message, type Protocol, senderOf, withSender } from '@synod/protocol';
-import type { MessageValidation, TimerEffect } from '@synod/protocol/internal';
 import { isAddress } from '@synod/protocol/internal/define';
+import type { MessageValidation, TimerEffect } from '@synod/protocol/internal/host';
 import type { Effect, Engine, Step } from '@synod/statechart';
 import { inputForTrace } from '@synod/statechart/internal';
 import { type EventReads, eventReadsOf } from '@synod/statechart/internal/host';

@@ -1,19 +1,16 @@
 import { type Address, actorOf, type Message, type Protocol } from '@synod/protocol';
+import { eventRecord, spawnRecord, stepRecord, type TraceEvent } from '@synod/protocol/internal';
+import { type HostValueSource, toReceivedEvent, toTimedEvent, withHostValues } from '@synod/protocol/internal/define';
 import {
   type DurableState,
   durableChanges,
   durableState,
-  eventRecord,
   type HostStep,
   type MessageValidation,
   Stepper,
-  spawnRecord,
-  stepRecord,
   type TimerEffect,
-  type TraceEvent,
   validateMessage,
-} from '@synod/protocol/internal';
-import { type HostValueSource, toReceivedEvent, toTimedEvent, withHostValues } from '@synod/protocol/internal/define';
+} from '@synod/protocol/internal/host';
 import type { Engine } from '@synod/statechart';
 import {
   type GuardOutcome,

@@ -1,4 +1,4 @@
-import type { ActorOutput, DurableChange } from '@synod/protocol/internal';
+import type { ActorOutput, DurableChange } from '@synod/protocol/internal/host';
 import type { Versions } from '@synod/statechart/internal/host';
 import type { ArrivedMessage, MailboxOptions } from '../mailbox.ts';
 import type { OnOutputsDiscarded } from '../outbox.ts';

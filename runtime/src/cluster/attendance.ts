@@ -1,4 +1,4 @@
-import type { MemberView } from '@synod/protocol/internal';
+import type { MemberView } from '@synod/protocol/internal/host';
 import { splitMemberOf } from './resolver.ts';
 import type { SplitMember } from './split-brain.ts';
 

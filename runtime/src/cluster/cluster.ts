@@ -1,4 +1,4 @@
-import type { MemberView, Metadata } from '@synod/protocol/internal';
+import type { MemberView, Metadata } from '@synod/protocol/internal/host';
 import type { Observable } from 'rxjs';
 import type { Registry } from './registry.ts';
 import type { Topics } from './topics.ts';

@@ -1,5 +1,5 @@
 import type { Address } from '@synod/protocol';
-import type { GossipRequest, MemberView } from '@synod/protocol/internal';
+import type { GossipRequest, MemberView } from '@synod/protocol/internal/host';
 import { Subject } from 'rxjs';
 import { incarnationIdOf } from './metadata.ts';
 

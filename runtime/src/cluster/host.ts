@@ -1,5 +1,5 @@
 import type { Address, Message, SynodError } from '@synod/protocol';
-import type { ServiceRecipe } from '@synod/protocol/internal';
+import type { ServiceRecipe } from '@synod/protocol/internal/host';
 import type { EventObject } from 'xstate';
 import type { Clock } from '../clock.ts';
 import type { MessageRouter } from '../router.ts';

@@ -1,5 +1,6 @@
 import type { Address } from '@synod/protocol';
-import type { MemberChanged, TraceEvent } from '@synod/protocol/internal';
+import type { TraceEvent } from '@synod/protocol/internal';
+import type { MemberChanged } from '@synod/protocol/internal/host';
 import type { ClusterHandle } from './cluster.ts';
 
 /**

@@ -1,5 +1,5 @@
 import { assert } from '@synod/protocol';
-import type { MemberStatus, MemberView, Metadata } from '@synod/protocol/internal';
+import type { MemberStatus, MemberView, Metadata } from '@synod/protocol/internal/host';
 import type { MemberEvent } from './cluster.ts';
 import { incarnationIdOf } from './metadata.ts';
 

@@ -1,5 +1,5 @@
 import { SynodError } from '@synod/protocol';
-import type { MemberView, Metadata } from '@synod/protocol/internal';
+import type { MemberView, Metadata } from '@synod/protocol/internal/host';
 
 /** Limits for the embedder's metadata: entries, and characters per key or value. The runtime adds its own entries. */
 const MAX_FACTS = 12;

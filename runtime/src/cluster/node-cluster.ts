@@ -7,7 +7,7 @@ import type {
   MemberView,
   Metadata,
   ServiceRecipe,
-} from '@synod/protocol/internal';
+} from '@synod/protocol/internal/host';
 import { checkOptions } from '@synod/statechart/internal';
 import { Subject } from 'rxjs';
 import { duplicateHandshakeError } from '../transport/handshake.ts';

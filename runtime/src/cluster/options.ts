@@ -1,6 +1,6 @@
 import { assert, type Membership, SynodError } from '@synod/protocol';
-import type { MembershipCalls, Metadata } from '@synod/protocol/internal';
 import { isName } from '@synod/protocol/internal/define';
+import type { MembershipCalls, Metadata } from '@synod/protocol/internal/host';
 import { checkMetadata } from './metadata.ts';
 import { DEFAULT_STABLE_MS, type SplitBrainOptions } from './split-brain.ts';
 

@@ -1,4 +1,4 @@
-import type { MemberHeard, MembershipRequest, Metadata } from '@synod/protocol/internal';
+import type { MemberHeard, MembershipRequest, Metadata } from '@synod/protocol/internal/host';
 import type { MemberEvent } from './cluster.ts';
 import type { ControlMessage } from './control.ts';
 import type { ClusterHost } from './host.ts';

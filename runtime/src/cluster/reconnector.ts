@@ -1,4 +1,4 @@
-import type { MembershipCalls, MembershipRequest } from '@synod/protocol/internal';
+import type { MembershipCalls, MembershipRequest } from '@synod/protocol/internal/host';
 import type { Clock, Timer } from '../clock.ts';
 import type { MemberEvent } from './cluster.ts';
 import { inTurn } from './in-turn.ts';

@@ -1,4 +1,4 @@
-import type { MemberView } from '@synod/protocol/internal';
+import type { MemberView } from '@synod/protocol/internal/host';
 import type { Clock, Timer } from '../clock.ts';
 import { joinOrderOf, METADATA_KEYS } from './metadata.ts';
 import {

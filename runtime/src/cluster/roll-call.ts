@@ -1,4 +1,4 @@
-import type { MembershipCalls, MembershipRequest, MemberView } from '@synod/protocol/internal';
+import type { MembershipCalls, MembershipRequest, MemberView } from '@synod/protocol/internal/host';
 import { seedFrom } from '@synod/statechart/internal';
 import type { Timer } from '../clock.ts';
 import { type Attendance, hasLeft, NEVER, sidesOf } from './attendance.ts';

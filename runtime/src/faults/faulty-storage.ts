@@ -1,5 +1,5 @@
 import { serialize } from 'node:v8';
-import type { DurableChange, DurableState } from '@synod/protocol/internal';
+import type { DurableChange, DurableState } from '@synod/protocol/internal/host';
 import { checkOptions } from '@synod/statechart/internal';
 import { BehaviorSubject, combineLatest, map, type Observable, of } from 'rxjs';
 import { type Clock, systemClock } from '../clock.ts';

@@ -1,13 +1,13 @@
 import { type Envelope, nodeOf } from '@synod/protocol';
+import type { DropReason } from '@synod/protocol/internal';
 import {
   affectsLink,
   checkNodeOptions,
-  type DropReason,
   isPartitioned,
   type LinkFault,
   type NetworkFaults,
   noNetworkFaults,
-} from '@synod/protocol/internal';
+} from '@synod/protocol/internal/host';
 import { seedFrom } from '@synod/statechart/internal';
 import { type Clock, systemClock } from '../clock.ts';
 import { createSeededRandom } from '../random.ts';

@@ -9,8 +9,8 @@ import {
   nodeOf,
   type SynodError,
 } from '@synod/protocol';
-import type { ChannelMessage, SnapshotEvent, SnapshotRecipe, SnapshotRequest } from '@synod/protocol/internal';
 import type { VectorTimestamp } from '@synod/protocol/internal/define';
+import type { ChannelMessage, SnapshotEvent, SnapshotRecipe, SnapshotRequest } from '@synod/protocol/internal/host';
 import { checkOptions } from '@synod/statechart/internal';
 import * as v from 'valibot';
 import type { Cell } from '../cell.ts';

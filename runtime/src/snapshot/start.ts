@@ -1,5 +1,5 @@
 import { address } from '@synod/protocol';
-import type { SnapshotEvent } from '@synod/protocol/internal';
+import type { SnapshotEvent } from '@synod/protocol/internal/host';
 import type { CellRegistry } from '../cells/cells.ts';
 import { RecorderCell } from '../cells/recorder-cell.ts';
 import type { CellHost } from '../host.ts';

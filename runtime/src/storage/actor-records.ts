@@ -1,5 +1,5 @@
 import { Sequence } from '@synod/protocol';
-import type { DurableState } from '@synod/protocol/internal';
+import type { DurableState } from '@synod/protocol/internal/host';
 import type { RecordOperation } from './field-writes.ts';
 import type { Database } from './lmdb-open.ts';
 import {

@@ -1,5 +1,5 @@
 import { assert } from '@synod/protocol';
-import type { DurableChange } from '@synod/protocol/internal';
+import type { DurableChange } from '@synod/protocol/internal/host';
 import { encodeHead, encodeRecord, type FieldHead, fieldPrefix, headKey, type IndexRange, itemKey } from './records.ts';
 import { assertStorableChange } from './storable.ts';
 

@@ -1,6 +1,6 @@
 import { assert, isSynodError } from '@synod/protocol';
-import { checkNodeOptions, type DurableChange, type DurableState } from '@synod/protocol/internal';
 import { isName } from '@synod/protocol/internal/define';
+import { checkNodeOptions, type DurableChange, type DurableState } from '@synod/protocol/internal/host';
 import { describeError } from '@synod/statechart/internal';
 import { BehaviorSubject, Subject } from 'rxjs';
 import { erasureBatches, headWithoutValue, readActor, readFieldHeads, scanValues } from './actor-records.ts';

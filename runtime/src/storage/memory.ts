@@ -1,4 +1,4 @@
-import { applyDurable, type DurableChange, type DurableState } from '@synod/protocol/internal';
+import { applyDurable, type DurableChange, type DurableState } from '@synod/protocol/internal/host';
 import { checkOptions } from '@synod/statechart/internal';
 import { Subject } from 'rxjs';
 import { createMemoryTable } from './memory-table.ts';

@@ -1,5 +1,5 @@
 import { Sequence, SynodError } from '@synod/protocol';
-import type { DurableChange } from '@synod/protocol/internal';
+import type { DurableChange } from '@synod/protocol/internal/host';
 import { AssertionError } from '@synod/statechart/internal';
 
 const MAX_DEPTH = 500;

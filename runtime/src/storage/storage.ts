@@ -1,4 +1,4 @@
-import type { DurableChange, DurableState } from '@synod/protocol/internal';
+import type { DurableChange, DurableState } from '@synod/protocol/internal/host';
 import type { Observable } from 'rxjs';
 
 /** Whether a storage can accept writes. */

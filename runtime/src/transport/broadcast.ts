@@ -1,4 +1,4 @@
-import { checkNodeOptions } from '@synod/protocol/internal';
+import { checkNodeOptions } from '@synod/protocol/internal/host';
 import { BehaviorSubject, type Observable } from 'rxjs';
 import { BroadcastProvider } from './broadcast-provider.ts';
 import type { Connection } from './connection.ts';

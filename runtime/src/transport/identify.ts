@@ -1,5 +1,5 @@
 import { SynodError } from '@synod/protocol';
-import { checkNodeOptions } from '@synod/protocol/internal';
+import { checkNodeOptions } from '@synod/protocol/internal/host';
 import { errorCodeOfClose } from './close-codes.ts';
 import { decodeFrame, encodeHello, type Hello } from './codec.ts';
 import { dialPeer } from './dial.ts';

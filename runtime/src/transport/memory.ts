@@ -1,5 +1,5 @@
 import { assert, type Envelope, isSynodError, nodeOf } from '@synod/protocol';
-import { checkNodeOptions } from '@synod/protocol/internal';
+import { checkNodeOptions } from '@synod/protocol/internal/host';
 import { BATCH_OVERHEAD, decodeFrame, encodeBatch, encodeEnvelope } from './codec.ts';
 import { deliveryOf, WITHDRAWN } from './delivery.ts';
 import type { Transport, TransportEvents } from './transport.ts';

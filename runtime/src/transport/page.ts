@@ -1,5 +1,5 @@
 import { SynodError } from '@synod/protocol';
-import { checkNodeOptions } from '@synod/protocol/internal';
+import { checkNodeOptions } from '@synod/protocol/internal/host';
 import { CONNECT_OPTIONS, WITHIN_SOCKET } from './option-names.ts';
 import { PageSocket } from './page-socket.ts';
 import { type ConnectOptions, readSettings } from './settings.ts';

@@ -1,6 +1,6 @@
 import { type SecureContextOptions, Server as TlsServer } from 'node:tls';
 import { assert, SynodError } from '@synod/protocol';
-import { checkNodeOptions } from '@synod/protocol/internal';
+import { checkNodeOptions } from '@synod/protocol/internal/host';
 import { takeUpgrades } from './app-server.ts';
 import type { AuthMethod } from './credentials.ts';
 import { dialPeer } from './dial.ts';

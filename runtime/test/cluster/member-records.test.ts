@@ -1,5 +1,5 @@
 import type { TraceRecord } from '@synod/protocol';
-import type { MemberChanged } from '@synod/protocol/internal';
+import type { MemberChanged } from '@synod/protocol/internal/host';
 import { expect, it } from 'vitest';
 import { staged } from './support.ts';
 

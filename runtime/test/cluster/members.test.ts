@@ -1,5 +1,5 @@
 import { address, SynodError } from '@synod/protocol';
-import type { MemberStatus } from '@synod/protocol/internal';
+import type { MemberStatus } from '@synod/protocol/internal/host';
 import { describe, expect, it } from 'vitest';
 import { createMemoryNetwork, createSystem } from '../../src/index.ts';
 import { claim, standIn } from './stand-in.ts';

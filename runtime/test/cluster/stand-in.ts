@@ -7,6 +7,7 @@ import {
   type Received,
   type SendEvent,
 } from '@synod/protocol';
+import { perform } from '@synod/protocol/internal/define';
 import type {
   FactChanged,
   GossipRequest,
@@ -15,8 +16,7 @@ import type {
   MembershipRequest,
   MemberView,
   Metadata,
-} from '@synod/protocol/internal';
-import { perform } from '@synod/protocol/internal/define';
+} from '@synod/protocol/internal/host';
 import * as v from 'valibot';
 import { assign, setup } from 'xstate';
 

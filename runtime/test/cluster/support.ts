@@ -1,5 +1,5 @@
 import { address, type TraceRecord } from '@synod/protocol';
-import type { MemberStatus, MembershipEvent } from '@synod/protocol/internal';
+import type { MemberStatus, MembershipEvent } from '@synod/protocol/internal/host';
 import { onTestFinished } from 'vitest';
 import {
   type ClusterEvent,

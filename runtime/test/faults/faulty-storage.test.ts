@@ -1,4 +1,4 @@
-import type { DurableChange } from '@synod/protocol/internal';
+import type { DurableChange } from '@synod/protocol/internal/host';
 import { describe, expect, it } from 'vitest';
 import type { StorageFaults } from '../../src/faults/faulty-storage.ts';
 import { createFaultyStorage, createMemoryStorage, createVirtualClock } from '../../src/index.ts';

@@ -1,4 +1,4 @@
-import type { LinkFault, NetworkFaults } from '@synod/protocol/internal';
+import type { LinkFault, NetworkFaults } from '@synod/protocol/internal/host';
 import { envelope, numberedEnvelope, transportRecorder } from '@synod/test-support/transport/support';
 import { describe, expect, it } from 'vitest';
 import { createFaultyTransport } from '../../src/faults/faulty-transport.ts';

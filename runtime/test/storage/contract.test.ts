@@ -1,7 +1,7 @@
 /** @module-tag slow */
 
 import { Sequence } from '@synod/protocol';
-import { applyDurable, type DurableState, durableChanges } from '@synod/protocol/internal';
+import { applyDurable, type DurableState, durableChanges } from '@synod/protocol/internal/host';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { createMemoryStorage } from '../../src/storage/memory.ts';

@@ -5,7 +5,7 @@ import { syncBuiltinESMExports } from 'node:module';
 import { basename, join } from 'node:path';
 import { crc32 } from 'node:zlib';
 import { Sequence } from '@synod/protocol';
-import { applyDurable, type DurableChange, type DurableState, durableChanges } from '@synod/protocol/internal';
+import { applyDurable, type DurableChange, type DurableState, durableChanges } from '@synod/protocol/internal/host';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { fieldWrites } from '../../src/storage/field-writes.ts';
 import { closeDataFile, openDataFile } from '../../src/storage/lmdb-open.ts';

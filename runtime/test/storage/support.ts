@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { isSynodError, Sequence } from '@synod/protocol';
-import type { DurableChange, DurableState } from '@synod/protocol/internal';
+import type { DurableChange, DurableState } from '@synod/protocol/internal/host';
 import { onTestFinished } from 'vitest';
 import { createLmdbStorage, type LmdbStorage, type LmdbStorageOptions } from '../../src/storage/lmdb.ts';
 import { checkDataFile } from '../../src/storage/lmdb-check.ts';

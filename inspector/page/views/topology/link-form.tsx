@@ -1,4 +1,4 @@
-import type { LinkFault } from '@synod/protocol/internal';
+import type { LinkFault } from '@synod/protocol/internal/host';
 import { useState } from 'preact/hooks';
 import type { ControlRequest, LinkControl } from '../../../src/pure/system/controls.ts';
 import { requestControl } from '../../state/connection.ts';

@@ -1,4 +1,4 @@
-import { affectsLink, isPartitioned, type LinkFault } from '@synod/protocol/internal';
+import { affectsLink, isPartitioned, type LinkFault } from '@synod/protocol/internal/host';
 import type { FaultState } from '../../../src/pure/system/controls.ts';
 import { formatDuration } from '../../../src/pure/time-text.ts';
 import type { LinkTraffic } from './traffic.ts';

@@ -1,11 +1,5 @@
-import {
-  affectsLink,
-  describeFault,
-  type FaultEvent,
-  isLinkFault,
-  isPartitioned,
-  type TraceFault,
-} from '@synod/protocol/internal';
+import { describeFault, type FaultEvent, isLinkFault, type TraceFault } from '@synod/protocol/internal';
+import { affectsLink, isPartitioned } from '@synod/protocol/internal/host';
 import { byName } from '../system/by-name.ts';
 import type { FaultState } from '../system/controls.ts';
 import { joinWithAnd } from './phrases.ts';

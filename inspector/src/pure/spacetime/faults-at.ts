@@ -1,4 +1,5 @@
-import { isLinkFault, type LinkFault, type TraceFault } from '@synod/protocol/internal';
+import { isLinkFault, type TraceFault } from '@synod/protocol/internal';
+import type { LinkFault } from '@synod/protocol/internal/host';
 import type { FaultState, PartitionGroups } from '../system/controls.ts';
 import type { FaultSpan } from './spans.ts';
 

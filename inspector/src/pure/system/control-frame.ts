@@ -1,6 +1,6 @@
 import type { Address } from '@synod/protocol';
-import { linkFaultSchema } from '@synod/protocol/internal';
 import { isAddress } from '@synod/protocol/internal/define';
+import { linkFaultSchema } from '@synod/protocol/internal/host';
 import * as v from 'valibot';
 import { LINK_CONTROLS, MAX_KEY_LENGTH, MAX_VALUE_LENGTH, NODE_CONTROLS } from './controls.ts';
 

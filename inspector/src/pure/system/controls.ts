@@ -1,4 +1,4 @@
-import type { LinkFault } from '@synod/protocol/internal';
+import type { LinkFault } from '@synod/protocol/internal/host';
 
 // Types for the user's actions on nodes, the network and clocks, and for the active faults.
 

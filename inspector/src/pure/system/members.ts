@@ -1,4 +1,4 @@
-import type { MemberStatus } from '@synod/protocol/internal';
+import type { MemberStatus } from '@synod/protocol/internal/host';
 import * as v from 'valibot';
 import { isRecordObject } from '../lists.ts';
 

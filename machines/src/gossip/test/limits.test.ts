@@ -1,6 +1,6 @@
 /** @module-tag slow */
 
-import { validateMessage } from '@synod/protocol/internal';
+import { validateMessage } from '@synod/protocol/internal/host';
 import { describe, expect, it } from 'vitest';
 import {
   MAX_COUNT,

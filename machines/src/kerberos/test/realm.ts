@@ -1,6 +1,6 @@
 import type { Address, Message, Protocol } from '@synod/protocol';
-import { Stepper, validateMessage } from '@synod/protocol/internal';
 import { seededEntropy, toReceivedEvent, withHostValues } from '@synod/protocol/internal/define';
+import { Stepper, validateMessage } from '@synod/protocol/internal/host';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
 import type { ClientContext } from '../client-context.ts';
 import { specification } from '../index.ts';

@@ -1,4 +1,4 @@
-import { durableChanges } from '@synod/protocol/internal';
+import { durableChanges } from '@synod/protocol/internal/host';
 import { describe, expect, it } from 'vitest';
 import {
   accept,

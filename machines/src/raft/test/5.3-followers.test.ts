@@ -1,4 +1,4 @@
-import { durableChanges } from '@synod/protocol/internal';
+import { durableChanges } from '@synod/protocol/internal/host';
 import { AssertionError } from '@synod/statechart/internal';
 import { describe, expect, it } from 'vitest';
 import { append, noop, word } from './builders.ts';

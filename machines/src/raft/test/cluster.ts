@@ -1,5 +1,5 @@
 import { type NodeView, nodeOf } from '@synod/protocol';
-import { durableState } from '@synod/protocol/internal';
+import { durableState } from '@synod/protocol/internal/host';
 import { AssertionError } from '@synod/statechart/internal';
 import { type ScriptedEnvelope as LetterOf, ScriptedCluster } from '../../../test/support/scripted-cluster.ts';
 import type { RaftContext, RaftDurableState } from '../context.ts';

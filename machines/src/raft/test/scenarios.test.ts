@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { durableChanges } from '@synod/protocol/internal';
+import { durableChanges } from '@synod/protocol/internal/host';
 import { describe, expect, it } from 'vitest';
 import type { Entry, RaftMessage } from '../messages.ts';
 import { type IncomingMessage, register } from './builders.ts';

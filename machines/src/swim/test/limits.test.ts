@@ -1,6 +1,6 @@
 /** @module-tag slow */
 
-import { validateMessage } from '@synod/protocol/internal';
+import { validateMessage } from '@synod/protocol/internal/host';
 import { describe, expect, it } from 'vitest';
 import { swimProtocol } from '../index.ts';
 import { MAX_CLUSTER_NAME_LENGTH, MAX_INCARNATION, MAX_MEMBERS, MAX_METADATA, MAX_UPDATES } from '../limits.ts';

@@ -1,5 +1,5 @@
 import { type Address, type Message, nodeOf } from '@synod/protocol';
-import type { MemberView } from '@synod/protocol/internal';
+import type { MemberView } from '@synod/protocol/internal/host';
 import { createEngine, type Effect, type Step } from '@synod/statechart';
 import type { EventObject, SnapshotFrom } from 'xstate';
 import type { SwimContext, SwimInput } from '../context.ts';

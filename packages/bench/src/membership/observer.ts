@@ -1,5 +1,5 @@
 import { type Address, nodeOf } from '@synod/protocol';
-import type { MemberChanged, MemberStatus } from '@synod/protocol/internal';
+import type { MemberChanged, MemberStatus } from '@synod/protocol/internal/host';
 import type { EventObject } from 'xstate';
 
 /** Records when the members of a run saw one member in a given status. Times are simulated milliseconds. */

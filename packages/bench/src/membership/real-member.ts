@@ -1,5 +1,5 @@
 import { swim } from '@synod/machines/swim';
-import type { MemberStatus } from '@synod/protocol/internal';
+import type { MemberStatus } from '@synod/protocol/internal/host';
 import { createSystem, createWebSocketTransport } from '@synod/runtime';
 import type { TransportStats } from '@synod/runtime/internal';
 import type { SeedAddress } from './real-messages.ts';

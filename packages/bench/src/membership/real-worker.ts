@@ -1,5 +1,5 @@
 import { monitorEventLoopDelay } from 'node:perf_hooks';
-import type { MemberStatus } from '@synod/protocol/internal';
+import type { MemberStatus } from '@synod/protocol/internal/host';
 import { type RealMember, startMember } from './real-member.ts';
 import type { FromBenchWorker, ResourceUsage, SeedAddress, ToBenchWorker } from './real-messages.ts';
 

@@ -1,6 +1,6 @@
 import type { Address, Message, NodeView, OperationEvent } from '@synod/protocol';
-import type { ActorOutput } from '@synod/protocol/internal';
 import type { StepProperty } from '@synod/protocol/internal/define';
+import type { ActorOutput } from '@synod/protocol/internal/host';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
 
 /** An event that an actor can handle: a message, a timer event or a request. */

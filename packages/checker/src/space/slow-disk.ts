@@ -1,4 +1,4 @@
-import { type ActorOutput, durableState, type HostStep, isSentBeforeDurable } from '@synod/protocol/internal';
+import { type ActorOutput, durableState, type HostStep, isSentBeforeDurable } from '@synod/protocol/internal/host';
 import type { ActorState, PendingWrite } from './actor-state.ts';
 
 /** An actor's durable state and pending writes. */

@@ -1,4 +1,4 @@
-import type { HostStep } from '@synod/protocol/internal';
+import type { HostStep } from '@synod/protocol/internal/host';
 import { canonical } from '@synod/protocol/internal/values';
 import type { AnyMachineSnapshot } from 'xstate';
 import type { ModelTimer } from './actor-state.ts';

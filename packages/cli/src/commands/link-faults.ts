@@ -1,7 +1,7 @@
 import { type ClusterLocation, type RunningCluster, runningCluster } from '@synod/cluster/client/connect';
 import { askControl } from '@synod/cluster/launcher/control-client';
 import { readGroups } from '@synod/cluster/launcher/groups';
-import { describeLinkFault, type LinkFault } from '@synod/protocol/internal';
+import { describeLinkFault, type LinkFault } from '@synod/protocol/internal/host';
 import { decimalParser } from '@synod/terminal/options';
 import { Output } from '@synod/terminal/output';
 import type { Command } from 'commander';

@@ -1,6 +1,6 @@
 import type { Address } from '@synod/protocol';
-import { durableState, type HostStep, Stepper } from '@synod/protocol/internal';
 import { toTimedEvent } from '@synod/protocol/internal/define';
+import { durableState, type HostStep, Stepper } from '@synod/protocol/internal/host';
 import { unlessThrown } from '@synod/statechart/internal';
 import type { AnyMachineSnapshot } from 'xstate';
 import type { RunStates, ViewChange } from './run-states.ts';

@@ -1,6 +1,6 @@
 import type { FaultState, NodeClockSkew, PartitionGroups } from '@synod/inspector/internal';
 import { isSynodError } from '@synod/protocol';
-import type { LinkFault } from '@synod/protocol/internal';
+import type { LinkFault } from '@synod/protocol/internal/host';
 import type { StorageFaults } from '@synod/runtime';
 import { ActiveFaults, allFaultsCleared } from './active-faults.ts';
 import { nodePaused, nodeRunning } from './errors.ts';

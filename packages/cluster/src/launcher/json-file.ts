@@ -5,7 +5,7 @@ import { dirname } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { exceededJsonLimit, JSON_DEPTHS } from '@synod/files/internal/text';
 import { SynodError } from '@synod/protocol';
-import { describeIssues } from '@synod/protocol/internal';
+import { describeIssues } from '@synod/protocol/internal/host';
 import * as v from 'valibot';
 
 // Small files in a data directory. A crash leaves the old or the new version, never a part of one.

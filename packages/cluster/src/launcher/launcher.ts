@@ -1,7 +1,7 @@
 import { type InspectorServer, startInspector, type Tour } from '@synod/inspector';
 import { type Controls, NODE_GONE } from '@synod/inspector/internal';
 import { SynodError } from '@synod/protocol';
-import type { LinkFault } from '@synod/protocol/internal';
+import type { LinkFault } from '@synod/protocol/internal/host';
 import { describeError } from '@synod/statechart/internal';
 import { refusePort } from '@synod/terminal/options';
 import { type ClusterConfig, openDirectory, writeConfig } from './config-file.ts';

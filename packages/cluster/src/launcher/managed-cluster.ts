@@ -1,5 +1,5 @@
 import type { Controls, FaultState, NodeClockSkew, PartitionGroups } from '@synod/inspector/internal';
-import type { LinkFault } from '@synod/protocol/internal';
+import type { LinkFault } from '@synod/protocol/internal/host';
 import * as v from 'valibot';
 import type { ClusterConfig } from './config-file.ts';
 import type { SecuritySettings } from './security.ts';

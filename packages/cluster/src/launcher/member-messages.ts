@@ -1,4 +1,5 @@
-import type { FaultEvent, NetworkFaults } from '@synod/protocol/internal';
+import type { FaultEvent } from '@synod/protocol/internal';
+import type { NetworkFaults } from '@synod/protocol/internal/host';
 import type { MemberStatusCounts } from './managed-cluster.ts';
 import type { MutexAlgorithm } from './mutex-algorithms.ts';
 

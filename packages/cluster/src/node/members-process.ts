@@ -1,5 +1,5 @@
 import { isSynodError } from '@synod/protocol';
-import { type NetworkFaults, noNetworkFaults } from '@synod/protocol/internal';
+import { type NetworkFaults, noNetworkFaults } from '@synod/protocol/internal/host';
 import { describeError } from '@synod/statechart/internal';
 import type { FromMemberWorker, ToMemberWorker, WorkerCommand, WorkerConfig } from '../launcher/member-messages.ts';
 import { HostedMember } from './member.ts';

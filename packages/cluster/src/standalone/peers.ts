@@ -2,7 +2,7 @@ import { setTimeout } from 'node:timers/promises';
 import type { KvNode } from '@synod/kv';
 import type { KvCluster, KvLog, KvPeer } from '@synod/kv/internal';
 import { isSynodError } from '@synod/protocol';
-import type { MemberView } from '@synod/protocol/internal';
+import type { MemberView } from '@synod/protocol/internal/host';
 import type { ClusterHandle, Transport } from '@synod/runtime';
 import { describeError } from '@synod/statechart/internal';
 import type { JoinContact } from './contact.ts';

@@ -1,6 +1,6 @@
 import { type FoundingState, foundingState } from '@synod/machines/internal/raft';
 import { SynodError } from '@synod/protocol';
-import { durableChanges } from '@synod/protocol/internal';
+import { durableChanges } from '@synod/protocol/internal/host';
 import type { Storage } from '@synod/runtime';
 import { checkUnsharded } from '../shards/layout.ts';
 import { kvStore } from '../store.ts';

@@ -2,7 +2,7 @@ import { once, setMaxListeners } from 'node:events';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { assert, SynodError } from '@synod/protocol';
-import { checkNodeOptions } from '@synod/protocol/internal';
+import { checkNodeOptions } from '@synod/protocol/internal/host';
 import { type Log, systemClock } from '@synod/runtime';
 import { logOf } from '@synod/runtime/internal/hosting';
 import { advertisedHost, bracketed, isWildcard, Reporter } from '@synod/runtime/internal/wire/node';

@@ -1,4 +1,4 @@
-import { checkNodeOptions } from '@synod/protocol/internal';
+import { checkNodeOptions } from '@synod/protocol/internal/host';
 import {
   type LeaderState,
   type MemberChange,

@@ -1,5 +1,5 @@
 import type { Envelope, SynodError } from '@synod/protocol';
-import { checkNodeOptions } from '@synod/protocol/internal';
+import { checkNodeOptions } from '@synod/protocol/internal/host';
 import type { Transport } from '@synod/runtime';
 import type { TransportStats } from '@synod/runtime/internal';
 import {

@@ -1,6 +1,6 @@
 import { RAFT_OPTIONS } from '@synod/machines/internal/_shared';
 import type { Protocol } from '@synod/protocol';
-import { checkNodeOptions } from '@synod/protocol/internal';
+import { checkNodeOptions } from '@synod/protocol/internal/host';
 import { type SpawnOptions, systemClock } from '@synod/runtime';
 import type { SpawnArguments } from '@synod/runtime/internal';
 import { logOf } from '@synod/runtime/internal/hosting';

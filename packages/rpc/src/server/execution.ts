@@ -1,6 +1,6 @@
 import { type Call, DEADLINE, type Failure } from '@synod/machines/internal/rpc';
 import { isSynodError, type Received, SynodError } from '@synod/protocol';
-import { describeIssues } from '@synod/protocol/internal';
+import { describeIssues } from '@synod/protocol/internal/host';
 import { CANCELLED, type FailureReason, RpcError, SERVER_CLOSED } from '../errors.ts';
 import type { CallContext, StreamSource } from '../interface.ts';
 import { type ExportedProcedure, type ServiceState, validateValue } from './service.ts';

@@ -1,5 +1,5 @@
 import { SynodError } from '@synod/protocol';
-import { checkNodeOptions } from '@synod/protocol/internal';
+import { checkNodeOptions } from '@synod/protocol/internal/host';
 import { logOf } from '@synod/runtime/internal/wire';
 import type { Implementation, Interface, Procedures } from '../interface.ts';
 import { SERVE_OPTIONS } from '../option-names.ts';

@@ -1,6 +1,6 @@
 import type { Entry } from '@synod/machines/internal/raft';
 import { Sequence } from '@synod/protocol';
-import { durableChanges } from '@synod/protocol/internal';
+import { durableChanges } from '@synod/protocol/internal/host';
 import type { Storage } from '@synod/runtime';
 import { expect } from 'vitest';
 

@@ -1,6 +1,6 @@
 import { SynodError } from '@synod/protocol';
-import { describeIssues } from '@synod/protocol/internal';
 import { isAddress } from '@synod/protocol/internal/define';
+import { describeIssues } from '@synod/protocol/internal/host';
 import { checkOptions, checkSupported, isMachine, type UnknownOption } from '@synod/statechart/internal';
 import * as v from 'valibot';
 import type { AnyStateMachine } from 'xstate';

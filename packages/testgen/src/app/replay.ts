@@ -1,5 +1,5 @@
 import { SynodError } from '@synod/protocol';
-import { describeIssues } from '@synod/protocol/internal';
+import { describeIssues } from '@synod/protocol/internal/host';
 import { withPatchedGlobals } from '@synod/statechart/internal';
 import * as v from 'valibot';
 import type { AnyStateMachine } from 'xstate';

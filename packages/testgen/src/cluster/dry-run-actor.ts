@@ -1,6 +1,6 @@
 import type { Member, Protocol } from '@synod/protocol';
-import { durableState, type HostStep, Stepper } from '@synod/protocol/internal';
 import { viewOf } from '@synod/protocol/internal/define';
+import { durableState, type HostStep, Stepper } from '@synod/protocol/internal/host';
 import { canonical } from '@synod/protocol/internal/values';
 import type { TransitionRef } from '@synod/statechart/internal';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';

@@ -9,8 +9,8 @@ import {
   SynodError,
   type TraceRecord,
 } from '@synod/protocol';
-import { durableState, Stepper } from '@synod/protocol/internal';
 import { viewOf } from '@synod/protocol/internal/define';
+import { durableState, Stepper } from '@synod/protocol/internal/host';
 import { type Actor, createMemoryStorage, createSystem, type System } from '@synod/runtime';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
 import { startOf } from './dry-run-actor.ts';

@@ -1,6 +1,7 @@
 import { type Address, isSynodError, type Protocol, type Specification } from '@synod/protocol';
-import { type Cases, validateMessage } from '@synod/protocol/internal';
+import type { Cases } from '@synod/protocol/internal';
 import { viewOf } from '@synod/protocol/internal/define';
+import { validateMessage } from '@synod/protocol/internal/host';
 import { canonical } from '@synod/protocol/internal/values';
 import type { EventObject } from 'xstate';
 import { createPayloads } from '../payloads/create.ts';

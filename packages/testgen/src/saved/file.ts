@@ -1,5 +1,5 @@
 import { SynodError } from '@synod/protocol';
-import { describeIssues } from '@synod/protocol/internal';
+import { describeIssues } from '@synod/protocol/internal/host';
 import { describeError } from '@synod/statechart/internal';
 import { parseJson } from '@synod/trace/internal';
 import * as v from 'valibot';

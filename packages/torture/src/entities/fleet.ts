@@ -1,6 +1,6 @@
 import { closeSync, openSync } from 'node:fs';
 import { join } from 'node:path';
-import { addLinkFault, type LinkFault } from '@synod/protocol/internal';
+import { addLinkFault, type LinkFault } from '@synod/protocol/internal/host';
 import type { BasicFaultTarget } from '../faults.ts';
 import type { FaultyDatabase } from './database.ts';
 import { InstanceProcess } from './instance.ts';

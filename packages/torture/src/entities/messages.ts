@@ -1,6 +1,6 @@
 // The messages between a torture run and the processes of its instances.
 import type { EntityListQuery } from '@synod/entities';
-import type { NetworkFaults } from '@synod/protocol/internal';
+import type { NetworkFaults } from '@synod/protocol/internal/host';
 import type { PayEvent } from './account.ts';
 import type { AccountContext } from './journal.ts';
 import type { AccountRecord } from './stored-history.ts';

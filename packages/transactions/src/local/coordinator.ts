@@ -1,5 +1,5 @@
 import { type Address, type Message, nodeOf } from '@synod/protocol';
-import type { HostStep } from '@synod/protocol/internal';
+import type { HostStep } from '@synod/protocol/internal/host';
 import type { EventObject } from 'xstate';
 import type { ChartItem } from '../messages.ts';
 import { Part } from './part.ts';

@@ -1,6 +1,6 @@
 import { type Address, type Message, nodeOf } from '@synod/protocol';
-import { durableState, type HostStep, Stepper, type TimerEffect } from '@synod/protocol/internal';
 import { toReceivedEvent, toTimedEvent } from '@synod/protocol/internal/define';
+import { durableState, type HostStep, Stepper, type TimerEffect } from '@synod/protocol/internal/host';
 import { wallTime } from '@synod/runtime/internal/hosting';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
 import { CHARTS, OPENING_MESSAGES, pathOf, RESOURCE } from '../charts.ts';

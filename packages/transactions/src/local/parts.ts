@@ -1,5 +1,5 @@
 import { actorOf, nodeOf } from '@synod/protocol';
-import { validateMessage } from '@synod/protocol/internal';
+import { validateMessage } from '@synod/protocol/internal/host';
 import { wallTime } from '@synod/runtime/internal/hosting';
 import { CHARTS } from '../charts.ts';
 import { splitError } from '../errors.ts';

@@ -11,7 +11,7 @@
 //   copied/STORE    how far the keys have been copied to a store of shared decisions
 
 import { type Address, actorOf, SynodError } from '@synod/protocol';
-import type { DurableState } from '@synod/protocol/internal';
+import type { DurableState } from '@synod/protocol/internal/host';
 import type { Header } from '../messages.ts';
 import type { Decision } from '../types.ts';
 import type { Journal } from './journal.ts';

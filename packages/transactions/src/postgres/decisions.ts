@@ -1,6 +1,6 @@
 import { hash } from 'node:crypto';
 import { assert, SynodError } from '@synod/protocol';
-import { checkNodeOptions } from '@synod/protocol/internal';
+import { checkNodeOptions } from '@synod/protocol/internal/host';
 import { type PostgresPool, sqlText } from '@synod/runtime/internal/postgres';
 import type { DecisionStore, NewRecord, RecordChange, StoredRecord } from '../decisions.ts';
 import type { Decision, Decisions } from '../types.ts';

@@ -1,6 +1,6 @@
 import { type Address, actorOf, type Message } from '@synod/protocol';
-import { type DurableState, type HostStep, Stepper } from '@synod/protocol/internal';
 import { toReceivedEvent, toTimedEvent } from '@synod/protocol/internal/define';
+import { type DurableState, type HostStep, Stepper } from '@synod/protocol/internal/host';
 import { wallTime } from '@synod/runtime/internal/hosting';
 import { describeError } from '@synod/statechart/internal';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';

@@ -1,4 +1,4 @@
-import { describeIssues } from '@synod/protocol/internal';
+import { describeIssues } from '@synod/protocol/internal/host';
 import * as v from 'valibot';
 import type { LogVerdict } from './log-validator.ts';
 import type { Observation } from './observation.ts';

@@ -1,6 +1,6 @@
 import { type Address, receivedAt, withSender } from '@synod/protocol';
-import type { ActorOutput, HostStep } from '@synod/protocol/internal';
 import { toTimedEvent } from '@synod/protocol/internal/define';
+import type { ActorOutput, HostStep } from '@synod/protocol/internal/host';
 import { describeError, type TransitionRef } from '@synod/statechart/internal';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
 import { type MisfitCode, Mismatch, type MismatchFacts } from '../misfit.ts';

@@ -1,5 +1,6 @@
 import type { Protocol } from '@synod/protocol';
-import { Stepper, type TraceLimits } from '@synod/protocol/internal';
+import type { TraceLimits } from '@synod/protocol/internal';
+import { Stepper } from '@synod/protocol/internal/host';
 import { ProtocolChart } from './allowed.ts';
 import type { TransportGuarantees } from './messages.ts';
 

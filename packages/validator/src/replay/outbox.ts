@@ -1,13 +1,12 @@
 import type { Address } from '@synod/protocol';
+import { durableRecord, plainJson } from '@synod/protocol/internal';
 import {
   type ActorOutput,
   applyDurable,
   type DurableChange,
   type DurableState,
-  durableRecord,
   isSentBeforeDurable,
-  plainJson,
-} from '@synod/protocol/internal';
+} from '@synod/protocol/internal/host';
 import { Mismatch } from '../misfit.ts';
 import { jsonDifference, sameJson, shortValueText } from '../same.ts';
 import type { TraceRecordOf } from './records.ts';

@@ -1,5 +1,6 @@
 import { SynodError } from '@synod/protocol';
-import { type DurableState, type HostStep, plainJson } from '@synod/protocol/internal';
+import { plainJson } from '@synod/protocol/internal';
+import type { DurableState, HostStep } from '@synod/protocol/internal/host';
 import { describeError, inputFromTrace } from '@synod/statechart/internal';
 import type { AnyMachineSnapshot } from 'xstate';
 import { Mismatch } from '../misfit.ts';

@@ -1,5 +1,5 @@
 import type { Address } from '@synod/protocol';
-import type { TimerEffect } from '@synod/protocol/internal';
+import type { TimerEffect } from '@synod/protocol/internal/host';
 import type { EventObject } from 'xstate';
 import { Mismatch } from '../misfit.ts';
 

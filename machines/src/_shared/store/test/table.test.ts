@@ -1,5 +1,5 @@
 import type { Sequence } from '@synod/protocol';
-import { applyDurable, type DurableState, durableChanges } from '@synod/protocol/internal';
+import { applyDurable, type DurableState, durableChanges } from '@synod/protocol/internal/host';
 import { expect, it } from 'vitest';
 import { putRow, type StoreRow, tableFromJournal } from '../table.ts';
 

@@ -1,6 +1,6 @@
 import { isSynodError, type SynodError } from '@synod/protocol';
-import type { ActorOutput } from '@synod/protocol/internal';
 import { ENTITY_OUTBOX } from '@synod/protocol/internal/define';
+import type { ActorOutput } from '@synod/protocol/internal/host';
 import { describeError } from '@synod/statechart/internal';
 import { entityLabel, entityTooLargeError } from '../../errors.ts';
 import { checkEntitiesName, checkEntityId, idOfRow } from '../../ids.ts';

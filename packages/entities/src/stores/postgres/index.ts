@@ -1,5 +1,5 @@
 import { SynodError } from '@synod/protocol';
-import { checkNodeOptions } from '@synod/protocol/internal';
+import { checkNodeOptions } from '@synod/protocol/internal/host';
 import { internalsOf } from '@synod/runtime/internal/hosting';
 import { BEGIN_BRIEFLY, connectionsOf, type PostgresPool } from '@synod/runtime/internal/postgres';
 import { attached } from '../../attached.ts';

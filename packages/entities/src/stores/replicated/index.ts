@@ -1,7 +1,7 @@
 import { RAFT_OPTIONS } from '@synod/machines/internal/_shared';
 import type { RaftSettings } from '@synod/machines/raft';
 import { address, assert, nodeOf, SynodError } from '@synod/protocol';
-import { checkNodeOptions } from '@synod/protocol/internal';
+import { checkNodeOptions } from '@synod/protocol/internal/host';
 import {
   askRequestHandler,
   type MemberChange,

@@ -1,6 +1,6 @@
 import { foundingState, survivingState } from '@synod/machines/internal/raft';
 import { address, peerAddresses } from '@synod/protocol';
-import { durableChanges } from '@synod/protocol/internal';
+import { durableChanges } from '@synod/protocol/internal/host';
 import type { System } from '@synod/runtime';
 import { internalsOf, logOf } from '@synod/runtime/internal/hosting';
 import { checkOptions } from '@synod/statechart/internal';

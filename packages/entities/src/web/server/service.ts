@@ -1,6 +1,6 @@
 import type { StandardSchemaV1 } from '@standard-schema/spec';
 import { SynodError } from '@synod/protocol';
-import { checkNodeOptions } from '@synod/protocol/internal';
+import { checkNodeOptions } from '@synod/protocol/internal/host';
 import { describeError, misspeltName, withCaller } from '@synod/statechart/internal';
 import { eventDescriptorsOf, handlesEvent } from '@synod/statechart/internal/host';
 import { entityInvalidError } from '../../errors.ts';

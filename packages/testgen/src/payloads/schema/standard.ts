@@ -1,6 +1,6 @@
 import type { StandardJSONSchemaV1, StandardSchemaV1 } from '@standard-schema/spec';
 import { SynodError } from '@synod/protocol';
-import { describeIssues } from '@synod/protocol/internal';
+import { describeIssues } from '@synod/protocol/internal/host';
 import { isPlain } from '@synod/protocol/internal/values';
 import { describeError, unlessThrown } from '@synod/statechart/internal';
 import { toJsonSchema } from '@valibot/to-json-schema';

@@ -1,4 +1,4 @@
-import type { MemberView } from '@synod/protocol/internal';
+import type { MemberView } from '@synod/protocol/internal/host';
 import type { ClusterHandle } from '@synod/runtime';
 import type { Incarnation } from '../../world.ts';
 import { MEMBERS_PERIODS } from '../bounds.ts';

@@ -1,6 +1,6 @@
 import { isSynodError, type LiveActorReason, liveActorReasonOf, SynodError } from '@synod/statechart/internal';
 import type { AnyMachineSnapshot } from 'xstate';
-import type { Protocol } from './define/protocol.ts';
+import type { Protocol } from '../define/protocol.ts';
 
 /** Creates the error for a protocol whose machine needs a running XState actor, for example to invoke or spawn. */
 export const impureProtocol = ({ name }: Protocol, { state, does }: LiveActorReason): SynodError =>

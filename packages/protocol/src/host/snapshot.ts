@@ -1,5 +1,5 @@
 import type { Address, Message } from '@synod/statechart/internal';
-import type { Protocol } from './define/protocol.ts';
+import type { Protocol } from '../define/protocol.ts';
 
 // The interface between a host and its snapshot protocol.
 

@@ -6,7 +6,7 @@ import {
   SynodError,
   type UnknownOption,
 } from '@synod/statechart/internal';
-import { isPlainObject } from './values/plain.ts';
+import { isPlainObject } from '../values/plain.ts';
 
 /** The options that are easily given to another part of a node. */
 const ELSEWHERE: Places = {

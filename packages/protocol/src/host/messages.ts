@@ -1,6 +1,6 @@
 import type { StandardSchemaV1 } from '@standard-schema/spec';
 import { assert, type Message, SynodError } from '@synod/statechart/internal';
-import type { Protocol } from './define/protocol.ts';
+import type { Protocol } from '../define/protocol.ts';
 
 /** A valid message, or the error that explains why it is invalid. */
 export type MessageValidation =

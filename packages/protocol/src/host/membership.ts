@@ -1,6 +1,6 @@
 import type { Address } from '@synod/statechart/internal';
 import type { EventObject } from 'xstate';
-import type { Protocol } from './define/protocol.ts';
+import type { Protocol } from '../define/protocol.ts';
 
 // The interface between a host and its membership protocol.
 // The runtime may not import machines, so it depends only on these events. Any protocol that has them can replace SWIM.

@@ -1,9 +1,9 @@
 import { type Effect, type Engine, engineFor } from '@synod/statechart';
 import type { Address, GuardOutcomeListener, Message, TakenTransitions } from '@synod/statechart/internal';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
-import type { HostInput, Protocol } from './define/protocol.ts';
+import type { HostInput, Protocol } from '../define/protocol.ts';
+import { redactError } from '../secrets/hide-secrets.ts';
 import { type DurableChange, type DurableState, durableChanges } from './durable.ts';
-import { redactError } from './secrets/hide-secrets.ts';
 
 /**
  * An output of an actor: a message to one receiver, or an event emitted to its embedder.

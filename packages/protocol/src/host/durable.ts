@@ -1,4 +1,4 @@
-import { Sequence } from './values/sequence.ts';
+import { Sequence } from '../values/sequence.ts';
 
 /** What one step changed in one durable field. */
 export type DurableChange =
