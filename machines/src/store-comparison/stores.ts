@@ -1,5 +1,5 @@
 import { type Address, address, type Member, nodeOf } from '@synod/protocol';
-import type { Roles } from '@synod/protocol/internal';
+import type { Roles } from '@synod/protocol/internal/verify';
 import { addressesOnNodes } from '../_shared/store/world.ts';
 import { specification as causal, replicaMembers } from '../causal-store/verify/specification.ts';
 import type { ServerSettings } from '../primary-backup/context.ts';

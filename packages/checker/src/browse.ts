@@ -1,6 +1,6 @@
 import { type CheckConfiguration, nextRandom, SynodError } from '@synod/protocol';
-import type { Roles } from '@synod/protocol/internal';
 import type { NetworkView } from '@synod/protocol/internal/define';
+import type { Roles } from '@synod/protocol/internal/verify';
 import { checkOptions } from '@synod/statechart/internal';
 import type { ActorChange } from '@synod/trace/internal';
 import { actorChangesOf, type Counterexample, counterexampleOf } from './counterexample.ts';

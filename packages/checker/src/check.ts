@@ -1,5 +1,5 @@
 import type { CheckConfiguration } from '@synod/protocol';
-import type { Roles } from '@synod/protocol/internal';
+import type { Roles } from '@synod/protocol/internal/verify';
 import { checkOptions } from '@synod/statechart/internal';
 import { counterexampleOf } from './counterexample.ts';
 import type { CheckOptions } from './options.ts';

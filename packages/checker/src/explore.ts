@@ -1,6 +1,6 @@
 import type { Address, CheckConfiguration, Message, NodeView } from '@synod/protocol';
-import type { Roles } from '@synod/protocol/internal';
 import { canonical } from '@synod/protocol/internal/values';
+import type { Roles } from '@synod/protocol/internal/verify';
 import type { TransitionRef } from '@synod/statechart/internal';
 import type { EventObject } from 'xstate';
 import {

@@ -1,6 +1,6 @@
 import { type CheckConfiguration, isSynodError, SynodError } from '@synod/protocol';
-import type { Roles } from '@synod/protocol/internal';
 import { canonical } from '@synod/protocol/internal/values';
+import type { Roles } from '@synod/protocol/internal/verify';
 import type { CheckOptions } from './options.ts';
 import { Normaliser } from './reduce/normaliser.ts';
 import { isLiveness, type StateSpaceReductions, soundReductions } from './reduce/sound-reductions.ts';

@@ -1,5 +1,5 @@
 import { inRole, type NodeView } from '@synod/protocol';
-import type { CheckFaults } from '@synod/protocol/internal';
+import type { CheckFaults } from '@synod/protocol/internal/verify';
 import { describe, expect, it } from 'vitest';
 import { ear, heard, mouth, property, talk, verdict } from './support.ts';
 

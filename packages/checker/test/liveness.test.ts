@@ -1,5 +1,5 @@
 import { type CheckConfiguration, defineProtocol, type NodeView } from '@synod/protocol';
-import type { Roles } from '@synod/protocol/internal';
+import type { Roles } from '@synod/protocol/internal/verify';
 import { describe, expect, it } from 'vitest';
 import { setup } from 'xstate';
 import { check } from '../src/index.ts';

@@ -9,7 +9,7 @@ import {
   type SendEvent,
   send,
 } from '@synod/protocol';
-import type { Roles } from '@synod/protocol/internal';
+import type { Roles } from '@synod/protocol/internal/verify';
 import { describe, expect, it } from 'vitest';
 import { assign, setup } from 'xstate';
 import { check } from '../src/index.ts';

@@ -11,8 +11,8 @@ import {
   Sequence,
   send,
 } from '@synod/protocol';
-import type { Roles } from '@synod/protocol/internal';
 import { canonical } from '@synod/protocol/internal/values';
+import type { Roles } from '@synod/protocol/internal/verify';
 import { describe, expect, it } from 'vitest';
 import { assign, setup } from 'xstate';
 import { type CheckOptions, check } from '../src/index.ts';

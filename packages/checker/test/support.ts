@@ -9,8 +9,8 @@ import {
   type SendEvent,
   send,
 } from '@synod/protocol';
-import type { Roles } from '@synod/protocol/internal';
 import type { StateProperty } from '@synod/protocol/internal/define';
+import type { Roles } from '@synod/protocol/internal/verify';
 import { assign, setup } from 'xstate';
 import { type CheckOptions, type CheckResult, check } from '../src/index.ts';
 import type { PropertyResult } from '../src/result.ts';

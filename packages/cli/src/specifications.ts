@@ -2,7 +2,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join, resolve } from 'node:path';
 import { isSynodError, type Specification } from '@synod/protocol';
-import type { Model, Mutant } from '@synod/protocol/internal';
+import type { Model, Mutant } from '@synod/protocol/internal/verify';
 import type { SpecificationReference } from '@synod/simulator/internal';
 import { usageError } from '@synod/terminal/options';
 import { type Output, paint } from '@synod/terminal/output';

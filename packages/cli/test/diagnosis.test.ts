@@ -2,8 +2,8 @@
 
 import { check } from '@synod/checker';
 import { assert, type Property, Sequence, type Specification } from '@synod/protocol';
-import { withMutant } from '@synod/protocol/internal';
 import type { StateProperty } from '@synod/protocol/internal/define';
+import { withMutant } from '@synod/protocol/internal/verify';
 import type { Schedule } from '@synod/simulator';
 import { falseClaims, reportOf } from '@synod/test-support/why/report';
 import { type AppSnapshot, replayRun } from '@synod/testgen/internal';

@@ -3,7 +3,7 @@
 import { check } from '@synod/checker';
 import { ASSERTIONS } from '@synod/checker/internal';
 import type { Specification } from '@synod/protocol';
-import { type Mutant, withMutant } from '@synod/protocol/internal';
+import { type Mutant, withMutant } from '@synod/protocol/internal/verify';
 import { simulate } from '@synod/simulator';
 import { few } from '@synod/test-support/few';
 import { specifications } from '@synod/test-support/specifications';

@@ -55,14 +55,6 @@ export {
   /** @deprecated Internal. */
   truncateText as cut,
 } from './brief.ts';
-export type {
-  /** @deprecated Use `ClusterConfiguration`. */
-  ClusterConfiguration as Cluster,
-  /** @deprecated Internal. */
-  ExternalRequest,
-  /** @deprecated Internal. */
-  ExternalRequest as Request,
-} from './cluster.ts';
 export {
   /** @deprecated Internal. */
   isActorName,
@@ -125,24 +117,6 @@ export {
   /** @deprecated Internal. */
   withHostValues as supplied,
 } from './define/supplies.ts';
-export {
-  /** @deprecated Internal. */
-  checkPropertyKinds,
-  /** @deprecated Internal. */
-  evaluateProperty,
-  /** @deprecated Internal. */
-  evaluateWithoutNetwork,
-} from './evaluate.ts';
-export {
-  /** @deprecated Internal. */
-  LINEARIZABILITY,
-  /** @deprecated Internal. */
-  type OperationFailed,
-  /** @deprecated Internal. */
-  type OperationInvoked,
-  /** @deprecated Internal. */
-  type OperationReturned,
-} from './history.ts';
 export {
   /** @deprecated Internal. */
   applyDurable,
@@ -341,40 +315,6 @@ export {
   /** @deprecated Internal. */
   areThereSecrets,
 } from './secrets/secret-marks.ts';
-export type {
-  /** @deprecated Internal. */
-  DiskLoss,
-  /** @deprecated Internal. */
-  MajorityProgress,
-  /** @deprecated Internal. */
-  ObservedStep,
-  /** @deprecated Internal. */
-  Simulation,
-  /** @deprecated Internal. */
-  SimulationParameters,
-} from './simulation.ts';
-export type {
-  /** @deprecated Internal. */
-  Cases,
-  /** @deprecated Internal. */
-  CheckFaults,
-  /** @deprecated Internal. */
-  ExpectedModelResult,
-  /** @deprecated Internal. */
-  ExpectedModelResult as Expected,
-  /** @deprecated Internal. */
-  Model,
-  /** @deprecated Internal. */
-  Mutant,
-  /** @deprecated Internal. */
-  NetworkOrder,
-  /** @deprecated Internal. */
-  Roles,
-} from './specification.ts';
-export {
-  /** @deprecated Internal. */
-  withMutant,
-} from './specification.ts';
 export {
   /** @deprecated Internal. */
   type DropReason,
@@ -485,3 +425,63 @@ export {
   /** @deprecated Internal. */
   seedOf,
 } from './values/random-stream.ts';
+export type {
+  /** @deprecated Use `ClusterConfiguration`. */
+  ClusterConfiguration as Cluster,
+  /** @deprecated Internal. */
+  ExternalRequest,
+  /** @deprecated Internal. */
+  ExternalRequest as Request,
+} from './verify/cluster.ts';
+export {
+  /** @deprecated Internal. */
+  checkPropertyKinds,
+  /** @deprecated Internal. */
+  evaluateProperty,
+  /** @deprecated Internal. */
+  evaluateWithoutNetwork,
+} from './verify/evaluate.ts';
+export {
+  /** @deprecated Internal. */
+  LINEARIZABILITY,
+  /** @deprecated Internal. */
+  type OperationFailed,
+  /** @deprecated Internal. */
+  type OperationInvoked,
+  /** @deprecated Internal. */
+  type OperationReturned,
+} from './verify/history.ts';
+export type {
+  /** @deprecated Internal. */
+  DiskLoss,
+  /** @deprecated Internal. */
+  MajorityProgress,
+  /** @deprecated Internal. */
+  ObservedStep,
+  /** @deprecated Internal. */
+  Simulation,
+  /** @deprecated Internal. */
+  SimulationParameters,
+} from './verify/simulation.ts';
+export type {
+  /** @deprecated Internal. */
+  Cases,
+  /** @deprecated Internal. */
+  CheckFaults,
+  /** @deprecated Internal. */
+  ExpectedModelResult,
+  /** @deprecated Internal. */
+  ExpectedModelResult as Expected,
+  /** @deprecated Internal. */
+  Model,
+  /** @deprecated Internal. */
+  Mutant,
+  /** @deprecated Internal. */
+  NetworkOrder,
+  /** @deprecated Internal. */
+  Roles,
+} from './verify/specification.ts';
+export {
+  /** @deprecated Internal. */
+  withMutant,
+} from './verify/specification.ts';

@@ -17,7 +17,6 @@ export {
   senderOf,
   withSender,
 } from '@synod/statechart/internal';
-export type { ClusterConfiguration, Member } from './cluster.ts';
 export { actorOf, address, nodeOf } from './define/address.ts';
 export type { Envelope, Received } from './define/envelope.ts';
 export { peerAddresses } from './define/peers.ts';
@@ -26,21 +25,22 @@ export { defineProtocol, type HostInput, type Protocol, type ProtocolDefinition 
 export { send } from './define/released.ts';
 export { sendToActor } from './define/send-to-actor.ts';
 export type { HostValues } from './define/supplies.ts';
+export * from './deprecated.ts';
+export type { Membership } from './host/membership.ts';
+export { secret } from './secrets/secret-marks.ts';
+export type { TraceRecord } from './trace.ts';
+export { decodeTrace, encodeRecording, encodeTrace } from './trace-json.ts';
+export { streamOf } from './values/random-stream.ts';
+export { Sequence } from './values/sequence.ts';
+export type { ClusterConfiguration, Member } from './verify/cluster.ts';
 export {
   defineSpecification,
   type ModelDefinition,
   type MutantDefinition,
   type SimulationDefinition,
   type SpecificationDefinition,
-} from './define-specification.ts';
-export * from './deprecated.ts';
-export type { OperationEvent, SequentialObject } from './history.ts';
-export type { Membership } from './host/membership.ts';
-export { forgetting, replacing } from './mutate.ts';
-export { secret } from './secrets/secret-marks.ts';
-export type { Oracle, SimulationConfiguration } from './simulation.ts';
-export { type CheckConfiguration, type Specification, upTo } from './specification.ts';
-export type { TraceRecord } from './trace.ts';
-export { decodeTrace, encodeRecording, encodeTrace } from './trace-json.ts';
-export { streamOf } from './values/random-stream.ts';
-export { Sequence } from './values/sequence.ts';
+} from './verify/define-specification.ts';
+export type { OperationEvent, SequentialObject } from './verify/history.ts';
+export { forgetting, replacing } from './verify/mutate.ts';
+export type { Oracle, SimulationConfiguration } from './verify/simulation.ts';
+export { type CheckConfiguration, type Specification, upTo } from './verify/specification.ts';

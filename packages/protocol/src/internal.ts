@@ -9,9 +9,6 @@ export {
   type TracedSnapshot,
 } from './actor-records.ts';
 export { describeEvent, describeState, formatCompact, truncateText } from './brief.ts';
-export type { ExternalRequest } from './cluster.ts';
-export { checkPropertyKinds, evaluateProperty, evaluateWithoutNetwork } from './evaluate.ts';
-export { LINEARIZABILITY } from './history.ts';
 export { ActorObserver } from './observer/actor-observer.ts';
 export { changedFields } from './observer/changed-fields.ts';
 export type { ContextChange } from './observer/host.ts';
@@ -35,9 +32,6 @@ export { isStatusChart, statusChart, statusTransitions } from './observer/status
 export { type Held, holdWeakly } from './observer/weak.ts';
 export { plainJson, type TraceLimits, unredactedJson } from './plain-json.ts';
 export { redactRecord } from './redact-record.ts';
-export type { DiskLoss, MajorityProgress, ObservedStep, Simulation } from './simulation.ts';
-export type { Cases, CheckFaults, Model, Mutant, NetworkOrder, Roles } from './specification.ts';
-export { withMutant } from './specification.ts';
 export { type DropReason, TRACE_VERSION, type TraceBase, type TraceEvent, type TraceHeader } from './trace.ts';
 export type {
   ActionTarget,

@@ -1,5 +1,5 @@
 import { chartOf } from '@synod/protocol';
-import type { Roles } from '@synod/protocol/internal';
+import type { Roles } from '@synod/protocol/internal/verify';
 import type { ChartState, TransitionRef } from '@synod/statechart/internal';
 import type { CoverageCallback } from './host.ts';
 

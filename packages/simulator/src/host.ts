@@ -1,6 +1,6 @@
 import type { Address, Message } from '@synod/protocol';
-import type { ObservedStep } from '@synod/protocol/internal';
 import type { DurableChange, HostStep } from '@synod/protocol/internal/host';
+import type { ObservedStep } from '@synod/protocol/internal/verify';
 import type { TakenTransitions } from '@synod/statechart/internal';
 import type { Recorder } from '@synod/trace';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';

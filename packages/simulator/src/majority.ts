@@ -1,6 +1,6 @@
 import { type NodeView, streamOf, upTo } from '@synod/protocol';
-import type { MajorityProgress } from '@synod/protocol/internal';
 import { type RandomStream, seedOf } from '@synod/protocol/internal/values';
+import type { MajorityProgress } from '@synod/protocol/internal/verify';
 import { SimCluster, type SimClusterOptions } from './cluster.ts';
 import { PropertyMonitor } from './monitor.ts';
 import type { SimNode } from './node.ts';

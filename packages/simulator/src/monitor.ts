@@ -1,6 +1,6 @@
 import type { Address, NodeView, Oracle, Property } from '@synod/protocol';
-import { evaluateProperty, evaluateWithoutNetwork, type ObservedStep } from '@synod/protocol/internal';
 import type { NetworkView, StateProperty, StepProperty } from '@synod/protocol/internal/define';
+import { evaluateProperty, evaluateWithoutNetwork, type ObservedStep } from '@synod/protocol/internal/verify';
 import { propertyBit, TrackedViews } from './tracked.ts';
 import type { Violation } from './violation.ts';
 

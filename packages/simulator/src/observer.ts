@@ -1,6 +1,6 @@
 import type { Address, NodeView } from '@synod/protocol';
-import type { ObservedStep } from '@synod/protocol/internal';
 import { viewOf } from '@synod/protocol/internal/define';
+import type { ObservedStep } from '@synod/protocol/internal/verify';
 import type { EventObject } from 'xstate';
 import type { SimHost } from './host.ts';
 import type { ScheduledEvent } from './queue.ts';

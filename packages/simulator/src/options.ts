@@ -5,7 +5,7 @@ import {
   SynodError,
   type TraceRecord,
 } from '@synod/protocol';
-import { checkPropertyKinds, type Mutant, type Simulation, withMutant } from '@synod/protocol/internal';
+import { checkPropertyKinds, type Mutant, type Simulation, withMutant } from '@synod/protocol/internal/verify';
 import type { ActorChange } from '@synod/trace/internal';
 import type { EventObject } from 'xstate';
 import { checkNetworkAndDiskOptions, type SimConditions } from './conditions.ts';

@@ -1,7 +1,7 @@
 import { drawHistory, judgeLinearizable } from '@synod/checker/history';
 import type { Specification, TraceRecord } from '@synod/protocol';
-import { LINEARIZABILITY } from '@synod/protocol/internal';
 import type { NetworkView } from '@synod/protocol/internal/define';
+import { LINEARIZABILITY } from '@synod/protocol/internal/verify';
 import { checkOptions } from '@synod/statechart/internal';
 import { Recorder } from '@synod/trace';
 import { SimCluster } from './cluster.ts';

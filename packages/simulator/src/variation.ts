@@ -1,5 +1,5 @@
 import { streamOf } from '@synod/protocol';
-import type { Simulation } from '@synod/protocol/internal';
+import type { Simulation } from '@synod/protocol/internal/verify';
 import type { SimConditions } from './conditions.ts';
 import type { FaultName } from './faults.ts';
 import type { FaultPace } from './nemesis.ts';

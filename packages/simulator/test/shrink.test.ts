@@ -1,7 +1,7 @@
 /** @module-tag slow */
 
 import { specification as ewd998 } from '@synod/machines/ewd998';
-import type { Simulation } from '@synod/protocol/internal';
+import type { Simulation } from '@synod/protocol/internal/verify';
 import { describe, expect, it } from 'vitest';
 import { type Schedule, shrink, simulate } from '../src/index.ts';
 import { minimiseFailingItems } from '../src/minimise.ts';

@@ -1,7 +1,7 @@
 /** @module-tag slow */
 
 import type { NodeView, Property } from '@synod/protocol';
-import type { Simulation } from '@synod/protocol/internal';
+import type { Simulation } from '@synod/protocol/internal/verify';
 import { AssertionError } from '@synod/statechart/internal';
 import { few } from '@synod/test-support/few';
 import { describe, expect, it } from 'vitest';

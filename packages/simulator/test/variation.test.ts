@@ -1,7 +1,7 @@
 /** @module-tag slow */
 
 import type { SimulationConfiguration, Specification } from '@synod/protocol';
-import type { ObservedStep } from '@synod/protocol/internal';
+import type { ObservedStep } from '@synod/protocol/internal/verify';
 import { describe, expect, it } from 'vitest';
 import { createMachine } from 'xstate';
 import { recordReplay, replay, type Schedule, shrink, simulate, whyNothingChecked } from '../src/index.ts';

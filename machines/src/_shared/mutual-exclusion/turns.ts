@@ -7,7 +7,7 @@ import {
   type SimulationDefinition,
   upTo,
 } from '@synod/protocol';
-import type { ExternalRequest } from '@synod/protocol/internal';
+import type { ExternalRequest } from '@synod/protocol/internal/verify';
 
 // Shared parts of the models and simulations of mutual exclusion, in which members take turns to use one resource.
 

@@ -1,5 +1,5 @@
 import { address, type Member, upTo } from '@synod/protocol';
-import type { ExternalRequest } from '@synod/protocol/internal';
+import type { ExternalRequest } from '@synod/protocol/internal/verify';
 import type { Coin } from '../context.ts';
 import type { Bit } from '../messages.ts';
 

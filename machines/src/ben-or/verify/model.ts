@@ -1,5 +1,5 @@
 import type { CheckConfiguration, Message, NodeView } from '@synod/protocol';
-import type { Model } from '@synod/protocol/internal';
+import type { Model } from '@synod/protocol/internal/verify';
 import type { BenOrContext } from '../context.ts';
 import { BITS, type Bit, type Vote } from '../messages.ts';
 import { isLateVote } from '../rules.ts';

@@ -1,5 +1,5 @@
 import { defineSpecification, replacing, upTo } from '@synod/protocol';
-import type { Simulation } from '@synod/protocol/internal';
+import type { Simulation } from '@synod/protocol/internal/verify';
 import { benOr } from '../machine.ts';
 import { act, guard, guards, withProposal } from '../rules.ts';
 import { consensusCluster, splitInitialValues } from './cluster.ts';

@@ -1,6 +1,6 @@
 import { vectorMerge } from '@synod/clocks';
 import { defineSpecification, forgetting, type Member, type Property, replacing } from '@synod/protocol';
-import type { Model, Simulation } from '@synod/protocol/internal';
+import type { Model, Simulation } from '@synod/protocol/internal/verify';
 import { client } from '../../_shared/store/client.ts';
 import {
   addressesOnNodes,

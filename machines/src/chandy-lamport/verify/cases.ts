@@ -1,4 +1,4 @@
-import type { Cases } from '@synod/protocol/internal';
+import type { Cases } from '@synod/protocol/internal/verify';
 
 const [self, peer] = ['recorder@n1', 'recorder@n2'];
 const snapshot = { snapshot: 'first', members: [self, peer] };

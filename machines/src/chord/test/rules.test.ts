@@ -1,6 +1,6 @@
 import { check } from '@synod/checker';
 import { upTo } from '@synod/protocol';
-import { withMutant } from '@synod/protocol/internal';
+import { withMutant } from '@synod/protocol/internal/verify';
 import { createMemoryNetwork, createSystem } from '@synod/runtime';
 import { simulate } from '@synod/simulator';
 import { keyAt, n, PAPER_RING, RING_INPUT, simulateRing } from '@synod/test-support/chord';

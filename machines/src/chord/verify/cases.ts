@@ -1,4 +1,4 @@
-import type { Cases } from '@synod/protocol/internal';
+import type { Cases } from '@synod/protocol/internal/verify';
 
 const common = { seed: 1, ids: { n8: 8, n32: 32 }, bits: 6, stabilizeMs: 100 };
 const item = { key: 'key', value: 0, version: 1 };

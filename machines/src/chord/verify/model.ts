@@ -1,5 +1,5 @@
 import { type Address, address, type CheckConfiguration, type Member, type NodeView } from '@synod/protocol';
-import type { Model } from '@synod/protocol/internal';
+import type { Model } from '@synod/protocol/internal/verify';
 import { type ChordContext, successorOf } from '../context.ts';
 import { foreignEntries } from '../keys.ts';
 import type { Item } from '../messages.ts';

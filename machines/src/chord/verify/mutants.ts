@@ -1,5 +1,5 @@
 import { replacing } from '@synod/protocol';
-import type { Mutant } from '@synod/protocol/internal';
+import type { Mutant } from '@synod/protocol/internal/verify';
 import { act, guard } from '../context.ts';
 import { foreignEntries, handOver } from '../keys.ts';
 

@@ -1,5 +1,5 @@
 import { address, upTo } from '@synod/protocol';
-import type { Simulation } from '@synod/protocol/internal';
+import type { Simulation } from '@synod/protocol/internal/verify';
 import { hasIdealFingers, idealRing, noKeyLost } from './properties.ts';
 
 const FOUNDERS = 4;

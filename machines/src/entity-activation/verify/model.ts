@@ -1,6 +1,6 @@
 import { type Address, address, type NodeView, nodeOf, type Property, upTo } from '@synod/protocol';
-import type { ExternalRequest, Model } from '@synod/protocol/internal';
 import type { NetworkView } from '@synod/protocol/internal/define';
+import type { ExternalRequest, Model } from '@synod/protocol/internal/verify';
 import { ENTITY_CLIENTS } from './clients.ts';
 import { awaitsStore, type ModelOwnerContext } from './driver.ts';
 import { activationSafety, allAnswered, answeredCount, completeUndo, observedCalls } from './properties.ts';

@@ -1,5 +1,5 @@
 import { replacing } from '@synod/protocol';
-import type { Mutant } from '@synod/protocol/internal';
+import type { Mutant } from '@synod/protocol/internal/verify';
 import { compile } from '@synod/statechart';
 import { assign, raise } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';

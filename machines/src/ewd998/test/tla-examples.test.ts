@@ -2,8 +2,8 @@
 
 import { check } from '@synod/checker';
 import type { NodeView } from '@synod/protocol';
-import type { Model } from '@synod/protocol/internal';
 import type { NetworkView } from '@synod/protocol/internal/define';
+import type { Model } from '@synod/protocol/internal/verify';
 import { expect, it } from 'vitest';
 import { specification } from '../index.ts';
 import type { SafraContext } from '../machine.ts';

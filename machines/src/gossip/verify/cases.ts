@@ -1,4 +1,4 @@
-import type { Cases } from '@synod/protocol/internal';
+import type { Cases } from '@synod/protocol/internal/verify';
 import { MAX_RUMOR_LENGTH } from '../limits.ts';
 
 /** A case for generated tests: a rumour that is too long. */

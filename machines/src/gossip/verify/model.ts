@@ -1,5 +1,5 @@
 import { address, type CheckConfiguration, upTo } from '@synod/protocol';
-import type { ExternalRequest, Model } from '@synod/protocol/internal';
+import type { ExternalRequest, Model } from '@synod/protocol/internal/verify';
 import type { ReplicaInput } from '../context.ts';
 import { HALF_EPOCH_RANGE } from '../epochs.ts';
 import type { Delta } from '../messages.ts';

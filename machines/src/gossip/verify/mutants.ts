@@ -1,5 +1,5 @@
 import { forgetting, replacing } from '@synod/protocol';
-import type { Mutant } from '@synod/protocol/internal';
+import type { Mutant } from '@synod/protocol/internal/verify';
 import type { ReplicaContext } from '../context.ts';
 import { answerDigest, beginExchange } from '../exchange.ts';
 import { applyDeltas, spreadUpdate } from '../learn.ts';

@@ -1,5 +1,5 @@
 import { address, type Property, type SimulationConfiguration, upTo } from '@synod/protocol';
-import type { Simulation } from '@synod/protocol/internal';
+import type { Simulation } from '@synod/protocol/internal/verify';
 import { areReplicasEqual, isInfected, replicaProperties, rumorStageOrder, rumorValidity } from './properties.ts';
 
 /** Frozen, because all sites share it. */

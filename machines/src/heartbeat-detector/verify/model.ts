@@ -1,6 +1,6 @@
 import type { CheckConfiguration, NodeView, Property } from '@synod/protocol';
-import type { Model } from '@synod/protocol/internal';
 import type { NetworkView } from '@synod/protocol/internal/define';
+import type { Model } from '@synod/protocol/internal/verify';
 import { detectorCluster, detectorViews, MONITORED_ADDRESS, properties } from './cluster.ts';
 
 /**

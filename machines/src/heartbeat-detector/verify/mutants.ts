@@ -1,5 +1,5 @@
 import { forgetting, replacing } from '@synod/protocol';
-import type { Mutant } from '@synod/protocol/internal';
+import type { Mutant } from '@synod/protocol/internal/verify';
 import { act, guard } from '../rules.ts';
 import { ALL_DETECT_FAILURE_GOAL, ALL_TRUST_GOAL } from './simulation.ts';
 

@@ -10,8 +10,8 @@ import {
   type Specification,
   type TraceRecord,
 } from '@synod/protocol';
-import type { Model } from '@synod/protocol/internal';
 import { withoutSecrets } from '@synod/protocol/internal/secrets';
+import type { Model } from '@synod/protocol/internal/verify';
 import { createMemoryNetwork, createSystem, type LogEntry, randomKey } from '@synod/runtime';
 import { simulate } from '@synod/simulator';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';

@@ -1,4 +1,4 @@
-import type { Cases } from '@synod/protocol/internal';
+import type { Cases } from '@synod/protocol/internal/verify';
 import { checksum, seal } from '../crypto.ts';
 import { KRBTGT } from '../messages.ts';
 import {

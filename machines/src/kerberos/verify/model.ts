@@ -1,6 +1,6 @@
 import { address, type CheckConfiguration, inRole, type Member, type NodeView, type Property } from '@synod/protocol';
-import type { ExternalRequest, Model } from '@synod/protocol/internal';
 import type { NetworkView } from '@synod/protocol/internal/define';
+import type { ExternalRequest, Model } from '@synod/protocol/internal/verify';
 import { matchesState } from 'xstate';
 import type { ServiceContext } from '../service.ts';
 import { HOUR_MS, LIFETIME_MS } from '../settings.ts';

@@ -1,5 +1,5 @@
 import { forgetting, replacing } from '@synod/protocol';
-import type { Mutant } from '@synod/protocol/internal';
+import type { Mutant } from '@synod/protocol/internal/verify';
 import * as client from '../client-context.ts';
 import { openApReply } from '../client-rules.ts';
 import { type Key, seal } from '../crypto.ts';

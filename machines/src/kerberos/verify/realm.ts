@@ -1,5 +1,5 @@
 import { type Address, address, type Member } from '@synod/protocol';
-import type { ExternalRequest } from '@synod/protocol/internal';
+import type { ExternalRequest } from '@synod/protocol/internal/verify';
 import { drawKey, type Key } from '../crypto.ts';
 import { KRBTGT } from '../messages.ts';
 

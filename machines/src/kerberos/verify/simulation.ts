@@ -1,5 +1,5 @@
 import { inRole, type NodeView, upTo } from '@synod/protocol';
-import type { ExternalRequest, Simulation } from '@synod/protocol/internal';
+import type { ExternalRequest, Simulation } from '@synod/protocol/internal/verify';
 import type { ClientContext } from '../client-context.ts';
 import { authenticity } from './properties.ts';
 import {

@@ -1,5 +1,5 @@
 import { defineSpecification, inRole, type NodeView, type Property, replacing } from '@synod/protocol';
-import type { ExternalRequest } from '@synod/protocol/internal';
+import type { ExternalRequest } from '@synod/protocol/internal/verify';
 import { describeHolders, namesOf } from '../../_shared/evidence.ts';
 import {
   isMutexRequestAllowed,

@@ -1,4 +1,4 @@
-import type { Cases } from '@synod/protocol/internal';
+import type { Cases } from '@synod/protocol/internal/verify';
 
 const [self, peer] = ['multi-paxos@n1', 'multi-paxos@n2'];
 const foreign = { ballot: { round: 1, proposer: peer }, from: peer };

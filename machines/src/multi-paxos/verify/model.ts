@@ -8,7 +8,7 @@ import {
   Sequence,
   upTo,
 } from '@synod/protocol';
-import type { ExternalRequest, Model } from '@synod/protocol/internal';
+import type { ExternalRequest, Model } from '@synod/protocol/internal/verify';
 import type { MultiPaxosDurableState, ReplicaContext } from '../context.ts';
 import { multiPaxosProperties } from './properties.ts';
 

@@ -1,5 +1,5 @@
 import { forgetting, replacing } from '@synod/protocol';
-import type { Mutant } from '@synod/protocol/internal';
+import type { Mutant } from '@synod/protocol/internal/verify';
 import { applyEntries, type StateMachine } from '../../_shared/replicated/index.ts';
 import { compareBallots } from '../../paxos/ballot.ts';
 import * as acceptor from '../acceptor.ts';

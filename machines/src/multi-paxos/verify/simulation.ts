@@ -1,5 +1,5 @@
 import { type Address, inRole, type Member, type NodeView, upTo } from '@synod/protocol';
-import type { Simulation } from '@synod/protocol/internal';
+import type { Simulation } from '@synod/protocol/internal/verify';
 import { keyValueObject, simulatedKvClients } from '../../_shared/replicated/index.ts';
 import type { ReplicaContext } from '../context.ts';
 import { lastSlot } from '../log.ts';

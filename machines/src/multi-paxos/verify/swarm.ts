@@ -1,5 +1,5 @@
 import { type Address, address, inRole, type NodeView, streamOf, upTo } from '@synod/protocol';
-import type { MajorityProgress, Simulation } from '@synod/protocol/internal';
+import type { MajorityProgress, Simulation } from '@synod/protocol/internal/verify';
 import { keyValueObject, simulatedKvClients } from '../../_shared/replicated/index.ts';
 import { withRandomSettings } from '../../_shared/swarm/settings.ts';
 import type { ReplicaContext, ReplicaSettings } from '../context.ts';

@@ -1,5 +1,5 @@
 import { address, type CheckConfiguration, inRole, type Message, type NodeView, nodeOf, upTo } from '@synod/protocol';
-import type { Model } from '@synod/protocol/internal';
+import type { Model } from '@synod/protocol/internal/verify';
 import { type Ballot, isHigherBallot, sameBallot } from '../ballot.ts';
 import type { ProposerContext } from '../context.ts';
 import { outcomeProperties, paxosProperties, progress } from './properties.ts';

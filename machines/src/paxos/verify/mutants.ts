@@ -1,5 +1,5 @@
 import { forgetting, replacing } from '@synod/protocol';
-import type { Mutant } from '@synod/protocol/internal';
+import type { Mutant } from '@synod/protocol/internal/verify';
 import * as acceptor from '../acceptor.ts';
 import { compareBallots, isHigherBallot } from '../ballot.ts';
 import type { LearnerContext } from '../context.ts';

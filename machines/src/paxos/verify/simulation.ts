@@ -1,5 +1,5 @@
 import { type Address, inRole, type Member, type NodeView, type Property, upTo } from '@synod/protocol';
-import type { Simulation } from '@synod/protocol/internal';
+import type { Simulation } from '@synod/protocol/internal/verify';
 import type { LearnerContext } from '../context.ts';
 import { paxosProperties } from './properties.ts';
 

@@ -1,5 +1,5 @@
 import type { NodeView, Property } from '@synod/protocol';
-import type { Model } from '@synod/protocol/internal';
+import type { Model } from '@synod/protocol/internal/verify';
 import { MONITORED_ADDRESS, phiCluster, phiDetectorViews, properties } from './cluster.ts';
 
 const sometimes = (

@@ -1,5 +1,5 @@
 import { forgetting, type Received, replacing } from '@synod/protocol';
-import type { Mutant } from '@synod/protocol/internal';
+import type { Mutant } from '@synod/protocol/internal/verify';
 import type { PhiContext } from '../context.ts';
 import type { Heartbeat } from '../messages.ts';
 import { estimateOf } from '../phi.ts';

@@ -1,5 +1,5 @@
 import type { NodeView } from '@synod/protocol';
-import type { Simulation } from '@synod/protocol/internal';
+import type { Simulation } from '@synod/protocol/internal/verify';
 import { phiCluster, phiDetectorViews, properties } from './cluster.ts';
 
 export const ALL_TRUST_GOAL = 'every detector trusts the process';

@@ -1,5 +1,5 @@
 import type { Member } from '@synod/protocol';
-import type { CheckFaults, Model } from '@synod/protocol/internal';
+import type { CheckFaults, Model } from '@synod/protocol/internal/verify';
 import type { ScriptStep } from '../../_shared/store/client.ts';
 import { addressesOnNodes, isNamedTimer, readStep, scriptedClients, writeStep } from '../../_shared/store/world.ts';
 import type { ServerSettings } from '../context.ts';

@@ -1,5 +1,5 @@
 import { address, inRole, type Member, type NodeView, nodeOf, streamOf, upTo } from '@synod/protocol';
-import type { MajorityProgress, Simulation } from '@synod/protocol/internal';
+import type { MajorityProgress, Simulation } from '@synod/protocol/internal/verify';
 import { storeObject } from '../../_shared/store/object.ts';
 import { addressesOnNodes } from '../../_shared/store/world.ts';
 import { withRandomSettings } from '../../_shared/swarm/settings.ts';

@@ -1,5 +1,5 @@
 import { type Address, type CheckConfiguration, type Member, nodeOf } from '@synod/protocol';
-import type { Model } from '@synod/protocol/internal';
+import type { Model } from '@synod/protocol/internal/verify';
 import type { ScriptStep } from '../../_shared/store/client.ts';
 import { storeObject } from '../../_shared/store/object.ts';
 import { addressesOnNodes, isNamedTimer, readStep, scriptedClients, writeStep } from '../../_shared/store/world.ts';

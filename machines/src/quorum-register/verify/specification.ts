@@ -1,5 +1,5 @@
 import { defineSpecification, replacing } from '@synod/protocol';
-import type { Simulation } from '@synod/protocol/internal';
+import type { Simulation } from '@synod/protocol/internal/verify';
 import { client } from '../../_shared/store/client.ts';
 import { storeObject } from '../../_shared/store/object.ts';
 import { addressesOnNodes, colocatedClients, invalidRequests, SIMULATION_SIZES } from '../../_shared/store/world.ts';

@@ -2,7 +2,7 @@
 
 import { check } from '@synod/checker';
 import { address, defineSpecification, inRole, type NodeView } from '@synod/protocol';
-import { withMutant } from '@synod/protocol/internal';
+import { withMutant } from '@synod/protocol/internal/verify';
 import { simulate } from '@synod/simulator';
 import { compile } from '@synod/statechart';
 import { describe, expect, it } from 'vitest';

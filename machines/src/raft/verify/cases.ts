@@ -1,5 +1,5 @@
 import { Sequence } from '@synod/protocol';
-import type { Cases } from '@synod/protocol/internal';
+import type { Cases } from '@synod/protocol/internal/verify';
 import { bareHeartbeat } from '../flow.ts';
 import { PROFILE_TERM } from '../group.ts';
 

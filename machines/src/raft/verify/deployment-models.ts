@@ -1,5 +1,5 @@
 import { type Address, address, type CheckConfiguration, type Member, Sequence } from '@synod/protocol';
-import type { Model } from '@synod/protocol/internal';
+import type { Model } from '@synod/protocol/internal/verify';
 import { keyValue, type StateMachine } from '../../_shared/replicated/index.ts';
 import { foundingState } from '../founding.ts';
 import {

@@ -1,5 +1,5 @@
 import { type Property, replacing } from '@synod/protocol';
-import type { Mutant } from '@synod/protocol/internal';
+import type { Mutant } from '@synod/protocol/internal/verify';
 import type { StateMachine } from '../../_shared/replicated/index.ts';
 import { membershipActions } from '../extensions/members.ts';
 import { sendSnapshotPart } from '../extensions/snapshots.ts';

@@ -1,5 +1,5 @@
 import { address, type Member, type Property, Sequence, upTo } from '@synod/protocol';
-import type { Model } from '@synod/protocol/internal';
+import type { Model } from '@synod/protocol/internal/verify';
 import { latestConfiguration } from '../configuration.ts';
 import { isSameDisk } from '../identity.ts';
 import {

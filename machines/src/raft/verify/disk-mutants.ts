@@ -1,5 +1,5 @@
 import { replacing } from '@synod/protocol';
-import type { Mutant } from '@synod/protocol/internal';
+import type { Mutant } from '@synod/protocol/internal/verify';
 import { knownIdentityIn, latestConfiguration } from '../configuration.ts';
 import type { RaftContext } from '../context.ts';
 import { rememberHeard } from '../extensions/full-disks.ts';

@@ -1,5 +1,5 @@
 import { type Address, replacing, Sequence } from '@synod/protocol';
-import type { Mutant } from '@synod/protocol/internal';
+import type { Mutant } from '@synod/protocol/internal/verify';
 import { Map as immutableMap } from 'immutable';
 import {
   applyEntries,

@@ -1,5 +1,5 @@
 import { type Address, address } from '@synod/protocol';
-import type { DiskLoss } from '@synod/protocol/internal';
+import type { DiskLoss } from '@synod/protocol/internal/verify';
 import { addressesIn, isVoterIn, knownIdentityIn, latestConfiguration, majorityValue } from '../configuration.ts';
 import type { RaftDurableState } from '../context.ts';
 import { isOutdatedIdentity, isSameDisk } from '../identity.ts';

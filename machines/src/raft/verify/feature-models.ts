@@ -9,7 +9,7 @@ import {
   Sequence,
   upTo,
 } from '@synod/protocol';
-import type { ExternalRequest, Model } from '@synod/protocol/internal';
+import type { ExternalRequest, Model } from '@synod/protocol/internal/verify';
 import { namesOf } from '../../_shared/evidence.ts';
 import type { RaftContext } from '../context.ts';
 import { isEligibleCandidate } from '../extensions/members.ts';

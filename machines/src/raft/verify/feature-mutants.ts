@@ -1,5 +1,5 @@
 import { forgetting, replacing } from '@synod/protocol';
-import type { Mutant } from '@synod/protocol/internal';
+import type { Mutant } from '@synod/protocol/internal/verify';
 import { keyValue, type StateMachine } from '../../_shared/replicated/index.ts';
 import { isVoterIn, knownIdentityIn, latestConfiguration } from '../configuration.ts';
 import type { RaftContext } from '../context.ts';

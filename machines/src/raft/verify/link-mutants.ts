@@ -1,5 +1,5 @@
 import { replacing } from '@synod/protocol';
-import type { Mutant } from '@synod/protocol/internal';
+import type { Mutant } from '@synod/protocol/internal/verify';
 import { timeOf } from '../events.ts';
 import { sendSnapshotPart } from '../extensions/snapshots.ts';
 import { act } from '../rules.ts';

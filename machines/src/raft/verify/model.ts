@@ -8,7 +8,7 @@ import {
   type Property,
   Sequence,
 } from '@synod/protocol';
-import type { Model } from '@synod/protocol/internal';
+import type { Model } from '@synod/protocol/internal/verify';
 import type { RaftContext } from '../context.ts';
 import {
   type ActorTimerId,

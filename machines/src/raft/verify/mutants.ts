@@ -1,5 +1,5 @@
 import { forgetting, replacing } from '@synod/protocol';
-import type { Mutant } from '@synod/protocol/internal';
+import type { Mutant } from '@synod/protocol/internal/verify';
 import type { RaftContext } from '../context.ts';
 import { isUpToDate, lastIndex } from '../log.ts';
 import { act, appendEntries, guard, isCurrentTerm, seesHigherTerm, successReply } from '../rules.ts';

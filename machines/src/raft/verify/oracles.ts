@@ -1,5 +1,6 @@
 import { type Address, inRole, type NodeView, type Oracle, type Property } from '@synod/protocol';
-import { describeEvent, type ObservedStep } from '@synod/protocol/internal';
+import { describeEvent } from '@synod/protocol/internal';
+import type { ObservedStep } from '@synod/protocol/internal/verify';
 import { type KeyValueCommand, sameStateAtSameIndex } from '../../_shared/replicated/index.ts';
 import { isVoterIn, knownIdentityIn, latestConfiguration, otherServersIn } from '../configuration.ts';
 import type { RaftContext } from '../context.ts';

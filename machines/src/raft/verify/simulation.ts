@@ -7,7 +7,7 @@ import {
   type SimulationConfiguration,
   upTo,
 } from '@synod/protocol';
-import type { Simulation } from '@synod/protocol/internal';
+import type { Simulation } from '@synod/protocol/internal/verify';
 import { keyValueObject, simulatedKvClients } from '../../_shared/replicated/index.ts';
 import { knownIdentityIn, latestConfiguration } from '../configuration.ts';
 import type { RaftContext } from '../context.ts';

@@ -1,6 +1,6 @@
 import { type Address, address, inRole, type Member, type NodeView, nodeOf, streamOf, upTo } from '@synod/protocol';
-import type { ExternalRequest, MajorityProgress, Simulation } from '@synod/protocol/internal';
 import type { RandomStream } from '@synod/protocol/internal/values';
+import type { ExternalRequest, MajorityProgress, Simulation } from '@synod/protocol/internal/verify';
 import { keyValueObject, simulatedKvClients } from '../../_shared/replicated/index.ts';
 import { withRandomSettings } from '../../_shared/swarm/settings.ts';
 import type { RaftContext } from '../context.ts';

@@ -1,5 +1,5 @@
 import { type Address, address, type CheckConfiguration, inRole, type Member, nodeOf, upTo } from '@synod/protocol';
-import type { ExternalRequest, Model } from '@synod/protocol/internal';
+import type { ExternalRequest, Model } from '@synod/protocol/internal/verify';
 import type { ParticipantContext } from '../participant.ts';
 import { holdsLocks, noDeadlock, outcomeProperties, safety, termination } from './properties.ts';
 

@@ -1,5 +1,5 @@
 import { replacing } from '@synod/protocol';
-import type { Mutant } from '@synod/protocol/internal';
+import type { Mutant } from '@synod/protocol/internal/verify';
 import * as coordinator from '../coordinator.ts';
 import { type CommitRole, stepChart } from '../hosting.ts';
 import { ALL_ENDED_GOAL } from './oracles.ts';

@@ -1,5 +1,5 @@
 import { type Address, defineProtocol, type HostInput, type Message, type Received, rulesFor } from '@synod/protocol';
-import type { Cases } from '@synod/protocol/internal';
+import type { Cases } from '@synod/protocol/internal/verify';
 import * as v from 'valibot';
 import { setup } from 'xstate';
 import type { CoordinatorContext } from '../coordinator.ts';

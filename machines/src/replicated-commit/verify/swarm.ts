@@ -1,6 +1,6 @@
 import { type Address, address, streamOf, upTo } from '@synod/protocol';
-import type { Simulation } from '@synod/protocol/internal';
 import type { RandomStream } from '@synod/protocol/internal/values';
+import type { Simulation } from '@synod/protocol/internal/verify';
 import { KEEP_MS, MAX_VOTE_RETRIES, RETRY_MS } from '../timing.ts';
 import { ALL_ENDED_GOAL, haveAllTransactionsEnded, oracles, reachedStates } from './oracles.ts';
 import type { ShardSettings, TransactionPart } from './shard-entry.ts';

@@ -1,6 +1,6 @@
 import { compareLamport } from '@synod/clocks';
 import { defineSpecification, inRole, type NodeView, type Property, replacing } from '@synod/protocol';
-import type { ExternalRequest } from '@synod/protocol/internal';
+import type { ExternalRequest } from '@synod/protocol/internal/verify';
 import { describeFirstPair, describeHolders, namesOf } from '../../_shared/evidence.ts';
 import {
   isAccurateSuspicion,

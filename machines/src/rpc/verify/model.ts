@@ -1,5 +1,5 @@
 import { address, type CheckConfiguration, type Member, type NodeView, upTo } from '@synod/protocol';
-import type { ExternalRequest, Model } from '@synod/protocol/internal';
+import type { ExternalRequest, Model } from '@synod/protocol/internal/verify';
 import { matchesState } from 'xstate';
 import type { CalleeContext } from '../callee-context.ts';
 import type { CallerContext, Semantics } from '../caller-context.ts';

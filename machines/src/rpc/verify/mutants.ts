@@ -1,5 +1,5 @@
 import { forgetting, replacing } from '@synod/protocol';
-import type { Mutant } from '@synod/protocol/internal';
+import type { Mutant } from '@synod/protocol/internal/verify';
 import * as callee from '../callee-context.ts';
 import * as caller from '../caller-context.ts';
 import { deliverItems, failCall } from '../caller-rules.ts';

@@ -1,5 +1,5 @@
 import { inRole, upTo } from '@synod/protocol';
-import type { Simulation } from '@synod/protocol/internal';
+import type { Simulation } from '@synod/protocol/internal/verify';
 import type { CallerContext, Semantics } from '../caller-context.ts';
 import { CANCEL_EVENT, callEvent, calleeAddress, callerAddress, callerAndCallee } from './model.ts';
 import { safety, streamProperties } from './properties.ts';

@@ -1,5 +1,5 @@
 import { address, type Member, type NodeView, nodeOf, type Property, upTo } from '@synod/protocol';
-import type { CheckFaults, ExternalRequest, Model } from '@synod/protocol/internal';
+import type { CheckFaults, ExternalRequest, Model } from '@synod/protocol/internal/verify';
 import { hashRing } from '@synod/quorum';
 import { listOf } from '../../_shared/evidence.ts';
 import type { OwnerContext, OwnerInput } from '../context.ts';

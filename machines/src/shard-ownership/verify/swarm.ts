@@ -1,5 +1,5 @@
 import { address, streamOf, upTo } from '@synod/protocol';
-import type { Simulation } from '@synod/protocol/internal';
+import type { Simulation } from '@synod/protocol/internal/verify';
 import { withRandomSettings } from '../../_shared/swarm/settings.ts';
 import { instanceMembers, ownershipStoreMember } from './model.ts';
 import { isOwnershipSettled, ownershipSafety, ownershipStoreOf } from './properties.ts';

@@ -1,8 +1,8 @@
 /** @module-tag slow */
 
 import { type Address, inRole, type NodeView, nodeOf } from '@synod/protocol';
-import type { Simulation } from '@synod/protocol/internal';
 import type { MemberChanged } from '@synod/protocol/internal/host';
+import type { Simulation } from '@synod/protocol/internal/verify';
 import { type Fault, simulate } from '@synod/simulator';
 import { describe, expect, it } from 'vitest';
 import type { EventObject } from 'xstate';

@@ -1,4 +1,4 @@
-import type { Cases } from '@synod/protocol/internal';
+import type { Cases } from '@synod/protocol/internal/verify';
 import { CALL } from '../limits.ts';
 
 const n2 = { status: 'alive', node: 'n2', incarnation: 0 } as const;

@@ -1,5 +1,5 @@
 import { inRole, type NodeView, type Property } from '@synod/protocol';
-import type { Model } from '@synod/protocol/internal';
+import type { Model } from '@synod/protocol/internal/verify';
 import type { SwimContext, SwimInput } from '../context.ts';
 import { initialMembers } from '../members.ts';
 import { swimProperties } from './properties.ts';

@@ -1,5 +1,5 @@
 import { forgetting, nodeOf, replacing } from '@synod/protocol';
-import type { Mutant } from '@synod/protocol/internal';
+import type { Mutant } from '@synod/protocol/internal/verify';
 import type { SwimContext } from '../context.ts';
 import { beginPushPull } from '../exchange.ts';
 import { processClaims, processTimeout } from '../hearing.ts';

@@ -1,5 +1,5 @@
 import { type Address, inRole, type NodeView, upTo } from '@synod/protocol';
-import type { Simulation } from '@synod/protocol/internal';
+import type { Simulation } from '@synod/protocol/internal/verify';
 import type { SwimContext, SwimInput } from '../context.ts';
 import { initialMembers } from '../members.ts';
 import { swimProperties } from './properties.ts';

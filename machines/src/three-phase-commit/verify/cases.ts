@@ -1,4 +1,4 @@
-import type { Cases } from '@synod/protocol/internal';
+import type { Cases } from '@synod/protocol/internal/verify';
 
 /** Total failure (BHG §7.5): all others are recovering as well, and say so one by one. */
 export const recoveryCases: Cases = {

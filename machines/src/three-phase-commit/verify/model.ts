@@ -1,5 +1,5 @@
 import { address, type CheckConfiguration, upTo } from '@synod/protocol';
-import type { Model } from '@synod/protocol/internal';
+import type { Model } from '@synod/protocol/internal/verify';
 import { forgetAt, forgettingIsPossible, oneRoundAtATime } from '../../two-phase-commit/verify/app-requests.ts';
 import type { ParticipantContext } from '../context.ts';
 import {

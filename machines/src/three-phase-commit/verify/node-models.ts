@@ -1,5 +1,5 @@
 import { type Address, address, type CheckConfiguration, upTo } from '@synod/protocol';
-import type { Model } from '@synod/protocol/internal';
+import type { Model } from '@synod/protocol/internal/verify';
 import { withdrawal } from '../../two-phase-commit/verify/app-requests.ts';
 import { atomicCommitment, outcomeProperties, recovery, survivorsDecide } from './properties.ts';
 import { synchronousTimeouts, timeoutsWhenQuiet } from './timing.ts';

@@ -1,5 +1,5 @@
 import { type Address, inRole, type Member, type NodeView, type Property, upTo } from '@synod/protocol';
-import type { Simulation } from '@synod/protocol/internal';
+import type { Simulation } from '@synod/protocol/internal/verify';
 import { laterRequests } from '../../two-phase-commit/verify/app-requests.ts';
 import type { ParticipantContext } from '../context.ts';
 import { atomicCommitment, nonblocking, recordsKept } from './properties.ts';

@@ -1,6 +1,6 @@
 import { defineSpecification, inRole, type NodeView, type Property, replacing } from '@synod/protocol';
-import type { ExternalRequest } from '@synod/protocol/internal';
 import type { NetworkView } from '@synod/protocol/internal/define';
+import type { ExternalRequest } from '@synod/protocol/internal/verify';
 import { describeFirstPair, namesOf } from '../../_shared/evidence.ts';
 import {
   isAccurateSuspicion,

@@ -1,5 +1,5 @@
 import { type Address, type CheckConfiguration, type NodeView, type Property, replacing } from '@synod/protocol';
-import type { ExternalRequest, Mutant } from '@synod/protocol/internal';
+import type { ExternalRequest, Mutant } from '@synod/protocol/internal/verify';
 import * as xstate from 'xstate';
 import { namesOf } from '../../_shared/evidence.ts';
 

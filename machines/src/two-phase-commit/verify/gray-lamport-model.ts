@@ -1,5 +1,5 @@
 import { address, inRole, type NodeView, type Property, upTo } from '@synod/protocol';
-import type { Model } from '@synod/protocol/internal';
+import type { Model } from '@synod/protocol/internal/verify';
 
 const managers = (nodes: readonly NodeView[]) => inRole(nodes, 'resourceManager').map(({ value }) => value);
 

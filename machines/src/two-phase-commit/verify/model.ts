@@ -1,5 +1,5 @@
 import { type Address, address, type CheckConfiguration, type Member, type Property, upTo } from '@synod/protocol';
-import type { Model } from '@synod/protocol/internal';
+import type { Model } from '@synod/protocol/internal/verify';
 import type { Operations } from '../messages.ts';
 import { forgetAt, forgettingIsPossible, oneRoundAtATime, withdrawal } from './app-requests.ts';
 import { grayLamportModel } from './gray-lamport-model.ts';

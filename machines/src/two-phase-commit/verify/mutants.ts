@@ -1,5 +1,5 @@
 import { forgetting, replacing } from '@synod/protocol';
-import type { Mutant } from '@synod/protocol/internal';
+import type { Mutant } from '@synod/protocol/internal/verify';
 import * as coordinator from '../coordinator-rules.ts';
 import * as participant from '../participant-rules.ts';
 import { forgetsWithoutAsking } from './app-requests.ts';

@@ -1,5 +1,5 @@
 import { type Address, type Member, type NodeView, upTo } from '@synod/protocol';
-import type { Simulation } from '@synod/protocol/internal';
+import type { Simulation } from '@synod/protocol/internal/verify';
 import { laterRequests } from './app-requests.ts';
 import { areAllTransactionsDone, balancesConserved, commitProperties, recordsKept } from './properties.ts';
 

@@ -1,6 +1,6 @@
 import type { NodeView } from '@synod/protocol';
-import { evaluateProperty } from '@synod/protocol/internal';
 import type { NetworkView, StateProperty, StepProperty } from '@synod/protocol/internal/define';
+import { evaluateProperty } from '@synod/protocol/internal/verify';
 import { isLiveness } from '../reduce/sound-reductions.ts';
 import { StateExpansion } from '../space/expansion.ts';
 import type { Inboxes } from '../space/inbox.ts';

@@ -1,10 +1,10 @@
 import type { Address, CheckConfiguration, Member, Message, Protocol } from '@synod/protocol';
 import { isSynodError, nodeOf } from '@synod/protocol';
-import { evaluateProperty } from '@synod/protocol/internal';
 import { type StepProperty, toReceivedEvent, viewOf } from '@synod/protocol/internal/define';
 import { type ActorOutput, durableState, type HostStep, refuseImpure, Stepper } from '@synod/protocol/internal/host';
 import { redactValue } from '@synod/protocol/internal/secrets';
 import { canonical } from '@synod/protocol/internal/values';
+import { evaluateProperty } from '@synod/protocol/internal/verify';
 import type { Engine } from '@synod/statechart';
 import { describeError, type GuardOutcomeListener, type TakenTransitions } from '@synod/statechart/internal';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';

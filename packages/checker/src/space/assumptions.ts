@@ -1,6 +1,6 @@
 import type { Address, NodeView } from '@synod/protocol';
-import type { ExternalRequest } from '@synod/protocol/internal';
 import type { NetworkView } from '@synod/protocol/internal/define';
+import type { ExternalRequest } from '@synod/protocol/internal/verify';
 import { LazyNetworkView } from './network-view.ts';
 import type { StateSpace, StateVector } from './state-space.ts';
 

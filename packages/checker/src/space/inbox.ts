@@ -1,4 +1,4 @@
-import type { NetworkOrder } from '@synod/protocol/internal';
+import type { NetworkOrder } from '@synod/protocol/internal/verify';
 import { Interner } from './interner.ts';
 import { PairMap } from './pair-map.ts';
 

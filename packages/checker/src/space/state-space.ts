@@ -10,8 +10,8 @@ import {
   type Protocol,
   SynodError,
 } from '@synod/protocol';
-import { checkPropertyKinds, LINEARIZABILITY, type Roles } from '@synod/protocol/internal';
 import { isAddress, type NetworkView } from '@synod/protocol/internal/define';
+import { checkPropertyKinds, LINEARIZABILITY, type Roles } from '@synod/protocol/internal/verify';
 import type { Engine } from '@synod/statechart';
 import { ModelActor } from './actor.ts';
 import type { ModelDelivery, StepOutcome } from './actor-state.ts';

@@ -3,7 +3,7 @@ import type { CheckResult } from '@synod/checker';
 import type { CheckProgress, PropertyResult } from '@synod/checker/internal';
 import { writeText } from '@synod/files/internal';
 import type { Specification } from '@synod/protocol';
-import { LINEARIZABILITY, type Model } from '@synod/protocol/internal';
+import { LINEARIZABILITY, type Model } from '@synod/protocol/internal/verify';
 import { forTerminal } from '@synod/terminal/escape';
 import { interruptible } from '@synod/terminal/interrupt';
 import { usageError } from '@synod/terminal/options';

@@ -2,7 +2,7 @@ import { getHeapStatistics } from 'node:v8';
 import type { CheckOptions, CheckResult } from '@synod/checker';
 import { describeUserCause } from '@synod/files/internal/modules';
 import type { Specification } from '@synod/protocol';
-import { type Model, withMutant } from '@synod/protocol/internal';
+import { type Model, withMutant } from '@synod/protocol/internal/verify';
 import { findMutant, modelNodeCount } from '../specifications.ts';
 import { type FaultOptions, withFaults } from './faults.ts';
 

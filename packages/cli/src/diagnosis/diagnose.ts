@@ -7,8 +7,8 @@ import {
   type Specification,
   type TraceRecord,
 } from '@synod/protocol';
-import type { Roles } from '@synod/protocol/internal';
 import type { NetworkView, StateProperty } from '@synod/protocol/internal/define';
+import type { Roles } from '@synod/protocol/internal/verify';
 import { unlessThrown } from '@synod/statechart/internal';
 import type { ActorChange } from '@synod/trace/internal';
 import { type DescribedEvidence, evidenceOfState, evidenceOfStep } from './evidence.ts';

@@ -1,7 +1,7 @@
 import type { Address, ClusterConfiguration, NodeView } from '@synod/protocol';
-import type { Roles } from '@synod/protocol/internal';
 import { viewOf } from '@synod/protocol/internal/define';
 import { redactValue } from '@synod/protocol/internal/secrets';
+import type { Roles } from '@synod/protocol/internal/verify';
 import type { ActorChange } from '@synod/trace/internal';
 
 /** A start, step or crash, with the actor as properties see it before and after. */

@@ -1,6 +1,7 @@
 import type { Lab, Recording } from '@synod/inspector/internal';
 import { encodeTrace, type Specification, SynodError, type TraceRecord } from '@synod/protocol';
-import { formatCompact, type Model, withMutant } from '@synod/protocol/internal';
+import { formatCompact } from '@synod/protocol/internal';
+import { type Model, withMutant } from '@synod/protocol/internal/verify';
 import type { ReplayFile } from '@synod/simulator';
 import { behaviourOf, firstDifference } from '@synod/trace';
 import type { TraceDifference } from '@synod/trace/internal';

@@ -1,6 +1,6 @@
 import type { ClientHistory, JudgedProperty, RecordRange, Verdicts } from '@synod/inspector/internal';
 import type { Property, SimulationConfiguration, Specification } from '@synod/protocol';
-import { LINEARIZABILITY } from '@synod/protocol/internal';
+import { LINEARIZABILITY } from '@synod/protocol/internal/verify';
 import { type SimulateOptions, simulateUntil, type Violation } from '@synod/simulator';
 import { configurationOf, type StopPoint, type StoppedRun, simulationOf } from '@synod/simulator/internal';
 import type { ActorChange } from '@synod/trace/internal';

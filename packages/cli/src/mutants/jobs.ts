@@ -1,5 +1,5 @@
 import type { Specification } from '@synod/protocol';
-import type { Mutant } from '@synod/protocol/internal';
+import type { Mutant } from '@synod/protocol/internal/verify';
 import { FAULT_NAMES, type SpecificationReference } from '@synod/simulator/internal';
 
 /** A job for a worker. Without a mutant it runs the original protocol, which must pass. */

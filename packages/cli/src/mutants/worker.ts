@@ -1,7 +1,7 @@
 import { check } from '@synod/checker';
 import { withUserCause } from '@synod/files/internal/modules';
 import { type CheckConfiguration, isSynodError, type Specification } from '@synod/protocol';
-import { type Model, type Mutant, withMutant } from '@synod/protocol/internal';
+import { type Model, type Mutant, withMutant } from '@synod/protocol/internal/verify';
 import { encodeReplay, recordReplay, type SimulateOptions, shrink, simulate, type Violation } from '@synod/simulator';
 import { loadSpecification } from '@synod/simulator/internal';
 import { counterexampleFile, encodeCounterexample } from '../saved-runs/counterexample-file.ts';

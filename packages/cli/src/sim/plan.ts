@@ -2,7 +2,7 @@ import { randomInt } from 'node:crypto';
 import { resolve } from 'node:path';
 import { readJson } from '@synod/files/internal';
 import type { Specification } from '@synod/protocol';
-import type { Simulation } from '@synod/protocol/internal';
+import type { Simulation } from '@synod/protocol/internal/verify';
 import { parseFaults, parseSchedule, parseSeeds, simulationOf } from '@synod/simulator/internal';
 import { usageError } from '@synod/terminal/options';
 import { type Output, paint } from '@synod/terminal/output';

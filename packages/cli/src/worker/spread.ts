@@ -2,7 +2,7 @@ import type { CheckResult } from '@synod/checker';
 import { natsOptions } from '@synod/nats';
 import { runJob } from '@synod/nats/internal/queue';
 import { type Specification, SynodError } from '@synod/protocol';
-import type { Model } from '@synod/protocol/internal';
+import type { Model } from '@synod/protocol/internal/verify';
 import type { SeedRange, SeedsResult, SpecificationReference } from '@synod/simulator/internal';
 import { countWithNoun, type Output } from '@synod/terminal/output';
 import { createProgressBar } from '@synod/terminal/progress';

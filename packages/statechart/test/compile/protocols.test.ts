@@ -2,8 +2,8 @@
 
 import { existsSync, readdirSync } from 'node:fs';
 import type { Address, Member, Message, Specification } from '@synod/protocol';
-import type { ExternalRequest, Roles } from '@synod/protocol/internal';
 import { seededEntropy, toReceivedEvent, withHostValues } from '@synod/protocol/internal/define';
+import type { ExternalRequest, Roles } from '@synod/protocol/internal/verify';
 import type { Effect } from '@synod/statechart';
 import { few } from '@synod/test-support/few';
 import fc from 'fast-check';

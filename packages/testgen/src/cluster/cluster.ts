@@ -9,7 +9,7 @@ import {
   type Specification,
   SynodError,
 } from '@synod/protocol';
-import { evaluateWithoutNetwork, type Roles } from '@synod/protocol/internal';
+import { evaluateWithoutNetwork, type Roles } from '@synod/protocol/internal/verify';
 
 /** The members of a test cluster and the protocols of their roles. */
 export interface ClusterUnderTest {

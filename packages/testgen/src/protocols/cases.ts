@@ -1,8 +1,8 @@
 import { type Address, isSynodError, type Protocol, type Specification } from '@synod/protocol';
-import type { Cases } from '@synod/protocol/internal';
 import { viewOf } from '@synod/protocol/internal/define';
 import { validateMessage } from '@synod/protocol/internal/host';
 import { canonical } from '@synod/protocol/internal/values';
+import type { Cases } from '@synod/protocol/internal/verify';
 import type { EventObject } from 'xstate';
 import { createPayloads } from '../payloads/create.ts';
 import { interleaveLists } from '../payloads/types/samples.ts';

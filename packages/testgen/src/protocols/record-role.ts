@@ -1,9 +1,9 @@
 import { check } from '@synod/checker';
 import type { Address, Member, NodeView, Protocol, Specification, TraceRecord } from '@synod/protocol';
-import { evaluateWithoutNetwork } from '@synod/protocol/internal';
 import { type StateProperty, viewOf } from '@synod/protocol/internal/define';
 import { durableState } from '@synod/protocol/internal/host';
 import { canonical } from '@synod/protocol/internal/values';
+import { evaluateWithoutNetwork } from '@synod/protocol/internal/verify';
 import { simulate } from '@synod/simulator';
 import { type Engine, engineFor } from '@synod/statechart';
 import { unlessThrown } from '@synod/statechart/internal';

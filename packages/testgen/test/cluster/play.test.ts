@@ -2,7 +2,7 @@
 
 import { specification as raft } from '@synod/machines/raft';
 import { specification as swim } from '@synod/machines/swim';
-import { withMutant } from '@synod/protocol/internal';
+import { withMutant } from '@synod/protocol/internal/verify';
 import { generateClusterTests } from '@synod/testgen';
 import { type ClusterStart, type ClusterStep, clusterOf, playCluster } from '@synod/testgen/internal';
 import { describe, expect, it } from 'vitest';

@@ -4,7 +4,7 @@ import { specification as raft } from '@synod/machines/raft';
 import { specification as swim } from '@synod/machines/swim';
 import { specification as threePhaseCommit } from '@synod/machines/three-phase-commit';
 import type { Specification } from '@synod/protocol';
-import { withMutant } from '@synod/protocol/internal';
+import { withMutant } from '@synod/protocol/internal/verify';
 import { generateClusterTests } from '@synod/testgen';
 import { clusterOf, type GeneratedCluster, playCluster } from '@synod/testgen/internal';
 import { describe, expect, it } from 'vitest';

@@ -1,8 +1,8 @@
 import type { Address, Message } from '@synod/statechart/internal';
 import type { AnyStateMachine, EventObject } from 'xstate';
+import type { NetworkView, NodeView } from '../define/property.ts';
+import type { Protocol } from '../define/protocol.ts';
 import type { ClusterConfiguration, ExternalRequest } from './cluster.ts';
-import type { NetworkView, NodeView } from './define/property.ts';
-import type { Protocol } from './define/protocol.ts';
 import type { SequentialObject } from './history.ts';
 import type { Simulation } from './simulation.ts';
 

@@ -1,6 +1,6 @@
 import { describeError, SynodError } from '@synod/statechart/internal';
+import type { NetworkView } from '../define/property.ts';
 import type { ClusterConfiguration } from './cluster.ts';
-import type { NetworkView } from './define/property.ts';
 
 const KINDS: readonly string[] = ['always', 'sometimes', 'eventually', 'step', 'leadsTo', 'deadlock'];
 

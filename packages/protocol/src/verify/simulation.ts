@@ -1,9 +1,9 @@
 import type { Address, Message } from '@synod/statechart/internal';
 import type { EventObject } from 'xstate';
+import type { Evidence, NodeView } from '../define/property.ts';
+import type { DurableState } from '../host/durable.ts';
 import type { ClusterConfiguration, ExternalRequest } from './cluster.ts';
-import type { Evidence, NodeView } from './define/property.ts';
 import type { SequentialObject } from './history.ts';
-import type { DurableState } from './host/durable.ts';
 
 /** The parameters of one run. Tools that only need the members leave out `seed` and `seconds`. */
 export interface SimulationParameters {

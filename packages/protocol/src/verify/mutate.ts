@@ -1,5 +1,5 @@
 import { assert } from '@synod/statechart/internal';
-import type { Protocol } from './define/protocol.ts';
+import type { Protocol } from '../define/protocol.ts';
 
 /** A mutation that replaces guards, actions or delays of a protocol's machine, by name. */
 export const replacing =

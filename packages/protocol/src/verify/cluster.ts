@@ -1,6 +1,6 @@
 import type { Address } from '@synod/statechart/internal';
 import type { EventObject } from 'xstate';
-import type { Property } from './define/property.ts';
+import type { Property } from '../define/property.ts';
 
 /** An actor in a configuration. Members on the same node crash together. */
 export interface Member {

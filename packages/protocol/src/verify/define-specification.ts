@@ -1,6 +1,6 @@
 import { assert, checkOptions, checkSupported } from '@synod/statechart/internal';
+import { type Property, restrictToRole } from '../define/property.ts';
 import type { ClusterConfiguration } from './cluster.ts';
-import { type Property, restrictToRole } from './define/property.ts';
 import type { Simulation, SimulationConfiguration, SimulationParameters } from './simulation.ts';
 import type { CheckConfiguration, Model, Mutant, Roles, Specification } from './specification.ts';
 

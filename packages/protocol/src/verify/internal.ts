@@ -1,0 +1,9 @@
+// Specifications: the models, simulations and mutants of a protocol.
+// This entry is for Synod's other packages, and is not published.
+
+export type { ExternalRequest } from './cluster.ts';
+export { checkPropertyKinds, evaluateProperty, evaluateWithoutNetwork } from './evaluate.ts';
+export { LINEARIZABILITY } from './history.ts';
+export type { DiskLoss, MajorityProgress, ObservedStep, Simulation } from './simulation.ts';
+export type { Cases, CheckFaults, Model, Mutant, NetworkOrder, Roles } from './specification.ts';
+export { withMutant } from './specification.ts';
