@@ -4,7 +4,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { type Chart, chartOf, encodeTrace, type TraceRecord } from '@synod/protocol';
-import { traceHeader } from '@synod/protocol/internal';
+import { traceHeader } from '@synod/protocol/internal/trace';
 import { recordElements, useBrowser } from '@synod/test-support/browser';
 import { few } from '@synod/test-support/few';
 import type { Locator, Page } from 'playwright-core';

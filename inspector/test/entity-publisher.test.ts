@@ -1,6 +1,6 @@
 /** @module-tag slow */
 
-import { plainJson } from '@synod/protocol/internal';
+import { plainJson } from '@synod/protocol/internal/trace';
 import { expect, it } from 'vitest';
 import { assign, createMachine, fromPromise } from 'xstate';
 import { EntityPublisher } from '../src/publisher/entities.ts';

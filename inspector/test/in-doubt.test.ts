@@ -1,5 +1,5 @@
 import { encodeTrace, type TraceRecord } from '@synod/protocol';
-import { IN_DOUBT_NOTE, traceHeader } from '@synod/protocol/internal';
+import { IN_DOUBT_NOTE, traceHeader } from '@synod/protocol/internal/trace';
 import { fakeNote } from '@synod/test-support/inspector';
 import { expect, it } from 'vitest';
 import { LineStream } from '../src/publisher/stream.ts';

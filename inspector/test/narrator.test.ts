@@ -1,7 +1,7 @@
 /** @module-tag slow */
 
 import { chartOf, encodeTrace, type TraceRecord } from '@synod/protocol';
-import { faultBegins, faultEnds } from '@synod/protocol/internal';
+import { faultBegins, faultEnds } from '@synod/protocol/internal/trace';
 import type { ProtocolView } from '@synod/statechart/internal';
 import { describe, expect, it } from 'vitest';
 import { createMachine } from 'xstate';

@@ -1,5 +1,5 @@
 import { gzipSync } from 'node:zlib';
-import { traceHeader } from '@synod/protocol/internal';
+import { traceHeader } from '@synod/protocol/internal/trace';
 import { describe, expect, it } from 'vitest';
 import { streamRunFile } from '../page/open/read-run.ts';
 

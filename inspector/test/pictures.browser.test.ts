@@ -5,7 +5,7 @@ import { specification as chord } from '@synod/machines/chord';
 import { specification as rpc } from '@synod/machines/rpc';
 import { specification as commit, participant } from '@synod/machines/two-phase-commit';
 import { chartOf, type Specification, type TraceRecord } from '@synod/protocol';
-import { IN_DOUBT_NOTE } from '@synod/protocol/internal';
+import { IN_DOUBT_NOTE } from '@synod/protocol/internal/trace';
 import { savePicture, showView, untilRecordingLoaded, useBrowser } from '@synod/test-support/browser';
 import { few } from '@synod/test-support/few';
 import { fakeNote } from '@synod/test-support/inspector';

@@ -1,7 +1,7 @@
 /** @module-tag slow */
 
 import { encodeTrace, type TraceRecord } from '@synod/protocol';
-import { VIEWER_LIMITS } from '@synod/protocol/internal';
+import { VIEWER_LIMITS } from '@synod/protocol/internal/trace';
 import { showView, untilRecordingLoaded, useBrowser } from '@synod/test-support/browser';
 import { ShardedTestCluster } from '@synod/test-support/kv/sharded-cluster';
 import { expect, it, onTestFinished } from 'vitest';

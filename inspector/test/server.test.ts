@@ -1,5 +1,5 @@
 import { isSynodError, type TraceRecord } from '@synod/protocol';
-import { describeFault, traceHeader } from '@synod/protocol/internal';
+import { describeFault, traceHeader } from '@synod/protocol/internal/trace';
 import {
   connectPage,
   connectPublisher,

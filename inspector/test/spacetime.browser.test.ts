@@ -2,7 +2,7 @@
 
 import { readFile } from 'node:fs/promises';
 import type { TraceRecord } from '@synod/protocol';
-import { faultBegins, faultEnds } from '@synod/protocol/internal';
+import { faultBegins, faultEnds } from '@synod/protocol/internal/trace';
 import { savePicture, showView, untilRecordingLoaded, useBrowser } from '@synod/test-support/browser';
 import { connectPublisher, fakeNote, fakeSpawn, fakeStep } from '@synod/test-support/inspector';
 import type { Page } from 'playwright-core';

@@ -1,4 +1,4 @@
-import { type FaultEvent, faultBegins, faultEnds, type TraceFault } from '@synod/protocol/internal';
+import { type FaultEvent, faultBegins, faultEnds, type TraceFault } from '@synod/protocol/internal/trace';
 import { fakeNote, fakeSpawn } from '@synod/test-support/inspector';
 import { describe, expect, it } from 'vitest';
 import { chartStyles } from '../src/chart/index.ts';

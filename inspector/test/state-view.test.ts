@@ -2,7 +2,7 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import type { TraceRecord } from '@synod/protocol';
-import { plainJson } from '@synod/protocol/internal';
+import { plainJson } from '@synod/protocol/internal/trace';
 import { fakeNote, fakeSpawn, fakeStep } from '@synod/test-support/inspector';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';

@@ -1,7 +1,7 @@
 /** @module-tag exhaustive */
 
 import type { TraceRecord } from '@synod/protocol';
-import { traceHeader } from '@synod/protocol/internal';
+import { traceHeader } from '@synod/protocol/internal/trace';
 import { showView, untilRecordingLoaded, useBrowser } from '@synod/test-support/browser';
 import { few } from '@synod/test-support/few';
 import { connectPublisher, fakeNote, fakeSpawn, fakeStep } from '@synod/test-support/inspector';

@@ -1,4 +1,4 @@
-import { faultsOfNotes } from '@synod/protocol/internal';
+import { faultsOfNotes } from '@synod/protocol/internal/trace';
 import { describe, expect, it } from 'vitest';
 import { initialFaultSpans } from '../src/pure/spacetime/fault-scan.ts';
 import { faultsAt } from '../src/pure/spacetime/faults-at.ts';

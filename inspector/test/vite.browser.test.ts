@@ -3,7 +3,7 @@
 import { cp, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { TraceRecord } from '@synod/protocol';
-import type { SourcePosition } from '@synod/protocol/internal';
+import type { SourcePosition } from '@synod/protocol/internal/trace';
 import { useBrowser } from '@synod/test-support/browser';
 import { fencedBlocksOf } from '@synod/test-support/command/walkthrough';
 import { httpGet, openTestSocket, summariseRecord } from '@synod/test-support/inspector';

@@ -1,6 +1,6 @@
 import { type Address, actorOf, assert, type Message, type Protocol, type SynodError } from '@synod/protocol';
-import type { TraceEvent } from '@synod/protocol/internal';
 import type { DurableState, MessageValidation } from '@synod/protocol/internal/host';
+import type { TraceEvent } from '@synod/protocol/internal/trace';
 import { describeError } from '@synod/statechart/internal';
 import type { Observable } from 'rxjs';
 import type { EventObject } from 'xstate';

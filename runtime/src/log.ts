@@ -1,5 +1,5 @@
 import { type Address, actorOf, isSynodError } from '@synod/protocol';
-import type { DropReason } from '@synod/protocol/internal';
+import type { DropReason } from '@synod/protocol/internal/trace';
 import { describeError } from '@synod/statechart/internal';
 import type { Clock } from './clock.ts';
 import type { Directive } from './supervision.ts';

@@ -1,8 +1,8 @@
 import type { Address, Envelope, Message, Protocol, TraceRecord } from '@synod/protocol';
 import { address, assert, isSynodError } from '@synod/protocol';
-import type { FaultEvent } from '@synod/protocol/internal';
 import { isActorName } from '@synod/protocol/internal/define';
 import type { SnapshotRecipe } from '@synod/protocol/internal/host';
+import type { FaultEvent } from '@synod/protocol/internal/trace';
 import { checkOptions, describeError } from '@synod/statechart/internal';
 import type { Observable } from 'rxjs';
 import type { AnyStateMachine, EventObject } from 'xstate';

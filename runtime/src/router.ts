@@ -1,5 +1,5 @@
 import { type Address, actorOf, address, type Envelope, type Message, nodeOf, SynodError } from '@synod/protocol';
-import type { DropReason } from '@synod/protocol/internal';
+import type { DropReason } from '@synod/protocol/internal/trace';
 import { isAskName, type PendingAsks } from './asks.ts';
 import type { Cell } from './cell.ts';
 import type { Instruments, SpanOfStep } from './instruments.ts';

@@ -1,6 +1,6 @@
 import type { Address, Message, Protocol, TraceRecord } from '@synod/protocol';
-import type { FaultEvent } from '@synod/protocol/internal';
 import type { SnapshotRecipe } from '@synod/protocol/internal/host';
+import type { FaultEvent } from '@synod/protocol/internal/trace';
 import type { Observable } from 'rxjs';
 import type { AnyStateMachine } from 'xstate';
 import type { Actor } from './actor.ts';

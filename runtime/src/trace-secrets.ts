@@ -1,6 +1,6 @@
 import { type Address, actorOf, nodeOf } from '@synod/protocol';
-import { redactRecord, type TraceEvent } from '@synod/protocol/internal';
 import { areThereSecrets } from '@synod/protocol/internal/secrets';
+import { redactRecord, type TraceEvent } from '@synod/protocol/internal/trace';
 
 type SecretsByActor = ReadonlyMap<string, { readonly secrets: readonly string[] | undefined }>;
 

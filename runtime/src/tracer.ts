@@ -1,6 +1,6 @@
 import { type VectorClock, vectorMerge } from '@synod/clocks';
 import { type Address, nodeOf, type TraceRecord } from '@synod/protocol';
-import type { TraceBase, TraceEvent } from '@synod/protocol/internal';
+import type { TraceBase, TraceEvent } from '@synod/protocol/internal/trace';
 import { Observable, Subject } from 'rxjs';
 import type { Clock } from './clock.ts';
 import { ClockPruner } from './clock-pruner.ts';

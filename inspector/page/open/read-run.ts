@@ -1,5 +1,5 @@
 import { SynodError } from '@synod/protocol';
-import { TRACE_VERSION } from '@synod/protocol/internal';
+import { TRACE_VERSION } from '@synod/protocol/internal/trace';
 import { FILE_LIMITS, type FileLimit, formatOf, LineReader, parseJson } from '@synod/trace/internal';
 
 /** Byte limit for replay files and counterexamples, which are parsed at once. Traces are streamed, with no limit. */

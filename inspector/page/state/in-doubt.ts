@@ -1,6 +1,6 @@
 import { computed } from '@preact/signals';
 import type { Chart } from '@synod/protocol';
-import type { InDoubtReport, PartInDoubt } from '@synod/protocol/internal';
+import type { InDoubtReport, PartInDoubt } from '@synod/protocol/internal/trace';
 import { countOf } from '../../src/pure/dashboard/words.ts';
 import { isNodeRunning } from '../../src/pure/system/state.ts';
 import { finalSystem, system } from './store.ts';

@@ -1,4 +1,4 @@
-import type { Draws } from '@synod/protocol/internal';
+import type { Draws } from '@synod/protocol/internal/trace';
 import type { AnyStateMachine } from 'xstate';
 import { dateWithClock } from './clock.ts';
 

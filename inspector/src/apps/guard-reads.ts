@@ -1,4 +1,4 @@
-import type { GuardRead, SourcePosition, TracedGuard } from '@synod/protocol/internal';
+import type { GuardRead, SourcePosition, TracedGuard } from '@synod/protocol/internal/trace';
 import type { GuardExplainer } from '@synod/statechart/internal';
 import { type Escapes, escapesOfField, escapesWhole, parameterEscapes } from './parameter-uses.ts';
 import { callerOf } from './stack.ts';

@@ -1,4 +1,4 @@
-import type { TraceEvent } from '@synod/protocol/internal';
+import type { TraceEvent } from '@synod/protocol/internal/trace';
 import { BUILT_IN_ERRORS } from '@synod/protocol/internal/values';
 import { fieldCode } from '../pure/app/generated-values.ts';
 import { MAX_EVENT_BYTES } from '../pure/app/resend.ts';

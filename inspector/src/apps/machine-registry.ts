@@ -1,4 +1,4 @@
-import type { MachineExport, NamedAction } from '@synod/protocol/internal';
+import type { MachineExport, NamedAction } from '@synod/protocol/internal/trace';
 import type { AnyStateMachine } from 'xstate';
 import { withoutCodeSecrets } from './code-secrets.ts';
 import type { RecordingOptions } from './options.ts';

@@ -8,9 +8,9 @@ import {
   preferredActorName,
   recordedContextOf,
   reportingSystemOf,
-  type TraceEvent,
   type XStateInspectionEvent,
 } from '@synod/protocol/internal';
+import type { TraceEvent } from '@synod/protocol/internal/trace';
 import { isXState6, relayFunctionOf, xstate6Error } from '@synod/statechart/internal';
 import type { AnyActor, AnyMachineSnapshot, EventObject } from 'xstate';
 import { withGuardCode } from '../pure/chart/guard-code.ts';

@@ -1,5 +1,5 @@
-import type { TraceEvent } from '@synod/protocol/internal';
 import { SECRET_PLACEHOLDER } from '@synod/protocol/internal/secrets';
+import type { TraceEvent } from '@synod/protocol/internal/trace';
 import { isPlain } from '@synod/protocol/internal/values';
 import type { AnyActor } from 'xstate';
 import type { RecordingOptions } from './options.ts';

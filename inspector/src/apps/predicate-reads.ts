@@ -1,4 +1,4 @@
-import type { GuardRead } from '@synod/protocol/internal';
+import type { GuardRead } from '@synod/protocol/internal/trace';
 import { isPlainObject } from '@synod/protocol/internal/values';
 
 /** The built-in methods that compare identities, and those that change their object. */

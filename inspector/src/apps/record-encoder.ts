@@ -1,5 +1,5 @@
-import type { TracedGuard, TraceEvent } from '@synod/protocol/internal';
 import { SECRET_PLACEHOLDER, withoutCredentials } from '@synod/protocol/internal/secrets';
+import type { TracedGuard, TraceEvent } from '@synod/protocol/internal/trace';
 import type { AnyActor, EventObject } from 'xstate';
 import { withoutLiterals } from '../pure/chart/guard-code.ts';
 import { withoutCodeSecrets } from './code-secrets.ts';

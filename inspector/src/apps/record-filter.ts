@@ -1,5 +1,5 @@
 import { type Address, actorOf } from '@synod/protocol';
-import type { TraceEvent } from '@synod/protocol/internal';
+import type { TraceEvent } from '@synod/protocol/internal/trace';
 import type { EventObject } from 'xstate';
 import { EVENTS_FILTERED } from '../pure/app/run.ts';
 import type { RecordingOptions } from './options.ts';

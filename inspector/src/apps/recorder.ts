@@ -1,5 +1,5 @@
 import type { TraceRecord } from '@synod/protocol';
-import type { TraceEvent } from '@synod/protocol/internal';
+import type { TraceEvent } from '@synod/protocol/internal/trace';
 
 /** Creates an app's trace records. The app is one process, so its vector clock is just the record count. */
 export class AppRecorder {

@@ -1,11 +1,6 @@
 import { SynodError } from '@synod/protocol';
-import {
-  type ActorLike,
-  actionTargetName,
-  type Draws,
-  describeLogic,
-  preferredActorName,
-} from '@synod/protocol/internal';
+import { type ActorLike, actionTargetName, describeLogic, preferredActorName } from '@synod/protocol/internal';
+import type { Draws } from '@synod/protocol/internal/trace';
 import {
   type ActorStep,
   checkOptions,

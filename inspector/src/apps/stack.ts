@@ -1,4 +1,4 @@
-import type { SourcePosition } from '@synod/protocol/internal';
+import type { SourcePosition } from '@synod/protocol/internal/trace';
 
 /** A stack frame of V8 (`at name (file:1:2)`), or of Firefox and Safari (`name@file:1:2`). */
 const FRAME = /^(?:\s+at (?:async )?(?:(.*?) \()?|([^@\s]*)@)(.+):(\d+):(\d+)\)?$/;

@@ -1,4 +1,4 @@
-import type { Draws, RecordedDraws } from '@synod/protocol/internal';
+import type { Draws, RecordedDraws } from '@synod/protocol/internal/trace';
 import { isMachine, logicKindOf, wrapActorActions } from '@synod/statechart/internal';
 import type { AnyActor, AnyStateMachine } from 'xstate';
 import { type DrawTap, watchingDates, withTap, wrapSteps } from './draw-tap.ts';

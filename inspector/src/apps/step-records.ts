@@ -1,6 +1,6 @@
 import type { TraceRecord } from '@synod/protocol';
-import type { TraceEvent } from '@synod/protocol/internal';
 import { isCredentialField, isListedName } from '@synod/protocol/internal/secrets';
+import type { TraceEvent } from '@synod/protocol/internal/trace';
 import type { AnyActor } from 'xstate';
 import { withTap } from './draw-tap.ts';
 import { type RecordingOptions, untracked } from './options.ts';

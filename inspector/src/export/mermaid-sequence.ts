@@ -1,5 +1,5 @@
 import { SynodError, type TraceRecord } from '@synod/protocol';
-import { describeFault, describeState, truncateText } from '@synod/protocol/internal';
+import { describeFault, describeState, truncateText } from '@synod/protocol/internal/trace';
 import { checkOptions } from '@synod/statechart/internal';
 import { NODE_UP } from '../pure/system/state.ts';
 import { escapeMermaidText, MermaidIds } from './mermaid-text.ts';

@@ -1,4 +1,4 @@
-import { describeState } from '@synod/protocol/internal';
+import { describeState } from '@synod/protocol/internal/trace';
 
 /** A slice on a thread's track. Times are in microseconds. */
 export interface PerfettoSlice {

@@ -1,5 +1,5 @@
 import type { TraceRecord } from '@synod/protocol';
-import { type DropReason, describeFault, plainJson, VIEWER_LIMITS } from '@synod/protocol/internal';
+import { type DropReason, describeFault, plainJson, VIEWER_LIMITS } from '@synod/protocol/internal/trace';
 import { hashToNumberId } from './hash.ts';
 import { type PerfettoSlice, PerfettoTrack } from './perfetto-track.ts';
 import { eventName, lostMessageText } from './text.ts';

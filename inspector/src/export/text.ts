@@ -1,5 +1,5 @@
 import type { TraceRecord } from '@synod/protocol';
-import { describeEvent, describeFault, describeState } from '@synod/protocol/internal';
+import { describeEvent, describeFault, describeState } from '@synod/protocol/internal/trace';
 import type { ChartTransition } from '@synod/statechart/internal';
 import { eventLabel } from '../pure/chart/rows.ts';
 import { shortEventName } from '../pure/store/record-text.ts';

@@ -1,5 +1,5 @@
 import { encodeTrace, type TraceRecord } from '@synod/protocol';
-import type { TraceHeader } from '@synod/protocol/internal';
+import type { TraceHeader } from '@synod/protocol/internal/trace';
 import { readWatchFrame } from '../apps/back-channel.ts';
 import { DELTAS_FRAME } from '../apps/deltas.ts';
 import { ContainedSocket } from './contained-socket.ts';

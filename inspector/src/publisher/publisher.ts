@@ -1,4 +1,4 @@
-import { traceHeader } from '@synod/protocol/internal';
+import { traceHeader } from '@synod/protocol/internal/trace';
 import { checkOptions } from '@synod/statechart/internal';
 import { WebSocket } from 'ws';
 import { ON_DEMAND_FIELD } from '../apps/back-channel.ts';

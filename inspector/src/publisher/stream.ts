@@ -1,5 +1,5 @@
 import { encodeTrace, type TraceRecord } from '@synod/protocol';
-import { type TraceHeader, VIEWER_LIMITS } from '@synod/protocol/internal';
+import { type TraceHeader, VIEWER_LIMITS } from '@synod/protocol/internal/trace';
 import { DeltaWriter } from '../apps/deltas.ts';
 
 /** The subset of the WebSocket API that a publisher needs, in browsers and Node. */

@@ -1,6 +1,6 @@
 import type { TraceRecord } from '@synod/protocol';
-import type { SourcePosition } from '@synod/protocol/internal';
 import { SECRET_PLACEHOLDER } from '@synod/protocol/internal/secrets';
+import type { SourcePosition } from '@synod/protocol/internal/trace';
 import type { AppRun } from '../pure/app/run.ts';
 
 /** What a dev server knows about an app's source files. */

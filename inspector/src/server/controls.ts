@@ -1,6 +1,6 @@
 import { SynodError } from '@synod/protocol';
-import { type FaultEvent, faultBegins, faultEnds } from '@synod/protocol/internal';
 import type { LinkFault } from '@synod/protocol/internal/host';
+import { type FaultEvent, faultBegins, faultEnds } from '@synod/protocol/internal/trace';
 import type { ControlFrame } from '../pure/system/control-frame.ts';
 import {
   CONTROLS,

@@ -1,5 +1,5 @@
 import type { TraceRecord } from '@synod/protocol';
-import type { TraceEvent } from '@synod/protocol/internal';
+import type { TraceEvent } from '@synod/protocol/internal/trace';
 import { type Control, type FaultState, noFaults } from '../pure/system/controls.ts';
 import { encodeTextFrame, splitAxisTimePrefix, withAxisTime } from '../pure/system/lines.ts';
 import { packSystem } from '../pure/system/packed.ts';

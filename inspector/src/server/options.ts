@@ -1,4 +1,4 @@
-import type { FaultEvent } from '@synod/protocol/internal';
+import type { FaultEvent } from '@synod/protocol/internal/trace';
 import type { FaultState } from '../pure/system/controls.ts';
 import type { SystemState } from '../pure/system/state.ts';
 import type { TourInfo } from '../pure/system/tours.ts';

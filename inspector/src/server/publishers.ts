@@ -1,6 +1,6 @@
 import { type Address, assert, decodeTrace, isSynodError, nodeOf, SynodError, type TraceRecord } from '@synod/protocol';
-import type { TraceHeader } from '@synod/protocol/internal';
 import { isName } from '@synod/protocol/internal/define';
+import type { TraceHeader } from '@synod/protocol/internal/trace';
 import { describeError } from '@synod/statechart/internal';
 import type { RawData, WebSocket } from 'ws';
 import type { EventObject } from 'xstate';

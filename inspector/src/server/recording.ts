@@ -1,5 +1,5 @@
 import { encodeTrace, type TraceRecord } from '@synod/protocol';
-import { VIEWER_LIMITS } from '@synod/protocol/internal';
+import { VIEWER_LIMITS } from '@synod/protocol/internal/trace';
 import { tryParseJson } from '../json.ts';
 import { isAppStart } from '../pure/app/run.ts';
 import type { Verdicts } from '../pure/system/verdicts.ts';

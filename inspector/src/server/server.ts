@@ -2,8 +2,8 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import type { AddressInfo } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { type Address, assert } from '@synod/protocol';
-import type { FaultEvent } from '@synod/protocol/internal';
 import { checkNodeOptions } from '@synod/protocol/internal/host';
+import type { FaultEvent } from '@synod/protocol/internal/trace';
 import { checkOptions } from '@synod/statechart/internal';
 import { type WebSocket, WebSocketServer } from 'ws';
 import type { EventObject } from 'xstate';

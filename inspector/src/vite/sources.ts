@@ -1,7 +1,7 @@
 import { SourceMap, type SourceMapPayload } from 'node:module';
 import { posix } from 'node:path';
 import { unescape as decodePath } from 'node:querystring';
-import type { SourcePosition } from '@synod/protocol/internal';
+import type { SourcePosition } from '@synod/protocol/internal/trace';
 import type { ModuleNode, ViteDevServer } from 'vite';
 import type { AppSources } from '../server/app-records.ts';
 

@@ -2,7 +2,7 @@ import { specification as raft } from '@synod/machines/raft';
 import { specification as swim } from '@synod/machines/swim';
 import { specification as commit } from '@synod/machines/three-phase-commit';
 import { type Chart, chartOf, encodeTrace, type Specification, type TraceRecord } from '@synod/protocol';
-import type { TraceEvent } from '@synod/protocol/internal';
+import type { TraceEvent } from '@synod/protocol/internal/trace';
 import { simulate } from '@synod/simulator';
 import { hostile, nested, parallel, raftLike, ring, single } from '../support/machines.ts';
 

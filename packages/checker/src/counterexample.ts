@@ -1,6 +1,6 @@
 import type { Envelope, TraceRecord } from '@synod/protocol';
-import { durableRecord, faultBegins, faultEnds, type TraceFault } from '@synod/protocol/internal';
 import { durableChanges } from '@synod/protocol/internal/host';
+import { durableRecord, faultBegins, faultEnds, type TraceFault } from '@synod/protocol/internal/trace';
 import type { GuardOutcome, TransitionRef } from '@synod/statechart/internal';
 import { Recorder } from '@synod/trace';
 import type { ActorChange } from '@synod/trace/internal';

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { encodeTrace, type TraceRecord } from '@synod/protocol';
-import { traceHeader } from '@synod/protocol/internal';
+import { traceHeader } from '@synod/protocol/internal/trace';
 import { refused } from '@synod/test-support/command/refused';
 import { emptyDirectory, synod, synodJson } from '@synod/test-support/command/synod';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';

@@ -6,7 +6,7 @@ import { askControl } from '@synod/cluster/launcher/control-client';
 import { type ClusterState, readState } from '@synod/cluster/launcher/state-file';
 import type { KvStatus } from '@synod/kv';
 import { decodeTrace, type TraceRecord } from '@synod/protocol';
-import { describeFault } from '@synod/protocol/internal';
+import { describeFault } from '@synod/protocol/internal/trace';
 import { emptyDirectory, runCluster, WITHIN } from '@synod/test-support/command/synod';
 import { describe, expect, it } from 'vitest';
 

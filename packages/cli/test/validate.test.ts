@@ -8,7 +8,7 @@ import { createKvClient } from '@synod/kv';
 import { kvStore } from '@synod/kv/internal';
 import { raft } from '@synod/machines/raft';
 import type { Protocol } from '@synod/protocol';
-import { type RecordedLine, recordingHeader } from '@synod/protocol/internal';
+import { type RecordedLine, recordingHeader } from '@synod/protocol/internal/trace';
 import { requestHandlerProtocol } from '@synod/replicated/internal/replica';
 import { refused } from '@synod/test-support/command/refused';
 import { emptyDirectory, runCluster, synod, WITHIN } from '@synod/test-support/command/synod';

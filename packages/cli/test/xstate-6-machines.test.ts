@@ -11,7 +11,7 @@ import { replayMachine, replayTwice } from '@synod/inspector/replay';
 import { synod as vitePlugins } from '@synod/inspector/vite';
 import { createSynodInspector } from '@synod/inspector/xstate';
 import { chartOf, defineProtocol, defineSpecification, encodeTrace, type TraceRecord } from '@synod/protocol';
-import { recordingHeader } from '@synod/protocol/internal';
+import { recordingHeader } from '@synod/protocol/internal/trace';
 import { coordinate } from '@synod/replicated';
 import { createSystem } from '@synod/runtime';
 import { compile, compileLogic, createEngine, engineFor } from '@synod/statechart';

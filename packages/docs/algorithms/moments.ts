@@ -2,7 +2,7 @@ import { Storyteller } from '@synod/inspector';
 import { formatStateValue } from '@synod/inspector/chart';
 import type { Recording, StoryLine } from '@synod/inspector/internal';
 import { type Chart, encodeTrace, type TraceRecord } from '@synod/protocol';
-import { VIEWER_LIMITS } from '@synod/protocol/internal';
+import { VIEWER_LIMITS } from '@synod/protocol/internal/trace';
 import type { StateValue } from 'xstate';
 import type { Playback, PlaybackActor, PlaybackMoment } from './components/playback.ts';
 

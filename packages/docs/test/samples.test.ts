@@ -1,5 +1,5 @@
 import { createKvLog } from '@synod/kv';
-import { faultBegins } from '@synod/protocol/internal';
+import { faultBegins } from '@synod/protocol/internal/trace';
 import { createVirtualClock } from '@synod/runtime';
 import { synod } from '@synod/test-support/command/synod';
 import { describe, expect, it } from 'vitest';

@@ -21,42 +21,6 @@ export {
 export * from '@synod/statechart/internal/deprecated';
 export {
   /** @deprecated Internal. */
-  durableRecord,
-  /** @deprecated Internal. */
-  durableRecord as madeDurable,
-  /** @deprecated Internal. */
-  eventRecord,
-  /** @deprecated Internal. */
-  eventRecord as took,
-  /** @deprecated Internal. */
-  spawnRecord,
-  /** @deprecated Internal. */
-  spawnRecord as spawned,
-  /** @deprecated Internal. */
-  stepRecord,
-  /** @deprecated Internal. */
-  stepRecord as stepped,
-  /** @deprecated Internal. */
-  type TracedSnapshot,
-  /** @deprecated Internal. */
-  type TracedSnapshot as Seen,
-} from './actor-records.ts';
-export {
-  /** @deprecated Internal. */
-  describeEvent,
-  /** @deprecated Internal. */
-  describeState,
-  /** @deprecated Internal. */
-  formatCompact,
-  /** @deprecated Internal. */
-  formatCompact as brief,
-  /** @deprecated Internal. */
-  truncateText,
-  /** @deprecated Internal. */
-  truncateText as cut,
-} from './brief.ts';
-export {
-  /** @deprecated Internal. */
   isActorName,
   /** @deprecated Internal. */
   isAddress,
@@ -293,18 +257,6 @@ export {
 } from './observer/status-chart.ts';
 export {
   /** @deprecated Internal. */
-  plainJson,
-  /** @deprecated Internal. */
-  type TraceLimits,
-} from './plain-json.ts';
-export {
-  /** @deprecated Internal. */
-  redactRecord,
-  /** @deprecated Internal. */
-  redactRecord as concealed,
-} from './redact-record.ts';
-export {
-  /** @deprecated Internal. */
   SECRET_PLACEHOLDER,
 } from './secrets/credentials.ts';
 export {
@@ -317,16 +269,26 @@ export {
 } from './secrets/secret-marks.ts';
 export {
   /** @deprecated Internal. */
-  type DropReason,
+  durableRecord,
   /** @deprecated Internal. */
-  TRACE_VERSION,
+  durableRecord as madeDurable,
   /** @deprecated Internal. */
-  type TraceBase,
+  eventRecord,
   /** @deprecated Internal. */
-  type TraceEvent,
+  eventRecord as took,
   /** @deprecated Internal. */
-  type TraceHeader,
-} from './trace.ts';
+  spawnRecord,
+  /** @deprecated Internal. */
+  spawnRecord as spawned,
+  /** @deprecated Internal. */
+  stepRecord,
+  /** @deprecated Internal. */
+  stepRecord as stepped,
+  /** @deprecated Internal. */
+  type TracedSnapshot,
+  /** @deprecated Internal. */
+  type TracedSnapshot as Seen,
+} from './trace/actor-records.ts';
 export type {
   /** @deprecated Internal. */
   ActionTarget,
@@ -342,7 +304,21 @@ export type {
   SourcePosition,
   /** @deprecated Internal. */
   TracedGuard,
-} from './trace-app.ts';
+} from './trace/app.ts';
+export {
+  /** @deprecated Internal. */
+  describeEvent,
+  /** @deprecated Internal. */
+  describeState,
+  /** @deprecated Internal. */
+  formatCompact,
+  /** @deprecated Internal. */
+  formatCompact as brief,
+  /** @deprecated Internal. */
+  truncateText,
+  /** @deprecated Internal. */
+  truncateText as cut,
+} from './trace/brief.ts';
 export {
   /** @deprecated Internal. */
   type TypeKind,
@@ -350,7 +326,7 @@ export {
   type TypeNote,
   /** @deprecated Internal. */
   typeNotes,
-} from './trace-exact.ts';
+} from './trace/exact.ts';
 export {
   /** @deprecated Internal. */
   describeFault,
@@ -370,7 +346,7 @@ export {
   isLinkFault as isOnLinks,
   /** @deprecated Internal. */
   type TraceFault,
-} from './trace-fault.ts';
+} from './trace/fault.ts';
 export {
   /** @deprecated Internal. */
   type RecordedLine,
@@ -382,11 +358,35 @@ export {
   traceRecordSchema,
   /** @deprecated Internal. */
   VIEWER_LIMITS,
-} from './trace-json.ts';
+} from './trace/json.ts';
+export {
+  /** @deprecated Internal. */
+  plainJson,
+  /** @deprecated Internal. */
+  type TraceLimits,
+} from './trace/plain-json.ts';
+export {
+  /** @deprecated Internal. */
+  redactRecord,
+  /** @deprecated Internal. */
+  redactRecord as concealed,
+} from './trace/redact-record.ts';
+export {
+  /** @deprecated Internal. */
+  type DropReason,
+  /** @deprecated Internal. */
+  TRACE_VERSION,
+  /** @deprecated Internal. */
+  type TraceBase,
+  /** @deprecated Internal. */
+  type TraceEvent,
+  /** @deprecated Internal. */
+  type TraceHeader,
+} from './trace/trace.ts';
 export {
   /** @deprecated Internal. */
   faultsOfNotes,
-} from './trace-version-1.ts';
+} from './trace/version-1.ts';
 export {
   /** @deprecated Internal. */
   SequenceComparer,

@@ -1,10 +1,10 @@
 /** @module-tag slow */
 
 import { describe, expect, it } from 'vitest';
-import { plainJson } from '../src/plain-json.ts';
 import { withoutCredentials } from '../src/secrets/credentials-in-text.ts';
-import type { TraceRecord } from '../src/trace.ts';
-import { encodeRecording, encodeTrace } from '../src/trace-json.ts';
+import { encodeRecording, encodeTrace } from '../src/trace/json.ts';
+import { plainJson } from '../src/trace/plain-json.ts';
+import type { TraceRecord } from '../src/trace/trace.ts';
 
 const json = JSON.stringify;
 

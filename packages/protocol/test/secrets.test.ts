@@ -1,14 +1,14 @@
 import * as v from 'valibot';
 import { describe, expect, it } from 'vitest';
 import { createMachine } from 'xstate';
-import { describeEvent } from '../src/brief.ts';
 import type { ProtocolDefinition } from '../src/define/protocol.ts';
 import { seededEntropy } from '../src/define/supplies.ts';
 import { validateMessage } from '../src/host/messages.ts';
 import { Stepper } from '../src/host/stepper.ts';
 import { assert, decodeTrace, defineProtocol, encodeTrace, Sequence, SynodError, secret } from '../src/index.ts';
-import { redactRecord } from '../src/redact-record.ts';
 import { withoutSecrets } from '../src/secrets/hide-secrets.ts';
+import { describeEvent } from '../src/trace/brief.ts';
+import { redactRecord } from '../src/trace/redact-record.ts';
 
 const PIN = 'correct horse';
 

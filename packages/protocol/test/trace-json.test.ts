@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { createActor, createMachine } from 'xstate';
 import { chartOf, decodeTrace, encodeTrace, Sequence, type TraceRecord } from '../src/index.ts';
-import { traceHeader, VIEWER_LIMITS } from '../src/trace-json.ts';
+import { traceHeader, VIEWER_LIMITS } from '../src/trace/json.ts';
 
 const base = { seq: 1, at: 2.5, node: 'n1', clock: { n1: 3 } };
 const note = (text: unknown): TraceRecord => ({

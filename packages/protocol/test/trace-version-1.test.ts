@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
-import { describeFault, faultsOfNotes } from '@synod/protocol/internal';
+import { describeFault, faultsOfNotes } from '@synod/protocol/internal/trace';
 import { describe, expect, it } from 'vitest';
 import { decodeTrace, encodeTrace, type TraceRecord } from '../src/index.ts';
 

@@ -1,7 +1,7 @@
 import type { CallId } from '@synod/machines/internal/rpc';
 import { type Address, nodeOf, type Protocol } from '@synod/protocol';
-import { eventRecord, spawnRecord, stepRecord, type TraceEvent } from '@synod/protocol/internal';
 import { toReceivedEvent, toTimedEvent } from '@synod/protocol/internal/define';
+import { eventRecord, spawnRecord, stepRecord, type TraceEvent } from '@synod/protocol/internal/trace';
 import type { Clock, Tracer } from '@synod/runtime/internal/wire';
 import { type Effect, type Engine, engineFor } from '@synod/statechart';
 import type { TransitionRef } from '@synod/statechart/internal';

@@ -1,5 +1,4 @@
 import { type Address, assert, type Member, nodeOf, type Protocol } from '@synod/protocol';
-import { durableRecord, type TraceEvent } from '@synod/protocol/internal';
 import { type HostValueSource, seededEntropy, toTimedEvent, withHostValues } from '@synod/protocol/internal/define';
 import {
   type ActorOutput,
@@ -11,6 +10,7 @@ import {
   Stepper,
   type TimerEffect,
 } from '@synod/protocol/internal/host';
+import { durableRecord, type TraceEvent } from '@synod/protocol/internal/trace';
 import { type GuardOutcome, type GuardOutcomeListener, seedFrom, type TransitionRef } from '@synod/statechart/internal';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
 import type { CoverageCallback, NodeResources, SimHost, UnsentMessage } from './host.ts';

@@ -1,8 +1,8 @@
 import type { Address, Message, NodeView, SimulationConfiguration } from '@synod/protocol';
 import { nodeOf, SynodError } from '@synod/protocol';
-import type { DropReason } from '@synod/protocol/internal';
 import { toReceivedEvent, toTimedEvent, viewOf } from '@synod/protocol/internal/define';
 import { type DurableChange, Stepper } from '@synod/protocol/internal/host';
+import type { DropReason } from '@synod/protocol/internal/trace';
 import type { Roles } from '@synod/protocol/internal/verify';
 import type { Recorder } from '@synod/trace';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';

@@ -1,7 +1,7 @@
 import { type Address, nodeOf, type SimulationConfiguration, streamOf } from '@synod/protocol';
-import type { TraceFault } from '@synod/protocol/internal';
 import { toTimedEvent } from '@synod/protocol/internal/define';
 import type { DurableState } from '@synod/protocol/internal/host';
+import type { TraceFault } from '@synod/protocol/internal/trace';
 import type { RandomStream } from '@synod/protocol/internal/values';
 import type { SimActor } from './actor.ts';
 import type { SimCluster } from './cluster.ts';

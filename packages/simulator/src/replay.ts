@@ -1,6 +1,6 @@
 import { assert, encodeTrace, type Specification, SynodError, type TraceRecord } from '@synod/protocol';
-import { faultsOfNotes, traceRecordSchema } from '@synod/protocol/internal';
 import { describeIssues } from '@synod/protocol/internal/host';
+import { faultsOfNotes, traceRecordSchema } from '@synod/protocol/internal/trace';
 import { checkOptions } from '@synod/statechart/internal';
 import { behaviourOf, firstDifference } from '@synod/trace';
 import { parseJson, type TraceDifference } from '@synod/trace/internal';

@@ -1,4 +1,4 @@
-import type { TraceFault } from '@synod/protocol/internal';
+import type { TraceFault } from '@synod/protocol/internal/trace';
 import type { Fault } from './faults.ts';
 import type { ResolvedPartition } from './partition.ts';
 

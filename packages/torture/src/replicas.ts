@@ -1,6 +1,6 @@
 import type { KvChange } from '@synod/kv/internal';
 import { isSynodError } from '@synod/protocol';
-import { formatCompact } from '@synod/protocol/internal';
+import { formatCompact } from '@synod/protocol/internal/trace';
 import { describeError } from '@synod/statechart/internal';
 import { lastValueFrom, takeWhile, timeout, toArray } from 'rxjs';
 import { longTimeoutClient, type OperationRecorder } from './clients.ts';

@@ -23,7 +23,7 @@ export {
 export type {
   /** @deprecated Internal. */
   Seen,
-} from '@synod/protocol/internal';
+} from '@synod/protocol/internal/trace';
 export type {
   /** @deprecated Internal. */
   DiagramPainter,

@@ -1,6 +1,6 @@
 import { encodeTrace, type TraceRecord } from '@synod/protocol';
-import { formatCompact, plainJson, truncateText } from '@synod/protocol/internal';
 import { SECRET_PLACEHOLDER } from '@synod/protocol/internal/secrets';
+import { formatCompact, plainJson, truncateText } from '@synod/protocol/internal/trace';
 
 /** The first difference between two traces. */
 export interface TraceDifference {

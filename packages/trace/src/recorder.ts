@@ -8,7 +8,7 @@ import {
   stepRecord,
   type TracedSnapshot,
   type TraceEvent,
-} from '@synod/protocol/internal';
+} from '@synod/protocol/internal/trace';
 import type { GuardOutcome, TransitionRef } from '@synod/statechart/internal';
 import type { EventObject } from 'xstate';
 

@@ -1,6 +1,6 @@
 import { exceededJsonLimit, jsonFault } from '@synod/files/internal/text';
 import { decodeTrace, isSynodError, SynodError } from '@synod/protocol';
-import type { RecordedLine, TraceHeader } from '@synod/protocol/internal';
+import type { RecordedLine, TraceHeader } from '@synod/protocol/internal/trace';
 
 /**
  * Decodes a line of a trace file. Errors name the file, the line and the column.

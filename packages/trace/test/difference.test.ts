@@ -1,6 +1,6 @@
 import type { TraceRecord } from '@synod/protocol';
 import { encodeTrace } from '@synod/protocol';
-import type { TraceEvent } from '@synod/protocol/internal';
+import type { TraceEvent } from '@synod/protocol/internal/trace';
 import { describe, expect, it } from 'vitest';
 import { firstDifference } from '../src/index.ts';
 

@@ -1,6 +1,6 @@
 import type { Address, Chart, TraceRecord } from '@synod/protocol';
-import type { TraceEvent } from '@synod/protocol/internal';
-import { faultBegins, traceHeader } from '@synod/protocol/internal';
+import type { TraceEvent } from '@synod/protocol/internal/trace';
+import { faultBegins, traceHeader } from '@synod/protocol/internal/trace';
 import { describe, expect, it } from 'vitest';
 import { spaceTime } from '../src/index.ts';
 

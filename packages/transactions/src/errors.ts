@@ -1,5 +1,5 @@
 import { isSynodError, SynodError } from '@synod/protocol';
-import { truncateText } from '@synod/protocol/internal';
+import { truncateText } from '@synod/protocol/internal/trace';
 import { describeError } from '@synod/statechart/internal';
 
 /**

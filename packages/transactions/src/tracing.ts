@@ -1,5 +1,5 @@
 import { chartOf, type Protocol } from '@synod/protocol';
-import { IN_DOUBT_NOTE, type InDoubtReport } from '@synod/protocol/internal';
+import { IN_DOUBT_NOTE, type InDoubtReport } from '@synod/protocol/internal/trace';
 import type { System, Timer } from '@synod/runtime';
 import { internalsOf, wallTime } from '@synod/runtime/internal/hosting';
 import { CHARTS } from './charts.ts';

@@ -1,4 +1,4 @@
-import { truncateText } from '@synod/protocol/internal';
+import { truncateText } from '@synod/protocol/internal/trace';
 import { type Equality, firstDifference, isObject } from '@synod/protocol/internal/values';
 
 /** JSON has no undefined: it writes null in its place. */

@@ -1,5 +1,5 @@
 import { type Address, nodeOf, type TraceRecord } from '@synod/protocol';
-import { VIEWER_LIMITS } from '@synod/protocol/internal';
+import { VIEWER_LIMITS } from '@synod/protocol/internal/trace';
 import { checkSupported } from '@synod/statechart/internal';
 import { type Misfit, Mismatch } from './misfit.ts';
 import { ActorReplay } from './replay/actor.ts';

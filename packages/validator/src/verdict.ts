@@ -1,5 +1,5 @@
 import type { Address, Protocol, Specification } from '@synod/protocol';
-import type { TraceHeader, TraceLimits } from '@synod/protocol/internal';
+import type { TraceHeader, TraceLimits } from '@synod/protocol/internal/trace';
 import type { Misfit } from './misfit.ts';
 import type { TransportGuarantees } from './replay/messages.ts';
 

@@ -1,7 +1,7 @@
 /** @module-tag exhaustive */
 
 import type { TraceRecord } from '@synod/protocol';
-import type { RecordedLine } from '@synod/protocol/internal';
+import type { RecordedLine } from '@synod/protocol/internal/trace';
 import { withMutant } from '@synod/protocol/internal/verify';
 import { alterations, renumberRecords, seededDraw, transitionRefsIn } from '@synod/test-support/validator/alter';
 import { asReadFromFile, judgeAsFile, judgeLive, specificationOf } from '@synod/test-support/validator/simulated';

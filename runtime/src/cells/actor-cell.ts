@@ -1,6 +1,6 @@
 import { type Address, actorOf, type Message, senderOf, withSender } from '@synod/protocol';
-import type { TraceEvent } from '@synod/protocol/internal';
 import type { ActorOutput, DurableChange, MessageValidation } from '@synod/protocol/internal/host';
+import type { TraceEvent } from '@synod/protocol/internal/trace';
 import { describeError, toEmitEffect, withCaller } from '@synod/statechart/internal';
 import {
   type ActorHost,

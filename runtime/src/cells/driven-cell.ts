@@ -1,6 +1,6 @@
 import { type Address, address, type Message, nodeOf, SynodError } from '@synod/protocol';
-import { durableRecord } from '@synod/protocol/internal';
 import { isSentBeforeDurable } from '@synod/protocol/internal/host';
+import { durableRecord } from '@synod/protocol/internal/trace';
 import { describeError } from '@synod/statechart/internal';
 import {
   dropFinishedChildren,

@@ -1,5 +1,4 @@
 import { type Address, actorOf, type Message, type Protocol } from '@synod/protocol';
-import { eventRecord, spawnRecord, stepRecord, type TraceEvent } from '@synod/protocol/internal';
 import { type HostValueSource, toReceivedEvent, toTimedEvent, withHostValues } from '@synod/protocol/internal/define';
 import {
   type DurableState,
@@ -11,6 +10,7 @@ import {
   type TimerEffect,
   validateMessage,
 } from '@synod/protocol/internal/host';
+import { eventRecord, spawnRecord, stepRecord, type TraceEvent } from '@synod/protocol/internal/trace';
 import type { Engine } from '@synod/statechart';
 import {
   type GuardOutcome,

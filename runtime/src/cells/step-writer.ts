@@ -1,6 +1,6 @@
 import { type Address, actorOf } from '@synod/protocol';
-import { durableRecord } from '@synod/protocol/internal';
 import { type ActorOutput, isSentBeforeDurable } from '@synod/protocol/internal/host';
+import { durableRecord } from '@synod/protocol/internal/trace';
 import type { CellHost } from '../host.ts';
 import type { SpanOfStep } from '../instruments.ts';
 import type { ArrivedMessage } from '../mailbox.ts';

@@ -1,6 +1,6 @@
 import type { Address } from '@synod/protocol';
-import type { TraceEvent } from '@synod/protocol/internal';
 import type { MemberChanged } from '@synod/protocol/internal/host';
+import type { TraceEvent } from '@synod/protocol/internal/trace';
 import type { ClusterHandle } from './cluster.ts';
 
 /**

@@ -1,5 +1,4 @@
 import { type Envelope, nodeOf } from '@synod/protocol';
-import type { DropReason } from '@synod/protocol/internal';
 import {
   affectsLink,
   checkNodeOptions,
@@ -8,6 +7,7 @@ import {
   type NetworkFaults,
   noNetworkFaults,
 } from '@synod/protocol/internal/host';
+import type { DropReason } from '@synod/protocol/internal/trace';
 import { seedFrom } from '@synod/statechart/internal';
 import { type Clock, systemClock } from '../clock.ts';
 import { createSeededRandom } from '../random.ts';

@@ -3,7 +3,7 @@
  * one.
  */
 import { isUtf8 } from 'node:buffer';
-import { plainJson } from '@synod/protocol/internal';
+import { plainJson } from '@synod/protocol/internal/trace';
 
 /** Allocates uninitialised bytes. */
 export const allocate = (length: number): Uint8Array => Buffer.allocUnsafeSlow(length);

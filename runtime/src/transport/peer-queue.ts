@@ -1,5 +1,5 @@
 import type { Envelope } from '@synod/protocol';
-import type { DropReason } from '@synod/protocol/internal';
+import type { DropReason } from '@synod/protocol/internal/trace';
 import { deliveryOf, WITHDRAWN } from './delivery.ts';
 import { type OutgoingEnvelope, type QueueLimits, SendQueue } from './send-queue.ts';
 

@@ -1,5 +1,5 @@
 import { assert, type Envelope, isSynodError, SynodError } from '@synod/protocol';
-import type { DropReason } from '@synod/protocol/internal';
+import type { DropReason } from '@synod/protocol/internal/trace';
 import { describeError } from '@synod/statechart/internal';
 import type { Timer } from '../clock.ts';
 import { Backoff } from './backoff.ts';

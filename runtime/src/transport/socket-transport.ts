@@ -1,6 +1,6 @@
 import { assert, type Envelope, isSynodError, nodeOf, SynodError } from '@synod/protocol';
-import type { DropReason } from '@synod/protocol/internal';
 import { isName } from '@synod/protocol/internal/define';
+import type { DropReason } from '@synod/protocol/internal/trace';
 import { BATCH_OVERHEAD, encodeEnvelope, type Hello } from './codec.ts';
 import { Connection, type ConnectionEvents } from './connection.ts';
 import { deliveryOf } from './delivery.ts';

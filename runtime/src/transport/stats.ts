@@ -1,4 +1,4 @@
-import type { DropReason } from '@synod/protocol/internal';
+import type { DropReason } from '@synod/protocol/internal/trace';
 
 /** Counters of a transport since its start. */
 export interface TransportStats {

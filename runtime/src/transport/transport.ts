@@ -1,5 +1,5 @@
 import type { Envelope } from '@synod/protocol';
-import type { DropReason } from '@synod/protocol/internal';
+import type { DropReason } from '@synod/protocol/internal/trace';
 
 /** Callbacks from a transport to its system. The trace records all of them. */
 export interface TransportEvents {

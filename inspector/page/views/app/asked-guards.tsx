@@ -1,4 +1,4 @@
-import type { TracedGuard } from '@synod/protocol/internal';
+import type { TracedGuard } from '@synod/protocol/internal/trace';
 import { valuePathText } from '../../../src/pure/app/changes.ts';
 import { guardVerdict } from '../../../src/pure/app/guard-results.ts';
 import { guardLabel } from '../../../src/pure/app/outcome.ts';

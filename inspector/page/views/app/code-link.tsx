@@ -1,4 +1,4 @@
-import type { SourcePosition } from '@synod/protocol/internal';
+import type { SourcePosition } from '@synod/protocol/internal/trace';
 import { describeError } from '@synod/statechart/internal';
 import { shownRun } from '../../state/app-runs.ts';
 import { notice, recording } from '../../state/store.ts';

@@ -1,4 +1,5 @@
-import { isStatusChart, type SourcePosition } from '@synod/protocol/internal';
+import { isStatusChart } from '@synod/protocol/internal';
+import type { SourcePosition } from '@synod/protocol/internal/trace';
 import { useMemo } from 'preact/hooks';
 import { actionsOf } from '../../../src/pure/app/actions.ts';
 import { valuePathText } from '../../../src/pure/app/changes.ts';

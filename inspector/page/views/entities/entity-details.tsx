@@ -1,4 +1,4 @@
-import { describeState } from '@synod/protocol/internal';
+import { describeState } from '@synod/protocol/internal/trace';
 import { useEffect, useState } from 'preact/hooks';
 import { explainEntity } from '../../../src/pure/app/entity-status.ts';
 import type { EntityRow, StoredEntity } from '../../../src/pure/system/one-entity.ts';

@@ -1,4 +1,4 @@
-import { describeState } from '@synod/protocol/internal';
+import { describeState } from '@synod/protocol/internal/trace';
 import { useMemo } from 'preact/hooks';
 import type { EntityRecord, EntityRow } from '../../../src/pure/system/one-entity.ts';
 import { isJsonEqual } from '../../../src/pure/values/tree.ts';

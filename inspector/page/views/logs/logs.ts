@@ -1,4 +1,4 @@
-import { formatCompact } from '@synod/protocol/internal';
+import { formatCompact } from '@synod/protocol/internal/trace';
 import type { LogView } from '@synod/statechart/internal';
 import { isRecordObject, readTraceList } from '../../../src/pure/lists.ts';
 import { byName } from '../../../src/pure/system/by-name.ts';

@@ -1,5 +1,5 @@
 import { useSignal } from '@preact/signals';
-import { truncateText } from '@synod/protocol/internal';
+import { truncateText } from '@synod/protocol/internal/trace';
 import { useEffect, useMemo, useRef } from 'preact/hooks';
 import type { ClientHistory, ClientOperation } from '../../../src/pure/system/verdicts.ts';
 import { formatExactTime } from '../../../src/pure/time-text.ts';

@@ -1,5 +1,5 @@
-import type { TracedGuard } from '@synod/protocol/internal';
 import { SECRET_PLACEHOLDER, SecretNames } from '@synod/protocol/internal/secrets';
+import type { TracedGuard } from '@synod/protocol/internal/trace';
 import { callerOf, GuardReplay, withCaller } from '@synod/statechart/internal';
 import { restoreActor } from '@synod/statechart/internal/host';
 import type { AnyEventObject, AnyMachineSnapshot, AnyStateMachine } from 'xstate';

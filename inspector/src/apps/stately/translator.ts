@@ -1,16 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Address, TraceRecord } from '@synod/protocol';
-import {
-  ActorAddresses,
-  asName,
-  changedFields,
-  isGeneratedId,
-  plainJson,
-  statusTransitions,
-  type TraceEvent,
-  VIEWER_LIMITS,
-} from '@synod/protocol/internal';
+import { ActorAddresses, asName, changedFields, isGeneratedId, statusTransitions } from '@synod/protocol/internal';
 import { withoutCredentials } from '@synod/protocol/internal/secrets';
+import { plainJson, type TraceEvent, VIEWER_LIMITS } from '@synod/protocol/internal/trace';
 import type { TransitionRef } from '@synod/statechart/internal';
 import type { EventObject } from 'xstate';
 import { AppRecorder } from '../recorder.ts';

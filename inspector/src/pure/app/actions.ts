@@ -1,5 +1,5 @@
 import type { Chart } from '@synod/protocol';
-import type { ActionTarget } from '@synod/protocol/internal';
+import type { ActionTarget } from '@synod/protocol/internal/trace';
 import { activeStates, isDone } from '../chart/active.ts';
 import { transitionsByRef } from '../chart/lookup.ts';
 import { statesIn } from '../chart/states.ts';

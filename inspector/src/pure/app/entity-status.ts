@@ -1,5 +1,5 @@
 import type { Chart } from '@synod/protocol';
-import { describeState } from '@synod/protocol/internal';
+import { describeState } from '@synod/protocol/internal/trace';
 import { activeStates } from '../chart/active.ts';
 import { transitionsByRef } from '../chart/lookup.ts';
 import type { EntityRow, StoredEntity } from '../system/one-entity.ts';

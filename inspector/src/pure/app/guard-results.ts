@@ -1,5 +1,5 @@
 import type { TraceRecord } from '@synod/protocol';
-import type { TracedGuard } from '@synod/protocol/internal';
+import type { TracedGuard } from '@synod/protocol/internal/trace';
 import * as v from 'valibot';
 import { joinWithAnd } from '../narrator/phrases.ts';
 import { previewOf } from '../values/shape.ts';

@@ -1,5 +1,6 @@
 import type { Chart, TraceRecord } from '@synod/protocol';
-import { type ActionTarget, isStatusChart, type NamedAction, type TracedGuard } from '@synod/protocol/internal';
+import { isStatusChart } from '@synod/protocol/internal';
+import type { ActionTarget, NamedAction, TracedGuard } from '@synod/protocol/internal/trace';
 import { TraceScan } from '../store/scan.ts';
 import type { TraceStore } from '../store/trace-store.ts';
 import { endStatusOf } from '../system/end-status.ts';

@@ -1,5 +1,6 @@
 import type { Chart } from '@synod/protocol';
-import { type GuardRead, isStatusChart } from '@synod/protocol/internal';
+import { isStatusChart } from '@synod/protocol/internal';
+import type { GuardRead } from '@synod/protocol/internal/trace';
 import { activeStates } from '../chart/active.ts';
 import {
   handlersByRole,

@@ -1,4 +1,4 @@
-import type { Draws } from '@synod/protocol/internal';
+import type { Draws } from '@synod/protocol/internal/trace';
 import { SourceCode, sourceOf, stringLiteral } from '@synod/protocol/internal/values';
 import type { ExpectedValues } from './expected-values.ts';
 import type { ActorRecord, ReplayedActor } from './replay-steps.ts';

@@ -1,5 +1,5 @@
-import type { TracedGuard } from '@synod/protocol/internal';
 import { SECRET_PLACEHOLDER } from '@synod/protocol/internal/secrets';
+import type { TracedGuard } from '@synod/protocol/internal/trace';
 import { stringLiteral } from '@synod/protocol/internal/values';
 import type { ActorRecord, ReplayedActor } from './replay-steps.ts';
 

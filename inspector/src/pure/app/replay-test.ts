@@ -1,5 +1,5 @@
 import type { TraceRecord } from '@synod/protocol';
-import { describeState } from '@synod/protocol/internal';
+import { describeState } from '@synod/protocol/internal/trace';
 import { SourceCode, sourceOf, stringLiteral } from '@synod/protocol/internal/values';
 import { type ActorStep, stepOfEvent, type TimerStep } from '@synod/statechart/internal';
 import { ExpectedValues } from './expected-values.ts';

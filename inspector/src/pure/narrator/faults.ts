@@ -1,5 +1,5 @@
-import { describeFault, type FaultEvent, isLinkFault, type TraceFault } from '@synod/protocol/internal';
 import { affectsLink, isPartitioned } from '@synod/protocol/internal/host';
+import { describeFault, type FaultEvent, isLinkFault, type TraceFault } from '@synod/protocol/internal/trace';
 import { byName } from '../system/by-name.ts';
 import type { FaultState } from '../system/controls.ts';
 import { joinWithAnd } from './phrases.ts';

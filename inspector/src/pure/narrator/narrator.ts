@@ -1,5 +1,5 @@
 import type { Chart, TraceRecord } from '@synod/protocol';
-import { IN_DOUBT_NOTE } from '@synod/protocol/internal';
+import { IN_DOUBT_NOTE } from '@synod/protocol/internal/trace';
 import { formatStateValue } from '../chart/active.ts';
 import { TraceScan } from '../store/scan.ts';
 import type { TraceStore } from '../store/trace-store.ts';

@@ -1,4 +1,4 @@
-import { truncateText } from '@synod/protocol/internal';
+import { truncateText } from '@synod/protocol/internal/trace';
 import { isObject } from '@synod/protocol/internal/values';
 import { isRecordObject, readTraceList } from '../lists.ts';
 

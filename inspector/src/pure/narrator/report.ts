@@ -1,4 +1,4 @@
-import { truncateText } from '@synod/protocol/internal';
+import { truncateText } from '@synod/protocol/internal/trace';
 import { RECORD_KIND_CODES } from '../system/read.ts';
 import type { ComparedValue, DescribedFact, Diagnosis, Verdicts } from '../system/verdicts.ts';
 import { formatTime } from '../time-text.ts';

@@ -1,5 +1,5 @@
 import { encodeTrace, type TraceRecord } from '@synod/protocol';
-import { VIEWER_LIMITS } from '@synod/protocol/internal';
+import { VIEWER_LIMITS } from '@synod/protocol/internal/trace';
 import { AppLog } from '../app/log.ts';
 import { isAppStart } from '../app/run.ts';
 import { hasOnlyApps, narrateAppEntry } from '../app/story.ts';

@@ -1,4 +1,4 @@
-import { faultBegins, type TraceFault } from '@synod/protocol/internal';
+import { faultBegins, type TraceFault } from '@synod/protocol/internal/trace';
 import { TraceScan } from '../store/scan.ts';
 import type { TraceStore } from '../store/trace-store.ts';
 import type { FaultState } from '../system/controls.ts';

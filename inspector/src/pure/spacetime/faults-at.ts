@@ -1,5 +1,5 @@
-import { isLinkFault, type TraceFault } from '@synod/protocol/internal';
 import type { LinkFault } from '@synod/protocol/internal/host';
+import { isLinkFault, type TraceFault } from '@synod/protocol/internal/trace';
 import type { FaultState, PartitionGroups } from '../system/controls.ts';
 import type { FaultSpan } from './spans.ts';
 

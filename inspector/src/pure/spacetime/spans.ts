@@ -1,5 +1,5 @@
 import type { TraceRecord } from '@synod/protocol';
-import type { FaultEvent, TraceFault } from '@synod/protocol/internal';
+import type { FaultEvent, TraceFault } from '@synod/protocol/internal/trace';
 import { canonical } from '@synod/protocol/internal/values';
 
 // Builds fault periods from `fault` records. Each affected node writes its own record.

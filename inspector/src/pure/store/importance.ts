@@ -1,5 +1,5 @@
 import type { TraceRecord } from '@synod/protocol';
-import { IN_DOUBT_NOTE } from '@synod/protocol/internal';
+import { IN_DOUBT_NOTE } from '@synod/protocol/internal/trace';
 import { formatStateValue } from '../chart/active.ts';
 import { IMPORTANCE_LEVELS, type RecordImportance } from './block.ts';
 

@@ -1,4 +1,4 @@
-import { faultsOfNotes } from '@synod/protocol/internal';
+import { faultsOfNotes } from '@synod/protocol/internal/trace';
 import { type ParsedLine, RECORD_KIND_CODES, readLine, skimLine } from '../system/read.ts';
 
 /** A trace line and its parsed content. */

@@ -1,5 +1,5 @@
 import type { TraceRecord } from '@synod/protocol';
-import { describeFault } from '@synod/protocol/internal';
+import { describeFault } from '@synod/protocol/internal/trace';
 import { formatStateValue } from '../chart/active.ts';
 import { delayLabel, formatDelay } from '../time-text.ts';
 

@@ -1,4 +1,4 @@
-import type { TracedGuard } from '@synod/protocol/internal';
+import type { TracedGuard } from '@synod/protocol/internal/trace';
 import * as v from 'valibot';
 import { isTracedGuard } from '../app/guard-results.ts';
 

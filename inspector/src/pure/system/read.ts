@@ -1,5 +1,5 @@
 import type { Chart, TraceRecord } from '@synod/protocol';
-import { faultEventSchema, type InDoubtReport, inDoubtReportSchema } from '@synod/protocol/internal';
+import { faultEventSchema, type InDoubtReport, inDoubtReportSchema } from '@synod/protocol/internal/trace';
 import { isObject } from '@synod/protocol/internal/values';
 import * as v from 'valibot';
 import { splitAxisTimePrefix } from './lines.ts';

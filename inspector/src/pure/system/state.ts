@@ -1,5 +1,5 @@
 import type { Chart, TraceRecord } from '@synod/protocol';
-import type { InDoubtReport } from '@synod/protocol/internal';
+import type { InDoubtReport } from '@synod/protocol/internal/trace';
 import type { GuardOutcome, TransitionRef } from '@synod/statechart/internal';
 import {
   addTransitionCounts,

@@ -1,6 +1,6 @@
 import type { NodeView } from '@synod/protocol';
-import type { SourcePosition } from '@synod/protocol/internal';
 import type { EvidenceFact, EvidenceWait } from '@synod/protocol/internal/define';
+import type { SourcePosition } from '@synod/protocol/internal/trace';
 
 // The check results of a run: its properties, the steps to a violation, and the client history.
 // The caller supplies them; the inspector checks nothing itself.

@@ -1,5 +1,5 @@
 import { type Evidence, inRole, type NodeView, type Property, Sequence, upTo } from '@synod/protocol';
-import { formatCompact } from '@synod/protocol/internal';
+import { formatCompact } from '@synod/protocol/internal/trace';
 import { canonical } from '@synod/protocol/internal/values';
 import { isQuorum, majority, type QuorumSystem } from '@synod/quorum';
 import { namesOf } from '../../_shared/evidence.ts';

@@ -1,5 +1,5 @@
 import { type Address, inRole, type NodeView, type Oracle, type Property } from '@synod/protocol';
-import { describeEvent } from '@synod/protocol/internal';
+import { describeEvent } from '@synod/protocol/internal/trace';
 import type { ObservedStep } from '@synod/protocol/internal/verify';
 import { type KeyValueCommand, sameStateAtSameIndex } from '../../_shared/replicated/index.ts';
 import { isVoterIn, knownIdentityIn, latestConfiguration, otherServersIn } from '../configuration.ts';

@@ -8,7 +8,7 @@ import type { Readable } from 'node:stream';
 import { fileURLToPath } from 'node:url';
 import { startInspector } from '@synod/inspector';
 import { encodeTrace } from '@synod/protocol';
-import { traceHeader } from '@synod/protocol/internal';
+import { traceHeader } from '@synod/protocol/internal/trace';
 import type { Page } from 'playwright-core';
 import { launchBrowser, newPage, pageMemoryMb, waitForText } from './browser.ts';
 import { SyntheticNode } from './load.ts';

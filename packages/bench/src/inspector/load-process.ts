@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { encodeTrace } from '@synod/protocol';
-import { traceHeader } from '@synod/protocol/internal';
+import { traceHeader } from '@synod/protocol/internal/trace';
 import { WebSocket } from 'ws';
 import { SyntheticNode } from './load.ts';
 

@@ -1,6 +1,6 @@
 import { protocol } from '@synod/machines/raft';
 import { type Address, chartOf, type TraceRecord } from '@synod/protocol';
-import type { TraceEvent } from '@synod/protocol/internal';
+import type { TraceEvent } from '@synod/protocol/internal/trace';
 
 const chart = chartOf(protocol.machine);
 const REFS = chart.root.states.flatMap(({ transitions }) => transitions.map(({ ref }) => ref));

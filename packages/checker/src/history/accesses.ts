@@ -1,4 +1,4 @@
-import { formatCompact } from '@synod/protocol/internal';
+import { formatCompact } from '@synod/protocol/internal/trace';
 import { canonical } from '@synod/protocol/internal/values';
 import { effectiveOperations, groupBy, type History, type Operation } from './operations.ts';
 import { type Verdict, violationVerdict, YES_VERDICT } from './verdict.ts';

@@ -1,4 +1,4 @@
-import { truncateText } from '@synod/protocol/internal';
+import { truncateText } from '@synod/protocol/internal/trace';
 import { checkOptions } from '@synod/statechart/internal';
 import { describeOperation, groupBy, type Operation } from './operations.ts';
 

@@ -1,4 +1,4 @@
-import { formatCompact } from '@synod/protocol/internal';
+import { formatCompact } from '@synod/protocol/internal/trace';
 import { checkOptions } from '@synod/statechart/internal';
 import { parseAccesses, type ReadsAndWrites, type VersionedAccess } from './accesses.ts';
 import { groupBy, type History, type Operation } from './operations.ts';

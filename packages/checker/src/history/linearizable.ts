@@ -1,5 +1,5 @@
 import { type SequentialObject, SynodError } from '@synod/protocol';
-import { formatCompact } from '@synod/protocol/internal';
+import { formatCompact } from '@synod/protocol/internal/trace';
 import { checkOptions, describeError } from '@synod/statechart/internal';
 import { minimalViolation, type OrderConstraints } from './explain.ts';
 import {

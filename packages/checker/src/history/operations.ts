@@ -1,6 +1,6 @@
 import { type Address, type OperationEvent, SynodError } from '@synod/protocol';
-import { formatCompact } from '@synod/protocol/internal';
 import { redactValue } from '@synod/protocol/internal/secrets';
+import { formatCompact } from '@synod/protocol/internal/trace';
 
 /** A client's timestamped report about an operation, as collected by the simulator. */
 export interface HistoryEvent {

@@ -1,5 +1,5 @@
 import { type SequentialObject, SynodError } from '@synod/protocol';
-import { formatCompact } from '@synod/protocol/internal';
+import { formatCompact } from '@synod/protocol/internal/trace';
 import { canonical } from '@synod/protocol/internal/values';
 import { describeError } from '@synod/statechart/internal';
 

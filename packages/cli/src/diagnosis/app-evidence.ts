@@ -1,6 +1,6 @@
 import { valuesReadBy } from '@synod/inspector/internal';
-import { describeState, truncateText } from '@synod/protocol/internal';
 import { isCredentialField, redactValue, SECRET_PLACEHOLDER } from '@synod/protocol/internal/secrets';
+import { describeState, truncateText } from '@synod/protocol/internal/trace';
 import { isObject, isPlain } from '@synod/protocol/internal/values';
 import { unlessThrown } from '@synod/statechart/internal';
 import type { MachineProperty } from '@synod/testgen';

@@ -1,8 +1,8 @@
 import type { DescribedFact } from '@synod/inspector/internal';
 import type { Evidence, NodeView, Oracle, Property } from '@synod/protocol';
-import { describeState } from '@synod/protocol/internal';
 import { isAddress, type StateProperty, type StepProperty } from '@synod/protocol/internal/define';
 import { redactValue } from '@synod/protocol/internal/secrets';
+import { describeState } from '@synod/protocol/internal/trace';
 import { canonical } from '@synod/protocol/internal/values';
 import { describeError, unlessThrown } from '@synod/statechart/internal';
 import { asRecord } from '../as-record.ts';

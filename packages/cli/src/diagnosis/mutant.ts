@@ -1,9 +1,9 @@
 import type { ComparedValue, Diagnosis, MutatedStep } from '@synod/inspector/internal';
 import type { Address, ClusterConfiguration, Protocol } from '@synod/protocol';
-import { describeState, plainJson, VIEWER_LIMITS } from '@synod/protocol/internal';
 import { toTimedEvent } from '@synod/protocol/internal/define';
 import { durableState, type HostStep, Stepper, type TimerEffect } from '@synod/protocol/internal/host';
 import { redactValue } from '@synod/protocol/internal/secrets';
+import { describeState, plainJson, VIEWER_LIMITS } from '@synod/protocol/internal/trace';
 import type { Mutant } from '@synod/protocol/internal/verify';
 import { describeError, unlessThrown } from '@synod/statechart/internal';
 import { type Fields, missedEffect, type RepeatedStep, repeat, withDiskOfCrash } from './repeat.ts';

@@ -1,7 +1,7 @@
 import { Sequence } from '@synod/protocol';
-import { truncateText } from '@synod/protocol/internal';
 import { isAddress } from '@synod/protocol/internal/define';
 import { SECRET_PLACEHOLDER } from '@synod/protocol/internal/secrets';
+import { truncateText } from '@synod/protocol/internal/trace';
 import { canonical, isObject } from '@synod/protocol/internal/values';
 import { asRecord } from '../as-record.ts';
 

@@ -1,6 +1,6 @@
 import { keptKeysOf, keptMessagesOf, openKind, readKept, type StoredKind } from '@synod/entities/internal/operator';
 import { isSynodError } from '@synod/protocol';
-import { truncateText } from '@synod/protocol/internal';
+import { truncateText } from '@synod/protocol/internal/trace';
 import { countWithNoun, EXIT, Output } from '@synod/terminal/output';
 import { writeOut } from '@synod/terminal/stdout';
 import { type StoreFlags, withStore } from './store.ts';

@@ -9,8 +9,8 @@ import {
   storedSecretNames,
   warningsOf,
 } from '@synod/entities/internal/operator';
-import { truncateText } from '@synod/protocol/internal';
 import { redactValue, SecretNames } from '@synod/protocol/internal/secrets';
+import { truncateText } from '@synod/protocol/internal/trace';
 import { usageError } from '@synod/terminal/options';
 import { countWithNoun, formatCount, Output } from '@synod/terminal/output';
 import { writeOut } from '@synod/terminal/stdout';

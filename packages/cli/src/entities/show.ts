@@ -1,6 +1,6 @@
 import { type EntityReport, openKind, reportEntity } from '@synod/entities/internal/operator';
-import { describeState, formatCompact, plainJson, truncateText } from '@synod/protocol/internal';
 import { redactValue, SecretNames } from '@synod/protocol/internal/secrets';
+import { describeState, formatCompact, plainJson, truncateText } from '@synod/protocol/internal/trace';
 import { countWithNoun, Output } from '@synod/terminal/output';
 import { printQueryWarnings } from './list.ts';
 import { type StoreFlags, withStore } from './store.ts';

@@ -1,5 +1,5 @@
-import { formatCompact } from '@synod/protocol/internal';
 import { withoutCredentials } from '@synod/protocol/internal/secrets';
+import { formatCompact } from '@synod/protocol/internal/trace';
 import { escapeLine } from '@synod/protocol/internal/values';
 import { formatCount, formatTable, paint } from '@synod/terminal/output';
 import { writeErr } from '@synod/terminal/stdout';

@@ -1,6 +1,6 @@
 import { basename } from 'node:path';
 import type { Specification } from '@synod/protocol';
-import { truncateText } from '@synod/protocol/internal';
+import { truncateText } from '@synod/protocol/internal/trace';
 import { isPlain } from '@synod/protocol/internal/values';
 import { checkOptions, misspeltName } from '@synod/statechart/internal';
 import { usageError } from '@synod/terminal/options';

@@ -2,8 +2,8 @@ import { type HistoryEvent, judgeLinearizable, linearize, type Operation, operat
 import { describeOperation, type Linearization } from '@synod/checker/internal/history';
 import type { ClientHistory, ClientOperation } from '@synod/inspector/internal';
 import type { OperationEvent, SequentialObject, TraceRecord } from '@synod/protocol';
-import { formatCompact } from '@synod/protocol/internal';
 import { redactValue } from '@synod/protocol/internal/secrets';
+import { formatCompact } from '@synod/protocol/internal/trace';
 
 /** Maximum number of operations to show. Older ones are omitted. */
 const MOST_SHOWN = 2_000;

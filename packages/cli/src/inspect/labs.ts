@@ -1,6 +1,6 @@
 import type { Lab, Recording } from '@synod/inspector/internal';
 import { encodeTrace, type Specification, SynodError, type TraceRecord } from '@synod/protocol';
-import { formatCompact } from '@synod/protocol/internal';
+import { formatCompact } from '@synod/protocol/internal/trace';
 import { type Model, withMutant } from '@synod/protocol/internal/verify';
 import type { ReplayFile } from '@synod/simulator';
 import { behaviourOf, firstDifference } from '@synod/trace';

@@ -1,6 +1,6 @@
 import { ASSERTIONS } from '@synod/checker/internal';
 import type { Specification } from '@synod/protocol';
-import { truncateText } from '@synod/protocol/internal';
+import { truncateText } from '@synod/protocol/internal/trace';
 import { formatCount, formatTable, paint } from '@synod/terminal/output';
 import { type JobResult, jobTargetName, type MutantJob } from './jobs.ts';
 import type { FinishedJob } from './pool.ts';

@@ -1,4 +1,4 @@
-import { truncateText } from '@synod/protocol/internal';
+import { truncateText } from '@synod/protocol/internal/trace';
 import { forTerminal } from '@synod/terminal/escape';
 import { countWithNoun, formatCount, formatTable, paint } from '@synod/terminal/output';
 import type { FoundMachine, ProjectMachines } from '@synod/testgen/internal';

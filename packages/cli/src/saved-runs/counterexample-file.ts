@@ -1,8 +1,8 @@
 import type { Counterexample } from '@synod/checker';
 import type { PropertyResult } from '@synod/checker/internal';
 import { assert, encodeTrace, SynodError } from '@synod/protocol';
-import { faultsOfNotes, traceRecordSchema } from '@synod/protocol/internal';
 import { describeIssues } from '@synod/protocol/internal/host';
+import { faultsOfNotes, traceRecordSchema } from '@synod/protocol/internal/trace';
 import * as v from 'valibot';
 import type { FaultOptions } from '../check/faults.ts';
 

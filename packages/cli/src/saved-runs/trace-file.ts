@@ -1,8 +1,8 @@
 import { linesOf } from '@synod/files/internal';
 import { FILE_LIMITS, type FileLimit } from '@synod/files/internal/text';
 import type { TraceRecord } from '@synod/protocol';
-import type { TraceHeader } from '@synod/protocol/internal';
-import { faultsOfNotes } from '@synod/protocol/internal';
+import type { TraceHeader } from '@synod/protocol/internal/trace';
+import { faultsOfNotes } from '@synod/protocol/internal/trace';
 import { decodeTraceLine } from '@synod/trace/internal';
 
 /** A trace file, which may be larger than memory. */

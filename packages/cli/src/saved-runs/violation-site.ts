@@ -3,7 +3,7 @@ import { resolve } from 'node:path';
 import { isLibrary } from '@synod/files/internal/modules';
 import type { DescribedFact, Diagnosis, RecordRange } from '@synod/inspector/internal';
 import type { TraceRecord } from '@synod/protocol';
-import type { SourcePosition } from '@synod/protocol/internal';
+import type { SourcePosition } from '@synod/protocol/internal/trace';
 import { unlessThrown } from '@synod/statechart/internal';
 import {
   type App,

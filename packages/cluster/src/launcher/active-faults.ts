@@ -1,6 +1,6 @@
 import type { FaultState, NodeClockSkew, PartitionGroups } from '@synod/inspector/internal';
-import { type FaultEvent, faultBegins, faultEnds } from '@synod/protocol/internal';
 import { addLinkFault, hasNoEffect, type LinkFault, type NetworkFaults } from '@synod/protocol/internal/host';
+import { type FaultEvent, faultBegins, faultEnds } from '@synod/protocol/internal/trace';
 import type { StorageFaults } from '@synod/runtime';
 import { nodeUnknown, notPartitioned } from './errors.ts';
 import { completeGroups } from './groups.ts';

@@ -1,5 +1,5 @@
-import type { FaultEvent } from '@synod/protocol/internal';
 import type { NetworkFaults } from '@synod/protocol/internal/host';
+import type { FaultEvent } from '@synod/protocol/internal/trace';
 import type { MemberStatusCounts } from './managed-cluster.ts';
 import type { MutexAlgorithm } from './mutex-algorithms.ts';
 

@@ -1,6 +1,6 @@
 import type { FaultState, NodeClockSkew, PartitionGroups } from '@synod/inspector/internal';
-import type { FaultEvent } from '@synod/protocol/internal';
 import type { LinkFault } from '@synod/protocol/internal/host';
+import type { FaultEvent } from '@synod/protocol/internal/trace';
 import { describeError } from '@synod/statechart/internal';
 import { ActiveFaults, allFaultsCleared } from './active-faults.ts';
 import { clusterStopping, nodeDown, nodePaused, nodeRunning, nodeUnknown } from './errors.ts';

@@ -1,7 +1,7 @@
 import type { KvUsers } from '@synod/kv';
 import type { KvMemberChange, KvMembers } from '@synod/kv/internal';
-import type { FaultEvent } from '@synod/protocol/internal';
 import type { NetworkFaults } from '@synod/protocol/internal/host';
+import type { FaultEvent } from '@synod/protocol/internal/trace';
 import type { StorageFaults } from '@synod/runtime';
 
 // Messages between a launcher and its node processes, over the IPC channel of `fork`.

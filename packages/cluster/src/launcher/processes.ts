@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import type { KvMemberChange } from '@synod/kv/internal';
 import { isSynodError } from '@synod/protocol';
-import type { FaultEvent } from '@synod/protocol/internal';
+import type { FaultEvent } from '@synod/protocol/internal/trace';
 import { describeError } from '@synod/statechart/internal';
 import { fetchNodeStatuses, type KvNodeStatus } from '../client/status.ts';
 import type { ActiveFaults } from './active-faults.ts';

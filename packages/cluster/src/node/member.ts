@@ -1,8 +1,8 @@
 import { publishTrace } from '@synod/inspector/publisher';
 import { swim } from '@synod/machines/swim';
 import { isSynodError } from '@synod/protocol';
-import type { FaultEvent } from '@synod/protocol/internal';
 import type { NetworkFaults } from '@synod/protocol/internal/host';
+import type { FaultEvent } from '@synod/protocol/internal/trace';
 import type { FaultyTransport, SkewedClock } from '@synod/runtime';
 import {
   type ClusterHandle,

@@ -1,4 +1,4 @@
-import type { FaultEvent } from '@synod/protocol/internal';
+import type { FaultEvent } from '@synod/protocol/internal/trace';
 import type { FaultyStorage, FaultyTransport } from '@synod/runtime';
 import {
   createFaultyStorage,

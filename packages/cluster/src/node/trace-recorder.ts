@@ -2,7 +2,7 @@ import { closeSync, fstatSync, mkdirSync, openSync, readSync, writeSync } from '
 import { dirname } from 'node:path';
 import { unwritable } from '@synod/files/internal';
 import { encodeRecording, type TraceRecord } from '@synod/protocol';
-import { recordingHeader } from '@synod/protocol/internal';
+import { recordingHeader } from '@synod/protocol/internal/trace';
 
 /**
  * Appends the trace of a node to a file, across restarts. It writes each record to the operating system before the

@@ -1,5 +1,5 @@
 import { brotliCompressSync, brotliDecompressSync, constants } from 'node:zlib';
-import { unredactedJson } from '@synod/protocol/internal';
+import { unredactedJson } from '@synod/protocol/internal/trace';
 import { type ActorRecord, hasEscape } from '@synod/statechart/internal/host';
 import { applyPatch, type Patch } from '../patch.ts';
 import type { HistoryRow } from '../store.ts';

@@ -1,5 +1,5 @@
-import { plainJson, unredactedJson, VIEWER_LIMITS } from '@synod/protocol/internal';
 import { redactValue, SecretNames } from '@synod/protocol/internal/secrets';
+import { plainJson, unredactedJson, VIEWER_LIMITS } from '@synod/protocol/internal/trace';
 import type { ActorRecord } from '@synod/statechart/internal/host';
 import { Redactor } from '../history/redact.ts';
 import type { OwnerContext } from '../owner/context.ts';

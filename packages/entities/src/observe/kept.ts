@@ -1,4 +1,4 @@
-import { formatCompact, truncateText } from '@synod/protocol/internal';
+import { formatCompact, truncateText } from '@synod/protocol/internal/trace';
 import { keptKeysOf, readKept } from '../operator/kept-messages.ts';
 import type { EditedKind } from '../operator/row-editor.ts';
 import type { KeptMessages } from '../types.ts';

@@ -1,5 +1,5 @@
 import { setImmediate } from 'node:timers/promises';
-import { unredactedJson } from '@synod/protocol/internal';
+import { unredactedJson } from '@synod/protocol/internal/trace';
 import { entityLabel } from '../errors.ts';
 import { hasRecords } from '../history/append.ts';
 import { readHistory } from '../history/read.ts';

@@ -1,6 +1,6 @@
 import { SynodError } from '@synod/protocol';
-import { unredactedJson } from '@synod/protocol/internal';
 import { redactValue, SecretNames } from '@synod/protocol/internal/secrets';
+import { unredactedJson } from '@synod/protocol/internal/trace';
 import { internalsOf } from '@synod/runtime/internal/hosting';
 import { checkOptions } from '@synod/statechart/internal';
 import { LOAD_PAGE } from '../catalog/rows.ts';

@@ -1,5 +1,5 @@
 import { SynodError } from '@synod/protocol';
-import { truncateText } from '@synod/protocol/internal';
+import { truncateText } from '@synod/protocol/internal/trace';
 import { createScanner, type ParseError, parse, printParseErrorCode, visit } from 'jsonc-parser';
 import { exceededJsonLimit } from './limits.ts';
 

@@ -1,7 +1,7 @@
 import { type Address, describeError, GuardRecorder, inputForTrace } from '@synod/statechart/internal';
 import type { AnyEventObject, EventObject } from 'xstate';
 import { actorOf } from '../define/address.ts';
-import type { TraceEvent } from '../trace.ts';
+import type { TraceEvent } from '../trace/trace.ts';
 import { EndRecorder } from './end-recorder.ts';
 import { presentRecords, spawnRecord, timerRecords } from './first-records.ts';
 import type { ObserverHost } from './host.ts';

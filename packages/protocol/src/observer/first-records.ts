@@ -1,5 +1,5 @@
 import { timersOf } from '@synod/statechart/internal';
-import type { TraceEvent } from '../trace.ts';
+import type { TraceEvent } from '../trace/trace.ts';
 import type { ObserverHost } from './host.ts';
 import { timerRemainingMs } from './inspection.ts';
 import { type ObservedActor, recordedContextOf, recordedStateOf, trackTimer } from './observed.ts';

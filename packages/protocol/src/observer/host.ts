@@ -1,6 +1,6 @@
 import type { Address, GuardExplainer } from '@synod/statechart/internal';
 import type { EventObject } from 'xstate';
-import type { TraceEvent } from '../trace.ts';
+import type { TraceEvent } from '../trace/trace.ts';
 import type { ActorLike } from './inspection.ts';
 import type { ObservedActor, PendingEvent } from './observed.ts';
 

@@ -9,8 +9,8 @@ import {
   transitionRefs,
 } from '@synod/statechart/internal';
 import type { AnyActorLogic, AnyStateMachine, EventObject } from 'xstate';
-import type { TraceEvent } from '../trace.ts';
-import type { ActionTarget, SourcePosition } from '../trace-app.ts';
+import type { ActionTarget, SourcePosition } from '../trace/app.ts';
+import type { TraceEvent } from '../trace/trace.ts';
 import type { ActorLike, SnapshotLike } from './inspection.ts';
 import { asName, isGeneratedId } from './names.ts';
 import { statusChart } from './status-chart.ts';

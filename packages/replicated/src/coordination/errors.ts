@@ -1,5 +1,5 @@
 import { SynodError } from '@synod/protocol';
-import { truncateText } from '@synod/protocol/internal';
+import { truncateText } from '@synod/protocol/internal/trace';
 
 export const leaseLostError = (name: string) =>
   new SynodError(

@@ -1,5 +1,5 @@
 import { type Address, nodeOf, type SimulationConfiguration } from '@synod/protocol';
-import { describeEvent, formatCompact } from '@synod/protocol/internal';
+import { describeEvent, formatCompact } from '@synod/protocol/internal/trace';
 import type { SimCluster } from '../cluster.ts';
 import { describeFault, type Schedule } from '../faults.ts';
 import type { SimNode } from '../node.ts';

@@ -1,5 +1,5 @@
 import type { Address, Envelope, Message } from '@synod/protocol';
-import type { DropReason } from '@synod/protocol/internal';
+import type { DropReason } from '@synod/protocol/internal/trace';
 import type { TransportEvents, WebSocketTransportOptions } from '@synod/runtime';
 import { createWebSocketTransport, type WebSocketTransport } from '@synod/runtime';
 import { Packr } from 'msgpackr/pack';

@@ -1,5 +1,5 @@
 import { nextRandom } from '@synod/protocol';
-import type { RecordedLine } from '@synod/protocol/internal';
+import type { RecordedLine } from '@synod/protocol/internal/trace';
 import type { ChartState } from '@synod/statechart/internal';
 import type { MisfitCode } from '@synod/validator/internal';
 

@@ -1,5 +1,5 @@
 import { assert, encodeTrace, type TraceRecord } from '@synod/protocol';
-import { VIEWER_LIMITS } from '@synod/protocol/internal';
+import { VIEWER_LIMITS } from '@synod/protocol/internal/trace';
 import { Narrator } from '../../../../inspector/src/pure/narrator/narrator.ts';
 import { reportViolation, type ViolationReport } from '../../../../inspector/src/pure/narrator/report.ts';
 import { TraceStore } from '../../../../inspector/src/pure/store/trace-store.ts';

@@ -1,6 +1,6 @@
 import { basename } from 'node:path';
-import { truncateText } from '@synod/protocol/internal';
 import { isCredentialField, redactValue, SECRET_PLACEHOLDER } from '@synod/protocol/internal/secrets';
+import { truncateText } from '@synod/protocol/internal/trace';
 import { canonical } from '@synod/protocol/internal/values';
 import type { EventObject } from 'xstate';
 import { describePropertyExplanation } from '../properties/explain.ts';

@@ -1,4 +1,4 @@
-import { describeState } from '@synod/protocol/internal';
+import { describeState } from '@synod/protocol/internal/trace';
 import { minimiseSteps } from '../explore/minimise.ts';
 import { type AppStep, causeOf } from '../steps/app-step.ts';
 import { entryOf } from '../values/memoize.ts';

@@ -1,4 +1,4 @@
-import { truncateText } from '@synod/protocol/internal';
+import { truncateText } from '@synod/protocol/internal/trace';
 import type { Decision } from '@synod/statechart/internal';
 import type { StepCause } from '../steps/app-step.ts';
 import { asRecord } from '../values/as-record.ts';

@@ -1,4 +1,4 @@
-import { truncateText } from '@synod/protocol/internal';
+import { truncateText } from '@synod/protocol/internal/trace';
 import { canonical } from '@synod/protocol/internal/values';
 import { stimulusKey } from '../explore/stimuli.ts';
 import { describeStimulus } from '../play/play.ts';

@@ -1,6 +1,6 @@
 import { describeUserCause, missingGlobalAdvice } from '@synod/files/internal/modules';
 import { SynodError } from '@synod/protocol';
-import { truncateText } from '@synod/protocol/internal';
+import { truncateText } from '@synod/protocol/internal/trace';
 import { describeError } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import { displayValueOnOneLine } from '../values/literal.ts';

@@ -1,4 +1,4 @@
-import { truncateText } from '@synod/protocol/internal';
+import { truncateText } from '@synod/protocol/internal/trace';
 import { canonical, firstDifference, isObject, isPlain } from '@synod/protocol/internal/values';
 import { describeError } from '@synod/statechart/internal';
 import { EFFECTS } from '../play/compare.ts';

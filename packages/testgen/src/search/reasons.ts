@@ -1,5 +1,5 @@
 import type { SynodError } from '@synod/protocol';
-import { truncateText } from '@synod/protocol/internal';
+import { truncateText } from '@synod/protocol/internal/trace';
 import { describeError } from '@synod/statechart/internal';
 import { describeStimulus } from '../play/play.ts';
 import { type IndexedTransition, relativeStateName, selfAndDescendants } from '../targets/chart-index.ts';

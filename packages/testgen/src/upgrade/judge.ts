@@ -1,5 +1,5 @@
-import { truncateText } from '@synod/protocol/internal';
 import { redactValue } from '@synod/protocol/internal/secrets';
+import { truncateText } from '@synod/protocol/internal/trace';
 import { canonical, firstDifference, isPlain } from '@synod/protocol/internal/values';
 import { type ActorRecord, StorageDecoder } from '@synod/statechart/internal/host';
 import { displayValueOnOneLine } from '../values/literal.ts';

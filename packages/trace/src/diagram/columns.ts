@@ -1,5 +1,5 @@
 import { type Address, actorOf, nodeOf } from '@synod/protocol';
-import { truncateText } from '@synod/protocol/internal';
+import { truncateText } from '@synod/protocol/internal/trace';
 
 /** The positions and names of a diagram's columns. */
 export interface DiagramColumns {

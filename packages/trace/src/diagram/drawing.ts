@@ -1,4 +1,4 @@
-import { truncateText } from '@synod/protocol/internal';
+import { truncateText } from '@synod/protocol/internal/trace';
 import { DiagramLine } from './canvas.ts';
 import type { DiagramColumns } from './columns.ts';
 import type { DiagramColourRole, DiagramRow } from './rows.ts';

@@ -1,6 +1,6 @@
 import { nodeOf, type TraceRecord } from '@synod/protocol';
-import { describeEvent, describeFault, describeState, formatCompact } from '@synod/protocol/internal';
 import { redactValue } from '@synod/protocol/internal/secrets';
+import { describeEvent, describeFault, describeState, formatCompact } from '@synod/protocol/internal/trace';
 
 /** The kind of a piece of the diagram, by which `paint` chooses its colour. */
 export type DiagramColourRole =

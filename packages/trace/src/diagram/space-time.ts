@@ -1,5 +1,5 @@
 import { SynodError, type TraceRecord } from '@synod/protocol';
-import type { TraceHeader } from '@synod/protocol/internal';
+import type { TraceHeader } from '@synod/protocol/internal/trace';
 import { checkOptions } from '@synod/statechart/internal';
 import { DiagramLine, type DiagramPainter } from './canvas.ts';
 import { columnsOf, type DiagramColumns } from './columns.ts';

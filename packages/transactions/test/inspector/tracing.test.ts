@@ -2,7 +2,7 @@
 
 import { specification } from '@synod/machines/two-phase-commit';
 import { decodeTrace, encodeTrace, type TraceRecord } from '@synod/protocol';
-import { VIEWER_LIMITS } from '@synod/protocol/internal';
+import { VIEWER_LIMITS } from '@synod/protocol/internal/trace';
 import type { System } from '@synod/runtime';
 import { Validator } from '@synod/validator/internal';
 import { describe, expect, it, onTestFinished } from 'vitest';

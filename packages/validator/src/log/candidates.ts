@@ -1,5 +1,5 @@
 import { isSynodError } from '@synod/protocol';
-import { plainJson, unredactedJson } from '@synod/protocol/internal';
+import { plainJson, unredactedJson } from '@synod/protocol/internal/trace';
 import {
   type AnyEvent,
   type Payloads,

@@ -1,5 +1,5 @@
 import type { Chart } from '@synod/protocol';
-import { plainJson } from '@synod/protocol/internal';
+import { plainJson } from '@synod/protocol/internal/trace';
 import { checkOptions } from '@synod/statechart/internal';
 import { describeStimulus, type Payloads, type SubjectState, type TestSubject } from '@synod/testgen/internal';
 import type { AllowedSteps } from '../misfit.ts';

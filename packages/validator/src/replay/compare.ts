@@ -1,6 +1,6 @@
 import type { HostValues, Protocol } from '@synod/protocol';
-import { plainJson } from '@synod/protocol/internal';
 import { withHostValues } from '@synod/protocol/internal/define';
+import { plainJson } from '@synod/protocol/internal/trace';
 import { canonical } from '@synod/protocol/internal/values';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
 import type { MisfitCode } from '../misfit.ts';

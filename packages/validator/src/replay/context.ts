@@ -1,6 +1,6 @@
 import type { Protocol } from '@synod/protocol';
-import type { TraceLimits } from '@synod/protocol/internal';
 import { Stepper } from '@synod/protocol/internal/host';
+import type { TraceLimits } from '@synod/protocol/internal/trace';
 import { ProtocolChart } from './allowed.ts';
 import type { TransportGuarantees } from './messages.ts';
 

@@ -1,7 +1,7 @@
 import type { Address, Protocol } from '@synod/protocol';
-import { plainJson } from '@synod/protocol/internal';
 import { toReceivedEvent } from '@synod/protocol/internal/define';
 import { validateMessage } from '@synod/protocol/internal/host';
+import { plainJson } from '@synod/protocol/internal/trace';
 import type { EventObject } from 'xstate';
 import { Mismatch } from '../misfit.ts';
 import { sameJson } from '../same.ts';

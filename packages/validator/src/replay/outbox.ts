@@ -1,5 +1,4 @@
 import type { Address } from '@synod/protocol';
-import { durableRecord, plainJson } from '@synod/protocol/internal';
 import {
   type ActorOutput,
   applyDurable,
@@ -7,6 +6,7 @@ import {
   type DurableState,
   isSentBeforeDurable,
 } from '@synod/protocol/internal/host';
+import { durableRecord, plainJson } from '@synod/protocol/internal/trace';
 import { Mismatch } from '../misfit.ts';
 import { jsonDifference, sameJson, shortValueText } from '../same.ts';
 import type { TraceRecordOf } from './records.ts';

@@ -1,5 +1,5 @@
 import { type Address, actorOf, nodeOf, type TraceRecord } from '@synod/protocol';
-import type { TraceHeader } from '@synod/protocol/internal';
+import type { TraceHeader } from '@synod/protocol/internal/trace';
 import { Mismatch } from '../misfit.ts';
 import { nodeOfMessageId, type TransportGuarantees } from './messages.ts';
 

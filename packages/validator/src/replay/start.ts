@@ -1,6 +1,6 @@
 import { SynodError } from '@synod/protocol';
-import { plainJson } from '@synod/protocol/internal';
 import type { DurableState, HostStep } from '@synod/protocol/internal/host';
+import { plainJson } from '@synod/protocol/internal/trace';
 import { describeError, inputFromTrace } from '@synod/statechart/internal';
 import type { AnyMachineSnapshot } from 'xstate';
 import { Mismatch } from '../misfit.ts';

@@ -1,6 +1,6 @@
 import { isSynodError, SynodError } from '@synod/protocol';
-import type { TraceHeader } from '@synod/protocol/internal';
 import type { VectorTimestamp } from '@synod/protocol/internal/define';
+import type { TraceHeader } from '@synod/protocol/internal/trace';
 import { decodeTraceLine, formatOf } from '@synod/trace/internal';
 import { type RestoredRecord, restoreRecordValues } from './restore.ts';
 

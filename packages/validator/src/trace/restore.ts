@@ -1,5 +1,5 @@
 import { Sequence, SynodError, type TraceRecord } from '@synod/protocol';
-import type { RecordedLine, TypeNote } from '@synod/protocol/internal';
+import type { RecordedLine, TypeNote } from '@synod/protocol/internal/trace';
 import { Map as ImmutableMap, Set as ImmutableSet, List, OrderedMap, OrderedSet } from 'immutable';
 
 /**

@@ -1,4 +1,4 @@
-import { truncateText } from '@synod/protocol/internal';
+import { truncateText } from '@synod/protocol/internal/trace';
 import type { DescribedFact } from '../../system/verdicts.ts';
 import { AXIS_WIDTH, type DrawContext } from '../frame.ts';
 import { textWidth } from '../labels.ts';

@@ -8,7 +8,7 @@ import type {
   StepSample,
 } from '@synod/inspector/internal';
 import { isSynodError, SynodError } from '@synod/protocol';
-import { truncateText } from '@synod/protocol/internal';
+import { truncateText } from '@synod/protocol/internal/trace';
 import { describeError } from '@synod/statechart/internal';
 import {
   App,

@@ -1,7 +1,7 @@
 // Converts between the steps of the model and the text that the page holds while the machine is loaded again.
 import type { PlayedValue, ValueSample } from '@synod/inspector/internal';
 import { SynodError } from '@synod/protocol';
-import { truncateText } from '@synod/protocol/internal';
+import { truncateText } from '@synod/protocol/internal/trace';
 import { canonical, isPlainObject } from '@synod/protocol/internal/values';
 import { describeError, unlessThrown } from '@synod/statechart/internal';
 import {

@@ -13,7 +13,7 @@ import {
   withGuardCode,
 } from '@synod/inspector/internal';
 import { type Chart, chartOf } from '@synod/protocol';
-import { truncateText } from '@synod/protocol/internal';
+import { truncateText } from '@synod/protocol/internal/trace';
 import { isMachine, machineAndDescendants, unlessThrown } from '@synod/statechart/internal';
 import {
   type App,

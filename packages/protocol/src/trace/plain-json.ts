@@ -1,6 +1,6 @@
 import { describeError } from '@synod/statechart/internal';
-import { type Exemption, isHiddenEntry, isHiddenInTrace, SECRET_PLACEHOLDER } from './secrets/credentials.ts';
-import { keyWithoutCredentials, withoutCredentials } from './secrets/credentials-in-text.ts';
+import { type Exemption, isHiddenEntry, isHiddenInTrace, SECRET_PLACEHOLDER } from '../secrets/credentials.ts';
+import { keyWithoutCredentials, withoutCredentials } from '../secrets/credentials-in-text.ts';
 
 /** Limits for a value that is written as JSON. */
 export interface TraceLimits {

@@ -1,5 +1,5 @@
-import { hide } from './secrets/hide-secrets.ts';
-import { secretsOfEvent } from './secrets/secret-marks.ts';
+import { hide } from '../secrets/hide-secrets.ts';
+import { secretsOfEvent } from '../secrets/secret-marks.ts';
 import type { TraceEvent } from './trace.ts';
 
 /** The fields of records that hold data of a machine. */

@@ -1,5 +1,5 @@
-import { redactValue } from './secrets/redact-value.ts';
-import { canonical } from './values/canonical.ts';
+import { redactValue } from '../secrets/redact-value.ts';
+import { canonical } from '../values/canonical.ts';
 
 /** Formats a value on one line, as short as possible. Strings are quoted only where necessary. */
 export function formatCompact(value: unknown): string {

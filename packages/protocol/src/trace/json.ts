@@ -1,11 +1,11 @@
 import { assert, checkOptions, SynodError } from '@synod/statechart/internal';
 import * as v from 'valibot';
-import { describeIssues } from './host/messages.ts';
+import { describeIssues } from '../host/messages.ts';
+import { type TypeNote, typeNotes } from './exact.ts';
+import { faultEventSchema } from './fault.ts';
+import { inDoubtReportSchema } from './in-doubt.ts';
 import { plainJson, type TraceLimits } from './plain-json.ts';
 import { TRACE_VERSION, type TraceHeader, type TraceRecord } from './trace.ts';
-import { type TypeNote, typeNotes } from './trace-exact.ts';
-import { faultEventSchema } from './trace-fault.ts';
-import { inDoubtReportSchema } from './trace-in-doubt.ts';
 
 /** Limits for a stream to a viewer, so that transitions do not carry whole logs and stores. */
 export const VIEWER_LIMITS: TraceLimits = { depth: 5, items: 24, characters: 240, values: 2_000 };

@@ -1,7 +1,6 @@
 import type { Address, Chart, Message, TransitionRef } from '@synod/statechart/internal';
 import type { EventObject, StateValue } from 'xstate';
-import type { VectorTimestamp } from './define/envelope.ts';
-import type { TraceLimits } from './plain-json.ts';
+import type { VectorTimestamp } from '../define/envelope.ts';
 import type {
   ActionParams,
   ActionTarget,
@@ -12,9 +11,10 @@ import type {
   RecordedDraws,
   SourcePosition,
   TracedGuard,
-} from './trace-app.ts';
-import type { FaultEvent } from './trace-fault.ts';
-import type { InDoubtReport } from './trace-in-doubt.ts';
+} from './app.ts';
+import type { FaultEvent } from './fault.ts';
+import type { InDoubtReport } from './in-doubt.ts';
+import type { TraceLimits } from './plain-json.ts';
 
 /**
  * The version of the trace format that is written.

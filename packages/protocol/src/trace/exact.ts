@@ -1,6 +1,6 @@
-import { isHiddenEntry, isHiddenInTrace } from './secrets/credentials.ts';
-import { withoutCredentials } from './secrets/credentials-in-text.ts';
-import { Sequence } from './values/sequence.ts';
+import { isHiddenEntry, isHiddenInTrace } from '../secrets/credentials.ts';
+import { withoutCredentials } from '../secrets/credentials-in-text.ts';
+import { Sequence } from '../values/sequence.ts';
 
 /**
  * Describes a value that JSON cannot represent: its path in the record, its kind, and the details needed to restore it,

@@ -8,8 +8,8 @@ import {
   type TransitionRef,
 } from '@synod/statechart/internal';
 import type { EventObject, StateValue } from 'xstate';
-import type { Protocol } from './define/protocol.ts';
-import type { DurableChange } from './host/durable.ts';
+import type { Protocol } from '../define/protocol.ts';
+import type { DurableChange } from '../host/durable.ts';
 import type { TraceEvent } from './trace.ts';
 
 // Builds the trace records of an actor. All hosts use these functions.

@@ -1,5 +1,5 @@
 import * as v from 'valibot';
-import { describeLinkFault, hasNoEffect, type LinkFault } from './host/network-faults.ts';
+import { describeLinkFault, hasNoEffect, type LinkFault } from '../host/network-faults.ts';
 
 // Trace records of injected faults.
 

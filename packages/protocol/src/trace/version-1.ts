@@ -1,5 +1,4 @@
 import * as v from 'valibot';
-import type { TraceRecord } from './trace.ts';
 import {
   type FaultEvent,
   type FaultSource,
@@ -7,7 +6,8 @@ import {
   faultEnds,
   faultEventSchema,
   type TraceFault,
-} from './trace-fault.ts';
+} from './fault.ts';
+import type { TraceRecord } from './trace.ts';
 
 // Version 1 of the trace format recorded faults as text: notes with the codes `FAULT`, `FAULT_OVER` and `CONTROL`, and
 // two notes without a code in counterexamples. Only this file reads them.
