@@ -4,7 +4,7 @@ import {
   describeLogic,
   type LogicDescription,
   type SnapshotLike,
-} from '@synod/protocol/internal';
+} from '@synod/protocol/internal/observer';
 import type { GuardOutcome, TransitionRef } from '@synod/statechart/internal';
 import { GuardRecorder, takenTransitionsOf, timersOf, transitionsOf } from '@synod/statechart/internal';
 import type { AnyActorRef } from 'xstate';

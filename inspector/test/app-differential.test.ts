@@ -1,7 +1,7 @@
 /** @module-tag slow */
 
 import { streamOf, type TraceRecord } from '@synod/protocol';
-import { asInspectionEvent } from '@synod/protocol/internal';
+import { asInspectionEvent } from '@synod/protocol/internal/observer';
 import { VirtualTimers } from '@synod/statechart/internal';
 import { few } from '@synod/test-support/few';
 import { EVENTS, type Outside } from '@synod/test-support/random-machine';

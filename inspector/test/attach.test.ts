@@ -4,7 +4,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import type { TraceRecord } from '@synod/protocol';
-import { asInspectionEvent } from '@synod/protocol/internal';
+import { asInspectionEvent } from '@synod/protocol/internal/observer';
 import { describe, expect, it } from 'vitest';
 import { type AnyActorRef, assign, createActor, createMachine, type InspectionEvent, sendTo, spawnChild } from 'xstate';
 import { createSynodInspector } from '../src/apps/inspector.ts';

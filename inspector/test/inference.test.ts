@@ -6,7 +6,7 @@ import { gameMachine } from '@synod/examples/game';
 import { mediaPlayerMachine } from '@synod/examples/media-player';
 import { trafficLightMachine } from '@synod/examples/traffic-light';
 import type { TraceRecord } from '@synod/protocol';
-import { asInspectionEvent } from '@synod/protocol/internal';
+import { asInspectionEvent } from '@synod/protocol/internal/observer';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { type AnyEventObject, type AnyStateMachine, createActor, SimulatedClock } from 'xstate';

@@ -1,5 +1,5 @@
-import { ActorAddresses } from '@synod/protocol/internal';
 import { isAddress } from '@synod/protocol/internal/define';
+import { ActorAddresses } from '@synod/protocol/internal/observer';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 

@@ -1,5 +1,5 @@
 import { batch, computed, signal } from '@preact/signals';
-import { isStatusChart } from '@synod/protocol/internal';
+import { isStatusChart } from '@synod/protocol/internal/observer';
 import { type AppEvent, type AppLogEntry, isAppEvent, type LoggedRun } from '../../src/pure/app/log.ts';
 import { actorName, didNothing, eventLabel, hadEffect, OUTCOME_LABELS, outcomeOf } from '../../src/pure/app/outcome.ts';
 import { narrateAppEntry } from '../../src/pure/app/story.ts';

@@ -1,5 +1,5 @@
 import { computed, effect } from '@preact/signals';
-import { isStatusChart } from '@synod/protocol/internal';
+import { isStatusChart } from '@synod/protocol/internal/observer';
 import { useEffect, useRef } from 'preact/hooks';
 import { stateHue } from '../../src/pure/chart/active.ts';
 import { FONT_FAMILY } from '../../src/pure/spacetime/pen.ts';

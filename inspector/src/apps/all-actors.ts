@@ -1,4 +1,4 @@
-import { asInspectionEvent, reportingSystemOf } from '@synod/protocol/internal';
+import { asInspectionEvent, reportingSystemOf } from '@synod/protocol/internal/observer';
 import { isProcessingEvents, isXState6 } from '@synod/statechart/internal';
 import type { AnyActor, AnyActorRef, InspectionEvent, Subscription } from 'xstate';
 import { watchDraws } from './step-draws.ts';

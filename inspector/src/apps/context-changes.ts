@@ -1,4 +1,4 @@
-import type { ContextChange } from '@synod/protocol/internal';
+import type { ContextChange } from '@synod/protocol/internal/observer';
 import { isObject, isPlain } from '@synod/protocol/internal/values';
 import * as xstate from 'xstate';
 import { SNAPSHOT_FIELDS } from '../pure/app/values.ts';

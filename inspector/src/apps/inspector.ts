@@ -1,5 +1,5 @@
 import { assert } from '@synod/protocol';
-import { asInspectionEvent } from '@synod/protocol/internal';
+import { asInspectionEvent } from '@synod/protocol/internal/observer';
 import { traceHeader } from '@synod/protocol/internal/trace';
 import { checkOptions, describeError, isXState6, xstate6Error } from '@synod/statechart/internal';
 import * as v from 'valibot';

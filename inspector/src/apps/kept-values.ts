@@ -1,4 +1,4 @@
-import { type Held, holdWeakly } from '@synod/protocol/internal';
+import { type Held, holdWeakly } from '@synod/protocol/internal/observer';
 import { estimateBytes } from './value-size.ts';
 
 const MAX_PARTS = 2_000;

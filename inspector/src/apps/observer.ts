@@ -9,7 +9,7 @@ import {
   recordedContextOf,
   reportingSystemOf,
   type XStateInspectionEvent,
-} from '@synod/protocol/internal';
+} from '@synod/protocol/internal/observer';
 import type { TraceEvent } from '@synod/protocol/internal/trace';
 import { isXState6, relayFunctionOf, xstate6Error } from '@synod/statechart/internal';
 import type { AnyActor, AnyMachineSnapshot, EventObject } from 'xstate';

@@ -1,5 +1,5 @@
 import type { TraceRecord } from '@synod/protocol';
-import type { XStateInspectionEvent } from '@synod/protocol/internal';
+import type { XStateInspectionEvent } from '@synod/protocol/internal/observer';
 import type { InspectionEvent } from 'xstate';
 import { connectionRecord } from '../pure/system/state.ts';
 import { AppObserver } from './observer.ts';

@@ -1,5 +1,5 @@
 import { SynodError } from '@synod/protocol';
-import { type ActorLike, actionTargetName, describeLogic, preferredActorName } from '@synod/protocol/internal';
+import { type ActorLike, actionTargetName, describeLogic, preferredActorName } from '@synod/protocol/internal/observer';
 import type { Draws } from '@synod/protocol/internal/trace';
 import {
   type ActorStep,

@@ -1,5 +1,5 @@
 import { decodeTrace, type TraceRecord } from '@synod/protocol';
-import { asInspectionEvent } from '@synod/protocol/internal';
+import { asInspectionEvent } from '@synod/protocol/internal/observer';
 import { type ActorOptions, type AnyActorRef, type AnyStateMachine, createActor } from 'xstate';
 import { AppObserver } from '../../src/apps/observer.ts';
 import type { RecordingOptions } from '../../src/apps/options.ts';

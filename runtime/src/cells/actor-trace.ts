@@ -1,5 +1,5 @@
 import { type Address, actorOf, nodeOf } from '@synod/protocol';
-import { ActorObserver, asInspectionEvent } from '@synod/protocol/internal';
+import { ActorObserver, asInspectionEvent } from '@synod/protocol/internal/observer';
 import type { TraceEvent } from '@synod/protocol/internal/trace';
 import type { HostedActor } from '@synod/statechart/internal/host';
 import type { EventObject, InspectionEvent } from 'xstate';

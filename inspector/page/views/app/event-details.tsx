@@ -1,4 +1,4 @@
-import { isStatusChart } from '@synod/protocol/internal';
+import { isStatusChart } from '@synod/protocol/internal/observer';
 import type { SourcePosition } from '@synod/protocol/internal/trace';
 import { useMemo } from 'preact/hooks';
 import { actionsOf } from '../../../src/pure/app/actions.ts';

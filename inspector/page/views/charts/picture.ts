@@ -1,4 +1,4 @@
-import { isStatusChart } from '@synod/protocol/internal';
+import { isStatusChart } from '@synod/protocol/internal/observer';
 import { activeStates } from '../../../src/pure/chart/active.ts';
 import drawingCss from '../../../src/pure/chart/drawing.css?raw';
 import { chartHighlightsOf } from '../../../src/pure/chart/marks.ts';

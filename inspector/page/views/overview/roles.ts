@@ -1,6 +1,6 @@
 import { computed, signal } from '@preact/signals';
 import type { Chart } from '@synod/protocol';
-import { isStatusChart } from '@synod/protocol/internal';
+import { isStatusChart } from '@synod/protocol/internal/observer';
 import type { TracedActor } from '../../../src/pure/system/state.ts';
 import { chartKey } from '../../chart/layouts.ts';
 import { nodeNames, system } from '../../state/store.ts';

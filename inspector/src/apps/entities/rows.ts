@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { type ActorLike, describeLogic } from '@synod/protocol/internal';
+import { type ActorLike, describeLogic } from '@synod/protocol/internal/observer';
 import { isObject } from '@synod/protocol/internal/values';
 import { describeError } from '@synod/statechart/internal';
 import { changeSummary, contextChanges } from '../../pure/app/changes.ts';

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { type Chart, chartOf } from '@synod/protocol';
-import { statusChart } from '@synod/protocol/internal';
+import { statusChart } from '@synod/protocol/internal/observer';
 import { describeError } from '@synod/statechart/internal';
 import { createMachine } from 'xstate';
 import { invokeSources, toMachineConfig } from './config.ts';

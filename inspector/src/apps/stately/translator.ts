@@ -1,6 +1,12 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Address, TraceRecord } from '@synod/protocol';
-import { ActorAddresses, asName, changedFields, isGeneratedId, statusTransitions } from '@synod/protocol/internal';
+import {
+  ActorAddresses,
+  asName,
+  changedFields,
+  isGeneratedId,
+  statusTransitions,
+} from '@synod/protocol/internal/observer';
 import { withoutCredentials } from '@synod/protocol/internal/secrets';
 import { plainJson, type TraceEvent, VIEWER_LIMITS } from '@synod/protocol/internal/trace';
 import type { TransitionRef } from '@synod/statechart/internal';

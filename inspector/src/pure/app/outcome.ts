@@ -1,5 +1,5 @@
 import type { Chart } from '@synod/protocol';
-import { isStatusChart } from '@synod/protocol/internal';
+import { isStatusChart } from '@synod/protocol/internal/observer';
 import type { GuardRead } from '@synod/protocol/internal/trace';
 import { activeStates } from '../chart/active.ts';
 import {

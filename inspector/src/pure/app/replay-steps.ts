@@ -1,5 +1,5 @@
 import { actorOf, type TraceRecord } from '@synod/protocol';
-import { isStatusChart } from '@synod/protocol/internal';
+import { isStatusChart } from '@synod/protocol/internal/observer';
 
 export type SpawnRecord = Extract<TraceRecord, { readonly type: 'spawn' }>;
 

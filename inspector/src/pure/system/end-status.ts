@@ -1,4 +1,4 @@
-import { isStatusChart } from '@synod/protocol/internal';
+import { isStatusChart } from '@synod/protocol/internal/observer';
 import { isDone } from '../chart/active.ts';
 import type { TracedActor } from './state.ts';
 

@@ -2,7 +2,7 @@ import { basename, resolve } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { type DecidingStep, type Recording, recordApp } from '@synod/inspector/internal';
 import { SynodError, type TraceRecord } from '@synod/protocol';
-import { type ActorLike, describeLogic } from '@synod/protocol/internal';
+import { type ActorLike, describeLogic } from '@synod/protocol/internal/observer';
 import { unlessThrown } from '@synod/statechart/internal';
 import { App, type AppFailure, inspectPropertyRun, inspectRun, type PropertyRun, STUCK } from '@synod/testgen/internal';
 import type { AnyStateMachine, InspectionEvent } from 'xstate';

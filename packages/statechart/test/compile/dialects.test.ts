@@ -1,4 +1,4 @@
-import { preferredActorName } from '@synod/protocol/internal';
+import { preferredActorName } from '@synod/protocol/internal/observer';
 import { describe, expect, it } from 'vitest';
 import { type AnyActorLogic, type AnyStateMachine, assign, createActor, createMachine, fromCallback } from 'xstate';
 import { compileLogic } from '../../src/index.ts';

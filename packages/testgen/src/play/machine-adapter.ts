@@ -1,5 +1,5 @@
 import { assert, SynodError } from '@synod/protocol';
-import { describeLogicAs } from '@synod/protocol/internal';
+import { describeLogicAs } from '@synod/protocol/internal/observer';
 import {
   ActorStandIn,
   type ActorStep,
