@@ -91,6 +91,7 @@ export default defineConfig({
         // `npm run fuzz` has no time limit.
         timeout: process.env.FUZZ ? 0 : 900_000,
       },
+      { name: 'release', description: 'Tests that only `npm run test:release` runs', timeout: 3_600_000 },
     ],
     include: ['{packages/*,machines,runtime,inspector}/{test,src/**/test}/**/*.test.ts'],
     exclude: [...NO_TESTS, ...RELEASE_ONLY],

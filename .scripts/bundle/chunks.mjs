@@ -29,6 +29,7 @@ const hasStatement = ({ code }) => /^(if|for|try) |^[\w.]+\(/m.test(code);
 /** An entry and its internal and deprecated lists count as one entry, so that they do not split its chunks. */
 const mainEntryOf = (id) =>
   withSlashes(id)
+    .replace(/\/protocol\/src\/\w+\/internal\.ts$/, '/protocol/src/index.ts')
     .replace(/\/(internal|deprecated)\.ts$/, '/index.ts')
     .replace(/-deprecated\.ts$/, '.ts');
 

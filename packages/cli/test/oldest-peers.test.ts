@@ -88,7 +88,8 @@ async function passesDifferentialTests(app: string): Promise<void> {
     '../../src/index.ts': built('statechart/dist/index.js'),
     '../../src/internal.ts': built('statechart/dist/internal.js'),
     '../../src/errors.ts': built('statechart/dist/internal.js'),
-    '@synod/protocol/internal': built('protocol/dist/internal.js'),
+    '@synod/protocol/internal/observer': built('protocol/dist/observer/internal.js'),
+    '@synod/protocol/internal/values': built('protocol/dist/values/internal.js'),
     '@synod/protocol': built('protocol/dist/index.js'),
     '@synod/test-support/few': join(app, 'few.ts'),
   };
