@@ -3,4 +3,4 @@
 export type {
   /** @deprecated Internal. */
   MAX_ROW_BYTES,
-} from './store.ts';
+} from './contract/store.ts';

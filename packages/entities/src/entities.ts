@@ -8,6 +8,7 @@ import { BatchedTable } from './batched-table.ts';
 import { catalogOf } from './catalog/catalog.ts';
 import { EntityCalls } from './client/calls.ts';
 import { EntityHandle } from './client/handle.ts';
+import type { EntityFields, EntityStore, EntityTable } from './contract/store.ts';
 import { historyUnsupportedError, storeUnavailableError } from './errors.ts';
 import type { FieldValues } from './fields.ts';
 import { checkEntityId } from './ids.ts';
@@ -26,7 +27,6 @@ import { registerHost } from './reload/stale-hosts.ts';
 import { startClientRole, startHostRole } from './roles.ts';
 import { withoutClients } from './routing/members.ts';
 import { ENTITIES_OPTIONS, type EntitySettings, readEntitySettings } from './settings.ts';
-import type { EntityFields, EntityStore, EntityTable } from './store.ts';
 import { storedEntities } from './stored-entities.ts';
 import type { Entities, EntitiesOptions, Entity } from './types.ts';
 

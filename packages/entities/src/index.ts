@@ -1,10 +1,5 @@
 export { callerOf, withCaller } from '@synod/statechart/internal';
 export type { EntityListQuery, ListedEntity } from './catalog/types.ts';
-export * from './deprecated.ts';
-export { entities } from './entities.ts';
-export type { HistoryRecord } from './history/types.ts';
-export { type EntityNotTaken, type EntityUndelivered, sendToEntity } from './send-to-entity.ts';
-export type { EntitySnapshot } from './snapshot-types.ts';
 export type {
   DueQuery,
   DueRow,
@@ -15,7 +10,12 @@ export type {
   EntityTable,
   EntityWrite,
   SummaryQuery,
-} from './store.ts';
+} from './contract/store.ts';
+export * from './deprecated.ts';
+export { entities } from './entities.ts';
+export type { HistoryRecord } from './history/types.ts';
+export { type EntityNotTaken, type EntityUndelivered, sendToEntity } from './send-to-entity.ts';
+export type { EntitySnapshot } from './snapshot-types.ts';
 export { exportEntities, importEntities } from './transfer/index.ts';
 export type {
   Entities,

@@ -4,7 +4,7 @@ import { SynodError } from '@synod/protocol';
 import { createSystem, createVirtualClock } from '@synod/runtime';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { BatchedTable } from '../src/batched-table.ts';
-import type { EntityTable, EntityWrite } from '../src/store.ts';
+import type { EntityTable, EntityWrite } from '../src/contract/store.ts';
 import { localStore } from '../src/stores/local/index.ts';
 import { assignment, entityWrite, numberedIds, openOrders } from './stores/support.ts';
 

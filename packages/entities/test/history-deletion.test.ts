@@ -1,7 +1,7 @@
 /** @module-tag slow */
 
 import { expect, test, vi } from 'vitest';
-import type { EntityTable } from '../src/store.ts';
+import type { EntityTable } from '../src/contract/store.ts';
 import { claim, HOUR, historyOf, outline, set, start, storedRecords, storedRow } from './history-support.ts';
 import { range } from './instances.ts';
 

@@ -1,9 +1,9 @@
 /** @module-tag slow */
 
 import { expect, test } from 'vitest';
+import type { EntityTable } from '../src/contract/store.ts';
 import { receiptRowId } from '../src/ids.ts';
 import { ABSENT_ENTITY } from '../src/row/state.ts';
-import type { EntityTable } from '../src/store.ts';
 import { packBytes } from '../src/values.ts';
 import { claim, start, storedRow } from './history-support.ts';
 import { range } from './instances.ts';

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import type { EntityTable } from '../src/contract/store.ts';
 import type { EntitiesOptions } from '../src/index.ts';
 import {
   countStored,
@@ -9,7 +10,6 @@ import {
   type StoreAccess,
   type StoredKind,
 } from '../src/operator/index.ts';
-import type { EntityTable } from '../src/store.ts';
 import { claim, HOUR, historyOf, set, start, storedRow } from './history-support.ts';
 
 type Options = Partial<EntitiesOptions<typeof claim>>;

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { assign, createMachine } from 'xstate';
+import type { EntityTable } from '../src/contract/store.ts';
 import { migrateStored, openKind, type StoreAccess } from '../src/operator/index.ts';
-import type { EntityTable } from '../src/store.ts';
 import { TestInstances } from './instances.ts';
 
 const ignore = () => {};

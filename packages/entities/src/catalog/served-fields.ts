@@ -1,4 +1,4 @@
-import type { EntityTable, RowFilter } from '../store.ts';
+import type { EntityTable, RowFilter } from '../contract/store.ts';
 import { storableText } from '../values.ts';
 import type { QueriedTable } from './rows.ts';
 

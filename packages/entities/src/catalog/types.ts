@@ -1,5 +1,5 @@
 import type { AnyStateMachine, SnapshotFrom } from 'xstate';
-import type { EntityFields, EntityStatus } from '../store.ts';
+import type { EntityFields, EntityStatus } from '../contract/store.ts';
 
 /** The dotted paths of all states in a state value. */
 type StatePaths<TValue> = string extends TValue

@@ -1,8 +1,8 @@
 import { brotliCompressSync, brotliDecompressSync, constants } from 'node:zlib';
 import { unredactedJson } from '@synod/protocol/internal/trace';
 import { type ActorRecord, hasEscape } from '@synod/statechart/internal/host';
+import type { HistoryRow } from '../contract/store.ts';
 import { applyPatch, type Patch } from '../patch.ts';
-import type { HistoryRow } from '../store.ts';
 import { decodeStored, packBytes, packTransient, storableText, unpackBytes } from '../values.ts';
 import type { RecordedStep } from './types.ts';
 

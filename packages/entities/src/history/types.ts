@@ -1,6 +1,6 @@
 import type { ActorRecord, EventOutcome } from '@synod/statechart/internal/host';
 import type { AnyEventObject, AnyStateMachine, ContextFrom, StateValue } from 'xstate';
-import type { EntityStatus } from '../store.ts';
+import type { EntityStatus } from '../contract/store.ts';
 
 /** One record of an entity's history. Credentials in it are redacted. */
 export interface HistoryRecord<TMachine extends AnyStateMachine = AnyStateMachine> {

@@ -1,14 +1,14 @@
 import { describeError } from '@synod/statechart/internal';
-import { entryTimeOf, longestStays } from '../catalog/filter.ts';
 import { countsOfGroups } from '../catalog/results.ts';
 import { groupRows, pagesOfRows, searchRows } from '../catalog/rows.ts';
+import { entryTimeOf, longestStays } from '../contract/filter.ts';
+import type { EntityFields, EntityRow, RowFilter, SearchQuery } from '../contract/store.ts';
 import { entityInvalidError, entityLabel } from '../errors.ts';
 import { decodeRecord } from '../history/format.ts';
 import type { HistoryRecord } from '../history/types.ts';
 import { idOfRow, rowIdOf } from '../ids.ts';
 import { type EntityState, stateIfReadable, stateOfRow, versionOf } from '../row/state.ts';
 import { loadWaiting } from '../row/waiting.ts';
-import type { EntityFields, EntityRow, RowFilter, SearchQuery } from '../store.ts';
 import { decodeStored } from '../values.ts';
 import { countCauses, createCauseFinder } from './causes.ts';
 import { type InspectedEntities, shownValue } from './inspected.ts';

@@ -1,10 +1,10 @@
 import { redactValue, SecretNames } from '@synod/protocol/internal/secrets';
 import { plainJson, unredactedJson, VIEWER_LIMITS } from '@synod/protocol/internal/trace';
 import type { ActorRecord } from '@synod/statechart/internal/host';
+import type { EntityTable } from '../contract/store.ts';
 import { Redactor } from '../history/redact.ts';
 import type { OwnerContext } from '../owner/context.ts';
 import type { EntitySettings } from '../settings.ts';
-import type { EntityTable } from '../store.ts';
 
 const MAX_TEXT = 1_000;
 

@@ -1,5 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
 import { unredactedJson } from '@synod/protocol/internal/trace';
+import type { EntityRow } from '../contract/store.ts';
 import { entityLabel } from '../errors.ts';
 import { hasRecords } from '../history/append.ts';
 import { readHistory } from '../history/read.ts';
@@ -9,7 +10,6 @@ import { checkEntityId, entityActorName, rowIdOf, shardOfRow } from '../ids.ts';
 import { stateOfRow, storedSnapshotOf, versionOf } from '../row/state.ts';
 import { loadWaiting } from '../row/waiting.ts';
 import type { EntityWaiting } from '../snapshot-types.ts';
-import type { EntityRow } from '../store.ts';
 import { decodeStored } from '../values.ts';
 import { type InspectedEntities, shownBeside, shownValue } from './inspected.ts';
 

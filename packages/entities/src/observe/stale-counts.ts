@@ -1,4 +1,4 @@
-import type { EntitySummary } from '../store.ts';
+import type { EntitySummary } from '../contract/store.ts';
 import type { countEntities, DashboardSearch } from './dashboard.ts';
 
 export type Counts = Awaited<ReturnType<typeof countEntities>>;

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { isExemption } from '@synod/protocol/internal/secrets';
+import type { EntityRow } from '../contract/store.ts';
 import {
   entityInvalidError,
   entityLabel,
@@ -24,7 +25,6 @@ import {
 } from '../row/state.ts';
 import { viewOf } from '../row/view.ts';
 import type { EntitySettings } from '../settings.ts';
-import type { EntityRow } from '../store.ts';
 import { MAX_VALUE_BYTES, packBytes, packTransient } from '../values.ts';
 import type { RowEdit } from './row-editor.ts';
 import type { StoredKind } from './store-access.ts';

@@ -1,6 +1,7 @@
 import type { OwnershipTable } from '@synod/machines/internal/shard-ownership';
 import type { EventObject } from 'xstate';
 import type { BatchedTable } from '../batched-table.ts';
+import type { EntityWrite } from '../contract/store.ts';
 import type { SpaceRules } from '../full-disk.ts';
 import type { ReceiverVersions } from '../receiver-versions.ts';
 import type { EntityOperation, StoredSnapshots } from '../requests.ts';
@@ -8,7 +9,6 @@ import type { KeptAnswer } from '../row/answers.ts';
 import type { Outbox } from '../row/outbox.ts';
 import type { EntityState } from '../row/state.ts';
 import type { EntitySettings } from '../settings.ts';
-import type { EntityWrite } from '../store.ts';
 
 /** Gives an entity access to the table and the requests of a named entity type on this instance. */
 export interface EntityPeer {

@@ -5,7 +5,7 @@ import { profileOf } from '@synod/machines/internal/raft';
 import type { OwnershipMember } from '@synod/machines/internal/shard-ownership';
 import type { RaftContext } from '@synod/machines/raft';
 import * as v from 'valibot';
-import type { EntityWrite } from '../store.ts';
+import type { EntityWrite } from '../contract/store.ts';
 import { isUpgraded } from './hosts.ts';
 
 export const releasesSchema = v.object({

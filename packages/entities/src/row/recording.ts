@@ -1,8 +1,8 @@
 import { isExemption } from '@synod/protocol/internal/secrets';
 import type { ActorRecord } from '@synod/statechart/internal/host';
+import type { EntityStatus, HistoryRow } from '../contract/store.ts';
 import { appendRecord, hasRecords } from '../history/append.ts';
 import type { HistoryEntry, HistoryMark, HistoryRules } from '../history/format.ts';
-import type { EntityStatus, HistoryRow } from '../store.ts';
 import { type EntityDraft, type EntityState, entityStatusOf } from './state.ts';
 
 /** The reason for a new state of an entity. */

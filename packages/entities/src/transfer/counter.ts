@@ -1,4 +1,4 @@
-import type { StorePart } from '../store.ts';
+import type { StorePart } from '../contract/store.ts';
 import type { TransferOptions, TransferProgress } from './types.ts';
 
 /** Counts the parts of a transfer, reports its progress, and ends it at its signal. */

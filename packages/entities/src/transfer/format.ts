@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { SynodError } from '@synod/protocol';
-import type { StorePart } from '../store.ts';
+import type { StorePart } from '../contract/store.ts';
 
 // An export is JSON Lines: a header, one line for each part, and an end. Each line after the header begins with a
 // checksum of its rest and of the checksum before it. So a reader never passes a damaged or misplaced part to a store.

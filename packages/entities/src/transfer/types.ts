@@ -1,5 +1,5 @@
 import type { System } from '@synod/runtime';
-import type { EntityStore } from '../store.ts';
+import type { EntityStore } from '../contract/store.ts';
 import type { Entities } from '../types.ts';
 
 /** The amount that an export or import has handled so far. */

@@ -1,7 +1,13 @@
 import { emptyOwnershipTable, updateOwnership } from '@synod/machines/internal/shard-ownership';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { type DueRow, type EntityRow, type EntitySummary, type EntityTable, MAX_ROW_BYTES } from '../../src/store.ts';
+import {
+  type DueRow,
+  type EntityRow,
+  type EntitySummary,
+  type EntityTable,
+  MAX_ROW_BYTES,
+} from '../../src/contract/store.ts';
 import { ALL_DUE, assignment, entityWrite, numberedIds, revisionOf, SHARDS } from './support.ts';
 
 /** Opens a table as two instances see it. An exclusive store returns one table twice. */

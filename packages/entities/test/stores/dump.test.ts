@@ -9,7 +9,7 @@ import {
   systemClock,
 } from '@synod/runtime';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import type { EntityRow, EntityStore, EntityWrite, StorePart } from '../../src/store.ts';
+import type { EntityRow, EntityStore, EntityWrite, StorePart } from '../../src/contract/store.ts';
 import { localStore } from '../../src/stores/local/index.ts';
 import { replicatedStore } from '../../src/stores/replicated/index.ts';
 import { storedKinds } from '../../src/stores/sorted/node-data.ts';

@@ -8,7 +8,7 @@ import { VirtualTime } from '@synod/test-support/virtual-time';
 import fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { groupRows, pagesOfRows } from '../../src/catalog/rows.ts';
-import type { EntityFields, EntityTable, EntityWrite } from '../../src/store.ts';
+import type { EntityFields, EntityTable, EntityWrite } from '../../src/contract/store.ts';
 import { localStore } from '../../src/stores/local/index.ts';
 import { postgresSchema, postgresStore } from '../../src/stores/postgres/index.ts';
 import { replicatedStore } from '../../src/stores/replicated/index.ts';

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import type { EntityTable, HistoryRow } from '../../src/store.ts';
+import type { EntityTable, HistoryRow } from '../../src/contract/store.ts';
 import type { CreateStore } from './contract.ts';
 import { DETAILS, entityWrite, historyOf, historyRows } from './support.ts';
 

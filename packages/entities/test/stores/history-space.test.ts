@@ -2,7 +2,7 @@
 
 import { createFaultyStorage, createMemoryStorage, type StorageTable } from '@synod/runtime';
 import { expect, test } from 'vitest';
-import type { EntityTable } from '../../src/store.ts';
+import type { EntityTable } from '../../src/contract/store.ts';
 import { localStore } from '../../src/stores/local/index.ts';
 import { replicatedStore } from '../../src/stores/replicated/index.ts';
 import {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { EntityWrite } from '../../src/store.ts';
+import type { EntityWrite } from '../../src/contract/store.ts';
 import { RowTables } from '../../src/stores/replicated/row-tables.ts';
 import { entityTableMachine } from '../../src/stores/replicated/state.ts';
 import { DETAILS, entityWrite, historyRows, SHARDS, startStoreSystem } from './support.ts';

@@ -6,9 +6,9 @@ import pg from 'pg';
 import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
 import { createMachine } from 'xstate';
 import { groupRows, searchRows } from '../../src/catalog/rows.ts';
+import type { EntityStore, StorePart } from '../../src/contract/store.ts';
 import { entities } from '../../src/index.ts';
 import { RELEASE_MARK } from '../../src/releases/hosts.ts';
-import type { EntityStore, StorePart } from '../../src/store.ts';
 import { postgresSchema, postgresStore } from '../../src/stores/postgres/index.ts';
 import { SCHEMA_1 } from './postgres-support.ts';
 import {

@@ -2,7 +2,7 @@
 
 import { MemoryNodes } from '@synod/test-support/memory-nodes';
 import { describe, onTestFinished } from 'vitest';
-import type { EntityTable } from '../../src/store.ts';
+import type { EntityTable } from '../../src/contract/store.ts';
 import { localStore } from '../../src/stores/local/index.ts';
 import { replicatedStore } from '../../src/stores/replicated/index.ts';
 import { testQueryContract } from './query-contract.ts';

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { groupRows, searchRows } from '../../src/catalog/rows.ts';
-import type { EntitySummary, EntityTable, RowFilter, RowGroup, SearchQuery } from '../../src/store.ts';
+import type { EntitySummary, EntityTable, RowFilter, RowGroup, SearchQuery } from '../../src/contract/store.ts';
 import type { CreateStore } from './contract.ts';
 import { entityWrite, numberedIds } from './support.ts';
 

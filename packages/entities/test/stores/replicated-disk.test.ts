@@ -7,7 +7,7 @@ import type { MemoryStorage } from '@synod/runtime/internal';
 import { MemoryNodes } from '@synod/test-support/memory-nodes';
 import { VirtualTime } from '@synod/test-support/virtual-time';
 import { expect, onTestFinished, test } from 'vitest';
-import type { EntityTable, EntityWrite } from '../../src/store.ts';
+import type { EntityTable, EntityWrite } from '../../src/contract/store.ts';
 import { replicatedStore } from '../../src/stores/replicated/index.ts';
 import { assignment, entityWrite, numberedIds, openOrders } from './support.ts';
 

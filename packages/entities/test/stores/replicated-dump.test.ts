@@ -1,7 +1,7 @@
 /** @module-tag slow */
 
 import { expect, test } from 'vitest';
-import type { EntityStore, EntityTable, StorePart } from '../../src/store.ts';
+import type { EntityStore, EntityTable, StorePart } from '../../src/contract/store.ts';
 import { runningGroups } from '../../src/stores/replicated/transfer.ts';
 import { DETAILS, entityWrite, historyOf, historyRows, partsIn, SHARDS, streamOf } from './support.ts';
 import { VirtualNodes } from './virtual-nodes.ts';

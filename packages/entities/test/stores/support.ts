@@ -4,7 +4,14 @@ import { join } from 'node:path';
 import type { OwnershipMember, OwnershipUpdate } from '@synod/machines/internal/shard-ownership';
 import { createLmdbStorage, createSystem, type Storage, type System } from '@synod/runtime';
 import { onTestFinished } from 'vitest';
-import type { EntityDetails, EntityStore, EntityTable, EntityWrite, HistoryRow, StorePart } from '../../src/store.ts';
+import type {
+  EntityDetails,
+  EntityStore,
+  EntityTable,
+  EntityWrite,
+  HistoryRow,
+  StorePart,
+} from '../../src/contract/store.ts';
 
 export const SHARDS = 4;
 export const ALL_DUE = { shards: [0, 1, 2, 3], from: 0, until: Number.POSITIVE_INFINITY, limit: 100 };

@@ -8,8 +8,8 @@ import { gunzipSync, gzipSync } from 'node:zlib';
 import { createSystem } from '@synod/runtime';
 import { temporaryFile } from '@synod/test-support/nats-server';
 import { afterAll, expect, it } from 'vitest';
+import type { StorePart } from '../../src/contract/store.ts';
 import { type EntityStore, exportEntities, importEntities } from '../../src/index.ts';
-import type { StorePart } from '../../src/store.ts';
 
 const system = await createSystem({ node: 'a' });
 afterAll(() => system.shutdown());

@@ -1,8 +1,8 @@
 /** @module-tag slow */
 
 import { expect, test } from 'vitest';
+import type { EntityTable } from '../../src/contract/store.ts';
 import { RELEASE_MARK } from '../../src/releases/hosts.ts';
-import type { EntityTable } from '../../src/store.ts';
 import { DETAILS, entityWrite, historyOf, historyRows, MEMBER, numberedIds, SHARDS } from '../stores/support.ts';
 import { type Build, lacksOldBuild, loadOldBuild, NEW_BUILD } from './builds.ts';
 import { createDeployment, type Instance, NODES } from './deployment.ts';

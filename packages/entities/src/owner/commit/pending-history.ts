@@ -1,5 +1,5 @@
+import type { HistoryRow, HistoryWrite } from '../../contract/store.ts';
 import { bytesOfRecord, MAX_HISTORY_BYTES } from '../../history/format.ts';
-import type { HistoryRow, HistoryWrite } from '../../store.ts';
 
 /** A deleted record counts as this many bytes, so a commit of many entities deletes about 16,000 records at most. */
 const DELETION_BYTES = 64;

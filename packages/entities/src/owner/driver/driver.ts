@@ -6,10 +6,10 @@ import {
 import { compile } from '@synod/statechart';
 import { shareSteps } from '@synod/statechart/internal';
 import type { SnapshotFrom } from 'xstate';
+import type { EntityRow } from '../../contract/store.ts';
 import { outdatedError } from '../../errors.ts';
 import type { EntityOperation } from '../../requests.ts';
 import type { KeptAnswer } from '../../row/answers.ts';
-import type { EntityRow } from '../../store.ts';
 import type { CachedRow } from '../commit/cached-row.ts';
 import { type RowCommit, RowWriter, type WriteListener } from '../commit/row-writer.ts';
 import { type StepUndo, undoStep } from '../step/step.ts';

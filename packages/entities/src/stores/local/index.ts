@@ -1,8 +1,8 @@
 import { type OwnershipTable, updateOwnership } from '@synod/machines/internal/shard-ownership';
 import type { StorageTable, System } from '@synod/runtime';
 import type { TableReader } from '@synod/runtime/internal';
+import type { EntityStore, EntityTable, StorePart } from '../../contract/store.ts';
 import { checkDiskSpace } from '../../full-disk.ts';
-import type { EntityStore, EntityTable, StorePart } from '../../store.ts';
 import { dumpTables } from '../sorted/dump.ts';
 import { FieldIndexes } from '../sorted/field-indexes.ts';
 import { withSweeps } from '../sorted/history-sweeper.ts';

@@ -1,4 +1,11 @@
-import type { EntityDetails, EntityRow, EntityStatus, EntitySummary, EntityWrite, HistoryRow } from '../../store.ts';
+import type {
+  EntityDetails,
+  EntityRow,
+  EntityStatus,
+  EntitySummary,
+  EntityWrite,
+  HistoryRow,
+} from '../../contract/store.ts';
 
 // Rows and records on their way to the server and back.
 // Each SQL text is next to the code that writes or reads its values.

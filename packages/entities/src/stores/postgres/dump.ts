@@ -1,7 +1,7 @@
 import type { System } from '@synod/runtime';
 import type { PostgresQuery } from '@synod/runtime/internal/postgres';
+import { MAX_ROW_BYTES, type StorePart } from '../../contract/store.ts';
 import { entitiesSql } from '../../releases/postgres.ts';
-import { MAX_ROW_BYTES, type StorePart } from '../../store.ts';
 import { successor } from '../sorted/keys.ts';
 import { decodeRecord, decodeRow, type RecordJson, ROW_JSON, type RowJson } from './columns.ts';
 import type { PostgresDatabase } from './database.ts';

@@ -1,7 +1,7 @@
 import type { OwnershipMember, OwnershipUpdate } from '@synod/machines/internal/shard-ownership';
 import { SynodError } from '@synod/protocol';
 import { BEGIN_BRIEFLY, DURABLE, sqlText } from '@synod/runtime/internal/postgres';
-import type { EntityTable } from '../../store.ts';
+import type { EntityTable } from '../../contract/store.ts';
 import type { PostgresDatabase } from './database.ts';
 import type { PostgresSet } from './set.ts';
 

@@ -1,6 +1,12 @@
 import { BEGIN_BRIEFLY, isLockTimeout, sqlText } from '@synod/runtime/internal/postgres';
+import {
+  type EntityTable,
+  type EntityWrite,
+  type HistoryRow,
+  MAX_ROW_BYTES,
+  type SummaryQuery,
+} from '../../contract/store.ts';
 import { entitiesSql } from '../../releases/postgres.ts';
-import { type EntityTable, type EntityWrite, type HistoryRow, MAX_ROW_BYTES, type SummaryQuery } from '../../store.ts';
 import { successor } from '../sorted/keys.ts';
 import {
   decodeRecord,

@@ -1,6 +1,7 @@
 // Schema 2 only adds to schema 1, so 0.3.0 can still use it. `entity_schema.version` stays 1 for that reason.
 
 import { SynodError } from '@synod/protocol';
+import { MAX_ROW_BYTES } from '../../contract/store.ts';
 import {
   createSchema1,
   INDEX_PLANS,
@@ -8,7 +9,6 @@ import {
   listRoutine,
   ORDERED_PLANS,
 } from '../../releases/postgres-schema-1.ts';
-import { MAX_ROW_BYTES } from '../../store.ts';
 import {
   DETAIL_COLUMNS,
   encodedRecordsSql,

@@ -1,7 +1,7 @@
 import { sqlText } from '@synod/runtime/internal/postgres';
-import { MAX_GROUPS, OTHER_ERRORS } from '../../catalog/filter.ts';
+import { MAX_GROUPS, OTHER_ERRORS } from '../../contract/filter.ts';
+import type { EntityTable, RowFilter, RowGroup, SearchQuery } from '../../contract/store.ts';
 import { entitiesSql } from '../../releases/postgres.ts';
-import type { EntityTable, RowFilter, RowGroup, SearchQuery } from '../../store.ts';
 import { decodeSummary, SUMMARY_JSON, type SummaryJson } from './columns.ts';
 import { fieldSql, hashSql } from './field-indexes.ts';
 import type { PostgresSet } from './set.ts';

@@ -1,4 +1,4 @@
-import type { EntityWrite } from '../../store.ts';
+import type { EntityWrite } from '../../contract/store.ts';
 import { FieldIndexes } from '../sorted/field-indexes.ts';
 import type { EntityTableState, entityTableMachine } from './state.ts';
 

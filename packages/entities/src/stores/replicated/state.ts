@@ -8,6 +8,7 @@ import type { StateMachine } from '@synod/machines/raft';
 import type { Replica } from '@synod/replicated/internal/replica';
 import type { SortedPages } from '@synod/runtime/internal/hosting';
 import * as v from 'valibot';
+import type { EntityDetails, EntityFields, EntityWrite } from '../../contract/store.ts';
 import { isRemoval } from '../../full-disk.ts';
 import {
   ALL_UPGRADED,
@@ -17,7 +18,6 @@ import {
   releasesSchema,
   UNKNOWN_RELEASES,
 } from '../../releases/replicas.ts';
-import type { EntityDetails, EntityFields, EntityWrite } from '../../store.ts';
 import { bytesOfRecord } from '../sorted/history.ts';
 import { planCommit } from '../sorted/rows.ts';
 import {

@@ -6,7 +6,7 @@ import { askRequestHandler } from '@synod/replicated/internal/replica';
 import type { System } from '@synod/runtime';
 import { internalsOf } from '@synod/runtime/internal/hosting';
 import { attached } from '../../attached.ts';
-import type { StorePart } from '../../store.ts';
+import type { StorePart } from '../../contract/store.ts';
 import { type DumpedTable, dumpTables } from '../sorted/dump.ts';
 import { checkOtherStore, replicatedKinds, rowsActorOf, storedRaftState } from '../sorted/node-data.ts';
 import { eraseReplica, restoreTables, storeNotEmptyError, withNodeData } from '../sorted/restore.ts';

@@ -1,6 +1,6 @@
 import type { StorageTable, System } from '@synod/runtime';
 import type { TableReader } from '@synod/runtime/internal';
-import type { EntityRow, StorePart } from '../../store.ts';
+import type { EntityRow, StorePart } from '../../contract/store.ts';
 import { bytesOfRecord, recordAt } from './history.ts';
 import { nextTurn, readPage } from './keys.ts';
 import { loadRow } from './queries.ts';

@@ -9,7 +9,7 @@ import { murmur3 } from '@synod/quorum/internal';
 import type { StorageTable, System } from '@synod/runtime';
 import type { TableChange, TableReader } from '@synod/runtime/internal';
 import { changePages, readPages, type SortedPages } from '@synod/runtime/internal/hosting';
-import type { EntityFields, EntityWrite, SummaryQuery } from '../../store.ts';
+import type { EntityFields, EntityWrite, SummaryQuery } from '../../contract/store.ts';
 import { bufferOf, firstInOrder, NO_BYTES, nextTurn, readPage, tolerantReader } from './keys.ts';
 import { readRow } from './rows.ts';
 

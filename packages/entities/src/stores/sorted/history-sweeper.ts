@@ -1,6 +1,6 @@
 import type { System } from '@synod/runtime';
 import type { TableReader } from '@synod/runtime/internal';
-import type { EntityTable } from '../../store.ts';
+import type { EntityTable } from '../../contract/store.ts';
 import { needsSweep } from './history.ts';
 import { nextTurn } from './keys.ts';
 

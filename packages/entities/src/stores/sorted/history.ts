@@ -8,7 +8,7 @@
  */
 
 import type { TableChange, TableReader } from '@synod/runtime/internal';
-import type { HistoryQuery, HistoryRow, HistoryWrite } from '../../store.ts';
+import type { HistoryQuery, HistoryRow, HistoryWrite } from '../../contract/store.ts';
 import { bufferOf, NO_BYTES, NUMBER_DIGITS, readPage, sortableNumber } from './keys.ts';
 
 /** The most records that one commit or sweep removes. */

@@ -5,9 +5,9 @@ import { assert, SynodError } from '@synod/protocol';
 import type { System } from '@synod/runtime';
 import { internalsOf } from '@synod/runtime/internal/hosting';
 import { processWide } from '@synod/statechart/internal';
+import type { StorePart } from '../../contract/store.ts';
 import { checkDiskSpace } from '../../full-disk.ts';
 import { checkEntitiesName } from '../../ids.ts';
-import type { StorePart } from '../../store.ts';
 import { recordEntry } from './history.ts';
 import { FIRST_ROW_KEY, nextTurn, numberEntry, numberIn } from './keys.ts';
 import {

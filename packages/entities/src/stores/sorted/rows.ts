@@ -11,8 +11,8 @@
 
 import type { OwnershipTable } from '@synod/machines/internal/shard-ownership';
 import type { TableChange, TableReader } from '@synod/runtime/internal';
+import type { EntityDetails, EntityRow, EntityWrite } from '../../contract/store.ts';
 import { needsSpace } from '../../full-disk.ts';
-import type { EntityDetails, EntityRow, EntityWrite } from '../../store.ts';
 import { ExtraChanges } from './history.ts';
 import { bufferOf, NO_BYTES, sortableNumber, tolerantReader } from './keys.ts';
 

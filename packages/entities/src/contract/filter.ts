@@ -1,4 +1,4 @@
-import type { EntityStatus, EntitySummary, RowFilter, RowGroup, SearchQuery } from '../store.ts';
+import type { EntityStatus, EntitySummary, RowFilter, RowGroup, SearchQuery } from './store.ts';
 
 // The meaning of filters and groups.
 
