@@ -1,7 +1,7 @@
-import { attached } from './attached.ts';
 import type { EntityCalls } from './client/calls.ts';
 import type { EntityServer } from './owner/shards/server.ts';
 import type { Ownership } from './ownership.ts';
+import { attached } from './shared/attached.ts';
 
 type Stage = 'first' | 'last' | 'handedOver';
 

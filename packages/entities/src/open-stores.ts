@@ -1,6 +1,6 @@
 import type { System } from '@synod/runtime';
-import { attached } from './attached.ts';
 import type { EntityStore } from './contract/store.ts';
+import { attached } from './shared/attached.ts';
 import { localStore } from './stores/local/index.ts';
 import type { EntitiesOptions } from './types.ts';
 

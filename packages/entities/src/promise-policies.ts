@@ -1,7 +1,7 @@
 import { checkOptions } from '@synod/statechart/internal';
 import { isHostedPromise } from '@synod/statechart/internal/host';
 import type { AnyActorLogic, AnyStateMachine } from 'xstate';
-import { entityInvalidError } from './errors.ts';
+import { entityInvalidError } from './shared/errors.ts';
 import type { EntitiesOptions, PromisePolicy } from './types.ts';
 
 const MINIMA = { attempts: 1, backoffMs: 0, concurrency: 1 } as const;

@@ -3,7 +3,6 @@ import type { ActorRecord } from '@synod/statechart/internal/host';
 import type { BatchedTable } from './batched-table.ts';
 import { LOAD_PAGE, pagesOfRows } from './catalog/rows.ts';
 import type { DueRow } from './contract/store.ts';
-import { entityLabel } from './errors.ts';
 import { readHistory } from './history/read.ts';
 import { Redactor } from './history/redact.ts';
 import { idOfRow } from './ids.ts';
@@ -11,6 +10,7 @@ import type { EntityPeer } from './owner/context.ts';
 import { valuesOfMessage } from './row/message-versions.ts';
 import { KEPT_FROM, stateIfReadable, stateOfRow } from './row/state.ts';
 import { loadOutbox } from './row/waiting.ts';
+import { entityLabel } from './shared/errors.ts';
 
 /** The ranges of `wakeAt` in rows with unsent messages, and in those with kept ones. */
 const WAKE_TIMES_OF_MESSAGES = [

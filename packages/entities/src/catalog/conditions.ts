@@ -1,7 +1,7 @@
 import type { UnknownOption } from '@synod/statechart/internal';
 import type { EntityFields, RowFilter } from '../contract/store.ts';
-import { entityInvalidError } from '../errors.ts';
 import { storedFieldOf } from '../fields.ts';
+import { entityInvalidError } from '../shared/errors.ts';
 import { storableText } from '../values.ts';
 import type { EntityListQuery } from './types.ts';
 

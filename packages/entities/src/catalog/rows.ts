@@ -2,8 +2,8 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { SynodError } from '@synod/protocol';
 import { longestStays, needsDetails, predicateOf, RowGroups } from '../contract/filter.ts';
 import type { EntitySummary, EntityTable, RowFilter, RowGroup, SearchQuery } from '../contract/store.ts';
-import { entityInvalidError } from '../errors.ts';
 import { MISSING_DETAILS_ADVICE } from '../releases/queries.ts';
+import { entityInvalidError } from '../shared/errors.ts';
 
 // Queries on any store. They need no machine, and their ids are those of rows.
 

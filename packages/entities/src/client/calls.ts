@@ -2,7 +2,6 @@ import type { SynodError } from '@synod/protocol';
 import type { Timer } from '@synod/runtime';
 import { RequestDelivery } from '@synod/runtime/internal/wire';
 import type { Subscription } from 'rxjs';
-import { entitiesClosedError, entityBusyError, entityLabel, entityTimeoutError, withDefinite } from '../errors.ts';
 import {
   argumentBytesOf,
   type EntityBatch,
@@ -13,6 +12,13 @@ import {
   type StoredSnapshots,
 } from '../requests.ts';
 import type { EntitySettings } from '../settings.ts';
+import {
+  entitiesClosedError,
+  entityBusyError,
+  entityLabel,
+  entityTimeoutError,
+  withDefinite,
+} from '../shared/errors.ts';
 import { MAX_VALUE_BYTES } from '../values.ts';
 import { CallList, PendingCall } from './pending-call.ts';
 

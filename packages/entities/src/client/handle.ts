@@ -3,6 +3,10 @@ import { checkOptions } from '@synod/statechart/internal';
 import { filter, firstValueFrom, fromEvent, Observable, type Subscription, takeUntil, throwIfEmpty } from 'rxjs';
 import type { EventObject } from 'xstate';
 import type { BatchedTable } from '../batched-table.ts';
+import { readHistory } from '../history/read.ts';
+import type { HistoryRange, HistoryRecord } from '../history/types.ts';
+import { type EntityOperation, LONG_POLL_MS, type StoredSnapshots } from '../requests.ts';
+import { checkNumericOption, type EntitySettings } from '../settings.ts';
 import {
   entityDoneError,
   entityInvalidError,
@@ -10,11 +14,7 @@ import {
   entityNotFoundError,
   entityParkedError,
   entityTimeoutError,
-} from '../errors.ts';
-import { readHistory } from '../history/read.ts';
-import type { HistoryRange, HistoryRecord } from '../history/types.ts';
-import { type EntityOperation, LONG_POLL_MS, type StoredSnapshots } from '../requests.ts';
-import { checkNumericOption, type EntitySettings } from '../settings.ts';
+} from '../shared/errors.ts';
 import type { EntityRequestOptions, EntityWriteOptions } from '../types.ts';
 import { packArgument, packCaller } from '../values.ts';
 import type { EntityCalls } from './calls.ts';

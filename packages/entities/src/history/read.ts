@@ -1,8 +1,8 @@
 import { type ActorRecord, traitsByKey } from '@synod/statechart/internal/host';
 import type { BatchedTable } from '../batched-table.ts';
 import type { HistoryRow } from '../contract/store.ts';
-import { entityInvalidError, entityLabel, entityUnreadableError, historyUnsupportedError } from '../errors.ts';
 import { rowIdOf } from '../ids.ts';
+import { entityInvalidError, entityLabel, entityUnreadableError, historyUnsupportedError } from '../shared/errors.ts';
 import { decodeStored, unpackBytes } from '../values.ts';
 import { ActorSequence, decodeRecord, type HistoryMark, type RecordContent } from './format.ts';
 import { Redactor } from './redact.ts';

@@ -1,5 +1,5 @@
 import { METRICS_TYPE } from '@synod/replicated/internal/observe';
-import { entityInvalidError } from '../errors.ts';
+import { entityInvalidError } from '../shared/errors.ts';
 import type { Entities } from '../types.ts';
 import { instrumentEntities } from './instrument.ts';
 import { createEntityMetrics, EntityCounts } from './metrics.ts';

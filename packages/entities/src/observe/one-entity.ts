@@ -1,7 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
 import { unredactedJson } from '@synod/protocol/internal/trace';
 import type { EntityRow } from '../contract/store.ts';
-import { entityLabel } from '../errors.ts';
 import { hasRecords } from '../history/append.ts';
 import { readHistory } from '../history/read.ts';
 import { Redactor } from '../history/redact.ts';
@@ -9,6 +8,7 @@ import type { HistoryRange, RecordedStep } from '../history/types.ts';
 import { checkEntityId, entityActorName, rowIdOf, shardOfRow } from '../ids.ts';
 import { stateOfRow, storedSnapshotOf, versionOf } from '../row/state.ts';
 import { loadWaiting } from '../row/waiting.ts';
+import { entityLabel } from '../shared/errors.ts';
 import type { EntityWaiting } from '../snapshot-types.ts';
 import { decodeStored } from '../values.ts';
 import { type InspectedEntities, shownBeside, shownValue } from './inspected.ts';

@@ -1,13 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { isExemption } from '@synod/protocol/internal/secrets';
 import type { EntityRow } from '../contract/store.ts';
-import {
-  entityInvalidError,
-  entityLabel,
-  entityParkedError,
-  entityStrandedError,
-  entityTooLargeError,
-} from '../errors.ts';
 import type { HistoryEntry } from '../history/format.ts';
 import { idOfRow } from '../ids.ts';
 import { answersAfter, packAnswers, unpackAnswers } from '../row/answers.ts';
@@ -25,6 +18,13 @@ import {
 } from '../row/state.ts';
 import { viewOf } from '../row/view.ts';
 import type { EntitySettings } from '../settings.ts';
+import {
+  entityInvalidError,
+  entityLabel,
+  entityParkedError,
+  entityStrandedError,
+  entityTooLargeError,
+} from '../shared/errors.ts';
 import { MAX_VALUE_BYTES, packBytes, packTransient } from '../values.ts';
 import type { RowEdit } from './row-editor.ts';
 import type { StoredKind } from './store-access.ts';

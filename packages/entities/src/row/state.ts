@@ -1,9 +1,9 @@
 import { type ActorRecord, leafPathsOf, traitsByKey } from '@synod/statechart/internal/host';
 import type { EntityRow, EntityStatus } from '../contract/store.ts';
-import { entityUnreadableError } from '../errors.ts';
 import type { HistoryMark } from '../history/format.ts';
 import { stillHolds } from '../releases/rows.ts';
 import type { StoredOutcome, StoredSnapshot } from '../requests.ts';
+import { entityUnreadableError } from '../shared/errors.ts';
 import { unpackBytes } from '../values.ts';
 import { type PromiseFailures, promisesOf, timersOf } from './unfinished.ts';
 

@@ -4,7 +4,7 @@ import { ReadableStream } from 'node:stream/web';
 import { isSystemError, unreadable } from '@synod/files/internal';
 import { linesOf } from '@synod/files/internal/text';
 import { isSynodError } from '@synod/protocol';
-import { entityInvalidError } from '../errors.ts';
+import { entityInvalidError } from '../shared/errors.ts';
 import { chooseStore } from './choose-store.ts';
 import { TransferCounter } from './counter.ts';
 import { decodeExport, invalidExportError } from './format.ts';

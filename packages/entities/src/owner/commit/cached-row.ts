@@ -1,6 +1,5 @@
 import { isSynodError, type SynodError } from '@synod/protocol';
 import { type EntityRow, type HistoryRow, MAX_ROW_BYTES } from '../../contract/store.ts';
-import { entityLabel, entityUnreadableError } from '../../errors.ts';
 import type { HistoryMark } from '../../history/format.ts';
 import { idOfRow, isSideRowId, pageRowId } from '../../ids.ts';
 import { isUpgraded } from '../../releases/hosts.ts';
@@ -21,6 +20,7 @@ import {
   stateOfRow,
   statePathsOf,
 } from '../../row/state.ts';
+import { entityLabel, entityUnreadableError } from '../../shared/errors.ts';
 import { packTransient } from '../../values.ts';
 import type { EntityHost, RowLocation, RowView } from '../context.ts';
 import { noteStep, type Step } from '../step/step.ts';

@@ -1,6 +1,6 @@
 import type { System, Timer } from '@synod/runtime';
 import type { PromiseStart } from '@synod/statechart/internal/host';
-import { attached } from '../../attached.ts';
+import { attached } from '../../shared/attached.ts';
 import type { RowView } from '../context.ts';
 import { Slots } from '../slots.ts';
 

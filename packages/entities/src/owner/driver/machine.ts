@@ -9,12 +9,12 @@ import {
   type RestoredPromises,
 } from '@synod/runtime/internal/hosting';
 import type { ActorRecord } from '@synod/statechart/internal/host';
-import { entityParkedError } from '../../errors.ts';
 import type { HistoryEntry } from '../../history/format.ts';
 import { entityActorName, idOfRow } from '../../ids.ts';
 import { createPatch } from '../../patch.ts';
 import type { EntityOperation, NumberedRequest } from '../../requests.ts';
 import { type EntityState, firstTimerOf, versionOf } from '../../row/state.ts';
+import { entityParkedError } from '../../shared/errors.ts';
 import type { CachedRow } from '../commit/cached-row.ts';
 import { outboxMessagesOf } from '../outputs/delivery.ts';
 import { errorTextOf, requestEntry } from '../step/entries.ts';

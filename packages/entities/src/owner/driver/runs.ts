@@ -1,6 +1,6 @@
 import type { DrivenPromise } from '@synod/runtime/internal/hosting';
-import { attached } from '../../attached.ts';
 import type { EntityState, RunRecord } from '../../row/state.ts';
+import { attached } from '../../shared/attached.ts';
 import type { RowView } from '../context.ts';
 import { PromiseCall } from './call.ts';
 

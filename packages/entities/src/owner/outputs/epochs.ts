@@ -1,5 +1,5 @@
-import { attached } from '../../attached.ts';
 import type { BatchedTable } from '../../batched-table.ts';
+import { attached } from '../../shared/attached.ts';
 import type { EntityPeer, RowView } from '../context.ts';
 
 /** The epoch of a receiving kind, by the epoch of its senders. */

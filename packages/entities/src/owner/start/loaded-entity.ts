@@ -1,9 +1,9 @@
 import { isSynodError, SynodError } from '@synod/protocol';
 import { describeError } from '@synod/statechart/internal';
-import { entityStrandedError } from '../../errors.ts';
 import type { EntityOperation, NumberedRequest } from '../../requests.ts';
 import { WAKE_AHEAD_MS } from '../../row/retention.ts';
 import { type EntityState, entityStatusOf, firstTimerOf, versionOf } from '../../row/state.ts';
+import { entityStrandedError } from '../../shared/errors.ts';
 import { unpackArgument } from '../../values.ts';
 import type { CachedRow } from '../commit/cached-row.ts';
 import { Driver, type DriverListener } from '../driver/driver.ts';

@@ -1,6 +1,6 @@
 import type { Clock, System, Timer } from '@synod/runtime';
 import { internalsOf, wallTime } from '@synod/runtime/internal/hosting';
-import { attached } from '../../attached.ts';
+import { attached } from '../../shared/attached.ts';
 
 /** The suspects are divided into this many groups, so each death of a process clears all but one of them. */
 const GROUPS = 8;

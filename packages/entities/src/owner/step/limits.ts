@@ -1,8 +1,8 @@
 import { MAX_ROW_BYTES } from '../../contract/store.ts';
-import { entityBusyError, entityTooLargeError } from '../../errors.ts';
 import type { EntityOperation } from '../../requests.ts';
 import { bytesOfMessage, weightOfMessage } from '../../row/outbox.ts';
 import type { EntityState, OutboxMessage } from '../../row/state.ts';
+import { entityBusyError, entityTooLargeError } from '../../shared/errors.ts';
 import { MAX_VALUE_BYTES, packTransient } from '../../values.ts';
 import type { RowView } from '../context.ts';
 

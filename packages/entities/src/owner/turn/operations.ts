@@ -1,11 +1,11 @@
 import { isSynodError, type Message, SynodError } from '@synod/protocol';
-import { entityDoneError, entityNotFoundError, entityParkedError, entityTimeoutError } from '../../errors.ts';
 import { UNKNOWN_VERSION } from '../../receiver-versions.ts';
 import { hasKeptAnswers } from '../../releases/rows.ts';
 import type { NumberedRequest, StoredSnapshot } from '../../requests.ts';
 import { currentMessage, versionsUpTo } from '../../row/message-versions.ts';
 import { type EntityState, entityStatusOf, type OutboxMessage, storedSnapshotOf } from '../../row/state.ts';
 import { withUnsent } from '../../row/waiting.ts';
+import { entityDoneError, entityNotFoundError, entityParkedError, entityTimeoutError } from '../../shared/errors.ts';
 import { unpackArgument } from '../../values.ts';
 import type { CachedRow } from '../commit/cached-row.ts';
 import { isFinalRejection } from '../outputs/delivery.ts';

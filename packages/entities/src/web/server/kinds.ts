@@ -1,5 +1,5 @@
 import { processWide } from '@synod/statechart/internal';
-import { entityInvalidError } from '../../errors.ts';
+import { entityInvalidError } from '../../shared/errors.ts';
 import { HttpRefusal, invalidField, publicProblemOf, responseOfProblem } from './problems.ts';
 import { entityIdOf, isRequest } from './request.ts';
 import { readStreamBody, responseOfStream, streamIdsOf } from './subscriptions.ts';

@@ -1,7 +1,7 @@
 import { isSynodError, SynodError } from '@synod/protocol';
 import type { EventObject } from 'xstate';
 import { SERVED } from '../../client/handle.ts';
-import { withDefinite } from '../../errors.ts';
+import { withDefinite } from '../../shared/errors.ts';
 import type { EntitySnapshot } from '../../snapshot-types.ts';
 import { packCaller } from '../../values.ts';
 import type { ViewedEntity } from '../wire.ts';
