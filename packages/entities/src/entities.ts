@@ -8,8 +8,6 @@ import { catalogOf } from './catalog/catalog.ts';
 import { EntityCalls } from './client/calls.ts';
 import { EntityHandle } from './client/handle.ts';
 import type { EntityFields, EntityStore, EntityTable } from './contract/store.ts';
-import type { FieldValues } from './fields.ts';
-import { checkEntityId } from './ids.ts';
 import { leaveInstance } from './leave.ts';
 import { exposeEntitiesToInspector } from './observe/inspection.ts';
 import { type EntitiesParts, partsOfEntities } from './observe/parts.ts';
@@ -29,6 +27,8 @@ import { attached } from './shared/attached.ts';
 import { historyUnsupportedError, storeUnavailableError } from './shared/errors.ts';
 import { storedEntities } from './stored-entities.ts';
 import type { Entities, EntitiesOptions, Entity } from './types.ts';
+import type { FieldValues } from './values/fields.ts';
+import { checkEntityId } from './values/ids.ts';
 
 /** The open entities of each system, by name. */
 const peersOf = attached('entityPeers', () => new Map<string, EntityPeer>());

@@ -3,10 +3,10 @@ import type { ValueTraits } from '@synod/statechart/internal/host';
 import * as v from 'valibot';
 import type { StateValue } from 'xstate';
 import type { EntityStatus } from './contract/store.ts';
-import { isEntityId } from './ids.ts';
 import { resultOrLast } from './releases/hosts.ts';
 import type { EntityWaiting } from './snapshot-types.ts';
-import { MAX_VALUE_BYTES, packBytes, packTransient, unpackBytes } from './values.ts';
+import { isEntityId } from './values/ids.ts';
+import { MAX_VALUE_BYTES, packBytes, packTransient, unpackBytes } from './values/values.ts';
 
 // The requests that an instance sends to the owner of an entity, and their results.
 

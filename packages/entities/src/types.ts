@@ -12,10 +12,10 @@ import type {
 } from 'xstate';
 import type { EntityCounts, EntityListQuery, ListedEntity } from './catalog/types.ts';
 import type { EntityFields, EntityStore } from './contract/store.ts';
-import type { FieldValues } from './fields.ts';
 import type { HistoryRange, HistoryRecord } from './history/types.ts';
 import type { EntityNotTaken, EntityUndelivered } from './send-to-entity.ts';
 import type { EntitySnapshot, SentSnapshot } from './snapshot-types.ts';
+import type { FieldValues } from './values/fields.ts';
 
 /** How a host runs the promises of one named actor. */
 export interface PromisePolicy {

@@ -4,8 +4,8 @@ import fc from 'fast-check';
 import { expect, it, vi } from 'vitest';
 import { assign, createMachine, fromCallback } from 'xstate';
 import type { EntityTable } from '../src/index.ts';
-import { applyPatch, createPatch, type Patch } from '../src/patch.ts';
-import { packBytes, unpackBytes } from '../src/values.ts';
+import { applyPatch, createPatch, type Patch } from '../src/values/patch.ts';
+import { packBytes, unpackBytes } from '../src/values/values.ts';
 import { range, TestInstances } from './instances.ts';
 
 const ticketMachine = (textOf = (_ticket: number) => 'x'.repeat(20_000)) =>

@@ -2,9 +2,9 @@
 
 import { expect, test } from 'vitest';
 import type { EntityTable } from '../src/contract/store.ts';
-import { receiptRowId } from '../src/ids.ts';
 import { ABSENT_ENTITY } from '../src/row/state.ts';
-import { packBytes } from '../src/values.ts';
+import { receiptRowId } from '../src/values/ids.ts';
+import { packBytes } from '../src/values/values.ts';
 import { claim, start, storedRow } from './history-support.ts';
 import { range } from './instances.ts';
 import { ALL_DUE, entityWrite, MEMBER } from './stores/support.ts';

@@ -14,7 +14,7 @@ import {
   sendToEntity,
 } from '../src/index.ts';
 import { KEEP_MS, keptRowOf, MAX_KEPT } from '../src/row/kept.ts';
-import { packArgument, packBytes } from '../src/values.ts';
+import { packArgument, packBytes } from '../src/values/values.ts';
 import { range, TestInstances } from './instances.ts';
 import { CustomStore } from './upgrade/custom-store.ts';
 

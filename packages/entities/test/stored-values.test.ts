@@ -6,7 +6,7 @@ import { StorageEncoder } from '@synod/statechart/internal/host';
 import * as v from 'valibot';
 import { describe, expect, it } from 'vitest';
 import { type AnyStateMachine, assign, createMachine, fromPromise } from 'xstate';
-import { packArgument, unpackArgument, unpackBytes } from '../src/values.ts';
+import { packArgument, unpackArgument, unpackBytes } from '../src/values/values.ts';
 import { TestInstances } from './instances.ts';
 
 /** Describes all that a program can observe of a value, including the identity of its objects. */

@@ -1,8 +1,8 @@
 import type { UnknownOption } from '@synod/statechart/internal';
 import type { EntityFields, RowFilter } from '../contract/store.ts';
-import { storedFieldOf } from '../fields.ts';
 import { entityInvalidError } from '../shared/errors.ts';
-import { storableText } from '../values.ts';
+import { storedFieldOf } from '../values/fields.ts';
+import { storableText } from '../values/values.ts';
 import type { EntityListQuery } from './types.ts';
 
 export const CONDITIONS = 'state status where version updatedBefore updatedAfter enteredBefore';

@@ -2,13 +2,13 @@ import { isSynodError } from '@synod/protocol';
 import type { BatchedTable } from '../batched-table.ts';
 import type { EntityCalls } from '../client/calls.ts';
 import type { EntityRow, EntitySummary } from '../contract/store.ts';
-import { idOfRow } from '../ids.ts';
 import { needsRefresh } from '../row/details.ts';
 import { stateIfReadable, versionOf } from '../row/state.ts';
 import { isParkedAsUnfit } from '../row/view.ts';
 import type { EntitySettings } from '../settings.ts';
 import type { MigrateAllOptions, MigrationProgress } from '../types.ts';
-import { packCaller } from '../values.ts';
+import { idOfRow } from '../values/ids.ts';
+import { packCaller } from '../values/values.ts';
 import { LOAD_PAGE, pagesOfRows, type QueriedTable } from './rows.ts';
 
 /** Asks the owners to store each entity that has an earlier version, or outdated details. */

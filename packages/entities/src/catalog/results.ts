@@ -1,6 +1,6 @@
 import { entryTimeOf } from '../contract/filter.ts';
 import type { EntityStatus, EntitySummary, RowGroup } from '../contract/store.ts';
-import { idOfRow } from '../ids.ts';
+import { idOfRow } from '../values/ids.ts';
 import type { EntityCounts, ListedEntity } from './types.ts';
 
 // Rows and groups as users get them.

@@ -1,8 +1,8 @@
 import type { BatchedTable } from '../batched-table.ts';
 import type { EntityStatus, EntitySummary, RowFilter } from '../contract/store.ts';
-import { idOfRow } from '../ids.ts';
 import { stateIfReadable, versionOf } from '../row/state.ts';
 import { entityLabel, entityStrandedError } from '../shared/errors.ts';
+import { idOfRow } from '../values/ids.ts';
 import { LOAD_PAGE, pagesOfRows, type QueriedTable } from './rows.ts';
 
 /** A kind whose hosts have gone back to the version `running`. */

@@ -1,5 +1,5 @@
 import type { EntityTable, RowFilter } from '../contract/store.ts';
-import { storableText } from '../values.ts';
+import { storableText } from '../values/values.ts';
 import type { QueriedTable } from './rows.ts';
 
 /** Each index costs memory and slows writes, so lists by further fields scan. */

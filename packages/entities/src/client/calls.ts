@@ -19,7 +19,7 @@ import {
   entityTimeoutError,
   withDefinite,
 } from '../shared/errors.ts';
-import { MAX_VALUE_BYTES } from '../values.ts';
+import { MAX_VALUE_BYTES } from '../values/values.ts';
 import { CallList, PendingCall } from './pending-call.ts';
 
 /** The first and the longest pause between two tries, in milliseconds. */

@@ -1,7 +1,6 @@
 import { isSynodError, SynodError } from '@synod/protocol';
 import type { RequestDelivery } from '@synod/runtime/internal/wire';
 import type { BatchedTable } from '../batched-table.ts';
-import { rowIdOf } from '../ids.ts';
 import type { EntityOperation, EntityResult } from '../requests.ts';
 import { needsRetry, notHandled } from '../routing/results.ts';
 import { stateOfRow } from '../row/state.ts';
@@ -9,6 +8,7 @@ import { viewedSnapshotOf } from '../row/view.ts';
 import { loadOutbox, withUnsent } from '../row/waiting.ts';
 import type { EntitySettings } from '../settings.ts';
 import { entityLabel, storeUnavailableError } from '../shared/errors.ts';
+import { rowIdOf } from '../values/ids.ts';
 import type { SendBatch } from './calls.ts';
 
 /** The time between two reads for a watcher that reaches no owner, in milliseconds. */

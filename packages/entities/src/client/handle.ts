@@ -16,7 +16,7 @@ import {
   entityTimeoutError,
 } from '../shared/errors.ts';
 import type { EntityRequestOptions, EntityWriteOptions } from '../types.ts';
-import { packArgument, packCaller } from '../values.ts';
+import { packArgument, packCaller } from '../values/values.ts';
 import type { EntityCalls } from './calls.ts';
 import { SnapshotCopy } from './snapshot-copy.ts';
 

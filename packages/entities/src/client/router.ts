@@ -1,6 +1,5 @@
 import type { OwnershipMember, OwnershipTable } from '@synod/machines/internal/shard-ownership';
 import { isSynodError } from '@synod/protocol';
-import { rowIdOf, shardOfRow } from '../ids.ts';
 import type { EntityServer } from '../owner/shards/server.ts';
 import type { Ownership } from '../ownership.ts';
 import { checksVersions, refusalOfBy, refusalOfRevision, usesBundles } from '../releases/hosts.ts';
@@ -10,6 +9,7 @@ import { isHostMember, newestStayingVersion } from '../routing/members.ts';
 import { awaitingVersion, needsRetry, notHandled, resultForAll, versionNeededFor } from '../routing/results.ts';
 import type { EntitySettings } from '../settings.ts';
 import { storeUnavailableError } from '../shared/errors.ts';
+import { rowIdOf, shardOfRow } from '../values/ids.ts';
 import type { SendBatch } from './calls.ts';
 
 /**

@@ -1,8 +1,8 @@
 import { hash } from 'node:crypto';
 import type { ActorRecord } from '@synod/statechart/internal/host';
 import type { HistoryRow } from '../contract/store.ts';
-import { createPatch } from '../patch.ts';
-import { packTransient } from '../values.ts';
+import { createPatch } from '../values/patch.ts';
+import { packTransient } from '../values/values.ts';
 import { encodeRecord, type HistoryMark, type HistoryRules, type RecordContent } from './format.ts';
 import { Redactor } from './redact.ts';
 

@@ -1,7 +1,7 @@
 import type { ActorRecord } from '@synod/statechart/internal/host';
 import type { BatchedTable } from '../batched-table.ts';
 import type { HistoryRow } from '../contract/store.ts';
-import { packTransient } from '../values.ts';
+import { packTransient } from '../values/values.ts';
 import { ActorSequence, decodeRecord, encodeRecord, type HistoryMark, type RecordContent } from './format.ts';
 import { historyRows } from './read.ts';
 

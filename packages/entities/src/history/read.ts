@@ -1,9 +1,9 @@
 import { type ActorRecord, traitsByKey } from '@synod/statechart/internal/host';
 import type { BatchedTable } from '../batched-table.ts';
 import type { HistoryRow } from '../contract/store.ts';
-import { rowIdOf } from '../ids.ts';
 import { entityInvalidError, entityLabel, entityUnreadableError, historyUnsupportedError } from '../shared/errors.ts';
-import { decodeStored, unpackBytes } from '../values.ts';
+import { rowIdOf } from '../values/ids.ts';
+import { decodeStored, unpackBytes } from '../values/values.ts';
 import { ActorSequence, decodeRecord, type HistoryMark, type RecordContent } from './format.ts';
 import { Redactor } from './redact.ts';
 import type { HistoryRange, RecordedStep } from './types.ts';

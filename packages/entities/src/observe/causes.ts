@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { EntitySummary } from '../contract/store.ts';
-import { idOfRow } from '../ids.ts';
 import type { EntitySettings } from '../settings.ts';
+import { idOfRow } from '../values/ids.ts';
 import { shownValue } from './inspected.ts';
 
 // A cause stands for all errors that differ only in ids and numbers.

@@ -5,11 +5,11 @@ import { entryTimeOf, longestStays } from '../contract/filter.ts';
 import type { EntityFields, EntityRow, RowFilter, SearchQuery } from '../contract/store.ts';
 import { decodeRecord } from '../history/format.ts';
 import type { HistoryRecord } from '../history/types.ts';
-import { idOfRow, rowIdOf } from '../ids.ts';
 import { type EntityState, stateIfReadable, stateOfRow, versionOf } from '../row/state.ts';
 import { loadWaiting } from '../row/waiting.ts';
 import { entityInvalidError, entityLabel } from '../shared/errors.ts';
-import { decodeStored } from '../values.ts';
+import { idOfRow, rowIdOf } from '../values/ids.ts';
+import { decodeStored } from '../values/values.ts';
 import { countCauses, createCauseFinder } from './causes.ts';
 import { type InspectedEntities, shownValue } from './inspected.ts';
 

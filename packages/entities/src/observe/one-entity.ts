@@ -5,12 +5,12 @@ import { hasRecords } from '../history/append.ts';
 import { readHistory } from '../history/read.ts';
 import { Redactor } from '../history/redact.ts';
 import type { HistoryRange, RecordedStep } from '../history/types.ts';
-import { checkEntityId, entityActorName, rowIdOf, shardOfRow } from '../ids.ts';
 import { stateOfRow, storedSnapshotOf, versionOf } from '../row/state.ts';
 import { loadWaiting } from '../row/waiting.ts';
 import { entityLabel } from '../shared/errors.ts';
 import type { EntityWaiting } from '../snapshot-types.ts';
-import { decodeStored } from '../values.ts';
+import { checkEntityId, entityActorName, rowIdOf, shardOfRow } from '../values/ids.ts';
+import { decodeStored } from '../values/values.ts';
 import { type InspectedEntities, shownBeside, shownValue } from './inspected.ts';
 
 /** The most timers, and the most promises, in an answer. */

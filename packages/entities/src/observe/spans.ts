@@ -10,10 +10,10 @@ import {
 } from '@opentelemetry/api';
 import type { Message } from '@synod/protocol';
 import { contextBelow, parseTraceparent, traceparentOf } from '@synod/replicated/internal/observe';
-import { rowIdOf, shardOfRow } from '../ids.ts';
 import type { EntityBatch, EntityOperation, EntityResult } from '../requests.ts';
 import type { EntitySettings } from '../settings.ts';
-import { unpackArgument } from '../values.ts';
+import { rowIdOf, shardOfRow } from '../values/ids.ts';
+import { unpackArgument } from '../values/values.ts';
 import { outcomeOfEntityError, reportOutcome } from './outcomes.ts';
 
 /** The outcomes that do not mark a span as failed. */

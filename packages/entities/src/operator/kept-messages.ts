@@ -6,14 +6,14 @@ import { checkOptions } from '@synod/statechart/internal';
 import { LOAD_PAGE } from '../catalog/rows.ts';
 import type { EntityRow } from '../contract/store.ts';
 import { Redactor } from '../history/redact.ts';
-import { KEPT_PREFIX } from '../ids.ts';
 import type { Ownership } from '../ownership.ts';
 import { droppedContent, keptRows, resentContent, resentRecordOf } from '../row/kept.ts';
 import { valuesOfMessage } from '../row/message-versions.ts';
 import { KEPT_FROM, type KeptRecord, type RowContent, stateIfReadable, stateOfRow, wakeTimeOf } from '../row/state.ts';
 import { entitiesClosedError } from '../shared/errors.ts';
 import type { KeptMessage, KeptMessages } from '../types.ts';
-import { packBytes } from '../values.ts';
+import { KEPT_PREFIX } from '../values/ids.ts';
+import { packBytes } from '../values/values.ts';
 import { type EditedKind, RESENDER_NODE, rowEditor } from './row-editor.ts';
 
 const KEY = /^[\da-f]{8}-[\da-f]{24}$/;

@@ -2,7 +2,6 @@ import { isDeepStrictEqual } from 'node:util';
 import { isExemption } from '@synod/protocol/internal/secrets';
 import type { EntityRow } from '../contract/store.ts';
 import type { HistoryEntry } from '../history/format.ts';
-import { idOfRow } from '../ids.ts';
 import { answersAfter, packAnswers, unpackAnswers } from '../row/answers.ts';
 import { detailsOf, fieldsOf, stampTimes } from '../row/details.ts';
 import { hasGap, newSecretNames, recordChange } from '../row/recording.ts';
@@ -25,7 +24,8 @@ import {
   entityStrandedError,
   entityTooLargeError,
 } from '../shared/errors.ts';
-import { MAX_VALUE_BYTES, packBytes, packTransient } from '../values.ts';
+import { idOfRow } from '../values/ids.ts';
+import { MAX_VALUE_BYTES, packBytes, packTransient } from '../values/values.ts';
 import type { RowEdit } from './row-editor.ts';
 import type { StoredKind } from './store-access.ts';
 

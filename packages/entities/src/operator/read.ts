@@ -6,13 +6,13 @@ import type { EntityListQuery, ListedEntity } from '../catalog/types.ts';
 import { readHistory } from '../history/read.ts';
 import { Redactor } from '../history/redact.ts';
 import type { HistoryRecord } from '../history/types.ts';
-import { checkEntityId, rowIdOf } from '../ids.ts';
 import type { StoredSnapshot } from '../requests.ts';
 import { stateIfReadable, stateOfRow, storedSnapshotOf, versionOf } from '../row/state.ts';
 import { loadWaiting } from '../row/waiting.ts';
 import { entityLabel, entityNotFoundError } from '../shared/errors.ts';
 import type { EntityWaiting } from '../snapshot-types.ts';
-import { decodeStored } from '../values.ts';
+import { checkEntityId, rowIdOf } from '../values/ids.ts';
+import { decodeStored } from '../values/values.ts';
 import type { StoredKind } from './store-access.ts';
 
 /** A stored entity, without its credentials. */

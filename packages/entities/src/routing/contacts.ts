@@ -1,9 +1,9 @@
 import type { OwnerHealth, OwnershipMember } from '@synod/machines/internal/shard-ownership';
 import { isSynodError } from '@synod/protocol';
 import { describeError } from '@synod/statechart/internal';
-import { hasNoTransport } from '../ids.ts';
 import { PROBE_BATCH, standsAsideIfCutOff, usesBundles } from '../releases/hosts.ts';
 import type { EntitySettings } from '../settings.ts';
+import { hasNoTransport } from '../values/ids.ts';
 import { askInstance, isHostMember, requestActorOf } from './members.ts';
 import { ANSWER_MS, type ContactProbe } from './questions.ts';
 

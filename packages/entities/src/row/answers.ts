@@ -1,7 +1,7 @@
-import { applyPatch, createPatch, type Patch } from '../patch.ts';
 import { stillHolds } from '../releases/rows.ts';
 import type { StoredSnapshot } from '../requests.ts';
-import { packBytes, unpackBytes } from '../values.ts';
+import { applyPatch, createPatch, type Patch } from '../values/patch.ts';
+import { packBytes, unpackBytes } from '../values/values.ts';
 import { type EntityState, type StoredAnswers, storedSnapshotOf } from './state.ts';
 
 // A request that is repeated after a lost answer or a failover must get the snapshot after its own event. So a row

@@ -1,7 +1,7 @@
 import { type Message, SynodError } from '@synod/protocol';
 import { describeError } from '@synod/statechart/internal';
 import { type MessageValues, migratedMessage, type Versions } from '@synod/statechart/internal/host';
-import { packArgument, unpackArgument } from '../values.ts';
+import { packArgument, unpackArgument } from '../values/values.ts';
 import type { OutboxMessage } from './state.ts';
 
 // A stored message keeps its first form. Its receiver's migrations convert it each time that a machine gets it.

@@ -4,7 +4,7 @@ import type { HistoryMark } from '../history/format.ts';
 import { stillHolds } from '../releases/rows.ts';
 import type { StoredOutcome, StoredSnapshot } from '../requests.ts';
 import { entityUnreadableError } from '../shared/errors.ts';
-import { unpackBytes } from '../values.ts';
+import { unpackBytes } from '../values/values.ts';
 import { type PromiseFailures, promisesOf, timersOf } from './unfinished.ts';
 
 // The content of a row, which is stored as MessagePack.

@@ -6,9 +6,9 @@ import {
   saveActor,
   warnOfRestore,
 } from '@synod/statechart/internal/host';
-import { entityActorName } from '../ids.ts';
 import type { StoredSnapshot } from '../requests.ts';
 import type { EntitySettings } from '../settings.ts';
+import { entityActorName } from '../values/ids.ts';
 import { type EntityState, storedSnapshotOf, versionOf } from './state.ts';
 
 // Shows a stored entity as this instance's machine would restore it. It stores nothing, and runs no effect.

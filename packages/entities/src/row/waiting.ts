@@ -2,7 +2,7 @@ import type { Message } from '@synod/protocol';
 import type { EntityRow, EntityTable } from '../contract/store.ts';
 import type { StoredSnapshot } from '../requests.ts';
 import type { EntityWaiting } from '../snapshot-types.ts';
-import { unpackArgument } from '../values.ts';
+import { unpackArgument } from '../values/values.ts';
 import { Outbox } from './outbox.ts';
 import { type OutboxMessage, type RowContent, stateIfReadable } from './state.ts';
 import { promisesOf, timersOf } from './unfinished.ts';

@@ -2,8 +2,8 @@
 
 import { setTimeout } from 'node:timers/promises';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { shardOfRow } from '../../src/ids.ts';
 import type { Entities } from '../../src/index.ts';
+import { shardOfRow } from '../../src/values/ids.ts';
 import { numberedIds } from '../stores/support.ts';
 import { type Build, lacksOldBuild, loadOldBuild, NEW_BUILD, RELEASES } from './builds.ts';
 import { createDeployment, type Instance, NODES, SHARDS, SHARED_STORES } from './deployment.ts';

@@ -1,7 +1,6 @@
 import { isSynodError, type SynodError } from '@synod/protocol';
 import { type EntityRow, type HistoryRow, MAX_ROW_BYTES } from '../../contract/store.ts';
 import type { HistoryMark } from '../../history/format.ts';
-import { idOfRow, isSideRowId, pageRowId } from '../../ids.ts';
 import { isUpgraded } from '../../releases/hosts.ts';
 import { withRevisions } from '../../releases/rows.ts';
 import { NO_ANSWERS, packAnswers, unpackAnswers } from '../../row/answers.ts';
@@ -21,7 +20,8 @@ import {
   statePathsOf,
 } from '../../row/state.ts';
 import { entityLabel, entityUnreadableError } from '../../shared/errors.ts';
-import { packTransient } from '../../values.ts';
+import { idOfRow, isSideRowId, pageRowId } from '../../values/ids.ts';
+import { packTransient } from '../../values/values.ts';
 import type { EntityHost, RowLocation, RowView } from '../context.ts';
 import { noteStep, type Step } from '../step/step.ts';
 import { PendingHistory } from './pending-history.ts';

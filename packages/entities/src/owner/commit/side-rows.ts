@@ -1,7 +1,7 @@
-import { receiptRowId } from '../../ids.ts';
 import type { EntityOperation } from '../../requests.ts';
 import { ABSENT_ENTITY, type EntityState, type KeyReceipt, type RowContent, stateIfReadable } from '../../row/state.ts';
-import { packBytes } from '../../values.ts';
+import { receiptRowId } from '../../values/ids.ts';
+import { packBytes } from '../../values/values.ts';
 import type { RowView } from '../context.ts';
 import { receiptExpiry } from '../step/receipts.ts';
 

@@ -10,11 +10,11 @@ import {
 } from '@synod/runtime/internal/hosting';
 import type { ActorRecord } from '@synod/statechart/internal/host';
 import type { HistoryEntry } from '../../history/format.ts';
-import { entityActorName, idOfRow } from '../../ids.ts';
-import { createPatch } from '../../patch.ts';
 import type { EntityOperation, NumberedRequest } from '../../requests.ts';
 import { type EntityState, firstTimerOf, versionOf } from '../../row/state.ts';
 import { entityParkedError } from '../../shared/errors.ts';
+import { entityActorName, idOfRow } from '../../values/ids.ts';
+import { createPatch } from '../../values/patch.ts';
 import type { CachedRow } from '../commit/cached-row.ts';
 import { outboxMessagesOf } from '../outputs/delivery.ts';
 import { errorTextOf, requestEntry } from '../step/entries.ts';

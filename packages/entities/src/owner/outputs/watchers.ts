@@ -1,8 +1,8 @@
-import { idOfRow } from '../../ids.ts';
 import { type EntityResult, LONG_POLL_MS, type StoredSnapshot } from '../../requests.ts';
 import { ABSENT_ENTITY, type EntityState } from '../../row/state.ts';
 import { viewedSnapshotOf } from '../../row/view.ts';
 import { withUnsent } from '../../row/waiting.ts';
+import { idOfRow } from '../../values/ids.ts';
 import type { RowView } from '../context.ts';
 import { pause } from './pause.ts';
 

@@ -1,10 +1,10 @@
 import type { Timer } from '@synod/runtime';
 import { describeError } from '@synod/statechart/internal';
 import type { DueRow } from '../../contract/store.ts';
-import { groupOfKeptRow } from '../../ids.ts';
 import { KEEP_MS, keptRows, MAX_KEPT } from '../../row/kept.ts';
 import { KEPT_FROM, stateIfReadable } from '../../row/state.ts';
 import { eventTypeOf } from '../../row/waiting.ts';
+import { groupOfKeptRow } from '../../values/ids.ts';
 import type { OwnerContext } from '../context.ts';
 
 /** The time until a sweep after a change, and between sweeps while any message is kept. In milliseconds. */

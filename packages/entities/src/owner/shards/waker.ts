@@ -1,8 +1,8 @@
 import type { Timer } from '@synod/runtime';
 import { describeError } from '@synod/statechart/internal';
 import type { DueRow } from '../../contract/store.ts';
-import { isSideRowId } from '../../ids.ts';
 import { WAKE_AHEAD_MS, WAKE_SCAN_MS } from '../../row/retention.ts';
+import { isSideRowId } from '../../values/ids.ts';
 import type { OwnerContext } from '../context.ts';
 import { Slots } from '../slots.ts';
 

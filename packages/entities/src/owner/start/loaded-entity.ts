@@ -4,7 +4,7 @@ import type { EntityOperation, NumberedRequest } from '../../requests.ts';
 import { WAKE_AHEAD_MS } from '../../row/retention.ts';
 import { type EntityState, entityStatusOf, firstTimerOf, versionOf } from '../../row/state.ts';
 import { entityStrandedError } from '../../shared/errors.ts';
-import { unpackArgument } from '../../values.ts';
+import { unpackArgument } from '../../values/values.ts';
 import type { CachedRow } from '../commit/cached-row.ts';
 import { Driver, type DriverListener } from '../driver/driver.ts';
 import { EntityMachine, type MachineListener } from '../driver/machine.ts';

@@ -1,10 +1,10 @@
 import { MISSING_MIGRATION } from '@synod/statechart/internal/host';
-import { idOfRow } from '../../ids.ts';
 import type { EntityOperation } from '../../requests.ts';
 import { isStale } from '../../row/details.ts';
 import { newSecretNames } from '../../row/recording.ts';
 import { type EntityView, isParkedAsUnfit, restoreView, viewOf } from '../../row/view.ts';
 import { entityParkedError } from '../../shared/errors.ts';
+import { idOfRow } from '../../values/ids.ts';
 import { requestEntry } from '../step/entries.ts';
 import type { LoadedEntity } from './loaded-entity.ts';
 

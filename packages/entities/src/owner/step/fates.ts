@@ -1,7 +1,7 @@
 import type { ActorStep } from '@synod/runtime/internal/hosting';
 import type { AnyStateMachine } from 'xstate';
-import { createPatch } from '../../patch.ts';
 import type { EntityDraft, EntityState, OutboxMessage } from '../../row/state.ts';
+import { createPatch } from '../../values/patch.ts';
 
 /**
  * The code with which the step of a message rejects it, or undefined if it is taken. A sender may refund a message

@@ -3,7 +3,7 @@ import type { EntityOperation } from '../../requests.ts';
 import { bytesOfMessage, weightOfMessage } from '../../row/outbox.ts';
 import type { EntityState, OutboxMessage } from '../../row/state.ts';
 import { entityBusyError, entityTooLargeError } from '../../shared/errors.ts';
-import { MAX_VALUE_BYTES, packTransient } from '../../values.ts';
+import { MAX_VALUE_BYTES, packTransient } from '../../values/values.ts';
 import type { RowView } from '../context.ts';
 
 /** A step may fill a row up to this size. The rest is for an error, for receipts, and for the step's own pages. */

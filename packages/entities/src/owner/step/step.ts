@@ -7,7 +7,7 @@ import { answersAfter, type KeptAnswer, NO_ANSWERS } from '../../row/answers.ts'
 import { stampTimes } from '../../row/details.ts';
 import { type MarkedRecord, type RecordedChange, recordChange } from '../../row/recording.ts';
 import { type EntityDraft, type EntityState, type OutboxMessage, versionOf } from '../../row/state.ts';
-import { packTransient } from '../../values.ts';
+import { packTransient } from '../../values/values.ts';
 import type { RowView } from '../context.ts';
 import { asFailure, requestEntry, stepEntry } from './entries.ts';
 import { failuresAfter } from './failures.ts';

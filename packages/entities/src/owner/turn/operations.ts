@@ -6,7 +6,7 @@ import { currentMessage, versionsUpTo } from '../../row/message-versions.ts';
 import { type EntityState, entityStatusOf, type OutboxMessage, storedSnapshotOf } from '../../row/state.ts';
 import { withUnsent } from '../../row/waiting.ts';
 import { entityDoneError, entityNotFoundError, entityParkedError, entityTimeoutError } from '../../shared/errors.ts';
-import { unpackArgument } from '../../values.ts';
+import { unpackArgument } from '../../values/values.ts';
 import type { CachedRow } from '../commit/cached-row.ts';
 import { isFinalRejection } from '../outputs/delivery.ts';
 import type { LoadedEntity } from '../start/loaded-entity.ts';

@@ -4,8 +4,8 @@ import { durableChanges } from '@synod/protocol/internal/host';
 import type { System } from '@synod/runtime';
 import { internalsOf, logOf } from '@synod/runtime/internal/hosting';
 import { checkOptions } from '@synod/statechart/internal';
-import { checkEntitiesName } from '../../ids.ts';
 import { entityInvalidError } from '../../shared/errors.ts';
+import { checkEntitiesName } from '../../values/ids.ts';
 import { FIRST_ROW_KEY, numberIn, successor } from '../sorted/keys.ts';
 import {
   checkClosed,

@@ -3,7 +3,7 @@ import type { StorageTable, System } from '@synod/runtime';
 import type { TableReader } from '@synod/runtime/internal';
 import { sortableKey } from '@synod/runtime/internal/hosting';
 import type { DueQuery, DueRow, EntityRow, EntitySummary, EntityTable, SummaryQuery } from '../../contract/store.ts';
-import { shardOfRow } from '../../ids.ts';
+import { shardOfRow } from '../../values/ids.ts';
 import type { FieldIndexes } from './field-indexes.ts';
 import { historyPage } from './history.ts';
 import { firstInOrder, NUMBER_DIGITS, nextTurn, successor, tolerantReader } from './keys.ts';

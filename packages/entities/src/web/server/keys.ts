@@ -1,6 +1,6 @@
-import { fingerprint, receiptRowId, rowIdOf } from '../../ids.ts';
 import type { OwnerContext } from '../../owner/context.ts';
 import { type KeyReceipt, stateIfReadable } from '../../row/state.ts';
+import { fingerprint, receiptRowId, rowIdOf } from '../../values/ids.ts';
 
 // Stores keep the results of `callerKey`, so no version may change them.
 

@@ -1,6 +1,6 @@
 import { CONDITIONS } from '../../catalog/conditions.ts';
 import type { EntityListQuery } from '../../catalog/types.ts';
-import { isEntityId } from '../../ids.ts';
+import { isEntityId } from '../../values/ids.ts';
 import { type EntityPage, type EntityProblem, MAX_PAGE_ITEMS } from '../wire.ts';
 import { HttpRefusal, invalidField } from './problems.ts';
 import { appError, callApp, type EntityService, isDenial } from './service.ts';

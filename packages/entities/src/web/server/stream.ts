@@ -1,6 +1,6 @@
 import { isSynodError } from '@synod/protocol';
 import type { Timer } from '@synod/runtime';
-import { fingerprint } from '../../ids.ts';
+import { fingerprint } from '../../values/ids.ts';
 import { HEARTBEAT_MS, type StreamMessage } from '../wire.ts';
 import { NOT_VISIBLE, publicProblemOf } from './problems.ts';
 import type { EntityService } from './service.ts';

@@ -1,8 +1,8 @@
 import { internalsOf } from '@synod/runtime/internal/hosting';
 import { processWide } from '@synod/statechart/internal';
-import { isEntityId } from '../../ids.ts';
 import { maxServedOf } from '../../requests.ts';
 import { entitiesClosedError } from '../../shared/errors.ts';
+import { isEntityId } from '../../values/ids.ts';
 import { MAX_STREAM_IDS } from '../wire.ts';
 import { callerIdentity } from './keys.ts';
 import { HttpRefusal, invalidField, PRIVATE_HEADERS } from './problems.ts';

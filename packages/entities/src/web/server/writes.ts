@@ -3,7 +3,7 @@ import type { EventObject } from 'xstate';
 import { SERVED } from '../../client/handle.ts';
 import { withDefinite } from '../../shared/errors.ts';
 import type { EntitySnapshot } from '../../snapshot-types.ts';
-import { packCaller } from '../../values.ts';
+import { packCaller } from '../../values/values.ts';
 import type { ViewedEntity } from '../wire.ts';
 import { callerKey, storedReceipt } from './keys.ts';
 import { Preconditions } from './preconditions.ts';

@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
 import { isActorName } from '@synod/protocol/internal/define';
 import { murmur3 } from '@synod/quorum/internal';
-import { RELEASE_MARK } from './releases/hosts.ts';
-import { entityInvalidError } from './shared/errors.ts';
+import { RELEASE_MARK } from '../releases/hosts.ts';
+import { entityInvalidError } from '../shared/errors.ts';
 
 // These functions decide where users' data is stored, so no version may change their results.
 

@@ -1,4 +1,4 @@
-import type { EntityFields } from './contract/store.ts';
+import type { EntityFields } from '../contract/store.ts';
 import { storableText } from './values.ts';
 
 /** The most bytes of an entity's fields, with their names. */

@@ -2,8 +2,8 @@ import type { Message } from '@synod/protocol';
 import { unpackText } from '@synod/runtime/internal';
 import { StorageDecoder, StorageEncoder, type ValueTraits } from '@synod/statechart/internal/host';
 import { Packr } from 'msgpackr';
-import { TRAITS_TYPE } from './releases/hosts.ts';
-import { entityInvalidError, entityTooLargeError } from './shared/errors.ts';
+import { TRAITS_TYPE } from '../releases/hosts.ts';
+import { entityInvalidError, entityTooLargeError } from '../shared/errors.ts';
 
 /** Maximum size of an event, input or entity in bytes. The row limit is higher, to leave space for metadata. */
 export const MAX_VALUE_BYTES = 1_000_000;
