@@ -3,6 +3,7 @@ import { checkNodeOptions } from '@synod/protocol/internal/host';
 import { logOf } from '@synod/runtime/internal/hosting';
 import { Subject } from 'rxjs';
 import type { AnyStateMachine, EventObject } from 'xstate';
+import type { Entities, EntitiesOptions, Entity } from './api/types.ts';
 import { BatchedTable } from './batched-table.ts';
 import { catalogOf } from './catalog/catalog.ts';
 import { EntityCalls } from './client/calls.ts';
@@ -26,7 +27,6 @@ import { ENTITIES_OPTIONS, type EntitySettings, readEntitySettings } from './set
 import { attached } from './shared/attached.ts';
 import { historyUnsupportedError, storeUnavailableError } from './shared/errors.ts';
 import { storedEntities } from './stored-entities.ts';
-import type { Entities, EntitiesOptions, Entity } from './types.ts';
 import type { FieldValues } from './values/fields.ts';
 import { checkEntityId } from './values/ids.ts';
 

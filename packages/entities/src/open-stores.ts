@@ -1,8 +1,8 @@
 import type { System } from '@synod/runtime';
+import type { EntitiesOptions } from './api/types.ts';
 import type { EntityStore } from './contract/store.ts';
 import { attached } from './shared/attached.ts';
 import { localStore } from './stores/local/index.ts';
-import type { EntitiesOptions } from './types.ts';
 
 export const storeOf = async ({ store, peers }: Pick<EntitiesOptions, 'store' | 'peers'>): Promise<EntityStore> =>
   store ?? (peers ? (await import('./stores/replicated/index.ts')).replicatedStore({ peers }) : localStore());

@@ -2,9 +2,9 @@ import { SynodError } from '@synod/protocol';
 import type { ValueTraits } from '@synod/statechart/internal/host';
 import * as v from 'valibot';
 import type { StateValue } from 'xstate';
+import type { EntityWaiting } from './api/snapshot-types.ts';
 import type { EntityStatus } from './contract/store.ts';
 import { resultOrLast } from './releases/hosts.ts';
-import type { EntityWaiting } from './snapshot-types.ts';
 import { isEntityId } from './values/ids.ts';
 import { MAX_VALUE_BYTES, packBytes, packTransient, unpackBytes } from './values/values.ts';
 

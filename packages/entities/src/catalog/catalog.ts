@@ -1,4 +1,6 @@
 import { checkOptions } from '@synod/statechart/internal';
+import type { EntityListQuery } from '../api/list-types.ts';
+import type { Entities } from '../api/types.ts';
 import type { BatchedTable } from '../batched-table.ts';
 import type { EntityCalls } from '../client/calls.ts';
 import { OwnerDirectory } from '../client/directory.ts';
@@ -10,7 +12,6 @@ import { refusalInList } from '../releases/queries.ts';
 import { withoutClients } from '../routing/members.ts';
 import type { EntitySettings } from '../settings.ts';
 import { entityInvalidError, storeUnavailableError } from '../shared/errors.ts';
-import type { Entities } from '../types.ts';
 import { checkEntityId, rowIdOf } from '../values/ids.ts';
 import { CONDITIONS, filterOfQuery, hasStatePath, refuseCondition } from './conditions.ts';
 import { migrateEntities } from './migrate.ts';
@@ -18,7 +19,6 @@ import { countsOfGroups, listedEntityOf } from './results.ts';
 import { correctedPages, type Rollback } from './rollback.ts';
 import { countUnknownRows, groupPages, groupRows, pagesOfRows, type QueriedTable } from './rows.ts';
 import { servedFields } from './served-fields.ts';
-import type { EntityListQuery } from './types.ts';
 
 /** A look for rows that lack a column reads the whole table, so its result is kept for this many milliseconds. */
 const RECHECK_MS = 60_000;

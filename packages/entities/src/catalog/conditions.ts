@@ -1,9 +1,9 @@
 import type { UnknownOption } from '@synod/statechart/internal';
+import type { EntityListQuery } from '../api/list-types.ts';
 import type { EntityFields, RowFilter } from '../contract/store.ts';
 import { entityInvalidError } from '../shared/errors.ts';
 import { storedFieldOf } from '../values/fields.ts';
 import { storableText } from '../values/values.ts';
-import type { EntityListQuery } from './types.ts';
 
 export const CONDITIONS = 'state status where version updatedBefore updatedAfter enteredBefore';
 

@@ -1,4 +1,5 @@
 import { isSynodError } from '@synod/protocol';
+import type { MigrateAllOptions, MigrationProgress } from '../api/types.ts';
 import type { BatchedTable } from '../batched-table.ts';
 import type { EntityCalls } from '../client/calls.ts';
 import type { EntityRow, EntitySummary } from '../contract/store.ts';
@@ -6,7 +7,6 @@ import { needsRefresh } from '../row/details.ts';
 import { stateIfReadable, versionOf } from '../row/state.ts';
 import { isParkedAsUnfit } from '../row/view.ts';
 import type { EntitySettings } from '../settings.ts';
-import type { MigrateAllOptions, MigrationProgress } from '../types.ts';
 import { idOfRow } from '../values/ids.ts';
 import { packCaller } from '../values/values.ts';
 import { LOAD_PAGE, pagesOfRows, type QueriedTable } from './rows.ts';

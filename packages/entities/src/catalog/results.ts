@@ -1,7 +1,7 @@
+import type { EntityCounts, ListedEntity } from '../api/list-types.ts';
 import { entryTimeOf } from '../contract/filter.ts';
 import type { EntityStatus, EntitySummary, RowGroup } from '../contract/store.ts';
 import { idOfRow } from '../values/ids.ts';
-import type { EntityCounts, ListedEntity } from './types.ts';
 
 // Rows and groups as users get them.
 

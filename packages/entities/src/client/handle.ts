@@ -2,9 +2,10 @@ import { isSynodError } from '@synod/protocol';
 import { checkOptions } from '@synod/statechart/internal';
 import { filter, firstValueFrom, fromEvent, Observable, type Subscription, takeUntil, throwIfEmpty } from 'rxjs';
 import type { EventObject } from 'xstate';
+import type { HistoryRange, HistoryRecord } from '../api/history-types.ts';
+import type { EntityRequestOptions, EntityWriteOptions } from '../api/types.ts';
 import type { BatchedTable } from '../batched-table.ts';
 import { readHistory } from '../history/read.ts';
-import type { HistoryRange, HistoryRecord } from '../history/types.ts';
 import { type EntityOperation, LONG_POLL_MS, type StoredSnapshots } from '../requests.ts';
 import { checkNumericOption, type EntitySettings } from '../settings.ts';
 import {
@@ -15,7 +16,6 @@ import {
   entityParkedError,
   entityTimeoutError,
 } from '../shared/errors.ts';
-import type { EntityRequestOptions, EntityWriteOptions } from '../types.ts';
 import { packArgument, packCaller } from '../values/values.ts';
 import type { EntityCalls } from './calls.ts';
 import { SnapshotCopy } from './snapshot-copy.ts';

@@ -1,10 +1,10 @@
 import { brotliCompressSync, brotliDecompressSync, constants } from 'node:zlib';
 import { unredactedJson } from '@synod/protocol/internal/trace';
 import { type ActorRecord, hasEscape } from '@synod/statechart/internal/host';
+import type { RecordedStep } from '../api/history-types.ts';
 import type { HistoryRow } from '../contract/store.ts';
 import { applyPatch, type Patch } from '../values/patch.ts';
 import { decodeStored, packBytes, packTransient, storableText, unpackBytes } from '../values/values.ts';
-import type { RecordedStep } from './types.ts';
 
 // The stored form of a history. The `data` of a record is MessagePack, and holds the whole actor or a patch.
 

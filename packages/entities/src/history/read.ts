@@ -1,4 +1,5 @@
 import { type ActorRecord, traitsByKey } from '@synod/statechart/internal/host';
+import type { HistoryRange, RecordedStep } from '../api/history-types.ts';
 import type { BatchedTable } from '../batched-table.ts';
 import type { HistoryRow } from '../contract/store.ts';
 import { entityInvalidError, entityLabel, entityUnreadableError, historyUnsupportedError } from '../shared/errors.ts';
@@ -6,7 +7,6 @@ import { rowIdOf } from '../values/ids.ts';
 import { decodeStored, unpackBytes } from '../values/values.ts';
 import { ActorSequence, decodeRecord, type HistoryMark, type RecordContent } from './format.ts';
 import { Redactor } from './redact.ts';
-import type { HistoryRange, RecordedStep } from './types.ts';
 
 const PAGE = 256;
 

@@ -1,10 +1,10 @@
 import { describeError } from '@synod/statechart/internal';
+import type { HistoryRecord } from '../api/history-types.ts';
 import { countsOfGroups } from '../catalog/results.ts';
 import { groupRows, pagesOfRows, searchRows } from '../catalog/rows.ts';
 import { entryTimeOf, longestStays } from '../contract/filter.ts';
 import type { EntityFields, EntityRow, RowFilter, SearchQuery } from '../contract/store.ts';
 import { decodeRecord } from '../history/format.ts';
-import type { HistoryRecord } from '../history/types.ts';
 import { type EntityState, stateIfReadable, stateOfRow, versionOf } from '../row/state.ts';
 import { loadWaiting } from '../row/waiting.ts';
 import { entityInvalidError, entityLabel } from '../shared/errors.ts';

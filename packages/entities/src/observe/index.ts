@@ -1,6 +1,6 @@
 import { METRICS_TYPE } from '@synod/replicated/internal/observe';
+import type { Entities } from '../api/types.ts';
 import { entityInvalidError } from '../shared/errors.ts';
-import type { Entities } from '../types.ts';
 import { instrumentEntities } from './instrument.ts';
 import { createEntityMetrics, EntityCounts } from './metrics.ts';
 import { partsOfEntities } from './parts.ts';

@@ -1,12 +1,12 @@
 import { chartOf } from '@synod/protocol';
 import { describeError } from '@synod/statechart/internal';
+import type { Entities, Entity } from '../api/types.ts';
 import type { SummaryQuery } from '../contract/store.ts';
 import { keptKeysOf } from '../operator/kept-messages.ts';
 import type { EditedKind } from '../operator/row-editor.ts';
 import { stateIfReadable } from '../row/state.ts';
 import type { EntitySettings } from '../settings.ts';
 import { entityBusyError } from '../shared/errors.ts';
-import type { Entities, Entity } from '../types.ts';
 import { idOfRow, rowIdOf, shardOfRow } from '../values/ids.ts';
 import { countEntities, type DashboardFilter, type DashboardSearch, findParked, searchEntities } from './dashboard.ts';
 import { type InspectedEntities, shownBeside, shownValue } from './inspected.ts';

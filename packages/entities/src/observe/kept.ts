@@ -1,7 +1,7 @@
 import { formatCompact, truncateText } from '@synod/protocol/internal/trace';
+import type { KeptMessages } from '../api/types.ts';
 import { keptKeysOf, readKept } from '../operator/kept-messages.ts';
 import type { EditedKind } from '../operator/row-editor.ts';
-import type { KeptMessages } from '../types.ts';
 import type { InspectedEntities } from './inspected.ts';
 
 const MAX_LISTED = 50;

@@ -4,7 +4,7 @@ import {
   MetricsRegistry,
   type ScrapedMetric,
 } from '@synod/replicated/internal/observe';
-import type { EntitiesStatus } from '../types.ts';
+import type { EntitiesStatus } from '../api/types.ts';
 import { ENTITY_OUTCOMES } from './outcomes.ts';
 
 /**

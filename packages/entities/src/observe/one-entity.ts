@@ -1,14 +1,14 @@
 import { setImmediate } from 'node:timers/promises';
 import { unredactedJson } from '@synod/protocol/internal/trace';
+import type { HistoryRange, RecordedStep } from '../api/history-types.ts';
+import type { EntityWaiting } from '../api/snapshot-types.ts';
 import type { EntityRow } from '../contract/store.ts';
 import { hasRecords } from '../history/append.ts';
 import { readHistory } from '../history/read.ts';
 import { Redactor } from '../history/redact.ts';
-import type { HistoryRange, RecordedStep } from '../history/types.ts';
 import { stateOfRow, storedSnapshotOf, versionOf } from '../row/state.ts';
 import { loadWaiting } from '../row/waiting.ts';
 import { entityLabel } from '../shared/errors.ts';
-import type { EntityWaiting } from '../snapshot-types.ts';
 import { checkEntityId, entityActorName, rowIdOf, shardOfRow } from '../values/ids.ts';
 import { decodeStored } from '../values/values.ts';
 import { type InspectedEntities, shownBeside, shownValue } from './inspected.ts';

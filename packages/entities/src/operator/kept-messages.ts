@@ -3,6 +3,7 @@ import { redactValue, SecretNames } from '@synod/protocol/internal/secrets';
 import { unredactedJson } from '@synod/protocol/internal/trace';
 import { internalsOf } from '@synod/runtime/internal/hosting';
 import { checkOptions } from '@synod/statechart/internal';
+import type { KeptMessage, KeptMessages } from '../api/types.ts';
 import { LOAD_PAGE } from '../catalog/rows.ts';
 import type { EntityRow } from '../contract/store.ts';
 import { Redactor } from '../history/redact.ts';
@@ -11,7 +12,6 @@ import { droppedContent, keptRows, resentContent, resentRecordOf } from '../row/
 import { valuesOfMessage } from '../row/message-versions.ts';
 import { KEPT_FROM, type KeptRecord, type RowContent, stateIfReadable, stateOfRow, wakeTimeOf } from '../row/state.ts';
 import { entitiesClosedError } from '../shared/errors.ts';
-import type { KeptMessage, KeptMessages } from '../types.ts';
 import { KEPT_PREFIX } from '../values/ids.ts';
 import { packBytes } from '../values/values.ts';
 import { type EditedKind, RESENDER_NODE, rowEditor } from './row-editor.ts';

@@ -1,12 +1,12 @@
 import { isSynodError, SynodError } from '@synod/protocol';
 import { withoutCredentials } from '@synod/protocol/internal/secrets';
 import { checkOptions, describeError } from '@synod/statechart/internal';
+import type { EntityListQuery } from '../api/list-types.ts';
+import type { EntitiesOptions } from '../api/types.ts';
 import { filterOfQuery } from '../catalog/conditions.ts';
 import { LOAD_PAGE, pagesOfRows } from '../catalog/rows.ts';
-import type { EntityListQuery } from '../catalog/types.ts';
 import { ENTITIES_OPTIONS, readEntitySettings } from '../settings.ts';
 import { entityInvalidError, entityLabel, entityNotFoundError } from '../shared/errors.ts';
-import type { EntitiesOptions } from '../types.ts';
 import { checkEntityId, idOfRow, rowIdOf } from '../values/ids.ts';
 import { type PlanContext, planMigration, planResume } from './plans.ts';
 import { rowEditor } from './row-editor.ts';

@@ -2,9 +2,9 @@ import { isSynodError } from '@synod/protocol';
 import type { Clock, System } from '@synod/runtime';
 import { describeError, processWide } from '@synod/statechart/internal';
 import { Observable } from 'rxjs';
+import type { Entities, Entity } from '../api/types.ts';
 import { type EntitiesParts, partsOfEntities } from '../observe/parts.ts';
 import { checkNumericOption, type EntitySettings } from '../settings.ts';
-import type { Entities, Entity } from '../types.ts';
 import { checkEntityId } from '../values/ids.ts';
 import { type OpenInstance, ReloadableKind } from './kind.ts';
 

@@ -1,8 +1,8 @@
 import { isSynodError } from '@synod/protocol';
 import type { System } from '@synod/runtime';
 import { Observable, type ObservedValueOf, type Subscriber } from 'rxjs';
+import type { Entities } from '../api/types.ts';
 import { entitiesClosedError } from '../shared/errors.ts';
-import type { Entities } from '../types.ts';
 
 /** The open entities of one call of `entities`. */
 export interface EntitiesInstance {

@@ -1,5 +1,5 @@
 import type { ActorRecord } from '@synod/statechart/internal/host';
-import type { EntityWaiting } from '../snapshot-types.ts';
+import type { EntityWaiting } from '../api/snapshot-types.ts';
 
 // Finds the timers and promises in a stored actor.
 

@@ -1,6 +1,6 @@
 import type { System } from '@synod/runtime';
+import type { Entities } from '../api/types.ts';
 import type { EntityStore } from '../contract/store.ts';
-import type { Entities } from '../types.ts';
 
 /** The amount that an export or import has handled so far. */
 export interface TransferProgress {

@@ -1,7 +1,7 @@
 import type { DrivenCell, DrivenPromise, RestoredPromises } from '@synod/runtime/internal/hosting';
 import { idPathOf, resolvePromise } from '@synod/statechart/internal/host';
+import type { PromisePolicy } from '../../api/types.ts';
 import type { EntityState, RunRecord } from '../../row/state.ts';
-import type { PromisePolicy } from '../../types.ts';
 import type { CachedRow } from '../commit/cached-row.ts';
 import { pause } from '../outputs/pause.ts';
 import { noteOfRetry } from '../step/failures.ts';

@@ -1,7 +1,7 @@
 import type { StandardSchemaV1 } from '@standard-schema/spec';
 import type { AnyStateMachine } from 'xstate';
+import type { Entities } from '../../api/types.ts';
 import type { EntityFields } from '../../contract/store.ts';
-import type { Entities } from '../../types.ts';
 import { isEntityId } from '../../values/ids.ts';
 import { READ_HEADER, type ViewedEntity } from '../wire.ts';
 import { streamOpeners } from './kinds.ts';

@@ -1,5 +1,5 @@
+import type { EntityListQuery } from '../../api/list-types.ts';
 import { CONDITIONS } from '../../catalog/conditions.ts';
-import type { EntityListQuery } from '../../catalog/types.ts';
 import { isEntityId } from '../../values/ids.ts';
 import { type EntityPage, type EntityProblem, MAX_PAGE_ITEMS } from '../wire.ts';
 import { HttpRefusal, invalidField } from './problems.ts';

@@ -1,7 +1,7 @@
 import { guardName, guardOperatorOf, guardsByTransition, withCaller } from '@synod/statechart/internal';
 import type { AnyStateMachine, EventObject } from 'xstate';
 import { evaluateGuard } from 'xstate/guards';
-import type { EntitySnapshot } from '../../snapshot-types.ts';
+import type { EntitySnapshot } from '../../api/snapshot-types.ts';
 import type { ServeOptions } from './types.ts';
 
 // Finds the app's text for a refused event.

@@ -1,8 +1,8 @@
 import type { StandardSchemaV1 } from '@standard-schema/spec';
 import type { AnyStateMachine, EventFrom, InputFrom } from 'xstate';
-import type { EntityListQuery } from '../../catalog/types.ts';
+import type { EntityListQuery } from '../../api/list-types.ts';
+import type { EntitySnapshot } from '../../api/snapshot-types.ts';
 import type { EntityFields } from '../../contract/store.ts';
-import type { EntitySnapshot } from '../../snapshot-types.ts';
 import type { ServedApi, ServedTypes, ViewedEntity } from '../wire.ts';
 
 /** A request, and the second argument with which the app has passed it to the handler. */

@@ -1,10 +1,10 @@
 import { isSynodError } from '@synod/protocol';
 import type { Timer } from '@synod/runtime';
 import { Subscription } from 'rxjs';
+import type { EntitySnapshot } from '../../api/snapshot-types.ts';
 import { SnapshotCopy } from '../../client/snapshot-copy.ts';
 import { LONG_POLL_MS } from '../../requests.ts';
 import { stateIfReadable } from '../../row/state.ts';
-import type { EntitySnapshot } from '../../snapshot-types.ts';
 import { rowIdOf } from '../../values/ids.ts';
 import type { EntityService } from './service.ts';
 

@@ -1,8 +1,8 @@
 import { isSynodError, SynodError } from '@synod/protocol';
 import type { EventObject } from 'xstate';
+import type { EntitySnapshot } from '../../api/snapshot-types.ts';
 import { SERVED } from '../../client/handle.ts';
 import { withDefinite } from '../../shared/errors.ts';
-import type { EntitySnapshot } from '../../snapshot-types.ts';
 import { packCaller } from '../../values/values.ts';
 import type { ViewedEntity } from '../wire.ts';
 import { callerKey, storedReceipt } from './keys.ts';

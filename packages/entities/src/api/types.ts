@@ -10,12 +10,12 @@ import type {
   InputFrom,
   StateValue,
 } from 'xstate';
-import type { EntityCounts, EntityListQuery, ListedEntity } from './catalog/types.ts';
-import type { EntityFields, EntityStore } from './contract/store.ts';
-import type { HistoryRange, HistoryRecord } from './history/types.ts';
+import type { EntityFields, EntityStore } from '../contract/store.ts';
+import type { FieldValues } from '../values/fields.ts';
+import type { HistoryRange, HistoryRecord } from './history-types.ts';
+import type { EntityCounts, EntityListQuery, ListedEntity } from './list-types.ts';
 import type { EntityNotTaken, EntityUndelivered } from './send-to-entity.ts';
 import type { EntitySnapshot, SentSnapshot } from './snapshot-types.ts';
-import type { FieldValues } from './values/fields.ts';
 
 /** How a host runs the promises of one named actor. */
 export interface PromisePolicy {

@@ -1,6 +1,6 @@
 import type { EventOutcome } from '@synod/statechart/internal/host';
 import type { AnyStateMachine, OutputFrom, SnapshotFrom } from 'xstate';
-import type { EntityStatus } from './contract/store.ts';
+import type { EntityStatus } from '../contract/store.ts';
 
 /** The work that an entity waits for. An id within a child machine begins with the child's id and a slash. */
 export interface EntityWaiting {
