@@ -23,7 +23,7 @@ import type { EntitiesInstance } from './reload/kind.ts';
 import { registerHost } from './reload/stale-hosts.ts';
 import { startClientRole, startHostRole } from './roles.ts';
 import { withoutClients } from './routing/members.ts';
-import { ENTITIES_OPTIONS, type EntitySettings, readEntitySettings } from './settings.ts';
+import { ENTITIES_OPTIONS, type EntitySettings, readEntitySettings } from './settings/settings.ts';
 import { attached } from './shared/attached.ts';
 import { historyUnsupportedError, storeUnavailableError } from './shared/errors.ts';
 import { storedEntities } from './stored-entities.ts';

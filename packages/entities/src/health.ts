@@ -3,7 +3,7 @@ import { describeError } from '@synod/statechart/internal';
 import { distinctUntilChanged, map, type Observable, Subject } from 'rxjs';
 import type { BatchedTable } from './batched-table.ts';
 import { HostContacts } from './routing/contacts.ts';
-import type { EntitySettings } from './settings.ts';
+import type { EntitySettings } from './settings/settings.ts';
 import { receiptRowId } from './values/ids.ts';
 
 /** A row that never exists, so that no entity can make its load fail. */

@@ -15,7 +15,7 @@ import { BehaviorSubject, filter, firstValueFrom, takeUntil } from 'rxjs';
 import type { EmittedFrom } from 'xstate';
 import type { HostHealth } from './health.ts';
 import { newestStayingVersion } from './routing/members.ts';
-import type { EntitySettings } from './settings.ts';
+import type { EntitySettings } from './settings/settings.ts';
 
 /** A lone instance needs this many updates to join, take part, and claim its shards. */
 const START_UPDATES = 3;

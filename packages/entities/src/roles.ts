@@ -10,7 +10,7 @@ import type { EntityServer } from './owner/shards/server.ts';
 import { type Ownership, startOwnership } from './ownership.ts';
 import { EntityListener } from './routing/listener.ts';
 import { EDITOR_NODE } from './routing/members.ts';
-import type { EntitySettings } from './settings.ts';
+import type { EntitySettings } from './settings/settings.ts';
 
 /** How long a starting host waits to be reached by the others, in milliseconds. It keeps trying afterwards. */
 const ADMISSION_MS = 200;

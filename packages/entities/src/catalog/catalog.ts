@@ -10,7 +10,7 @@ import type { EntitiesParts } from '../observe/parts.ts';
 import type { Ownership } from '../ownership.ts';
 import { refusalInList } from '../releases/queries.ts';
 import { withoutClients } from '../routing/members.ts';
-import type { EntitySettings } from '../settings.ts';
+import type { EntitySettings } from '../settings/settings.ts';
 import { entityInvalidError, storeUnavailableError } from '../shared/errors.ts';
 import { checkEntityId, rowIdOf } from '../values/ids.ts';
 import { CONDITIONS, filterOfQuery, hasStatePath, refuseCondition } from './conditions.ts';

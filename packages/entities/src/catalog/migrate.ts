@@ -6,7 +6,7 @@ import type { EntityRow, EntitySummary } from '../contract/store.ts';
 import { needsRefresh } from '../row/details.ts';
 import { stateIfReadable, versionOf } from '../row/state.ts';
 import { isParkedAsUnfit } from '../row/view.ts';
-import type { EntitySettings } from '../settings.ts';
+import type { EntitySettings } from '../settings/settings.ts';
 import { idOfRow } from '../values/ids.ts';
 import { packCaller } from '../values/values.ts';
 import { LOAD_PAGE, pagesOfRows, type QueriedTable } from './rows.ts';

@@ -11,7 +11,7 @@ import {
   type RetryResult,
   type StoredSnapshots,
 } from '../requests.ts';
-import type { EntitySettings } from '../settings.ts';
+import type { EntitySettings } from '../settings/settings.ts';
 import {
   entitiesClosedError,
   entityBusyError,

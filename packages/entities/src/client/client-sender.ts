@@ -6,7 +6,7 @@ import { needsRetry, notHandled } from '../routing/results.ts';
 import { stateOfRow } from '../row/state.ts';
 import { viewedSnapshotOf } from '../row/view.ts';
 import { loadOutbox, withUnsent } from '../row/waiting.ts';
-import type { EntitySettings } from '../settings.ts';
+import type { EntitySettings } from '../settings/settings.ts';
 import { entityLabel, storeUnavailableError } from '../shared/errors.ts';
 import { rowIdOf } from '../values/ids.ts';
 import type { SendBatch } from './calls.ts';

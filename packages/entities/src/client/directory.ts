@@ -9,7 +9,7 @@ import { BehaviorSubject } from 'rxjs';
 import type { EntityTable } from '../contract/store.ts';
 import type { Ownership } from '../ownership.ts';
 import { guestMember } from '../routing/members.ts';
-import type { EntitySettings } from '../settings.ts';
+import type { EntitySettings } from '../settings/settings.ts';
 
 /** The shortest time between two reads of the table, in milliseconds. */
 const REFRESH_MS = 100;

@@ -7,7 +7,7 @@ import type { EntityBatch, EntityResult } from '../requests.ts';
 import { type BatchTry, OwnerLink } from '../routing/link.ts';
 import { isHostMember, newestStayingVersion } from '../routing/members.ts';
 import { awaitingVersion, needsRetry, notHandled, resultForAll, versionNeededFor } from '../routing/results.ts';
-import type { EntitySettings } from '../settings.ts';
+import type { EntitySettings } from '../settings/settings.ts';
 import { storeUnavailableError } from '../shared/errors.ts';
 import { rowIdOf, shardOfRow } from '../values/ids.ts';
 import type { SendBatch } from './calls.ts';

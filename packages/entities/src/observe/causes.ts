@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { EntitySummary } from '../contract/store.ts';
-import type { EntitySettings } from '../settings.ts';
+import type { EntitySettings } from '../settings/settings.ts';
 import { idOfRow } from '../values/ids.ts';
 import { shownValue } from './inspected.ts';
 

@@ -4,7 +4,7 @@ import type { ActorRecord } from '@synod/statechart/internal/host';
 import type { EntityTable } from '../contract/store.ts';
 import { Redactor } from '../history/redact.ts';
 import type { OwnerContext } from '../owner/context.ts';
-import type { EntitySettings } from '../settings.ts';
+import type { EntitySettings } from '../settings/settings.ts';
 
 const MAX_TEXT = 1_000;
 

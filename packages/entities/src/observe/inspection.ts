@@ -5,7 +5,7 @@ import type { SummaryQuery } from '../contract/store.ts';
 import { keptKeysOf } from '../operator/kept-messages.ts';
 import type { EditedKind } from '../operator/row-editor.ts';
 import { stateIfReadable } from '../row/state.ts';
-import type { EntitySettings } from '../settings.ts';
+import type { EntitySettings } from '../settings/settings.ts';
 import { entityBusyError } from '../shared/errors.ts';
 import { idOfRow, rowIdOf, shardOfRow } from '../values/ids.ts';
 import { countEntities, type DashboardFilter, type DashboardSearch, findParked, searchEntities } from './dashboard.ts';

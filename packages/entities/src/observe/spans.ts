@@ -11,7 +11,7 @@ import {
 import type { Message } from '@synod/protocol';
 import { contextBelow, parseTraceparent, traceparentOf } from '@synod/replicated/internal/observe';
 import type { EntityBatch, EntityOperation, EntityResult } from '../requests.ts';
-import type { EntitySettings } from '../settings.ts';
+import type { EntitySettings } from '../settings/settings.ts';
 import { rowIdOf, shardOfRow } from '../values/ids.ts';
 import { unpackArgument } from '../values/values.ts';
 import { outcomeOfEntityError, reportOutcome } from './outcomes.ts';

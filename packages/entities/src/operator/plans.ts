@@ -16,7 +16,7 @@ import {
   versionOf,
 } from '../row/state.ts';
 import { viewOf } from '../row/view.ts';
-import type { EntitySettings } from '../settings.ts';
+import type { EntitySettings } from '../settings/settings.ts';
 import {
   entityInvalidError,
   entityLabel,

@@ -5,7 +5,7 @@ import type { EntityListQuery } from '../api/list-types.ts';
 import type { EntitiesOptions } from '../api/types.ts';
 import { filterOfQuery } from '../catalog/conditions.ts';
 import { LOAD_PAGE, pagesOfRows } from '../catalog/rows.ts';
-import { ENTITIES_OPTIONS, readEntitySettings } from '../settings.ts';
+import { ENTITIES_OPTIONS, readEntitySettings } from '../settings/settings.ts';
 import { entityInvalidError, entityLabel, entityNotFoundError } from '../shared/errors.ts';
 import { checkEntityId, idOfRow, rowIdOf } from '../values/ids.ts';
 import { type PlanContext, planMigration, planResume } from './plans.ts';

@@ -8,7 +8,7 @@ import type { EntityOperation, StoredSnapshots } from '../requests.ts';
 import type { KeptAnswer } from '../row/answers.ts';
 import type { Outbox } from '../row/outbox.ts';
 import type { EntityState } from '../row/state.ts';
-import type { EntitySettings } from '../settings.ts';
+import type { EntitySettings } from '../settings/settings.ts';
 
 /** Gives an entity access to the table and the requests of a named entity type on this instance. */
 export interface EntityPeer {

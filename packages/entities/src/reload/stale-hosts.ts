@@ -1,6 +1,6 @@
 import { processWide } from '@synod/statechart/internal';
 import type { Ownership } from '../ownership.ts';
-import type { EntitySettings } from '../settings.ts';
+import type { EntitySettings } from '../settings/settings.ts';
 
 /** The open hosts of this process, by the id of the instance. */
 const hosts = processWide('entityHosts', () => new Map<string, Pick<EntitySettings, 'machine' | 'version'>>());

@@ -2,7 +2,7 @@ import type { OwnerHealth, OwnershipMember } from '@synod/machines/internal/shar
 import { isSynodError } from '@synod/protocol';
 import { describeError } from '@synod/statechart/internal';
 import { PROBE_BATCH, standsAsideIfCutOff, usesBundles } from '../releases/hosts.ts';
-import type { EntitySettings } from '../settings.ts';
+import type { EntitySettings } from '../settings/settings.ts';
 import { hasNoTransport } from '../values/ids.ts';
 import { askInstance, isHostMember, requestActorOf } from './members.ts';
 import { ANSWER_MS, type ContactProbe } from './questions.ts';

@@ -7,7 +7,7 @@ import { RequestDelivery } from '@synod/runtime/internal/wire';
 import { describeError } from '@synod/statechart/internal';
 import { usesBundles } from '../releases/hosts.ts';
 import { argumentBytesOf, type EntityBatch, type EntityResult, LONG_POLL_MS, unpackResults } from '../requests.ts';
-import type { EntitySettings } from '../settings.ts';
+import type { EntitySettings } from '../settings/settings.ts';
 import { askInstance } from './members.ts';
 import { ANSWER_MS, type BundleAnswer, batchAnswerMs, type EntityBundle, takeBundle } from './questions.ts';
 import { notHandled, resultForAll } from './results.ts';

@@ -7,7 +7,7 @@ import type { Ownership } from '../ownership.ts';
 import { usesBundles } from '../releases/hosts.ts';
 import { type EntityBatch, type EntityResult, LONG_POLL_MS, packResults } from '../requests.ts';
 import { MAX_REQUEST_AGE_MS } from '../row/state.ts';
-import type { EntitySettings } from '../settings.ts';
+import type { EntitySettings } from '../settings/settings.ts';
 import { rowIdOf, shardOfRow } from '../values/ids.ts';
 import type { HostContacts } from './contacts.ts';
 import { askInstance, isHostMember, requestActorOf } from './members.ts';

@@ -2,7 +2,7 @@ import type { OwnershipMember, OwnershipTable } from '@synod/machines/internal/s
 import { address } from '@synod/protocol';
 import { askRequestHandler } from '@synod/replicated/internal/request-handler';
 import type { RequestDelivery } from '@synod/runtime/internal/wire';
-import type { EntitySettings } from '../settings.ts';
+import type { EntitySettings } from '../settings/settings.ts';
 
 /** The version with which a client is listed. No machine has it. */
 export const CLIENT_VERSION = 0;

@@ -1,6 +1,6 @@
 import * as v from 'valibot';
 import { countSchema, entityBatchSchema, textSchema } from '../requests.ts';
-import type { EntitySettings } from '../settings.ts';
+import type { EntitySettings } from '../settings/settings.ts';
 
 // The questions that the actor `NAME.requests` answers.
 

@@ -4,7 +4,7 @@ import { type ActorRecord, traitsByKey } from '@synod/statechart/internal/host';
 import type { BatchedTable } from '../batched-table.ts';
 import type { EntityDetails, EntityFields, EntityRow } from '../contract/store.ts';
 import { Redactor } from '../history/redact.ts';
-import type { EntitySettings } from '../settings.ts';
+import type { EntitySettings } from '../settings/settings.ts';
 import { entityLabel } from '../shared/errors.ts';
 import { storedFieldsOf } from '../values/fields.ts';
 import { idOfRow } from '../values/ids.ts';

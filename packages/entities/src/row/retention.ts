@@ -1,5 +1,5 @@
 import { expiryDelayOf } from '../history/expire.ts';
-import type { EntitySettings } from '../settings.ts';
+import type { EntitySettings } from '../settings/settings.ts';
 import { type EntityState, entityStatusOf, wakeTimeOf } from './state.ts';
 
 // The deadlines of the options `historyMs` and `keepDoneMs`, as times of day. Infinity stands for none.

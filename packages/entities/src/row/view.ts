@@ -7,7 +7,7 @@ import {
   warnOfRestore,
 } from '@synod/statechart/internal/host';
 import type { StoredSnapshot } from '../requests.ts';
-import type { EntitySettings } from '../settings.ts';
+import type { EntitySettings } from '../settings/settings.ts';
 import { entityActorName } from '../values/ids.ts';
 import { type EntityState, storedSnapshotOf, versionOf } from './state.ts';
 

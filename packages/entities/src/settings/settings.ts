@@ -2,12 +2,12 @@ import { type Clock, randomKey } from '@synod/runtime';
 import { internalsOf, wallTime } from '@synod/runtime/internal/hosting';
 import { checkSupported } from '@synod/statechart/internal';
 import { checkVersions, warnOfUnknownNames } from '@synod/statechart/internal/host';
-import type { EntitiesOptions, PromisePolicy } from './api/types.ts';
+import type { EntitiesOptions, PromisePolicy } from '../api/types.ts';
+import { entityInvalidError } from '../shared/errors.ts';
+import { checkEntitiesName, instanceIdOf } from '../values/ids.ts';
 import { readPromisePolicies } from './promise-policies.ts';
 import { ArgumentSchemas } from './schemas.ts';
-import { entityInvalidError } from './shared/errors.ts';
 import { StartUp } from './start-up.ts';
-import { checkEntitiesName, instanceIdOf } from './values/ids.ts';
 
 const YEAR_MS = 31_536_000_000;
 

@@ -2,7 +2,7 @@ import { type Protocol, SynodError } from '@synod/protocol';
 import { describeIssues } from '@synod/protocol/internal/host';
 import { describeError } from '@synod/statechart/internal';
 import type { AnyStateMachine, EventObject } from 'xstate';
-import { entityInvalidError } from './shared/errors.ts';
+import { entityInvalidError } from '../shared/errors.ts';
 
 type Schema = Protocol['messages'][string];
 type Issues = Parameters<typeof describeIssues>[0];

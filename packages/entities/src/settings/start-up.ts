@@ -1,6 +1,6 @@
 import type { System, Timer } from '@synod/runtime';
 import { internalsOf } from '@synod/runtime/internal/hosting';
-import { attached } from './shared/attached.ts';
+import { attached } from '../shared/attached.ts';
 
 /** An app that has opened no kind for this many milliseconds has opened them all. */
 const QUIET_MS = 250;

@@ -1,8 +1,8 @@
 import { checkOptions } from '@synod/statechart/internal';
 import { isHostedPromise } from '@synod/statechart/internal/host';
 import type { AnyActorLogic, AnyStateMachine } from 'xstate';
-import type { EntitiesOptions, PromisePolicy } from './api/types.ts';
-import { entityInvalidError } from './shared/errors.ts';
+import type { EntitiesOptions, PromisePolicy } from '../api/types.ts';
+import { entityInvalidError } from '../shared/errors.ts';
 
 const MINIMA = { attempts: 1, backoffMs: 0, concurrency: 1 } as const;
 
