@@ -10,7 +10,7 @@ import {
   MAX_BATCH_REQUESTS,
   type RetryResult,
   type StoredSnapshots,
-} from '../requests.ts';
+} from '../requests/requests.ts';
 import type { EntitySettings } from '../settings/settings.ts';
 import {
   entitiesClosedError,

@@ -1,8 +1,8 @@
 import { isSynodError, SynodError } from '@synod/protocol';
 import type { RequestDelivery } from '@synod/runtime/internal/wire';
 import type { BatchedTable } from '../batched-table.ts';
-import type { EntityOperation, EntityResult } from '../requests.ts';
-import { needsRetry, notHandled } from '../routing/results.ts';
+import type { EntityOperation, EntityResult } from '../requests/requests.ts';
+import { needsRetry, notHandled } from '../requests/results.ts';
 import { stateOfRow } from '../row/state.ts';
 import { viewedSnapshotOf } from '../row/view.ts';
 import { loadOutbox, withUnsent } from '../row/waiting.ts';

@@ -6,7 +6,7 @@ import type { HistoryRange, HistoryRecord } from '../api/history-types.ts';
 import type { EntityRequestOptions, EntityWriteOptions } from '../api/types.ts';
 import type { BatchedTable } from '../batched-table.ts';
 import { readHistory } from '../history/read.ts';
-import { type EntityOperation, LONG_POLL_MS, type StoredSnapshots } from '../requests.ts';
+import { type EntityOperation, LONG_POLL_MS, type StoredSnapshots } from '../requests/requests.ts';
 import { checkNumericOption, type EntitySettings } from '../settings/settings.ts';
 import {
   entityDoneError,

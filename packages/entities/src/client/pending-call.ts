@@ -2,7 +2,7 @@ import type { SynodError } from '@synod/protocol';
 import type { Clock } from '@synod/runtime';
 import { wallTime } from '@synod/runtime/internal/hosting';
 import type { RequestDelivery } from '@synod/runtime/internal/wire';
-import type { EntityOperation, StoredSnapshots } from '../requests.ts';
+import type { EntityOperation, StoredSnapshots } from '../requests/requests.ts';
 
 /** A request from its call until its answer. */
 export class PendingCall {

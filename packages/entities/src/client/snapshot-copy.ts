@@ -1,7 +1,7 @@
 import type { EventOutcome } from '@synod/statechart/internal/host';
 import { type AnyMachineSnapshot, type AnyStateMachine, type EventObject, matchesState, type StateValue } from 'xstate';
 import type { EntityWaiting } from '../api/snapshot-types.ts';
-import type { StoredSnapshot } from '../requests.ts';
+import type { StoredSnapshot } from '../requests/requests.ts';
 import { decodeStored } from '../values/values.ts';
 
 const copies = <T>(items: readonly T[]): T[] => decodeStored(items) as T[];

@@ -10,7 +10,7 @@ import {
 } from '@opentelemetry/api';
 import type { Message } from '@synod/protocol';
 import { contextBelow, parseTraceparent, traceparentOf } from '@synod/replicated/internal/observe';
-import type { EntityBatch, EntityOperation, EntityResult } from '../requests.ts';
+import type { EntityBatch, EntityOperation, EntityResult } from '../requests/requests.ts';
 import type { EntitySettings } from '../settings/settings.ts';
 import { rowIdOf, shardOfRow } from '../values/ids.ts';
 import { unpackArgument } from '../values/values.ts';

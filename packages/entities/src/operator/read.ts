@@ -7,7 +7,7 @@ import { correctedPages, correctedRow, type Rollback } from '../catalog/rollback
 import { countUnknownRows, groupPages, groupRows, pagesOfRows } from '../catalog/rows.ts';
 import { readHistory } from '../history/read.ts';
 import { Redactor } from '../history/redact.ts';
-import type { StoredSnapshot } from '../requests.ts';
+import type { StoredSnapshot } from '../requests/requests.ts';
 import { stateIfReadable, stateOfRow, storedSnapshotOf, versionOf } from '../row/state.ts';
 import { loadWaiting } from '../row/waiting.ts';
 import { entityLabel, entityNotFoundError } from '../shared/errors.ts';

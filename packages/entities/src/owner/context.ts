@@ -4,7 +4,7 @@ import type { BatchedTable } from '../batched-table.ts';
 import type { EntityWrite } from '../contract/store.ts';
 import type { SpaceRules } from '../full-disk.ts';
 import type { ReceiverVersions } from '../receiver-versions.ts';
-import type { EntityOperation, StoredSnapshots } from '../requests.ts';
+import type { EntityOperation, StoredSnapshots } from '../requests/requests.ts';
 import type { KeptAnswer } from '../row/answers.ts';
 import type { Outbox } from '../row/outbox.ts';
 import type { EntityState } from '../row/state.ts';

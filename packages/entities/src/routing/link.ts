@@ -6,11 +6,17 @@ import { isSynodError } from '@synod/protocol';
 import { RequestDelivery } from '@synod/runtime/internal/wire';
 import { describeError } from '@synod/statechart/internal';
 import { usesBundles } from '../releases/hosts.ts';
-import { argumentBytesOf, type EntityBatch, type EntityResult, LONG_POLL_MS, unpackResults } from '../requests.ts';
+import {
+  argumentBytesOf,
+  type EntityBatch,
+  type EntityResult,
+  LONG_POLL_MS,
+  unpackResults,
+} from '../requests/requests.ts';
+import { notHandled, resultForAll } from '../requests/results.ts';
 import type { EntitySettings } from '../settings/settings.ts';
 import { askInstance } from './members.ts';
 import { ANSWER_MS, type BundleAnswer, batchAnswerMs, type EntityBundle, takeBundle } from './questions.ts';
-import { notHandled, resultForAll } from './results.ts';
 
 /** The approximate size of a request without its arguments, in bytes. */
 const REQUEST_BYTES = 256;

@@ -1,5 +1,5 @@
 import * as v from 'valibot';
-import { countSchema, entityBatchSchema, textSchema } from '../requests.ts';
+import { countSchema, entityBatchSchema, textSchema } from '../requests/requests.ts';
 import type { EntitySettings } from '../settings/settings.ts';
 
 // The questions that the actor `NAME.requests` answers.

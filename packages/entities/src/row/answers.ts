@@ -1,5 +1,5 @@
 import { stillHolds } from '../releases/rows.ts';
-import type { StoredSnapshot } from '../requests.ts';
+import type { StoredSnapshot } from '../requests/requests.ts';
 import { applyPatch, createPatch, type Patch } from '../values/patch.ts';
 import { packBytes, unpackBytes } from '../values/values.ts';
 import { type EntityState, type StoredAnswers, storedSnapshotOf } from './state.ts';

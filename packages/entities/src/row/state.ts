@@ -2,7 +2,7 @@ import { type ActorRecord, leafPathsOf, traitsByKey } from '@synod/statechart/in
 import type { EntityRow, EntityStatus } from '../contract/store.ts';
 import type { HistoryMark } from '../history/format.ts';
 import { stillHolds } from '../releases/rows.ts';
-import type { StoredOutcome, StoredSnapshot } from '../requests.ts';
+import type { StoredOutcome, StoredSnapshot } from '../requests/requests.ts';
 import { entityUnreadableError } from '../shared/errors.ts';
 import { unpackBytes } from '../values/values.ts';
 import { type PromiseFailures, promisesOf, timersOf } from './unfinished.ts';

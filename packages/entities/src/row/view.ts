@@ -6,7 +6,7 @@ import {
   saveActor,
   warnOfRestore,
 } from '@synod/statechart/internal/host';
-import type { StoredSnapshot } from '../requests.ts';
+import type { StoredSnapshot } from '../requests/requests.ts';
 import type { EntitySettings } from '../settings/settings.ts';
 import { entityActorName } from '../values/ids.ts';
 import { type EntityState, storedSnapshotOf, versionOf } from './state.ts';

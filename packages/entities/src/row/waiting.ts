@@ -1,7 +1,7 @@
 import type { Message } from '@synod/protocol';
 import type { EntityWaiting } from '../api/snapshot-types.ts';
 import type { EntityRow, EntityTable } from '../contract/store.ts';
-import type { StoredSnapshot } from '../requests.ts';
+import type { StoredSnapshot } from '../requests/requests.ts';
 import { unpackArgument } from '../values/values.ts';
 import { Outbox } from './outbox.ts';
 import { type OutboxMessage, type RowContent, stateIfReadable } from './state.ts';

@@ -1,4 +1,4 @@
-import type { EntityOperation } from '../../requests.ts';
+import type { EntityOperation } from '../../requests/requests.ts';
 import { ABSENT_ENTITY, type EntityState, type KeyReceipt, type RowContent, stateIfReadable } from '../../row/state.ts';
 import { receiptRowId } from '../../values/ids.ts';
 import { packBytes } from '../../values/values.ts';

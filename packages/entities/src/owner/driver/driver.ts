@@ -7,7 +7,7 @@ import { compile } from '@synod/statechart';
 import { shareSteps } from '@synod/statechart/internal';
 import type { SnapshotFrom } from 'xstate';
 import type { EntityRow } from '../../contract/store.ts';
-import type { EntityOperation } from '../../requests.ts';
+import type { EntityOperation } from '../../requests/requests.ts';
 import type { KeptAnswer } from '../../row/answers.ts';
 import { outdatedError } from '../../shared/errors.ts';
 import type { CachedRow } from '../commit/cached-row.ts';

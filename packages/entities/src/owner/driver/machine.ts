@@ -10,7 +10,7 @@ import {
 } from '@synod/runtime/internal/hosting';
 import type { ActorRecord } from '@synod/statechart/internal/host';
 import type { HistoryEntry } from '../../history/format.ts';
-import type { EntityOperation, NumberedRequest } from '../../requests.ts';
+import type { EntityOperation, NumberedRequest } from '../../requests/requests.ts';
 import { type EntityState, firstTimerOf, versionOf } from '../../row/state.ts';
 import { entityParkedError } from '../../shared/errors.ts';
 import { entityActorName, idOfRow } from '../../values/ids.ts';

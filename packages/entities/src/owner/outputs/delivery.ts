@@ -4,7 +4,7 @@ import type { ActorOutput } from '@synod/protocol/internal/host';
 import { describeError } from '@synod/statechart/internal';
 import type { EntityMessage } from '../../api/send-to-entity.ts';
 import { UNKNOWN_VERSION } from '../../receiver-versions.ts';
-import type { EntityOperation } from '../../requests.ts';
+import type { EntityOperation } from '../../requests/requests.ts';
 import { type OutboxMessage, versionOf } from '../../row/state.ts';
 import { entityLabel, entityTooLargeError } from '../../shared/errors.ts';
 import { checkEntitiesName, checkEntityId, idOfRow } from '../../values/ids.ts';

@@ -1,4 +1,4 @@
-import { type EntityResult, LONG_POLL_MS, type StoredSnapshot } from '../../requests.ts';
+import { type EntityResult, LONG_POLL_MS, type StoredSnapshot } from '../../requests/requests.ts';
 import { ABSENT_ENTITY, type EntityState } from '../../row/state.ts';
 import { viewedSnapshotOf } from '../../row/view.ts';
 import { withUnsent } from '../../row/waiting.ts';

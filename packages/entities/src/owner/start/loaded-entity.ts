@@ -1,6 +1,6 @@
 import { isSynodError, SynodError } from '@synod/protocol';
 import { describeError } from '@synod/statechart/internal';
-import type { EntityOperation, NumberedRequest } from '../../requests.ts';
+import type { EntityOperation, NumberedRequest } from '../../requests/requests.ts';
 import { WAKE_AHEAD_MS } from '../../row/retention.ts';
 import { type EntityState, entityStatusOf, firstTimerOf, versionOf } from '../../row/state.ts';
 import { entityStrandedError } from '../../shared/errors.ts';

@@ -1,5 +1,5 @@
 import { MISSING_MIGRATION } from '@synod/statechart/internal/host';
-import type { EntityOperation } from '../../requests.ts';
+import type { EntityOperation } from '../../requests/requests.ts';
 import { isStale } from '../../row/details.ts';
 import { newSecretNames } from '../../row/recording.ts';
 import { type EntityView, isParkedAsUnfit, restoreView, viewOf } from '../../row/view.ts';

@@ -3,7 +3,7 @@ import { describeError } from '@synod/statechart/internal';
 import { StorageEncoder } from '@synod/statechart/internal/host';
 import type { AnyEventObject } from 'xstate';
 import type { HistoryEntry } from '../../history/format.ts';
-import type { EntityOperation } from '../../requests.ts';
+import type { EntityOperation } from '../../requests/requests.ts';
 import { unpackBytes } from '../../values/values.ts';
 
 // Describes the causes of steps and failures for the history.

@@ -2,7 +2,7 @@ import { isSynodError } from '@synod/protocol';
 import type { JournalCause, JournalFailure } from '@synod/runtime/internal/hosting';
 import { describeError } from '@synod/statechart/internal';
 import type { ActorRecord } from '@synod/statechart/internal/host';
-import type { NumberedRequest } from '../../requests.ts';
+import type { NumberedRequest } from '../../requests/requests.ts';
 import { redactedError } from '../../row/details.ts';
 import { type EntityState, type FailedRequest, MAX_REQUEST_AGE_MS, type RunRecord } from '../../row/state.ts';
 import { childPathOf, type PromiseFailures } from '../../row/unfinished.ts';

@@ -1,5 +1,5 @@
 import { MAX_ROW_BYTES } from '../../contract/store.ts';
-import type { EntityOperation } from '../../requests.ts';
+import type { EntityOperation } from '../../requests/requests.ts';
 import { bytesOfMessage, weightOfMessage } from '../../row/outbox.ts';
 import type { EntityState, OutboxMessage } from '../../row/state.ts';
 import { entityBusyError, entityTooLargeError } from '../../shared/errors.ts';

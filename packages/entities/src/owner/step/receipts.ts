@@ -1,4 +1,4 @@
-import { type EntityOperation, keysOf, type NumberedRequest, type StoredOutcome } from '../../requests.ts';
+import { type EntityOperation, keysOf, type NumberedRequest, type StoredOutcome } from '../../requests/requests.ts';
 import {
   type CallerRecord,
   type EntityDraft,

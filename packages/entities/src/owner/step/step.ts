@@ -2,7 +2,7 @@ import type { ActorStep, JournalReceipt } from '@synod/runtime/internal/hosting'
 import type { ActorRecord } from '@synod/statechart/internal/host';
 import { withoutRecords } from '../../history/expire.ts';
 import type { HistoryEntry } from '../../history/format.ts';
-import type { EntityOperation, NumberedRequest, StoredOutcome } from '../../requests.ts';
+import type { EntityOperation, NumberedRequest, StoredOutcome } from '../../requests/requests.ts';
 import { answersAfter, type KeptAnswer, NO_ANSWERS } from '../../row/answers.ts';
 import { stampTimes } from '../../row/details.ts';
 import { type MarkedRecord, type RecordedChange, recordChange } from '../../row/recording.ts';

@@ -1,7 +1,7 @@
 import { isSynodError } from '@synod/protocol';
 import type { Timer } from '@synod/runtime';
 import { describeError } from '@synod/statechart/internal';
-import type { EntityOperation, EntityResult, NumberedRequest } from '../../requests.ts';
+import type { EntityOperation, EntityResult, NumberedRequest } from '../../requests/requests.ts';
 import { wakeTimeOf } from '../../row/state.ts';
 import { CachedRow } from '../commit/cached-row.ts';
 import { mustSpillReceipts, spillReceipts } from '../commit/side-rows.ts';

@@ -1,7 +1,7 @@
 import { isSynodError, type Message, SynodError } from '@synod/protocol';
 import { UNKNOWN_VERSION } from '../../receiver-versions.ts';
 import { hasKeptAnswers } from '../../releases/rows.ts';
-import type { NumberedRequest, StoredSnapshot } from '../../requests.ts';
+import type { NumberedRequest, StoredSnapshot } from '../../requests/requests.ts';
 import { currentMessage, versionsUpTo } from '../../row/message-versions.ts';
 import { type EntityState, entityStatusOf, type OutboxMessage, storedSnapshotOf } from '../../row/state.ts';
 import { withUnsent } from '../../row/waiting.ts';

@@ -1,4 +1,4 @@
-import { type EntityResult, MAX_BATCH_REQUESTS, type NumberedRequest } from '../../requests.ts';
+import { type EntityResult, MAX_BATCH_REQUESTS, type NumberedRequest } from '../../requests/requests.ts';
 import type { KeyReceipt } from '../../row/state.ts';
 
 /** A request until its answer, or a task that must not overlap with requests. */

@@ -1,5 +1,5 @@
 import { isSynodError } from '@synod/protocol';
-import type { EntityResult } from '../../requests.ts';
+import type { EntityResult } from '../../requests/requests.ts';
 import { findReceipt } from '../commit/side-rows.ts';
 import type { Watchers } from '../outputs/watchers.ts';
 import type { LoadedEntity } from '../start/loaded-entity.ts';

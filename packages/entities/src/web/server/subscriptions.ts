@@ -1,6 +1,6 @@
 import { internalsOf } from '@synod/runtime/internal/hosting';
 import { processWide } from '@synod/statechart/internal';
-import { maxServedOf } from '../../requests.ts';
+import { maxServedOf } from '../../requests/requests.ts';
 import { entitiesClosedError } from '../../shared/errors.ts';
 import { isEntityId } from '../../values/ids.ts';
 import { MAX_STREAM_IDS } from '../wire.ts';

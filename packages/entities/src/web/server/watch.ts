@@ -3,7 +3,7 @@ import type { Timer } from '@synod/runtime';
 import { Subscription } from 'rxjs';
 import type { EntitySnapshot } from '../../api/snapshot-types.ts';
 import { SnapshotCopy } from '../../client/snapshot-copy.ts';
-import { LONG_POLL_MS } from '../../requests.ts';
+import { LONG_POLL_MS } from '../../requests/requests.ts';
 import { stateIfReadable } from '../../row/state.ts';
 import { rowIdOf } from '../../values/ids.ts';
 import type { EntityService } from './service.ts';

@@ -1,4 +1,4 @@
-import type { EntityBatch, EntityResult } from '../requests.ts';
+import type { EntityBatch, EntityResult } from './requests.ts';
 
 export const resultForAll = ({ requests }: EntityBatch, result: EntityResult): EntityResult[] =>
   requests.map(() => result);

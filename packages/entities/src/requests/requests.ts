@@ -2,11 +2,11 @@ import { SynodError } from '@synod/protocol';
 import type { ValueTraits } from '@synod/statechart/internal/host';
 import * as v from 'valibot';
 import type { StateValue } from 'xstate';
-import type { EntityWaiting } from './api/snapshot-types.ts';
-import type { EntityStatus } from './contract/store.ts';
-import { resultOrLast } from './releases/hosts.ts';
-import { isEntityId } from './values/ids.ts';
-import { MAX_VALUE_BYTES, packBytes, packTransient, unpackBytes } from './values/values.ts';
+import type { EntityWaiting } from '../api/snapshot-types.ts';
+import type { EntityStatus } from '../contract/store.ts';
+import { resultOrLast } from '../releases/hosts.ts';
+import { isEntityId } from '../values/ids.ts';
+import { MAX_VALUE_BYTES, packBytes, packTransient, unpackBytes } from '../values/values.ts';
 
 // The requests that an instance sends to the owner of an entity, and their results.
 
