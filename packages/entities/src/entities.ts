@@ -4,7 +4,6 @@ import { logOf } from '@synod/runtime/internal/hosting';
 import { Subject } from 'rxjs';
 import type { AnyStateMachine, EventObject } from 'xstate';
 import type { Entities, EntitiesOptions, Entity } from './api/types.ts';
-import { BatchedTable } from './batched-table.ts';
 import { catalogOf } from './catalog/catalog.ts';
 import { EntityCalls } from './client/calls.ts';
 import { EntityHandle } from './client/handle.ts';
@@ -27,6 +26,7 @@ import { ENTITIES_OPTIONS, type EntitySettings, readEntitySettings } from './set
 import { attached } from './shared/attached.ts';
 import { historyUnsupportedError, storeUnavailableError } from './shared/errors.ts';
 import { storedEntities } from './stored-entities.ts';
+import { BatchedTable } from './table/batched-table.ts';
 import type { FieldValues } from './values/fields.ts';
 import { checkEntityId } from './values/ids.ts';
 

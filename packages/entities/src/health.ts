@@ -1,9 +1,9 @@
 import type { OwnerHealth, OwnershipMember } from '@synod/machines/internal/shard-ownership';
 import { describeError } from '@synod/statechart/internal';
 import { distinctUntilChanged, map, type Observable, Subject } from 'rxjs';
-import type { BatchedTable } from './batched-table.ts';
 import { HostContacts } from './routing/contacts.ts';
 import type { EntitySettings } from './settings/settings.ts';
+import type { BatchedTable } from './table/batched-table.ts';
 import { receiptRowId } from './values/ids.ts';
 
 /** A row that never exists, so that no entity can make its load fail. */

@@ -1,6 +1,5 @@
 import type { OwnershipUpdate } from '@synod/machines/internal/shard-ownership';
 import { first } from 'rxjs';
-import type { BatchedTable } from './batched-table.ts';
 import type { SendBatch } from './client/calls.ts';
 import { clientSender } from './client/client-sender.ts';
 import { OwnerDirectory } from './client/directory.ts';
@@ -11,6 +10,7 @@ import { type Ownership, startOwnership } from './ownership.ts';
 import { EntityListener } from './routing/listener.ts';
 import { EDITOR_NODE } from './routing/members.ts';
 import type { EntitySettings } from './settings/settings.ts';
+import type { BatchedTable } from './table/batched-table.ts';
 
 /** How long a starting host waits to be reached by the others, in milliseconds. It keeps trying afterwards. */
 const ADMISSION_MS = 200;

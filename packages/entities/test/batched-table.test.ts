@@ -3,9 +3,9 @@
 import { SynodError } from '@synod/protocol';
 import { createSystem, createVirtualClock } from '@synod/runtime';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { BatchedTable } from '../src/batched-table.ts';
 import type { EntityTable, EntityWrite } from '../src/contract/store.ts';
 import { localStore } from '../src/stores/local/index.ts';
+import { BatchedTable } from '../src/table/batched-table.ts';
 import { assignment, entityWrite, numberedIds, openOrders } from './stores/support.ts';
 
 const hangs = () => new Promise<never>(() => {});

@@ -1,7 +1,6 @@
 import { checkOptions } from '@synod/statechart/internal';
 import type { EntityListQuery } from '../api/list-types.ts';
 import type { Entities } from '../api/types.ts';
-import type { BatchedTable } from '../batched-table.ts';
 import type { EntityCalls } from '../client/calls.ts';
 import { OwnerDirectory } from '../client/directory.ts';
 import { needsDetails } from '../contract/filter.ts';
@@ -12,6 +11,7 @@ import { refusalInList } from '../releases/queries.ts';
 import { withoutClients } from '../routing/members.ts';
 import type { EntitySettings } from '../settings/settings.ts';
 import { entityInvalidError, storeUnavailableError } from '../shared/errors.ts';
+import type { BatchedTable } from '../table/batched-table.ts';
 import { checkEntityId, rowIdOf } from '../values/ids.ts';
 import { CONDITIONS, filterOfQuery, hasStatePath, refuseCondition } from './conditions.ts';
 import { migrateEntities } from './migrate.ts';

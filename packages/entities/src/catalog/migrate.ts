@@ -1,12 +1,12 @@
 import { isSynodError } from '@synod/protocol';
 import type { MigrateAllOptions, MigrationProgress } from '../api/types.ts';
-import type { BatchedTable } from '../batched-table.ts';
 import type { EntityCalls } from '../client/calls.ts';
 import type { EntityRow, EntitySummary } from '../contract/store.ts';
 import { needsRefresh } from '../row/details.ts';
 import { stateIfReadable, versionOf } from '../row/state.ts';
 import { isParkedAsUnfit } from '../row/view.ts';
 import type { EntitySettings } from '../settings/settings.ts';
+import type { BatchedTable } from '../table/batched-table.ts';
 import { idOfRow } from '../values/ids.ts';
 import { packCaller } from '../values/values.ts';
 import { LOAD_PAGE, pagesOfRows, type QueriedTable } from './rows.ts';

@@ -1,7 +1,7 @@
-import type { BatchedTable } from '../batched-table.ts';
 import type { EntityStatus, EntitySummary, RowFilter } from '../contract/store.ts';
 import { stateIfReadable, versionOf } from '../row/state.ts';
 import { entityLabel, entityStrandedError } from '../shared/errors.ts';
+import type { BatchedTable } from '../table/batched-table.ts';
 import { idOfRow } from '../values/ids.ts';
 import { LOAD_PAGE, pagesOfRows, type QueriedTable } from './rows.ts';
 

@@ -1,6 +1,5 @@
 import { isSynodError, SynodError } from '@synod/protocol';
 import type { RequestDelivery } from '@synod/runtime/internal/wire';
-import type { BatchedTable } from '../batched-table.ts';
 import type { EntityOperation, EntityResult } from '../requests/requests.ts';
 import { needsRetry, notHandled } from '../requests/results.ts';
 import { stateOfRow } from '../row/state.ts';
@@ -8,6 +7,7 @@ import { viewedSnapshotOf } from '../row/view.ts';
 import { loadOutbox, withUnsent } from '../row/waiting.ts';
 import type { EntitySettings } from '../settings/settings.ts';
 import { entityLabel, storeUnavailableError } from '../shared/errors.ts';
+import type { BatchedTable } from '../table/batched-table.ts';
 import { rowIdOf } from '../values/ids.ts';
 import type { SendBatch } from './calls.ts';
 

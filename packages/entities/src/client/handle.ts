@@ -4,7 +4,6 @@ import { filter, firstValueFrom, fromEvent, Observable, type Subscription, takeU
 import type { EventObject } from 'xstate';
 import type { HistoryRange, HistoryRecord } from '../api/history-types.ts';
 import type { EntityRequestOptions, EntityWriteOptions } from '../api/types.ts';
-import type { BatchedTable } from '../batched-table.ts';
 import { readHistory } from '../history/read.ts';
 import { type EntityOperation, LONG_POLL_MS, type StoredSnapshots } from '../requests/requests.ts';
 import { checkNumericOption, type EntitySettings } from '../settings/settings.ts';
@@ -16,6 +15,7 @@ import {
   entityParkedError,
   entityTimeoutError,
 } from '../shared/errors.ts';
+import type { BatchedTable } from '../table/batched-table.ts';
 import { packArgument, packCaller } from '../values/values.ts';
 import type { EntityCalls } from './calls.ts';
 import { SnapshotCopy } from './snapshot-copy.ts';

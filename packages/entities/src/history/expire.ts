@@ -1,6 +1,6 @@
 import type { ActorRecord } from '@synod/statechart/internal/host';
-import type { BatchedTable } from '../batched-table.ts';
 import type { HistoryRow } from '../contract/store.ts';
+import type { BatchedTable } from '../table/batched-table.ts';
 import { packTransient } from '../values/values.ts';
 import { ActorSequence, decodeRecord, encodeRecord, type HistoryMark, type RecordContent } from './format.ts';
 import { historyRows } from './read.ts';

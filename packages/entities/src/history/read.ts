@@ -1,8 +1,8 @@
 import { type ActorRecord, traitsByKey } from '@synod/statechart/internal/host';
 import type { HistoryRange, RecordedStep } from '../api/history-types.ts';
-import type { BatchedTable } from '../batched-table.ts';
 import type { HistoryRow } from '../contract/store.ts';
 import { entityInvalidError, entityLabel, entityUnreadableError, historyUnsupportedError } from '../shared/errors.ts';
+import type { BatchedTable } from '../table/batched-table.ts';
 import { rowIdOf } from '../values/ids.ts';
 import { decodeStored, unpackBytes } from '../values/values.ts';
 import { ActorSequence, decodeRecord, type HistoryMark, type RecordContent } from './format.ts';

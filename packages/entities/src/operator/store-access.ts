@@ -2,13 +2,13 @@ import type { OwnershipMember } from '@synod/machines/internal/shard-ownership';
 import { SynodError } from '@synod/protocol';
 import type { System } from '@synod/runtime';
 import { connectionsOf, createPostgresQuery } from '@synod/runtime/internal/postgres';
-import { BatchedTable } from '../batched-table.ts';
 import type { EntityStore, EntityTable } from '../contract/store.ts';
 import { isHostMember } from '../routing/members.ts';
 import { entityInvalidError } from '../shared/errors.ts';
 import { localStore } from '../stores/local/index.ts';
 import { type PostgresPool, postgresStore } from '../stores/postgres/index.ts';
 import { storedKinds } from '../stores/sorted/node-data.ts';
+import { BatchedTable } from '../table/batched-table.ts';
 
 /** The time limit of each call to a store, in milliseconds. */
 const CALL_MS = 60_000;

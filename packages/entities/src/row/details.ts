@@ -1,11 +1,11 @@
 import { isDeepStrictEqual } from 'node:util';
 import { describeError } from '@synod/statechart/internal';
 import { type ActorRecord, traitsByKey } from '@synod/statechart/internal/host';
-import type { BatchedTable } from '../batched-table.ts';
 import type { EntityDetails, EntityFields, EntityRow } from '../contract/store.ts';
 import { Redactor } from '../history/redact.ts';
 import type { EntitySettings } from '../settings/settings.ts';
 import { entityLabel } from '../shared/errors.ts';
+import type { BatchedTable } from '../table/batched-table.ts';
 import { storedFieldsOf } from '../values/fields.ts';
 import { idOfRow } from '../values/ids.ts';
 import { decodeStored, storableText } from '../values/values.ts';

@@ -1,5 +1,5 @@
-import type { BatchedTable } from '../batched-table.ts';
 import type { DueRow } from '../contract/store.ts';
+import type { BatchedTable } from '../table/batched-table.ts';
 import { isKeptRowId, keptRowId, resentKeyOf } from '../values/ids.ts';
 import { ABSENT_ENTITY, KEPT_FORMAT, KEPT_FROM, type KeptRecord, type RowContent } from './state.ts';
 import { eventTypeOf } from './waiting.ts';

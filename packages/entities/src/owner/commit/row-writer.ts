@@ -1,8 +1,8 @@
-import type { LoadingOwner, PendingWrite, Standing } from '../../batched-table.ts';
 import type { EntityRow, EntityWrite } from '../../contract/store.ts';
-import { isFullError } from '../../full-disk.ts';
 import type { RowContent } from '../../row/state.ts';
 import { outdatedError, storeUnavailableError } from '../../shared/errors.ts';
+import type { LoadingOwner, PendingWrite, Standing } from '../../table/batched-table.ts';
+import { isFullError } from '../../table/full-disk.ts';
 import type { RowView } from '../context.ts';
 import type { PendingHistory } from './pending-history.ts';
 import { writeSideRow } from './side-rows.ts';

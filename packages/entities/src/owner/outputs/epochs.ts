@@ -1,5 +1,5 @@
-import type { BatchedTable } from '../../batched-table.ts';
 import { attached } from '../../shared/attached.ts';
+import type { BatchedTable } from '../../table/batched-table.ts';
 import type { EntityPeer, RowView } from '../context.ts';
 
 /** The epoch of a receiving kind, by the epoch of its senders. */

@@ -1,10 +1,10 @@
 import { isSynodError } from '@synod/protocol';
 import type { DueRow } from '../../contract/store.ts';
-import type { SpaceRules } from '../../full-disk.ts';
 import type { ShardServer } from '../../ownership.ts';
 import { type EntityBatch, type EntityResult, maxServedOf } from '../../requests/requests.ts';
 import { WAKE_SCAN_MS } from '../../row/retention.ts';
 import { entityBusyError } from '../../shared/errors.ts';
+import type { SpaceRules } from '../../table/full-disk.ts';
 import { rowIdOf, shardOfRow } from '../../values/ids.ts';
 import type { EntityHost, OwnerContext } from '../context.ts';
 import type { Remains } from '../driver/driver.ts';

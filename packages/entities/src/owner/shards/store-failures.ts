@@ -1,7 +1,7 @@
 import { isSynodError, type SynodError } from '@synod/protocol';
 import type { Clock, Timer } from '@synod/runtime';
-import { type SpaceRules, spaceRulesAfter } from '../../full-disk.ts';
 import type { EntityResult } from '../../requests/requests.ts';
+import { type SpaceRules, spaceRulesAfter } from '../../table/full-disk.ts';
 import type { RowLocation } from '../context.ts';
 
 /**

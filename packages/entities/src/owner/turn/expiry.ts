@@ -1,6 +1,6 @@
-import type { BatchedTable } from '../../batched-table.ts';
 import { withoutRecords } from '../../history/expire.ts';
 import { type KeyReceipt, MIN_KEEP_MS, type RowContent, stateIfReadable } from '../../row/state.ts';
+import type { BatchedTable } from '../../table/batched-table.ts';
 import { rowIdOfMessage } from '../../values/ids.ts';
 import type { CachedRow } from '../commit/cached-row.ts';
 import { receiptExpiry } from '../step/receipts.ts';

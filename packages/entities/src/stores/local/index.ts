@@ -2,7 +2,7 @@ import { type OwnershipTable, updateOwnership } from '@synod/machines/internal/s
 import type { StorageTable, System } from '@synod/runtime';
 import type { TableReader } from '@synod/runtime/internal';
 import type { EntityStore, EntityTable, StorePart } from '../../contract/store.ts';
-import { checkDiskSpace } from '../../full-disk.ts';
+import { checkDiskSpace } from '../../table/full-disk.ts';
 import { dumpTables } from '../sorted/dump.ts';
 import { FieldIndexes } from '../sorted/field-indexes.ts';
 import { withSweeps } from '../sorted/history-sweeper.ts';

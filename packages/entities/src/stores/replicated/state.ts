@@ -9,7 +9,6 @@ import type { Replica } from '@synod/replicated/internal/replica';
 import type { SortedPages } from '@synod/runtime/internal/hosting';
 import * as v from 'valibot';
 import type { EntityDetails, EntityFields, EntityWrite } from '../../contract/store.ts';
-import { isRemoval } from '../../full-disk.ts';
 import {
   ALL_UPGRADED,
   noteRelease,
@@ -18,6 +17,7 @@ import {
   releasesSchema,
   UNKNOWN_RELEASES,
 } from '../../releases/replicas.ts';
+import { isRemoval } from '../../table/full-disk.ts';
 import { bytesOfRecord } from '../sorted/history.ts';
 import { planCommit } from '../sorted/rows.ts';
 import {

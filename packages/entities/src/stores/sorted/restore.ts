@@ -6,7 +6,7 @@ import type { System } from '@synod/runtime';
 import { internalsOf } from '@synod/runtime/internal/hosting';
 import { processWide } from '@synod/statechart/internal';
 import type { StorePart } from '../../contract/store.ts';
-import { checkDiskSpace } from '../../full-disk.ts';
+import { checkDiskSpace } from '../../table/full-disk.ts';
 import { checkEntitiesName } from '../../values/ids.ts';
 import { recordEntry } from './history.ts';
 import { FIRST_ROW_KEY, nextTurn, numberEntry, numberIn } from './keys.ts';

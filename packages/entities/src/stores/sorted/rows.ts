@@ -12,7 +12,7 @@
 import type { OwnershipTable } from '@synod/machines/internal/shard-ownership';
 import type { TableChange, TableReader } from '@synod/runtime/internal';
 import type { EntityDetails, EntityRow, EntityWrite } from '../../contract/store.ts';
-import { needsSpace } from '../../full-disk.ts';
+import { needsSpace } from '../../table/full-disk.ts';
 import { ExtraChanges } from './history.ts';
 import { bufferOf, NO_BYTES, sortableNumber, tolerantReader } from './keys.ts';
 

@@ -6,8 +6,8 @@ import type { StorageTable, System } from '@synod/runtime';
 import type { TableChange, TableReader } from '@synod/runtime/internal';
 import { internalsOf } from '@synod/runtime/internal/hosting';
 import { describeError } from '@synod/statechart/internal';
-import { checkDiskSpace } from '../../full-disk.ts';
 import { attached } from '../../shared/attached.ts';
+import { checkDiskSpace } from '../../table/full-disk.ts';
 import { firstInOrder, NO_BYTES, nextTurn, tolerantReader } from './keys.ts';
 
 const SCRATCH = 'entities.export';

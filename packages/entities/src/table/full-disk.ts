@@ -1,8 +1,8 @@
 import { isSynodError, SynodError } from '@synod/protocol';
 import type { System } from '@synod/runtime';
 import { storageFullError } from '@synod/runtime/internal/hosting';
-import type { EntityRow, EntityWrite, HistoryWrite } from './contract/store.ts';
-import type { EntityOperation } from './requests/requests.ts';
+import type { EntityRow, EntityWrite, HistoryWrite } from '../contract/store.ts';
+import type { EntityOperation } from '../requests/requests.ts';
 
 // The rules for a store that has no space. Reads and deletions keep working, so that an operator can make room.
 

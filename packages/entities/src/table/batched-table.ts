@@ -1,11 +1,17 @@
 import { isSynodError } from '@synod/protocol';
 import type { Clock } from '@synod/runtime';
 import { internalsOf } from '@synod/runtime/internal/hosting';
+import {
+  type EntityRow,
+  type EntityTable,
+  type EntityWrite,
+  type LoadCheck,
+  MAX_ROW_BYTES,
+} from '../contract/store.ts';
+import type { EntitySettings } from '../settings/settings.ts';
+import { storeUnavailableError } from '../shared/errors.ts';
 import { Batcher } from './batcher.ts';
-import { type EntityRow, type EntityTable, type EntityWrite, type LoadCheck, MAX_ROW_BYTES } from './contract/store.ts';
 import { isFullError } from './full-disk.ts';
-import type { EntitySettings } from './settings/settings.ts';
-import { storeUnavailableError } from './shared/errors.ts';
 
 /** The shortest time limit of a call to a store that names none, in milliseconds. */
 const MIN_CALL_MS = 5_000;
