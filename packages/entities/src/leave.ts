@@ -1,6 +1,6 @@
 import type { EntityCalls } from './client/calls.ts';
+import type { Ownership } from './hosts/ownership.ts';
 import type { EntityServer } from './owner/shards/server.ts';
-import type { Ownership } from './ownership.ts';
 import { attached } from './shared/attached.ts';
 
 type Stage = 'first' | 'last' | 'handedOver';

@@ -4,11 +4,11 @@ import type { SendBatch } from './client/calls.ts';
 import { clientSender } from './client/client-sender.ts';
 import { OwnerDirectory } from './client/directory.ts';
 import { EntityRouter } from './client/router.ts';
-import { HostHealth } from './health.ts';
+import { HostHealth } from './hosts/health.ts';
+import { EDITOR_NODE } from './hosts/members.ts';
+import { type Ownership, startOwnership } from './hosts/ownership.ts';
 import type { EntityServer } from './owner/shards/server.ts';
-import { type Ownership, startOwnership } from './ownership.ts';
 import { EntityListener } from './routing/listener.ts';
-import { EDITOR_NODE } from './routing/members.ts';
 import type { EntitySettings } from './settings/settings.ts';
 import type { BatchedTable } from './table/batched-table.ts';
 

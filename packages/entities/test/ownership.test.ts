@@ -1,7 +1,7 @@
 import { emptyOwnershipTable, type OwnershipUpdate, updateOwnership } from '@synod/machines/internal/shard-ownership';
 import { createSystem, createVirtualClock } from '@synod/runtime';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { type OwnershipOptions, type ShardServer, startOwnership } from '../src/ownership.ts';
+import { type OwnershipOptions, type ShardServer, startOwnership } from '../src/hosts/ownership.ts';
 
 const SHARDS = 32;
 const DRAIN_MS = 20;

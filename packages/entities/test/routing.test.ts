@@ -3,8 +3,8 @@
 import { type Envelope, nodeOf } from '@synod/protocol';
 import { askRequestHandler, startRequestHandler } from '@synod/replicated/internal/request-handler';
 import { describe, expect, it } from 'vitest';
+import type { BundleAnswer, EntityBundle } from '../src/hosts/questions.ts';
 import { entityBatchSchema, packResults, unpackResults } from '../src/requests/requests.ts';
-import type { BundleAnswer, EntityBundle } from '../src/routing/questions.ts';
 import { JournalInstances, ownersSeenBy, shardCounts } from './journals.ts';
 
 async function pair() {

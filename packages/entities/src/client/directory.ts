@@ -7,8 +7,8 @@ import {
 } from '@synod/machines/internal/shard-ownership';
 import { BehaviorSubject } from 'rxjs';
 import type { EntityTable } from '../contract/store.ts';
-import type { Ownership } from '../ownership.ts';
-import { guestMember } from '../routing/members.ts';
+import { guestMember } from '../hosts/members.ts';
+import type { Ownership } from '../hosts/ownership.ts';
 import type { EntitySettings } from '../settings/settings.ts';
 
 /** The shortest time between two reads of the table, in milliseconds. */

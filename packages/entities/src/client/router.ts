@@ -1,12 +1,12 @@
 import type { OwnershipMember, OwnershipTable } from '@synod/machines/internal/shard-ownership';
 import { isSynodError } from '@synod/protocol';
+import { isHostMember, newestStayingVersion } from '../hosts/members.ts';
+import type { Ownership } from '../hosts/ownership.ts';
 import type { EntityServer } from '../owner/shards/server.ts';
-import type { Ownership } from '../ownership.ts';
 import { checksVersions, refusalOfBy, refusalOfRevision, usesBundles } from '../releases/hosts.ts';
 import type { EntityBatch, EntityResult } from '../requests/requests.ts';
 import { awaitingVersion, needsRetry, notHandled, resultForAll, versionNeededFor } from '../requests/results.ts';
 import { type BatchTry, OwnerLink } from '../routing/link.ts';
-import { isHostMember, newestStayingVersion } from '../routing/members.ts';
 import type { EntitySettings } from '../settings/settings.ts';
 import { storeUnavailableError } from '../shared/errors.ts';
 import { rowIdOf, shardOfRow } from '../values/ids.ts';

@@ -7,7 +7,7 @@ import type { KeptMessage, KeptMessages } from '../api/types.ts';
 import { LOAD_PAGE } from '../catalog/rows.ts';
 import type { EntityRow } from '../contract/store.ts';
 import { Redactor } from '../history/redact.ts';
-import type { Ownership } from '../ownership.ts';
+import type { Ownership } from '../hosts/ownership.ts';
 import { droppedContent, keptRows, resentContent, resentRecordOf } from '../row/kept.ts';
 import { valuesOfMessage } from '../row/message-versions.ts';
 import { KEPT_FROM, type KeptRecord, type RowContent, stateIfReadable, stateOfRow, wakeTimeOf } from '../row/state.ts';

@@ -2,7 +2,7 @@ import type { OwnershipUpdate } from '@synod/machines/internal/shard-ownership';
 import { randomKey } from '@synod/runtime';
 import { internalsOf, wallTime } from '@synod/runtime/internal/hosting';
 import { type EntityRow, type EntityWrite, MAX_ROW_BYTES } from '../contract/store.ts';
-import { CLIENT_VERSION, EDITOR_NODE, guestMember, isHostMember } from '../routing/members.ts';
+import { CLIENT_VERSION, EDITOR_NODE, guestMember, isHostMember } from '../hosts/members.ts';
 import { entityBusyError, entityTooLargeError, storeUnavailableError } from '../shared/errors.ts';
 import { instanceIdOf } from '../values/ids.ts';
 import type { Deployment, StoreAccess, StoredKind } from './store-access.ts';

@@ -3,7 +3,7 @@ import { SynodError } from '@synod/protocol';
 import type { System } from '@synod/runtime';
 import { connectionsOf, createPostgresQuery } from '@synod/runtime/internal/postgres';
 import type { EntityStore, EntityTable } from '../contract/store.ts';
-import { isHostMember } from '../routing/members.ts';
+import { isHostMember } from '../hosts/members.ts';
 import { entityInvalidError } from '../shared/errors.ts';
 import { localStore } from '../stores/local/index.ts';
 import { type PostgresPool, postgresStore } from '../stores/postgres/index.ts';

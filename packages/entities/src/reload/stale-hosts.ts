@@ -1,5 +1,5 @@
 import { processWide } from '@synod/statechart/internal';
-import type { Ownership } from '../ownership.ts';
+import type { Ownership } from '../hosts/ownership.ts';
 import type { EntitySettings } from '../settings/settings.ts';
 
 /** The open hosts of this process, by the id of the instance. */

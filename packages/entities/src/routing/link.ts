@@ -5,6 +5,8 @@ import type { OwnershipMember, ShardOwner } from '@synod/machines/internal/shard
 import { isSynodError } from '@synod/protocol';
 import { RequestDelivery } from '@synod/runtime/internal/wire';
 import { describeError } from '@synod/statechart/internal';
+import { askInstance } from '../hosts/members.ts';
+import { ANSWER_MS, type BundleAnswer, batchAnswerMs, type EntityBundle, takeBundle } from '../hosts/questions.ts';
 import { usesBundles } from '../releases/hosts.ts';
 import {
   argumentBytesOf,
@@ -15,8 +17,6 @@ import {
 } from '../requests/requests.ts';
 import { notHandled, resultForAll } from '../requests/results.ts';
 import type { EntitySettings } from '../settings/settings.ts';
-import { askInstance } from './members.ts';
-import { ANSWER_MS, type BundleAnswer, batchAnswerMs, type EntityBundle, takeBundle } from './questions.ts';
 
 /** The approximate size of a request without its arguments, in bytes. */
 const REQUEST_BYTES = 256;

@@ -2,17 +2,17 @@ import type { OwnershipMember } from '@synod/machines/internal/shard-ownership';
 import { nodeOf, SynodError } from '@synod/protocol';
 import { startRequestHandler } from '@synod/replicated/internal/request-handler';
 import { describeError } from '@synod/statechart/internal';
+import type { HostContacts } from '../hosts/contacts.ts';
+import { askInstance, isHostMember, requestActorOf } from '../hosts/members.ts';
+import type { Ownership } from '../hosts/ownership.ts';
+import { batchAnswerMs, type EntityBundle, entityQuestionSchema } from '../hosts/questions.ts';
 import type { EntityServer } from '../owner/shards/server.ts';
-import type { Ownership } from '../ownership.ts';
 import { usesBundles } from '../releases/hosts.ts';
 import { type EntityBatch, type EntityResult, LONG_POLL_MS, packResults } from '../requests/requests.ts';
 import { awaitingVersion, needsRetry, notHandled, resultForAll, versionNeededFor } from '../requests/results.ts';
 import { MAX_REQUEST_AGE_MS } from '../row/state.ts';
 import type { EntitySettings } from '../settings/settings.ts';
 import { rowIdOf, shardOfRow } from '../values/ids.ts';
-import type { HostContacts } from './contacts.ts';
-import { askInstance, isHostMember, requestActorOf } from './members.ts';
-import { batchAnswerMs, type EntityBundle, entityQuestionSchema } from './questions.ts';
 import { BundleResults, CallerTries } from './tries.ts';
 
 /** The most bundles of unknown callers that are remembered between two sweeps. */

@@ -1,4 +1,4 @@
-import { type BundleAnswer, type EntityBundle, takeBundle } from './questions.ts';
+import { type BundleAnswer, type EntityBundle, takeBundle } from '../hosts/questions.ts';
 
 /** The results of one bundle that its caller has not fetched yet. */
 export class BundleResults {

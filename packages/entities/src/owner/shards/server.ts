@@ -1,6 +1,6 @@
 import { isSynodError } from '@synod/protocol';
 import type { DueRow } from '../../contract/store.ts';
-import type { ShardServer } from '../../ownership.ts';
+import type { ShardServer } from '../../hosts/ownership.ts';
 import { type EntityBatch, type EntityResult, maxServedOf } from '../../requests/requests.ts';
 import { WAKE_SCAN_MS } from '../../row/retention.ts';
 import { entityBusyError } from '../../shared/errors.ts';

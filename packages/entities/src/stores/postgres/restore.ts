@@ -4,7 +4,7 @@ import { SynodError } from '@synod/protocol';
 import type { System } from '@synod/runtime';
 import { DURABLE, type PostgresQuery } from '@synod/runtime/internal/postgres';
 import type { StorePart } from '../../contract/store.ts';
-import { withoutClients } from '../../routing/members.ts';
+import { withoutClients } from '../../hosts/members.ts';
 import { encodedRecordsSql, encodedRowsSql, encodeRecords, encodeRow, JoinedBytes, ROW_COLUMNS } from './columns.ts';
 import type { PostgresDatabase } from './database.ts';
 import { postgresSchema } from './schema.ts';

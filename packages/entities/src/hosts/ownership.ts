@@ -13,9 +13,9 @@ import { internalsOf } from '@synod/runtime/internal/hosting';
 import { describeError } from '@synod/statechart/internal';
 import { BehaviorSubject, filter, firstValueFrom, takeUntil } from 'rxjs';
 import type { EmittedFrom } from 'xstate';
+import type { EntitySettings } from '../settings/settings.ts';
 import type { HostHealth } from './health.ts';
-import { newestStayingVersion } from './routing/members.ts';
-import type { EntitySettings } from './settings/settings.ts';
+import { newestStayingVersion } from './members.ts';
 
 /** A lone instance needs this many updates to join, take part, and claim its shards. */
 const START_UPDATES = 3;

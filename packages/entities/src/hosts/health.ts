@@ -1,10 +1,10 @@
 import type { OwnerHealth, OwnershipMember } from '@synod/machines/internal/shard-ownership';
 import { describeError } from '@synod/statechart/internal';
 import { distinctUntilChanged, map, type Observable, Subject } from 'rxjs';
-import { HostContacts } from './routing/contacts.ts';
-import type { EntitySettings } from './settings/settings.ts';
-import type { BatchedTable } from './table/batched-table.ts';
-import { receiptRowId } from './values/ids.ts';
+import type { EntitySettings } from '../settings/settings.ts';
+import type { BatchedTable } from '../table/batched-table.ts';
+import { receiptRowId } from '../values/ids.ts';
+import { HostContacts } from './contacts.ts';
 
 /** A row that never exists, so that no entity can make its load fail. */
 const TEST_ROW = receiptRowId('', '');
