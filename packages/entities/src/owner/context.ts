@@ -1,7 +1,6 @@
 import type { OwnershipTable } from '@synod/machines/internal/shard-ownership';
 import type { EventObject } from 'xstate';
 import type { EntityWrite } from '../contract/store.ts';
-import type { ReceiverVersions } from '../receiver-versions.ts';
 import type { EntityOperation, StoredSnapshots } from '../requests/requests.ts';
 import type { KeptAnswer } from '../row/answers.ts';
 import type { Outbox } from '../row/outbox.ts';
@@ -9,6 +8,7 @@ import type { EntityState } from '../row/state.ts';
 import type { EntitySettings } from '../settings/settings.ts';
 import type { BatchedTable } from '../table/batched-table.ts';
 import type { SpaceRules } from '../table/full-disk.ts';
+import type { ReceiverVersions } from './receiver-versions.ts';
 
 /** Gives an entity access to the table and the requests of a named entity type on this instance. */
 export interface EntityPeer {

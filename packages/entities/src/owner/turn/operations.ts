@@ -1,5 +1,4 @@
 import { isSynodError, type Message, SynodError } from '@synod/protocol';
-import { UNKNOWN_VERSION } from '../../receiver-versions.ts';
 import { hasKeptAnswers } from '../../releases/rows.ts';
 import type { NumberedRequest, StoredSnapshot } from '../../requests/requests.ts';
 import { currentMessage, versionsUpTo } from '../../row/message-versions.ts';
@@ -9,6 +8,7 @@ import { entityDoneError, entityNotFoundError, entityParkedError, entityTimeoutE
 import { unpackArgument } from '../../values/values.ts';
 import type { CachedRow } from '../commit/cached-row.ts';
 import { isFinalRejection } from '../outputs/delivery.ts';
+import { UNKNOWN_VERSION } from '../receiver-versions.ts';
 import type { LoadedEntity } from '../start/loaded-entity.ts';
 import { migrateEntity, resumeEntity } from '../start/versions.ts';
 import { checkRoom } from '../step/limits.ts';

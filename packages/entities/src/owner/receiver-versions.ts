@@ -1,5 +1,5 @@
-import type { EntitySettings } from './settings/settings.ts';
-import { SLOW_MS } from './settings/start-up.ts';
+import type { EntitySettings } from '../settings/settings.ts';
+import { SLOW_MS } from '../settings/start-up.ts';
 
 /** The version of a message whose receiver's version is unknown. */
 export const UNKNOWN_VERSION = 0;
