@@ -12,7 +12,6 @@ import { withoutClients } from './hosts/members.ts';
 import { leaveInstance } from './leave.ts';
 import { exposeEntitiesToInspector } from './observe/inspection.ts';
 import { type EntitiesParts, partsOfEntities } from './observe/parts.ts';
-import { storeOf, storesOf } from './open-stores.ts';
 import { keptMessagesOf } from './operator/kept-messages.ts';
 import { warnOfConflicts } from './option-conflicts.ts';
 import type { EntityPeer, OwnerContext } from './owner/context.ts';
@@ -26,6 +25,7 @@ import { ENTITIES_OPTIONS, type EntitySettings, readEntitySettings } from './set
 import { attached } from './shared/attached.ts';
 import { historyUnsupportedError, storeUnavailableError } from './shared/errors.ts';
 import { storedEntities } from './stored-entities.ts';
+import { storeOf, storesOf } from './stores/open-stores.ts';
 import { BatchedTable } from './table/batched-table.ts';
 import type { FieldValues } from './values/fields.ts';
 import { checkEntityId } from './values/ids.ts';

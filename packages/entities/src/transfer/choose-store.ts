@@ -1,7 +1,7 @@
 import { SynodError } from '@synod/protocol';
 import type { EntityStore } from '../contract/store.ts';
-import { storeOf, storesOf } from '../open-stores.ts';
 import { entityInvalidError } from '../shared/errors.ts';
+import { storeOf, storesOf } from '../stores/open-stores.ts';
 import type { ImportEntitiesOptions } from './types.ts';
 
 type StoreChoice = Pick<ImportEntitiesOptions, 'system' | 'store' | 'peers'>;
