@@ -1,9 +1,9 @@
 import { expect, expectTypeOf, test } from 'vitest';
 import { assign, createMachine } from 'xstate';
 import { groupRows } from '../src/catalog/rows.ts';
+import { partsOfEntities } from '../src/client/parts.ts';
 import type { EntityStore } from '../src/contract/store.ts';
 import { type EntitiesOptions, type EntityTable, entities } from '../src/index.ts';
-import { partsOfEntities } from '../src/observe/parts.ts';
 import { localStore } from '../src/stores/local/index.ts';
 import { range, TestInstances } from './instances.ts';
 import { startStoreSystem } from './stores/support.ts';

@@ -1,9 +1,9 @@
 import { METRICS_TYPE } from '@synod/replicated/internal/observe';
 import type { Entities } from '../api/types.ts';
+import { partsOfEntities } from '../client/parts.ts';
 import { entityInvalidError } from '../shared/errors.ts';
 import { instrumentEntities } from './instrument.ts';
 import { createEntityMetrics, EntityCounts } from './metrics.ts';
-import { partsOfEntities } from './parts.ts';
 
 /** The result of `observeEntities`. */
 export interface EntitiesObserver {

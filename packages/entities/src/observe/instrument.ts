@@ -1,11 +1,11 @@
 import { sdkTracer } from '@synod/replicated/internal/observe';
 import type { EntityCalls } from '../client/calls.ts';
+import type { EntitiesParts } from '../client/parts.ts';
 import type { EntityTable } from '../contract/store.ts';
 import type { EntityOperation } from '../requests/requests.ts';
 import type { BatchedTable } from '../table/batched-table.ts';
 import type { EntityCounts, EntityHistograms } from './metrics.ts';
 import { reportOutcome } from './outcomes.ts';
-import type { EntitiesParts } from './parts.ts';
 import { EntitySpans } from './spans.ts';
 
 interface ObservedParts extends EntitiesParts {

@@ -3,7 +3,7 @@ import type { Clock, System } from '@synod/runtime';
 import { describeError, processWide } from '@synod/statechart/internal';
 import { Observable } from 'rxjs';
 import type { Entities, Entity } from '../api/types.ts';
-import { type EntitiesParts, partsOfEntities } from '../observe/parts.ts';
+import { type EntitiesParts, partsOfEntities } from '../client/parts.ts';
 import { checkNumericOption, type EntitySettings } from '../settings/settings.ts';
 import { checkEntityId } from '../values/ids.ts';
 import { type OpenInstance, ReloadableKind } from './kind.ts';

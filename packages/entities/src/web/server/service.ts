@@ -5,7 +5,7 @@ import { describeError, misspeltName, withCaller } from '@synod/statechart/inter
 import { eventDescriptorsOf, handlesEvent } from '@synod/statechart/internal/host';
 import type { EntitySnapshot } from '../../api/snapshot-types.ts';
 import type { Entities } from '../../api/types.ts';
-import { type EntitiesParts, partsOfEntities } from '../../observe/parts.ts';
+import { type EntitiesParts, partsOfEntities } from '../../client/parts.ts';
 import type { OwnerContext } from '../../owner/context.ts';
 import { entityInvalidError } from '../../shared/errors.ts';
 import type { EntityProblem, ViewedEntity } from '../wire.ts';

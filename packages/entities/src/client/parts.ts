@@ -1,7 +1,7 @@
 import { processWide } from '@synod/statechart/internal';
-import type { EntityCalls } from '../client/calls.ts';
 import type { OwnerContext } from '../owner/context.ts';
 import type { EntityServer } from '../owner/shards/server.ts';
+import type { EntityCalls } from './calls.ts';
 
 /** The objects of an instance whose methods `observeEntities` wraps. */
 export interface EntitiesParts {
