@@ -24,5 +24,5 @@ export type {
   SummaryQuery,
 } from './contract/store.ts';
 export * from './deprecated.ts';
-export { entities } from './entities.ts';
+export { entities } from './kind/entities.ts';
 export { exportEntities, importEntities } from './transfer/index.ts';

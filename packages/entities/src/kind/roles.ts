@@ -1,16 +1,16 @@
 import type { OwnershipUpdate } from '@synod/machines/internal/shard-ownership';
 import { first } from 'rxjs';
-import type { SendBatch } from './client/calls.ts';
-import { clientSender } from './client/client-sender.ts';
-import { OwnerDirectory } from './client/directory.ts';
-import { EntityRouter } from './client/router.ts';
-import { HostHealth } from './hosts/health.ts';
-import { EDITOR_NODE } from './hosts/members.ts';
-import { type Ownership, startOwnership } from './hosts/ownership.ts';
-import type { EntityServer } from './owner/shards/server.ts';
-import { EntityListener } from './routing/listener.ts';
-import type { EntitySettings } from './settings/settings.ts';
-import type { BatchedTable } from './table/batched-table.ts';
+import type { SendBatch } from '../client/calls.ts';
+import { clientSender } from '../client/client-sender.ts';
+import { OwnerDirectory } from '../client/directory.ts';
+import { EntityRouter } from '../client/router.ts';
+import { HostHealth } from '../hosts/health.ts';
+import { EDITOR_NODE } from '../hosts/members.ts';
+import { type Ownership, startOwnership } from '../hosts/ownership.ts';
+import type { EntityServer } from '../owner/shards/server.ts';
+import { EntityListener } from '../routing/listener.ts';
+import type { EntitySettings } from '../settings/settings.ts';
+import type { BatchedTable } from '../table/batched-table.ts';
 
 /** How long a starting host waits to be reached by the others, in milliseconds. It keeps trying afterwards. */
 const ADMISSION_MS = 200;

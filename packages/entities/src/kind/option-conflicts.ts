@@ -1,6 +1,6 @@
 import { isExemption, SecretNames } from '@synod/protocol/internal/secrets';
-import { MIN_KEEP_MS } from './row/state.ts';
-import type { EntitySettings } from './settings/settings.ts';
+import { MIN_KEEP_MS } from '../row/state.ts';
+import type { EntitySettings } from '../settings/settings.ts';
 
 /** Logs the options that defeat each other. */
 export function warnOfConflicts(settings: EntitySettings): void {

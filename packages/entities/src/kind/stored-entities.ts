@@ -1,16 +1,16 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { ActorRecord } from '@synod/statechart/internal/host';
-import { LOAD_PAGE, pagesOfRows } from './catalog/rows.ts';
-import type { DueRow } from './contract/store.ts';
-import { readHistory } from './history/read.ts';
-import { Redactor } from './history/redact.ts';
-import type { EntityPeer } from './owner/context.ts';
-import { valuesOfMessage } from './row/message-versions.ts';
-import { KEPT_FROM, stateIfReadable, stateOfRow } from './row/state.ts';
-import { loadOutbox } from './row/waiting.ts';
-import { entityLabel } from './shared/errors.ts';
-import type { BatchedTable } from './table/batched-table.ts';
-import { idOfRow } from './values/ids.ts';
+import { LOAD_PAGE, pagesOfRows } from '../catalog/rows.ts';
+import type { DueRow } from '../contract/store.ts';
+import { readHistory } from '../history/read.ts';
+import { Redactor } from '../history/redact.ts';
+import type { EntityPeer } from '../owner/context.ts';
+import { valuesOfMessage } from '../row/message-versions.ts';
+import { KEPT_FROM, stateIfReadable, stateOfRow } from '../row/state.ts';
+import { loadOutbox } from '../row/waiting.ts';
+import { entityLabel } from '../shared/errors.ts';
+import type { BatchedTable } from '../table/batched-table.ts';
+import { idOfRow } from '../values/ids.ts';
 
 /** The ranges of `wakeAt` in rows with unsent messages, and in those with kept ones. */
 const WAKE_TIMES_OF_MESSAGES = [

@@ -1,7 +1,7 @@
-import type { EntityCalls } from './client/calls.ts';
-import type { Ownership } from './hosts/ownership.ts';
-import type { EntityServer } from './owner/shards/server.ts';
-import { attached } from './shared/attached.ts';
+import type { EntityCalls } from '../client/calls.ts';
+import type { Ownership } from '../hosts/ownership.ts';
+import type { EntityServer } from '../owner/shards/server.ts';
+import { attached } from '../shared/attached.ts';
 
 type Stage = 'first' | 'last' | 'handedOver';
 
