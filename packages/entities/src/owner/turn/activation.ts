@@ -15,7 +15,7 @@ import type { Step } from '../step/step.ts';
 import { cleanUp, cleanUpDelayOf } from './clean-up.ts';
 import { expireRow } from './expiry.ts';
 import { reportUndelivered } from './operations.ts';
-import { nextTurn, postponeTurn, QueuedWork } from './queue.ts';
+import { nextTurn, postponeTurn, QueuedWork } from './queued-work.ts';
 import { hasKey, isTransient, performWork, prepareTurn } from './turn.ts';
 
 const MOVING: EntityResult = { retry: 'its shard is moving.', definite: true };

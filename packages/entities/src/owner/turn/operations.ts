@@ -14,7 +14,7 @@ import { migrateEntity, resumeEntity } from '../start/versions.ts';
 import { checkRoom } from '../step/limits.ts';
 import { classifyRequest, receiptExpiry, withKey } from '../step/receipts.ts';
 import type { StepCause } from '../step/step.ts';
-import type { QueuedWork } from './queue.ts';
+import type { QueuedWork } from './queued-work.ts';
 
 /**
  * An entity that throws on `entity.undelivered` this often in a row is parked.

@@ -5,7 +5,7 @@ import type { Watchers } from '../outputs/watchers.ts';
 import type { LoadedEntity } from '../start/loaded-entity.ts';
 import { prepareRead, resumeIfRepaired } from '../start/versions.ts';
 import { performRequest } from './operations.ts';
-import type { QueuedWork } from './queue.ts';
+import type { QueuedWork } from './queued-work.ts';
 
 /** Errors after which a new activation may succeed: the store failed, or the actor stopped. */
 const TRANSIENT = ['ENTITY_STORE_UNAVAILABLE', 'SYSTEM_STOPPED', 'ACTOR_UNKNOWN'];
