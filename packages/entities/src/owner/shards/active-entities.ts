@@ -1,7 +1,7 @@
 import type { Timer } from '@synod/runtime';
 import { WAKE_AHEAD_MS } from '../../row/retention.ts';
 import type { OwnerContext } from '../context.ts';
-import type { EntityActivation } from '../turn/activation.ts';
+import type { EntityQueue } from '../turn/entity-queue.ts';
 
 /** How many entities a full instance examines to find an idle one. */
 const EVICTION_TRIES = 256;
@@ -11,22 +11,22 @@ const SWEEP_MS = 1_000;
 
 /** The entities in an instance's memory. It closes idle ones. */
 export class ActiveEntities {
-  readonly byRowId = new Map<string, EntityActivation>();
+  readonly byRowId = new Map<string, EntityQueue>();
   readonly #context: OwnerContext;
   /** Cycles through the entities to find one to evict. */
-  #cursor: Iterator<EntityActivation, undefined> | undefined;
+  #cursor: Iterator<EntityQueue, undefined> | undefined;
   #sweeper: Timer | undefined;
 
   constructor(context: OwnerContext) {
     this.#context = context;
   }
 
-  add(activation: EntityActivation): void {
-    this.byRowId.set(activation.row.id, activation);
+  add(queue: EntityQueue): void {
+    this.byRowId.set(queue.row.id, queue);
     if (!this.#sweeper) this.#sweepIn(this.#context.idleMs);
   }
 
-  inShards(shards: readonly number[]): EntityActivation[] {
+  inShards(shards: readonly number[]): EntityQueue[] {
     const wanted = new Set(shards);
     return [...this.byRowId.values()].filter(({ row }) => wanted.has(row.location.shard));
   }
@@ -36,17 +36,17 @@ export class ActiveEntities {
     if (this.byRowId.size < this.#context.maxActive) return true;
     const now = this.#context.wallTime();
     for (let tries = 0; tries < EVICTION_TRIES; tries++) {
-      const activation = this.#cursor?.next().value;
-      if (!activation) this.#cursor = this.byRowId.values();
-      if (!activation?.isIdleUntil(now)) continue;
-      activation.close();
+      const queue = this.#cursor?.next().value;
+      if (!queue) this.#cursor = this.byRowId.values();
+      if (!queue?.isIdleUntil(now)) continue;
+      queue.close();
       return true;
     }
     return this.byRowId.size < limit;
   }
 
   close(): void {
-    for (const activation of this.byRowId.values()) activation.close();
+    for (const queue of this.byRowId.values()) queue.close();
     this.#sweeper?.cancel();
   }
 
@@ -58,10 +58,10 @@ export class ActiveEntities {
     const { clock, wallTime, idleMs } = this.#context;
     const [now, until] = [clock.now(), wallTime() + WAKE_AHEAD_MS];
     let nextMs = idleMs;
-    for (const activation of this.byRowId.values()) {
-      const leftMs = activation.usedAt + idleMs - now;
+    for (const queue of this.byRowId.values()) {
+      const leftMs = queue.usedAt + idleMs - now;
       if (leftMs > 0) nextMs = Math.min(nextMs, leftMs);
-      else if (activation.isIdleUntil(until)) activation.close();
+      else if (queue.isIdleUntil(until)) queue.close();
     }
     // An unfinished iterator keeps the Map's old tables alive.
     this.#cursor = this.#sweeper = undefined;

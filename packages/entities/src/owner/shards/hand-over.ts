@@ -1,6 +1,6 @@
 import { type Clock, systemClock } from '@synod/runtime';
 import type { OwnerContext } from '../context.ts';
-import type { EntityActivation } from '../turn/activation.ts';
+import type { EntityQueue } from '../turn/entity-queue.ts';
 
 /**
  * How long a hand-over waits for the entities' last steps, in milliseconds.
@@ -35,7 +35,7 @@ const awaited = new WeakSet<object>();
  */
 export async function finishPromises(
   { clock, handOverMs }: OwnerContext,
-  serving: readonly EntityActivation[],
+  serving: readonly EntityQueue[],
 ): Promise<void> {
   const due = new Set(serving.flatMap(({ entity }) => entity.machine.promises).filter((each) => !awaited.has(each)));
   const isDue = (promise: object) => due.has(promise);
@@ -46,10 +46,10 @@ export async function finishPromises(
 }
 
 /** Finishes the queued requests of entities that get no new ones, and closes them. */
-export async function unloadEntities({ clock }: OwnerContext, leaving: readonly EntityActivation[]): Promise<void> {
-  const drained = leaving.map((activation) => activation.drain());
+export async function unloadEntities({ clock }: OwnerContext, leaving: readonly EntityQueue[]): Promise<void> {
+  const drained = leaving.map((queue) => queue.drain());
   const closeAll = () => {
-    for (const activation of leaving) activation.close();
+    for (const queue of leaving) queue.close();
   };
   const timer = clock.setTimer(closeAll, DRAIN_MS);
   await Promise.all(drained);

@@ -8,7 +8,7 @@ import type { SpaceRules } from '../../table/full-disk.ts';
 import { rowIdOf, shardOfRow } from '../../values/ids.ts';
 import type { EntityHost, OwnerContext } from '../context.ts';
 import type { Remains } from '../driver/driver.ts';
-import { EntityActivation } from '../turn/activation.ts';
+import { EntityQueue } from '../turn/entity-queue.ts';
 import { ActiveEntities } from './active-entities.ts';
 import { finishPromises, unloadEntities } from './hand-over.ts';
 import { KeptSweeper } from './kept-sweeper.ts';
@@ -74,8 +74,8 @@ export class EntityServer implements ShardServer, EntityHost {
     // Polls are counted apart, so that watchers cannot crowd out requests.
     const first = requests[0]?.operation;
     const kind = first?.type !== 'poll' ? 'requests' : first.isServed ? 'served' : 'polls';
-    const activation = this.#admit(batch, kind);
-    if (!(activation instanceof EntityActivation)) return Promise.resolve(requests.map(() => activation));
+    const queue = this.#admit(batch, kind);
+    if (!(queue instanceof EntityQueue)) return Promise.resolve(requests.map(() => queue));
     if (this.#oldestOpen.size > MAX_CALLERS) this.#oldestOpen.clear();
     this.#oldestOpen.set(caller, oldestOpen);
     const floor = requests[0]?.sequence ?? 0;
@@ -84,7 +84,7 @@ export class EntityServer implements ShardServer, EntityHost {
       const results = new Array<EntityResult>(requests.length);
       let open = requests.length;
       requests.forEach(({ operation, sequence, at, isFirst }, index) => {
-        activation.request({ operation, caller, floor, sequence, at, isFirst }, (result) => {
+        queue.request({ operation, caller, floor, sequence, at, isFirst }, (result) => {
           results[index] = result;
           this.#pending[kind]--;
           if (--open === 0) resolve(results);
@@ -95,8 +95,8 @@ export class EntityServer implements ShardServer, EntityHost {
 
   wake({ id, shard }: Pick<DueRow, 'id' | 'shard'>, revision = 0, isBacklog = false): Promise<unknown> | undefined {
     if (!this.serves(shard) || (this.#stalled.has(id) && !this.#active.byRowId.has(id))) return Promise.resolve();
-    const activation = this.#active.byRowId.get(id) ?? this.#activate(id, shard, this.context.maxActive);
-    return activation?.wake(revision).then(() => (isBacklog ? this.#awaitPromises(activation) : undefined));
+    const queue = this.#active.byRowId.get(id) ?? this.#activate(id, shard, this.context.maxActive);
+    return queue?.wake(revision).then(() => (isBacklog ? this.#awaitPromises(queue) : undefined));
   }
 
   revalidate(): void {
@@ -150,7 +150,7 @@ export class EntityServer implements ShardServer, EntityHost {
   }
 
   lose(shards: readonly number[]): void {
-    for (const activation of this.#release(shards)) activation.close();
+    for (const queue of this.#release(shards)) queue.close();
   }
 
   close(): void {
@@ -187,7 +187,7 @@ export class EntityServer implements ShardServer, EntityHost {
     return this.#failures.spaceRulesOf(rowId);
   }
 
-  closed({ row, entity, wakeAt, isStalled }: EntityActivation, failure: unknown): void {
+  closed({ row, entity, wakeAt, isStalled }: EntityQueue, failure: unknown): void {
     const remains = { ...entity.driver.remains, shard: row.location.shard };
     const hasFailed = failure !== undefined || remains.chart.context.owesFence;
     this.#active.byRowId.delete(row.id);
@@ -203,7 +203,7 @@ export class EntityServer implements ShardServer, EntityHost {
   }
 
   /** Returns the entity of a batch, or the result for all its requests. */
-  #admit({ id, requests }: EntityBatch, kind: 'polls' | 'requests' | 'served'): EntityActivation | EntityResult {
+  #admit({ id, requests }: EntityBatch, kind: 'polls' | 'requests' | 'served'): EntityQueue | EntityResult {
     const { shards, maxPending, maxActive, system, clock } = this.context;
     const rowId = rowIdOf(id);
     const loaded = this.#active.byRowId.get(rowId);
@@ -216,15 +216,14 @@ export class EntityServer implements ShardServer, EntityHost {
     const pause = this.#failures.resultFor(rowId);
     if (pause && !requests.every(({ operation }) => this.spaceRulesOf(rowId).skipsPause(operation))) return pause;
     // Senders stay in memory while their messages are on the way, so their receivers get space beyond the limit.
-    const activation =
-      loaded ?? this.#activate(rowId, shard, requests[0]?.operation.sender ? 2 * maxActive : maxActive);
-    if (!activation) return { error: entityBusyError(`${maxActive} entities in memory at ${system.node} (maxActive)`) };
-    activation.usedAt = clock.now();
-    return activation;
+    const queue = loaded ?? this.#activate(rowId, shard, requests[0]?.operation.sender ? 2 * maxActive : maxActive);
+    if (!queue) return { error: entityBusyError(`${maxActive} entities in memory at ${system.node} (maxActive)`) };
+    queue.usedAt = clock.now();
+    return queue;
   }
 
   /** Stops taking requests for shards, and returns their entities. */
-  #release(shards: readonly number[]): EntityActivation[] {
+  #release(shards: readonly number[]): EntityQueue[] {
     for (const shard of shards) this.#tokens.delete(shard);
     for (const call of this.detachedCalls) if (!this.serves(call.shard)) call.abort();
     // The shard's next token fences all writes, but an undo stays owed.
@@ -232,16 +231,16 @@ export class EntityServer implements ShardServer, EntityHost {
     return this.#active.inShards(shards);
   }
 
-  #activate(id: string, shard: number, limit: number): EntityActivation | undefined {
+  #activate(id: string, shard: number, limit: number): EntityQueue | undefined {
     if (!this.#active.makeRoom(limit)) return undefined;
     const location = { id, shard, token: this.#tokens.get(shard) as number };
-    const activation = new EntityActivation(this, location, this.#remains.get(id));
+    const queue = new EntityQueue(this, location, this.#remains.get(id));
     this.#remains.delete(id);
-    this.#active.add(activation);
-    return activation;
+    this.#active.add(queue);
+    return queue;
   }
 
-  #awaitPromises({ entity }: EntityActivation): Promise<void> {
+  #awaitPromises({ entity }: EntityQueue): Promise<void> {
     return new Promise((resolve) => {
       const timer = this.context.clock.setTimer(resolve, BACKLOG_HOLD_MS);
       void entity.machine.settled(() => true).then(() => resolve(timer.cancel()));

@@ -21,15 +21,15 @@ import { hasKey, isTransient, performWork, prepareTurn } from './turn.ts';
 const MOVING: EntityResult = { retry: 'its shard is moving.', definite: true };
 const NO_WORK: readonly QueuedWork[] = [];
 
-type ActivationHost = EntityHost & { closed(activation: EntityActivation, failure: unknown): void };
+type QueueHost = EntityHost & { closed(queue: EntityQueue, failure: unknown): void };
 
 /** An entity on its owner. It queues requests and tasks, and handles them in groups called turns. */
-export class EntityActivation {
+export class EntityQueue {
   readonly row: CachedRow;
   readonly entity: LoadedEntity;
   /** The clock time of the last request or step. */
   usedAt = 0;
-  readonly #host: ActivationHost;
+  readonly #host: QueueHost;
   readonly #queue: QueuedWork[] = [];
   readonly #watchers: Watchers;
   /** Undefined while the entity is idle. */
@@ -38,7 +38,7 @@ export class EntityActivation {
   #delivery: OutboxDelivery | undefined;
   #onUnloaded: (() => void)[] | undefined;
 
-  constructor(host: ActivationHost, location: RowLocation, remains: Remains | undefined) {
+  constructor(host: QueueHost, location: RowLocation, remains: Remains | undefined) {
     this.#host = host;
     this.row = new CachedRow(host, location);
     this.entity = new LoadedEntity(this.row, this);
