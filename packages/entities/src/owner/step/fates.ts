@@ -26,7 +26,11 @@ export function rejectionOf(
  * Returns the message if the step that takes its report removes it.
  * A wildcard may have refunded it or only logged it, so then it is kept.
  */
-export function takeReport(draft: EntityDraft, step: ActorStep, message: OutboxMessage): OutboxMessage | undefined {
+export function messageRemovedByReport(
+  draft: EntityDraft,
+  step: ActorStep,
+  message: OutboxMessage,
+): OutboxMessage | undefined {
   if (message.isOptional || !step.isTakenByWildcard) return message;
   draft.unclaimed = [...(draft.unclaimed ?? []), [message.key, 'ENTITY_MESSAGE_IN_DOUBT']];
   return undefined;

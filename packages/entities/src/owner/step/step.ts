@@ -11,7 +11,7 @@ import { packTransient } from '../../values/values.ts';
 import type { RowView } from '../context.ts';
 import { asFailure, requestEntry, stepEntry } from './entries.ts';
 import { failuresAfter } from './failures.ts';
-import { rejectionOf, takeReport } from './fates.ts';
+import { messageRemovedByReport, rejectionOf } from './fates.ts';
 import { checkSize } from './limits.ts';
 import { recordRequest, withoutReceipt } from './receipts.ts';
 
@@ -125,7 +125,9 @@ export function machineStep(row: RowView, input: MachineInput, now: number): Ste
   if (cause?.request) recordRequest(state, cause.request, now, isFirst, cause.outcome, code);
   if (!before.actor && cause?.operation?.sender) state.createdBy = cause.operation.key;
   const undelivered =
-    isFirst && cause?.undelivered && cause.outcome === true ? takeReport(state, effects, cause.undelivered) : undefined;
+    isFirst && cause?.undelivered && cause.outcome === true
+      ? messageRemovedByReport(state, effects, cause.undelivered)
+      : undefined;
   const reason = row.isRecording ? reasonOf(before, input) : undefined;
   const step = stepTo(row, state, now, reason, effects);
   step.packed = packTransient(state);
