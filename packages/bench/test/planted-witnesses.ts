@@ -1,5 +1,5 @@
 import type { PlantedSystem } from '../src/testgen/planted/systems.ts';
-import type { Step } from '../src/testgen/planted/trial.ts';
+import type { TrialStep } from '../src/testgen/planted/trial.ts';
 
 const add = (amount: number, receipt = true) => ({ type: 'ADD_ITEM', amount, receipt });
 const remove = { type: 'REMOVE_ITEM', index: 0 };
@@ -33,7 +33,7 @@ const activity = { type: 'ACTIVITY' };
 const logOut = { type: 'LOG_OUT' };
 
 /** For each planted bug, a run whose last step shows it. */
-export const WITNESSES: Record<PlantedSystem['name'], Record<string, Step[]>> = {
+export const WITNESSES: Record<PlantedSystem['name'], Record<string, TrialStep[]>> = {
   expenses: {
     'stale-total': [add(10), remove],
     'false-receipt': [add(80, false)],

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import type { AnyMachineSnapshot } from 'xstate';
 import type { PlantedSystem } from './systems.ts';
-import { createTrial, type Lockstep, type Step, type TestingTool } from './trial.ts';
+import { createTrial, type Lockstep, type TestingTool, type TrialStep } from './trial.ts';
 
 type Command = fc.AsyncCommand<Pick<Lockstep, 'snapshot'>, Pick<Lockstep, 'step'>>;
 
@@ -11,7 +11,7 @@ const MAX_COMMANDS = 200;
 /** A command for the given states. One in ten ignores this precondition, to test that the system refuses it. */
 function command(
   states: string[],
-  steps: fc.Arbitrary<Step | ((model: AnyMachineSnapshot) => Step)>,
+  steps: fc.Arbitrary<TrialStep | ((model: AnyMachineSnapshot) => TrialStep)>,
 ): fc.Arbitrary<Command> {
   return fc.tuple(steps, fc.noBias(fc.nat(9))).map(([step, die]) => ({
     check: (model) => die === 0 || states.some((state) => model.snapshot().matches(state)),

@@ -11,12 +11,12 @@ export type TestingTool = (
 ) => Promise<{ found: boolean; requests: number }>;
 
 /** An event to send, or a number of milliseconds to wait. */
-export type Step = AnyEventObject | number;
+export type TrialStep = AnyEventObject | number;
 
 /** A running model and system, which take each step together. */
 export interface Lockstep {
   snapshot(): AnyMachineSnapshot;
-  step(step: Step): Promise<void>;
+  step(step: TrialStep): Promise<void>;
 }
 
 /** Runs tests within a budget of requests, and compares state and context after each. Adapter errors are thrown. */
@@ -35,7 +35,7 @@ export function createTrial({ machine }: PlantedSystem, adapter: Adapter, budget
       result.requests++;
       result.found = !isDeepStrictEqual([state, context], [expected.value, expected.context]);
     }
-    async function step(next: Step) {
+    async function step(next: TrialStep) {
       if (isOver()) return;
       if (typeof next === 'number') {
         clock.advance(next);
@@ -56,7 +56,7 @@ export function createTrial({ machine }: PlantedSystem, adapter: Adapter, budget
     }
   }
 
-  const play = (steps: readonly Step[]) =>
+  const play = (steps: readonly TrialStep[]) =>
     test(async ({ step }) => {
       for (const next of steps) await step(next);
     });

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { type AnyEventObject, type AnyMachineSnapshot, transition } from 'xstate';
 import { getShortestPaths } from 'xstate/graph';
 import type { PlantedSystem } from './systems.ts';
-import { createTrial, type Step, type TestingTool } from './trial.ts';
+import { createTrial, type TestingTool, type TrialStep } from './trial.ts';
 
 const cases = (type: string, field: string, values: unknown[], rest = {}) =>
   values.map((value) => ({ type, [field]: value, ...rest }));
@@ -46,10 +46,10 @@ const EVENTS: Record<PlantedSystem['name'], AnyEventObject[]> = {
 /** Bounds the graph of `expenses`, where items and instalments multiply. */
 const stopWhen = ({ context }: AnyMachineSnapshot) => context.paid > 25 || context.total > 1100;
 
-const toStep = (event: AnyEventObject): Step => event.ms ?? event;
+const toStep = (event: AnyEventObject): TrialStep => event.ms ?? event;
 
 /** Drops the paths that another path starts with, as `createTestModel` does. That function rejects `after`. */
-function withoutPrefixes(paths: Step[][]): Step[][] {
+function withoutPrefixes(paths: TrialStep[][]): TrialStep[][] {
   const prefixes = new Set(paths.flatMap((path) => path.map((_, length) => JSON.stringify(path.slice(0, length)))));
   return paths.filter((path) => !prefixes.has(JSON.stringify(path)));
 }
@@ -58,9 +58,9 @@ function withoutPrefixes(paths: Step[][]): Step[][] {
  * Extends the shortest path to each snapshot by each event case. Returns four rounds: one path for each source state,
  * event case and target state; one for each state and refused case; and the remaining paths of each kind.
  */
-function planRounds({ name, machine }: PlantedSystem): Step[][][] {
+function planRounds({ name, machine }: PlantedSystem): TrialStep[][][] {
   const events = EVENTS[name];
-  const rounds: Step[][][] = [[], [], [], []];
+  const rounds: TrialStep[][][] = [[], [], [], []];
   const seen = new Set<string>();
   const paths = getShortestPaths(machine, { events: (state) => events.filter((event) => state.can(event)), stopWhen });
   for (const { state, steps } of paths.sort((a, b) => a.weight - b.weight)) {
@@ -76,7 +76,7 @@ function planRounds({ name, machine }: PlantedSystem): Step[][][] {
   return rounds.map(withoutPrefixes);
 }
 
-const plans = new WeakMap<PlantedSystem, Step[][][]>();
+const plans = new WeakMap<PlantedSystem, TrialStep[][][]>();
 
 /** Plays paths from `xstate/graph`. The seed shuffles the paths within each round. */
 export const testWithXStateGraph: TestingTool = async (system, adapter, { requests, seed }) => {

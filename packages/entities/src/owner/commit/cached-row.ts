@@ -23,7 +23,7 @@ import { entityLabel, entityUnreadableError } from '../../shared/errors.ts';
 import { idOfRow, isSideRowId, pageRowId } from '../../values/ids.ts';
 import { packTransient } from '../../values/values.ts';
 import type { EntityHost, RowLocation, RowView } from '../context.ts';
-import { noteStep, type Step } from '../step/step.ts';
+import { noteStep, type RowStep } from '../step/step.ts';
 import { PendingHistory } from './pending-history.ts';
 import type { RowCommit, RowValues } from './row-writer.ts';
 
@@ -107,7 +107,7 @@ export class CachedRow implements RowView {
     }
   }
 
-  apply({ state, packed, history, answers, messages, removed }: Step): void {
+  apply({ state, packed, history, answers, messages, removed }: RowStep): void {
     if (state === this.state) return;
     let mark: HistoryMark | undefined;
     for (const record of history) {

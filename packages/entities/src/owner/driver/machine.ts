@@ -20,7 +20,7 @@ import { outboxMessagesOf } from '../outputs/delivery.ts';
 import { errorTextOf, requestEntry } from '../step/entries.ts';
 import { noteOfFailure } from '../step/failures.ts';
 import { receiptExpiry } from '../step/receipts.ts';
-import { changeStep, machineStep, Step, type StepCause, type StepUndo, undoStep } from '../step/step.ts';
+import { changeStep, machineStep, RowStep, type StepCause, type StepUndo, undoStep } from '../step/step.ts';
 import { EntityPromises } from './promises.ts';
 import { RunMemory } from './runs.ts';
 
@@ -29,7 +29,7 @@ export interface MachineListener {
   flush(): void;
   commit(): Promise<void>;
   /** Receives each step that is stored and can no longer be undone, and each stored undo. */
-  publish(step: Pick<Step, 'kind' | 'state' | 'messages'>): void;
+  publish(step: Pick<RowStep, 'kind' | 'state' | 'messages'>): void;
 }
 
 /** Takes the steps of one entity, and carries them out once the driver has stored them. It never waits. */
@@ -41,8 +41,8 @@ export class EntityMachine implements CellDriver {
   readonly #row: CachedRow;
   readonly #listener: MachineListener;
   /** The steps of the next commit, and of the current one. After a step with effects, the machine waits. */
-  #ready: Step[] | undefined;
-  #committing: Step[] | undefined;
+  #ready: RowStep[] | undefined;
+  #committing: RowStep[] | undefined;
   /** The restored record, until a step replaces it. It differs from that of the row after a migration. */
   #migrated: ActorRecord | undefined;
   /** Created for the first promise. */
@@ -126,14 +126,14 @@ export class EntityMachine implements CellDriver {
   }
 
   /** Adds a transition of the machine to the next commit. `previous` is the stored step whose effects caused it. */
-  take(effects: ActorStep | undefined, previous?: Step): void {
+  take(effects: ActorStep | undefined, previous?: RowStep): void {
     const { cell } = this;
     if (!cell || !effects) return;
     const step = cell.prepare(effects, () => this.#stageTransition(effects));
     if (previous && !effects.undone) this.#finish(previous);
     if (step) return;
     if (effects.failure) return this.#fail(cell, effects, previous);
-    if (this.#ready || this.#committing || effects.hasEffects) this.#stage(new Step(this.#row, effects));
+    if (this.#ready || this.#committing || effects.hasEffects) this.#stage(new RowStep(this.#row, effects));
     else cell.finish(effects);
   }
 
@@ -200,7 +200,7 @@ export class EntityMachine implements CellDriver {
     return this.#ready?.find(({ kind }) => kind === 'undo')?.undo;
   }
 
-  #stageTransition(effects: ActorStep): Step | undefined {
+  #stageTransition(effects: ActorStep): RowStep | undefined {
     const row = this.#row;
     const runs = effects.promises?.length ? this.#promises.recordsOf(effects.promises) : undefined;
     if (effects.isRestore && !addsWork(row.state, effects)) {
@@ -222,14 +222,14 @@ export class EntityMachine implements CellDriver {
     return step;
   }
 
-  #stage(step: Step): void {
+  #stage(step: RowStep): void {
     this.#row.apply(step);
     if (this.#ready) this.#ready.push(step);
     else this.#ready = [step];
     this.#listener.flush();
   }
 
-  #fail(cell: DrivenCell, effects: ActorStep, previous: Step | undefined): void {
+  #fail(cell: DrivenCell, effects: ActorStep, previous: RowStep | undefined): void {
     const row = this.#row;
     const undo = effects.undone && previous?.undo;
     if (undo) {
@@ -241,13 +241,13 @@ export class EntityMachine implements CellDriver {
     const note = !cell.hasEnded && effects.failure && noteOfFailure(row, effects.failure, request, row.now);
     if (note) row.note(note.change, undo ? undefined : note.reason);
     // Only an undo delays the refusal.
-    this.#stage(new Step(row, undo ? effects : undefined));
+    this.#stage(new RowStep(row, undo ? effects : undefined));
     if (!undo) cell.finish(effects);
     if (cell.isParked) this.park(cell.failure?.error);
     this.take(restart);
   }
 
-  #finish(step: Step): void {
+  #finish(step: RowStep): void {
     const { kind, effects } = step;
     const { host, id } = this.#row;
     if (effects) this.cell?.finish(effects);

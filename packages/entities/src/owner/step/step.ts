@@ -15,7 +15,7 @@ import { messageRemovedByReport, rejectionOf } from './fates.ts';
 import { checkSize } from './limits.ts';
 import { recordRequest, withoutReceipt } from './receipts.ts';
 
-// Each function here maps a row and an input to a `Step`. None changes its arguments, reads a clock or calls the store.
+// Each function here maps a row and an input to a `RowStep`. None changes its arguments, reads a clock or calls the store.
 
 const NONE: readonly never[] = [];
 
@@ -23,7 +23,7 @@ const NONE: readonly never[] = [];
  * Everything that follows from one input. The driver stores it first, and then carries it out. It is a class, because
  * after a burst V8 allocates a literal in the old generation, where it keeps its whole request alive.
  */
-export class Step {
+export class RowStep {
   /** A `note` keeps the revision, so that no caller or watcher sees it. */
   kind: 'step' | 'undo' | 'note' = 'note';
   state: EntityState;
@@ -83,8 +83,8 @@ export interface StepUndo extends Pick<StepCause, 'request' | 'undelivered'>, Pi
 const draftOf = (state: EntityState, change?: Partial<EntityState>): EntityDraft => Object.assign({}, state, change);
 
 /** The step to `draft`, with its records. A creation or a deletion discards the earlier ones. */
-function stepTo(row: RowView, draft: EntityDraft, now: number, reason?: RecordedChange, effects?: ActorStep): Step {
-  const step = new Step(row, effects);
+function stepTo(row: RowView, draft: EntityDraft, now: number, reason?: RecordedChange, effects?: ActorStep): RowStep {
+  const step = new RowStep(row, effects);
   step.state = draft;
   if (draft.revision > row.state.revision) step.kind = 'step';
   if (draft.runs) draft.runsRevision = draft.revision;
@@ -102,7 +102,7 @@ function reasonOf({ actor }: EntityState, { effects, cause, migrated }: MachineI
 }
 
 /** A transition of the machine. @throws SynodError `ENTITY_TOO_LARGE`, `ENTITY_BUSY`. */
-export function machineStep(row: RowView, input: MachineInput, now: number): Step {
+export function machineStep(row: RowView, input: MachineInput, now: number): RowStep {
   const { effects, cause, messages, migrated } = input;
   const before = row.state;
   const isFirst = !cause?.state;
@@ -141,7 +141,7 @@ export function machineStep(row: RowView, input: MachineInput, now: number): Ste
 }
 
 /** A change to the row's bookkeeping. */
-export function noteStep(row: RowView, change: Partial<EntityState>, now: number, reason?: RecordedChange): Step {
+export function noteStep(row: RowView, change: Partial<EntityState>, now: number, reason?: RecordedChange): RowStep {
   const state = draftOf(row.state, change);
   if (state.actor && state.timedRevision !== state.revision) stampTimes(state, state, now, false);
   return stepTo(row, state, now, reason);
@@ -154,7 +154,7 @@ export function changeStep(
   now: number,
   entry: HistoryEntry | undefined,
   request?: NumberedRequest,
-): Step {
+): RowStep {
   const state = draftOf(row.state, change);
   state.revision++;
   if (request) recordRequest(state, request, now, true);
@@ -164,7 +164,7 @@ export function changeStep(
 }
 
 /** Takes back the row's last step. The record of the failure replaces that of the step. */
-export function undoStep(row: RowView, undo: StepUndo, now: number): Step {
+export function undoStep(row: RowView, undo: StepUndo, now: number): RowStep {
   const { before, request, undelivered, entry, sequence, error } = undo;
   const { actor, isBusy, updatedAt, enteredAt, failures, runs } = before;
   // Clients that read the store may have seen the step, and notice a change only by its revision.

@@ -11,7 +11,7 @@ import { OutboxDelivery } from '../outputs/delivery.ts';
 import { Watchers } from '../outputs/watchers.ts';
 import { LoadedEntity } from '../start/loaded-entity.ts';
 import { resumeAfterRollback, resumeIfRepaired } from '../start/versions.ts';
-import type { Step } from '../step/step.ts';
+import type { RowStep } from '../step/step.ts';
 import { cleanUp, cleanUpDelayOf } from './clean-up.ts';
 import { expireRow } from './expiry.ts';
 import { reportUndelivered } from './operations.ts';
@@ -147,7 +147,7 @@ export class EntityQueue {
   }
 
   /** `isLoaded`: an earlier owner may have tried the messages. */
-  publish({ kind, state, messages }: Pick<Step, 'kind' | 'state' | 'messages'>, isLoaded = false): void {
+  publish({ kind, state, messages }: Pick<RowStep, 'kind' | 'state' | 'messages'>, isLoaded = false): void {
     if (kind === 'undo') return this.#watchers.undone(state.revision);
     this.#watchers.add(state);
     if (!this.#cleanUpTimer) this.#setCleanUpTimer();
