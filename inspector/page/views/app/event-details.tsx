@@ -29,7 +29,7 @@ import { AskedGuards } from './asked-guards.tsx';
 import { CodeLink } from './code-link.tsx';
 import { EventActions, TestCaveats } from './event-actions.tsx';
 import { OutcomeIcon } from './outcome-icon.tsx';
-import { Effects, Fact } from './step-effects.tsx';
+import { EffectFacts, Fact } from './step-effects.tsx';
 
 /** Everything about the selected or latest event of an app. */
 export function EventDetails() {
@@ -127,7 +127,7 @@ function Details({ event, run, stepCount }: { event: AppEvent; run: LoggedRun; s
           )}
         </Fact>
         <UnseenWrites event={event} />
-        <Effects event={event} node={node} />
+        <EffectFacts event={event} node={node} />
         {sent?.from && <Fact name="Sent by">{actorName(sent.from)}</Fact>}
         <Place name="Sent from" position={sent?.sentFrom} />
         <Handlers event={event} />

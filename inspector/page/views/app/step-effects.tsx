@@ -29,7 +29,7 @@ function recordsOfStep({ index, actor }: AppEvent): readonly TraceRecord[] {
 }
 
 /** The events, children, timers and draws of a step. */
-export function Effects({ event, node }: { event: AppEvent; node: string }) {
+export function EffectFacts({ event, node }: { event: AppEvent; node: string }) {
   const records = event.undelivered ? [] : recordsOfStep(event);
   const effects = recordedEffects(records, event.actor);
   const {

@@ -42,7 +42,7 @@ export const isInherited = ({ kind }: Form, name: string): boolean => name in (P
 
 /** A call, as the models of built-in functions see it. */
 export interface Call {
-  readonly effects: Effects;
+  readonly effects: FunctionEffects;
   readonly site: Site;
   readonly receiver: Value;
   readonly args: readonly Value[];
@@ -54,7 +54,7 @@ export interface Call {
 export type Exit = 'return' | 'throw' | 'jump';
 
 /** What one function of a machine can do besides returning a value, and the basic operations that record it. */
-export class Effects {
+export class FunctionEffects {
   /** What its sent events and enqueued actions depend on. */
   readonly deciding = new Cell();
   /** What decides whether it throws or loops, and what it passes to code that the analysis cannot follow. */

@@ -4,7 +4,7 @@ import { asRecord } from '../values/as-record.ts';
 import { callBuiltIn } from './built-ins.ts';
 import { valueOfConstant } from './constant.ts';
 import { SPREAD } from './created.ts';
-import { type Call, callUnseen, type Effects, isInherited, listOf, NEW_INSTANCE } from './effects.ts';
+import { type Call, callUnseen, type FunctionEffects, isInherited, listOf, NEW_INSTANCE } from './effects.ts';
 import { type Fact, factsOf, stableNameOf } from './facts.ts';
 import { callMethod } from './methods.ts';
 import { EACH, type Key } from './place.ts';
@@ -31,12 +31,12 @@ export type NodeOf<T extends AnyNode['type']> = Extract<AnyNode, { type: T }>;
 
 /** Evaluates expressions for all runs at once. */
 export abstract class ExpressionInterpreter {
-  readonly effects: Effects;
+  readonly effects: FunctionEffects;
   protected facts: readonly Fact[] = [];
   /** What the current optional chain gives if it ends early. */
   #shortCut = NOTHING;
 
-  constructor(effects: Effects) {
+  constructor(effects: FunctionEffects) {
     this.effects = effects;
   }
 

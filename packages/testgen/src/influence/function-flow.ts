@@ -1,6 +1,6 @@
 import { valueOfConstant } from './constant.ts';
 import { Created } from './created.ts';
-import { Effects } from './effects.ts';
+import { FunctionEffects } from './effects.ts';
 import { Interpreter } from './interpreter.ts';
 import { BuiltIn, Site } from './scope.ts';
 import { FORMS, type Value, valueOfForm } from './value.ts';
@@ -17,7 +17,7 @@ const TOOL_COUNT = Object.keys(TOOLS).length;
 
 /** The analysis of one function of a machine. It can be repeated when its context or events have gained forms. */
 export class FunctionFlow {
-  readonly effects: Effects;
+  readonly effects: FunctionEffects;
   readonly #fn: Value;
   readonly #params: Value;
   readonly #hasDynamicParams: boolean;
@@ -30,7 +30,7 @@ export class FunctionFlow {
     this.#fn = valueOfConstant(fn);
     this.#params = params === ANY_PARAMS ? FORMS.code : valueOfConstant(params);
     this.#hasDynamicParams = typeof params === 'function';
-    this.effects = new Effects(valueOfForm(this.#args));
+    this.effects = new FunctionEffects(valueOfForm(this.#args));
     this.#interpreter = new Interpreter(this.effects);
   }
 

@@ -1,7 +1,7 @@
 import type { Callable } from '../code/source.ts';
 import { entryOf } from '../values/memoize.ts';
 import { Created } from './created.ts';
-import { Effects, NEW_INSTANCE } from './effects.ts';
+import { FunctionEffects, NEW_INSTANCE } from './effects.ts';
 import { EACH, type Key } from './place.ts';
 import { Reference } from './reference.ts';
 import {
@@ -64,7 +64,7 @@ export const referencesIn = (value: Value): readonly Reference[] =>
   formsWithin(value).filter((form) => form instanceof Reference);
 
 /** Records what a function does with the values that it has not created. */
-export class Trace extends Effects {
+export class Trace extends FunctionEffects {
   /** The parts of its arguments, the outer variables and the globals that it evaluates. */
   readonly reads = new Map<Reference, Position>();
   /** The fields and outer variables that it changes in place, each with the functions that do so. */
