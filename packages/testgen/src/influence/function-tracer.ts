@@ -37,7 +37,7 @@ const MAX_WITH_CLOSURES = 3 * MAX_EXPRESSIONS;
 const DESCRIBING =
   /^(from(Promise|Callback|(Event)?Observable|Transition)|createMachine|sendTo(Actor|Entity)|sendParent|forwardTo)$/;
 
-/** The part of `Tracer` that enters closures and helpers. */
+/** The part of `ArgumentTracer` that enters closures and helpers. */
 export abstract class FunctionTracer extends Interpreter {
   /** The function and the helpers that were followed. */
   readonly functions = new Set<Callable>();

@@ -10,7 +10,7 @@ import { Closure, type Scope, type Site } from './scope.ts';
 import { type SendOrder, SendTrace } from './send-trace.ts';
 import { formsWithin } from './trace.ts';
 import { textsOf } from './traced-calls.ts';
-import { Tracer } from './tracer.ts';
+import { ArgumentTracer } from './tracer.ts';
 import { either, FORMS, type Form, NOTHING, ownOf, untilStableAlone, type Value, valueOfForm } from './value.ts';
 
 /** The parts of a callback's argument through which it can send. */
@@ -46,7 +46,7 @@ class Timer implements Form {
 }
 
 /** Tells a `SendTrace` when each function runs: at once, once later, or at any time. */
-class SendTracer extends Tracer {
+class SendTracer extends ArgumentTracer {
   declare readonly effects: SendTrace;
   knowsOrder = true;
   /** The arguments of a promise's methods. They are evaluated before the handlers earlier in the chain run. */

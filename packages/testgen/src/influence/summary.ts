@@ -4,7 +4,7 @@ import { memoizeWeak } from '../values/memoize.ts';
 import { isActorOrSystem, Reference } from './reference.ts';
 import { Trace, type TracedCall } from './trace.ts';
 import { mayReject, PURE_GLOBALS } from './traced-calls.ts';
-import { Tracer } from './tracer.ts';
+import { ArgumentTracer } from './tracer.ts';
 import { NOTHING, untilStableAlone, type Value } from './value.ts';
 
 /** The possible effects of a function and its helpers. Code that was not followed is a `foreign` call. */
@@ -23,7 +23,7 @@ function summarize(fn: Callable, receiver: Value) {
   const length = Math.max(3, parseFunction(fn)?.params.length ?? 0);
   const args = Array.from({ length }, (_, at) => new Reference('argument', `${at}`, (given) => given[at]).value);
   const trace = new Trace(fn, args[0] ?? NOTHING);
-  const tracer = new Tracer(trace);
+  const tracer = new ArgumentTracer(trace);
   let result = NOTHING;
   untilStableAlone(() => {
     result = tracer.run(fn, args, receiver);

@@ -22,7 +22,7 @@ export const titleOf = (path: readonly string[]): string =>
   path.join('.').replace(/^(_|import_)[\w$]+\.(default\.)?/, '');
 
 /** Interprets a function without knowing its arguments, and records in a `Trace` what it does with them. */
-export class Tracer extends FunctionTracer {
+export class ArgumentTracer extends FunctionTracer {
   protected override evaluate(node: AnyNode, scope: Scope): Value {
     this.expressions++;
     const value = this.#valueOf(node, scope);
