@@ -28,42 +28,32 @@ const forbidden = Object.entries(ALLOWED_IMPORTS).map(([folder, allowed]) => ({
   to: { path: pattern(all.filter((other) => other !== folder && !allowed.includes(other))) },
 }));
 
-/** The folders of `packages/testgen/src`, in the order of the table in its DESIGN.md. */
-const TESTGEN_LAYERS = readFileSync(`${__dirname}/packages/testgen/DESIGN.md`, 'utf8').match(
-  /(?<=^\| `)[a-z-]+(?=\/` \|)/gm,
-);
-
-const inTestgen = (folders) => `^packages/testgen/src/(${folders.join('|')})/`;
-
-const testgenLayers = [
-  ...TESTGEN_LAYERS.map((folder, index) => ({
-    name: `testgen-${folder}-imports`,
-    comment: "a folder of testgen imports only from the rows above it in the package's readme",
+/**
+ * Enforces the table of folders in a package's DESIGN.md: a folder of `src` imports only from the rows above it.
+ * The row `a/` stands for the files directly in that folder. The row `a/**` also includes its subfolders.
+ */
+function orderOfFolders(name) {
+  const [design, src] = [`packages/${name}/DESIGN.md`, `^packages/${name}/src/`];
+  const rows = readFileSync(`${__dirname}/${design}`, 'utf8').match(/(?<=^\| `)([a-z-]+\/)+(\*\*)?(?=` \|)/gm);
+  const paths = rows.map((row) => src + (row.endsWith('**') ? row.slice(0, -2) : `${row}[^/]+$`));
+  const unlisted = { path: `${src}[^/]+/`, pathNot: paths };
+  const listed = {
+    name: `${name}-folders-are-listed`,
+    comment: `add the folder to the table in ${design}`,
     severity: 'error',
-    from: { path: inTestgen([folder]) },
-    to: { path: '^packages/testgen/src/', pathNot: inTestgen(TESTGEN_LAYERS.slice(0, index + 1)) },
-  })),
-  {
-    name: 'testgen-folders-are-listed',
-    comment: "add the folder to the table in testgen's readme",
-    severity: 'error',
-    from: {},
-    to: { path: inTestgen(['[^/]+']), pathNot: inTestgen(TESTGEN_LAYERS) },
-  },
-];
-
-/** The folders of an entity's owner, in the order of the table in packages/entities/DESIGN.md. */
-const OWNER_LAYERS = readFileSync(`${__dirname}/packages/entities/DESIGN.md`, 'utf8').match(
-  /(?<=^\| `)(row|owner\/\w+)(?=\/`)/gm,
-);
-
-const ownerLayers = OWNER_LAYERS.map((folder, index) => ({
-  name: `entities-${folder.replace('/', '-')}-imports`,
-  comment: 'a folder of the owner imports only from the rows above it in packages/entities/DESIGN.md',
-  severity: 'error',
-  from: { path: `^packages/entities/src/${folder}/` },
-  to: { path: '^packages/entities/src/owner/[^/]+/', pathNot: `/src/(${OWNER_LAYERS.slice(0, index + 1).join('|')})/` },
-}));
+  };
+  return [
+    ...rows.map((row, index) => ({
+      name: `${name}-${row.match(/[a-z-]+/g).join('-')}-imports`,
+      comment: `${row} imports only from the rows above it in ${design}`,
+      severity: 'error',
+      from: { path: paths[index] },
+      to: { path: src, pathNot: paths.slice(0, index + 1) },
+    })),
+    { ...listed, from: {}, to: unlisted },
+    { ...listed, from: unlisted, to: {} },
+  ];
+}
 
 /** The runtime's modules that need Node. Its browser entry point is `runtime/src/browser.ts`. */
 const ON_NODE =
@@ -72,21 +62,21 @@ const ON_NODE =
 module.exports = {
   forbidden: [
     ...forbidden,
-    ...testgenLayers,
-    ...ownerLayers,
+    ...orderOfFolders('testgen'),
+    ...orderOfFolders('entities'),
     {
       name: 'entity-stores-are-apart',
-      comment: 'a store imports neither another store nor the owner; stores share only sorted/',
+      comment: 'a store imports no other store; stores share only sorted/',
       severity: 'error',
       from: { path: '^packages/entities/src/stores/([^/]+)/' },
-      to: { path: '^packages/entities/src/(stores|owner)/', pathNot: '/stores/($1|sorted)/' },
+      to: { path: '^packages/entities/src/stores/', pathNot: '/stores/($1|sorted)/' },
     },
     {
-      name: 'entity-rules-import-no-store',
-      comment: 'the rules for earlier releases and for a full disk import neither a store nor the owner',
+      name: 'entity-handler-imports-no-client',
+      comment: 'the HTTP handler of entities and its client share only wire.ts',
       severity: 'error',
-      from: { path: '^packages/entities/src/(releases/|full-disk)' },
-      to: { path: '^packages/entities/src/(stores|owner)/' },
+      from: { path: '^packages/entities/src/web/server/' },
+      to: { path: '^packages/entities/src/web/client/' },
     },
     { name: 'no-circles', severity: 'error', from: {}, to: { circular: true } },
     {
