@@ -1,9 +1,10 @@
-// `npm test`: runs the quick checks and tests. `--all` runs all of them, and `--release` runs those that only a release
-// needs. Other arguments go to Vitest.
+// `npm test`: runs the quick checks and tests. `--all` runs all of them, and `--release` runs the tests that `.ci/run`
+// leaves out. Other arguments go to Vitest.
 import { bootstrap } from './bootstrap.mjs';
 import { elapsed, phase, run } from './run.mjs';
 
-const SUITES = { '--all': '--config=vitest.all.config.ts', '--release': '--config=vitest.release.config.ts' };
+const ALL = '--config=vitest.all.config.mjs';
+const SUITES = { '--all': [ALL], '--release': [ALL, '--tags-filter=release || longer'] };
 const QUICK_SUITE = '--config=vitest.quick.config.mjs';
 const suite = process.argv.find((argument) => Object.hasOwn(SUITES, argument));
 const filters = process.argv.slice(2).filter((argument) => argument !== suite);
@@ -29,7 +30,7 @@ const check = (commands) =>
 await bootstrap();
 const isWhole = filters.length === 0;
 if (isWhole && suite !== '--release') await check(suite ? [...QUICK_CHECKS, ...SLOW_CHECKS] : QUICK_CHECKS);
-const choice = suite ? [SUITES[suite]] : ['--tags-filter=!exhaustive', ...(isWhole ? [QUICK_SUITE] : [])];
+const choice = suite ? SUITES[suite] : ['--tags-filter=!exhaustive && !release', ...(isWhole ? [QUICK_SUITE] : [])];
 const code = await run('vitest', ['run', ...choice, ...filters], { tolerate: true });
 process.stderr.write(`${code === 0 ? 'all is well' : 'the tests failed'} (${elapsed()}, Node ${process.version})\n`);
 process.exit(code);

@@ -7,7 +7,7 @@ export default class SkippedTests {
 
   /** @param {import('vitest/node').Vitest} vitest */
   onInit({ config }) {
-    this.#isQuickRun = config.tagsFilter?.join() === '!exhaustive' && !config.testNamePattern;
+    this.#isQuickRun = config.tagsFilter?.join() === '!exhaustive && !release' && !config.testNamePattern;
     this.#filesLeftOut = config.provide?.filesLeftOut ?? 0;
   }
 
@@ -16,7 +16,7 @@ export default class SkippedTests {
     // A failed hook or an interrupt skips tests too.
     if (!this.#isQuickRun || result !== 'passed') return;
     const skipped = modules.flatMap(({ children }) => [...children.allTests('skipped')]);
-    const slow = skipped.filter(({ tags }) => tags.includes('exhaustive')).length;
+    const slow = skipped.filter(({ tags }) => tags.includes('exhaustive') || tags.includes('release')).length;
     const files = this.#filesLeftOut > 0 ? `, and ${this.#filesLeftOut} files were not loaded` : '';
     if (slow > 0 || files)
       process.stdout.write(`${were(slow)} skipped as slow${files}. \`npm run test:all\` runs the slow tests.\n`);

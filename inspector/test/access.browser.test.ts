@@ -1,4 +1,5 @@
 /** @module-tag exhaustive */
+/** @module-tag browser */
 
 import type { TraceRecord } from '@synod/protocol';
 import { expectAccessible } from '@synod/test-support/axe';

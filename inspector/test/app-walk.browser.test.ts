@@ -1,4 +1,5 @@
 /** @module-tag slow */
+/** @module-tag browser */
 
 import { createWebSocketInspector } from '@statelyai/inspect';
 import { showView, useBrowser, viewChoices } from '@synod/test-support/browser';

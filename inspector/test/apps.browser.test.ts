@@ -1,4 +1,5 @@
 /** @module-tag exhaustive */
+/** @module-tag browser */
 
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';

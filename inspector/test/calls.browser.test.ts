@@ -1,4 +1,5 @@
 /** @module-tag slow */
+/** @module-tag browser */
 
 import type { TraceRecord } from '@synod/protocol';
 import { connect, defineInterface, serve } from '@synod/rpc';

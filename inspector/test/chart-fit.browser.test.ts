@@ -1,4 +1,5 @@
 /** @module-tag exhaustive */
+/** @module-tag browser */
 
 import { entities } from '@synod/entities';
 import { createSystem } from '@synod/runtime';

@@ -1,4 +1,5 @@
 /** @module-tag exhaustive */
+/** @module-tag browser */
 
 import { readFile } from 'node:fs/promises';
 import { type Chart, chartOf, type TraceRecord } from '@synod/protocol';

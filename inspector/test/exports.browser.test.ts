@@ -1,4 +1,5 @@
 /** @module-tag exhaustive */
+/** @module-tag browser */
 
 import { randomUUID } from 'node:crypto';
 import { readFileSync } from 'node:fs';

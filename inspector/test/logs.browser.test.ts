@@ -1,4 +1,5 @@
 /** @module-tag slow */
+/** @module-tag browser */
 
 import { protocol as raft } from '@synod/machines/raft';
 import { chartOf, type TraceRecord } from '@synod/protocol';

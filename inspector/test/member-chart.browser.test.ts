@@ -1,4 +1,5 @@
 /** @module-tag exhaustive */
+/** @module-tag browser */
 
 import { swim } from '@synod/machines/swim';
 import { encodeTrace, type TraceRecord } from '@synod/protocol';

@@ -1,4 +1,5 @@
 /** @module-tag slow */
+/** @module-tag browser */
 
 import { readFile } from 'node:fs/promises';
 import { savePicture, showView, untilRecordingLoaded, useBrowser } from '@synod/test-support/browser';

@@ -1,4 +1,5 @@
 /** @module-tag exhaustive */
+/** @module-tag browser */
 
 import { protocol as raft } from '@synod/machines/raft';
 import type { TraceRecord } from '@synod/protocol';

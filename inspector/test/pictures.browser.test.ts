@@ -1,4 +1,5 @@
 /** @module-tag exhaustive */
+/** @module-tag browser */
 
 import { readFile } from 'node:fs/promises';
 import { specification as chord } from '@synod/machines/chord';

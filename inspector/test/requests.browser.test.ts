@@ -1,4 +1,5 @@
 /** @module-tag slow */
+/** @module-tag browser */
 
 import { encodeTrace, type TraceRecord } from '@synod/protocol';
 import { VIEWER_LIMITS } from '@synod/protocol/internal/trace';

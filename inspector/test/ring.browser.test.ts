@@ -1,4 +1,5 @@
 /** @module-tag slow */
+/** @module-tag browser */
 
 import { showView, untilRecordingLoaded, useBrowser } from '@synod/test-support/browser';
 import { expect, it, onTestFinished } from 'vitest';

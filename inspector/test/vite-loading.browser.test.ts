@@ -1,4 +1,5 @@
 /** @module-tag exhaustive */
+/** @module-tag browser */
 
 import { execFile } from 'node:child_process';
 import { once } from 'node:events';

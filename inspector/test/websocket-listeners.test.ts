@@ -1,4 +1,5 @@
 /** @module-tag exhaustive */
+/** @module-tag clusters */
 
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';

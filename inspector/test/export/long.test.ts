@@ -1,4 +1,6 @@
 /** @module-tag exhaustive */
+/** @module-tag isolated */
+/** @module-tag longer */
 
 import type { TraceRecord } from '@synod/protocol';
 import { isRelease } from '@synod/test-support/few';

@@ -1,4 +1,6 @@
 /** @module-tag exhaustive */
+/** @module-tag browser */
+/** @module-tag longer */
 
 import { createRequire } from 'node:module';
 import { useBrowser } from '@synod/test-support/browser';

@@ -1,4 +1,5 @@
 /** @module-tag slow */
+/** @module-tag clusters */
 
 import { execFile, spawnSync } from 'node:child_process';
 import { join } from 'node:path';

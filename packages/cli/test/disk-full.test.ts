@@ -1,4 +1,5 @@
 /** @module-tag slow */
+/** @module-tag clusters */
 
 import type { SynodError } from '@synod/protocol';
 import { emptyDirectory, runCluster, runOnSmallDisk, WITHIN } from '@synod/test-support/command/synod';

@@ -1,4 +1,5 @@
 /** @module-tag slow */
+/** @module-tag clusters */
 
 import { join } from 'node:path';
 import type { DoctorFinding } from '@synod/cluster/doctor/finding';

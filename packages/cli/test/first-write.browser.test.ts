@@ -1,4 +1,5 @@
 /** @module-tag exhaustive */
+/** @module-tag browser */
 
 import { join } from 'node:path';
 import { createKvClient } from '@synod/kv/client';

@@ -1,4 +1,5 @@
 /** @module-tag slow */
+/** @module-tag browser */
 
 import { PAGE_TIMEOUT_MS, showView, useBrowser, viewChoices } from '@synod/test-support/browser';
 import { emptyDirectory, runCluster } from '@synod/test-support/command/synod';

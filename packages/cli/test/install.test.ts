@@ -1,4 +1,5 @@
 /** @module-tag slow */
+/** @module-tag package */
 
 import { spawnSync } from 'node:child_process';
 import { cp, mkdir, readdir, readFile, stat, symlink, writeFile } from 'node:fs/promises';
@@ -6,7 +7,6 @@ import { join } from 'node:path';
 import { GIT, packTarball, ROOT, runInCleanShell } from '@synod/test-support/command/packed';
 import { emptyDirectory, LONG_TIMEOUT_ARGS, startCommand } from '@synod/test-support/command/synod';
 import { fencedBlocksOf } from '@synod/test-support/command/walkthrough';
-import { isRelease } from '@synod/test-support/few';
 import { describe, expect, it } from 'vitest';
 import { missingValues, releasedNames, typeErrors } from './support/released-names.ts';
 
@@ -198,8 +198,9 @@ describe('a new project', { tags: 'exhaustive', timeout: 1_800_000 }, () => {
     await importsReleasedNames(folder);
   });
 
-  it.runIf(isRelease && isRepository)(
+  it.runIf(isRepository)(
     'installs from a git tag, and runs the command and the documented examples',
+    { tags: 'release' },
     async () => {
       const clone = await emptyDirectory();
       await runInCleanShell(ROOT, 'git', 'clone', '--bare', '.', clone);
@@ -208,7 +209,7 @@ describe('a new project', { tags: 'exhaustive', timeout: 1_800_000 }, () => {
     },
   );
 
-  it.runIf(isRelease)('installs the packed package with the documented pnpm command', async () => {
+  it('installs the packed package with the documented pnpm command', { tags: 'release' }, async () => {
     const guide = await readFile(join(ROOT, 'packages/docs/guides/install.md'), 'utf8');
     const [, command = ''] = /^pnpm (add .*)$/m.exec(guide) ?? [];
     const file = await packTarball();
@@ -226,7 +227,7 @@ describe('a new project', { tags: 'exhaustive', timeout: 1_800_000 }, () => {
     });
   });
 
-  it.runIf(isRelease)('generates tests that ts-jest type-checks and runs in CommonJS', async () => {
+  it('generates tests that ts-jest type-checks and runs in CommonJS', { tags: 'release' }, async () => {
     const folder = await emptyDirectory();
     const jest = { preset: 'ts-jest/presets/js-with-ts', transformIgnorePatterns: ['/node_modules/(?!synod/)'] };
     const modules = { module: 'commonjs', moduleResolution: 'node10', esModuleInterop: true };
@@ -262,9 +263,9 @@ await fetch(server.url + '/v1/kv/a', { method: 'PUT', body: 'x' });
 await server.stop();
 await system.kill();`;
 
-it.runIf(isRelease).each(['npm install', 'npx --yes pnpm@12 add'])(
+it.each(['npm install', 'npx --yes pnpm@12 add'])(
   'a request produces spans when the OpenTelemetry SDK of OBSERVE.md is installed with %s',
-  { tags: 'exhaustive', timeout: 600_000 },
+  { tags: 'release', timeout: 600_000 },
   async (install) => {
     const [, sdk] =
       /npm install (@opentelemetry.*)/.exec(await readFile(join(ROOT, 'packages/kv/OBSERVE.md'), 'utf8')) ?? [];

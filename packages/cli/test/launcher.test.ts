@@ -1,4 +1,5 @@
 /** @module-tag exhaustive */
+/** @module-tag clusters */
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';

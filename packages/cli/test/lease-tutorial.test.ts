@@ -1,4 +1,5 @@
 /** @module-tag slow */
+/** @module-tag package */
 
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';

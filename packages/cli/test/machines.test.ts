@@ -1,4 +1,5 @@
 /** @module-tag slow */
+/** @module-tag clusters */
 
 import { spawn, spawnSync } from 'node:child_process';
 import { randomInt } from 'node:crypto';

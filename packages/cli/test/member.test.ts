@@ -1,4 +1,5 @@
 /** @module-tag exhaustive */
+/** @module-tag clusters */
 
 import { cp, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';

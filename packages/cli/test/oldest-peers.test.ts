@@ -1,4 +1,5 @@
 /** @module-tag exhaustive */
+/** @module-tag package */
 
 import { cp, readdir, readFile, realpath, rm, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';

@@ -1,3 +1,6 @@
+/** @module-tag package */
+/** @module-tag release */
+
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -1,3 +1,6 @@
+/** @module-tag package */
+/** @module-tag release */
+
 import { delimiter, join } from 'node:path';
 import { packTarball, ROOT, runInCleanShell } from '@synod/test-support/command/packed';
 import { emptyDirectory } from '@synod/test-support/command/synod';

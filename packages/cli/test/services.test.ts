@@ -1,3 +1,6 @@
+/** @module-tag package */
+/** @module-tag release */
+
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { VERSION } from '@synod/terminal/version';

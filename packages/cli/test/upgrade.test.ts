@@ -1,4 +1,5 @@
 /** @module-tag slow */
+/** @module-tag clusters */
 
 import { readKvBackup } from '@synod/kv';
 import type { KvClient } from '@synod/kv/internal';

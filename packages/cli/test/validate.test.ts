@@ -1,4 +1,6 @@
 /** @module-tag slow */
+/** @module-tag clusters */
+/** @module-tag longer */
 
 import { createReadStream } from 'node:fs';
 import { readdir, readFile, writeFile } from 'node:fs/promises';

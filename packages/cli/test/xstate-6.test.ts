@@ -1,4 +1,5 @@
 /** @module-tag exhaustive */
+/** @module-tag package */
 
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';

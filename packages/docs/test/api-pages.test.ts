@@ -1,4 +1,5 @@
 /** @module-tag slow */
+/** @module-tag package */
 
 import { runInCleanShell } from '@synod/test-support/command/packed';
 import { beforeAll, describe, expect, it } from 'vitest';

@@ -1,4 +1,5 @@
 /** @module-tag exhaustive */
+/** @module-tag package */
 
 import { mkdir, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';

@@ -1,4 +1,5 @@
 /** @module-tag slow */
+/** @module-tag package */
 
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,5 @@
 /** @module-tag exhaustive */
+/** @module-tag clusters */
 // Real processes run the files of the guide "Commit in two databases". SQL alone judges the result.
 import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';

@@ -1,3 +1,6 @@
+/** @module-tag package */
+/** @module-tag release */
+
 import { existsSync } from 'node:fs';
 import { cp, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';

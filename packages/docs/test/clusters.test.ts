@@ -1,4 +1,5 @@
 /** @module-tag exhaustive */
+/** @module-tag clusters */
 // Runs the readmes' cluster commands. Each page gets a separate network namespace, so the documented addresses and
 // ports work unchanged.
 import { spawnSync } from 'node:child_process';

@@ -1,3 +1,6 @@
+/** @module-tag package */
+/** @module-tag release */
+
 import { existsSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

@@ -1,4 +1,5 @@
 /** @module-tag slow */
+/** @module-tag package */
 
 import { execFileSync, spawnSync } from 'node:child_process';
 import { cp, mkdir, readFile, writeFile } from 'node:fs/promises';

@@ -1,4 +1,5 @@
 /** @module-tag slow */
+/** @module-tag clusters */
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,5 @@
 /** @module-tag exhaustive */
+/** @module-tag browser */
 
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';

@@ -1,4 +1,5 @@
 /** @module-tag slow */
+/** @module-tag clusters */
 
 import { existsSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';

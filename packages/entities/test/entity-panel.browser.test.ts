@@ -1,4 +1,5 @@
 /** @module-tag slow */
+/** @module-tag browser */
 
 import { startInspector } from '@synod/inspector';
 import { publishTrace } from '@synod/inspector/publisher';

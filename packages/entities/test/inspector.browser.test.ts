@@ -1,4 +1,5 @@
 /** @module-tag slow */
+/** @module-tag browser */
 
 import { readFile } from 'node:fs/promises';
 import { startInspector } from '@synod/inspector';

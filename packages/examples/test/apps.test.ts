@@ -1,4 +1,5 @@
 /** @module-tag slow */
+/** @module-tag package */
 
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';

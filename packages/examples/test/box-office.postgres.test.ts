@@ -1,4 +1,6 @@
 /** @module-tag slow */
+/** @module-tag clusters */
+/** @module-tag longer */
 
 import { fileURLToPath } from 'node:url';
 import { isRelease } from '@synod/test-support/few';

@@ -1,4 +1,5 @@
 /** @module-tag slow */
+/** @module-tag clusters */
 
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';

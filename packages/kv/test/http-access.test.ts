@@ -1,4 +1,5 @@
 /** @module-tag slow */
+/** @module-tag clusters */
 
 import { createHash } from 'node:crypto';
 import type { LogEntry } from '@synod/runtime';

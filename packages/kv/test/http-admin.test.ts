@@ -1,4 +1,5 @@
 /** @module-tag slow */
+/** @module-tag clusters */
 
 import { createHttpCluster } from '@synod/test-support/kv/http-cluster';
 import { describe, expect, it, onTestFinished } from 'vitest';

@@ -1,4 +1,5 @@
 /** @module-tag slow */
+/** @module-tag clusters */
 
 import { createHttpCluster, expectProblem, type HttpCluster, request } from '@synod/test-support/kv/http-cluster';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';

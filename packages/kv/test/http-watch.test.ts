@@ -1,4 +1,5 @@
 /** @module-tag slow */
+/** @module-tag clusters */
 
 import { createHttpCluster, type HttpCluster, request, until } from '@synod/test-support/kv/http-cluster';
 import { createParser, type EventSourceMessage } from 'eventsource-parser';

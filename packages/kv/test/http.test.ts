@@ -1,3 +1,5 @@
+/** @module-tag clusters */
+
 import {
   createHttpCluster,
   expectProblem,

@@ -1,4 +1,5 @@
 /** @module-tag exhaustive */
+/** @module-tag clusters */
 import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { setTimeout as pause } from 'node:timers/promises';

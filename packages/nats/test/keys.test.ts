@@ -1,4 +1,5 @@
 /** @module-tag slow */
+/** @module-tag clusters */
 
 import { writeFileSync } from 'node:fs';
 import { inspect } from 'node:util';

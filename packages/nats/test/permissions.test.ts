@@ -1,4 +1,5 @@
 /** @module-tag slow */
+/** @module-tag clusters */
 
 import { readFileSync } from 'node:fs';
 import { packValue } from '@synod/runtime/internal/wire';

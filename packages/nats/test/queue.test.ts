@@ -1,3 +1,5 @@
+/** @module-tag clusters */
+
 import { readFileSync } from 'node:fs';
 import { jetstreamManager } from '@nats-io/jetstream';
 import { packValue } from '@synod/runtime/internal/wire';

@@ -1,4 +1,5 @@
 /** @module-tag slow */
+/** @module-tag clusters */
 
 import { createSystem } from '@synod/runtime';
 import { startNatsServer } from '@synod/test-support/nats-server';

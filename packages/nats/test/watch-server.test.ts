@@ -1,3 +1,5 @@
+/** @module-tag clusters */
+
 import type { NatsConnection } from '@nats-io/transport-node';
 import { createVirtualClock } from '@synod/runtime';
 import { expect, it, vi } from 'vitest';

@@ -1,4 +1,5 @@
 /** @module-tag slow */
+/** @module-tag clusters */
 
 import { createSocket } from 'node:dgram';
 import { clockOffsetOf, fakeServer, fastClock, startTestClock, trueTime } from '@synod/test-support/ntp';

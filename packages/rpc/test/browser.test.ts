@@ -1,4 +1,5 @@
 /** @module-tag slow */
+/** @module-tag browser */
 
 import { fileURLToPath } from 'node:url';
 import { useBrowser } from '@synod/test-support/browser';

@@ -1,3 +1,5 @@
+/** @module-tag clusters */
+
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { emptyDirectory, startCommand, synod } from '@synod/test-support/command/synod';

@@ -1,3 +1,5 @@
+/** @module-tag clusters */
+
 import { mkdir, readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { refused } from '@synod/test-support/command/refused';

@@ -1,4 +1,5 @@
 /** @module-tag slow */
+/** @module-tag clusters */
 
 import { readdir } from 'node:fs/promises';
 import { refused } from '@synod/test-support/command/refused';

@@ -1,3 +1,5 @@
+/** @module-tag clusters */
+
 import { expect, it } from 'vitest';
 import { FaultTarget } from '../src/target.ts';
 

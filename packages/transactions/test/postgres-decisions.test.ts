@@ -1,4 +1,5 @@
 /** @module-tag slow */
+/** @module-tag clusters */
 
 import { MemoryNodes } from '@synod/test-support/memory-nodes';
 import { lacksPostgres, postgresPool } from '@synod/test-support/postgres';

@@ -1,4 +1,5 @@
 /** @module-tag slow */
+/** @module-tag clusters */
 
 import { readFileSync } from 'node:fs';
 import { MemoryNodes } from '@synod/test-support/memory-nodes';

@@ -1,4 +1,5 @@
 /** @module-tag slow */
+/** @module-tag clusters */
 
 import { lacksPgbouncer, lacksPostgres, postgresPool, startPgbouncer } from '@synod/test-support/postgres';
 import pg from 'pg';

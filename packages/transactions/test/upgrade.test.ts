@@ -1,4 +1,5 @@
 /** @module-tag exhaustive */
+/** @module-tag clusters */
 
 import { join } from 'node:path';
 import * as runtime from '@synod/runtime';

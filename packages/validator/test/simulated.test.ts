@@ -1,4 +1,5 @@
 /** @module-tag exhaustive */
+/** @module-tag longer */
 
 import { simulate } from '@synod/simulator';
 import { isRelease } from '@synod/test-support/few';

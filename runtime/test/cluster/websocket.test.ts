@@ -1,4 +1,5 @@
 /** @module-tag exhaustive */
+/** @module-tag clusters */
 
 import { swim } from '@synod/machines/swim';
 import { address, type Message } from '@synod/protocol';

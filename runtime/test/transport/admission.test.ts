@@ -1,3 +1,5 @@
+/** @module-tag clusters */
+
 import { randomUUID } from 'node:crypto';
 import { isSynodError } from '@synod/protocol';
 import {

@@ -1,4 +1,5 @@
 /** @module-tag slow */
+/** @module-tag isolated */
 
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';

@@ -1,4 +1,5 @@
 /** @module-tag slow */
+/** @module-tag clusters */
 
 import { EventEmitter } from 'node:events';
 import type { Socket } from 'node:net';

@@ -1,4 +1,5 @@
 /** @module-tag slow */
+/** @module-tag clusters */
 
 import { createAuthority } from '@synod/test-support/transport/authority';
 import {

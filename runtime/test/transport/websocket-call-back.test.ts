@@ -1,4 +1,5 @@
 /** @module-tag slow */
+/** @module-tag clusters */
 
 import { randomUUID } from 'node:crypto';
 import { swim } from '@synod/machines/swim';

@@ -1,4 +1,5 @@
 /** @module-tag slow */
+/** @module-tag clusters */
 
 import { createServer } from 'node:net';
 import { setTimeout as pause } from 'node:timers/promises';

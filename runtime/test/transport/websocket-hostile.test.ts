@@ -1,4 +1,5 @@
 /** @module-tag slow */
+/** @module-tag clusters */
 
 import { connect } from 'node:net';
 import type { Message } from '@synod/protocol';

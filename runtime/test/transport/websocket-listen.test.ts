@@ -1,3 +1,5 @@
+/** @module-tag clusters */
+
 import { get, request } from 'node:http';
 import { connect } from 'node:net';
 import { isSynodError } from '@synod/protocol';

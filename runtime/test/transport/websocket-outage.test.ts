@@ -1,4 +1,5 @@
 /** @module-tag slow */
+/** @module-tag clusters */
 
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import {

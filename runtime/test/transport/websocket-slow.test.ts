@@ -1,4 +1,5 @@
 /** @module-tag slow */
+/** @module-tag clusters */
 
 import type { Message } from '@synod/protocol';
 import { startTransport } from '@synod/test-support/transport/contract';

@@ -1,3 +1,5 @@
+/** @module-tag clusters */
+
 import { readFileSync } from 'node:fs';
 import type { Message } from '@synod/protocol';
 import {

@@ -1,4 +1,5 @@
 /** @module-tag slow */
+/** @module-tag browser */
 
 import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';

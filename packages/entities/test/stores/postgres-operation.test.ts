@@ -1,4 +1,5 @@
 /** @module-tag slow */
+/** @module-tag clusters */
 
 import { createSystem, type LogEntry } from '@synod/runtime';
 import {

@@ -1,4 +1,5 @@
 /** @module-tag slow */
+/** @module-tag clusters */
 
 import { expect, it, vi } from 'vitest';
 import { type Build, lacksOldBuild, loadOldBuild, NEW_BUILD } from './builds.ts';

@@ -1,4 +1,5 @@
 /** @module-tag slow */
+/** @module-tag clusters */
 
 import { releasesFrom } from '@synod/test-support/old-build';
 import { describe, expect, it } from 'vitest';

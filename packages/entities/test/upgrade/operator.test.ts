@@ -1,4 +1,5 @@
 /** @module-tag slow */
+/** @module-tag clusters */
 
 import { temporaryFile } from '@synod/test-support/nats-server';
 import { lacksPostgres, postgresPool, startPostgres } from '@synod/test-support/postgres';

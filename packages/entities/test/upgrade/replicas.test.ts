@@ -1,4 +1,5 @@
 /** @module-tag slow */
+/** @module-tag clusters */
 
 import { expect, test } from 'vitest';
 import type { EntityTable } from '../../src/contract/store.ts';

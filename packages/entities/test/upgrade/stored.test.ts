@@ -1,4 +1,5 @@
 /** @module-tag slow */
+/** @module-tag clusters */
 
 import { describe, expect, it } from 'vitest';
 import type { AnyEventObject } from 'xstate';

@@ -1,4 +1,5 @@
 /** @module-tag slow */
+/** @module-tag clusters */
 
 import { Validator } from '@seriousme/openapi-schema-validator';
 import {

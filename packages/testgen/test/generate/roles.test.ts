@@ -1,4 +1,5 @@
 /** @module-tag exhaustive */
+/** @module-tag longer */
 
 import type { Specification } from '@synod/protocol';
 import { few, isRelease } from '@synod/test-support/few';

@@ -1,4 +1,5 @@
 /** @module-tag exhaustive */
+/** @module-tag longer */
 
 import { few, isRelease } from '@synod/test-support/few';
 import { specifications } from '@synod/test-support/specifications';

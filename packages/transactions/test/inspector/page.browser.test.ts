@@ -1,4 +1,5 @@
 /** @module-tag exhaustive */
+/** @module-tag browser */
 
 import { startInspector } from '@synod/inspector';
 import { publishTrace } from '@synod/inspector/publisher';
