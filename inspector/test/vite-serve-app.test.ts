@@ -80,7 +80,8 @@ it('keeps the files that Vite denies', async () => {
 it('with a list of denied files in the config, denies those and each file of an open storage', async () => {
   const files = { 'app.js': 'export default () => {};', 'mine.txt': 'text', 'key.pem': 'text' };
   const { root, ask } = await start(files, undefined, { deny: ['mine.txt'] });
-  const system = await createSystem({ node: 'a', storage: createLmdbStorage({ directory: join(root, 'orders') }) });
+  const storage = createLmdbStorage({ cluster: 'shop', directory: join(root, 'orders') });
+  const system = await createSystem({ node: 'a', storage });
   onTestFinished(() => system.shutdown());
   await system.spawn('order', createMachine({}), { persist: true });
   const stored = await readdir(join(root, 'orders'));
