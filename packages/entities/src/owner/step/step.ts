@@ -15,7 +15,8 @@ import { messageRemovedByReport, rejectionOf } from './fates.ts';
 import { checkSize } from './limits.ts';
 import { recordRequest, withoutReceipt } from './receipts.ts';
 
-// Each function here maps a row and an input to a `RowStep`. None changes its arguments, reads a clock or calls the store.
+// Each function here maps a row and an input to a `RowStep`.
+// None changes its arguments, reads a clock or calls the store.
 
 const NONE: readonly never[] = [];
 
