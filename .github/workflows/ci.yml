@@ -18,7 +18,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        parts: [proofs, checks simulation test, clusters, start browser, package, units]
+        parts: [checks test, start simulation, units, clusters, browser, package]
     runs-on: ubuntu-latest
     timeout-minutes: 40
     # The tests need Debian's packages, and root for network namespaces and loop devices. `--init` reaps the processes that they kill.
@@ -30,6 +30,7 @@ jobs:
         with:
           # The test of upgrades builds an earlier commit.
           fetch-depth: 0
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: .ci/run ${{ matrix.parts }}
 
   # Builds and packs the package, installs it in an empty app, and runs the README's snippets.

@@ -1,4 +1,5 @@
-// A reporter for Vitest that says why `npm test` has skipped tests, and which command runs them.
+// A reporter for Vitest that says why `npm test` has skipped tests, and which command runs them. It fails a run in
+// which every test was skipped.
 const were = (count) => `${count.toLocaleString('en-US')} ${count === 1 ? 'test was' : 'tests were'}`;
 
 export default class SkippedTests {
@@ -14,7 +15,12 @@ export default class SkippedTests {
   /** @param {readonly import('vitest/node').TestModule[]} modules */
   onTestRunEnd(modules, _errors, result) {
     // A failed hook or an interrupt skips tests too.
-    if (!this.#isQuickRun || result !== 'passed') return;
+    if (result !== 'passed') return;
+    if (modules.every(({ children }) => children.allTests('passed').next().done)) {
+      process.stdout.write('No test has run. `npm run test:all` runs the tests with any tag.\n');
+      process.exitCode = 1;
+    }
+    if (!this.#isQuickRun) return;
     const skipped = modules.flatMap(({ children }) => [...children.allTests('skipped')]);
     const slow = skipped.filter(({ tags }) => tags.includes('exhaustive') || tags.includes('release')).length;
     const files = this.#filesLeftOut > 0 ? `, and ${this.#filesLeftOut} files were not loaded` : '';

@@ -1,16 +1,16 @@
+/** @module-tag longer */
+
 import { check } from '@synod/checker';
-import { few } from '@synod/test-support/few';
+import { few, isRelease } from '@synod/test-support/few';
 import { specifications } from '@synod/test-support/specifications';
 import { describe, expect, it } from 'vitest';
 
-/** The limit on states in the quick suite. The exhaustive suite checks all listed sizes. */
+/** The limit on states. `npm run test:release` checks all listed sizes. */
 const SMALL = 50_000;
 const table = specifications.flatMap(({ name, roles, models }) =>
   few(models, 2).flatMap((model) => {
     const small = model.expected.filter(({ distinct }) => distinct <= SMALL);
-    return few([...small, ...model.expected.filter((each) => !small.includes(each))], Math.min(1, small.length)).map(
-      (expected) => ({ name, roles, model, expected }),
-    );
+    return (isRelease ? model.expected : few(small)).map((expected) => ({ name, roles, model, expected }));
   }),
 );
 

@@ -20,7 +20,7 @@ async function bench(name: string, ...args: string[]) {
 
 // Small runs that check that the benches work and count correctly, not how fast they are.
 
-describe('npm run bench', { tags: 'exhaustive' }, () => {
+describe('npm run bench', { tags: 'release' }, () => {
   beforeAll(async () => {
     await run(join(root, 'node_modules/.bin/tsc'), ['-p', 'packages/bench', '--checkers', '1'], { cwd: root });
   });

@@ -128,7 +128,7 @@ describe(`hosts set up as in OPERATE.md${lack ? ` (skipped: ${lack})` : ''}`, ()
 
   it.skipIf(lack)(
     'lose no write and return no wrong value during a partition, a shard move, a node replacement and an upgrade',
-    { tags: 'exhaustive', timeout: 1_200_000 },
+    { tags: 'release', timeout: 1_200_000 },
     async () => {
       const site = await createTestDeployment();
       await found(site);

@@ -1,5 +1,6 @@
 /** @module-tag exhaustive */
 /** @module-tag package */
+/** @module-tag release */
 
 import { cp, readdir, readFile, realpath, rm, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';

@@ -1,11 +1,12 @@
 /** @module-tag slow */
+/** @module-tag longer */
 
 import { check } from '@synod/checker';
 import { ASSERTIONS } from '@synod/checker/internal';
 import type { Specification } from '@synod/protocol';
 import { type Mutant, withMutant } from '@synod/protocol/internal/verify';
 import { simulate } from '@synod/simulator';
-import { few } from '@synod/test-support/few';
+import { sample } from '@synod/test-support/few';
 import { specifications } from '@synod/test-support/specifications';
 import { type ClaimCounts, falseClaims, reportOf } from '@synod/test-support/why/report';
 import { describe, expect, it } from 'vitest';
@@ -17,8 +18,8 @@ import { findModel } from '../src/specifications.ts';
 // The searches are slow, so each one also tests the explanation of the run that it finds.
 const counts: ClaimCounts = {};
 
-/** The kinds of claims that must be judged. No mutant of the quick suite violates linearizability. */
-const KINDS = few([
+/** The kinds of claims that must be judged. No mutant of the short version violates linearizability. */
+const KINDS = sample([
   'clause crashed culprit fact failed halts interrupted repeats row split stays step summary time trigger unreached violated wait',
   'operation',
 ]).flatMap((names) => names.split(' '));
@@ -27,12 +28,12 @@ const KINDS = few([
 const LARGE = ['paxos', 'raft'];
 
 /**
- * One test row for each mutant that `tool` should detect. The quick suite takes two per protocol, and skips the
+ * One test row for each mutant that `tool` should detect. The short version takes two per protocol, and skips the
  * checker for those in `LARGE`.
  */
 const table = (tool: 'check' | 'simulate') =>
   specifications.flatMap((specification) =>
-    few(
+    sample(
       specification.mutants.filter((mutant) => mutant[tool]),
       tool === 'check' && LARGE.includes(specification.name) ? 0 : 2,
     ).map((mutant): [string, Specification, Mutant] => [`${specification.name} ${mutant.name}`, specification, mutant]),

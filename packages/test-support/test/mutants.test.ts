@@ -44,7 +44,7 @@ async function violationWithoutMutant(simulation: string, seed: number, plan: ob
 /** The runs that pass without a mutant. */
 const passed = new Set<string>();
 
-it.for(mutants)('the simulation $simulation finds the mutant $name', { tags: ['exhaustive'] }, async (mutant) => {
+it.for(mutants)('the simulation $simulation finds the mutant $name', { tags: ['release'] }, async (mutant) => {
   const { simulation, name, seed, violates, plan = {} } = mutant;
   const base = [simulation, '--plan', JSON.stringify(plan)];
   const { violations } = await simulate(...base, '--mutant', name, '--seed', `${seed}`, '--runs', '300');
