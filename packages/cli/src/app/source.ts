@@ -2,7 +2,7 @@ import { SynodError } from '@synod/protocol';
 import { isPlainObject } from '@synod/protocol/internal/values';
 import type { AppOptions } from '@synod/testgen';
 import type { PayloadSource } from '@synod/testgen/internal';
-import { asRecord } from '../as-record.ts';
+import { asRecord } from '@synod/testgen/internal/as-record';
 import { withDefaultEvidence } from '../diagnosis/app-evidence.ts';
 import { loadPropertySource, type PropertySource, type PropertySourceOptions } from '../property/source.ts';
 

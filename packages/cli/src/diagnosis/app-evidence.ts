@@ -5,8 +5,8 @@ import { isObject, isPlain } from '@synod/protocol/internal/values';
 import { unlessThrown } from '@synod/statechart/internal';
 import type { MachineProperty } from '@synod/testgen';
 import { type AppSnapshot, stateBefore, validateProperties } from '@synod/testgen/internal';
+import { asRecord } from '@synod/testgen/internal/as-record';
 import type { StateValue } from 'xstate';
-import { asRecord } from '../as-record.ts';
 import { describeValue, isSameValue } from './values.ts';
 
 const MAX_VALUES = 5;

@@ -5,7 +5,7 @@ import { redactValue } from '@synod/protocol/internal/secrets';
 import { describeState } from '@synod/protocol/internal/trace';
 import { canonical } from '@synod/protocol/internal/values';
 import { describeError, unlessThrown } from '@synod/statechart/internal';
-import { asRecord } from '../as-record.ts';
+import { asRecord } from '@synod/testgen/internal/as-record';
 import type { RunStates, ViewChange } from './run-states.ts';
 import { describeDifferences, describeValue, isSameValue, partOf } from './values.ts';
 

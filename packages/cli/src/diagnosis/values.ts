@@ -3,7 +3,7 @@ import { isAddress } from '@synod/protocol/internal/define';
 import { SECRET_PLACEHOLDER } from '@synod/protocol/internal/secrets';
 import { truncateText } from '@synod/protocol/internal/trace';
 import { canonical, isObject } from '@synod/protocol/internal/values';
-import { asRecord } from '../as-record.ts';
+import { asRecord } from '@synod/testgen/internal/as-record';
 
 const MAX_ITEMS = 6;
 const MAX_INNER_TEXT = 20;

@@ -12,7 +12,7 @@ import { interruptible } from '@synod/terminal/interrupt';
 import { usageError } from '@synod/terminal/options';
 import { EXIT, formatCount, Output } from '@synod/terminal/output';
 import { createStatusLine } from '@synod/terminal/progress';
-import { asRecord } from '../as-record.ts';
+import { asRecord } from '@synod/testgen/internal/as-record';
 import { type FilterFlags, printQueryWarnings, queryOf } from './list.ts';
 import { withStore } from './store.ts';
 import { entitiesText, printWarning } from './text.ts';

@@ -1,5 +1,5 @@
+import { asRecord } from '@synod/testgen/internal/as-record';
 import * as v from 'valibot';
-import { asRecord } from '../as-record.ts';
 import { EdnReader, invalidLineError } from './edn.ts';
 import { assertRegisterHistory, type RawJepsenEntry } from './models.ts';
 

@@ -3,9 +3,9 @@ import { encodeTrace, type Specification, SynodError, type TraceRecord } from '@
 import { formatCompact } from '@synod/protocol/internal/trace';
 import { type Model, withMutant } from '@synod/protocol/internal/verify';
 import type { ReplayFile } from '@synod/simulator';
+import { asRecord } from '@synod/testgen/internal/as-record';
 import { behaviourOf, firstDifference } from '@synod/trace';
 import type { TraceDifference } from '@synod/trace/internal';
-import { asRecord } from '../as-record.ts';
 import { type FaultOptions, faultArguments, withFaults } from '../check/faults.ts';
 import { mutationOf } from '../diagnosis/diagnose.ts';
 import type { CounterexampleFile } from '../saved-runs/counterexample-file.ts';

@@ -8,7 +8,7 @@ import { describeError } from '@synod/statechart/internal';
 import { EXIT } from '@synod/terminal/output';
 import { exitCommand, writeErr } from '@synod/terminal/stdout';
 import { type AnyAdapter, mismatchOf, type PropertyFailure, realTime, StepTimer } from '@synod/testgen/internal';
-import { asRecord } from '../as-record.ts';
+import { asRecord } from '@synod/testgen/internal/as-record';
 import { askForPatience, interruptPipe } from '../supervise.ts';
 
 const BEAT_MS = 250;

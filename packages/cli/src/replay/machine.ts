@@ -13,8 +13,8 @@ import {
   writeRegressionTest,
   writeSystemTest,
 } from '@synod/testgen/internal';
+import { asRecord } from '@synod/testgen/internal/as-record';
 import { loadAdapter } from '@synod/testgen/load';
-import { asRecord } from '../as-record.ts';
 import { loadCases } from '../generate/cases.ts';
 import { destinationOf, fileFormatOf, importPath, relativeImportOf } from '../generate/run.ts';
 import { withAdapter } from '../property/adapter.ts';

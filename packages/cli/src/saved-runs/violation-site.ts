@@ -14,8 +14,8 @@ import {
   followSteps,
   partNamedIn,
 } from '@synod/testgen/internal';
+import { asRecord } from '@synod/testgen/internal/as-record';
 import type { AnyStateMachine } from 'xstate';
-import { asRecord } from '../as-record.ts';
 import type { PropertyRead } from '../diagnosis/app-evidence.ts';
 
 /** The node that stands for a machine in the recording of a run. */

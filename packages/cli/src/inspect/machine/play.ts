@@ -24,8 +24,8 @@ import {
   withActorPaths,
   withoutInternalIds,
 } from '@synod/testgen/internal';
+import { asRecord } from '@synod/testgen/internal/as-record';
 import { type AppSource, loadAppSource } from '../../app/source.ts';
-import { asRecord } from '../../as-record.ts';
 import { loadMachineSource } from '../../generate/source.ts';
 import { choiceIdOf, hasPayload, payloadOf, preview, readValue, sampleOf, stepOfChoice, withPayload } from './steps.ts';
 import {

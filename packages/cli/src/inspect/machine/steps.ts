@@ -12,7 +12,7 @@ import {
   PAYLOAD_FIELDS,
   withActorPaths,
 } from '@synod/testgen/internal';
-import { asRecord } from '../../as-record.ts';
+import { asRecord } from '@synod/testgen/internal/as-record';
 
 const fieldOf = (step: AppStep) => Object.entries(PAYLOAD_FIELDS).find(([kind]) => kind in step)?.[1];
 

@@ -27,7 +27,7 @@ import {
   titleOfActor,
   withoutInternalIds,
 } from '@synod/testgen/internal';
-import { asRecord } from '../../as-record.ts';
+import { asRecord } from '@synod/testgen/internal/as-record';
 import { preview } from './steps.ts';
 
 type Actor = ReturnType<typeof actorsIn>[number];
