@@ -719,6 +719,9 @@ importers:
       '@synod/validator':
         specifier: workspace:^
         version: link:../validator
+      '@synod/workbench':
+        specifier: workspace:^
+        version: link:../workbench
       commander:
         specifier: 'catalog:'
         version: 14.0.3
@@ -902,6 +905,9 @@ importers:
       '@synod/validator':
         specifier: workspace:^
         version: link:../validator
+      '@synod/workbench':
+        specifier: workspace:^
+        version: link:../workbench
       '@types/pg':
         specifier: 'catalog:'
         version: 8.23.1
@@ -1610,6 +1616,52 @@ importers:
       '@synod/simulator':
         specifier: workspace:^
         version: link:../simulator
+      xstate:
+        specifier: 'catalog:'
+        version: 5.33.3
+
+  packages/workbench:
+    dependencies:
+      '@synod/checker':
+        specifier: workspace:^
+        version: link:../checker
+      '@synod/files':
+        specifier: workspace:^
+        version: link:../files
+      '@synod/inspector':
+        specifier: workspace:^
+        version: link:../../inspector
+      '@synod/machines':
+        specifier: workspace:^
+        version: link:../../machines
+      '@synod/protocol':
+        specifier: workspace:^
+        version: link:../protocol
+      '@synod/runtime':
+        specifier: workspace:^
+        version: link:../../runtime
+      '@synod/simulator':
+        specifier: workspace:^
+        version: link:../simulator
+      '@synod/statechart':
+        specifier: workspace:^
+        version: link:../statechart
+      '@synod/terminal':
+        specifier: workspace:^
+        version: link:../terminal
+      '@synod/testgen':
+        specifier: workspace:^
+        version: link:../testgen
+      '@synod/trace':
+        specifier: workspace:^
+        version: link:../trace
+      valibot:
+        specifier: 'catalog:'
+        version: 1.5.0(typescript@7.1.2)
+    devDependencies:
+      playwright-core:
+        specifier: 'catalog:'
+        version: 1.65.1
       xstate:
         specifier: 'catalog:'
         version: 5.33.3

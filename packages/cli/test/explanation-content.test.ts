@@ -13,12 +13,12 @@ import {
 } from '@synod/protocol';
 import { redactValue } from '@synod/protocol/internal/secrets';
 import { spaceTime } from '@synod/trace';
+import { withDefaultEvidence } from '@synod/workbench/diagnosis/app-evidence';
+import { describeDifferences } from '@synod/workbench/diagnosis/values';
 import * as v from 'valibot';
 import { describe, expect, it } from 'vitest';
 import { setup } from 'xstate';
-import { withDefaultEvidence } from '../src/diagnosis/app-evidence.ts';
 import { narrateRun, narrateSimulation } from '../src/diagnosis/explain.ts';
-import { describeDifferences } from '../src/diagnosis/values.ts';
 import { labOfCounterexample } from '../src/inspect/labs.ts';
 import {
   counterexampleFile,

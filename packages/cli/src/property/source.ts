@@ -1,6 +1,6 @@
 import type { MachineProperty } from '@synod/testgen';
 import { loadExport } from '@synod/testgen/internal';
-import { withDefaultEvidence } from '../diagnosis/app-evidence.ts';
+import { withDefaultEvidence } from '@synod/workbench/diagnosis/app-evidence';
 import {
   type MachineSource as Generated,
   loadMachineSource as generatedFrom,
