@@ -4,8 +4,8 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { posix } from 'node:path';
 import { parseArgs } from 'node:util';
 import { mermaidChart } from '../inspector/dist/export/index.js';
-import { specificationNames } from '../packages/cli/dist/specifications.js';
 import { chartOf } from '../packages/protocol/dist/index.js';
+import { specificationNames } from '../packages/workbench/dist/load/specifications.js';
 
 const { check } = parseArgs({ options: { check: { type: 'boolean', default: false } } }).values;
 const machines = new URL('../machines/', import.meta.url);

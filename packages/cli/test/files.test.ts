@@ -7,8 +7,8 @@ import { readJson } from '@synod/files/internal';
 import { parseSchedule } from '@synod/simulator/internal';
 import { emptyDirectory } from '@synod/test-support/command/synod';
 import { readHistory } from '@synod/torture/history';
+import { loadCases } from '@synod/workbench/load/cases';
 import { describe, expect, it } from 'vitest';
-import { loadCases } from '../src/generate/cases.ts';
 import { readAnyRun } from '../src/saved-runs/run-file.ts';
 import { released } from './support/released.ts';
 

@@ -3,8 +3,9 @@
 import { check } from '@synod/checker';
 import { encodeTrace, type Specification, type TraceRecord } from '@synod/protocol';
 import { encodeReplay, parseReplay, type ReplayFile, recordReplay } from '@synod/simulator';
+import { withFaults } from '@synod/workbench/load/faults';
+import { loadNamedSpecification } from '@synod/workbench/load/specifications';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { withFaults } from '../src/check/faults.ts';
 import { clientHistory } from '../src/inspect/history.ts';
 import { labOfCounterexample, labOfModel, labOfReplay } from '../src/inspect/labs.ts';
 import {
@@ -12,7 +13,6 @@ import {
   encodeCounterexample,
   parseCounterexample,
 } from '../src/saved-runs/counterexample-file.ts';
-import { loadNamedSpecification } from '../src/specifications.ts';
 
 const lines = (records: readonly TraceRecord[]) => records.map((record) => encodeTrace(record));
 

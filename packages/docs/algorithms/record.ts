@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { labOfModel } from '@synod/cli/dist/inspect/labs.js';
 import { loadRecording } from '@synod/cli/dist/inspect/run.js';
 import { createProgram } from '@synod/cli/dist/program.js';
-import { loadNamedSpecification } from '@synod/cli/dist/specifications.js';
 import type { Recording } from '@synod/inspector/internal';
 import { assert, type TraceRecord } from '@synod/protocol';
+import { loadNamedSpecification } from '@synod/workbench/load/specifications';
 import { playbackOf, withNotes } from './moments.ts';
 import { type RunTag, runTags } from './runs.ts';
 

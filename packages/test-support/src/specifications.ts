@@ -1,5 +1,5 @@
 import type { Specification } from '@synod/protocol';
-import { specificationNames } from '../../cli/src/specifications.ts';
+import { specificationNames } from '../../workbench/src/load/specifications.ts';
 
 /** The specifications of all protocols. */
 export const specifications: readonly Specification[] = await Promise.all(

@@ -1,9 +1,9 @@
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { parseFilePath, usageError, wholeNumber } from '@synod/terminal/options';
 import type { Output } from '@synod/terminal/output';
+import { isSpecificationName, specificationIn } from '@synod/workbench/load/specifications';
 import type { Command } from 'commander';
 import { casesOption, withSetupOption } from '../commands/machine-options.ts';
-import { isSpecificationName, specificationIn } from '../specifications.ts';
 
 const MACHINE_BOUNDS = ['maxEvents', 'maxValues', 'waits', 'draws'];
 const MACHINE_ONLY = ['properties', 'cases', 'outside', ...MACHINE_BOUNDS];

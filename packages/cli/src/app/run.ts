@@ -4,11 +4,11 @@ import { usageError } from '@synod/terminal/options';
 import { countWithNoun, type Output } from '@synod/terminal/output';
 import { createStatusLine } from '@synod/terminal/progress';
 import { showModuleOutput } from '@synod/terminal/stdout';
+import { loadAppSource } from '@synod/workbench/load/app-source';
 import { fileNameOf } from '../saved-runs/save.ts';
 import { VERDICT_EXIT } from '../verdict.ts';
 import { type AppCommandOptions, appOptionsOf, checkAppSource, loadingNotesOf } from './check.ts';
 import { describeAppReport } from './report.ts';
-import { loadAppSource } from './source.ts';
 
 const DEFAULT_SEEDS = '1..200';
 

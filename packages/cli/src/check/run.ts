@@ -9,23 +9,23 @@ import { interruptible } from '@synod/terminal/interrupt';
 import { usageError } from '@synod/terminal/options';
 import { countWithNoun, type Output, paint } from '@synod/terminal/output';
 import { createStatusLine } from '@synod/terminal/progress';
-import {
-  type CounterexampleOrigin,
-  counterexampleFile,
-  encodeCounterexample,
-} from '../saved-runs/counterexample-file.ts';
-import { describeExplanation } from '../sim/story.ts';
+import { faultArguments, pickFaultOptions } from '@synod/workbench/load/faults';
 import {
   findModel,
   findMutant,
   loadNamedSpecification,
   locateSpecification,
   modelNodeCount,
-} from '../specifications.ts';
+} from '@synod/workbench/load/specifications';
+import {
+  type CounterexampleOrigin,
+  counterexampleFile,
+  encodeCounterexample,
+} from '../saved-runs/counterexample-file.ts';
+import { describeExplanation } from '../sim/story.ts';
 import { VERDICT_EXIT, type Verdict, verdictLine } from '../verdict.ts';
 import { describeCounterexample } from './counterexample.ts';
 import { describeCheckProgress, describeCheckResult } from './describe.ts';
-import { faultArguments, pickFaultOptions } from './faults.ts';
 import { type ModelSearchOptions, searchModel } from './search.ts';
 
 export interface CheckCommandOptions extends ModelSearchOptions {

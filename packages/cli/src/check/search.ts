@@ -3,8 +3,8 @@ import type { CheckOptions, CheckResult } from '@synod/checker';
 import { describeUserCause } from '@synod/files/internal/modules';
 import type { Specification } from '@synod/protocol';
 import { type Model, withMutant } from '@synod/protocol/internal/verify';
-import { findMutant, modelNodeCount } from '../specifications.ts';
-import { type FaultOptions, withFaults } from './faults.ts';
+import { type FaultOptions, withFaults } from '@synod/workbench/load/faults';
+import { findMutant, modelNodeCount } from '@synod/workbench/load/specifications';
 
 /** The command's options that affect the search. */
 export interface ModelSearchOptions extends FaultOptions {

@@ -1,10 +1,10 @@
 import { parseFilePath, usageError, wholeNumber } from '@synod/terminal/options';
 import { Output, verdictHelp } from '@synod/terminal/output';
+import { listSpecifications } from '@synod/workbench/load/specifications';
 import { type Command, Option } from 'commander';
 import { runIfMachine, runIfProject, withAppOptions } from '../app/dispatch.ts';
 import type { CheckCommandOptions } from '../check/run.ts';
 import { groupFlags } from '../help.ts';
-import { listSpecifications } from '../specifications.ts';
 import { NATS_EXIT_STATUS_HELP } from './worker.ts';
 
 const LARGEST = Number.MAX_SAFE_INTEGER;

@@ -3,13 +3,13 @@ import { askControl } from '@synod/cluster/launcher/control-client';
 import { isSynodError, SynodError } from '@synod/protocol';
 import { collectRepeated, parseFilePath, parseName, usageError, wholeNumber } from '@synod/terminal/options';
 import { Output } from '@synod/terminal/output';
+import { isSpecification } from '@synod/workbench/load/specifications';
 import type { Command } from 'commander';
 import { EXPORT_FORMATS } from '../export/formats.ts';
 import { type ExportOptions, parseDate, parseRunPosition } from '../export/options.ts';
 import { groupFlags } from '../help.ts';
 import type { LabModelOptions } from '../inspect/labs.ts';
 import type { InspectOptions } from '../inspect/run.ts';
-import { isSpecification } from '../specifications.ts';
 import { withClusterOptions } from './cluster.ts';
 import { withSetupOption } from './machine-options.ts';
 

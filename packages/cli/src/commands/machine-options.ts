@@ -1,5 +1,5 @@
-import { resolve } from 'node:path';
 import { parseFilePath, wholeNumber } from '@synod/terminal/options';
+import { defineGlobals } from '@synod/workbench/load/globals';
 import { type Command, Option } from 'commander';
 
 /** `--cases`: where the values for inputs and events come from. */
@@ -19,15 +19,3 @@ export const withSetupOption = (command: Command): Command =>
     .option('--setup <module>', 'module to load first; it defines what browsers have and Node has not', parseFilePath)
     .option('--dom', "define a browser's globals first, with the project's happy-dom or jsdom")
     .hook('preAction', () => defineGlobals(command.opts()));
-
-export interface GlobalsOptions {
-  readonly setup?: string | undefined;
-  readonly dom?: boolean | undefined;
-}
-
-export async function defineGlobals({ setup, dom }: GlobalsOptions): Promise<void> {
-  if (setup === undefined && !dom) return;
-  const { installDom, loadModule } = await import('@synod/files/internal/modules');
-  if (dom) await installDom(resolve('package.json'));
-  if (setup !== undefined) await loadModule(resolve(setup));
-}

@@ -12,7 +12,7 @@ import {
   type ModelSelection,
   type WrittenCluster,
 } from '@synod/testgen/internal';
-import { isSpecificationName, loadNamedSpecification, locateSpecification } from '../specifications.ts';
+import { isSpecificationName, loadNamedSpecification, locateSpecification } from '@synod/workbench/load/specifications';
 import type { GenerateCommandOptions } from './options.ts';
 import { describeFileChange, uncoveredTargetLines } from './report.ts';
 import { commandLine, destinationOf, hasTests, printGenerated, relativeImportOf, writeGenerated } from './run.ts';

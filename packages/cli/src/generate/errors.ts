@@ -3,7 +3,7 @@ import { SynodError } from '@synod/protocol';
 import { describeError } from '@synod/statechart/internal';
 import type { GeneratedSuite } from '@synod/testgen';
 import { inventedCasesOf, withoutInternalIds } from '@synod/testgen/internal';
-import type { MachineSource } from './source.ts';
+import type { MachineSource } from '@synod/workbench/load/machine-source';
 
 type Thrown = GeneratedSuite['thrown'][number];
 

@@ -9,9 +9,9 @@ import {
   type WrittenFile,
   withoutInternalIds,
 } from '@synod/testgen/internal';
+import type { MachineSource } from '@synod/workbench/load/machine-source';
 import { describeThrown, inventedIn } from './errors.ts';
 import type { GenerateCommandOptions } from './options.ts';
-import type { MachineSource } from './source.ts';
 
 /** Maximum number of uncovered targets in a summary. The generated file and --json list all of them. */
 const MOST_SHOWN = 15;

@@ -23,12 +23,12 @@ import {
   type WrittenFile,
 } from '@synod/testgen/internal';
 import { CHART_COVERAGE, DEFAULT_COVERAGE } from '@synod/testgen/internal/coverage';
+import { loadMachineSource, type MachineSource } from '@synod/workbench/load/machine-source';
 import { warnOfEffects } from './effects.ts';
 import { adviceOnInvented, inventedIn, readableError } from './errors.ts';
 import { encodedLike, hasOnlyGeneratedTests, keepCopy, plainText, readExisting } from './existing-file.ts';
 import type { GenerateCommandOptions } from './options.ts';
 import { formatGenerateReport, generateReportToJson } from './report.ts';
-import { loadMachineSource, type MachineSource } from './source.ts';
 import { loadStartingPoint } from './starting-point.ts';
 
 /** The default of `--values` for a protocol: how many payloads to try per event in each explored state. */

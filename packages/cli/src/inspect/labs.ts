@@ -7,9 +7,9 @@ import { asRecord } from '@synod/testgen/internal/as-record';
 import { behaviourOf, firstDifference } from '@synod/trace';
 import type { TraceDifference } from '@synod/trace/internal';
 import { mutationOf } from '@synod/workbench/diagnosis/diagnose';
-import { type FaultOptions, faultArguments, withFaults } from '../check/faults.ts';
+import { type FaultOptions, faultArguments, withFaults } from '@synod/workbench/load/faults';
+import { findModel, findMutant, modelNodeCount } from '@synod/workbench/load/specifications';
 import type { CounterexampleFile } from '../saved-runs/counterexample-file.ts';
-import { findModel, findMutant, modelNodeCount } from '../specifications.ts';
 import { ModelLab } from './model-lab.ts';
 import { SimulationLab } from './simulation-lab.ts';
 

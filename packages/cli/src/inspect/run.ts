@@ -4,10 +4,10 @@ import type { JudgedProperty, NarratedStory, Recording, Verdicts } from '@synod/
 import { isSynodError, type TraceRecord } from '@synod/protocol';
 import type { Violation } from '@synod/simulator';
 import type { Output } from '@synod/terminal/output';
+import { loadNamedSpecification } from '@synod/workbench/load/specifications';
 import { narrateRun } from '../diagnosis/explain.ts';
 import { checkedTrace, type PropertyFile, type RunFile, readAnyRun } from '../saved-runs/run-file.ts';
 import { openTraceFile } from '../saved-runs/trace-file.ts';
-import { loadNamedSpecification } from '../specifications.ts';
 import { verdictsOfRun } from './checker-run.ts';
 import { clientHistory } from './history.ts';
 import { type InspectorContent, type LabModelOptions, labOfCounterexample, labOfModel, labOfReplay } from './labs.ts';

@@ -4,7 +4,7 @@ import { interruptible } from '@synod/terminal/interrupt';
 import { usageError } from '@synod/terminal/options';
 import { EXIT, type Output } from '@synod/terminal/output';
 import { createProgressBar } from '@synod/terminal/progress';
-import { locateSpecification, specificationNames } from '../specifications.ts';
+import { locateSpecification, specificationNames } from '@synod/workbench/load/specifications';
 import { mutantJobsOf } from './jobs.ts';
 import { type FinishedJob, runMutantJobs } from './pool.ts';
 import { describeMutantReports, mutantReports, unmutatedProtocolReports } from './report.ts';

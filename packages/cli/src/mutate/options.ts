@@ -1,5 +1,5 @@
 import type { CoverageKind } from '@synod/testgen';
-import type { MachineSourceOptions } from '../generate/source.ts';
+import type { MachineSourceOptions } from '@synod/workbench/load/machine-source';
 
 /** The options of `synod mutate`. */
 export interface MutateCommandOptions extends MachineSourceOptions {

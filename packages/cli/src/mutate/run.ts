@@ -4,9 +4,9 @@ import { EXIT, type Output } from '@synod/terminal/output';
 import { createProgressBar, createStatusLine } from '@synod/terminal/progress';
 import { CHART_OPERATORS, type MutationReport, mutationScore } from '@synod/testgen';
 import { DEFAULT_BOUNDS } from '@synod/testgen/internal';
+import { loadMachineSource, type MachineSource } from '@synod/workbench/load/machine-source';
 import { warnOfEffects } from '../generate/effects.ts';
 import { PROTOCOL_VALUES_PER_EVENT } from '../generate/run.ts';
-import { loadMachineSource, type MachineSource } from '../generate/source.ts';
 import type { MutateCommandOptions } from './options.ts';
 import { isScored, mutationJson, mutationSummary } from './report.ts';
 

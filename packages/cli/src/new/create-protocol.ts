@@ -6,7 +6,7 @@ import { isSystemError, unwritable } from '@synod/files/internal';
 import { SynodError } from '@synod/protocol';
 import { usageError } from '@synod/terminal/options';
 import type { Output } from '@synod/terminal/output';
-import { specificationIn } from '../specifications.ts';
+import { specificationIn } from '@synod/workbench/load/specifications';
 
 const TEMPLATE = new URL('../../template/', import.meta.url);
 

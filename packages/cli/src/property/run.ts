@@ -14,6 +14,7 @@ import {
   savedRunOf,
   whyUnknown,
 } from '@synod/testgen/internal';
+import { loadPropertySource, type PropertySource } from '@synod/workbench/load/property-source';
 import { warnOfEffects } from '../generate/effects.ts';
 import { loadStartingPoint } from '../generate/starting-point.ts';
 import { fileNameOf, saveMachineRun } from '../saved-runs/save.ts';
@@ -23,7 +24,6 @@ import { blockedResult } from './blocked.ts';
 import { describeExploreResult } from './describe.ts';
 import { type LoopReporter, watchForLoops } from './loop-watch.ts';
 import type { PropertyCommandOptions } from './options.ts';
-import { loadPropertySource, type PropertySource } from './source.ts';
 
 const LARGEST_SEED = 2 ** 31;
 

@@ -15,7 +15,7 @@ import {
 } from '@synod/testgen/internal';
 import { asRecord } from '@synod/testgen/internal/as-record';
 import { loadAdapter } from '@synod/testgen/load';
-import { loadCases } from '../generate/cases.ts';
+import { loadCases } from '@synod/workbench/load/cases';
 import { destinationOf, fileFormatOf, importPath, relativeImportOf } from '../generate/run.ts';
 import { withAdapter } from '../property/adapter.ts';
 import { describePropertyReplay } from '../property/describe.ts';

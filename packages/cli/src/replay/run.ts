@@ -8,6 +8,7 @@ import { loadSpecification } from '@synod/simulator/internal';
 import { forTerminal } from '@synod/terminal/escape';
 import { usageError } from '@synod/terminal/options';
 import { EXIT, failureLine, type Output, paint, successLine } from '@synod/terminal/output';
+import { locateSpecification } from '@synod/workbench/load/specifications';
 import { describeCounterexample } from '../check/counterexample.ts';
 import { renderDiagram } from '../check/diagram.ts';
 import { encodedLike, keepCopy, plainText, readExisting } from '../generate/existing-file.ts';
@@ -16,7 +17,6 @@ import { inspectFile, storyOf } from '../inspect/run.ts';
 import type { CounterexampleFile } from '../saved-runs/counterexample-file.ts';
 import { type RunFile, readAnyRun } from '../saved-runs/run-file.ts';
 import { describeStory } from '../sim/story.ts';
-import { locateSpecification } from '../specifications.ts';
 import { CANNOT_REPLAY_NOTICE, describeCounterexampleFile, describeReplay, describeReplayOutcome } from './describe.ts';
 import type { MachineReplayFlags } from './machine.ts';
 

@@ -6,7 +6,12 @@ import type { Simulation } from '@synod/protocol/internal/verify';
 import { parseFaults, parseSchedule, parseSeeds, simulationOf } from '@synod/simulator/internal';
 import { usageError } from '@synod/terminal/options';
 import { type Output, paint } from '@synod/terminal/output';
-import { findMutant, listSpecifications, loadNamedSpecification, locateSpecification } from '../specifications.ts';
+import {
+  findMutant,
+  listSpecifications,
+  loadNamedSpecification,
+  locateSpecification,
+} from '@synod/workbench/load/specifications';
 import { runSingleSeed, runSwarm, type SimPlan } from './commands.ts';
 
 export interface SimCommandOptions {

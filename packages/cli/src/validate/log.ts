@@ -15,7 +15,7 @@ import {
   parseMapping,
   rejectUnfilledPlaceholders,
 } from '@synod/validator/log';
-import { loadMachineSource } from '../generate/source.ts';
+import { loadMachineSource } from '@synod/workbench/load/machine-source';
 import { describeAllowedSteps, verdictHeadline } from './describe.ts';
 import { readLines } from './traces.ts';
 

@@ -5,8 +5,8 @@ import { usageError } from '@synod/terminal/options';
 import { loadMachine } from '@synod/testgen';
 import { loadExport, loadModule, referenceOf } from '@synod/testgen/internal';
 import type { ValidationTarget } from '@synod/validator/internal';
+import { isSpecificationName, loadNamedSpecification, specificationNames } from '@synod/workbench/load/specifications';
 import type { AnyStateMachine } from 'xstate';
-import { isSpecificationName, loadNamedSpecification, specificationNames } from '../specifications.ts';
 
 /** The name of the key-value store of `synod run kv`: Raft with its own state machine. */
 const STORE = 'kv';

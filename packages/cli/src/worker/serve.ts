@@ -8,9 +8,9 @@ import { printable } from '@synod/runtime/internal/wire';
 import { describeError } from '@synod/statechart/internal';
 import { interruptible } from '@synod/terminal/interrupt';
 import { countWithNoun, type Output } from '@synod/terminal/output';
+import { loadNamedSpecification, locateSpecification, specificationNames } from '@synod/workbench/load/specifications';
 import Tinypool from 'tinypool';
 import * as v from 'valibot';
-import { loadNamedSpecification, locateSpecification, specificationNames } from '../specifications.ts';
 import {
   findLocalProtocol,
   jobRefusalReason,

@@ -3,9 +3,9 @@ import { isSynodError, type Specification } from '@synod/protocol';
 import type { SimulateOptions } from '@synod/simulator';
 import { loadSpecification, runSeeds } from '@synod/simulator/internal';
 import { describeError } from '@synod/statechart/internal';
+import { findModel } from '@synod/workbench/load/specifications';
 import { searchModel } from '../check/search.ts';
 import { runMutantSearch } from '../mutants/worker.ts';
-import { findModel } from '../specifications.ts';
 import { type LocalProtocol, protocolFingerprintOf, toolsFingerprint } from './code.ts';
 import type { RemoteTask, TaskAnswer } from './tasks.ts';
 

@@ -4,7 +4,7 @@ import { loadModule, referenceOf } from '@synod/files/internal/modules';
 import type { PlayedRun } from '@synod/inspector/internal';
 import { assert } from '@synod/protocol';
 import { exportsMachine, loadMachine } from '@synod/testgen/internal/load';
-import { defineGlobals, type GlobalsOptions } from '../../commands/machine-options.ts';
+import { defineGlobals, type GlobalsOptions } from '@synod/workbench/load/globals';
 import { describeLoadFailure } from '../../project/failure.ts';
 import { connectToParent } from '../../project/requests.ts';
 import { testOfRun } from './copy-test.ts';

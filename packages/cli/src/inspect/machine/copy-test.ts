@@ -13,7 +13,7 @@ import {
   withTimes,
   writeSystemTest,
 } from '@synod/testgen/internal';
-import type { AppSource } from '../../app/source.ts';
+import type { AppSource } from '@synod/workbench/load/app-source';
 import { destinationOf, importPath, relativeImportOf } from '../../generate/run.ts';
 import { testOfMachineRun } from '../../replay/machine.ts';
 import type { PlayedMachine } from './play.ts';

@@ -5,8 +5,8 @@ import { isSynodError } from '@synod/protocol';
 import { interruptible, untilAborted } from '@synod/terminal/interrupt';
 import { refusePort } from '@synod/terminal/options';
 import type { Output } from '@synod/terminal/output';
-import type { GlobalsOptions } from '../../commands/machine-options.ts';
-import { isSpecificationName, specificationIn } from '../../specifications.ts';
+import type { GlobalsOptions } from '@synod/workbench/load/globals';
+import { isSpecificationName, specificationIn } from '@synod/workbench/load/specifications';
 import { MachineProcess } from './process.ts';
 import { MachineSession } from './session.ts';
 

@@ -1,11 +1,11 @@
 import type { MachineProperty } from '@synod/testgen';
 import { loadExport } from '@synod/testgen/internal';
-import { withDefaultEvidence } from '@synod/workbench/diagnosis/app-evidence';
+import { withDefaultEvidence } from '../diagnosis/app-evidence.ts';
 import {
   type MachineSource as Generated,
   loadMachineSource as generatedFrom,
   type MachineSourceOptions as Options,
-} from '../generate/source.ts';
+} from './machine-source.ts';
 
 /** A machine to explore, with the values for its events and its properties. */
 export interface PropertySource extends Generated {

@@ -3,8 +3,8 @@ import { isPlainObject } from '@synod/protocol/internal/values';
 import type { AppOptions } from '@synod/testgen';
 import type { PayloadSource } from '@synod/testgen/internal';
 import { asRecord } from '@synod/testgen/internal/as-record';
-import { withDefaultEvidence } from '@synod/workbench/diagnosis/app-evidence';
-import { loadPropertySource, type PropertySource, type PropertySourceOptions } from '../property/source.ts';
+import { withDefaultEvidence } from '../diagnosis/app-evidence.ts';
+import { loadPropertySource, type PropertySource, type PropertySourceOptions } from './property-source.ts';
 
 export interface AppSource extends PropertySource {
   readonly options: AppOptions;

@@ -15,8 +15,8 @@ import {
   type TestSubject,
   withoutInternalIds,
 } from '@synod/testgen/internal';
-import { isSpecificationName, loadNamedSpecification, locateSpecification } from '../specifications.ts';
 import { loadCases } from './cases.ts';
+import { isSpecificationName, loadNamedSpecification, locateSpecification } from './specifications.ts';
 
 /** A machine to generate tests for, with the values for its events. */
 export interface MachineSource {
