@@ -11,11 +11,11 @@ import { withDefaultEvidence } from '@synod/workbench/diagnosis/app-evidence';
 import { evidenceOfHistory } from '@synod/workbench/diagnosis/history';
 import { describeDifferences, isSameValue } from '@synod/workbench/diagnosis/values';
 import { findModel, loadNamedSpecification, specificationNames } from '@synod/workbench/load/specifications';
+import { counterexampleFile } from '@synod/workbench/saved-runs/counterexample-file';
 import { describe, expect, it } from 'vitest';
 import { createMachine } from 'xstate';
 import { narrateCounterexample, narrateSimulation } from '../src/diagnosis/explain.ts';
 import { labOfCounterexample } from '../src/inspect/labs.ts';
-import { counterexampleFile } from '../src/saved-runs/counterexample-file.ts';
 
 /** Finds a counterexample for a mutant or a model, and returns its story and its explanation. */
 async function explain(protocol: string, name: string, properties?: readonly Property[]) {

@@ -15,16 +15,16 @@ import { redactValue } from '@synod/protocol/internal/secrets';
 import { spaceTime } from '@synod/trace';
 import { withDefaultEvidence } from '@synod/workbench/diagnosis/app-evidence';
 import { describeDifferences } from '@synod/workbench/diagnosis/values';
+import {
+  counterexampleFile,
+  encodeCounterexample,
+  parseCounterexample,
+} from '@synod/workbench/saved-runs/counterexample-file';
 import * as v from 'valibot';
 import { describe, expect, it } from 'vitest';
 import { setup } from 'xstate';
 import { narrateRun, narrateSimulation } from '../src/diagnosis/explain.ts';
 import { labOfCounterexample } from '../src/inspect/labs.ts';
-import {
-  counterexampleFile,
-  encodeCounterexample,
-  parseCounterexample,
-} from '../src/saved-runs/counterexample-file.ts';
 
 const [A, B] = [address('peer', 'a'), address('peer', 'b')];
 const login = (password: string) => ({ password, db: `postgres://u:${password}@db/x` });

@@ -8,8 +8,8 @@ import { parseSchedule } from '@synod/simulator/internal';
 import { emptyDirectory } from '@synod/test-support/command/synod';
 import { readHistory } from '@synod/torture/history';
 import { loadCases } from '@synod/workbench/load/cases';
+import { readAnyRun } from '@synod/workbench/saved-runs/run-file';
 import { describe, expect, it } from 'vitest';
-import { readAnyRun } from '../src/saved-runs/run-file.ts';
 import { released } from './support/released.ts';
 
 const file = async (content: string | Buffer): Promise<string> => {

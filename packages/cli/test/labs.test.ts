@@ -5,14 +5,14 @@ import { encodeTrace, type Specification, type TraceRecord } from '@synod/protoc
 import { encodeReplay, parseReplay, type ReplayFile, recordReplay } from '@synod/simulator';
 import { withFaults } from '@synod/workbench/load/faults';
 import { loadNamedSpecification } from '@synod/workbench/load/specifications';
-import { beforeAll, describe, expect, it } from 'vitest';
-import { clientHistory } from '../src/inspect/history.ts';
-import { labOfCounterexample, labOfModel, labOfReplay } from '../src/inspect/labs.ts';
 import {
   counterexampleFile,
   encodeCounterexample,
   parseCounterexample,
-} from '../src/saved-runs/counterexample-file.ts';
+} from '@synod/workbench/saved-runs/counterexample-file';
+import { beforeAll, describe, expect, it } from 'vitest';
+import { clientHistory } from '../src/inspect/history.ts';
+import { labOfCounterexample, labOfModel, labOfReplay } from '../src/inspect/labs.ts';
 
 const lines = (records: readonly TraceRecord[]) => records.map((record) => encodeTrace(record));
 

@@ -4,8 +4,8 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { emptyDirectory, startCommand } from '@synod/test-support/command/synod';
+import { recordRace } from '@synod/workbench/saved-runs/race-recording';
 import { expect, it } from 'vitest';
-import { recordRace } from '../src/saved-runs/race-recording.ts';
 
 const MODULE = fileURLToPath(new URL('./fixtures/racing-counter.mjs', import.meta.url));
 const run = (...args: string[]) => startCommand(args).ended;

@@ -6,9 +6,9 @@ import { fileURLToPath } from 'node:url';
 import { ROOT, runInCleanShell } from '@synod/test-support/command/packed';
 import { emptyDirectory, synod, synodJson } from '@synod/test-support/command/synod';
 import { loadMachineSource } from '@synod/workbench/load/machine-source';
+import { fileNameOf } from '@synod/workbench/saved-runs/save';
 import { expect, it } from 'vitest';
 import { loadRecording } from '../src/inspect/run.ts';
-import { fileNameOf } from '../src/saved-runs/save.ts';
 import { released } from './support/released.ts';
 
 const MODULE = fileURLToPath(new URL('./fixtures/released/upload.mjs', import.meta.url));

@@ -10,9 +10,9 @@ import { fileURLToPath } from 'node:url';
 import { ROOT } from '@synod/test-support/command/packed';
 import { emptyDirectory, MAIN } from '@synod/test-support/command/synod';
 import { pretendPlatform } from '@synod/test-support/platform';
+import { saveMachineRun } from '@synod/workbench/saved-runs/save';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { commandLine } from '../src/generate/run.ts';
-import { saveMachineRun } from '../src/saved-runs/save.ts';
 
 /** A supervised child keeps its platform, because it could not load modules otherwise. */
 const AS_WINDOWS = `data:text/javascript,

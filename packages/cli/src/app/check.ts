@@ -3,7 +3,7 @@ import type { Output } from '@synod/terminal/output';
 import type { AppOptions } from '@synod/testgen';
 import { type AppFindings, type PayloadSource, savedRunOf, searchLoadedMachine } from '@synod/testgen/internal';
 import type { AppSource } from '@synod/workbench/load/app-source';
-import { saveMachineRun } from '../saved-runs/save.ts';
+import { saveMachineRun } from '@synod/workbench/saved-runs/save';
 
 /** The options that a replay needs too, and those that only limit the search. */
 const SETTINGS = ['crashes', 'drops', 'maxEvents', 'outside', 'waits', 'draws'] as const;

@@ -5,7 +5,7 @@ import { countWithNoun, type Output } from '@synod/terminal/output';
 import { createStatusLine } from '@synod/terminal/progress';
 import { showModuleOutput } from '@synod/terminal/stdout';
 import { loadAppSource } from '@synod/workbench/load/app-source';
-import { fileNameOf } from '../saved-runs/save.ts';
+import { fileNameOf } from '@synod/workbench/saved-runs/save';
 import { VERDICT_EXIT } from '../verdict.ts';
 import { type AppCommandOptions, appOptionsOf, checkAppSource, loadingNotesOf } from './check.ts';
 import { describeAppReport } from './report.ts';

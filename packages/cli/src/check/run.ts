@@ -21,7 +21,7 @@ import {
   type CounterexampleOrigin,
   counterexampleFile,
   encodeCounterexample,
-} from '../saved-runs/counterexample-file.ts';
+} from '@synod/workbench/saved-runs/counterexample-file';
 import { describeExplanation } from '../sim/story.ts';
 import { VERDICT_EXIT, type Verdict, verdictLine } from '../verdict.ts';
 import { describeCounterexample } from './counterexample.ts';

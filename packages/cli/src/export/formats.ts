@@ -1,6 +1,6 @@
 import type { ChartInTrace, Records } from '@synod/inspector/internal/export';
 import type { TraceRecord } from '@synod/protocol';
-import type { SavedRun } from '../saved-runs/records.ts';
+import type { SavedRun } from '@synod/workbench/saved-runs/records';
 import type { ExportOptions } from './options.ts';
 
 /** The export functions. Loaded on demand. */

@@ -7,7 +7,7 @@ import { createStatusLine } from '@synod/terminal/progress';
 import { loadMachine } from '@synod/testgen';
 import { requireSingleRole } from '@synod/workbench/load/machine-source';
 import { isSpecificationName, loadNamedSpecification } from '@synod/workbench/load/specifications';
-import { openSavedRun } from '../saved-runs/records.ts';
+import { openSavedRun } from '@synod/workbench/saved-runs/records';
 import { type ChartFormat, countingRecords, EXPORT_FORMATS, type ExportFormat, type TraceFormat } from './formats.ts';
 import type { ExportOptions } from './options.ts';
 import { writeExport } from './write.ts';

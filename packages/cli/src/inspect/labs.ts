@@ -9,7 +9,7 @@ import type { TraceDifference } from '@synod/trace/internal';
 import { mutationOf } from '@synod/workbench/diagnosis/diagnose';
 import { type FaultOptions, faultArguments, withFaults } from '@synod/workbench/load/faults';
 import { findModel, findMutant, modelNodeCount } from '@synod/workbench/load/specifications';
-import type { CounterexampleFile } from '../saved-runs/counterexample-file.ts';
+import type { CounterexampleFile } from '@synod/workbench/saved-runs/counterexample-file';
 import { ModelLab } from './model-lab.ts';
 import { SimulationLab } from './simulation-lab.ts';
 

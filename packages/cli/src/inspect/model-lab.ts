@@ -7,7 +7,7 @@ import type { Roles } from '@synod/protocol/internal/verify';
 import { withDiagnosis } from '@synod/workbench/diagnosis/diagnose';
 import type { Mutation } from '@synod/workbench/diagnosis/mutant';
 import { decidingStepOfModel } from '@synod/workbench/diagnosis/passing';
-import type { PropertyVerdict } from '../saved-runs/counterexample-file.ts';
+import type { PropertyVerdict } from '@synod/workbench/saved-runs/counterexample-file';
 import { unknownVerdicts, verdictsOfRun } from './checker-run.ts';
 import { choiceLabel } from './choice-words.ts';
 import { clientHistory } from './history.ts';

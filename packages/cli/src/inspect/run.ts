@@ -5,9 +5,9 @@ import { isSynodError, type TraceRecord } from '@synod/protocol';
 import type { Violation } from '@synod/simulator';
 import type { Output } from '@synod/terminal/output';
 import { loadNamedSpecification } from '@synod/workbench/load/specifications';
+import { checkedTrace, type PropertyFile, type RunFile, readAnyRun } from '@synod/workbench/saved-runs/run-file';
+import { openTraceFile } from '@synod/workbench/saved-runs/trace-file';
 import { narrateRun } from '../diagnosis/explain.ts';
-import { checkedTrace, type PropertyFile, type RunFile, readAnyRun } from '../saved-runs/run-file.ts';
-import { openTraceFile } from '../saved-runs/trace-file.ts';
 import { verdictsOfRun } from './checker-run.ts';
 import { clientHistory } from './history.ts';
 import { type InspectorContent, type LabModelOptions, labOfCounterexample, labOfModel, labOfReplay } from './labs.ts';
@@ -34,7 +34,8 @@ export async function loadRecording(path: string, module?: string): Promise<Reco
   const long = longTrace(path);
   if (long) return long;
   const run = readAnyRun(path);
-  if (run.kind === 'property') return (await import('../saved-runs/recording.ts')).recordMachineRun(run, module);
+  if (run.kind === 'property')
+    return (await import('@synod/workbench/saved-runs/recording')).recordMachineRun(run, module);
   const again = await violationAgain(run, module);
   const records = again?.records ?? checkedTrace(run);
   const verdicts = again?.verdicts ?? verdictsIn(run, records);

@@ -4,7 +4,7 @@ import { type CheckConfiguration, isSynodError, type Specification } from '@syno
 import { type Model, type Mutant, withMutant } from '@synod/protocol/internal/verify';
 import { encodeReplay, recordReplay, type SimulateOptions, shrink, simulate, type Violation } from '@synod/simulator';
 import { loadSpecification } from '@synod/simulator/internal';
-import { counterexampleFile, encodeCounterexample } from '../saved-runs/counterexample-file.ts';
+import { counterexampleFile, encodeCounterexample } from '@synod/workbench/saved-runs/counterexample-file';
 import type { MutantFinding, MutantJob, MutantSearch } from './jobs.ts';
 
 type CheckJob = Extract<MutantSearch, { readonly tool: 'check' }>;

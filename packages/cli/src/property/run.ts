@@ -15,9 +15,9 @@ import {
   whyUnknown,
 } from '@synod/testgen/internal';
 import { loadPropertySource, type PropertySource } from '@synod/workbench/load/property-source';
+import { fileNameOf, saveMachineRun } from '@synod/workbench/saved-runs/save';
 import { warnOfEffects } from '../generate/effects.ts';
 import { loadStartingPoint } from '../generate/starting-point.ts';
-import { fileNameOf, saveMachineRun } from '../saved-runs/save.ts';
 import { VERDICT_EXIT, type Verdict, verdictLine } from '../verdict.ts';
 import { withAdapter } from './adapter.ts';
 import { blockedResult } from './blocked.ts';

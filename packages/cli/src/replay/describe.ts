@@ -2,7 +2,7 @@ import type { ReplayFile } from '@synod/simulator';
 import type { ReplayResult } from '@synod/simulator/internal';
 import { forTerminal } from '@synod/terminal/escape';
 import { failureLine, formatCount, successLine } from '@synod/terminal/output';
-import type { CounterexampleFile } from '../saved-runs/counterexample-file.ts';
+import type { CounterexampleFile } from '@synod/workbench/saved-runs/counterexample-file';
 
 /** The run of a replay file, in one line. */
 export function describeReplay(file: ReplayFile): string {

@@ -16,11 +16,11 @@ import {
 import { asRecord } from '@synod/testgen/internal/as-record';
 import { loadAdapter } from '@synod/testgen/load';
 import { loadCases } from '@synod/workbench/load/cases';
+import type { MachineRun } from '@synod/workbench/saved-runs/machine-run';
 import { destinationOf, fileFormatOf, importPath, relativeImportOf } from '../generate/run.ts';
 import { withAdapter } from '../property/adapter.ts';
 import { describePropertyReplay } from '../property/describe.ts';
 import { type LoopReporter, watchForLoops } from '../property/loop-watch.ts';
-import type { MachineRun } from '../saved-runs/machine-run.ts';
 
 export interface MachineReplayFlags {
   readonly setup?: string | undefined;

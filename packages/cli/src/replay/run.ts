@@ -9,13 +9,13 @@ import { forTerminal } from '@synod/terminal/escape';
 import { usageError } from '@synod/terminal/options';
 import { EXIT, failureLine, type Output, paint, successLine } from '@synod/terminal/output';
 import { locateSpecification } from '@synod/workbench/load/specifications';
+import type { CounterexampleFile } from '@synod/workbench/saved-runs/counterexample-file';
+import { type RunFile, readAnyRun } from '@synod/workbench/saved-runs/run-file';
 import { describeCounterexample } from '../check/counterexample.ts';
 import { renderDiagram } from '../check/diagram.ts';
 import { encodedLike, keepCopy, plainText, readExisting } from '../generate/existing-file.ts';
 import { labOfCounterexample } from '../inspect/labs.ts';
 import { inspectFile, storyOf } from '../inspect/run.ts';
-import type { CounterexampleFile } from '../saved-runs/counterexample-file.ts';
-import { type RunFile, readAnyRun } from '../saved-runs/run-file.ts';
 import { describeStory } from '../sim/story.ts';
 import { CANNOT_REPLAY_NOTICE, describeCounterexampleFile, describeReplay, describeReplayOutcome } from './describe.ts';
 import type { MachineReplayFlags } from './machine.ts';
@@ -36,7 +36,7 @@ export async function runReplay(path: string, options: ReplayOptions, output: Ou
   const out = typeof options.asTest === 'string' ? options.asTest : undefined;
   if (options.inspect) await inspectFile(path, run, options, output);
   else if (run.kind === 'property') {
-    const { loadMachineRun } = await import('../saved-runs/machine-run.ts');
+    const { loadMachineRun } = await import('@synod/workbench/saved-runs/machine-run');
     const { replayMachineRun, testOfMachineRun } = await import('./machine.ts');
     const loaded = await loadMachineRun(run, options.module);
     if (!options.asTest) return (await replayMachineRun(loaded, options, output)) ? EXIT.ok : EXIT.failed;

@@ -15,8 +15,8 @@ import {
   partNamedIn,
 } from '@synod/testgen/internal';
 import { asRecord } from '@synod/testgen/internal/as-record';
-import type { PropertyRead } from '@synod/workbench/diagnosis/app-evidence';
 import type { AnyStateMachine } from 'xstate';
+import type { PropertyRead } from '../diagnosis/app-evidence.ts';
 
 /** The node that stands for a machine in the recording of a run. */
 export const nodeOfMachine = (name: string): string => name.match(/\w+/g)?.join('-') ?? 'app';

@@ -5,8 +5,8 @@ import { forTerminal } from '@synod/terminal/escape';
 import { type Output, withSlashes } from '@synod/terminal/output';
 import type { AppOptions } from '@synod/testgen';
 import { caseSecretHider, encodeSavedRun, type SavedRun } from '@synod/testgen/internal';
-import type { MachineSource } from '@synod/workbench/load/machine-source';
 import type { AnyStateMachine } from 'xstate';
+import type { MachineSource } from '../load/machine-source.ts';
 
 const MODULE_FIELDS = ['module', 'properties', 'cases', 'adapter'] as const;
 

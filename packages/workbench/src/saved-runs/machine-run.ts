@@ -9,8 +9,8 @@ import {
   replayRun,
   withCaseSecrets,
 } from '@synod/testgen/internal';
-import { loadAppSource } from '@synod/workbench/load/app-source';
-import { loadPropertySource } from '@synod/workbench/load/property-source';
+import { loadAppSource } from '../load/app-source.ts';
+import { loadPropertySource } from '../load/property-source.ts';
 import type { PropertyFile } from './run-file.ts';
 
 export type MachineRun = Awaited<ReturnType<typeof loadMachineRun>>;

@@ -6,8 +6,8 @@ import { type ActorLike, describeLogic } from '@synod/protocol/internal/observer
 import { unlessThrown } from '@synod/statechart/internal';
 import { App, type AppFailure, inspectPropertyRun, inspectRun, type PropertyRun, STUCK } from '@synod/testgen/internal';
 import { asRecord } from '@synod/testgen/internal/as-record';
-import { type PropertyRead, withReadListener } from '@synod/workbench/diagnosis/app-evidence';
 import type { AnyStateMachine, InspectionEvent } from 'xstate';
+import { type PropertyRead, withReadListener } from '../diagnosis/app-evidence.ts';
 import { loadMachineRun } from './machine-run.ts';
 import { recordRace } from './race-recording.ts';
 import type { PropertyFile } from './run-file.ts';

@@ -3,8 +3,8 @@ import type { PropertyResult } from '@synod/checker/internal';
 import { assert, encodeTrace, SynodError } from '@synod/protocol';
 import { describeIssues } from '@synod/protocol/internal/host';
 import { faultsOfNotes, traceRecordSchema } from '@synod/protocol/internal/trace';
-import type { FaultOptions } from '@synod/workbench/load/faults';
 import * as v from 'valibot';
+import type { FaultOptions } from '../load/faults.ts';
 
 /** The format version that is written. Version 1, whose trace recorded faults as notes, can still be read. */
 const VERSION = 2;
