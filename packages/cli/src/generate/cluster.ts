@@ -13,9 +13,10 @@ import {
   type WrittenCluster,
 } from '@synod/testgen/internal';
 import { isSpecificationName, loadNamedSpecification, locateSpecification } from '@synod/workbench/load/specifications';
+import { destinationOf, relativeImportOf } from '@synod/workbench/test-files/format';
 import type { GenerateCommandOptions } from './options.ts';
 import { describeFileChange, uncoveredTargetLines } from './report.ts';
-import { commandLine, destinationOf, hasTests, printGenerated, relativeImportOf, writeGenerated } from './run.ts';
+import { commandLine, hasTests, printGenerated, writeGenerated } from './run.ts';
 
 /** The options of `synod generate --cluster`. */
 export interface ClusterCommandOptions

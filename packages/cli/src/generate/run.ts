@@ -1,12 +1,9 @@
-import { statSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
-import { dirname, isAbsolute, relative, resolve, sep } from 'node:path';
-import { installDomFor, missingGlobalAdvice, referenceOf } from '@synod/files/internal/modules';
+import { installDomFor, missingGlobalAdvice } from '@synod/files/internal/modules';
 import { isSynodError, SynodError } from '@synod/protocol';
 import { escapeLine, escapeSource } from '@synod/protocol/internal/values';
 import { forTerminal } from '@synod/terminal/escape';
 import { interruptible } from '@synod/terminal/interrupt';
-import { usageError } from '@synod/terminal/options';
 import { EXIT, formatCount, type Output, shellQuote } from '@synod/terminal/output';
 import { createStatusLine } from '@synod/terminal/progress';
 import { writeOut } from '@synod/terminal/stdout';
@@ -16,7 +13,6 @@ import {
   DEFAULT_BOUNDS,
   DEFAULT_SEARCH_WORK,
   differsOnlyInLayout,
-  type MachineImport,
   metaTestNotes,
   startNotes,
   statePathsOf,
@@ -24,6 +20,7 @@ import {
 } from '@synod/testgen/internal';
 import { CHART_COVERAGE, DEFAULT_COVERAGE } from '@synod/testgen/internal/coverage';
 import { loadMachineSource, type MachineSource } from '@synod/workbench/load/machine-source';
+import { fileFormatOf, importPath, relativeImportOf } from '@synod/workbench/test-files/format';
 import { warnOfEffects } from './effects.ts';
 import { adviceOnInvented, inventedIn, readableError } from './errors.ts';
 import { encodedLike, hasOnlyGeneratedTests, keepCopy, plainText, readExisting } from './existing-file.ts';
@@ -101,33 +98,6 @@ export function hasTests(tests: readonly unknown[], leftOut: readonly unknown[],
 const missingIn = ({ thrown }: GeneratedSuite): ReadonlySet<string> =>
   new Set(thrown.flatMap(({ error }) => missingGlobalAdvice(error) ?? []));
 
-/**
- * The runner, language and adapter of the file.
- * The adapter's module is not loaded, because it may start the system under test.
- */
-export function fileFormatOf(
-  { runner = 'vitest', adapter, out }: Partial<GenerateCommandOptions>,
-  flag = '--out',
-): Partial<FileOptions> {
-  if (out?.endsWith('.cjs')) throw usageError(`A generated file is an ES module; let ${flag} end in .mjs, .js or .ts.`);
-  const format = { runner, ...destinationOf(out) };
-  if (adapter === undefined) return format;
-  const { file, name = 'default' } = referenceOf(adapter);
-  if (!statSync(file, { throwIfNoEntry: false })?.isFile())
-    throw new SynodError('MODULE_NOT_FOUND', `${file} does not exist; give --adapter the path of a module.`);
-  if (!/^[\p{ID_Start}$_][\p{ID_Continue}$]*$/u.test(name))
-    throw usageError(`"${name}" is not the name of an export; give --adapter MODULE or MODULE#EXPORT.`);
-  if (out !== undefined && resolve(out) === file)
-    throw usageError(`${flag} would overwrite the adapter; choose another file.`);
-  return { ...format, adapter: { module: importPath(file, out), name } };
-}
-
-/** The path and the language of a generated file. A file on stdout counts as TypeScript in the working directory. */
-export const destinationOf = (file = 'generated.test.ts'): Required<Pick<FileOptions, 'file' | 'language'>> => ({
-  file,
-  language: /\.m?jsx?$/i.test(file) ? 'javascript' : 'typescript',
-});
-
 /** Searches for tests. If the machine turns out to need a DOM and the project has one, searches again with it. */
 async function loadAndGenerate(
   machine: string,
@@ -186,18 +156,6 @@ const generate = (source: MachineSource, options: SearchOptions, output: Output)
       output.remark(forTerminal(note, process.stderr));
     return suite;
   });
-
-/** The import of a generated file, with a path relative to that file. */
-export const relativeImportOf = (subjects: MachineImport, out: string | undefined): MachineImport =>
-  isAbsolute(subjects.module) ? { ...subjects, module: importPath(subjects.module, out) } : subjects;
-
-/** The path by which the file `out` imports `file`. */
-export function importPath(file: string, out: string | undefined): string {
-  const from = out === undefined ? process.cwd() : dirname(resolve(out));
-  const path = relative(from, resolve(file)).split(sep).join('/');
-  // On Windows, no relative path leads to another drive.
-  return path.startsWith('../') || isAbsolute(path) ? path : `./${path}`;
-}
 
 /** The command that generates the same file, without default values. */
 const commandOf = (machine: string, options: GenerateCommandOptions): string =>

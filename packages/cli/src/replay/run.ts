@@ -37,7 +37,8 @@ export async function runReplay(path: string, options: ReplayOptions, output: Ou
   if (options.inspect) await inspectFile(path, run, options, output);
   else if (run.kind === 'property') {
     const { loadMachineRun } = await import('@synod/workbench/saved-runs/machine-run');
-    const { replayMachineRun, testOfMachineRun } = await import('./machine.ts');
+    const { replayMachineRun } = await import('./machine.ts');
+    const { testOfMachineRun } = await import('@synod/workbench/test-files/machine-run');
     const loaded = await loadMachineRun(run, options.module);
     if (!options.asTest) return (await replayMachineRun(loaded, options, output)) ? EXIT.ok : EXIT.failed;
     writeTest(await testOfMachineRun(loaded, options, out), out, output);

@@ -14,8 +14,8 @@ import {
   writeSystemTest,
 } from '@synod/testgen/internal';
 import type { AppSource } from '@synod/workbench/load/app-source';
-import { destinationOf, importPath, relativeImportOf } from '../../generate/run.ts';
-import { testOfMachineRun } from '../../replay/machine.ts';
+import { destinationOf, importPath, relativeImportOf } from '@synod/workbench/test-files/format';
+import { testOfMachineRun } from '@synod/workbench/test-files/machine-run';
 import type { PlayedMachine } from './play.ts';
 
 /** Writes a run as a test. A run that violates a rule becomes a regression test. Any other test compares each step. */
