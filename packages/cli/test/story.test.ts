@@ -8,9 +8,9 @@ import type { NarratedStory } from '@synod/inspector/internal';
 import { simulate } from '@synod/simulator';
 import { parseFaults } from '@synod/simulator/internal';
 import { emptyDirectory, synod, synodJson } from '@synod/test-support/command/synod';
+import { choiceLabel } from '@synod/workbench/labs/choice-words';
 import { loadNamedSpecification, specificationNames } from '@synod/workbench/load/specifications';
 import { expect, it } from 'vitest';
-import { choiceLabel } from '../src/inspect/choice-words.ts';
 import { LOCK_WRONG } from './support/lock.ts';
 
 it('synod sim --story and synod replay both explain why there was no leader', async () => {

@@ -125,7 +125,7 @@ async function report(
     const file = each.verdict === 'violated' && counterexampleFile(about, each, result.properties);
     if (!file) continue;
     // Loaded on demand, so that a search without a violation does not pay for the narrator.
-    const { narrateCounterexample } = await import('../diagnosis/explain.ts');
+    const { narrateCounterexample } = await import('@synod/workbench/labs/explain');
     text.push(...describeExplanation(narrateCounterexample(specification, file)?.explanation));
   }
   if (save) saveRun(save, about, shown[0], result.properties, output);

@@ -4,13 +4,19 @@ import type { JudgedProperty, NarratedStory, Recording, Verdicts } from '@synod/
 import { isSynodError, type TraceRecord } from '@synod/protocol';
 import type { Violation } from '@synod/simulator';
 import type { Output } from '@synod/terminal/output';
+import { verdictsOfRun } from '@synod/workbench/labs/checker-run';
+import { narrateRun } from '@synod/workbench/labs/explain';
+import { clientHistory } from '@synod/workbench/labs/history';
+import {
+  type InspectorContent,
+  type LabModelOptions,
+  labOfCounterexample,
+  labOfModel,
+  labOfReplay,
+} from '@synod/workbench/labs/labs';
 import { loadNamedSpecification } from '@synod/workbench/load/specifications';
 import { checkedTrace, type PropertyFile, type RunFile, readAnyRun } from '@synod/workbench/saved-runs/run-file';
 import { openTraceFile } from '@synod/workbench/saved-runs/trace-file';
-import { narrateRun } from '../diagnosis/explain.ts';
-import { verdictsOfRun } from './checker-run.ts';
-import { clientHistory } from './history.ts';
-import { type InspectorContent, type LabModelOptions, labOfCounterexample, labOfModel, labOfReplay } from './labs.ts';
 import { runInspector } from './live.ts';
 
 export interface InspectOptions {

@@ -62,7 +62,7 @@ export async function runSimTask(task: SimTask, tell: (news: SimThreadMessage) =
   const failed = result.violations.length > 0;
   const isExplained = failed && (task.story || result.events <= MAX_EXPLAINED_EVENTS);
   const story = isExplained
-    ? (await import('../diagnosis/explain.ts')).narrateSimulation(specification, options)
+    ? (await import('@synod/workbench/labs/explain')).narrateSimulation(specification, options)
     : teller?.tell();
   tell({ type: 'result', result, ...(story && { story }) });
   if (task.replay === 'never' || (task.replay === 'violation' && !failed)) return;

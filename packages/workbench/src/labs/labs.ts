@@ -6,10 +6,10 @@ import type { ReplayFile } from '@synod/simulator';
 import { asRecord } from '@synod/testgen/internal/as-record';
 import { behaviourOf, firstDifference } from '@synod/trace';
 import type { TraceDifference } from '@synod/trace/internal';
-import { mutationOf } from '@synod/workbench/diagnosis/diagnose';
-import { type FaultOptions, faultArguments, withFaults } from '@synod/workbench/load/faults';
-import { findModel, findMutant, modelNodeCount } from '@synod/workbench/load/specifications';
-import type { CounterexampleFile } from '@synod/workbench/saved-runs/counterexample-file';
+import { mutationOf } from '../diagnosis/diagnose.ts';
+import { type FaultOptions, faultArguments, withFaults } from '../load/faults.ts';
+import { findModel, findMutant, modelNodeCount } from '../load/specifications.ts';
+import type { CounterexampleFile } from '../saved-runs/counterexample-file.ts';
 import { ModelLab } from './model-lab.ts';
 import { SimulationLab } from './simulation-lab.ts';
 

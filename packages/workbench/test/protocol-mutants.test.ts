@@ -9,11 +9,11 @@ import { simulate } from '@synod/simulator';
 import { sample } from '@synod/test-support/few';
 import { specifications } from '@synod/test-support/specifications';
 import { type ClaimCounts, falseClaims, reportOf } from '@synod/test-support/why/report';
-import { findModel } from '@synod/workbench/load/specifications';
-import { counterexampleFile } from '@synod/workbench/saved-runs/counterexample-file';
 import { describe, expect, it } from 'vitest';
-import { labOfCounterexample } from '../src/inspect/labs.ts';
-import { simulateAndDiagnose } from '../src/inspect/simulated-run.ts';
+import { labOfCounterexample } from '../src/labs/labs.ts';
+import { simulateAndDiagnose } from '../src/labs/simulated-run.ts';
+import { findModel } from '../src/load/specifications.ts';
+import { counterexampleFile } from '../src/saved-runs/counterexample-file.ts';
 
 // The searches are slow, so each one also tests the explanation of the run that it finds.
 const counts: ClaimCounts = {};

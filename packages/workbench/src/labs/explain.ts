@@ -2,9 +2,9 @@ import { Storyteller } from '@synod/inspector';
 import type { NarratedStory, Verdicts } from '@synod/inspector/internal';
 import { isSynodError, type Specification, type TraceRecord } from '@synod/protocol';
 import type { SimulateOptions } from '@synod/simulator';
-import type { CounterexampleFile } from '@synod/workbench/saved-runs/counterexample-file';
-import { labOfCounterexample } from '../inspect/labs.ts';
-import { simulateAndDiagnose } from '../inspect/simulated-run.ts';
+import type { CounterexampleFile } from '../saved-runs/counterexample-file.ts';
+import { labOfCounterexample } from './labs.ts';
+import { simulateAndDiagnose } from './simulated-run.ts';
 
 /** Narrates a run, and explains its violation. */
 export function narrateRun(

@@ -4,8 +4,8 @@ import { LINEARIZABILITY } from '@synod/protocol/internal/verify';
 import { type SimulateOptions, simulateUntil, type Violation } from '@synod/simulator';
 import { configurationOf, type StopPoint, type StoppedRun, simulationOf } from '@synod/simulator/internal';
 import type { ActorChange } from '@synod/trace/internal';
-import { mutationOf, withDiagnosis } from '@synod/workbench/diagnosis/diagnose';
-import { decidingStepOfSimulation } from '@synod/workbench/diagnosis/passing';
+import { mutationOf, withDiagnosis } from '../diagnosis/diagnose.ts';
+import { decidingStepOfSimulation } from '../diagnosis/passing.ts';
 import { clientHistory } from './history.ts';
 
 /** Runs a simulation with a trace, and diagnoses its violation if it has one. */

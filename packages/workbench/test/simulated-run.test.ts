@@ -2,7 +2,7 @@ import { specification } from '@synod/machines/raft';
 import { simulateUntil, type Violation } from '@synod/simulator';
 import { configurationOf } from '@synod/simulator/internal';
 import { expect, it } from 'vitest';
-import { verdictsOfSimulation } from '../src/inspect/simulated-run.ts';
+import { verdictsOfSimulation } from '../src/labs/simulated-run.ts';
 
 const options = { simulation: 'swarm', seed: 1, seconds: 1 };
 const configuration = configurationOf(specification, options);

@@ -3,16 +3,16 @@
 import { check } from '@synod/checker';
 import { encodeTrace, type Specification, type TraceRecord } from '@synod/protocol';
 import { encodeReplay, parseReplay, type ReplayFile, recordReplay } from '@synod/simulator';
-import { withFaults } from '@synod/workbench/load/faults';
-import { loadNamedSpecification } from '@synod/workbench/load/specifications';
+import { beforeAll, describe, expect, it } from 'vitest';
+import { clientHistory } from '../src/labs/history.ts';
+import { labOfCounterexample, labOfModel, labOfReplay } from '../src/labs/labs.ts';
+import { withFaults } from '../src/load/faults.ts';
+import { loadNamedSpecification } from '../src/load/specifications.ts';
 import {
   counterexampleFile,
   encodeCounterexample,
   parseCounterexample,
-} from '@synod/workbench/saved-runs/counterexample-file';
-import { beforeAll, describe, expect, it } from 'vitest';
-import { clientHistory } from '../src/inspect/history.ts';
-import { labOfCounterexample, labOfModel, labOfReplay } from '../src/inspect/labs.ts';
+} from '../src/saved-runs/counterexample-file.ts';
 
 const lines = (records: readonly TraceRecord[]) => records.map((record) => encodeTrace(record));
 

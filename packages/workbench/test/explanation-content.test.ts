@@ -13,18 +13,18 @@ import {
 } from '@synod/protocol';
 import { redactValue } from '@synod/protocol/internal/secrets';
 import { spaceTime } from '@synod/trace';
-import { withDefaultEvidence } from '@synod/workbench/diagnosis/app-evidence';
-import { describeDifferences } from '@synod/workbench/diagnosis/values';
+import * as v from 'valibot';
+import { describe, expect, it } from 'vitest';
+import { setup } from 'xstate';
+import { withDefaultEvidence } from '../src/diagnosis/app-evidence.ts';
+import { describeDifferences } from '../src/diagnosis/values.ts';
+import { narrateRun, narrateSimulation } from '../src/labs/explain.ts';
+import { labOfCounterexample } from '../src/labs/labs.ts';
 import {
   counterexampleFile,
   encodeCounterexample,
   parseCounterexample,
-} from '@synod/workbench/saved-runs/counterexample-file';
-import * as v from 'valibot';
-import { describe, expect, it } from 'vitest';
-import { setup } from 'xstate';
-import { narrateRun, narrateSimulation } from '../src/diagnosis/explain.ts';
-import { labOfCounterexample } from '../src/inspect/labs.ts';
+} from '../src/saved-runs/counterexample-file.ts';
 
 const [A, B] = [address('peer', 'a'), address('peer', 'b')];
 const login = (password: string) => ({ password, db: `postgres://u:${password}@db/x` });

@@ -4,10 +4,10 @@ import type { ContinueOptions, Lab, LabChoicePoint, LabGraph, LabRun } from '@sy
 import { type CheckConfiguration, SynodError } from '@synod/protocol';
 import { redactValue, SECRET_PLACEHOLDER } from '@synod/protocol/internal/secrets';
 import type { Roles } from '@synod/protocol/internal/verify';
-import { withDiagnosis } from '@synod/workbench/diagnosis/diagnose';
-import type { Mutation } from '@synod/workbench/diagnosis/mutant';
-import { decidingStepOfModel } from '@synod/workbench/diagnosis/passing';
-import type { PropertyVerdict } from '@synod/workbench/saved-runs/counterexample-file';
+import { withDiagnosis } from '../diagnosis/diagnose.ts';
+import type { Mutation } from '../diagnosis/mutant.ts';
+import { decidingStepOfModel } from '../diagnosis/passing.ts';
+import type { PropertyVerdict } from '../saved-runs/counterexample-file.ts';
 import { unknownVerdicts, verdictsOfRun } from './checker-run.ts';
 import { choiceLabel } from './choice-words.ts';
 import { clientHistory } from './history.ts';

@@ -1,7 +1,7 @@
 import type { Counterexample } from '@synod/checker';
 import { ASSERTIONS } from '@synod/checker/internal';
 import type { JudgedProperty, RecordRange, Verdicts } from '@synod/inspector/internal';
-import type { PropertyVerdict } from '@synod/workbench/saved-runs/counterexample-file';
+import type { PropertyVerdict } from '../saved-runs/counterexample-file.ts';
 import { stepEndIndexes, stepSpans } from './spans.ts';
 
 /** A run of the checker. Old files have no `tracks`. */

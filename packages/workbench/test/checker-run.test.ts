@@ -1,7 +1,7 @@
 import type { TraceRecord } from '@synod/protocol';
 import { describe, expect, it } from 'vitest';
-import { type CheckerRun, verdictsOfRun } from '../src/inspect/checker-run.ts';
-import { stepEndIndexes, stepSpans } from '../src/inspect/spans.ts';
+import { type CheckerRun, verdictsOfRun } from '../src/labs/checker-run.ts';
+import { stepEndIndexes, stepSpans } from '../src/labs/spans.ts';
 
 /** Creates records that differ only in their step number. */
 const records = (...steps: readonly number[]): TraceRecord[] =>

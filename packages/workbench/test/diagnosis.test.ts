@@ -7,15 +7,15 @@ import { withMutant } from '@synod/protocol/internal/verify';
 import type { Schedule } from '@synod/simulator';
 import { falseClaims, reportOf } from '@synod/test-support/why/report';
 import { type AppSnapshot, replayRun } from '@synod/testgen/internal';
-import { withDefaultEvidence } from '@synod/workbench/diagnosis/app-evidence';
-import { evidenceOfHistory } from '@synod/workbench/diagnosis/history';
-import { describeDifferences, isSameValue } from '@synod/workbench/diagnosis/values';
-import { findModel, loadNamedSpecification, specificationNames } from '@synod/workbench/load/specifications';
-import { counterexampleFile } from '@synod/workbench/saved-runs/counterexample-file';
 import { describe, expect, it } from 'vitest';
 import { createMachine } from 'xstate';
-import { narrateCounterexample, narrateSimulation } from '../src/diagnosis/explain.ts';
-import { labOfCounterexample } from '../src/inspect/labs.ts';
+import { withDefaultEvidence } from '../src/diagnosis/app-evidence.ts';
+import { evidenceOfHistory } from '../src/diagnosis/history.ts';
+import { describeDifferences, isSameValue } from '../src/diagnosis/values.ts';
+import { narrateCounterexample, narrateSimulation } from '../src/labs/explain.ts';
+import { labOfCounterexample } from '../src/labs/labs.ts';
+import { findModel, loadNamedSpecification, specificationNames } from '../src/load/specifications.ts';
+import { counterexampleFile } from '../src/saved-runs/counterexample-file.ts';
 
 /** Finds a counterexample for a mutant or a model, and returns its story and its explanation. */
 async function explain(protocol: string, name: string, properties?: readonly Property[]) {
