@@ -7,8 +7,8 @@ import { decodeTrace } from '@synod/protocol';
 import { createLmdbStorage, createMemoryNetwork, createSystem, createVirtualClock } from '@synod/runtime';
 import { synod, synodJson } from '@synod/test-support/command/synod';
 import { decompressEmbedded } from '@synod/test-support/internals';
+import { loadRecording } from '@synod/workbench/labs/open-run';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { loadRecording } from '../src/inspect/run.ts';
 // @ts-expect-error the earlier release has run this module, so it is JavaScript
 import { orderMachine } from './fixtures/released/orders.mjs';
 import { released } from './support/released.ts';

@@ -5,10 +5,10 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { ROOT, runInCleanShell } from '@synod/test-support/command/packed';
 import { emptyDirectory, synod, synodJson } from '@synod/test-support/command/synod';
+import { loadRecording } from '@synod/workbench/labs/open-run';
 import { loadMachineSource } from '@synod/workbench/load/machine-source';
 import { fileNameOf } from '@synod/workbench/saved-runs/save';
 import { expect, it } from 'vitest';
-import { loadRecording } from '../src/inspect/run.ts';
 import { released } from './support/released.ts';
 
 const MODULE = fileURLToPath(new URL('./fixtures/released/upload.mjs', import.meta.url));

@@ -4,8 +4,8 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { emptyDirectory, synod, synodJson } from '@synod/test-support/command/synod';
+import { loadRecording } from '@synod/workbench/labs/open-run';
 import { expect, it } from 'vitest';
-import { loadRecording } from '../src/inspect/run.ts';
 
 const MODULE = fileURLToPath(new URL('./fixtures/login.mjs', import.meta.url));
 const SECRET = /SEKRET|975246/;

@@ -1,11 +1,11 @@
 // `jiti record.ts FOLDER` runs the command of each `<Run />`, and writes what its player shows into the folder.
 import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { loadRecording } from '@synod/cli/dist/inspect/run.js';
 import { createProgram } from '@synod/cli/dist/program.js';
 import type { Recording } from '@synod/inspector/internal';
 import { assert, type TraceRecord } from '@synod/protocol';
 import { labOfModel } from '@synod/workbench/labs/labs';
+import { loadRecording } from '@synod/workbench/labs/open-run';
 import { loadNamedSpecification } from '@synod/workbench/load/specifications';
 import { playbackOf, withNotes } from './moments.ts';
 import { type RunTag, runTags } from './runs.ts';

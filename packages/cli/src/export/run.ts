@@ -73,7 +73,7 @@ const OPTIONS_OF: Readonly<Record<'by' | 'axis' | 'theme' | 'epoch', readonly st
 async function pageText(source: string, module: string | undefined): Promise<string> {
   const [{ standalonePage }, { loadRecording }] = await Promise.all([
     import('@synod/inspector/internal/export'),
-    import('../inspect/run.ts'),
+    import('@synod/workbench/labs/open-run'),
   ]);
   return standalonePage(await loadRecording(source, module));
 }

@@ -3,7 +3,7 @@ import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { emptyDirectory } from '@synod/test-support/command/synod';
 import { expect, it } from 'vitest';
-import { loadRecording } from '../src/inspect/run.ts';
+import { loadRecording } from '../src/labs/open-run.ts';
 
 /** Records a saved run of a counter. `first` and `later` are the code of its id at the start and after each step. */
 async function record(first: string, later: string, last: object = { send: { type: 'INC' } }) {
