@@ -8,9 +8,9 @@ import { expectAccessible } from '@synod/test-support/axe';
 import { stopClock, useBrowser } from '@synod/test-support/browser';
 import { emptyDirectory, synod } from '@synod/test-support/command/synod';
 import { connectPublisher, fakeSpawn } from '@synod/test-support/inspector';
+import { TOURS } from '@synod/workbench/tours/tours';
 import type { Page } from 'playwright-core';
 import { describe, expect, it, onTestFinished, type TestContext } from 'vitest';
-import { TOURS } from '../src/tours/tours.ts';
 
 const open = useBrowser();
 const WITHIN = { timeout: 90_000 };

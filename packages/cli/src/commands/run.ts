@@ -214,7 +214,7 @@ async function runCluster<T extends ManagedCluster>(
   const begun = performance.now();
   const since = () => `${((performance.now() - begun) / 1_000).toFixed(1)} s`;
   const { Launcher } = await import('@synod/cluster/launcher/launcher');
-  const { TOURS } = await import('../tours/tours.ts');
+  const { TOURS } = await import('@synod/workbench/tours/tours');
   const controller = new AbortController();
   const launcher: Launcher<T> = new Launcher<T>({
     ...options,

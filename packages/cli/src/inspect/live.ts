@@ -4,7 +4,7 @@ import { describeError } from '@synod/statechart/internal';
 import { interruptible, untilAborted } from '@synod/terminal/interrupt';
 import { refusePort, usageError } from '@synod/terminal/options';
 import { type Output, paint } from '@synod/terminal/output';
-import { TOURS } from '../tours/tours.ts';
+import { TOURS } from '@synod/workbench/tours/tours';
 import { APP_URL_FILE, readAppAddress, saveAppUrl } from './app-address.ts';
 
 /** Minimum length of a token. Shorter ones can be guessed. */

@@ -1,7 +1,7 @@
 import type { TourStage } from '@synod/inspector';
 import { assert } from '@synod/protocol';
-import { type LabModelOptions, labOfModel } from '@synod/workbench/labs/labs';
-import { loadNamedSpecification } from '@synod/workbench/load/specifications';
+import { type LabModelOptions, labOfModel } from '../labs/labs.ts';
+import { loadNamedSpecification } from '../load/specifications.ts';
 
 /**
  * Searches a model for a violation, and shows that run with a lab. The mutant's name is hidden, because the user is
