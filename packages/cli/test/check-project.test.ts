@@ -6,8 +6,8 @@ import { appFolder } from '@synod/test-support/app-folder';
 import { refused } from '@synod/test-support/command/refused';
 import { startCommand, synod } from '@synod/test-support/command/synod';
 import { TypeProcess } from '@synod/testgen/internal/types';
+import { checkInOwnProcess } from '@synod/workbench/check/isolate';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { checkInOwnProcess } from '../src/project/isolate.ts';
 
 const moduleOf = (config: string, rest = '') =>
   `import { assign, createMachine, fromPromise } from 'xstate';\nexport const app = createMachine(${config});\n${rest}`;

@@ -10,8 +10,8 @@ import {
   describeStory,
   withoutInternalIds,
 } from '@synod/testgen/internal';
+import type { AppCommandOptions, AppReport } from '@synod/workbench/check/app';
 import { verdictLine } from '../verdict.ts';
-import type { AppCommandOptions, AppReport } from './check.ts';
 
 const dim = (line: string) => paint('dim', forTerminal(line), process.stdout);
 

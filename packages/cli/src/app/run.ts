@@ -4,10 +4,10 @@ import { usageError } from '@synod/terminal/options';
 import { countWithNoun, type Output } from '@synod/terminal/output';
 import { createStatusLine } from '@synod/terminal/progress';
 import { showModuleOutput } from '@synod/terminal/stdout';
+import { type AppCommandOptions, appOptionsOf, checkAppSource, loadingNotesOf } from '@synod/workbench/check/app';
 import { loadAppSource } from '@synod/workbench/load/app-source';
 import { fileNameOf } from '@synod/workbench/saved-runs/save';
 import { VERDICT_EXIT } from '../verdict.ts';
-import { type AppCommandOptions, appOptionsOf, checkAppSource, loadingNotesOf } from './check.ts';
 import { describeAppReport } from './report.ts';
 
 const DEFAULT_SEEDS = '1..200';

@@ -3,11 +3,11 @@ import { forTerminal } from '@synod/terminal/escape';
 import { countWithNoun, formatCount, formatTable, paint } from '@synod/terminal/output';
 import type { FoundMachine, ProjectMachines } from '@synod/testgen/internal';
 import { describeReach } from '@synod/testgen/internal';
-import type { AppCommandOptions, AppReport } from '../app/check.ts';
+import type { AppCommandOptions, AppReport } from '@synod/workbench/check/app';
+import type { MachineOutcome } from '@synod/workbench/check/child';
+import { INTERRUPTED } from '@synod/workbench/check/isolate';
 import { describeFindings, describeGaps, RULE_EXAMPLE } from '../app/report.ts';
 import { verdictLine } from '../verdict.ts';
-import type { MachineOutcome } from './child.ts';
-import { INTERRUPTED } from './isolate.ts';
 
 export type MachineRow = FoundMachine & MachineOutcome;
 

@@ -5,10 +5,10 @@ import { countWithNoun, type Output } from '@synod/terminal/output';
 import { createProgressBar } from '@synod/terminal/progress';
 import { type FoundMachine, findMachines } from '@synod/testgen/internal';
 import { TypeProcess } from '@synod/testgen/internal/types';
-import type { AppCommandOptions } from '../app/check.ts';
+import type { AppCommandOptions } from '@synod/workbench/check/app';
+import type { MachineOutcome } from '@synod/workbench/check/child';
+import { checkInOwnProcess, INTERRUPTED } from '@synod/workbench/check/isolate';
 import { VERDICT_EXIT } from '../verdict.ts';
-import type { MachineOutcome } from './child.ts';
-import { checkInOwnProcess, INTERRUPTED } from './isolate.ts';
 import { describeProject, type MachineRow, type ProjectReport } from './report.ts';
 
 /** Each search can take a gigabyte of memory. */

@@ -2,8 +2,8 @@ import { installDomFor, isDomInstalled, withDomIfNeeded } from '@synod/files/int
 import type { Output } from '@synod/terminal/output';
 import type { AppOptions } from '@synod/testgen';
 import { type AppFindings, type PayloadSource, savedRunOf, searchLoadedMachine } from '@synod/testgen/internal';
-import type { AppSource } from '@synod/workbench/load/app-source';
-import { saveMachineRun } from '@synod/workbench/saved-runs/save';
+import type { AppSource } from '../load/app-source.ts';
+import { saveMachineRun } from '../saved-runs/save.ts';
 
 /** The options that a replay needs too, and those that only limit the search. */
 const SETTINGS = ['crashes', 'drops', 'maxEvents', 'outside', 'waits', 'draws'] as const;

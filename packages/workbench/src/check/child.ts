@@ -1,9 +1,9 @@
 // The process that loads and checks one machine of a folder.
 import nodeModule from 'node:module';
 import { Output, toJson } from '@synod/terminal/output';
-import { loadAppSource } from '@synod/workbench/load/app-source';
-import { defineGlobals } from '@synod/workbench/load/globals';
-import { type AppCommandOptions, type AppReport, checkAppSource } from '../app/check.ts';
+import { loadAppSource } from '../load/app-source.ts';
+import { defineGlobals } from '../load/globals.ts';
+import { type AppCommandOptions, type AppReport, checkAppSource } from './app.ts';
 import { describeLoadFailure } from './failure.ts';
 import { connectToParent } from './requests.ts';
 
