@@ -6,11 +6,11 @@ import { setTimeout } from 'node:timers/promises';
 import type { MachineFrame, MachinePageState, MachineRequest } from '@synod/inspector/internal';
 import { appFolder } from '@synod/test-support/app-folder';
 import { startCommand, synod } from '@synod/test-support/command/synod';
+import { MachinePlayer } from '@synod/workbench/machine/player';
+import { MachineProcess, SpareProcess } from '@synod/workbench/machine/process';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { WebSocket } from 'ws';
-import { MachinePlayer } from '../src/inspect/machine/player.ts';
-import { MachineProcess, SpareProcess } from '../src/inspect/machine/process.ts';
-import { namesMachines } from '../src/inspect/machine/run.ts';
+import { namesMachines } from '../src/inspect/machines.ts';
 
 const PATIENT = { timeout: 60_000 };
 const moduleOf = (config: string, rest = '') =>

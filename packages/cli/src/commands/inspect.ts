@@ -150,7 +150,7 @@ function refuseWithoutExport(options: InspectCommandOptions): void {
 
 /** Opens `named` as machines to play, as the model of a protocol, or as a saved run. */
 async function inspectRun(named: string, options: InspectCommandOptions, output: Output): Promise<void> {
-  const { inspectMachines, namesMachines } = await import('../inspect/machine/run.ts');
+  const { inspectMachines, namesMachines } = await import('../inspect/machines.ts');
   if (options.model === undefined && (await namesMachines(named, options)))
     return inspectMachines(named, options, output);
   const { inspectModel, inspectPath } = await import('../inspect/run.ts');

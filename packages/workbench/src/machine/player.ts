@@ -11,7 +11,7 @@ import type {
 } from '@synod/inspector/internal';
 import { isSynodError, SynodError } from '@synod/protocol';
 import { describeError } from '@synod/statechart/internal';
-import type { GlobalsOptions } from '@synod/workbench/load/globals';
+import type { GlobalsOptions } from '../load/globals.ts';
 import { MachineProcess, type SpareProcess } from './process.ts';
 import { TypeCache } from './types.ts';
 

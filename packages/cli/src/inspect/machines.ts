@@ -7,8 +7,8 @@ import { refusePort } from '@synod/terminal/options';
 import type { Output } from '@synod/terminal/output';
 import type { GlobalsOptions } from '@synod/workbench/load/globals';
 import { isSpecificationName, specificationIn } from '@synod/workbench/load/specifications';
-import { MachineProcess } from './process.ts';
-import { MachineSession } from './session.ts';
+import { MachineProcess } from '@synod/workbench/machine/process';
+import { MachineSession } from '@synod/workbench/machine/session';
 
 const MODULE = /\.[cm]?[jt]sx?$/;
 

@@ -9,7 +9,7 @@ import type {
 } from '@synod/inspector/internal';
 import { SynodError } from '@synod/protocol';
 import { usageError } from '@synod/terminal/options';
-import type { GlobalsOptions } from '@synod/workbench/load/globals';
+import type { GlobalsOptions } from '../load/globals.ts';
 import { MachinePlayer, problemOf } from './player.ts';
 import { MachineProcess, SpareProcess } from './process.ts';
 import { PathWatcher } from './watch.ts';

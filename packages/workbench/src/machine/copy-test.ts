@@ -13,9 +13,9 @@ import {
   withTimes,
   writeSystemTest,
 } from '@synod/testgen/internal';
-import type { AppSource } from '@synod/workbench/load/app-source';
-import { destinationOf, importPath, relativeImportOf } from '@synod/workbench/test-files/format';
-import { testOfMachineRun } from '@synod/workbench/test-files/machine-run';
+import type { AppSource } from '../load/app-source.ts';
+import { destinationOf, importPath, relativeImportOf } from '../test-files/format.ts';
+import { testOfMachineRun } from '../test-files/machine-run.ts';
 import type { PlayedMachine } from './play.ts';
 
 /** Writes a run as a test. A run that violates a rule becomes a regression test. Any other test compares each step. */

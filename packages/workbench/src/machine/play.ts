@@ -25,8 +25,8 @@ import {
   withoutInternalIds,
 } from '@synod/testgen/internal';
 import { asRecord } from '@synod/testgen/internal/as-record';
-import { type AppSource, loadAppSource } from '@synod/workbench/load/app-source';
-import { loadMachineSource } from '@synod/workbench/load/machine-source';
+import { type AppSource, loadAppSource } from '../load/app-source.ts';
+import { loadMachineSource } from '../load/machine-source.ts';
 import { choiceIdOf, hasPayload, payloadOf, preview, readValue, sampleOf, stepOfChoice, withPayload } from './steps.ts';
 import {
   type GuardCall,

@@ -18,8 +18,8 @@ import {
   followSteps,
   withoutInternalIds,
 } from '@synod/testgen/internal';
-import { type AppReport, checkAppSource } from '@synod/workbench/check/app';
-import type { AppSource } from '@synod/workbench/load/app-source';
+import { type AppReport, checkAppSource } from '../check/app.ts';
+import type { AppSource } from '../load/app-source.ts';
 import { choiceIdOf, hasPayload, jsonOf, payloadOf } from './steps.ts';
 import { isUnhandled, leavesOf, machinesIn, shownChartOf } from './words.ts';
 

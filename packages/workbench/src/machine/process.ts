@@ -4,8 +4,8 @@ import { fileURLToPath } from 'node:url';
 import { SynodError } from '@synod/protocol';
 import { unlessThrown } from '@synod/statechart/internal';
 import type { TypeProcess } from '@synod/testgen/internal/types';
-import { describeExit } from '@synod/workbench/check/isolate';
-import { answerRequests, HAS_PIPE } from '@synod/workbench/check/requests';
+import { describeExit } from '../check/isolate.ts';
+import { answerRequests, HAS_PIPE } from '../check/requests.ts';
 import type { ChildReply, ChildTasks } from './child.ts';
 
 const CHILD = fileURLToPath(new URL('./child.js', import.meta.url));
