@@ -1,12 +1,13 @@
 // Builds the installable package `synod` from the workspace. Each published package becomes a folder in `.package`;
 // the root package.json gets their exports and dependencies.
+import { existsSync } from 'node:fs';
 import { cp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { basename, dirname, join, relative } from 'node:path';
 import { isBundled, isInternal } from './bundle/entries.mjs';
 import { BUNDLED_LIBRARIES } from './bundle/libraries.mjs';
 import { manualPatterns } from './manual.mjs';
 import { root } from './run.mjs';
-import { filesBelow, publishedPackages } from './workspace.mjs';
+import { filesBelow, publishedPackages, withSlashes } from './workspace.mjs';
 
 const OUT = '.package';
 
@@ -51,6 +52,12 @@ function shortened(text, file) {
 const parts = async () =>
   (await publishedPackages()).map((part) => ({ ...part, to: `${OUT}/${part.manifest.name.slice('@synod/'.length)}` }));
 
+/** Whether `path` declares a source that was moved or deleted. tsc leaves such files in `dist`. */
+function isStaleDeclaration(path) {
+  const [, folder, name] = /^(.*)\/dist\/(?!elements\/)(.*)\.d\.ts$/.exec(withSlashes(relative(root, path))) ?? [];
+  return name !== undefined && !existsSync(join(root, folder, 'src', `${name}.ts`));
+}
+
 /**
  * Copies declarations and other files, and bundles the code. Only the machines' sources are included, for users to
  * read.
@@ -61,7 +68,7 @@ export async function assemble() {
   const isLeftover = (path) => /\.(map|tsbuildinfo)$|^test$|^(elements|readme-example)-/.test(basename(path));
   // The package has the machines' pages at their paths in the repository, where their links resolve.
   const isPage = (path) => path.endsWith('.md') && path.startsWith(join(root, 'machines/src'));
-  const isWanted = (path) => !isLeftover(path) && !isBundled(path) && !isPage(path);
+  const isWanted = (path) => !isLeftover(path) && !isBundled(path) && !isPage(path) && !isStaleDeclaration(path);
   const all = await parts();
   for (const { from, to, manifest } of all)
     for (const file of manifest.files.filter((each) => each !== 'src' || from === 'machines'))
