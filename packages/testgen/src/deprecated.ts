@@ -1,6 +1,11 @@
 // Released names of `synod/testgen` that are not public. They keep working for existing programs.
 
-export { stringLiteral as quoted } from '@synod/protocol/internal/values';
+export {
+  /** @deprecated Internal. */
+  stringLiteral,
+  /** @deprecated Internal. */
+  stringLiteral as quoted,
+} from '@synod/protocol/internal/values';
 export {
   /** @deprecated Internal. */
   type BundlerFeatures,
