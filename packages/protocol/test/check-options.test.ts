@@ -1,5 +1,6 @@
+import { checkOptions } from '@synod/statechart/internal';
 import { describe, expect, it, vi } from 'vitest';
-import { checkNodeOptions, checkOptions } from '../src/internal.ts';
+import { checkNodeOptions } from '../src/host/internal.ts';
 
 interface Options {
   readonly url?: string;
