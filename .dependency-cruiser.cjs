@@ -29,11 +29,11 @@ const forbidden = Object.entries(ALLOWED_IMPORTS).map(([folder, allowed]) => ({
 }));
 
 /**
- * Enforces the table of folders in a package's DESIGN.md: a folder of `src` imports only from the rows above it.
+ * Enforces the table of folders in a package's `page`: a folder of `src` imports only from the rows above it.
  * The row `a/` stands for the files directly in that folder. The row `a/**` also includes its subfolders.
  */
-function orderOfFolders(name) {
-  const [design, src] = [`packages/${name}/DESIGN.md`, `^packages/${name}/src/`];
+function orderOfFolders(name, page = 'DESIGN.md') {
+  const [design, src] = [`packages/${name}/${page}`, `^packages/${name}/src/`];
   const rows = readFileSync(`${__dirname}/${design}`, 'utf8').match(/(?<=^\| `)([a-z-]+\/)+(\*\*)?(?=` \|)/gm);
   const paths = rows.map((row) => src + (row.endsWith('**') ? row.slice(0, -2) : `${row}[^/]+$`));
   const unlisted = { path: `${src}[^/]+/`, pathNot: paths };
@@ -62,6 +62,7 @@ const ON_NODE =
 module.exports = {
   forbidden: [
     ...forbidden,
+    ...orderOfFolders('protocol', 'README.md'),
     ...orderOfFolders('testgen'),
     ...orderOfFolders('entities'),
     {
