@@ -25,6 +25,8 @@ export default defineConfig({
   title: 'Synod',
   description: json('../../../package.json').description,
   srcDir: '.pages',
+  // The licences of the players' libraries are Markdown files, but no pages.
+  srcExclude: ['public/**'],
   cacheDir: 'node_modules/.vitepress',
   metaChunk: true,
   // `src/links.ts` checks the built site, with anchors.

@@ -20,6 +20,9 @@ const MANUAL: readonly (readonly [string, RegExp])[] = [
   ['Other packages', /^/],
 ];
 
+/** A link to a page, with the bar before it if it begins a table row. */
+const LINK = /(^\| )?\[([^\]]+)\]\((\S+?\.md)\)/gm;
+
 /** The sidebars for these pages, keyed by URL prefix. */
 export function sidebarOf(pages: Pages): DefaultTheme.SidebarMulti {
   const item = (file: string): Item => ({ text: titleOf(pages.get(file) ?? ''), link: siteUrlOf(file) });
@@ -49,20 +52,24 @@ const key = (file: string): string => siteUrlOf(file).replace(/(synod)?\.html$/,
 const titleOf = (page: string): string => headingsOf(page)[0]?.text.replace(/[`\\]/g, '') ?? '';
 
 /**
- * A folder's sidebar items: the links of its `index.md`. A link to another folder counts only at the start of a table
- * row.
+ * A folder's sidebar items: the links of its `index.md`, in a group for each heading. A link to another folder counts
+ * only at the start of a table row.
  */
 function listedIn(folder: string, pages: Pages): Item[] {
   const index = `${DOCS}/${folder}/index.md`;
-  const links = [...(pages.get(index) ?? '').matchAll(/(^\| )?\[([^\]]+)\]\((\S+?\.md)\)/gm)];
-  const items = new Map<string, Item>();
-  for (const [, row, text = '', name = ''] of links) {
+  const page = pages.get(index) ?? '';
+  const headings = headingsOf(page).filter(({ level }) => level === 2);
+  const listed = new Set<string>();
+  const groups = new Map<string | undefined, Item[]>();
+  for (const { 1: row, 2: text = '', 3: name = '', index: at } of page.matchAll(LINK)) {
     const file = posix.join(DOCS, folder, name);
-    const isListed = row !== undefined || !name.includes('../');
-    if (isListed && !items.has(file)) items.set(file, { text: text.replaceAll('`', ''), link: siteUrlOf(file) });
+    if (listed.has(file) || (row === undefined && name.includes('../'))) continue;
+    listed.add(file);
+    const heading = headings.findLast(({ start }) => start < at)?.text;
+    groups.set(heading, [...(groups.get(heading) ?? []), { text: text.replaceAll('`', ''), link: siteUrlOf(file) }]);
   }
   for (const file of pages.keys())
-    if (new RegExp(`^${DOCS}/${folder}/[^/]+$`).test(file) && file !== index && !items.has(file))
+    if (new RegExp(`^${DOCS}/${folder}/[^/]+$`).test(file) && file !== index && !listed.has(file))
       throw new Error(`${index} does not link ${file}; add a link, which also puts the page into the sidebar`);
-  return [...items.values()];
+  return [...groups].flatMap(([text, items]) => (text === undefined ? items : [{ text, collapsed: true, items }]));
 }
