@@ -7,6 +7,9 @@ const HELP_WIDTH = 100;
 
 export const helpWidthOf = ({ columns }: NodeJS.WriteStream): number => Math.min(columns || HELP_WIDTH, HELP_WIDTH);
 
+const PITCH = `Synod is an actor framework on XState v5, with Raft and other distributed protocols as statecharts.
+The same tools show, test and store your own machines.`;
+
 /** The commands that `synod --help` lists, by heading. It must fit in 40 lines. */
 export const OVERVIEW = {
   'Test and debug your XState machines:': {
@@ -16,7 +19,7 @@ export const OVERVIEW = {
     sim: 'try random orders and longer runs, where check has too many states',
     mutate: 'score the generated tests: put small bugs into a machine, and count those they catch',
     replay: 'repeat a failing run that property, check or sim has saved',
-    inspect: 'show a live app, a cluster or a saved run in the browser, or export a diagram',
+    inspect: 'play a machine in the browser, watch an app, a cluster or a run, or export a chart',
     validate: 'check that a log or a recorded trace follows the machines',
   },
   'Write and study distributed protocols (the commands above also take a protocol):': {
@@ -42,9 +45,8 @@ export const OVERVIEW = {
 };
 
 const EXAMPLES = `Examples:
-  synod generate ./checkout.ts --out checkout.test.ts
-  synod property ./checkout.ts --runs 1000
-  synod check ./checkout.ts`;
+  synod inspect ./checkout.ts
+  synod generate ./checkout.ts --out checkout.test.ts`;
 
 const footer = () => `Exit status: 0 success, 1 failure or violation, 2 invalid input, 3 undecided, 4 unreachable.
 Manual: ${manualPathOf('README.md')}; by task: ${manualPathOf('AGENTS.md')}`;
@@ -57,7 +59,7 @@ export function formatOverview(_program: Command, help: Help): string {
     [heading, ...Object.entries(commands).map(([name, about]) => help.formatItem(name, width, about, help))].join('\n'),
   );
   const usage = 'Usage: synod [--version] [--help] <command> [options]';
-  return `${[usage, machines, EXAMPLES, ...others, footer()].join('\n\n')}\n`;
+  return `${[usage, PITCH, machines, EXAMPLES, ...others].join('\n\n')}\n${footer()}\n`;
 }
 
 /**

@@ -29,8 +29,12 @@ describe('synod --help', () => {
     expect(code).toBe(0);
     expect(out.trimEnd().split('\n').length).toBeLessThanOrEqual(40);
     expect(wideLines(out)).toEqual([]);
-    expect(out).toMatch(/^Usage: .*\n\n.*your XState machines:\n {2}generate /);
+    expect(out).toMatch(/^Usage: .*\n\nSynod is .*\n.*\n\n.*your XState machines:\n {2}generate /);
     expect(out).toMatch(/^Manual: \S*README\.md; by task: \S*AGENTS\.md$/m);
+  });
+
+  it('offers to play a machine', () => {
+    expect(find('synod').help).toMatch(/^ {2}inspect +play a machine .*^ {2}synod inspect \S+\.ts$/ms);
   });
 
   it('lists every command except the short forms', () => {

@@ -53,6 +53,7 @@ export const COMMANDS_TESTED_ELSEWHERE: readonly SnippetRule[] = [
   [ALL, /^npm run bench -- (entities|kv|runtime|storage)\b/m, 'packages/bench/test/benches.test.ts'],
   [ALL, /^npm run bench -- placement --only stores$/m, 'packages/bench/test/placement-stores.test.ts'],
   [ALL, /^(npm run release|git push) /m, 'packages/docs/test/release.test.ts'],
+  [/^README/, /^synod inspect packages\//m, 'packages/docs/test/readme.browser.test.ts'],
   [ALL, /^npm run site$/m, 'packages/docs/test/site.browser.test.ts'],
   [ALL, /^npm (test|run test:all)$/m, '.ci/run'],
   [ALL, /^npm (test|run (test:all|check|fuzz|format|docs|examples|api))\b/m, CHECKOUT_TEST],

@@ -1,12 +1,13 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { join, posix } from 'node:path';
-import { emptyDirectory } from '@synod/test-support/command/synod';
+import { emptyDirectory, synod } from '@synod/test-support/command/synod';
 import { expect, it } from 'vitest';
 import { brokenLinks } from '../src/links.ts';
 import { declarationOf, headingsOf, mapLinks, sectionOf } from '../src/markdown.ts';
 import { read, withIncludes, withRepositoryUrl, withSiteLinks } from '../src/pages.ts';
 import { ERRORS_FILE, pageFiles, ROOT } from '../src/paths.ts';
+import { sidebarOf } from '../src/sidebar.ts';
 
 it('rewrites repository links to site URLs, and leaves code alone', () => {
   const linked = new Set<string>();
@@ -65,10 +66,28 @@ it('a release fits on two screens of the changelog', () => {
   expect(Math.max(...releases.map(linesOf))).toBeLessThanOrEqual(80);
 });
 
-it('the README, the package and the site have one pitch', () => {
+it('the README, the package, the site, AGENTS.md and the help have one pitch', async () => {
   const { description } = JSON.parse(read('package.json'));
-  expect(read('README.md')).toContain(`\n${description}. `);
-  expect(read('packages/docs/index.md').toLowerCase()).toContain(description.replace('Synod ', '').toLowerCase());
+  expect(description).toMatch(/actor framework on XState.*Raft.*statecharts.*your own machines/);
+  const home = 'packages/docs/index.md';
+  const openings = [
+    sectionOf(read('README.md')),
+    sectionOf(read('AGENTS.md')),
+    withIncludes(home, read(home)).split('\n---\n\n')[1],
+    (await synod('--help')).out.split('\n\n')[1],
+  ];
+  for (const text of openings) expect(text?.replaceAll('\n', ' ').slice(0, description.length)).toBe(description);
+});
+
+it('the README has a picture above its first commands', () => {
+  expect(read('README.md').split('```')[0]).toContain('<img ');
+});
+
+it('the sidebar groups the pages of a folder by the headings of its index', () => {
+  const index = '# Guides\n\n[A](a.md)\n\n## Start\n\n| [B](b.md) | [A](a.md) |\n\n## Other\n\nSee [C](../c.md).';
+  expect(sidebarOf(new Map([['packages/docs/guides/index.md', index]]))['/']).toMatchObject([
+    { text: 'Guides', items: [{ text: 'A' }, { text: 'Start', items: [{ text: 'B', link: '/guides/b.html' }] }] },
+  ]);
 });
 
 it('packages/README.md lists each package', () => {

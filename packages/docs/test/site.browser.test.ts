@@ -91,6 +91,30 @@ describe('in a browser', () => {
     expect(complaints).toEqual([]);
   });
 
+  it('the search finds no licence text, although the site has the licences', async (context) => {
+    const { page } = await open(context, site.url);
+    page.setDefaultTimeout(PATIENCE.timeout);
+    await page.waitForFunction(() => Reflect.has(document.querySelector('#app') ?? {}, '__vue_app__'));
+    await page.getByRole('button', { name: 'Search' }).click();
+    await page.locator('#localsearch-input').fill('license warranty copyright');
+    await page.locator('a.result').first().waitFor();
+    const found = await page.locator('a.result').evaluateAll((all) => all.map((each) => each.getAttribute('href')));
+    expect(found.filter((href) => /licen[cs]es?\.html/i.test(href ?? ''))).toEqual([]);
+    expect(await built('algorithms/elements/ELK-LICENSE.md')).toContain('Eclipse Public License');
+  });
+
+  it('the sidebar has the guides in the groups of their index', async (context) => {
+    const { page } = await open(context, `${site.url}guides/elect.html`);
+    const guides = page.locator('.VPSidebarItem.level-0', { has: page.getByRole('heading', { name: /^Guides$/ }) });
+    const groups = await guides
+      .locator('.level-1')
+      .evaluateAll((all) => all.map((group) => [...group.querySelectorAll('.text')].map((each) => each.textContent)));
+    const sections = read('packages/docs/guides/index.md').split(/^## /m).slice(1);
+    const listed = sections.map((section) => [section.split('\n')[0], ...(section.match(/(?<=^\| \[)[^\]]+/gm) ?? [])]);
+    expect(groups).toEqual(listed.filter((group) => group.length > 1));
+    expect(groups.length).toBeGreaterThan(2);
+  });
+
   it('the home page shows its pictures in the selected theme', async (context) => {
     const { page, complaints } = await open(context, site.url, 'light');
     const shown = () =>
@@ -100,9 +124,9 @@ describe('in a browser', () => {
           all.map(({ src, naturalWidth }) => naturalWidth > 0 && src.split('/').at(-1)),
         );
     const plain = ['machine-page.webp', 'why-app.webp'];
-    await expect.poll(shown, PATIENCE).toEqual([...plain, 'shop-light.webp', 'inspector-light.webp']);
+    await expect.poll(shown, PATIENCE).toEqual(['inspector-light.webp', ...plain, 'shop-light.webp']);
     await page.getByRole('switch', { name: /dark theme/ }).click();
-    await expect.poll(shown, PATIENCE).toEqual([...plain, 'shop-dark.webp', 'inspector-dark.webp']);
+    await expect.poll(shown, PATIENCE).toEqual(['inspector-dark.webp', ...plain, 'shop-dark.webp']);
     expect(complaints).toEqual([]);
   });
 
