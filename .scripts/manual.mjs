@@ -3,7 +3,10 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { root } from './run.mjs';
 
-/** A `*` stands for part of one name. `**` would also match the pages in `node_modules`. */
+/**
+ * A `*` stands for part of one name. `**` would also match the pages in `node_modules`, and `packages/docs/*` those
+ * that a build of the site leaves in `.pages`.
+ */
 const PAGES = [
   '*.md',
   'inspector/*.md',
@@ -12,9 +15,26 @@ const PAGES = [
   'machines/src/_shared/*/*.md',
   'packages/*.md',
   'packages/*/*.md',
-  'packages/docs/*/*.md',
+  'packages/docs/algorithms/*.md',
+  'packages/docs/guides/*.md',
+  'packages/docs/reference/*.md',
+  'packages/docs/tutorials/*.md',
   'packages/examples/apps/*/*.md',
   'runtime/*.md',
+];
+
+/** The pages for contributors, which the package omits. "The manuals" in packages/docs/PACKAGE.md has the rule. */
+const FOR_CONTRIBUTORS = [
+  'ARCHITECTURE.md',
+  'CONTRIBUTING.md',
+  '*/DESIGN.md',
+  'machines/ADD-A-PROTOCOL.md',
+  'packages/README.md',
+  'packages/*/DESIGN.md',
+  'packages/docs/PACKAGE.md',
+  ...['bench', 'cluster', 'docs', 'files', 'terminal', 'test-support', 'workbench'].map(
+    (name) => `packages/${name}/README.md`,
+  ),
 ];
 
 function filesMatching(pattern) {
@@ -38,10 +58,19 @@ function linkedBy(page) {
 
 const linkedFiles = (pages) => [...new Set(pages.flatMap(linkedBy))].sort();
 
+function shippedPages() {
+  const omitted = new Set(FOR_CONTRIBUTORS.flatMap(filesMatching));
+  return PAGES.flatMap(filesMatching).filter((page) => !omitted.has(page));
+}
+
 /** The entries for `files` in package.json. */
-export const manualPatterns = () => [...PAGES, ...linkedFiles(PAGES.flatMap(filesMatching))];
+export const manualPatterns = () => [
+  ...PAGES,
+  ...FOR_CONTRIBUTORS.map((pattern) => `!${pattern}`),
+  ...linkedFiles(shippedPages()),
+];
 
 export function manualFiles() {
-  const pages = PAGES.flatMap(filesMatching);
+  const pages = shippedPages();
   return [...pages, ...linkedFiles(pages)];
 }

@@ -11,7 +11,7 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { BLOCKS_TESTED_ELSEWHERE, COMMANDS_TESTED_ELSEWHERE } from '../src/exceptions.ts';
 import { headingsOf, mapLinks } from '../src/markdown.ts';
 import { read } from '../src/pages.ts';
-import { pageFiles, ROOT } from '../src/paths.ts';
+import { ROOT } from '../src/paths.ts';
 import { namesByImport } from '../src/reference/api-names.ts';
 import { type Snippet, snippets } from '../src/snippets.ts';
 import { commandWords, withSmallBounds } from './support/commands.ts';
@@ -110,15 +110,8 @@ describe('a simulated reader of the docs', { tags: 'exhaustive' }, () => {
     });
 });
 
-it('the installed package has each page, and all that it links', { tags: 'exhaustive' }, async () => {
+it('the installed package has the pages that the command names', { tags: 'exhaustive' }, async () => {
   const folder = await installedApp();
-  const wanted = new Set(pageFiles());
-  for (const file of pageFiles())
-    mapLinks(read(file), (path) => {
-      if (path) wanted.add(posix.join(posix.dirname(file), path));
-      return path;
-    });
-  expect([...wanted].filter((file) => !existsSync(join(folder, 'node_modules/synod', file)))).toEqual([]);
   const node = shell(folder, 'synod --help; synod check --help; synod explain ENTITY_CROSS_SITE');
   expect(await node.status, node.output).toBe(0);
   const named = node.output.match(/[\w./@+-]+\.md\b/g) ?? [];

@@ -26,8 +26,11 @@ async function install() {
   const installed = join(folder, 'node_modules/synod');
   const { bin, files, dependencies } = JSON.parse(await readFile(join(ROOT, 'package.json'), 'utf8'));
   await mkdir(installed, { recursive: true });
-  // The shell expands the patterns in `files`.
-  await runInCleanShell(ROOT, 'sh', '-c', `cp -R --parents package.json ${files.join(' ')} "$0"`, installed);
+  // The shell expands the patterns in `files`. One that begins with `!` excludes files.
+  const included = files.filter((pattern: string) => !pattern.startsWith('!'));
+  const excluded = files.flatMap((pattern: string) => (pattern.startsWith('!') ? [pattern.slice(1)] : []));
+  await runInCleanShell(ROOT, 'sh', '-c', `cp -R --parents package.json ${included.join(' ')} "$0"`, installed);
+  await runInCleanShell(installed, 'sh', '-c', `rm -f ${excluded.join(' ')}`);
   for (const name of Object.keys(dependencies)) await link(installed, name, join(ROOT, 'node_modules', name));
   for (const name of ['react', 'react-dom', 'vite'])
     await link(folder, name, join(ROOT, 'inspector/node_modules', name));
