@@ -74,6 +74,7 @@ export type { FailedRace } from './steps/race.ts';
 export { stimulusOfStep } from './steps/step.ts';
 export type { ActorView, Payloads, SubjectState, TestSubject } from './steps/subject.ts';
 export type { AnyEvent, Stimulus, TestCase } from './steps/test-case.ts';
+export { describeStep, type OutsideStep } from './steps/words.ts';
 export { actorTitle, withoutInternalIds } from './targets/titles.ts';
 export type { ReachabilityGoal } from './targets/tracker.ts';
 export { decodeReplayValue, encodeReplayValue } from './values/encode.ts';

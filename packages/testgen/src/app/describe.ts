@@ -6,6 +6,7 @@ import type { EventObject } from 'xstate';
 import { describePropertyExplanation } from '../properties/explain.ts';
 import { statesIn } from '../properties/state-names.ts';
 import type { AppStep } from '../steps/app-step.ts';
+import { describeStep, type OutsideStep } from '../steps/words.ts';
 import { actorTitle, eventTitle, withoutInternalIds } from '../targets/titles.ts';
 import { asRecord } from '../values/as-record.ts';
 import { displayValueOnOneLine } from '../values/literal.ts';
@@ -94,28 +95,31 @@ function tellStep(
   before: AppState | undefined,
   showPath: PathTitle,
 ): string {
-  if ('send' in step)
-    return `${showEvent(step.send)}${step.by === undefined ? '' : ` by ${show(step.by)}`} arrives${step.to ? ` at ${showPath(step.to)}` : ''}`;
-  if ('wait' in step) return `${step.wait} ms have passed`;
-  if ('overdue' in step) return `the time for "${step.overdue}" is over`;
-  if ('fire' in step)
-    return `the timer "${eventTitle(step.fire)}"${step.of ? ` of ${showPath(step.of)}` : ''} ${taken ? 'fires' : 'ends while its node is down'}`;
-  if ('effect' in step)
-    return `${step.abandoned ? 'the abandoned call of ' : ''}${showPath(step.effect)} takes effect${withValue(step.input)}`;
-  if ('deliver' in step) return `${step.on} receives ${showEvent(step.deliver)} from ${step.from}`;
-  if ('lose' in step) return `${showEvent(step.lose)} from ${step.from} to ${step.on} is lost`;
-  if ('crash' in step) return `${nodeTitle(step.crash)} crashes`;
-  if ('restart' in step) return `${nodeTitle(step.restart)} starts again`;
-  if ('relay' in step) return `${showPath(step.relay)} sends ${showEvent(step.event)}`;
-  if ('next' in step) return `${showPath(step.next)} yields ${show(step.value)}`;
+  const words = {
+    actor: showPath,
+    event: showEvent,
+    value: show,
+    node: nodeTitle,
+    isPromise: () => false,
+    outside: (outside: OutsideStep) => tellOutsideStep(outside, taken !== undefined, showPath),
+  };
+  if (!('done' in step || 'fail' in step)) return describeStep(step, words);
   // A fake decides how its promise settles.
   const { kind, path, output, error } = asRecord(taken?.input.action);
   const world = taken && before?.worlds.get(taken.member);
   const actor = world && activeActorsOf(world).filter((each) => each.path === path)[step.nth ?? 0];
-  const call = `${showPath(path as string)}${actor?.input === undefined ? '' : ` (${show(actor.input)})`}`;
-  const [ends, fails] =
-    actor?.kind === 'promise' || actor?.kind === 'other' ? ['resolves', 'rejects'] : ['completes', 'fails'];
-  return kind === 'done' ? `${call} ${ends}${withValue(output)}` : `${call} ${fails}${withValue(error)}`;
+  return describeStep<AppStep>(kind === 'done' ? { done: path as string, output } : { fail: path as string, error }, {
+    ...words,
+    actor: (called) => `${showPath(called)}${actor?.input === undefined ? '' : ` (${show(actor.input)})`}`,
+    isPromise: () => actor?.kind === 'promise' || actor?.kind === 'other',
+  });
+}
+
+function tellOutsideStep(step: OutsideStep, isTaken: boolean, showPath: PathTitle): string {
+  if ('send' in step)
+    return `${showEvent(step.send)}${step.by === undefined ? '' : ` by ${show(step.by)}`} arrives${step.to ? ` at ${showPath(step.to)}` : ''}`;
+  if ('wait' in step) return `${step.wait} ms have passed`;
+  return `the timer "${eventTitle(step.fire)}"${step.of ? ` of ${showPath(step.of)}` : ''} ${isTaken ? 'fires' : 'ends while its node is down'}`;
 }
 
 function tellChanges(

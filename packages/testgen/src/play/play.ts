@@ -3,6 +3,7 @@ import { eventWithCaller, isSynodError } from '@synod/statechart/internal';
 import type { AnyAdapter, AnyImplementation } from '../steps/implementation.ts';
 import { stimulusOfStep } from '../steps/step.ts';
 import type { Expectation, GuardResults, Stimulus, TestCase, TestStep } from '../steps/test-case.ts';
+import { describeStep } from '../steps/words.ts';
 import { asRecord } from '../values/as-record.ts';
 import { deepCopy } from '../values/deep-copy.ts';
 import { splitInput } from '../values/guarded-input.ts';
@@ -207,15 +208,16 @@ export const describeWithTitles = (stimulus: Stimulus, titleOf: (path: string) =
   describeAction(stimulus, titleOf) +
   (stimulus.guards ? ` with the guards ${displayValueOnOneLine(stimulus.guards)}` : '');
 
-function describeAction(stimulus: Stimulus, titleOf: (path: string) => string): string {
-  if ('send' in stimulus)
-    return `send ${displayValueOnOneLine(stimulus.send)}${describeCaller(stimulus)}${stimulus.to ? ` to ${titleOf(stimulus.to)}` : ''}`;
-  if ('wait' in stimulus) return `wait ${stimulus.wait} ms${stimulus.late ? `, ${stimulus.late} ms late` : ''}`;
-  if ('done' in stimulus) return `${titleOf(stimulus.done)} ends with ${displayValueOnOneLine(stimulus.output)}`;
-  if ('fail' in stimulus) return `${titleOf(stimulus.fail)} fails with ${displayValueOnOneLine(stimulus.error)}`;
-  if ('relay' in stimulus) return `${titleOf(stimulus.relay)} tells ${displayValueOnOneLine(stimulus.event)}`;
-  return `${titleOf(stimulus.next)} has the next value ${displayValueOnOneLine(stimulus.value)}`;
-}
+const describeAction = (stimulus: Stimulus, titleOf: (path: string) => string): string =>
+  describeStep(stimulus, {
+    actor: titleOf,
+    event: displayValueOnOneLine,
+    value: displayValueOnOneLine,
+    outside: (step) =>
+      'send' in step
+        ? `send ${displayValueOnOneLine(step.send)}${describeCaller(step)}${step.to ? ` to ${titleOf(step.to)}` : ''}`
+        : `wait ${step.wait} ms${step.late ? `, ${step.late} ms late` : ''}`,
+  });
 
 /** Extracts a step's expectation. In a step, `output` belongs to the finishing actor and `result` to the machine. */
 function expectationOf({ result, refused: _refused, ...step }: TestStep): Expectation {

@@ -22,8 +22,10 @@ import {
   type AppTransition,
   actorsIn,
   actorTitle,
+  describeStep,
   differingFields,
   memoizeWeak,
+  type OutsideStep,
   titleOfActor,
   withoutInternalIds,
 } from '@synod/testgen/internal';
@@ -87,28 +89,24 @@ export function labelOf(step: AppStep, state: AppState): string {
     ...(step.nth ? [`no. ${step.nth + 1}`] : []),
     ...(step.draw ? [`draw ${step.draw + 1}`] : []),
   ];
-  return `${step.on ? `${step.on}: ` : ''}${actionOf(step, state)}${notes.length > 0 ? ` (${notes.join(', ')})` : ''}`;
-}
-
-function actionOf(step: AppStep, state: AppState): string {
   const actorAt = (path: string) => actorsIn(state).find((each) => each.path === path);
   const title = (path: string) => {
     const actor = actorAt(path);
     return actor ? nameOf(actor) : actorTitle(path);
   };
-  const isPromise = (path: string) => ['promise', 'other', undefined].includes(actorAt(path)?.kind);
+  const action = describeStep(step, {
+    actor: title,
+    event: ({ type }) => type,
+    isPromise: (path) => ['promise', 'other', undefined].includes(actorAt(path)?.kind),
+    outside: (outside) => labelOfOutsideStep(outside, state, title),
+  });
+  const place = step.on && !('from' in step) ? `${step.on}: ` : '';
+  return `${place}${action}${notes.length > 0 ? ` (${notes.join(', ')})` : ''}`;
+}
+
+function labelOfOutsideStep(step: OutsideStep, state: AppState, title: (path: string) => string): string {
   if ('send' in step) return step.to ? `${step.send.type} to ${title(step.to)}` : step.send.type;
-  if ('done' in step) return `${title(step.done)} ${isPromise(step.done) ? 'resolves' : 'completes'}`;
-  if ('fail' in step) return `${title(step.fail)} ${isPromise(step.fail) ? 'rejects' : 'fails'}`;
-  if ('relay' in step) return `${title(step.relay)} sends ${step.event.type}`;
-  if ('next' in step) return `${title(step.next)} yields`;
   if ('wait' in step) return `${formatDelay(step.wait)} pass`;
-  if ('effect' in step) return `${step.abandoned ? 'the abandoned call of ' : ''}${title(step.effect)} takes effect`;
-  if ('deliver' in step) return `${step.deliver.type} from ${step.from} arrives`;
-  if ('lose' in step) return `${step.lose.type} from ${step.from} is lost`;
-  if ('crash' in step) return `${step.crash} crashes`;
-  if ('restart' in step) return `${step.restart} starts again`;
-  if ('overdue' in step) return `the time for "${step.overdue}" is over`;
   const timers = [...state.worlds.values()].flatMap(({ open }) => open.timers);
   const delayMs = timers.find(({ event }) => event.type === step.fire)?.dueMs;
   // After a save, the timer may be gone.
