@@ -3,7 +3,7 @@
 export { recordApp } from './apps/offline.ts';
 export { valuesReadBy } from './apps/predicate-reads.ts';
 export { valuePathText } from './pure/app/changes.ts';
-export { eventLabel } from './pure/app/outcome.ts';
+export { eventLabel, STEP_OUTCOME_LABELS } from './pure/app/outcome.ts';
 export { activeStates } from './pure/chart/active.ts';
 export { withGuardCode } from './pure/chart/guard-code.ts';
 export { activeLeaves, stateLabel, transitionsByRef } from './pure/chart/lookup.ts';

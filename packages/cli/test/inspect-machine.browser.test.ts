@@ -57,7 +57,7 @@ it('plays a machine, marks its findings, follows its saves, and copies tests tha
 
   await shows('.machine-headline', /checkout is in cart/);
   await transition('PAY').click();
-  await shows('.machine-run li', /Refused: hasItems was false \(context.items.length is 0\)/);
+  await shows('.machine-run li', /Refused by a guard: hasItems was false \(context.items.length is 0\)/);
   const payload = page.getByLabel('Value for ADD');
   await payload.fill('{"sku":');
   await payload.press('Enter');

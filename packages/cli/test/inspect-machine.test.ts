@@ -60,19 +60,19 @@ it('follows the files of a folder, keeps the rules of access, and ends its proce
   send({ type: 'take', choice: choice(), value: '{"type": "SHUT"}' });
   await refuses('cannot have another "type"');
   send({ type: 'take', choice: choice(), value: '{"by": 1}' });
-  await shows({ view: { steps: [{ payload: '{ by: 1 }', outcome: 'Moved', summary: 'closed → open' }] } });
+  await shows({ view: { steps: [{ payload: '{ by: 1 }', outcome: 'moved', summary: 'closed → open' }] } });
 
   // An editor saves an imported file by rename.
   writeFileSync(path('lock.tmp'), 'export const isFree = false;');
   renameSync(path('lock.tmp'), path('lock.mjs'));
-  await shows({ isRepeated: true, view: { steps: [{ outcome: 'Refused', was: 'Moved: closed → open' }] } });
+  await shows({ isRepeated: true, view: { steps: [{ outcome: 'refused', was: 'Moved: closed → open' }] } });
   writeFileSync(path('lock.mjs'), 'export const isFree = process.exit(3);');
   await shows({ problem: expect.stringContaining('status 3'), checking: 'waiting', view: { taken: 1 } });
   writeFileSync(path('lock.mjs'), 'export const isFree = true;');
   writeFileSync(path('door.mjs'), DOOR.replace('const door', 'const gate').replace('OPEN', 'PUSH'));
   await shows({
     listed: [{ name: 'gate' }],
-    view: { taken: 0, steps: [{ label: 'OPEN', outcome: 'No longer fits' }] },
+    view: { taken: 0, steps: [{ label: 'OPEN', outcome: 'unfit' }] },
   });
   rmSync(path('door.mjs'));
   await shows({ problem: expect.stringContaining('MODULE_NOT_FOUND'), view: { choices: [{ label: 'PUSH' }] } });
@@ -156,7 +156,7 @@ it.each([
   expect(player.state).toMatchObject({ problem: undefined, checkProblem: expect.stringContaining(says) });
   expect(player.state.view?.mistake).toContain(says);
   await take('RING');
-  expect(player.state.view?.steps).toMatchObject([{ outcome: 'Handled', skippedActions: ['chime', '(inline)'] }]);
+  expect(player.state.view?.steps).toMatchObject([{ outcome: 'handled', skippedActions: ['chime', '(inline)'] }]);
 });
 
 it('undoes a step that loops after a save', async () => {
@@ -213,7 +213,7 @@ it('plays an input and a child, and survives a step that throws or loops', async
   expect(refusal).toContain('did not end within 10 s');
   await expect.poll(() => player.state.isLoading, PATIENT).toBe(false);
   await take('SET', '{"n": 3}');
-  expect(player.state.view?.steps.map(({ outcome }) => outcome)).toEqual(['Moved', 'Changed']);
+  expect(player.state.view?.steps.map(({ outcome }) => outcome)).toEqual(['moved', 'changed']);
   // With the value in the summary, a save that changes it shows the earlier one.
   expect(player.state.view?.steps[1]?.summary).toMatch(/\w = \S/);
 });

@@ -1,4 +1,5 @@
 import { useEffect, useRef } from 'preact/hooks';
+import { STEP_OUTCOME_LABELS } from '../../../src/pure/app/outcome.ts';
 import type { MachinePageState, ShownMachine, ShownStep } from '../../../src/pure/system/machine-page.ts';
 import { notice } from '../../state/store.ts';
 import { CopyButton } from '../../ui/copy-button.tsx';
@@ -55,7 +56,7 @@ const Step = ({ step, number, isLast }: { step: ShownStep; number: number; isLas
       <code title={step.payload}>
         <b>{step.label}</b> {step.payload}
       </code>{' '}
-      <span class="step-outcome">{step.summary ? `${step.outcome}:` : step.outcome}</span> {step.summary}
+      <span class="step-outcome">{STEP_OUTCOME_LABELS[step.outcome] + (step.summary && ':')}</span> {step.summary}
       {step.skippedActions?.[0] && <div class="empty">Not run: {step.skippedActions.join(', ')}</div>}
       {step.was !== undefined && <div class="empty">Before the save: {step.was}</div>}
       {step.violations.map((rule) => (

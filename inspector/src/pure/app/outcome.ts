@@ -38,6 +38,9 @@ export const OUTCOME_LABELS = {
 } as const;
 export type OutcomeKind = keyof typeof OUTCOME_LABELS;
 
+/** On the page of a machine, a save can also leave a step of the user's run untaken. */
+export const STEP_OUTCOME_LABELS = { ...OUTCOME_LABELS, unfit: 'No longer fits', skipped: 'Skipped' } as const;
+
 /** An event's outcome: a few words for the list, and sentences for the story. */
 export interface EventOutcome extends Narration {
   readonly kind: OutcomeKind;

@@ -2,6 +2,7 @@
 import type { Chart } from '@synod/protocol';
 import type { TransitionRef } from '@synod/statechart/internal';
 import * as v from 'valibot';
+import type { STEP_OUTCOME_LABELS } from '../app/outcome.ts';
 
 /**
  * A payload or an input: JSON, `Error: MESSAGE`, no text for `undefined`,
@@ -59,15 +60,7 @@ export interface MachineChoice {
 export interface ShownStep {
   readonly label: string;
   readonly payload: string;
-  readonly outcome:
-    | 'Moved'
-    | 'Changed'
-    | 'Handled'
-    | 'Refused'
-    | 'Not handled'
-    | 'Threw'
-    | 'No longer fits'
-    | 'Skipped';
+  readonly outcome: keyof typeof STEP_OUTCOME_LABELS;
   readonly summary: string;
   /** The rules that the step violates. */
   readonly violations: readonly string[];

@@ -107,14 +107,14 @@ export class PlayedMachine {
       const before = last.state;
       const label = labelOf(stepOfChoice(played.choice), before);
       const unfit = { label, payload: typeof played.value === 'string' ? played.value : '', violations: [] };
-      if (run.length <= index) return { ...unfit, outcome: 'Skipped', summary: '' };
+      if (run.length <= index) return { ...unfit, outcome: 'skipped', summary: '' };
       try {
         this.#onWork(`The step "${label}"`);
         last = this.#take(last, played);
       } catch (error) {
         if (isRuleError(error)) throw error;
         const summary = withoutInternalIds(isSynodError(error) ? error.message : describeError(error));
-        return { ...unfit, outcome: 'No longer fits', summary };
+        return { ...unfit, outcome: 'unfit', summary };
       }
       run.push(last);
       const violations = last.isFatal ? [] : last.violations.map(({ property }) => property);

@@ -1,13 +1,14 @@
 import { sep } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
-import type {
-  CopiedTest,
-  ListedMachine,
-  MachineRequest,
-  MachineView,
-  PlayedRun,
-  PlayerState,
-  ShownStep,
+import {
+  type CopiedTest,
+  type ListedMachine,
+  type MachineRequest,
+  type MachineView,
+  type PlayedRun,
+  type PlayerState,
+  type ShownStep,
+  STEP_OUTCOME_LABELS,
 } from '@synod/inspector/internal';
 import { isSynodError, SynodError } from '@synod/protocol';
 import { describeError } from '@synod/statechart/internal';
@@ -205,9 +206,10 @@ export class MachinePlayer {
 }
 
 function withEarlierOutcome(step: ShownStep, before: ShownStep | undefined, isSave: boolean): ShownStep {
-  if (!before || before.outcome === 'Skipped' || before.outcome === 'No longer fits') return step;
+  if (!before || before.outcome === 'skipped' || before.outcome === 'unfit') return step;
   const textOf = ({ outcome, summary, skippedActions = [] }: ShownStep) =>
-    (summary ? `${outcome}: ${summary}` : outcome) +
+    STEP_OUTCOME_LABELS[outcome] +
+    (summary && `: ${summary}`) +
     (skippedActions.length > 0 ? `. Not run: ${skippedActions.join(', ')}` : '');
   const was = isSave ? textOf(before) : before.was;
   return was === undefined || was === textOf(step) ? step : { ...step, was };

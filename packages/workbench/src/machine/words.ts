@@ -146,7 +146,7 @@ export function placeOfError(before: AppState, { step, members }: AppTransition)
 /** Says what a step did. `calls` are the guards that it has evaluated. */
 export function outcomeOf(app: App, before: AppState, taken: AppTransition, calls: readonly GuardCall[]): Outcome {
   const failure = taken.members.find((each) => each.failure)?.failure;
-  if (failure) return { outcome: 'Threw', summary: withoutInternalIds(failure.message) };
+  if (failure) return { outcome: 'threw', summary: withoutInternalIds(failure.message) };
   const earlier = machinesIn(before);
   const [moves, fields]: [string[], string[]] = [[], []];
   for (const now of machinesIn(taken.state)) {
@@ -160,14 +160,14 @@ export function outcomeOf(app: App, before: AppState, taken: AppTransition, call
     for (const key of differingFields(was.actor.snapshot.context, context))
       fields.push(`${prefix}${key} = ${truncateText(preview(context[key]) || 'undefined', MAX_VALUE_LENGTH)}`);
   }
-  if (moves.length > 0) return { outcome: 'Moved', summary: [...moves, ...fields].join('; ') };
-  if (fields.length > 0) return { outcome: 'Changed', summary: fields.join(', ') };
-  if (isUnhandled(taken)) return { outcome: 'Not handled', summary: '' };
+  if (moves.length > 0) return { outcome: 'moved', summary: [...moves, ...fields].join('; ') };
+  if (fields.length > 0) return { outcome: 'changed', summary: fields.join(', ') };
+  if (isUnhandled(taken)) return { outcome: 'unhandled', summary: '' };
   const results = taken.members.flatMap(({ result }) => result ?? []);
   if (results.some(({ transitions }) => transitions.length > 0) || results.every(({ guards }) => guards.length === 0))
-    return { outcome: 'Handled', summary: '' };
+    return { outcome: 'handled', summary: '' };
   const reasons = calls.filter(({ outcome }) => outcome === false).map((call) => explainRefusal(app, call));
-  return { outcome: 'Refused', summary: [...new Set(reasons)].join('; ') };
+  return { outcome: 'refused', summary: [...new Set(reasons)].join('; ') };
 }
 
 /** Names a guard that was false, and the values that it has read. */
