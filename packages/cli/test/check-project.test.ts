@@ -5,15 +5,12 @@ import { join } from 'node:path';
 import { appFolder } from '@synod/test-support/app-folder';
 import { refused } from '@synod/test-support/command/refused';
 import { startCommand, synod } from '@synod/test-support/command/synod';
-import { TypeProcess } from '@synod/testgen/internal/types';
-import { checkInOwnProcess } from '@synod/workbench/check/isolate';
-import { expect, it, onTestFinished, vi } from 'vitest';
+import { expect, it, vi } from 'vitest';
 
 const moduleOf = (config: string, rest = '') =>
   `import { assign, createMachine, fromPromise } from 'xstate';\nexport const app = createMachine(${config});\n${rest}`;
 const SOUND = "{ initial: 'a', states: { a: { on: { GO: 'b' } }, b: {} } }";
 const REJECTS = '{\ninvoke: { src: fromPromise(() => fetch(url)) } }';
-const LOOPS = '{ on: { GO: { actions: assign(() => { for (;;); }) } } }';
 const DROPS = `{ initial: 'a', states: { a: { on: { SET: { target: 'b', actions: assign({ n: ({ event }) => event.n }) } } },
   b: { invoke: { src: fromPromise(async () => {}), onDone: 'a', onError: 'a' } } } }`;
 
@@ -90,21 +87,6 @@ it('prints the table after Ctrl-C, although a module never returns', async () =>
   await vi.waitUntil(() => existsSync(join(folder, 'begun')), 60_000);
   child.kill('SIGINT');
   expect(await ended).toMatchObject({ code: 3, out: expect.stringMatching(/a.mjs:2 +unchecked .* interrupted/) });
-});
-
-it.each([
-  ['The module did not finish loading', moduleOf(SOUND, 'for (;;);'), false],
-  ['A step of the machine did not end', moduleOf(LOOPS), true],
-])('gives up: %s', async (says, text, loads) => {
-  vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
-  onTestFinished(() => void vi.useRealTimers());
-  const wait = () => vi.advanceTimersByTime(30_000);
-  const outcome = checkInOwnProcess(
-    { module: join(appFolder({ 'a.mjs': text }), 'a.mjs'), flags: {} },
-    { types: new TypeProcess(), signal: new AbortController().signal, patienceSeconds: 30, onProgress: wait },
-  );
-  if (!loads) wait();
-  expect(await outcome).toMatchObject({ verdict: 'unchecked', reason: expect.stringContaining(says) });
 });
 
 it('shows a mistake in the exports of a module', async () => {

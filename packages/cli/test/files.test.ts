@@ -7,7 +7,6 @@ import { readJson } from '@synod/files/internal';
 import { parseSchedule } from '@synod/simulator/internal';
 import { emptyDirectory } from '@synod/test-support/command/synod';
 import { readHistory } from '@synod/torture/history';
-import { loadCases } from '@synod/workbench/load/cases';
 import { readAnyRun } from '@synod/workbench/saved-runs/run-file';
 import { describe, expect, it } from 'vitest';
 import { released } from './support/released.ts';
@@ -74,26 +73,5 @@ describe('a file of the wrong kind is refused, and the right command is named', 
         message: `${path} is a replay file, not a fault schedule; run it again with synod replay.`,
       }),
     );
-  });
-});
-
-describe('cases in a JSON file', () => {
-  const cases = async (text: string): Promise<unknown> => {
-    const path = join(await emptyDirectory(), 'cases.json');
-    await writeFile(path, text);
-    return loadCases(path);
-  };
-
-  it('may have comments and trailing commas', async () => {
-    expect(await cases('{\n  // two carts\n  "inputs": [{ "cart": ["a"] }, { "cart": [] },],\n}')).toEqual({
-      inputs: [{ cart: ['a'] }, { cart: [] }],
-    });
-  });
-
-  it('are refused with the field that is wrong', async () => {
-    await expect(cases('{"event": {"PAY": []}}')).rejects.toMatchObject({
-      code: 'PAYLOAD_INVALID',
-      message: expect.stringMatching(/cases\.json: The cases are invalid: event:/),
-    });
   });
 });

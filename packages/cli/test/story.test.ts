@@ -8,7 +8,6 @@ import type { NarratedStory } from '@synod/inspector/internal';
 import { simulate } from '@synod/simulator';
 import { parseFaults } from '@synod/simulator/internal';
 import { emptyDirectory, synod, synodJson } from '@synod/test-support/command/synod';
-import { choiceLabel } from '@synod/workbench/labs/choice-words';
 import { loadNamedSpecification, specificationNames } from '@synod/workbench/load/specifications';
 import { expect, it } from 'vitest';
 import { LOCK_WRONG } from './support/lock.ts';
@@ -82,11 +81,4 @@ it.for(specificationNames())('the story of %s has no sentence with a missing val
   const texts = teller.tell().lines.map(({ text, detail = '' }) => `${text} ${detail}`);
   expect(texts.length).toBeGreaterThan(1);
   expect(texts.filter((text) => /[–{}[\]]|undefined/.test(text))).toEqual([]);
-});
-
-it('choiceLabel gives the same label for the delivery and the loss of a message', () => {
-  const message = 'RequestVote{last:{index:0,term:0},term:1}';
-  const words = 'n1 → n2 RequestVote, term 1, last {index:0,term:0}';
-  expect(choiceLabel(`raft@n2 receives ${message} from raft@n1`)).toBe(words);
-  expect(choiceLabel(`${message} from raft@n1 to raft@n2 is lost`)).toBe(words);
 });

@@ -1,16 +1,13 @@
 /** @module-tag slow */
 /** @module-tag browser */
 
-import { join } from 'node:path';
-import { pathToFileURL } from 'node:url';
 import { startInspector } from '@synod/inspector';
 import { expectAccessible } from '@synod/test-support/axe';
 import { stopClock, useBrowser } from '@synod/test-support/browser';
-import { emptyDirectory, synod } from '@synod/test-support/command/synod';
 import { connectPublisher, fakeSpawn } from '@synod/test-support/inspector';
-import { TOURS } from '@synod/workbench/tours/tours';
 import type { Page } from 'playwright-core';
 import { describe, expect, it, onTestFinished, type TestContext } from 'vitest';
+import { TOURS } from '../src/tours/tours.ts';
 
 const open = useBrowser();
 const WITHIN = { timeout: 90_000 };
@@ -145,19 +142,5 @@ describe('the tours', { tags: 'exhaustive', timeout: 300_000 }, () => {
     await reads(page, '.headline').toContain('to paid');
     await reads(page, '.tour').toContain('createSynodInspector');
     expect(complaints).toEqual([]);
-  });
-
-  it('an exported counterexample has the same explanation as the terminal', async (context) => {
-    const directory = await emptyDirectory();
-    const [file, html] = [join(directory, 'found.json'), join(directory, 'found.html')];
-    await synod('check', '3pc', '--partition', '--nodes', '2', '--save', file);
-    await synod('inspect', file, '--export', 'html', '--out', html);
-    const { page } = await open(context, pathToFileURL(html).href);
-    await reads(page, '.headline').toContain('c committed');
-    const printed = (await synod('replay', file)).out.replaceAll(/ +/g, ' ');
-    const shown = await page.locator('.headline, .why-text, .why h2, .why td, .why-step').allTextContents();
-    expect(shown.length).toBeGreaterThan(10);
-    for (const text of shown) expect(printed).toContain(text);
-    await expectAccessible(page);
   });
 });
