@@ -4,14 +4,12 @@
 import { readKvBackup } from '@synod/kv';
 import type { KvClient } from '@synod/kv/internal';
 import { createHttpCluster } from '@synod/test-support/kv/http-cluster';
-import { importOld, lacksOldBuild, OLD_RELEASES } from '@synod/test-support/old-build';
+import { describeBuilds, importOld, OLD_RELEASES } from '@synod/test-support/old-build';
 import { firstValueFrom, take, toArray } from 'rxjs';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 import { MixedCluster, NODES } from './support/mixed-cluster.ts';
 
-const withOldReleases = describe.skipIf(lacksOldBuild).each(OLD_RELEASES);
-
-withOldReleases('a cluster of $version under load', { tags: 'exhaustive' }, (release) => {
+describeBuilds('a cluster of $version under load', OLD_RELEASES, (release) => {
   it('upgrades node by node, with leaders and snapshots of both builds', async () => {
     const cluster = await MixedCluster.found(release, 1);
     await cluster.progress();
@@ -42,7 +40,7 @@ withOldReleases('a cluster of $version under load', { tags: 'exhaustive' }, (rel
   });
 });
 
-withOldReleases('a client of $version', { tags: 'exhaustive' }, (release) => {
+describeBuilds('a client of $version', OLD_RELEASES, (release) => {
   it.each([1, 3])('can write, list, watch, renew and back up against current nodes with %i shards', async (shards) => {
     const { createKvClient } = await importOld(release, 'packages/kv/dist/client/client.js');
     const { urls, stop } = await createHttpCluster({ shards });

@@ -1,12 +1,14 @@
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
+import { describe } from 'vitest';
 import { GIT, ROOT, runInCleanShell } from './command/packed.ts';
 
-/** The releases whose nodes must run beside the current ones. */
+/** The releases whose nodes must run beside the current ones, oldest first. A new release needs one line here. */
 export const OLD_RELEASES = [
   { version: '0.2.0', commit: '9967d19378432754b6d269bed2c62fe80eea8f44', comparesReplicas: false },
   { version: '0.3.0', commit: 'cc537b1f3f6c3e88f46f302c2d23c51172ebf741', comparesReplicas: true },
   { version: '0.4.0', commit: '516ba78e733adef08a0b78cfdb9f77709de00276', comparesReplicas: true },
+  { version: '0.5.0', commit: '846355f1aefc881b0cef51ad7fb77d72d47211fc', comparesReplicas: true },
 ] as const;
 export type OldRelease = (typeof OLD_RELEASES)[number];
 
@@ -15,11 +17,25 @@ const hasCommit = ({ commit }: OldRelease): boolean =>
   0;
 
 /** For `skipIf`: true in a shallow clone, and in a copy without the history. In CI, a missing commit fails the test. */
-export const lacksOldBuild = !process.env.CI && !OLD_RELEASES.every(hasCommit);
+const lacksOldBuild = !process.env.CI && !OLD_RELEASES.every(hasCommit);
 
 /** The old releases from `version` on. */
 export const releasesFrom = (version: OldRelease['version']): OldRelease[] =>
   OLD_RELEASES.slice(OLD_RELEASES.findIndex((release) => release.version === version));
+
+/**
+ * The options of a test or suite that runs the build of a release.
+ * CI builds only the last release, and `npm run test:release` also builds the others.
+ */
+export const needsBuildOf = (version: OldRelease['version']) => ({
+  skip: lacksOldBuild,
+  tags: releasesFrom(version).length > 1 ? ['exhaustive', 'release'] : ['exhaustive'],
+});
+
+/** Declares a suite that runs the build of a release, for each of `releases`. `title` may contain `$version`. */
+export function describeBuilds(title: string, releases: readonly OldRelease[], suite: (release: OldRelease) => void) {
+  for (const release of releases) describe.each([release])(title, needsBuildOf(release.version), suite);
+}
 
 const builds = new Map<string, Promise<string>>();
 

@@ -1,13 +1,14 @@
 /** @module-tag slow */
 /** @module-tag clusters */
 
+import { needsBuildOf } from '@synod/test-support/old-build';
 import { expect, it, vi } from 'vitest';
-import { type Build, lacksOldBuild, loadOldBuild, NEW_BUILD } from './builds.ts';
+import { type Build, loadOldBuild, NEW_BUILD } from './builds.ts';
 import { createDeployment } from './deployment.ts';
 
-it.skipIf(lacksOldBuild)(
+it(
   'an owner of 0.3.0 gets no request with a caller, and its steps have no outcome',
-  { tags: 'exhaustive' },
+  needsBuildOf('0.3.0'),
   async () => {
     const old = await loadOldBuild();
     const { start } = await createDeployment('custom', old);

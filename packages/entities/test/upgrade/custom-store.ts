@@ -52,16 +52,24 @@ const fitsColumns = ({ id, status, wakeAt, data }: Write) =>
   Number.isSafeInteger(wakeAt ?? 0) &&
   (data?.length ?? 0) <= 2 ** 20;
 
+interface TableData {
+  readonly owners: Owner[];
+  readonly members: Map<string, Member>;
+  readonly rows: Map<string, Row>;
+}
+
 /** Keeps members and rows in fixed columns, as a SQL table does, so it drops all other fields. */
 class CustomTable {
   readonly shards: number;
   readonly #owners: Owner[];
-  readonly #members = new Map<string, Member>();
-  readonly #rows = new Map<string, Row>();
+  readonly #members: Map<string, Member>;
+  readonly #rows: Map<string, Row>;
 
-  constructor(shards: number) {
-    this.shards = shards;
-    this.#owners = Array.from({ length: shards }, () => ({ owner: null, token: 0, version: 0 }));
+  constructor({ owners, members, rows }: TableData) {
+    this.shards = owners.length;
+    this.#owners = owners;
+    this.#members = members;
+    this.#rows = rows;
   }
 
   async updateOwnership({ member, evict, assign }: Update) {
@@ -118,11 +126,17 @@ class CustomTable {
 }
 
 export class CustomStore {
-  readonly #tables = new Map<string, CustomTable>();
+  /** All that the store holds, by the name of the table. */
+  readonly data: Map<string, TableData>;
+
+  constructor(data = new Map<string, TableData>()) {
+    this.data = data;
+  }
 
   async open({ name, shards }: { readonly name: string; readonly shards: number }) {
-    const table = this.#tables.get(name) ?? new CustomTable(shards);
-    this.#tables.set(name, table);
-    return table;
+    const owners = Array.from({ length: shards }, () => ({ owner: null, token: 0, version: 0 }));
+    const data = this.data.get(name) ?? { owners, members: new Map(), rows: new Map() };
+    this.data.set(name, data);
+    return new CustomTable(data);
   }
 }

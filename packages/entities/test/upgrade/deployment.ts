@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import type { LogEntry, System } from '@synod/runtime';
+import type { LogEntry, System, Transport } from '@synod/runtime';
 import { lacksPostgres, postgresPool, startPostgres } from '@synod/test-support/postgres';
 import { onTestFinished } from 'vitest';
 import type { AnyStateMachine } from 'xstate';
@@ -18,27 +18,44 @@ export const SHARED_STORES = (['replicated', 'custom', 'postgres', 'restricted p
   (kind) => !(lacksPostgres && kind.endsWith('postgres')),
 );
 
-type StoreFactory = (build: Build, node: string) => EntityStore | undefined;
+export const CLUSTER = 'upgrade';
 
-async function prepareStore(kind: StoreKind, old: Build, databaseUrl: string): Promise<StoreFactory> {
-  if (kind === 'local') return () => undefined;
-  if (kind === 'custom') {
-    const store = new CustomStore();
-    return () => store;
-  }
+export const hasDisk = (kind: StoreKind) => kind === 'local' || kind === 'replicated';
+
+/** The places of a deployment's data. Each kind of store uses one of them. */
+export interface Site {
+  readonly kind: StoreKind;
+  readonly directory: string;
+  readonly custom: CustomStore;
+  readonly databaseUrl: string;
+}
+
+export async function createSite(kind: StoreKind, directory: string, custom = new CustomStore()): Promise<Site> {
+  return { kind, directory, custom, databaseUrl: kind.endsWith('postgres') ? (await startPostgres()).url : '' };
+}
+
+/** Creates the role of `restricted postgres`, once the schema exists. */
+export async function createAppRole({ databaseUrl }: Site): Promise<void> {
+  await postgresPool(databaseUrl).query(`CREATE ROLE app LOGIN PASSWORD '${new URL(databaseUrl).password}';
+    GRANT USAGE ON SCHEMA synod TO app;
+    GRANT SELECT, INSERT, UPDATE, DELETE ON ALL TABLES IN SCHEMA synod TO app`);
+}
+
+/** Returns a function that says whether PostgreSQL has a later schema than that of 0.3.0. */
+export function watchSchema({ databaseUrl }: Site): () => Promise<boolean> {
+  const pool = databaseUrl ? postgresPool(databaseUrl) : undefined;
+  return async () => (await pool?.query('TABLE synod.entity_schema'))?.rows[0].migration > 1;
+}
+
+function createStore({ kind, custom, databaseUrl }: Site, build: Build, node: string): EntityStore | undefined {
+  if (kind === 'local') return undefined;
+  if (kind === 'custom') return custom;
   // With small snapshots, rows are in Raft's log, in its snapshot and in the table, and a restarted node copies them.
   if (kind === 'replicated')
-    return (build, node) =>
-      build.replicatedStore({ peers: NODES.filter((each) => each !== node), raft: { snapshotBytes: 131_072 } });
+    return build.replicatedStore({ peers: NODES.filter((each) => each !== node), raft: { snapshotBytes: 131_072 } });
   const url = new URL(databaseUrl);
-  if (kind === 'restricted postgres') {
-    await postgresPool(url.href).query(`${old.postgresSchema()};
-      CREATE ROLE app LOGIN PASSWORD '${url.password}';
-      GRANT USAGE ON SCHEMA synod TO app;
-      GRANT SELECT, INSERT, UPDATE, DELETE ON ALL TABLES IN SCHEMA synod TO app`);
-    url.username = 'app';
-  }
-  return (build) => build.postgresStore(postgresPool(url.href, { max: 4 }));
+  if (kind === 'restricted postgres') url.username = 'app';
+  return build.postgresStore(postgresPool(url.href, { max: 4 }));
 }
 
 export interface Instance {
@@ -52,45 +69,53 @@ export interface Instance {
   ): Promise<Entities<M>>;
 }
 
+interface InstanceOptions {
+  readonly node: string;
+  readonly build: Build;
+  readonly transport: Transport;
+  /** How far the instance's time of day is ahead. */
+  readonly aheadMs: number;
+  readonly log: (entry: LogEntry) => void;
+}
+
+export async function startInstance(site: Site, { build, aheadMs, ...options }: InstanceOptions): Promise<Instance> {
+  const { createLmdbStorage, createSystem, systemClock } = build.runtime;
+  const store = createStore(site, build, options.node);
+  const directory = join(site.directory, options.node);
+  const storage = hasDisk(site.kind) ? createLmdbStorage({ directory, cluster: CLUSTER }) : undefined;
+  const clock = { ...systemClock, wall: () => Date.now() + aheadMs };
+  const system = await createSystem({ ...options, clock, ...(storage && { storage }) });
+  const kill = () => system.kill().then(() => storage?.close());
+  onTestFinished(kill);
+  const common = { system, store, shards: SHARDS, timeoutMs: 60_000 };
+  return {
+    build,
+    system,
+    kill,
+    open: (name, machine, options) => build.entities({ ...common, name, machine, ...options }),
+  };
+}
+
 /** Instances of two builds in one process. Each uses its own build's sockets and disk format, so time is real. */
 export async function createDeployment(kind: StoreKind, old: Build) {
-  const databaseUrl = kind.endsWith('postgres') ? (await startPostgres()).url : '';
-  const [directory, createStore] = [newDirectory(), await prepareStore(kind, old, databaseUrl)];
+  const site = await createSite(kind, newDirectory());
+  if (kind === 'restricted postgres') {
+    await postgresPool(site.databaseUrl).query(old.postgresSchema());
+    await createAppRole(site);
+  }
   const urls = new Map<string, string | undefined>();
   const logs: LogEntry[] = [];
-  const cluster = 'upgrade';
 
-  /** The instance's time of day is ahead by `aheadMs`. */
   async function start(node: string, build: Build, aheadMs = 0): Promise<Instance> {
-    const { createLmdbStorage, createSystem, createWebSocketTransport, systemClock } = build.runtime;
-    const hasDisk = kind === 'local' || kind === 'replicated';
-    const store = createStore(build, node);
     // Instances without disks find each other through the store.
-    const peers = (peer: string) => (hasDisk ? urls.get(peer) : undefined);
-    const transport = createWebSocketTransport({ cluster, peers, backoff: { maxMs: 200 } });
-    const storage = hasDisk ? createLmdbStorage({ directory: join(directory, node), cluster }) : undefined;
-    const system = await createSystem({
-      node,
-      transport,
-      clock: { ...systemClock, wall: () => Date.now() + aheadMs },
-      log: (entry) => logs.push(entry),
-      ...(storage && { storage }),
-    });
-    const kill = () => system.kill().then(() => storage?.close());
-    onTestFinished(kill);
+    const peers = (peer: string) => (hasDisk(kind) ? urls.get(peer) : undefined);
+    const transport = build.runtime.createWebSocketTransport({ cluster: CLUSTER, peers, backoff: { maxMs: 200 } });
+    const instance = await startInstance(site, { node, build, transport, aheadMs, log: (entry) => logs.push(entry) });
     urls.set(node, transport.url);
-    const common = { system, store, shards: SHARDS, timeoutMs: 60_000 };
-    return {
-      build,
-      system,
-      kill,
-      open: (name, machine, options) => build.entities({ ...common, name, machine, ...options }),
-    };
+    return instance;
   }
 
-  const pool = databaseUrl ? postgresPool(databaseUrl) : undefined;
-  const isSchemaMigrated = async () => (await pool?.query('TABLE synod.entity_schema'))?.rows[0].migration > 1;
-  return { start, logs, isSchemaMigrated };
+  return { start, logs, isSchemaMigrated: watchSchema(site) };
 }
 
 export async function listedIds(list: AsyncIterable<{ id: string }>): Promise<string[]> {

@@ -1,17 +1,18 @@
 /** @module-tag slow */
 /** @module-tag clusters */
 
-import { releasesFrom } from '@synod/test-support/old-build';
+import { needsBuildOf, releasesFrom } from '@synod/test-support/old-build';
 import { describe, expect, it } from 'vitest';
-import { type Build, lacksOldBuild, loadOldBuild, NEW_BUILD } from './builds.ts';
-import { createDeployment, type Instance, NODES, SHARED_STORES } from './deployment.ts';
+import { type Build, loadOldBuild, NEW_BUILD } from './builds.ts';
+import { createDeployment, SHARED_STORES } from './deployment.ts';
+import { type Restart, storedDeployment } from './stored-deployment.ts';
 
 const DAY = 86_400_000;
 
 const lampOf = ({ xstate }: Build) =>
   xstate.createMachine({ initial: 'off', states: { off: { on: { FLIP: 'on' } }, on: { on: { FLIP: 'off' } } } });
 
-it.skipIf(lacksOldBuild)('a history and the times go on after steps of 0.3.0', { tags: ['exhaustive'] }, async () => {
+it('a history and the times go on after steps of 0.3.0', needsBuildOf('0.3.0'), async () => {
   const old = await loadOldBuild();
   const deployment = await createDeployment('local', old);
   const start = async (build: Build, day: number) => {
@@ -48,45 +49,38 @@ const listOf = ({ xstate: { assign, createMachine } }: Build) =>
 /** The record of the last item has it twice, and is therefore compressed. */
 const ITEMS = [...Array(40).keys(), 'y'.repeat(600_000)];
 
-describe.skipIf(lacksOldBuild).each(releasesFrom('0.4.0'))(
-  'a history of $version',
-  { tags: 'exhaustive' },
-  (release) => {
-    // The custom store has the interface of 0.3.0, which has no history.
-    it.for(['local', ...SHARED_STORES.filter((kind) => kind !== 'custom')] as const)(
-      'opens whole and goes on, on the %s store',
-      async (kind) => {
-        const old = await loadOldBuild(release);
-        const { start } = await createDeployment(kind, old);
-        let instances: Instance[] = [];
-        const listUnder = async (build: Build) => {
-          await Promise.all(
-            instances.map(({ system, kill }) => (kind.endsWith('postgres') ? system.shutdown() : kill())),
-          );
-          instances = await Promise.all((kind === 'replicated' ? NODES : ['a']).map((node) => start(node, build)));
-          const [lists] = await Promise.all(
-            instances.map(({ open }) => open('list', listOf(build), { historyMs: DAY })),
-          );
-          return (lists ?? expect.fail('no instance')).get('1');
-        };
-        const recordsOf = async (list: Awaited<ReturnType<typeof listUnder>>) => {
-          const records = [];
-          for await (const record of list.history()) records.push(record);
-          return records;
-        };
-        const before = await listUnder(old);
+async function listUnder(restart: Restart, build: Build) {
+  const [lists] = await Promise.all(
+    (await restart(build)).map(({ open }) => open('list', listOf(build), { historyMs: DAY })),
+  );
+  return (lists ?? expect.fail('no instance')).get('1');
+}
+
+async function recordsOf(list: Awaited<ReturnType<typeof listUnder>>) {
+  const records = [];
+  for await (const record of list.history()) records.push(record);
+  return records;
+}
+
+describe.each(releasesFrom('0.4.0'))('a history of $version', { tags: 'exhaustive' }, (release) => {
+  // The custom store has the interface of 0.3.0, which has no history.
+  it.for(['local', 'exported', ...SHARED_STORES.filter((kind) => kind !== 'custom')] as const)(
+    'opens whole and goes on, on the %s store',
+    async (source) => {
+      const { restart, written } = await storedDeployment(release, source, 'history', async (restart, old) => {
+        const before = await listUnder(restart, old);
         await before.create();
         for (const item of ITEMS) await before.send({ type: 'ADD', item });
-        const written = await recordsOf(before);
+        return recordsOf(before);
+      });
 
-        const after = await listUnder(NEW_BUILD);
-        await after.send({ type: 'ADD', item: 'new' });
-        const records = await recordsOf(after);
-        expect(records.slice(0, -1)).toMatchObject(written);
-        const all = [...ITEMS, 'new'];
-        const lists = [[], ...all.map((_, at) => all.slice(0, at + 1))];
-        expect(records).toMatchObject(lists.map((items, at) => ({ sequence: at + 1, context: { items } })));
-      },
-    );
-  },
-);
+      const after = await listUnder(restart, NEW_BUILD);
+      await after.send({ type: 'ADD', item: 'new' });
+      const records = await recordsOf(after);
+      expect(records.slice(0, -1)).toMatchObject(written);
+      const all = [...ITEMS, 'new'];
+      const lists = [[], ...all.map((_, at) => all.slice(0, at + 1))];
+      expect(records).toMatchObject(lists.map((items, at) => ({ sequence: at + 1, context: { items } })));
+    },
+  );
+});

@@ -2,6 +2,7 @@
 /** @module-tag clusters */
 
 import { temporaryFile } from '@synod/test-support/nats-server';
+import { needsBuildOf } from '@synod/test-support/old-build';
 import { lacksPostgres, postgresPool, startPostgres } from '@synod/test-support/postgres';
 import { expect, it, onTestFinished } from 'vitest';
 import { type EntityStore, exportEntities, importEntities } from '../../src/index.ts';
@@ -13,7 +14,7 @@ import {
   reportEntity,
   resumeStored,
 } from '../../src/operator/index.ts';
-import { type Build, lacksOldBuild, loadOldBuild, NEW_BUILD } from './builds.ts';
+import { type Build, loadOldBuild, NEW_BUILD } from './builds.ts';
 
 const ignore = () => {};
 
@@ -30,9 +31,9 @@ const machineOf = ({ xstate }: Build, initial: string) =>
     states: { [initial]: { on: { PAY: 'paid' }, after: { 86400000: 'paid' } }, paid: {} },
   });
 
-it.skipIf(lacksOldBuild || lacksPostgres).for(['local', 'postgres'])(
+it.for(['local', 'postgres'])(
   'an operator reads, resumes and exports the %s store of 0.3.0, which can still use it',
-  { tags: 'exhaustive' },
+  { ...needsBuildOf('0.3.0'), ...(lacksPostgres && { skip: true }) },
   async (type) => {
     const [old, file] = [await loadOldBuild(), temporaryFile('')];
     const pool = type === 'postgres' ? postgresPool((await startPostgres()).url) : undefined;

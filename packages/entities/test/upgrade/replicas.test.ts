@@ -1,11 +1,12 @@
 /** @module-tag slow */
 /** @module-tag clusters */
 
+import { needsBuildOf } from '@synod/test-support/old-build';
 import { expect, test } from 'vitest';
 import type { EntityTable } from '../../src/contract/store.ts';
 import { RELEASE_MARK } from '../../src/releases/hosts.ts';
 import { DETAILS, entityWrite, historyOf, historyRows, MEMBER, numberedIds, SHARDS } from '../stores/support.ts';
-import { type Build, lacksOldBuild, loadOldBuild, NEW_BUILD } from './builds.ts';
+import { type Build, loadOldBuild, NEW_BUILD } from './builds.ts';
 import { createDeployment, type Instance, NODES } from './deployment.ts';
 
 const IDS = numberedIds(40);
@@ -46,9 +47,9 @@ async function createReplicas(old: Build) {
   return { table, start, stop, write, expectRows };
 }
 
-test.skipIf(lacksOldBuild)(
+test(
   'replicas agree during an upgrade from 0.3.0, and keep all rows after a rollback',
-  { tags: 'exhaustive' },
+  needsBuildOf('0.3.0'),
   async () => {
     const old = await loadOldBuild();
     const { table, start, stop, write, expectRows } = await createReplicas(old);

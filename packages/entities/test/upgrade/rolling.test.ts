@@ -2,11 +2,12 @@
 /** @module-tag clusters */
 
 import { setTimeout } from 'node:timers/promises';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describeBuilds } from '@synod/test-support/old-build';
+import { expect, it, onTestFinished } from 'vitest';
 import type { Entities } from '../../src/index.ts';
 import { shardOfRow } from '../../src/values/ids.ts';
 import { numberedIds } from '../stores/support.ts';
-import { type Build, lacksOldBuild, loadOldBuild, NEW_BUILD, RELEASES } from './builds.ts';
+import { type Build, loadOldBuild, NEW_BUILD, RELEASES } from './builds.ts';
 import { createDeployment, type Instance, NODES, SHARDS, SHARED_STORES } from './deployment.ts';
 
 const IDS = numberedIds(6, 'journal-');
@@ -181,7 +182,7 @@ class LoadedApp {
 
 const receivedBy = async (journals: Journals, id: string) => (await journals.get(id).getSnapshot())?.context.received;
 
-describe.skipIf(lacksOldBuild).each(RELEASES)('instances of $version under load', { tags: 'exhaustive' }, (release) => {
+describeBuilds('instances of $version under load', RELEASES, (release) => {
   const hasOldSchema = release.version === '0.3.0';
 
   it.for(SHARED_STORES)('upgrade and roll back one at a time, on the %s store', async (kind) => {

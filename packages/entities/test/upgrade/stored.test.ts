@@ -1,11 +1,22 @@
 /** @module-tag slow */
 /** @module-tag clusters */
 
+import { describeBuilds, type OldRelease, releasesFrom } from '@synod/test-support/old-build';
+import { lacksPostgres, postgresPool } from '@synod/test-support/postgres';
 import { describe, expect, it } from 'vitest';
 import type { AnyEventObject } from 'xstate';
+import {
+  countStored,
+  localAccess,
+  openKind,
+  postgresAccess,
+  reportEntity,
+  resumeStored,
+} from '../../src/operator/index.ts';
 import { numberedIds } from '../stores/support.ts';
-import { type Build, lacksOldBuild, loadOldBuild, NEW_BUILD, RELEASES } from './builds.ts';
-import { createDeployment, type Instance, listedIds, NODES, SHARED_STORES } from './deployment.ts';
+import { type Build, loadOldBuild, NEW_BUILD, RELEASES } from './builds.ts';
+import { type Instance, listedIds, SHARED_STORES } from './deployment.ts';
+import { type Source, storedDeployment } from './stored-deployment.ts';
 
 const HOUR_MS = 3_600_000;
 const ODD_ID = 'ann@example.com/\0\x01é';
@@ -128,65 +139,99 @@ async function expectDetailsFilled(orders: Awaited<ReturnType<typeof openAll>>):
   await expect.poll(migrated).toMatchObject({ total, versions: { 1: total } });
 }
 
-describe.skipIf(lacksOldBuild).each(RELEASES)('entities that $version stored', { tags: 'exhaustive' }, (release) => {
-  it.for(['local', ...SHARED_STORES] as const)('open and go on, on the %s store', async (kind) => {
-    const old = await loadOldBuild(release);
-    const { start, isSchemaMigrated } = await createDeployment(kind, old);
-    let instances: Instance[] = [];
-    const restart = async (build: Build, aheadMs = 0) => {
-      // Nodes with disks are killed, so that the next build also reads their logs.
-      await Promise.all(
-        instances.map(({ system, kill }) => (kind === 'local' || kind === 'replicated' ? kill() : system.shutdown())),
-      );
-      instances = await Promise.all((kind === 'replicated' ? NODES : ['a']).map((node) => start(node, build, aheadMs)));
-      return instances;
-    };
+const ordersOf = (release: OldRelease, source: Source) =>
+  storedDeployment(release, source, 'orders', async (restart, old) => {
     await storeOrders(await openAll(await restart(old), 'order'));
-    const before = await openAll(await restart(old), 'order', false);
-    await expect(before.get('parked').send({ type: 'ADD' })).rejects.toMatchObject({ code: 'ENTITY_PARKED' });
-    const { error } = (await before.get('parked').getSnapshot()) ?? {};
-    const { revision } = await before.get('keys').send({ type: 'ADD', item: 'last' });
+    const orders = await openAll(await restart(old), 'order', false);
+    await expect(orders.get('parked').send({ type: 'ADD' })).rejects.toMatchObject({ code: 'ENTITY_PARKED' });
+    const { error } = (await orders.get('parked').getSnapshot()) ?? {};
+    const { revision } = await orders.get('keys').send({ type: 'ADD', item: 'last' });
+    return { error, revision };
+  });
 
-    await restart(NEW_BUILD, HOUR_MS);
-    const [mails, orders] = await Promise.all([openAll(instances, 'mail'), openAll(instances, 'order')]);
-    const items = async (id: string, of = orders) => (await of.get(id).getSnapshot())?.context.items;
+/** Starts the current build an hour later, and checks each order. */
+async function expectToGoOn({ restart, written: { error, revision } }: Awaited<ReturnType<typeof ordersOf>>) {
+  const instances = await restart(NEW_BUILD, HOUR_MS);
+  const [mails, orders] = await Promise.all([openAll(instances, 'mail'), openAll(instances, 'order')]);
+  const items = async (id: string, of = orders) => (await of.get(id).getSnapshot())?.context.items;
 
-    // Lists load nothing, so this work has resumed without a request.
-    await expect.poll(() => listedIds(orders.list({ state: 'settled' }))).toEqual(['children', 'promise', 'timer']);
-    for (const id of ['of sender', 'of deleted']) await expect.poll(() => items(id, mails)).toEqual([1, 2, 3]);
-    expect(await listedIds(orders.list())).toEqual([
-      ODD_ID,
-      ...'children error finished keys parked promise sender timer'.split(' '),
-    ]);
-    expect(await items('timer')).toEqual(['due']);
-    expect(await items('promise')).toEqual(['input']);
-    expect(await items('children')).toEqual([2, 2]);
-    expect((await orders.get(ODD_ID).send({ type: 'ADD', item: 1 })).context.items).toEqual([VALUES, 1]);
-    expect(await items('error')).toMatchObject([
-      { name: 'TypeError', message: 'declined', code: 402, cause: { message: 'limit' } },
-    ]);
+  // Lists load nothing, so this work has resumed without a request.
+  await expect.poll(() => listedIds(orders.list({ state: 'settled' }))).toEqual(['children', 'promise', 'timer']);
+  for (const id of ['of sender', 'of deleted']) await expect.poll(() => items(id, mails)).toEqual([1, 2, 3]);
+  expect(await listedIds(orders.list())).toEqual([
+    ODD_ID,
+    ...'children error finished keys parked promise sender timer'.split(' '),
+  ]);
+  expect(await items('timer')).toEqual(['due']);
+  expect(await items('promise')).toEqual(['input']);
+  expect(await items('children')).toEqual([2, 2]);
+  expect((await orders.get(ODD_ID).send({ type: 'ADD', item: 1 })).context.items).toEqual([VALUES, 1]);
+  expect(await items('error')).toMatchObject([
+    { name: 'TypeError', message: 'declined', code: 402, cause: { message: 'limit' } },
+  ]);
 
-    await Promise.all(KEYS.map((key) => orders.get('keys').send({ type: 'ADD', item: 'again' }, { key })));
-    expect(await orders.get('keys').getSnapshot()).toMatchObject({ revision, context: { items: [...KEYS, 'last'] } });
+  await Promise.all(KEYS.map((key) => orders.get('keys').send({ type: 'ADD', item: 'again' }, { key })));
+  expect(await orders.get('keys').getSnapshot()).toMatchObject({ revision, context: { items: [...KEYS, 'last'] } });
 
-    expect(await listedIds(orders.list({ status: 'done' }))).toEqual(['finished']);
-    expect(await orders.get('finished').getSnapshot()).toMatchObject({ status: 'done', output: 'receipt' });
-    await expect(orders.get('finished').send({ type: 'ADD' })).rejects.toMatchObject({ code: 'ENTITY_DONE' });
+  expect(await listedIds(orders.list({ status: 'done' }))).toEqual(['finished']);
+  expect(await orders.get('finished').getSnapshot()).toMatchObject({ status: 'done', output: 'receipt' });
+  await expect(orders.get('finished').send({ type: 'ADD' })).rejects.toMatchObject({ code: 'ENTITY_DONE' });
 
-    expect(await listedIds(orders.list({ status: 'parked' }))).toEqual(['parked']);
-    expect(await orders.get('parked').getSnapshot()).toMatchObject({ status: 'parked', error });
-    expect(await orders.get('parked').resume()).toMatchObject({ status: 'active', value: 'draft' });
+  expect(await listedIds(orders.list({ status: 'parked' }))).toEqual(['parked']);
+  expect(await orders.get('parked').getSnapshot()).toMatchObject({ status: 'parked', error });
+  expect(await orders.get('parked').resume()).toMatchObject({ status: 'active', value: 'draft' });
 
-    expect(await items('deleted')).toBeUndefined();
-    await orders.get('deleted').create();
-    expect((await orders.get('deleted').send({ type: 'ADD' }, { key: KEYS[0] })).context.items).toEqual([]);
+  expect(await items('deleted')).toBeUndefined();
+  await orders.get('deleted').create();
+  expect((await orders.get('deleted').send({ type: 'ADD' }, { key: KEYS[0] })).context.items).toEqual([]);
 
+  return orders;
+}
+
+describe.each(RELEASES)('entities that $version stored', { tags: 'exhaustive' }, (release) => {
+  it.for(['local', ...SHARED_STORES] as const)('open and go on, on the %s store', async (kind) => {
+    const stored = await ordersOf(release, kind);
+    const orders = await expectToGoOn(stored);
     if (release.version === '0.3.0' && kind !== 'custom' && kind !== 'restricted postgres')
       await expectDetailsFilled(orders);
-    if (kind !== 'postgres') return;
-    // The migration of the schema alone does not prevent a rollback.
-    await expect.poll(isSchemaMigrated).toBe(true);
-    const after = await openAll(await restart(old, HOUR_MS), 'order');
+    if (kind === 'postgres') await expect.poll(stored.isSchemaMigrated).toBe(true);
+  });
+
+  it.for(['local', ...SHARED_STORES.filter((kind) => kind === 'postgres')] as const)(
+    'are counted, shown and resumed by an operator, on the %s store',
+    async (kind) => {
+      const { site, restart } = await ordersOf(release, kind);
+      const [{ system }] = await restart(NEW_BUILD);
+      const access =
+        kind === 'local' ? await localAccess(system, '') : postgresAccess(system, postgresPool(site.databaseUrl));
+      await openKind(access, 'order', async (orders) => {
+        expect(await countStored(orders, {})).toMatchObject({ statuses: { active: 7, done: 1, parked: 1 } });
+        expect(await reportEntity(orders, 'timer', { last: 5 })).toMatchObject({
+          value: 'waiting',
+          waiting: { timers: [{}] },
+        });
+        const options = { by: 'ada', signal: new AbortController().signal, onProgress() {}, onFailure() {} };
+        expect(await resumeStored(orders, {}, options)).toMatchObject({ changed: 1 });
+      });
+    },
+  );
+});
+
+it.for(releasesFrom('0.4.0'))(
+  'entities that $version exported go on after an import',
+  { tags: 'exhaustive' },
+  async (release) => {
+    await expectToGoOn(await ordersOf(release, 'exported'));
+  },
+);
+
+describeBuilds('an instance of $version', RELEASES, (release) => {
+  it.skipIf(lacksPostgres)('can use PostgreSQL after the current build has migrated its schema', async () => {
+    const stored = await ordersOf(release, 'postgres');
+    const orders = await expectToGoOn(stored);
+    if (release.version === '0.3.0') await expectDetailsFilled(orders);
+    await expect.poll(stored.isSchemaMigrated).toBe(true);
+    const after = await openAll(await stored.restart(await loadOldBuild(release), HOUR_MS), 'order');
     expect((await after.get('timer').send({ type: 'ADD', item: 1 })).context.items).toEqual(['due', 1]);
     expect(await listedIds(after.list({ status: 'done' }))).toEqual(['finished']);
   });
