@@ -1,0 +1,130 @@
+/** @module-tag exhaustive */
+/** @module-tag clusters */
+
+import { rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import * as runtime from '@synod/runtime';
+import { emptyDirectory } from '@synod/test-support/command/synod';
+import { describeBuilds, importOld, OLD_RELEASES, type OldRelease } from '@synod/test-support/old-build';
+import { releasedData } from '@synod/test-support/released-data';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { coordinate, replicate, type StateMachine } from '../src/index.ts';
+
+const NEW_BUILD = { ...runtime, coordinate, replicate };
+type Build = typeof NEW_BUILD;
+
+const NODES = ['a', 'b', 'c'];
+const PATIENT = { timeoutMs: 60_000 };
+/** Numbers of the list. There are enough that the first are in a snapshot, and the last in the log. */
+const NUMBERS = [...Array(60).keys()];
+
+/** Each command appends a number, and is answered with the new length. */
+const list: StateMachine<readonly number[], number, number> = {
+  initial: [],
+  apply: (numbers, next) => [[...numbers, next], numbers.length + 1],
+};
+
+const load = async (release: OldRelease): Promise<Build> => ({
+  ...(await importOld(release, 'runtime/dist/index.js')),
+  ...(await importOld(release, 'packages/replicated/dist/index.js')),
+});
+
+/** Starts a node with a group of `replicate` and one of `coordinate`. */
+async function startNode(build: Build, home: string, node: string, transport: runtime.Transport) {
+  const storage = build.createLmdbStorage({ cluster: 'groups', directory: join(home, node) });
+  const system = await build.createSystem({ node, transport, storage, log: false });
+  const kill = () => system.kill().then(() => storage.close());
+  onTestFinished(kill);
+  const group = { system, peers: NODES.filter((each) => each !== node), raft: { snapshotBytes: 1_024 } };
+  const [numbers, locks] = await Promise.all([
+    build.replicate({ ...group, stateMachine: list }),
+    build.coordinate({ ...group, leaseMs: 2_000 }),
+  ]);
+  return { system, kill, numbers, locks, read: () => numbers.read((all) => all, PATIENT) };
+}
+
+type Node = Awaited<ReturnType<typeof startNode>>;
+
+/** Starts all nodes on a network in memory, so that no address gets into their data. */
+function startAll(build: Build, home: string) {
+  const network = build.createMemoryNetwork();
+  return Promise.all(NODES.map((node) => startNode(build, home, node, network.transport()))) as Promise<
+    [Node, Node, Node]
+  >;
+}
+
+describe.each(OLD_RELEASES)('groups that $version stored', (release) => {
+  const stored = () =>
+    releasedData(new URL(`released/${release.version}/groups.tar.br`, import.meta.url), async (directory) => {
+      const old = await load(release);
+      let token = 0;
+      // The nodes start twice, because each start gives a disk a new identity. They are killed with the lock held.
+      for (const numbers of [NUMBERS.slice(0, 30), NUMBERS.slice(30)]) {
+        const nodes = await startAll(old, directory);
+        for (const number of numbers) await nodes[0].numbers.execute(number, PATIENT);
+        ({ token } = await nodes[0].locks.lock('account', PATIENT));
+        await Promise.all(nodes.map(({ read }) => read()));
+        await Promise.all(nodes.map(({ kill }) => kill()));
+      }
+      return { token };
+    });
+
+  it('have their state, and grant a lock with a higher token', async () => {
+    const { directory, notes } = await stored();
+    const nodes = await startAll(NEW_BUILD, directory);
+    for (const { read } of nodes) expect(await read()).toEqual(NUMBERS);
+    expect(await nodes[1].numbers.execute(-1, PATIENT)).toBe(NUMBERS.length + 1);
+    expect((await nodes[2].locks.lock('account', PATIENT)).token).toBeGreaterThan(notes.token);
+  });
+
+  it('know the disks of their members, so a majority of empty disks founds no new group', async () => {
+    const { directory } = await stored();
+    for (const node of ['b', 'c']) await rm(join(directory, node), { recursive: true });
+    const [, emptied] = await startAll(NEW_BUILD, directory);
+    await expect(emptied.numbers.execute(-1, { timeoutMs: 3_000 })).rejects.toMatchObject({ definite: true });
+    expect(emptied.numbers.status().leader).toBeNull();
+  });
+});
+
+describeBuilds('groups of $version', OLD_RELEASES, (release) => {
+  it('upgrade node by node, and keep each command and the order of tokens', async () => {
+    const [old, home] = [await load(release), await emptyDirectory()];
+    const urls = new Map<string, string | undefined>();
+    const running = new Map<string, Node>();
+    async function start(node: string, build: Build) {
+      const transport = build.createWebSocketTransport({
+        cluster: 'groups',
+        peers: (peer) => urls.get(peer),
+        backoff: { maxMs: 100 },
+      });
+      running.set(node, await startNode(build, home, node, transport));
+      urls.set(node, transport.url);
+    }
+    const [written, tokens]: [number[], number[]] = [[], []];
+    /** Writes, reads and takes the lock through each node that runs. */
+    async function work() {
+      for (const { numbers, locks, read } of running.values()) {
+        for (let count = 0; count < 10; count++)
+          expect(await numbers.execute(written.length, PATIENT)).toBe(written.push(written.length));
+        expect(await read()).toEqual(written);
+        const lock = await locks.lock('account', PATIENT);
+        expect(lock.token).toBeGreaterThan(tokens.at(-1) ?? 0);
+        tokens.push(lock.token);
+        await lock.release();
+      }
+    }
+
+    await Promise.all(NODES.map((node) => start(node, old)));
+    await work();
+    // While a node is down, each write needs both others: two of the old build, one of each, and two of the new build.
+    for (const node of NODES) {
+      const { system, kill } = running.get(node) as Node;
+      running.delete(node);
+      await system.shutdown().then(kill);
+      await work();
+      await start(node, NEW_BUILD);
+      await work();
+    }
+    for (const { read } of running.values()) expect(await read()).toEqual(written);
+  });
+});
