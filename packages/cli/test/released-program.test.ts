@@ -1,7 +1,7 @@
 /** @module-tag exhaustive */
 
 import { execFile } from 'node:child_process';
-import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { copyFile, mkdir, readdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
@@ -30,7 +30,9 @@ it('a program written against an earlier version compiles and runs, and no expor
   onTestFinished(() => rm(directory, { recursive: true, force: true }));
   await mkdir(directory);
   await writeFile(join(directory, 'names.ts'), await importingAll());
-  await writeFile(join(directory, 'program.ts'), await readFile(file('fixtures/released/program.ts')));
+  const programs = (await readdir(file('fixtures/released'))).filter((name) => /^program.*\.ts$/.test(name));
+  expect(programs).toContain('program.ts');
+  for (const name of programs) await copyFile(file(`fixtures/released/${name}`), join(directory, name));
   const compilerOptions = {
     composite: false,
     declaration: false,
@@ -38,7 +40,7 @@ it('a program written against an earlier version compiles and runs, and no expor
     emitDeclarationOnly: false,
     customConditions: [],
   };
-  const config = { extends: file('../../../tsconfig.base.json'), compilerOptions, files: ['names.ts', 'program.ts'] };
+  const config = { extends: file('../../../tsconfig.base.json'), compilerOptions, files: ['names.ts', ...programs] };
   await writeFile(join(directory, 'tsconfig.json'), JSON.stringify(config));
   const tsc = file('../../../node_modules/typescript/bin/tsc');
   const errors = await run(process.execPath, [tsc, '-p', directory, '--checkers', '1']).then(
@@ -46,5 +48,8 @@ it('a program written against an earlier version compiles and runs, and no expor
     ({ stdout }: { readonly stdout: string }) => stdout,
   );
   expect(errors).toBe('');
-  expect((await run(process.execPath, [join(directory, 'program.js')])).stdout).toBe('all is as it was\n');
+  for (const name of programs)
+    expect((await run(process.execPath, [join(directory, name.replace(/ts$/, 'js'))])).stdout, name).toBe(
+      'all is as it was\n',
+    );
 });

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { ROOT, runInCleanShell } from '@synod/test-support/command/packed';
 import { emptyDirectory, synod, synodJson } from '@synod/test-support/command/synod';
+import { releasesFrom } from '@synod/test-support/old-build';
 import { loadRecording } from '@synod/workbench/labs/open-run';
 import { loadMachineSource } from '@synod/workbench/load/machine-source';
 import { fileNameOf } from '@synod/workbench/saved-runs/save';
@@ -26,15 +27,13 @@ async function expectToOpen(file: string, steps: number) {
 }
 
 const KINDS = ['property', 'adapter', 'check', 'sim'];
+const LATER_RUNS = releasesFrom('0.3.0').flatMap(({ version }) => KINDS.map((kind) => `${version}-${kind}`));
 
-it.each(['0.1.0-property', '0.2.0-property', ...KINDS.flatMap((kind) => [`0.3.0-${kind}`, `0.4.0-${kind}`])])(
-  'opens the saved run %s',
-  async (name) => {
-    const file = await released(`upload-${name}.json`);
-    await writeFile(file, (await readFile(file, 'utf8')).replaceAll('./upload.mjs', MODULE));
-    await expectToOpen(file, /0.1.0|adapter/.test(name) ? 1 : 3);
-  },
-);
+it.each(['0.1.0-property', '0.2.0-property', ...LATER_RUNS])('opens the saved run %s', async (name) => {
+  const file = await released(`upload-${name}.json`);
+  await writeFile(file, (await readFile(file, 'utf8')).replaceAll('./upload.mjs', MODULE));
+  await expectToOpen(file, /0.1.0|adapter/.test(name) ? 1 : 3);
+});
 
 it('the run of each command becomes a test that fails until the machine is fixed', async () => {
   const directory = await emptyDirectory();
