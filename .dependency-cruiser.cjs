@@ -65,6 +65,7 @@ module.exports = {
     ...orderOfFolders('protocol', 'README.md'),
     ...orderOfFolders('testgen'),
     ...orderOfFolders('entities'),
+    ...orderOfFolders('workbench', 'README.md'),
     {
       name: 'entity-stores-are-apart',
       comment: 'a store imports no other store; stores share only sorted/',
