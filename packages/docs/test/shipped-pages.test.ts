@@ -28,7 +28,7 @@ function targetsOf(page: string): string[] {
 
 it('the tarball has the pages for users and all that they link, and nothing for contributors', async () => {
   const listing = await runInCleanShell(ROOT, 'tar', '-tzf', await packTarball());
-  const shipped = listing.match(/(?<=^package\/)(?!\.package\/).+/gm) ?? [];
+  const shipped: string[] = listing.match(/(?<=^package\/)(?!\.package\/).+/gm) ?? [];
   const pages = pageFiles().filter(isForUsers);
   const linked = pages.flatMap((page) => targetsOf(page).map((target) => ({ page, target })));
   expect(linked.length).toBeGreaterThan(1_000);
