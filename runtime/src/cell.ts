@@ -195,7 +195,9 @@ export abstract class Cell {
     const { code, message: text } = refusal;
     this.writer.endSpan(error);
     this.host.tracer.record({ type: 'note', actor: this.address, code, text });
-    return () => void ((entry && this.reject(entry, refusal)) || this.host.warn(code, text, error));
+    const logged = this.loggedError?.(error) ?? error;
+    const warn = () => this.host.warn(code, eventRefusedError(this.address, type, logged, hasActed).message, logged);
+    return () => void ((entry && this.reject(entry, refusal)) || warn());
   }
 
   /** Rejects the `ask` or `dispatch` that waits for a message. Returns whether a caller was waiting. */
@@ -246,8 +248,11 @@ export abstract class Cell {
   }
 
   protected reportCrash(error: unknown, directive: Directive): void {
-    this.host.crashed(this.address, error, directive);
+    this.host.crashed(this.address, this.loggedError?.(error) ?? error, directive);
   }
+
+  /** Returns an error of the machine without the secrets that only this cell knows, for the log. */
+  protected loggedError?(error: unknown): unknown;
 
   protected schedule(): void {
     if (this.#scheduled || this.phase !== 'running' || this.isHeld || this.mailbox.length === 0) return;

@@ -1,6 +1,7 @@
 import { type Address, actorOf, isSynodError } from '@synod/protocol';
 import type { DropReason } from '@synod/protocol/internal/trace';
 import { describeError } from '@synod/statechart/internal';
+import { withoutLoggedSecrets } from '#platform';
 import type { Clock } from './clock.ts';
 import type { Directive } from './supervision.ts';
 import { printable } from './transport/text.ts';
@@ -19,7 +20,7 @@ export interface LogEntry {
    * minute without one.
    */
   readonly count: number;
-  /** The error that the machine or the storage threw. */
+  /** The error that the machine or the storage threw. On Node, it is a copy if it had a secret. */
   readonly error?: unknown;
 }
 
@@ -106,7 +107,7 @@ export class Reporter {
     const count = this.#count(key, failure.code);
     if (count < first || !/^10*$/.test(String(count))) return;
     try {
-      this.#log({ ...failure, node: this.#node, count });
+      this.#log({ ...withoutLoggedSecrets(failure), node: this.#node, count });
     } catch (error) {
       print('error', 'synod: the function log of createSystem failed; handle its errors there.', error);
     }

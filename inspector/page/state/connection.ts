@@ -1,5 +1,5 @@
 import { computed } from '@preact/signals';
-import { withoutCredentials } from '@synod/protocol/internal/secrets';
+import { SecretPolicy } from '@synod/protocol/internal/secrets';
 import { type ControlRequest, controlOf, type KeyRequest } from '../../src/pure/system/controls.ts';
 import { abandonEntityQueries, internalActors, setEntityQuerySender, showsInternalActors } from './entities.ts';
 import { ACTIONS_DISABLED_TEXT, isShowingLive } from './faults.ts';
@@ -96,7 +96,7 @@ export function sendEvent(actor: string, event: { readonly type: string }): void
 export function requestKey(asked: KeyRequest): void {
   if (!sendFrame({ type: 'control', ...asked, id: ++id })) return;
   follow(true);
-  const key = withoutCredentials(asked.key);
+  const key = SecretPolicy.of().text(asked.key);
   keyRequest.value = { id, control: asked.control, key, trace: trace.value, from: trace.value.length };
 }
 

@@ -1,13 +1,12 @@
-import { isCredentialField, withoutCredentials } from '@synod/protocol/internal/secrets';
 import { NO_NAME, withoutLiterals } from '../pure/chart/guard-code.ts';
-import { type RecordingOptions, redactedNames } from './options.ts';
+import { policyOf, type RecordingOptions } from './options.ts';
 
-/** Whether the app's `redact` option may hide a field with this name. A function may hide any field. */
-export const isRedacted = (word: string, { redact = [] }: RecordingOptions): boolean =>
-  typeof redact === 'function' || redact.some((name) => name.split(NO_NAME).includes(word));
+/** Whether a word of code may name a hidden field. A function in `redact` may hide any field. */
+export const isSecretWord = (word: string, eventType: string, options: RecordingOptions): boolean =>
+  typeof options.redact === 'function' || policyOf(options).isSecretWord(word, eventType);
 
 /** Returns the code that may leave the app. Code that names a hidden field may contain that field's value. */
 export function withoutCodeSecrets(code: string, options: RecordingOptions, eventType = ''): string {
-  const isHidden = (word: string) => isRedacted(word, options) || isCredentialField({ type: eventType }, word, '');
-  return code.split(NO_NAME).some(isHidden) ? withoutLiterals(code) : withoutCredentials(code, redactedNames(options));
+  const namesSecret = code.split(NO_NAME).some((word) => isSecretWord(word, eventType, options));
+  return namesSecret ? withoutLiterals(code) : policyOf(options).text(code);
 }

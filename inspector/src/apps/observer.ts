@@ -15,7 +15,7 @@ import { isXState6, relayFunctionOf, xstate6Error } from '@synod/statechart/inte
 import type { AnyActor, AnyMachineSnapshot, EventObject } from 'xstate';
 import { withGuardCode } from '../pure/chart/guard-code.ts';
 import { currentTimeZone } from './clock.ts';
-import { isRedacted } from './code-secrets.ts';
+import { isSecretWord } from './code-secrets.ts';
 import { ContextChanges } from './context-changes.ts';
 import { withTap } from './draw-tap.ts';
 import { explainGuard } from './guard-reads.ts';
@@ -269,7 +269,7 @@ function describeActor(
 /** Replaces an actor's chart with one that shows the source of inline guards. */
 function describeGuards(actor: ActorLike, options: RecordingOptions) {
   const { chart, machine } = describeLogic(actor);
-  const isHidden = (word: string) => isRedacted(word, options);
+  const isHidden = (word: string, eventType: string) => isSecretWord(word, eventType, options);
   return machine && options.guards !== false ? { chart: withGuardCode(chart, machine, isHidden) } : {};
 }
 

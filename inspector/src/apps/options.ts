@@ -1,6 +1,6 @@
 import { assert } from '@synod/protocol';
 import { isName } from '@synod/protocol/internal/define';
-import type { SecretNames } from '@synod/protocol/internal/secrets';
+import { type SecretCopies, SecretPolicy } from '@synod/protocol/internal/secrets';
 import type { AnyEventObject } from 'xstate';
 
 /** How much of a value a record holds. The page loads the rest on demand, while the app still has it. */
@@ -23,8 +23,8 @@ export interface RecordingOptions {
    */
   readonly filter?: (subject: { readonly actor: string; readonly event?: AnyEventObject }) => boolean;
   /**
-   * The names of further fields to hide, or a function that returns true to hide a value, false to show it, and
-   * undefined for the default, which hides what looks like a credential.
+   * The names or paths of further fields to hide, and exemptions such as `!fromToken`. A function returns true to hide
+   * a value, false to show it, and undefined for the default, which hides what looks like a credential.
    */
   readonly redact?: readonly string[] | ((value: unknown, path: readonly string[]) => boolean | undefined);
   /** Returns what to record instead of a field or item, or the value itself. */
@@ -36,11 +36,9 @@ export interface RecordingOptions {
   readonly guards?: boolean;
 }
 
-/** `secretNames` replaces `redact` for an entity. As in its history, a field is not hidden while it is empty. */
 export type EncodingOptions = RecordingOptions & {
-  readonly secretNames?: SecretNames | undefined;
-  /** The hidden texts of the current step. An encoder adds those that it hides, and hides each text that equals one. */
-  readonly hiddenTexts?: Set<string>;
+  /** The hidden values of the current step. An encoder adds those that it hides, and hides their copies. */
+  readonly copies?: SecretCopies;
   /** An encoder adds the names of the fields that hold a hidden value which is not a text. */
   readonly nonTextFields?: Set<string>;
 };
@@ -56,12 +54,17 @@ export function limitsOf(options: RecordingOptions, scale = 1): Required<ValueLi
   return { depth, items: items * scale, characters: characters * scale, values: values * scale };
 }
 
-/** Throws if an app's name or limits are invalid. */
-export function assertAppOptions({ name = 'app', limits = {} }: RecordingOptions & { readonly name?: string }): void {
+/** Throws if an app's name, limits or option `redact` are invalid. */
+export function assertAppOptions(options: RecordingOptions & { readonly name?: string }): void {
+  const { name = 'app', limits = {}, redact = [] } = options;
   assert(isName(name), `"${name}" is not a valid app name; use letters, digits, ".", "-" and "_"`);
   for (const [limit, value = 1] of Object.entries(limits)) assert(value >= 1, `limits.${limit} must be at least 1`);
+  assert(
+    typeof redact === 'function' || (Array.isArray(redact) && redact.every((each) => typeof each === 'string')),
+    'redact must be a list of field names, or a function',
+  );
 }
 
-/** The names to hide within texts. A function gets each text whole, and decides by itself. */
-export const redactedNames = ({ redact, secretNames }: EncodingOptions) =>
-  secretNames?.endsPath ?? (typeof redact === 'function' ? undefined : redact);
+/** The policy of an app. A function in `redact` overrides it for single values. */
+export const policyOf = ({ redact }: RecordingOptions): SecretPolicy =>
+  SecretPolicy.of(typeof redact === 'function' ? undefined : redact);

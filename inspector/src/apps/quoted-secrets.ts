@@ -1,6 +1,6 @@
-import { SECRET_PLACEHOLDER, withoutCredentials } from '@synod/protocol/internal/secrets';
+import { SECRET_PLACEHOLDER } from '@synod/protocol/internal/secrets';
 import { encodeLeafObject } from './leaf-values.ts';
-import { type EncodingOptions, redactedNames } from './options.ts';
+import { type EncodingOptions, policyOf } from './options.ts';
 import { itemsOf, ownValue, readable } from './quiet-reads.ts';
 
 /** The shortest excerpt of a hidden text that is found. `JSON.parse` quotes at least 10 characters of a long text. */
@@ -8,6 +8,8 @@ const EXCERPT = 8;
 /** A shorter value would match parts of most messages. */
 const MIN_LENGTH = 3;
 const MAX_OBJECTS = 20_000;
+/** A hidden value is searched for texts at each step that changes it. */
+const MAX_NOTED_OBJECTS = 100;
 
 /** The texts of errors that quote a hidden value, each with its replacement. An app may copy such a text later. */
 const replacements = new Map<string, string>();
@@ -16,17 +18,32 @@ const replacements = new Map<string, string>();
 export function withoutSecrets(text: string, options: EncodingOptions): string {
   let shown = text;
   for (const [quoting, replacement] of replacements) shown = shown.replaceAll(quoting, () => replacement);
-  return withoutCredentials(shown, redactedNames(options));
+  return policyOf(options).text(shown);
+}
+
+/** Hides the credentials in an object's key, and the hidden texts of the step. */
+export function keyWithoutSecrets(key: string, position: number, options: EncodingOptions): string {
+  const shown = policyOf(options).key(key, position);
+  return options.copies?.key(shown, position) ?? shown;
 }
 
 /**
- * Returns the placeholder for a value. A text is noted, so that its copies in the same step are hidden too.
- * For any other value, the fields of its `path` are noted.
+ * Returns the placeholder for a value. Its texts are noted, so that their copies in the same step are hidden too.
+ * For any value but a text, the fields of its `path` are noted.
  */
 export function hideValue(value: unknown, options: EncodingOptions, path: readonly string[] = []): string {
-  if (typeof value === 'string') options.hiddenTexts?.add(value);
-  else for (const key of path.slice(1)) if (/\D/.test(key)) options.nonTextFields?.add(withoutSecrets(key, options));
+  let left = MAX_NOTED_OBJECTS;
+  options.copies?.add(value, (holder) => (left-- > 0 ? quietPartsOf(holder) : []));
+  if (typeof value !== 'string')
+    for (const key of path.slice(1)) if (/\D/.test(key)) options.nonTextFields?.add(withoutSecrets(key, options));
   return SECRET_PLACEHOLDER;
+}
+
+function quietPartsOf(given: object): Iterable<unknown> {
+  const holder = readable(given, false);
+  if (!holder || encodeLeafObject(holder)) return [];
+  if (holder instanceof Map) return Array.from(itemsOf(holder), (entry) => (entry as unknown[])[1]);
+  return holder instanceof Set ? itemsOf(holder) : Object.keys(holder).map((key) => ownValue(holder, key));
 }
 
 /**
@@ -76,7 +93,7 @@ export function copyTestOf(values: unknown, encoded: unknown): (value: unknown) 
 /** Removes the beginning and the end of a text, if a record shows them around an earlier error's quotation. */
 function hiddenPartOf(text: string, shown: ReadonlySet<string>, options: EncodingOptions): string {
   const visible = withoutSecrets(text, options);
-  if (!shown.has(visible) || visible === withoutCredentials(text, redactedNames(options))) return text;
+  if (!shown.has(visible) || visible === policyOf(options).text(text)) return text;
   const [start = '', ...rest] = visible.split(SECRET_PLACEHOLDER);
   return text.slice(start.length, text.length - (rest.at(-1)?.length ?? 0));
 }
@@ -92,7 +109,7 @@ export function noteQuotedSecrets(errors: unknown, values: unknown, encoded: unk
   for (const excerpt of excerptsOf(shown)) quoted.delete(excerpt);
   const short = hidden.filter(({ length }) => length < EXCERPT);
   for (const text of texts) {
-    const plain = withoutCredentials(text, redactedNames(options));
+    const plain = policyOf(options).text(text);
     const replacement = masked(plain, quoted, short);
     if (replacement !== plain) replacements.set(text, replacement);
   }

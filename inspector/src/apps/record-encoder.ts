@@ -1,10 +1,10 @@
-import { SECRET_PLACEHOLDER, withoutCredentials } from '@synod/protocol/internal/secrets';
+import { SECRET_PLACEHOLDER } from '@synod/protocol/internal/secrets';
 import type { TracedGuard, TraceEvent } from '@synod/protocol/internal/trace';
 import type { AnyActor, EventObject } from 'xstate';
 import { withoutLiterals } from '../pure/chart/guard-code.ts';
 import { withoutCodeSecrets } from './code-secrets.ts';
 import type { RawRead } from './guard-reads.ts';
-import { type EncodingOptions, type RecordingOptions, redactedNames } from './options.ts';
+import { type EncodingOptions, policyOf, type RecordingOptions } from './options.ts';
 import { ownValue, readable } from './quiet-reads.ts';
 import { copyTestOf, noteQuotedSecrets, withoutSecrets } from './quoted-secrets.ts';
 import { firstAppPosition } from './stack.ts';
@@ -18,7 +18,7 @@ export function encodeGuard(
   eventType = '',
 ): TracedGuard {
   const reads = each.reads?.map((read) => ({
-    path: read.path.map((key) => withoutCredentials(key, redactedNames(options))),
+    path: read.path.map((key) => policyOf(options).text(key)),
     value: new ValueEncoder(options, keep, read.path.slice(0, 1)).read(read as RawRead),
   }));
   const code = each.code && withoutCodeSecrets(each.code, options, eventType);

@@ -1,9 +1,9 @@
 import type { TraceRecord } from '@synod/protocol';
-import { isCredentialField, isListedName } from '@synod/protocol/internal/secrets';
+import { SecretCopies } from '@synod/protocol/internal/secrets';
 import type { TraceEvent } from '@synod/protocol/internal/trace';
 import type { AnyActor } from 'xstate';
 import { withTap } from './draw-tap.ts';
-import { type RecordingOptions, untracked } from './options.ts';
+import { policyOf, type RecordingOptions, untracked } from './options.ts';
 import { ownValue, readable } from './quiet-reads.ts';
 import { encodeAppValues } from './record-encoder.ts';
 import type { KeepOmitted } from './value-encoder.ts';
@@ -11,22 +11,22 @@ import type { KeepOmitted } from './value-encoder.ts';
 /** This many characters of a hidden text are sought in a record, which may have truncated the text. */
 const SOUGHT = 16;
 
-/** The records of one step. A text that equals a hidden one is hidden in all of them, whichever came first. */
+/** The records of one step. A copy of a hidden text is hidden in all of them, whichever came first. */
 export class StepRecords {
-  readonly #hiddenTexts = new Set<string>();
+  readonly #copies = new SecretCopies();
   /** A function for each record, which publishes it. */
   readonly publishers: (() => void)[] = [];
 
   /** Notes the hidden fields of the contexts of an actor and its ancestors, because a step may leave them unchanged. */
-  noteContexts(actor: AnyActor | undefined, { redact }: RecordingOptions): void {
+  noteContexts(actor: AnyActor | undefined, options: RecordingOptions): void {
+    const [{ redact }, policy] = [options, policyOf(options)];
     for (let each = actor; each; each = each.options?.parent as AnyActor | undefined) {
       const context = readable(Object(each.getSnapshot?.()?.context), false) ?? {};
       for (const key of Object.keys(context)) {
         const value = ownValue(context, key);
         if (typeof value !== 'string' || value === '') continue;
-        const isHidden =
-          typeof redact === 'function' ? redact(value, ['context', key]) : isListedName(redact, key) || undefined;
-        if (isHidden ?? isCredentialField(context, key, value)) this.#hiddenTexts.add(value);
+        const isHidden = typeof redact === 'function' ? redact(value, ['context', key]) : undefined;
+        if (isHidden ?? policy.hides([], context, key, value)) this.#copies.add(value);
       }
     }
   }
@@ -37,17 +37,19 @@ export class StepRecords {
   encode(record: TraceEvent, options: RecordingOptions, keep: KeepOmitted): () => TraceEvent {
     const encode = (): TraceEvent & Pick<TraceRecord, 'hidden'> => {
       const nonTextFields = new Set<string>();
-      const shown = encodeAppValues(record, { ...options, hiddenTexts: this.#hiddenTexts, nonTextFields }, keep);
+      const shown = encodeAppValues(record, { ...options, copies: this.#copies, nonTextFields }, keep);
       // A copied test expects a text in any other hidden field.
       return nonTextFields.size > 0 ? { ...shown, hidden: [...nonTextFields].sort() } : shown;
     };
-    const known = this.#hiddenTexts.size;
+    const known = this.#copies.size;
     const encoded = encode();
     return () => {
-      if (this.#hiddenTexts.size === known) return encoded;
+      if (this.#copies.size === known) return encoded;
       const json = JSON.stringify({ ...encoded, step: undefined });
       const isShown = (text: string) => json.includes(JSON.stringify(text).slice(0, SOUGHT));
-      return [...this.#hiddenTexts].some(isShown) ? withTap(undefined, () => untracked(options, encode)) : encoded;
+      const isShownWithin = (text: string) => json.includes(JSON.stringify(text).slice(1, -1).slice(0, SOUGHT));
+      const showsCopy = this.#copies.whole.some(isShown) || this.#copies.parts.some(isShownWithin);
+      return showsCopy ? withTap(undefined, () => untracked(options, encode)) : encoded;
     };
   }
 }

@@ -1,12 +1,6 @@
 // Values are encoded without a library, because one pass must redact them, stop at limits, and be able to resume.
 
-import {
-  entryName,
-  isCredentialField,
-  isListedName,
-  keyWithoutCredentials,
-  SECRET_PLACEHOLDER,
-} from '@synod/protocol/internal/secrets';
+import { SECRET_PLACEHOLDER, type SecretPolicy } from '@synod/protocol/internal/secrets';
 import { isPlainObject } from '@synod/protocol/internal/values';
 import { describeError } from '@synod/statechart/internal';
 import * as xstate from 'xstate';
@@ -22,9 +16,9 @@ import { FieldBudget } from './field-budget.ts';
 import type { RawRead } from './guard-reads.ts';
 import { detachedText } from './kept-values.ts';
 import { classNameOf, encodeLeafObject, encodePrimitive } from './leaf-values.ts';
-import { type EncodingOptions, INSTANCE_LEVELS, limitsOf, redactedNames, type ValueLimits } from './options.ts';
+import { type EncodingOptions, INSTANCE_LEVELS, limitsOf, policyOf, type ValueLimits } from './options.ts';
 import { errorKeys, GETTER, isVueRef, itemsOf, listOf, ownValue, readable, vueRefValue } from './quiet-reads.ts';
-import { hideValue, withoutSecrets } from './quoted-secrets.ts';
+import { hideValue, keyWithoutSecrets, withoutSecrets } from './quoted-secrets.ts';
 
 /** Keeps the function that encodes an omitted part of `owner`, and returns its id. */
 export type KeepOmitted = (owner: object, load: () => unknown) => string;
@@ -50,6 +44,8 @@ export class ValueEncoder {
   readonly #path: string[];
   /** The objects that enclose the current one. */
   readonly #around: object[] = [];
+  /** The policy for the current value. */
+  #policy: SecretPolicy;
   #secrecy: Secrecy = 'default';
   #left: number;
   /** Whether the page has asked for the value. */
@@ -61,6 +57,7 @@ export class ValueEncoder {
     this.#options = options;
     this.#keep = keep;
     this.#path = path;
+    this.#policy = policyOf(options);
     this.#limits = limitsOf(options, scale);
     this.#left = this.#limits.values;
   }
@@ -78,7 +75,8 @@ export class ValueEncoder {
   }
 
   #fields(holder: object, depth: number, keysOf: (holder: object) => string[] = Object.keys, start = 0): EncodedFields {
-    const keys = keysOf(holder);
+    const [keys, outer] = [keysOf(holder), this.#policy];
+    this.#policy = outer.within(holder, ownValue);
     const fields: Record<string, EncodedValue> = keys.includes('__proto__') ? Object.create(null) : {};
     const values = depth === 0 ? keys.map((key) => ownValue(holder, key)) : undefined;
     const budget = values && new FieldBudget(values, this.#left, limitsOf(this.#options).values);
@@ -89,12 +87,13 @@ export class ValueEncoder {
         break;
       }
       const key = keys[at] as string;
-      const name = this.#secrecy === 'shown' ? key : keyWithoutCredentials(key, at, redactedNames(this.#options));
+      const name = this.#secrecy === 'shown' ? key : keyWithoutSecrets(key, at, this.#options);
       const value = values ? values[at] : ownValue(holder, key);
       if (budget) this.#left = budget.allowance;
       fields[encodeFieldName(name)] = this.#field(holder, key, value, depth);
       budget?.charge(value, this.#left);
     }
+    this.#policy = outer;
     return fields;
   }
 
@@ -105,30 +104,28 @@ export class ValueEncoder {
     for (let at = 1; ; at++) {
       const [key = '', isLast] = [path[at], at >= path.length - 1];
       const isOriginal = holder === holders[at];
+      this.#policy = this.#policy.within(holder, ownValue);
       const found = isOriginal ? (isLast ? value : holders[at + 1]) : Reflect.get(holder, key);
       if (isLast) {
         const isLost = !isOriginal && key in Object(holders[at]) && !(key in holder);
         return isLost ? SECRET_PLACEHOLDER : this.#field(holder, key, found, 1);
       }
-      this.#path.push(key);
       const inner = this.#prepare(holder, key, found);
       if (typeof inner !== 'object' || inner === null) return SECRET_PLACEHOLDER;
       holder = inner;
     }
   }
 
-  /** Applies `redact` and `serialize` to the field at the current path, and sets its secrecy. */
+  /** Adds a field to the current path, applies `redact` and `serialize` to it, and sets its secrecy. */
   #prepare(holder: object, key: string, value: unknown): unknown {
-    const { redact, serialize, secretNames } = this.#options;
-    const name = (key === '1' && Number(this.#path.at(-2)) >= 0 && entryName(holder)) || key;
-    if (secretNames?.hides(this.#path, name) || (key === 'value' && secretNames?.hidesValueOf(this.#path, holder)))
-      return (value ?? '') === '' ? value : SECRET_PLACEHOLDER;
-    const isHidden =
-      typeof redact === 'function' ? redact(value, [...this.#path]) : isListedName(redact, name) || undefined;
-    if (isHidden) return (value ?? '') === '' ? value : hideValue(value, this.#options, this.#path);
-    const isDefault = this.#secrecy === 'default' && !secretNames?.exempts(this.#path);
+    const { redact, serialize } = this.#options;
+    const secrecy = this.#policy.secrecyOf(this.#path, holder, key, value);
+    this.#path.push(key);
+    const isHidden = typeof redact === 'function' ? redact(value, [...this.#path]) : undefined;
+    if (isHidden ?? secrecy === 'named')
+      return (value ?? '') === '' ? value : hideValue(value, this.#options, this.#path);
     if (isHidden === false || (key === 'value' && xstate.isMachineSnapshot(holder))) this.#secrecy = 'shown';
-    else if (isDefault && isCredentialField(holder, name, value)) this.#secrecy = 'credential';
+    else if (this.#secrecy === 'default' && secrecy === 'credential') this.#secrecy = secrecy;
     return serialize ? serialize(value, [...this.#path]) : value;
   }
 
@@ -136,13 +133,13 @@ export class ValueEncoder {
     if (value === GETTER) return this.#omitGetter(holder, key);
     const secrecy = this.#secrecy;
     const unwrapsRefs = this.#unwrapsRefs;
-    this.#path.push(key);
+    const levels = this.#path.length;
     try {
       return this.#value(this.#prepare(holder, key, value), depth + 1);
     } catch (error) {
       return unreadable(error);
     } finally {
-      this.#path.pop();
+      if (this.#path.length > levels) this.#path.pop();
       this.#secrecy = secrecy;
       this.#unwrapsRefs = unwrapsRefs;
     }
@@ -178,11 +175,14 @@ export class ValueEncoder {
 
   #redacted(text: string): string {
     if (this.#secrecy === 'shown' || text === '') return text;
-    return this.#isSecret(text) ? hideValue(text, this.#options) : withoutSecrets(text, this.#options);
+    if (this.#isSecret(text)) return hideValue(text, this.#options);
+    const shown = withoutSecrets(text, this.#options);
+    // An event's type may contain a weak password.
+    return this.#path.at(-1) === 'type' ? shown : (this.#options.copies?.text(shown) ?? shown);
   }
 
   #isSecret(text: string): boolean {
-    return this.#secrecy === 'default' ? !!this.#options.hiddenTexts?.has(text) : this.#secrecy === 'credential';
+    return this.#secrecy === 'default' ? !!this.#options.copies?.has(text) : this.#secrecy === 'credential';
   }
 
   #string(value: string): EncodedValue {
@@ -286,9 +286,10 @@ export class ValueEncoder {
     summary: Pick<OmittedValue, 'count' | 'text'>,
     load: (encoder: ValueEncoder) => unknown,
   ): OmittedValue {
-    const [path, secrecy, unwrapsRefs] = [[...this.#path], this.#secrecy, this.#unwrapsRefs];
+    const [path, policy, secrecy, unwrapsRefs] = [[...this.#path], this.#policy, this.#secrecy, this.#unwrapsRefs];
     const id = this.#keep(owner, () => {
       const encoder = new ValueEncoder(this.#options, this.#keep, [...path], LARGE_SCALE);
+      encoder.#policy = policy;
       encoder.#secrecy = secrecy;
       encoder.#unwrapsRefs = unwrapsRefs;
       encoder.#isOnDemand = true;

@@ -1,5 +1,5 @@
 import { type Address, actorOf, chartOf, type TraceRecord } from '@synod/protocol';
-import { SecretNames } from '@synod/protocol/internal/secrets';
+import { SecretPolicy } from '@synod/protocol/internal/secrets';
 import { describeError } from '@synod/statechart/internal';
 import * as v from 'valibot';
 import { EntityDebugger } from '../apps/entities/debugger.ts';
@@ -109,7 +109,8 @@ export class EntityPublisher implements TraceSource {
     if (query.kind !== 'overview') return answer;
     const { machine, redact } = reader.source;
     // The code of guards leaves the app only with the permission `history`.
-    const chart = this.#permits.history && withGuardCode(chartOf(machine), machine, SecretNames.of(redact)?.endsPath);
+    const isHidden = (word: string, eventType: string) => SecretPolicy.of(redact).isSecretWord(word, eventType);
+    const chart = this.#permits.history && withGuardCode(chartOf(machine), machine, isHidden);
     return { ...answer, ...(chart && { chart }), permits: this.#permits };
   }
 

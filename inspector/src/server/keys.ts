@@ -1,5 +1,5 @@
 import { isSynodError, SynodError } from '@synod/protocol';
-import { withoutCredentials } from '@synod/protocol/internal/secrets';
+import { SecretPolicy } from '@synod/protocol/internal/secrets';
 import { describeError } from '@synod/statechart/internal';
 import { failedWriteNote, sentWriteNote } from '../pure/narrator/writes.ts';
 import type { KeyFrame } from '../pure/system/control-frame.ts';
@@ -21,11 +21,11 @@ export async function accessKey(
 ): Promise<string | null | undefined> {
   if (frame.control === 'read' && controls?.read) {
     const value = await controls.read(frame.key);
-    return value && withoutCredentials(value);
+    return value && SecretPolicy.of().text(value);
   }
   if (frame.control !== 'write' || !controls?.write)
     throw new SynodError('CONTROL_UNAVAILABLE', `This inspector has no control "${frame.control}".`);
-  const key = withoutCredentials(frame.key);
+  const key = SecretPolicy.of().text(frame.key);
   const noted = new Set<string>();
   const note = (text: string): void => {
     const [node] = Object.keys(hub.world);
@@ -37,7 +37,7 @@ export async function accessKey(
     await controls.write(frame.key, frame.value, (command) => note(sentWriteNote(key, command)));
     return undefined;
   } catch (error) {
-    note(failedWriteNote(key, mayHaveWritten(error), withoutCredentials(describeError(error))));
+    note(failedWriteNote(key, mayHaveWritten(error), SecretPolicy.of().text(describeError(error))));
     throw error;
   }
 }

@@ -1,4 +1,4 @@
-import { redactValue } from '@synod/protocol/internal/secrets';
+import { redactValue, SecretPolicy } from '@synod/protocol/internal/secrets';
 import { canonical } from '@synod/protocol/internal/values';
 import type { ModelAction } from './search/path.ts';
 import type { ActionKind } from './space/action.ts';
@@ -60,7 +60,12 @@ function describeReceipt(actor: ModelActor, { kind, event: number, sent, outcome
 
 /** Formats a message or event, without the fields that the host adds. Secrets are hidden. */
 function describe(event: object, { protocol: { secrets, needs = [] } }: ModelActor): string {
-  const { type, from: _, at: __, ...fields } = redactValue(event, secrets) as Record<string, unknown>;
+  const {
+    type,
+    from: _,
+    at: __,
+    ...fields
+  } = redactValue(event, SecretPolicy.of().withMarks(secrets)) as Record<string, unknown>;
   for (const need of needs) delete fields[need];
   return `${type ?? 'something'}${Object.keys(fields).length > 0 ? canonical(fields).replaceAll('"', '') : ''}`;
 }

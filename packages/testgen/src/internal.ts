@@ -5,6 +5,7 @@ export { App } from './app/app.ts';
 export { allChoices } from './app/choices.ts';
 export { followSteps, withTimes } from './app/confirm.ts';
 export {
+  contextsOf,
   describeAppFailure,
   describeAssumption,
   describeReach,
@@ -63,25 +64,28 @@ export {
   replayProperty,
 } from './random/replay.ts';
 export { defaultAdapterRuns } from './random/system-runs.ts';
-export { caseSecretHider, withCaseSecrets } from './saved/case-secrets.ts';
 export { encodeSavedRun, parseSavedRun, type SavedRun, savedRunOf } from './saved/file.ts';
+export { credentialsOfRun, shownAppRun } from './saved/run-secrets.ts';
 export { writeRegressionTest, writeSystemTest } from './saved/write.ts';
 export { DEFAULT_BOUNDS, DEFAULT_SEARCH_WORK } from './search/bounds.ts';
 export type { UncoveredTarget } from './search/reasons.ts';
 export type { AppStep } from './steps/app-step.ts';
 export type { AnyAdapter } from './steps/implementation.ts';
 export type { FailedRace } from './steps/race.ts';
+export { secretsOfRun, shownRun } from './steps/shown-run.ts';
 export { stimulusOfStep } from './steps/step.ts';
 export type { ActorView, Payloads, SubjectState, TestSubject } from './steps/subject.ts';
 export type { AnyEvent, Stimulus, TestCase } from './steps/test-case.ts';
 export { describeStep, type OutsideStep } from './steps/words.ts';
 export { actorTitle, withoutInternalIds } from './targets/titles.ts';
 export type { ReachabilityGoal } from './targets/tracker.ts';
+export { CaseCredentials, withCaseSecrets } from './values/case-credentials.ts';
 export { decodeReplayValue, encodeReplayValue } from './values/encode.ts';
 export { displayValue, displayValueOnOneLine, literal } from './values/literal.ts';
 export { memoizeWeak } from './values/memoize.ts';
 export { realTime } from './values/real-time.ts';
 export { withActorPaths } from './values/refs.ts';
 export type { WrittenFile } from './write/file.ts';
-export type { MachineImport } from './write/options.ts';
+export { credentialsOfSuite } from './write/file.ts';
+export type { ExportedOptions, MachineImport } from './write/options.ts';
 export type { TestRunner } from './write/runners.ts';

@@ -34,6 +34,9 @@ const machine = setup({ types, actions: { note: act((_, { wall }) => ({ change: 
   states: { asleep: { after: { 100: { target: 'asleep', reenter: true, actions: 'note' } } } },
 });
 
+/** With these, a list has one item more than a recording keeps. */
+const OTHERS = Array.from({ length: 23 }, () => 'other');
+
 const sleeper = (name: string, needs: NonNullable<Protocol['needs']>) =>
   defineProtocol({ name, machine, messages: {}, needs });
 
@@ -101,4 +104,21 @@ it('validates a recording of 0.3.0, whose steps show credentials that are now hi
     valid: true,
     summary: { steps: 1 },
   });
+});
+
+it.each([
+  ['whole', ['Cookie', 'sid=1'], ['Cookie', 'sid=1'], true],
+  ['truncated after its name', ['Cookie', 'sid=1', ...OTHERS], ['… 1 more', 'sid=1', ...OTHERS], true],
+  ['beside another header', ['Cookie', 'sid=1', 'Host', 'a'], ['Cookie', 'sid=1', 'Host', 'b'], false],
+])('judges a recording of 0.5.0 that shows a cookie in a list, %s', (_, rawHeaders, recorded, valid) => {
+  const form = setup({}).createMachine({ context: {}, after: { 100: { actions: assign({ rawHeaders }) } } });
+  const specification = defineSpecification({
+    name: 'forms',
+    roles: { form: defineProtocol({ name: 'form', machine: form, messages: {} }) },
+    simulations: [{ name: 'one', configure: () => ({ members: [{ address: 'a@n1', role: 'form' }] }) }],
+  });
+  const lines = simulatedTrace(specification, 1, 1).map((record) =>
+    record.type === 'transition' ? { ...record, changed: { rawHeaders: recorded } } : asReadFromFile(record),
+  );
+  expect(judgeAsFile(lines, specification, { transport: SIMULATED_GUARANTEES }).valid).toBe(valid);
 });

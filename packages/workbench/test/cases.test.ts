@@ -1,8 +1,8 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { emptyDirectory } from '@synod/test-support/command/synod';
+import { loadCases } from '@synod/testgen/load';
 import { describe, expect, it } from 'vitest';
-import { loadCases } from '../src/load/cases.ts';
 
 describe('cases in a JSON file', () => {
   const cases = async (text: string): Promise<unknown> => {

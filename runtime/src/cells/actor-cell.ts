@@ -141,7 +141,8 @@ export abstract class ActorCell extends Cell implements ActorHost {
     this.trace?.inspect(event);
   }
 
-  effectFailed(error: unknown): void {
+  effectFailed(thrown: unknown): void {
+    const error = this.loggedError?.(thrown) ?? thrown;
     const text = `An async action, a cleanup or a listener of ${this.address} failed: ${describeError(error)}`;
     this.host.warn('EFFECT_FAILED', text, error);
   }

@@ -36,6 +36,8 @@ export interface CellDriver extends Pick<ActorJournal, 'ownAddress' | 'isLeaving
   restored?(promises: RestoredPromises): void;
   runPromise?(start: DrivenPromise, dueTimers: ActorCell['dueTimers'], isRestored: boolean): Promise<unknown>;
   whenStored?(callback: () => void): void;
+  /** Returns an error of the machine without the secrets that only the driver knows. */
+  loggedError?(error: unknown): unknown;
 }
 
 /** Gives a machine an address, a trace and a supervisor, and hands its steps to a driver. System snapshots omit it. */
@@ -264,6 +266,10 @@ export class DrivenCell extends ActorCell {
   protected override whenStored(callback: () => void): void {
     if (this.#driver.whenStored) this.#driver.whenStored(callback);
     else super.whenStored(callback);
+  }
+
+  protected override loggedError(error: unknown): unknown {
+    return this.#driver.loggedError?.(error);
   }
 
   /** The driver reports that the actor is parked. */

@@ -2,7 +2,9 @@
  * Primitives for which Node has faster APIs. `browser.ts` has the same exports; `#platform` in package.json selects
  * one.
  */
+
 import { isUtf8 } from 'node:buffer';
+import { redactThrown, SecretCopies, SecretPolicy } from '@synod/protocol/internal/secrets';
 import { plainJson } from '@synod/protocol/internal/trace';
 
 /** Allocates uninitialised bytes. */
@@ -40,3 +42,10 @@ const LOG_LIMITS = { depth: 5, items: 20, characters: 1_000, values: 200 };
 
 /** The text of a logged value in the trace, within limits and without credentials. */
 export const describeLogged = (value: unknown): string => JSON.stringify(plainJson(value, LOG_LIMITS));
+
+/** Hides the secrets in the text and the error of a log entry. */
+export function withoutLoggedSecrets<T extends { readonly text: string; readonly error?: unknown }>(entry: T): T {
+  const [policy, copies] = [SecretPolicy.of(), new SecretCopies()];
+  const error = 'error' in entry && { error: redactThrown(entry.error, policy, copies) };
+  return { ...entry, ...error, text: copies.quotation(policy.text(entry.text)) };
+}

@@ -1,4 +1,4 @@
-import { SECRET_PLACEHOLDER, SecretNames } from '@synod/protocol/internal/secrets';
+import { SECRET_PLACEHOLDER } from '@synod/protocol/internal/secrets';
 import type { TracedGuard } from '@synod/protocol/internal/trace';
 import { callerOf, GuardReplay, withCaller } from '@synod/statechart/internal';
 import { restoreActor } from '@synod/statechart/internal/host';
@@ -51,9 +51,7 @@ export function explainRefusal(
   const guards = new GuardReplay(machine, explainGuard)
     .failed(machine.resolveState({ value: before.value, context: before.context }), event)
     .map((guard) => (permitsHistory ? withCallerRead(guard, event) : guard))
-    .map((guard) =>
-      encodeGuard(guard, { secretNames: SecretNames.of(redact), limits: { values: 50, characters: 200 } }, keepNothing),
-    )
+    .map((guard) => encodeGuard(guard, { redact, limits: { values: 50, characters: 200 } }, keepNothing))
     // The code of a guard that reads a secret may contain that secret.
     .map((guard) => (permitsHistory && !isHidden([guard]) ? guard : withoutCode(guard)));
   // A guard comes after its conditions.

@@ -1,4 +1,4 @@
-import { SecretNames, withoutCredentials } from '@synod/protocol/internal/secrets';
+import { SecretPolicy } from '@synod/protocol/internal/secrets';
 import type { ActorRecord } from '@synod/statechart/internal/host';
 import type { AnyEventObject, AnyStateMachine, StateValue } from 'xstate';
 import type { EncodedFields } from '../../pure/app/values.ts';
@@ -52,17 +52,14 @@ export const keepNothing = (): string => '';
 
 /** Encodes an object without its secrets. `scale` multiplies the default limits. */
 export const encodeFields = ({ redact }: EntitySource, value: unknown, scale = 1): EncodedFields =>
-  new ValueEncoder(
-    { secretNames: SecretNames.of(redact), limits: { depth: Math.min(10 * scale, 200) } },
-    keepNothing,
-    [],
-    scale,
-  ).fields(Object(value));
+  new ValueEncoder({ redact, limits: { depth: Math.min(10 * scale, 200) } }, keepNothing, [], scale).fields(
+    Object(value),
+  );
 
 const MAX_TEXT = 1_000;
 
 export const shownText = ({ redact }: EntitySource, text: string): string =>
-  withoutCredentials(text, SecretNames.of(redact)?.endsPath).slice(0, MAX_TEXT);
+  SecretPolicy.of(redact).text(text).slice(0, MAX_TEXT);
 
 /** The id of the child whose output or error an event reports. */
 export const childOfResult = (type = ''): string | undefined => /^xstate\.(?:done|error)\.actor\.(.*)/s.exec(type)?.[1];

@@ -7,7 +7,7 @@ import {
   isGeneratedId,
   statusTransitions,
 } from '@synod/protocol/internal/observer';
-import { withoutCredentials } from '@synod/protocol/internal/secrets';
+import { SecretPolicy } from '@synod/protocol/internal/secrets';
 import { plainJson, type TraceEvent, VIEWER_LIMITS } from '@synod/protocol/internal/trace';
 import type { TransitionRef } from '@synod/statechart/internal';
 import type { EventObject } from 'xstate';
@@ -292,6 +292,7 @@ function contextOf({ context, value, input, output, error }: StatelySnapshot = {
 const shown = (event: EventObject): EventObject => plainJson(event, VIEWER_LIMITS) as EventObject;
 
 function reasonOf(error: unknown): string {
-  const text = typeof error === 'string' ? withoutCredentials(error) : JSON.stringify(plainJson(error, VIEWER_LIMITS));
+  const text =
+    typeof error === 'string' ? SecretPolicy.of().text(error) : JSON.stringify(plainJson(error, VIEWER_LIMITS));
   return text === undefined || text === '{}' ? 'failed with an unknown error' : text;
 }

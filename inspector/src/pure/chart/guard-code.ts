@@ -1,5 +1,5 @@
 import type { Chart } from '@synod/protocol';
-import { isCredentialField, SECRET_PLACEHOLDER, withoutCredentials } from '@synod/protocol/internal/secrets';
+import { SECRET_PLACEHOLDER, SecretPolicy } from '@synod/protocol/internal/secrets';
 import {
   type ChartState,
   type ChartTransition,
@@ -10,6 +10,7 @@ import {
 import type { AnyStateMachine } from 'xstate';
 
 type NameTest = (name: string) => boolean;
+type SecretWordTest = (word: string, eventType: string) => boolean;
 
 /** The characters between the names in a text. */
 export const NO_NAME = /[^\p{L}\d_$-]+/u;
@@ -54,28 +55,28 @@ const expressionOf = (source: string): string =>
     .replace(/(?<![\w$.'"`])context\??\./g, '');
 
 /** The source of an inline guard for the event `type`. Undefined for other guards, or if the engine keeps none. */
-function codeOf(guard: unknown, type: string, isHidden: NameTest, isAlias: NameTest): string | undefined {
+function codeOf(guard: unknown, type: string, isHidden: SecretWordTest, isAlias: NameTest): string | undefined {
   // JavaScript names an inline function after its property.
   if (typeof guard !== 'function' || !['guard', ''].includes(guard.name)) return undefined;
   const source = Function.prototype.toString.call(guard);
   if (/\[(native code|bytecode)\]/.test(source)) return undefined;
-  const readsSecret = source.split(NO_NAME).some((word) => isHidden(word) || isCredentialField({ type }, word, ''));
+  const readsSecret = source.split(NO_NAME).some((word) => isHidden(word, type));
   const unaliased = (whole: string, name: string, isDefault: unknown) =>
     !isAlias(`_${name}`) ? whole : isDefault ? name : '';
-  const code = withoutCredentials(expressionOf(source.slice(0, 20 * MAX_CODE)).replace(ALIASED, unaliased));
+  const code = SecretPolicy.of().text(expressionOf(source.slice(0, 20 * MAX_CODE)).replace(ALIASED, unaliased));
   // A guard that reads a secret may contain that secret, so its code ends at the first literal.
   const shown = readsSecret ? withoutLiterals(code) : code;
   return shown.length > MAX_CODE ? `${shown.slice(0, MAX_CODE)}…` : shown;
 }
 
 /**
- * Names the inline guards in the chart of `machine` by their source. `isHidden` tests for further secret fields, and
+ * Names the inline guards in the chart of `machine` by their source. `isHidden` tests for secret fields, and
  * `isAlias` for names that a compiler has given to imported modules.
  */
 export function withGuardCode(
   chart: Chart,
   machine: AnyStateMachine,
-  isHidden: NameTest = () => false,
+  isHidden: SecretWordTest = (word, eventType) => SecretPolicy.of().isSecretWord(word, eventType),
   isAlias: NameTest = () => false,
 ): Chart {
   const guards = guardsByTransition(machine);

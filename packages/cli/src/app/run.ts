@@ -4,7 +4,13 @@ import { usageError } from '@synod/terminal/options';
 import { countWithNoun, type Output } from '@synod/terminal/output';
 import { createStatusLine } from '@synod/terminal/progress';
 import { showModuleOutput } from '@synod/terminal/stdout';
-import { type AppCommandOptions, appOptionsOf, checkAppSource, loadingNotesOf } from '@synod/workbench/check/app';
+import {
+  type AppCommandOptions,
+  appOptionsOf,
+  checkAppSource,
+  loadingNotesOf,
+  shownReport,
+} from '@synod/workbench/check/app';
 import { loadAppSource } from '@synod/workbench/load/app-source';
 import { fileNameOf } from '@synod/workbench/saved-runs/save';
 import { VERDICT_EXIT } from '../verdict.ts';
@@ -28,13 +34,14 @@ export async function runAppCheck(
   const { save: wanted = true } = flags;
   const save = wanted === true ? `synod-${command}-${fileNameOf(source)}.json` : wanted;
   const begun = performance.now();
-  const report = await interruptible((signal) => {
+  const found = await interruptible((signal) => {
     const status = createStatusLine(output);
     const onProgress = (states: number) =>
       performance.now() - begun > 1_000 && status.update(countWithNoun(states, 'state'));
     const control = { ...random, signal, onProgress };
     return checkAppSource(module, source, { ...flags, save }, control, output).finally(status.stop);
   });
+  const report = shownReport(found, source, flags);
   await showModuleOutput();
   output.result(describeAppReport(report, appOptionsOf(source, flags), flags), report);
   return VERDICT_EXIT[report.verdict];

@@ -9,7 +9,7 @@ import {
   storedSecretNames,
   warningsOf,
 } from '@synod/entities/internal/operator';
-import { redactValue, SecretNames } from '@synod/protocol/internal/secrets';
+import { redactValue, SecretPolicy } from '@synod/protocol/internal/secrets';
 import { truncateText } from '@synod/protocol/internal/trace';
 import { usageError } from '@synod/terminal/options';
 import { countWithNoun, formatCount, Output } from '@synod/terminal/output';
@@ -47,9 +47,8 @@ const cellsOf = ({ id, status, states, updatedAt, version, fields, error }: List
 /** Loads a row's exemptions only if one of its fields would be hidden. */
 async function withoutSecretFields(kind: StoredKind, row: ListedEntity): Promise<ListedEntity> {
   if (redactValue(row.fields) === row.fields) return row;
-  const names = SecretNames.of(await storedSecretNames(kind, row.id));
-  const isExempt = names && ((key: string) => names.exempts([key]) && !names.hides([], key));
-  return { ...row, fields: redactValue(row.fields, [], isExempt) };
+  const policy = SecretPolicy.of(await storedSecretNames(kind, row.id));
+  return { ...row, fields: redactValue(row.fields, policy) };
 }
 
 async function listKind(kind: StoredKind, flags: ListFlags, output: Output): Promise<void> {

@@ -1,5 +1,5 @@
 import { type EntityReport, openKind, reportEntity } from '@synod/entities/internal/operator';
-import { redactValue, SecretNames } from '@synod/protocol/internal/secrets';
+import { redactValue, SecretPolicy } from '@synod/protocol/internal/secrets';
 import { describeState, formatCompact, plainJson, truncateText } from '@synod/protocol/internal/trace';
 import { countWithNoun, Output } from '@synod/terminal/output';
 import { printQueryWarnings } from './list.ts';
@@ -13,13 +13,12 @@ const valueText = (value: unknown, length: number) =>
   value === undefined ? '' : truncateText(formatCompact(value), length);
 
 /** Converts the app's values to JSON, and leaves the names of states as they are. */
-function withPlainValues<T extends object>(source: T, names: readonly string[] | undefined, all: readonly string[]): T {
-  const mayExempt = SecretNames.of(all)?.mayExempt;
+function withPlainValues<T extends object>(source: T, policy: SecretPolicy): T {
   const values = Object.entries(source)
     .filter(
       ([key, value]) => value !== undefined && ['context', 'output', 'event', 'further', 'input', 'by'].includes(key),
     )
-    .map(([key, value]) => [key, plainJson(redactValue(value, names, mayExempt), {}, mayExempt)]);
+    .map(([key, value]) => [key, plainJson(redactValue(value, policy), {}, policy)]);
   return { ...source, ...Object.fromEntries(values) };
 }
 
@@ -81,8 +80,8 @@ export async function runShow(name: string, id: string, flags: ShowFlags): Promi
   const { redact, ...stored } = await withStore(flags, 'getSnapshot() and history', (access) =>
     openKind(access, name, (kind) => printQueryWarnings(kind, flags).then(() => reportEntity(kind, id, flags))),
   );
-  const history = stored.history.map((step) => withPlainValues(step, flags.redact, redact));
-  const report = { ...withPlainValues(stored, flags.redact, redact), history };
+  const history = stored.history.map((step) => withPlainValues(step, SecretPolicy.of(redact)));
+  const report = { ...withPlainValues(stored, SecretPolicy.of(redact)), history };
   output.result(reportText(name, report), { kind: name, ...report });
   if (history.length === flags.last && history[0]?.kind !== 'created')
     output.remark('Raise --last for earlier records.');

@@ -1,4 +1,4 @@
-import { withoutCredentials } from '@synod/protocol/internal/secrets';
+import { SecretPolicy } from '@synod/protocol/internal/secrets';
 import { formatCompact } from '@synod/protocol/internal/trace';
 import { escapeLine } from '@synod/protocol/internal/values';
 import { formatCount, formatTable, paint } from '@synod/terminal/output';
@@ -26,7 +26,7 @@ export const tableText = (rows: readonly (readonly string[])[]): string =>
 
 /** Unlike a remark, a warning also appears with `--json`. */
 export function printWarning({ json }: { readonly json?: boolean }, text: string, id?: string): void {
-  const warning = withoutCredentials(text);
+  const warning = SecretPolicy.of().text(text);
   const line = escapeLine(id === undefined ? warning : `${id}: ${warning}`);
   writeErr(`${json ? JSON.stringify({ warning, id }) : `${paint('yellow', 'warning')} ${line}`}\n`);
 }

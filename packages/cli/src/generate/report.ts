@@ -1,7 +1,9 @@
+import { redactThrown, SecretPolicy } from '@synod/protocol/internal/secrets';
 import { forTerminal } from '@synod/terminal/escape';
 import { countWithNoun, formatCount, formatTable, paint } from '@synod/terminal/output';
-import type { GeneratedSuite } from '@synod/testgen';
+import type { GeneratedSuite, PayloadOptions } from '@synod/testgen';
 import {
+  credentialsOfSuite,
   DEFAULT_BOUNDS,
   type FailingTest,
   payloadsThatThrow,
@@ -25,6 +27,35 @@ export interface GenerateReport {
   readonly file?: string;
   /** Whether the content of the file changes. */
   readonly changed: boolean;
+}
+
+/** Hides the credentials of the cases in the texts of a report. */
+export function withoutCredentials(
+  generated: GeneratedSuite,
+  failing: readonly FailingTest[],
+  cases: PayloadOptions,
+): Pick<GenerateReport, 'generated' | 'failing'> {
+  const credentials = credentialsOfSuite(generated, cases);
+  return {
+    generated: {
+      ...generated,
+      tests: generated.tests.map((test) => ({ ...test, name: credentials.title(test.name) })),
+      unreached: generated.unreached.map(({ target, reason, ...rest }) => ({
+        ...rest,
+        target: { ...target, title: credentials.title(target.title) },
+        reason: credentials.title(reason),
+      })),
+      thrown: generated.thrown.map((each) => ({
+        ...each,
+        error: redactThrown(each.error, SecretPolicy.of(), credentials.copies) as typeof each.error,
+      })),
+    },
+    failing: failing.map((each) => ({
+      ...each,
+      test: credentials.title(each.test),
+      difference: credentials.message(each.difference),
+    })),
+  };
 }
 
 /** The summary as text: coverage, uncovered targets with reasons, and whether the file was written. */

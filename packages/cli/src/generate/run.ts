@@ -20,12 +20,13 @@ import {
 } from '@synod/testgen/internal';
 import { CHART_COVERAGE, DEFAULT_COVERAGE } from '@synod/testgen/internal/coverage';
 import { loadMachineSource, type MachineSource } from '@synod/workbench/load/machine-source';
+import { exportedOptionsOf } from '@synod/workbench/test-files/exported';
 import { fileFormatOf, importPath, relativeImportOf } from '@synod/workbench/test-files/format';
 import { warnOfEffects } from './effects.ts';
 import { adviceOnInvented, inventedIn, readableError } from './errors.ts';
 import { encodedLike, hasOnlyGeneratedTests, keepCopy, plainText, readExisting } from './existing-file.ts';
 import type { GenerateCommandOptions } from './options.ts';
-import { formatGenerateReport, generateReportToJson } from './report.ts';
+import { formatGenerateReport, generateReportToJson, withoutCredentials } from './report.ts';
 import { loadStartingPoint } from './starting-point.ts';
 
 /** The default of `--values` for a protocol: how many payloads to try per event in each explored state. */
@@ -48,7 +49,7 @@ export async function runGenerate(machine: string, given: GenerateCommandOptions
     return EXIT.unknown;
   }
   const metaTests = metaTestNotes(source.subject.machine, 'runs only with');
-  const written = writeTests(generated, {
+  const fileOptions: FileOptions = {
     ...relativeImportOf(source.subjects, options.out),
     ...format,
     model: metaTests.length > 0 ? 'import' : statePathsOf(source.subject.machine),
@@ -57,16 +58,24 @@ export async function runGenerate(machine: string, given: GenerateCommandOptions
     ...(options.setup !== undefined && { setup: importPath(options.setup, options.out) }),
     empty: [...bundlerFeatures.empty].map((file) => importPath(file, options.out)).sort(),
     tsconfigs: [...bundlerFeatures.tsconfigs].map((file) => importPath(file, options.out)).sort(),
-  });
-  const isAccepted = options.check === true && differsOnlyInLayout(previous ?? '', written.source);
+  };
+  const values = source.payloads.options ?? {};
+  const { cases } = exportedOptionsOf(
+    { ...source, options: { cases: values } },
+    { ...options, command: 'generate' },
+    options.out,
+  );
+  const written = writeTests(generated, { ...fileOptions, ...(cases && { cases: { ...cases, values } }) });
+  const isAccepted =
+    options.check === true &&
+    (differsOnlyInLayout(previous ?? '', written.source) || hasOnlyCopiedCredentials(generated, fileOptions, output));
   const changed = !isAccepted && (await writeGenerated(written, options, output));
   const failing = source.isProtocol ? [] : await failingTests(source.subject, generated.tests);
   const report = {
     machine,
     source,
-    generated,
     written,
-    failing,
+    ...withoutCredentials(generated, failing, values),
     ...(options.out !== undefined && { file: options.out }),
     changed,
   };
@@ -77,6 +86,13 @@ export async function runGenerate(machine: string, given: GenerateCommandOptions
   if (failing.length > 0 || (options.check === true && changed)) return EXIT.failed;
   if (generated.thrown.length > 0 && !source.isProtocol) return EXIT.failed;
   return hasTests(generated.tests, written.leftOut, output) ? EXIT.ok : EXIT.unknown;
+}
+
+/** Whether the previous file has the same tests with the credentials in clear, as 0.5.0 wrote them. If so, says so. */
+function hasOnlyCopiedCredentials(generated: GeneratedSuite, options: FileOptions, output: Output): boolean {
+  if (!differsOnlyInLayout(options.previous ?? '', writeTests(generated, options).source)) return false;
+  output.remark('The file has the credentials of the cases in clear; run the command without --check to remove them.');
+  return true;
 }
 
 type SearchOptions = GenerateCommandOptions & Pick<FileOptions, 'previous'>;

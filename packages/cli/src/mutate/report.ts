@@ -1,7 +1,13 @@
 import { forTerminal } from '@synod/terminal/escape';
 import { formatCount, formatTable, paint } from '@synod/terminal/output';
 import type { MutationReport } from '@synod/testgen';
-import { describeSteps, describeStimulus, type SurvivingMutant, withoutInternalIds } from '@synod/testgen/internal';
+import {
+  describeSteps,
+  describeStimulus,
+  type SurvivingMutant,
+  shownRun,
+  withoutInternalIds,
+} from '@synod/testgen/internal';
 
 /** Whether some kind of coverage has tests and mutants to score. */
 export const isScored = ({ scores }: MutationReport): boolean => scores.some(({ total }) => total > 0);
@@ -49,7 +55,7 @@ function reasonOf({ seenBy, unreached, pairs = 0 }: SurvivingMutant): string {
     return `it behaves like the original machine in ${formatCount(pairs)} pairs of worlds; raise --pairs to search further`;
   if ('test' in seenBy) return `it fails the test "${seenBy.test}"`;
   if (seenBy.steps.length === 0) return 'it differs at the start, for an input that no test uses';
-  const [start] = seenBy.input === undefined ? [] : describeSteps({ input: seenBy.input, steps: [] });
+  const [start] = seenBy.input === undefined ? [] : describeSteps(shownRun({ input: seenBy.input, steps: [] }));
   return `it differs after ${[...(start === undefined ? [] : [start]), ...seenBy.steps.map(describeStimulus)].join(', then ')}`;
 }
 

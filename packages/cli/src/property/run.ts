@@ -12,6 +12,7 @@ import {
   type ExploreProgress,
   realTime,
   savedRunOf,
+  shownRun,
   whyUnknown,
 } from '@synod/testgen/internal';
 import { loadPropertySource, type PropertySource } from '@synod/workbench/load/property-source';
@@ -103,7 +104,7 @@ function report(
   const [{ seed }, { length }] = [explored, options];
   const wallSeconds = (realTime.now() - begun) / 1_000;
   const replays = save(machine, source, explored, options, output);
-  const failures = explored.failures.map((failure, at) => ({ ...failure, replay: replays[at] ?? null }));
+  const failures = explored.failures.map((failure, at) => ({ ...shownRun(failure), replay: replays[at] ?? null }));
   const bounds = [
     `${countWithNoun(explored.runs, 'random run')} of at most ${countWithNoun(length, 'step')}`,
     ...(options.clients ? [`${options.clients} clients`] : []),
@@ -113,7 +114,7 @@ function report(
     machine: source.subject.machine.id,
     module: machine,
     ...explored,
-    failure: explored.failure ?? null,
+    failure: explored.failure ? shownRun(explored.failure) : null,
     replay: replays[0] ?? null,
     failures,
     wallSeconds,

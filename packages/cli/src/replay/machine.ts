@@ -6,6 +6,9 @@ import {
   type PropertyReplayed,
   type PropertyRun,
   replayOnSystem,
+  secretsOfRun,
+  shownAppRun,
+  shownRun,
 } from '@synod/testgen/internal';
 import type { MachineRun } from '@synod/workbench/saved-runs/machine-run';
 import { withAdapter } from '../property/adapter.ts';
@@ -20,7 +23,7 @@ export interface MachineReplayFlags {
 
 /** Takes the saved run of a machine again, and prints the result. Returns whether the run repeats. */
 export async function replayMachineRun(
-  { file, subject, search, walk }: MachineRun,
+  { file, subject, options, search, walk }: MachineRun,
   { adapter = file.adapter, deadline }: MachineReplayFlags,
   output: Output,
 ): Promise<boolean> {
@@ -28,7 +31,13 @@ export async function replayMachineRun(
     const limit = deadline === undefined ? {} : { deadlineMs: deadline };
     const report = (replayed: PropertyReplayed) => {
       const repeats = replayed.sameFailure && replayed.differsAt === undefined;
-      output.result(describePropertyReplay(file, replayed), { ...file, repeats, ...replayed });
+      const copies = secretsOfRun(file);
+      const saved = { ...shownRun(file, copies), broken: shownRun(file.broken, copies) };
+      const now = {
+        ...shownRun(replayed, copies),
+        ...(replayed.broken && { broken: shownRun(replayed.broken, copies) }),
+      };
+      output.result(describePropertyReplay(saved, now), { ...saved, repeats, ...now });
       return repeats;
     };
     if (!adapter) return report(walk());
@@ -39,12 +48,14 @@ export async function replayMachineRun(
     const replay = (watched: AnyAdapter) => replayOnSystem(subject, watched, file as PropertyRun, limit);
     return report(await withAdapter(adapter, (loaded) => watchForLoops(loaded, onLoop, replay)));
   }
-  const failure = search() ?? null;
+  const found = search();
+  const failure = found ? shownAppRun(found, subject.machine, options) : null;
+  const saved = shownAppRun(file, subject.machine, options);
   const repeats = failure?.property === file.broken.property;
   const verdict = repeats
     ? successLine('The run repeats: it violates the same property again.')
     : failureLine(`The run does not repeat: it no longer violates "${forTerminal(file.broken.property)}".`);
   const lines = failure ? describeAppFailure(failure) : [];
-  output.result([...forTerminal(lines), verdict].join('\n'), { ...file, run: file.steps, repeats, failure });
+  output.result([...forTerminal(lines), verdict].join('\n'), { ...saved, run: saved.steps, repeats, failure });
   return repeats;
 }

@@ -39,7 +39,7 @@ function lastActorOf(mark: HistoryMark, previous: ActorRecord | null): ActorReco
 function secretsOf(actor: ActorRecord | null, names: readonly string[]): readonly string[] {
   const redactor = new Redactor(names);
   if (actor) redactor.actor(actor);
-  return redactor.secrets;
+  return redactor.copies.texts;
 }
 
 /** Returns a redacted record, and the mark that must be stored in the same write. */
@@ -51,7 +51,7 @@ export function appendRecord(
   const { at, revision, status } = record;
   const redactor = new Redactor(redact, (before && lastSecrets.get(before)) ?? secretsOf(record.previous, redact));
   const actor = redactor.actor(record.actor);
-  const { secrets } = redactor;
+  const secrets = redactor.copies.texts;
   const entry = redactor.entry(record.entry);
   const whole = packTransient(actor);
   const isLarge = whole.length > SMALL_BYTES;

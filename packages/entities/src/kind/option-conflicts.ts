@@ -1,4 +1,4 @@
-import { isExemption, SecretNames } from '@synod/protocol/internal/secrets';
+import { isExemption, SecretPolicy } from '@synod/protocol/internal/secrets';
 import { MIN_KEEP_MS } from '../row/state.ts';
 import type { EntitySettings } from '../settings/settings.ts';
 
@@ -11,6 +11,6 @@ export function warnOfConflicts(settings: EntitySettings): void {
   if (Number.isFinite(timeoutMs) && Math.max(keyTtlMs, MIN_KEEP_MS) < timeoutMs)
     warn(`forget a key after keyTtlMs (${keyTtlMs}), before its request's timeoutMs (${timeoutMs}); raise keyTtlMs`);
   for (const exemption of redact.filter(isExemption))
-    if (SecretNames.of(redact)?.hides([], exemption.slice(1)))
+    if (SecretPolicy.of(redact).secrecyOf([], {}, exemption.slice(1), true) === 'named')
       warn(`ignore "${exemption}", because another name in redact hides that field; remove one of them`);
 }

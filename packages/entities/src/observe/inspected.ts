@@ -1,4 +1,4 @@
-import { redactValue, SecretNames } from '@synod/protocol/internal/secrets';
+import { isExemption, redactValue, SecretPolicy, secretsIn } from '@synod/protocol/internal/secrets';
 import { plainJson, unredactedJson, VIEWER_LIMITS } from '@synod/protocol/internal/trace';
 import type { ActorRecord } from '@synod/statechart/internal/host';
 import type { EntityTable } from '../contract/store.ts';
@@ -33,9 +33,11 @@ export function shownBeside({ redact }: EntitySettings, value: unknown, quoted: 
 
 function shownBy(redactor: Redactor, names: readonly string[], value: unknown): unknown {
   if (value === undefined) return undefined;
-  const mayExempt = SecretNames.of(names)?.mayExempt;
-  const input =
-    typeof value === 'string' ? value : plainJson(redactValue(value, [], mayExempt), VIEWER_LIMITS, mayExempt);
+  const policy = SecretPolicy.of(names);
+  secretsIn(value, policy, redactor.copies);
+  // The further names apply to the JSON, where an error is only its message.
+  const builtIn = SecretPolicy.of(names.filter(isExemption));
+  const input = typeof value === 'string' ? value : plainJson(redactValue(value, builtIn), VIEWER_LIMITS, policy);
   const shown = redactor.entry({ kind: 'created', input }).input;
   // Cutting a text first could leave a part of a secret.
   return typeof shown === 'string' ? plainJson(shown, { characters: MAX_TEXT }) : shown;

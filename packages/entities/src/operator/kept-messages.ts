@@ -1,5 +1,5 @@
 import { SynodError } from '@synod/protocol';
-import { redactValue, SecretNames } from '@synod/protocol/internal/secrets';
+import { redactValue, SecretPolicy } from '@synod/protocol/internal/secrets';
 import { unredactedJson } from '@synod/protocol/internal/trace';
 import { internalsOf } from '@synod/runtime/internal/hosting';
 import { checkOptions } from '@synod/statechart/internal';
@@ -38,7 +38,7 @@ export async function keptKeysOf(
 
 function redacted(event: unknown, names: readonly string[]): unknown {
   const { input } = new Redactor(names).entry({ kind: 'created', input: unredactedJson(event) });
-  return redactValue(input, [], SecretNames.of(names)?.mayExempt);
+  return redactValue(input, SecretPolicy.of(names));
 }
 
 /**

@@ -1,5 +1,5 @@
 import { isSynodError, SynodError } from '@synod/protocol';
-import { withoutCredentials } from '@synod/protocol/internal/secrets';
+import { SecretPolicy } from '@synod/protocol/internal/secrets';
 import { checkOptions, describeError } from '@synod/statechart/internal';
 import type { EntityListQuery } from '../api/list-types.ts';
 import type { EntitiesOptions } from '../api/types.ts';
@@ -37,7 +37,7 @@ async function repair(kind: StoredKind, pages: Pages, plan: Plan, options: Repai
     } catch (error) {
       if (isSynodError(error, 'ENTITY_STORE_UNAVAILABLE') || isSynodError(error, 'ENTITY_INVALID')) throw error;
       result.failed++;
-      onFailure(idOfRow(id), withoutCredentials(describeError(error)));
+      onFailure(idOfRow(id), SecretPolicy.of().text(describeError(error)));
     }
   };
   try {

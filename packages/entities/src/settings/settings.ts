@@ -1,3 +1,4 @@
+import { redactThrown, SecretCopies, SecretPolicy } from '@synod/protocol/internal/secrets';
 import { type Clock, randomKey } from '@synod/runtime';
 import { internalsOf, wallTime } from '@synod/runtime/internal/hosting';
 import { checkSupported } from '@synod/statechart/internal';
@@ -98,7 +99,13 @@ export function readEntitySettings(options: EntitiesOptions): EntitySettings {
   for (const key of Object.keys(NUMBERS) as NumericOption[])
     numbers[key] = checkNumericOption(key, options[key] ?? NUMBERS[key][0]);
   warnOfUnknownNames(machine, options, host);
-  const { clock, warn } = host;
+  const { clock } = host;
+  const policy = SecretPolicy.of(redact);
+  const warn = (code: string, text: string, error?: unknown) => {
+    const copies = new SecretCopies();
+    const logged = redactThrown(error, policy, copies);
+    host.warn(code, copies.quotation(policy.text(text)), logged);
+  };
   const instance = instanceIdOf(wallTime(clock), randomKey(), transport !== undefined);
   const [actors, startUp] = [readPromisePolicies(options), StartUp.of(system)];
   const services = {

@@ -1,4 +1,4 @@
-import { isCredentialField, isListedName, LABEL_FIELDS, SECRET_PLACEHOLDER } from './credentials.ts';
+import { isCredentialField, LABEL_FIELDS, SECRET_PLACEHOLDER } from './credentials.ts';
 
 // A text may be truncated, or quote a body within a sentence, so this module scans it instead of parsing it.
 // Every pattern takes linear time. A truncated text ends with `…`.
@@ -19,20 +19,11 @@ const MAX_ENCODINGS = 6;
 /** Only the end of a longer name counts, because the name is tested for each item of a list. */
 const MAX_NAME = 64;
 
-/** Further names of fields to hide, or a test for them. */
-type Names = readonly string[] | ((name: string) => boolean) | undefined;
-
-const isNamed = (names: Names, name: string): boolean =>
-  typeof names === 'function' ? names(name) : isListedName(names, name);
+/** A test for further names of fields to hide. */
+type Names = ((name: string) => boolean) | undefined;
 
 /** Replaces the credentials within a text, including the fields of JSON and form bodies. The rest stays as it is. */
 export const withoutCredentials = (text: string, names?: Names): string => redact(text, 0, names);
-
-/** Replaces the credentials within an object's key, such as a URL. The key's position keeps it distinct. */
-export function keyWithoutCredentials(key: string, position: number, names?: Names): string {
-  const shown = redact(key, 0, names);
-  return shown === key ? key : `${shown} #${position + 1}`;
-}
 
 function matchAt(pattern: RegExp, text: string, at: number): RegExpExecArray | null {
   pattern.lastIndex = at;
@@ -71,7 +62,7 @@ const isFormCredential = (name: string, value: unknown, names: Names): boolean =
   name
     .replace(/%5[BD]/gi, (code) => decodeURIComponent(code))
     .split('.')
-    .some((part) => isNamed(names, part) || isCredentialField({}, part, value));
+    .some((part) => names?.(part) || isCredentialField({}, part, value));
 
 function redactForm(text: string, names: Names): string {
   let [shown, copied, at] = ['', 0, 0];
@@ -120,7 +111,7 @@ function redactJson(
   let [current, end] = [container(false), start];
   let previous = '';
   const hides = (value: unknown) =>
-    current.isCredential || isNamed(names, current.key) || isCredentialField(current.labels, current.key, value);
+    current.isCredential || names?.(current.key) || isCredentialField(current.labels, current.key, value);
   for (let token = jsonTokenAt(text, end); token; token = jsonTokenAt(text, end)) {
     end += token.length;
     if (token === '{' || token === '[') {

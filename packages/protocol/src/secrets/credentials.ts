@@ -1,4 +1,4 @@
-// Recognises credentials by the names of their fields. Apps, entities and traces share these rules.
+// Recognises credentials by the names of their fields. Only `SecretPolicy` and the scan of texts use these rules.
 
 /** The placeholder for a secret. */
 export const SECRET_PLACEHOLDER = '(secret)';
@@ -13,11 +13,6 @@ const ACCOUNT_FIELDS = ['user', 'username', 'email', 'login'];
 
 /** The parts of a form field's name, such as `user[password]`. */
 const partsOf = (name: string): string[] => name.split(/[[\]]+/);
-
-/** Whether a field's name, or a part of it in brackets, is among the user's names. */
-export const isListedName = (names: readonly string[] | undefined, name: string): boolean =>
-  names !== undefined &&
-  (names.includes(name) || (name.includes('[') && partsOf(name).some((part) => names.includes(part))));
 
 function isCredentialName(name: string, value: unknown): boolean {
   if (name.includes('['))
@@ -41,31 +36,22 @@ export function isCredentialField(holder: object, key: string, value: unknown): 
   });
 }
 
-/** Returns the name of a list's item that is an entry, such as `['authorization', value]`. */
-export function entryName(item: unknown): string | undefined {
-  const name: unknown = Array.isArray(item) && item.length === 2 && Object.getOwnPropertyDescriptor(item, 0)?.value;
-  return typeof name === 'string' ? name : undefined;
-}
+/** In any list, such as Node's `rawHeaders`, a secret follows each of these names. */
+export const isSecretHeader = (name: string): boolean =>
+  /^((set-)?cookie|(proxy-)?authorization|x-[\w-]*(key|token))$/i.test(name);
 
-/** Whether a trace replaces the value of a list's item that is an entry. */
-export function isHiddenEntry(item: unknown): item is readonly [string, string] {
-  const name = entryName(item);
-  return name !== undefined && typeof (item as unknown[])[1] === 'string' && isCredentialName(name, '');
-}
-
-/** Stored traces have a placeholder for any value under these names, and a replay must give the same records. */
-const HIDDEN_EVEN_IF_EMPTY = /(token|secret|password|authorization|cookie)$/i;
-
-/** A test for the names that an app has declared harmless. */
-export type Exemption = ((key: string) => boolean) | undefined;
-
-/** Whether a trace replaces the whole value of a field. Flags, empty values and collections of fencing tokens stay. */
-export function isHiddenInTrace(holder: object, key: string, value: unknown, isExempt?: Exemption): boolean {
-  if (!isCredentialField(holder, key, value) || isExempt?.(key)) return false;
-  if (HIDDEN_EVEN_IF_EMPTY.test(key)) return true;
+/** Whether the value of a credential's field is more than a flag, an empty value or a collection of fencing tokens. */
+export function holdsCredential(key: string, value: unknown): boolean {
   if (typeof value !== 'object' || value === null) return typeof value !== 'boolean' && (value ?? '') !== '';
   return !/tokens$/i.test(key) || !holdsOnlyNumbers(value);
 }
+
+/**
+ * Stored traces have a placeholder for any value under these names, and for the empty text of an entry.
+ * A replay must give the same records.
+ */
+export const isReplacedEvenIfEmpty = (key: string | number, value: unknown): boolean =>
+  typeof key === 'number' ? value === '' : /(token|secret|password|authorization|cookie)$/i.test(key);
 
 function holdsOnlyNumbers(value: object): boolean {
   try {

@@ -1,6 +1,9 @@
 import { AssertionError, SynodError } from '@synod/statechart/internal';
 import { SECRET_PLACEHOLDER } from './credentials.ts';
-import { secretsOfEvent } from './secret-marks.ts';
+import { isMarkedField, secretsOfEvent } from './secret-marks.ts';
+
+// Hides only the fields that a protocol marks. Subscribers of `system.trace$` need the other values, and the encoders
+// apply the whole `SecretPolicy` later.
 
 type Found = (name: string, value: unknown) => void;
 
@@ -26,7 +29,7 @@ export function hide(value: unknown, outer: readonly string[], found: Found, aro
   const names = [...outer, ...secretsOfEvent(value)];
   let isChanged = false;
   const entries = entriesOf(value).map(([key, inner]) => {
-    const isSecret = inner !== undefined && inner !== null && names.includes(key);
+    const isSecret = isMarkedField(names, key, inner);
     if (isSecret) found(key, inner);
     const shown = isSecret ? SECRET_PLACEHOLDER : hide(inner, names, found, around);
     isChanged ||= !Object.is(shown, inner);

@@ -1,15 +1,10 @@
 // Decides which values are secret, and hides them.
 // This entry is for Synod's other packages, and is not published.
 
-export {
-  entryName,
-  isCredentialField,
-  isHiddenInTrace,
-  isListedName,
-  SECRET_PLACEHOLDER,
-} from './credentials.ts';
-export { keyWithoutCredentials, withoutCredentials } from './credentials-in-text.ts';
+export { quotationPattern, SecretCopies } from './copies.ts';
+export { SECRET_PLACEHOLDER } from './credentials.ts';
 export { withoutSecrets } from './hide-secrets.ts';
-export { redactValue } from './redact-value.ts';
+export { type SecretPath, SecretPolicy } from './policy.ts';
+export { redactThrown, redactValue, redactWithCopies, secretsIn } from './redact-value.ts';
 export { areThereSecrets } from './secret-marks.ts';
-export { isExemption, SecretNames } from './secret-names.ts';
+export { isExemption } from './secret-names.ts';

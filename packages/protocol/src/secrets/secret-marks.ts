@@ -1,7 +1,7 @@
 import type { StandardSchemaV1 } from '@standard-schema/spec';
 import { assert, processWide } from '@synod/statechart/internal';
 
-// Tracks which fields are secret. `hide-secrets.ts` removes them from traces, logs and errors.
+// Tracks which fields the protocols mark as secret. `hide-secrets.ts` removes them before a record leaves its host.
 
 const marks = processWide('secretMarks', () => ({ schemas: new WeakSet<object>(), isEmpty: true }));
 
@@ -61,14 +61,24 @@ const NONE: readonly string[] = [];
 /** How deeply hosts may nest a message in the field `message` of a wrapper, as they do for topics. */
 const MAX_WRAPPERS = 3;
 
+/** Reads a field of an object. */
+export type FieldReader = (holder: object, key: string) => unknown;
+
 /** The secret fields of an event or a message, by its type. */
-export function secretsOfEvent(event: unknown, wrappers = MAX_WRAPPERS): readonly string[] {
+export function secretsOfEvent(
+  event: unknown,
+  read: FieldReader = Reflect.get,
+  wrappers = MAX_WRAPPERS,
+): readonly string[] {
   if (byType.size === 0 || typeof event !== 'object' || event === null) return NONE;
-  const { type, message } = event as { readonly type?: string; readonly message?: unknown };
-  const own = byType.get(type as string) ?? NONE;
-  const inner = wrappers > 0 ? secretsOfEvent(message, wrappers - 1) : NONE;
+  const own = byType.get(read(event, 'type') as string) ?? NONE;
+  const inner = wrappers > 0 ? secretsOfEvent(read(event, 'message'), read, wrappers - 1) : NONE;
   return inner.length === 0 ? own : [...own, ...inner];
 }
+
+/** Whether a field has one of the marked names, and a value. */
+export const isMarkedField = (marks: readonly string[], key: string, value: unknown): boolean =>
+  marks.includes(key) && value !== undefined && value !== null;
 
 /** Whether any protocol of this process has secrets. */
 export const areThereSecrets = (): boolean => byType.size > 0;

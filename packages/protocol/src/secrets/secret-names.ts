@@ -1,12 +1,10 @@
-import { LABEL_FIELDS } from './credentials.ts';
-
 /** A value moves between these parts of a record, so a path applies to all of them. */
 const ROOT = /^(context|event|input|output|by)\.(?=.)/;
 const MAX_KNOWN_KEYS = 4_096;
 const MAX_KNOWN_LENGTH = 64;
 
-const partsOf = (name: string): string[] =>
-  name
+const partsOf = (name: string | number): string[] =>
+  String(name)
     .toLowerCase()
     .split(/[.[\]]/)
     .map((part) => part.replace(/[-_ ]/g, '') || part)
@@ -21,39 +19,41 @@ const pathOf = (name: string): string[] =>
 /** Whether a name in `redact` exempts a field from the built-in names. */
 export const isExemption = (name: string): boolean => name.startsWith('!');
 
-const byOption = new WeakMap<readonly string[], SecretNames>();
-
-/** Matches the names and paths in the option `redact` of entities. */
+/** Matches the names and paths in an option `redact`, for `SecretPolicy`. */
 export class SecretNames {
+  /** Each name also hides the field that has exactly this name, even if it looks like a path or an exemption. */
+  readonly #literal: ReadonlySet<string>;
+  readonly #words: ReadonlySet<string>;
+  readonly #indexes: readonly number[];
   readonly #paths: readonly (readonly string[])[];
   readonly #exemptions: readonly (readonly string[])[];
   readonly #knownKeys = new Map<string, boolean>();
 
-  private constructor(names: readonly string[]) {
+  constructor(names: readonly string[]) {
     const hidden = names.filter((name) => !isExemption(name));
+    this.#literal = new Set(names);
+    this.#words = new Set(hidden.flatMap((name) => name.match(/[\p{L}\d_$-]+/gu) ?? []));
+    this.#indexes = names.filter((name) => /^\d+$/.test(name)).map(Number);
     this.#paths = hidden.map(pathOf).filter((path) => path.length > 0);
     this.#exemptions = names.filter(isExemption).map((name) => pathOf(name.slice(1)));
-  }
-
-  static of(names: readonly string[]): SecretNames | undefined {
-    if (names.length === 0) return undefined;
-    if (!byOption.has(names)) byOption.set(names, new SecretNames(names));
-    return byOption.get(names);
   }
 
   /** Whether a key matches the last part of a path. */
   readonly endsPath = (key: string): boolean => {
     const known = this.#knownKeys.get(key);
     if (known !== undefined) return known;
-    const isEnd = partsOf(key).some((part) => this.#paths.some((path) => matches(part, path.at(-1) as string)));
+    const isEnd =
+      this.#isLiteral(key) ||
+      partsOf(key).some((part) => this.#paths.some((path) => matches(part, path.at(-1) as string)));
     if (this.#knownKeys.size >= MAX_KNOWN_KEYS) this.#knownKeys.clear();
     if (key.length <= MAX_KNOWN_LENGTH) this.#knownKeys.set(key, isEnd);
     return isEnd;
   };
 
   /** Whether the field `key` is secret below the fields `above`. */
-  hides(above: readonly string[], key: string): boolean {
+  hides(above: readonly (string | number)[], key: string): boolean {
     if (!this.endsPath(key)) return false;
+    if (this.#isLiteral(key)) return true;
     const parts = [...above, key].flatMap(partsOf);
     return this.#paths.some((path) => {
       let found = 0;
@@ -61,21 +61,25 @@ export class SecretNames {
     });
   }
 
-  /** Whether a key is the last part of an exemption. */
-  readonly mayExempt = (key: string): boolean => this.#exemptions.some((path) => path.at(-1) === partsOf(key).at(-1));
+  /** Whether a name is the index of an item. */
+  hasIndex(at: number): boolean {
+    return this.#indexes.includes(at);
+  }
 
-  /** Whether the field at the end of `keys` is exempt. Only whole names match, and only indexes may separate them. */
-  exempts(keys: readonly string[]): boolean {
+  /** Whether a word matches the end of a path, or is any word of a name. */
+  mentions(word: string): boolean {
+    return this.#words.has(word) || this.endsPath(word);
+  }
+
+  /** Whether the field `key` is exempt. Only whole names match, and only indexes may separate them. */
+  exempts(above: readonly (string | number)[], key: string): boolean {
     if (this.#exemptions.length === 0) return false;
-    const parts = keys.flatMap(partsOf).filter((part) => !/^\d+$/.test(part));
+    const parts = [...above, key].flatMap(partsOf).filter((part) => !/^\d+$/.test(part));
     return this.#exemptions.some((path) => parts.slice(-path.length).join('.') === path.join('.'));
   }
 
-  /** Whether a label makes the field `value` secret, as in `{ name: 'iban', value }`. */
-  hidesValueOf(above: readonly string[], holder: object): boolean {
-    return LABEL_FIELDS.some((field) => {
-      const label: unknown = Object.getOwnPropertyDescriptor(holder, field)?.value;
-      return typeof label === 'string' && this.hides(above, label);
-    });
+  /** A form's field may have its name in brackets, as in `user[email]`. */
+  #isLiteral(key: string): boolean {
+    return this.#literal.has(key) || (key.includes('[') && key.split(/[[\]]+/).some((part) => this.#literal.has(part)));
   }
 }

@@ -1,5 +1,4 @@
-import { isHiddenEntry, isHiddenInTrace } from '../secrets/credentials.ts';
-import { withoutCredentials } from '../secrets/credentials-in-text.ts';
+import { SecretPolicy } from '../secrets/policy.ts';
 import { Sequence } from '../values/sequence.ts';
 
 /**
@@ -40,12 +39,11 @@ export function typeNotes(value: unknown, path: readonly (string | number)[] = [
 type Path = readonly (string | number)[];
 type Flagged = object & { readonly [flag: string]: unknown };
 
-const hasCredentialInKey = ([key]: readonly unknown[]): boolean =>
-  typeof key === 'string' && withoutCredentials(key) !== key;
-
 class Noter {
   readonly #notes: TypeNote[];
   readonly #around = new Set<object>();
+  /** The policy for the current value. */
+  #policy = SecretPolicy.of();
 
   constructor(notes: TypeNote[]) {
     this.#notes = notes;
@@ -54,7 +52,7 @@ class Noter {
   look(value: unknown, path: Path): void {
     switch (typeof value) {
       case 'string':
-        return withoutCredentials(value) === value ? undefined : this.#note(path, 'opaque', 'a secret');
+        return this.#policy.text(value) === value ? undefined : this.#note(path, 'opaque', 'a secret');
       case 'bigint':
         return this.#note(path, 'bigint');
       case 'number':
@@ -75,7 +73,10 @@ class Noter {
     if (value instanceof Date) return this.#note(path, 'Date', Number.isNaN(value.getTime()) ? null : value.getTime());
     if (this.#around.has(value)) return this.#note(path, 'opaque', 'a value that contains itself');
     this.#around.add(value);
+    const outer = this.#policy;
+    this.#policy = outer.within(value);
     this.#inside(value as Flagged, path);
+    this.#policy = outer;
     this.#around.delete(value);
   }
 
@@ -96,26 +97,33 @@ class Noter {
   }
 
   #items(items: Iterable<unknown>, path: Path): void {
-    let index = 0;
-    for (const item of items) {
+    const list = [...items];
+    // The note of a hidden entry has the path of the entry, as in all recordings.
+    const isEntry = list.length === 2 && typeof path.at(-1) === 'number';
+    if (isEntry && this.#policy.hidesInTrace(path, list, 1, list[1])) return this.#note(path, 'opaque', 'a secret');
+    for (const [index, item] of list.entries()) {
       if (item === undefined) this.#note([...path, index], 'undefined');
-      else if (isHiddenEntry(item)) this.#note([...path, index], 'opaque', 'a secret');
-      else this.look(item, [...path, index]);
-      index++;
+      else this.#part(list, index, item, path);
     }
   }
 
+  #part(holder: object, key: string | number, value: unknown, path: Path): void {
+    if (this.#policy.hidesInTrace(path, holder, key, value)) this.#note([...path, key], 'opaque', 'a secret');
+    else this.look(value, [...path, key]);
+  }
+
+  #hasSecretKey(entries: readonly (readonly [unknown, unknown])[]): boolean {
+    return entries.some(([key], at) => typeof key === 'string' && this.#policy.key(key, at) !== key);
+  }
+
   #fields(holder: object, entries: readonly (readonly [string, unknown])[], path: Path): void {
-    if (entries.some(hasCredentialInKey)) return this.#note(path, 'opaque', 'a secret');
-    for (const [key, value] of entries) {
-      if (isHiddenInTrace(holder, key, value)) this.#note([...path, key], 'opaque', 'a secret');
-      else this.look(value, [...path, key]);
-    }
+    if (this.#hasSecretKey(entries)) return this.#note(path, 'opaque', 'a secret');
+    for (const [key, value] of entries) this.#part(holder, key, value, path);
   }
 
   #map(pairs: Pairs, kind: TypeKind, path: Path): void {
     const entries = [...pairs];
-    if (entries.some(hasCredentialInKey)) return this.#note(path, 'opaque', 'a secret');
+    if (this.#hasSecretKey(entries)) return this.#note(path, 'opaque', 'a secret');
     const names = new Set(entries.map(([key]) => String(key)));
     const isPlain = entries.every(
       ([key]) => typeof key === 'string' || Number.isFinite(key) || typeof key === 'boolean',

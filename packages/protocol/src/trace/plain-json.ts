@@ -1,6 +1,6 @@
 import { describeError } from '@synod/statechart/internal';
-import { type Exemption, isHiddenEntry, isHiddenInTrace, SECRET_PLACEHOLDER } from '../secrets/credentials.ts';
-import { keyWithoutCredentials, withoutCredentials } from '../secrets/credentials-in-text.ts';
+import { SECRET_PLACEHOLDER } from '../secrets/credentials.ts';
+import { SecretPolicy } from '../secrets/policy.ts';
 
 /** Limits for a value that is written as JSON. */
 export interface TraceLimits {
@@ -23,12 +23,12 @@ export interface TraceLimits {
  * Placeholders replace cycles and secrets. `toJSON` is used where an object has it, as XState's actors do.
  * A list that is too long keeps its last items, because the newest entries of a log matter most.
  */
-export function plainJson(value: unknown, limits: TraceLimits, isExempt?: Exemption): unknown {
-  return new PlainJson(limits, true, isExempt).of(value, 0);
+export function plainJson(value: unknown, limits: TraceLimits, policy = SecretPolicy.of()): unknown {
+  return new PlainJson(limits, policy).of(value, 0);
 }
 
 /** Converts a whole value to plain JSON with its credentials. The result is for comparisons, not for output. */
-export const unredactedJson = (value: unknown): unknown => new PlainJson({}, false).of(value, 0);
+export const unredactedJson = (value: unknown): unknown => new PlainJson({}).of(value, 0);
 
 type MapLike = Iterable<[unknown, unknown]> & { readonly size: number };
 /** `start`: the index of the first item, where that is not 0. */
@@ -72,15 +72,15 @@ class PlainJson {
   readonly #depth: number;
   readonly #items: number;
   readonly #characters: number;
-  readonly #redacts: boolean;
-  readonly #isExempt: Exemption;
+  /** The policy for the current value. Without one, nothing is hidden. */
+  #policy: SecretPolicy | undefined;
+  readonly #path: (string | number)[] = [];
   #left: number;
   /** The objects that enclose the current one, to detect cycles. */
   readonly #around = new Set<object>();
 
-  constructor({ depth, items, characters, values }: TraceLimits, redacts: boolean, isExempt?: Exemption) {
-    this.#isExempt = isExempt;
-    this.#redacts = redacts;
+  constructor({ depth, items, characters, values }: TraceLimits, policy?: SecretPolicy) {
+    this.#policy = policy;
     this.#depth = depth ?? Number.POSITIVE_INFINITY;
     this.#items = items ?? Number.POSITIVE_INFINITY;
     this.#characters = characters ?? Number.POSITIVE_INFINITY;
@@ -95,16 +95,19 @@ class PlainJson {
     if (typeof value === 'number') return Number.isFinite(value) ? value : String(value);
     if (typeof value === 'function' || typeof value === 'symbol') return undefined;
     if (typeof value !== 'object' || value === null) return value;
+    const policy = this.#policy;
     try {
       return this.#shown(value, depth);
     } catch (error) {
       this.#around.delete(value);
       return this.of(unreadable(error), depth);
+    } finally {
+      this.#policy = policy;
     }
   }
 
   #text(text: string): string {
-    return this.#redacts ? withoutCredentials(text) : text;
+    return this.#policy?.text(text) ?? text;
   }
 
   #shown(value: object, depth: number): unknown {
@@ -114,6 +117,7 @@ class PlainJson {
     if (this.#around.has(value)) return '(cycle)';
     if (depth > this.#depth || this.#left <= 0) return '…';
     this.#around.add(value);
+    this.#policy = this.#policy?.within(value);
     const json = this.#inside(value, depth + 1);
     this.#around.delete(value);
     return json;
@@ -133,10 +137,8 @@ class PlainJson {
     for (const [name, value] of entries) {
       const key = String(name);
       shown.push([
-        this.#redacts ? keyWithoutCredentials(key, shown.length) : key,
-        this.#redacts && isHiddenInTrace(holder, key, value, this.#isExempt)
-          ? SECRET_PLACEHOLDER
-          : this.of(value, depth),
+        this.#policy?.key(key, shown.length) ?? key,
+        this.#hides(holder, key, value) ? SECRET_PLACEHOLDER : this.#below(key, value, depth),
       ]);
       if (shown.length >= most && size > shown.length) {
         shown.push(['…', `${size - shown.length} more`]);
@@ -146,8 +148,23 @@ class PlainJson {
     return Object.fromEntries(shown);
   }
 
-  #item(item: unknown, depth: number): unknown {
-    return this.of(this.#redacts && isHiddenEntry(item) ? [item[0], SECRET_PLACEHOLDER] : item, depth);
+  #hides(holder: object, key: string | number, value: unknown): boolean {
+    return this.#policy?.hidesInTrace(this.#path, holder, key, value) ?? false;
+  }
+
+  #below(key: string | number, value: unknown, depth: number): unknown {
+    this.#path.push(key);
+    const json = this.of(value, depth);
+    this.#path.pop();
+    return json;
+  }
+
+  /** Converts the items from `start`. The item before them may be the name of a header. */
+  #itemsFrom(items: readonly unknown[], start: number, depth: number): unknown[] {
+    const shown: unknown[] = [];
+    for (let at = start; at < items.length; at++)
+      shown.push(this.#below(at, this.#hides(items, at, items[at]) ? SECRET_PLACEHOLDER : items[at], depth));
+    return shown;
   }
 
   #list(list: Iterable<unknown>, depth: number): unknown[] {
@@ -155,17 +172,15 @@ class PlainJson {
       const { start = 0, length } = list;
       // Viewers compute the indices of items from the number of omitted ones.
       const hidden = Number.isFinite(this.#items) ? Math.max(start, length - this.#items) : 0;
-      if (hidden > 0)
-        return [`… ${hidden + hiddenBefore(list)} more`, ...list.slice(hidden).map((item) => this.#item(item, depth))];
+      const marker = hidden > 0 ? [`… ${hidden + hiddenBefore(list)} more`] : [];
+      if (Array.isArray(list)) return [...marker, ...this.#itemsFrom(list, hidden, depth)];
+      if (hidden > 0) return [...marker, ...this.#itemsFrom(list.slice(hidden), 0, depth)];
     }
-    const shown: unknown[] = [];
+    const items: unknown[] = [];
     for (const item of list) {
-      if (shown.length >= this.#items) {
-        shown.push('… more');
-        break;
-      }
-      shown.push(this.#item(item, depth));
+      if (items.length >= this.#items) return [...this.#itemsFrom(items, 0, depth), '… more'];
+      items.push(item);
     }
-    return shown;
+    return this.#itemsFrom(items, 0, depth);
   }
 }

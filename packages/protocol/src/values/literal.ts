@@ -53,7 +53,7 @@ export const sourceOf = (value: unknown, indent = 0, before = indent): string =>
 /** Writes the values of all generated, saved and copied tests. */
 export class LiteralWriter {
   of(value: unknown, at: LiteralPosition): string {
-    if (typeof value === 'string') return stringLiteral(value);
+    if (typeof value === 'string') return this.text(value, at);
     if (typeof value === 'bigint') return `${value}n`;
     if (typeof value === 'symbol' || typeof value === 'function') return this.other(value, at);
     if (typeof value !== 'object' || value === null) return Object.is(value, -0) ? '-0' : String(value);
@@ -62,7 +62,7 @@ export class LiteralWriter {
     if (value instanceof SourceCode) return value.args ? this.call(value.text, value.args, at) : value.text;
     if (value instanceof Date) return `new Date(${value.toJSON() ? stringLiteral(value.toJSON()) : 'Number.NaN'})`;
     if (value instanceof RegExp) return String(value);
-    if (value instanceof URL) return `new URL(${stringLiteral(value.href)})`;
+    if (value instanceof URL) return `new URL(${this.text(value.href, at)})`;
     if (value instanceof Error) return this.error(value, at);
     if (value instanceof Map || value instanceof Set) {
       const name = value instanceof Map ? 'Map' : 'Set';
@@ -72,6 +72,14 @@ export class LiteralWriter {
     return this.list(`new ${value.constructor.name}([`, [...(value as Uint8Array)], '])', at);
   }
 
+  protected text(text: string, _at: LiteralPosition): string {
+    return stringLiteral(text);
+  }
+
+  protected key(key: string): string {
+    return key === '__proto__' ? "['__proto__']" : isIdentifier(key) ? key : stringLiteral(key);
+  }
+
   /** Formats a function, a symbol, or an instance of another class. */
   protected other(_value: object | symbol, _at: LiteralPosition): string {
     return 'undefined';
@@ -79,7 +87,7 @@ export class LiteralWriter {
 
   protected error(value: Error, at: LiteralPosition): string {
     if (!BUILT_IN_ERRORS.some((each) => value.constructor === each)) return this.other(value, at);
-    const error = `new ${value.constructor.name}(${stringLiteral(value.message)})`;
+    const error = `new ${value.constructor.name}(${this.text(value.message, at)})`;
     if (Object.keys(value).length === 0) return error;
     const open = `Object.assign(${error}, `;
     return `${open}${this.#record(value, { ...at, before: at.before + open.length })})`;
@@ -95,10 +103,7 @@ export class LiteralWriter {
   }
 
   #record(value: object, at: LiteralPosition): string {
-    const items = Object.entries(value).map(([key, part]) => {
-      const name = key === '__proto__' ? "['__proto__']" : isIdentifier(key) ? key : stringLiteral(key);
-      return this.#part(`${name}: `, part, key, at);
-    });
+    const items = Object.entries(value).map(([key, part]) => this.#part(`${this.key(key)}: `, part, key, at));
     return layOutItems('{', items, '}', at.indent, at.before);
   }
 

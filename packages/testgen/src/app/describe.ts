@@ -1,5 +1,5 @@
 import { basename } from 'node:path';
-import { isCredentialField, redactValue, SECRET_PLACEHOLDER } from '@synod/protocol/internal/secrets';
+import { redactValue, SECRET_PLACEHOLDER, SecretPolicy } from '@synod/protocol/internal/secrets';
 import { truncateText } from '@synod/protocol/internal/trace';
 import { canonical } from '@synod/protocol/internal/values';
 import type { EventObject } from 'xstate';
@@ -25,7 +25,9 @@ function showEvent(event: EventObject): string {
 
 /** Flags and empty values are no secrets. */
 const isSecretField = (holder: unknown, field: string, value: unknown): boolean =>
-  typeof value !== 'boolean' && (value ?? '') !== '' && isCredentialField(asRecord(holder), field, value);
+  typeof value !== 'boolean' &&
+  (value ?? '') !== '' &&
+  SecretPolicy.of().secrecyOf([], asRecord(holder), field, value) !== undefined;
 
 /** The contexts of all actors in a state. */
 export const contextsOf = ({ worlds }: AppState) =>

@@ -1,7 +1,7 @@
 import { truncateText } from '@synod/protocol/internal/trace';
 import { canonical } from '@synod/protocol/internal/values';
 import { stimulusKey } from '../explore/stimuli.ts';
-import { describeStimulus } from '../play/play.ts';
+import { titleOfStimulus } from '../play/play.ts';
 import { headingOf, type PreviousTest } from '../previous/file.ts';
 import type { UncoveredTarget } from '../search/reasons.ts';
 import { stimulusOfStep } from '../steps/step.ts';
@@ -168,12 +168,12 @@ function* boundaries({ survey }: SuiteRequest): CandidateSearch {
     const edge = path.edges.at(-1) as ModelEdge;
     const key = edge.isRefused && !(edge.readsClock && survey.clock.hasLimits) ? edge.from.key : edge;
     const known = near.get(key);
-    const target = targetOf('boundaries', `near ${at}`, `near a valid value: ${describeStimulus(edge.stimulus)}`);
+    const target = targetOf('boundaries', `near ${at}`, `near a valid value: ${titleOfStimulus(edge.stimulus)}`);
     near.set(key, { path: known ? extendPath(known.path, edge) : path, targets: [...(known?.targets ?? []), target] });
   }
   yield* near.values();
   for (const [key, path] of survey.cases)
-    yield { path, targets: [targetOf('boundaries', key, `case: ${describeStimulus(lastEdgeOf(path).stimulus)}`)] };
+    yield { path, targets: [targetOf('boundaries', key, `case: ${titleOfStimulus(lastEdgeOf(path).stimulus)}`)] };
   for (const start of survey.given.hasInputCases ? survey.starts : []) {
     const title = `case: start with ${displayValueOnOneLine(start.input)}`;
     yield { path: withNextTransition(survey, start), targets: [targetOf('boundaries', canonical(start.input), title)] };

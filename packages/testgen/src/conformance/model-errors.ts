@@ -1,7 +1,7 @@
 import { isSynodError } from '@synod/protocol';
 import { describeError } from '@synod/statechart/internal';
 import { keyWithoutPayload } from '../explore/stimuli.ts';
-import { describeStimulus } from '../play/play.ts';
+import { titleOfStimulus } from '../play/play.ts';
 import type { SubjectState } from '../steps/subject.ts';
 import type { Stimulus } from '../steps/test-case.ts';
 import { displayValueOnOneLine } from '../values/literal.ts';
@@ -22,7 +22,7 @@ export class ModelErrors {
     const isUnhandled = 'fail' in stimulus && !isSynodError(error);
     const message = isUnhandled ? 'No "onError" handles the failure.' : describeError(error);
     if (notes.has(message)) return;
-    const example = `${describeStimulus(stimulus)} in the state ${displayValueOnOneLine(from.value)}`;
+    const example = `${titleOfStimulus(stimulus)} in the state ${displayValueOnOneLine(from.value)}`;
     notes.set(message, `The runs left out steps in which the model fails, such as ${example}: ${message}`);
   }
 

@@ -25,6 +25,7 @@ import {
   DEFAULT_COVERAGE,
 } from '../targets/target.ts';
 import { CoverageTracker, type ReachabilityGoal } from '../targets/tracker.ts';
+import { asRecord } from '../values/as-record.ts';
 import { toTestSubject } from '../world/subject.ts';
 import { keepPreviousTests } from './keep.ts';
 
@@ -123,7 +124,7 @@ function* generating(
   const coverage = new CoverageTracker(subject, kinds, options.sometimes);
   const timed = options.lateTimers ? withLateTimers(subject) : subject;
   const searched = yield* searchForCoverage(timed, payloads, coverage, bounds, options);
-  const previous = readPreviousFile(options.previous).tests;
+  const previous = readPreviousFile(options.previous, asRecord(values).options).tests;
   let { ended } = searched;
   const conformance = new ConformanceSuite();
   const wanted = CONFORMANCE_KINDS.filter((kind) => kinds.includes(kind));

@@ -1,3 +1,4 @@
 export { installDom } from '@synod/files/internal/modules';
+export { loadCases } from './cases.ts';
 export * from './deprecated.ts';
 export { loadAdapter, loadMachine } from './machine.ts';

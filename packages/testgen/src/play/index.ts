@@ -4,6 +4,7 @@ export { inVirtualTime } from '@synod/statechart/internal';
 export { callFactory, toMachine } from '../load/to-machine.ts';
 export type { Adapter, AssertionAdapter, Implementation } from '../steps/implementation.ts';
 export type { Expectation, Stimulus, TestCase, TestStep } from '../steps/test-case.ts';
+export { credentialsOf } from '../values/case-values.ts';
 export { withGuards } from '../values/guarded-input.ts';
 export { actor, anything, instance } from '../values/instance.ts';
 export { returns } from '../values/returns.ts';

@@ -1,6 +1,7 @@
 import { SynodError } from '@synod/protocol';
 import { eventWithCaller, isSynodError } from '@synod/statechart/internal';
 import type { AnyAdapter, AnyImplementation } from '../steps/implementation.ts';
+import { shownRun } from '../steps/shown-run.ts';
 import { stimulusOfStep } from '../steps/step.ts';
 import type { Expectation, GuardResults, Stimulus, TestCase, TestStep } from '../steps/test-case.ts';
 import { describeStep } from '../steps/words.ts';
@@ -200,10 +201,14 @@ function seesNothingError({ compared }: ExpectationChecker, last: unknown): Syno
   );
 }
 
-/** A stimulus in a few words, for example `send SUBMIT` or `pay ends with { paid: true }`. */
-export const describeStimulus = (stimulus: Stimulus): string => describeWithTitles(stimulus, (path) => path);
+/** A stimulus in a few words and without its secrets, for example `send SUBMIT` or `pay ends with { paid: true }`. */
+export const describeStimulus = (stimulus: Stimulus): string =>
+  titleOfStimulus(shownRun({ steps: [stimulus] }).steps[0] as Stimulus);
 
-/** Like `describeStimulus`, with a title in place of each actor's path. */
+/** As `describeStimulus`, with its secrets. This is for generated files, whose writer hides those of the cases. */
+export const titleOfStimulus = (stimulus: Stimulus): string => describeWithTitles(stimulus, (path) => path);
+
+/** Like `titleOfStimulus`, with a title in place of each actor's path. */
 export const describeWithTitles = (stimulus: Stimulus, titleOf: (path: string) => string): string =>
   describeAction(stimulus, titleOf) +
   (stimulus.guards ? ` with the guards ${displayValueOnOneLine(stimulus.guards)}` : '');

@@ -4,6 +4,7 @@ import { stimulusOfStep, withoutMark } from '../steps/step.ts';
 import type { Stimulus, TestCase } from '../steps/test-case.ts';
 import type { CoverageTarget } from '../targets/target.ts';
 import { withoutInternalIds } from '../targets/titles.ts';
+import { credentialsOf } from '../values/case-values.ts';
 import { ValueReader } from './values.ts';
 
 /** A test of the file that is being replaced. */
@@ -23,10 +24,10 @@ export const headingOf = ({ kind, title }: CoverageTarget): string => withoutInt
 const NOTHING: PreviousFile = { tests: [], names: new Map() };
 
 /**
- * Reads the tests of a generated file.
+ * Reads the tests of a generated file. `cases` has the credentials that it refers to.
  * Returns none unless it can read all, because a part would be completed differently.
  */
-export function readPreviousFile(source = ''): PreviousFile {
+export function readPreviousFile(source = '', cases?: unknown): PreviousFile {
   if (/^(\/\/| \*) Not written/m.test(source)) return NOTHING;
   const code = source.replaceAll(/^import [^'"]*['"].*| satisfies \w+(?=;?$)/gm, '').replaceAll('\r\n', '\n');
   try {
@@ -34,7 +35,7 @@ export function readPreviousFile(source = ''): PreviousFile {
     const declared = body
       .flatMap((node) => (node.type === 'VariableDeclaration' ? node.declarations : []))
       .flatMap(({ id, init }) => (id.type === 'Identifier' && init ? [[id.name, init] as const] : []));
-    const reader = new ValueReader(code, new Map(declared));
+    const reader = new ValueReader(code, new Map(declared), credentialsOf(cases));
     const tests = body.flatMap((group) =>
       statementsIn(group).map((test) => {
         const argument = (call: AnyNode | undefined, at: number) => reader.read(argumentsOf(call)[at] as AnyNode);

@@ -25,8 +25,10 @@ export class ValueReader {
   readonly #references: Identifier[] = [];
   readonly #declared: ReadonlyMap<string, AnyNode>;
   readonly #source: string;
+  readonly #credential: (path: string) => unknown;
 
-  constructor(source: string, declared: ReadonlyMap<string, AnyNode>) {
+  constructor(source: string, declared: ReadonlyMap<string, AnyNode>, credential: (path: string) => unknown) {
+    this.#credential = credential;
     this.#source = source;
     this.#declared = declared;
   }
@@ -58,8 +60,12 @@ export class ValueReader {
     if (node.type === 'ObjectExpression')
       return Object.fromEntries((node.properties as Property[]).map((each) => this.#entry(each)));
     if (node.type === 'UnaryExpression' && node.operator === '-') return -(this.read(node.argument) as number);
-    if (node.type === 'CallExpression')
-      return Reflect.apply(FUNCTIONS.get(this.#textOf(node.callee)) as () => unknown, undefined, all(node.arguments));
+    if (node.type === 'BinaryExpression' && node.operator === '+') return all([node.left, node.right]).join('');
+    if (node.type === 'CallExpression') {
+      const callee = this.#textOf(node.callee);
+      const called = /\bcredential$/.test(callee) ? this.#credential : FUNCTIONS.get(callee);
+      return Reflect.apply(called as () => unknown, undefined, all(node.arguments));
+    }
     if (node.type === 'NewExpression' && CLASSES.test(this.#textOf(node.callee)))
       return Reflect.construct(Reflect.get(globalThis, this.#textOf(node.callee)), all(node.arguments));
     return this.#named(node);

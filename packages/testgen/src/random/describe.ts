@@ -1,6 +1,7 @@
 import { describeRace, whyUndecided } from '../concurrent/describe.ts';
 import { describeWithTitles } from '../play/play.ts';
 import { describePropertyExplanation } from '../properties/explain.ts';
+import { shownRun } from '../steps/shown-run.ts';
 import { actorTitle, withoutInternalIds } from '../targets/titles.ts';
 import { splitInput, withGuards } from '../values/guarded-input.ts';
 import { displayValue } from '../values/literal.ts';
@@ -26,13 +27,16 @@ export function describeSteps({ input, steps }: Pick<PropertyFailure, 'input' | 
   ];
 }
 
-/** Formats a failure: the violated property, the reason, and the steps. */
-export const describeFailure = (failure: PropertyFailure): readonly string[] => [
-  `${failure.kind === 'adapter' ? 'The system differs from its model' : `${failure.property} (${failure.kind}) is violated`} after ${failure.steps.length} step${failure.steps.length === 1 ? '' : 's'}${failure.race ? ` and ${failure.race.commands.length} concurrent commands` : ''}: ${withoutInternalIds(failure.message)}`,
-  ...describeSteps(failure).map((line) => `  ${line}`),
-  ...(failure.race ? describeRace(failure.race) : []),
-  ...describePropertyExplanation(failure.property, failure),
-];
+/** Formats a failure without its secrets: the violated property, the reason, and the steps. */
+export function describeFailure(given: PropertyFailure): readonly string[] {
+  const failure = shownRun(given);
+  return [
+    `${failure.kind === 'adapter' ? 'The system differs from its model' : `${failure.property} (${failure.kind}) is violated`} after ${failure.steps.length} step${failure.steps.length === 1 ? '' : 's'}${failure.race ? ` and ${failure.race.commands.length} concurrent commands` : ''}: ${withoutInternalIds(failure.message)}`,
+    ...describeSteps(failure).map((line) => `  ${line}`),
+    ...(failure.race ? describeRace(failure.race) : []),
+    ...describePropertyExplanation(failure.property, failure),
+  ];
+}
 
 export const describeWarnings = ({ warnings = [] }: ExploreResult): readonly string[] =>
   warnings.map((each) => `Warning: ${withoutInternalIds(each)}`);

@@ -9,6 +9,7 @@ import type { MachineProperty, MachineViolation } from '../properties/property.t
 import { describeFailure } from '../random/describe.ts';
 import { type PropertyRun, walkAgain } from '../random/replay.ts';
 import { createSubject } from '../world/subject.ts';
+import { shownAppRun } from './run-secrets.ts';
 
 /**
  * The run of a regression test.
@@ -27,7 +28,7 @@ export function checkRun(machine: AnyStateMachine, run: RegressionRun, options: 
   checkSupported(machine);
   if (!('command' in run)) {
     const failure = replayRun(machine, run, options);
-    if (failure) throw new Error(describeAppFailure(failure).join('\n'));
+    if (failure) throw new Error(describeAppFailure(shownAppRun(failure, machine, options)).join('\n'));
     return;
   }
   checkOptions('checkRun', options, APP_OPTIONS);

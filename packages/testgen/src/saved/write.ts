@@ -5,19 +5,25 @@ import { recordModelRun } from '../conformance/suite.ts';
 import type { PropertyRun } from '../random/replay.ts';
 import { stimulusOfStep } from '../steps/step.ts';
 import type { TestSubject } from '../steps/subject.ts';
+import { CaseCredentials } from '../values/case-credentials.ts';
+import { CredentialCode } from '../values/credential-code.ts';
 import { dataOf } from '../write/file.ts';
 import { finishFile } from '../write/finish.ts';
 import { formatUnwritable } from '../write/header.ts';
-import type { FileOptions } from '../write/options.ts';
-import { FilePreamble } from '../write/preamble.ts';
+import type { ExportedOptions, FileOptions } from '../write/options.ts';
+import { FilePreamble, isJsonFile } from '../write/preamble.ts';
 import { formatTest, RUNNER_SYNTAX, timeoutOfTest } from '../write/runners.ts';
 import { TestSourceWriter } from '../write/steps.ts';
 import type { RegressionRun } from './check-run.ts';
 import { withChildren } from './children.ts';
 
-export interface RegressionTestOptions extends FileOptions {
-  /** Where the options `check`, `properties` and `cases` are exported. */
-  readonly exported: Readonly<Record<string, { readonly module: string; readonly name: string }>>;
+export interface RunTestOptions extends Omit<FileOptions, 'cases'> {
+  readonly exported: ExportedOptions;
+}
+
+export interface RegressionTestOptions extends RunTestOptions {
+  /** The credentials of the exported cases, which the test reads from there. */
+  readonly credentials?: CaseCredentials;
   /** Whether the test reads the machine's types, so that its pending promises get the results the check gave them. */
   readonly readsTypes?: boolean;
   /** Further options, as plain data. */
@@ -33,14 +39,15 @@ export interface RegressionTestOptions extends FileOptions {
 export function writeRegressionTest(given: RegressionRun, options: RegressionTestOptions): string {
   const { property, input, steps, ...rest } = given;
   const data = { property, ...('command' in rest && rest), ...(input !== undefined && { input }), steps };
-  const source = new TestSourceWriter();
-  const run = source.value(data, 'run', 2, 14);
+  const source = writerWith(options.credentials);
+  source.value(data, 'run', 2, 14);
   assertWritten(source);
   const preamble = new FilePreamble(options, source, 'checkedMachine');
   const { imports, statements } = preamble;
   const fields = Object.entries(options.exported).map(([local, { module, name }]) => {
+    if (isJsonFile(module) && local === 'cases') preamble.loadCases({ module, name });
     // A static import would load the module before its globals are ready.
-    if (options.needsDom || options.inVirtualTime)
+    else if (options.needsDom || options.inVirtualTime)
       statements.push(
         preamble.importing(module, (path) => `const ${local} = (await import(${path}))[${stringLiteral(name)}];`),
       );
@@ -53,7 +60,7 @@ export function writeRegressionTest(given: RegressionRun, options: RegressionTes
     return local === 'check' ? '...check' : local;
   });
   for (const [name, value] of Object.entries(options.settings ?? {}))
-    fields.push(`${name}: ${source.value(value, name, 2, 0)}`);
+    fields.push(`${name}: ${source.setting(value, name, 2, 0)}`);
   const isTyped = options.language !== 'javascript';
   for (const name of [isTyped && 'type AppOptions', 'checkRun', options.readsTypes && 'loadTypes'])
     if (name) imports.push({ from: '@synod/testgen', text: `{ ${name} }` });
@@ -62,6 +69,10 @@ export function writeRegressionTest(given: RegressionRun, options: RegressionTes
   const listed = fields.length > 0 ? `{ ${fields.join(', ')} }` : '{}';
   statements.push(`const ${typed ? 'given' : 'checkOptions'} = ${listed}${isTyped ? ' as AppOptions' : ''};\n`);
   if (typed) statements.push('const checkOptions = { ...given, cases: { types, ...given.cases } };\n');
+  const callee = source.credentials?.isUsed
+    ? preamble.defineCredentialOf('checkOptions.cases, checkOptions.deploy')
+    : undefined;
+  const run = writerWith(options.credentials, callee).value(data, 'run', 2, 14);
   const runs = ['run', ...(options.others ?? []).map((other) => `{ ...run, property: ${stringLiteral(other)} }`)];
   const [machine, checkOptions] = [preamble.use('checkedMachine'), preamble.use('checkOptions')];
   const lines = [
@@ -82,18 +93,24 @@ export function writeRegressionTest(given: RegressionRun, options: RegressionTes
 export function writeSystemTest(
   model: TestSubject,
   { input, steps }: Pick<PropertyRun, 'input' | 'steps'>,
-  options: FileOptions,
+  { cases, ...options }: RunTestOptions & { readonly cases: unknown },
   title = 'behaves like its model',
 ): string {
   const { test } = recordModelRun(model, input, steps.map(stimulusOfStep));
-  const [runner, source] = [RUNNER_SYNTAX[options.runner ?? 'vitest'], new TestSourceWriter()];
-  const data = dataOf(options.adapter ? test : withChildren(model, test), source);
+  const written = options.adapter ? test : withChildren(model, test);
+  const credentials = new CaseCredentials({ cases }, () => [{ input }, written.start, ...written.steps]);
+  const [runner, source] = [RUNNER_SYNTAX[options.runner ?? 'vitest'], writerWith(credentials)];
+  dataOf(written, source);
   assertWritten(source);
   const preamble = new FilePreamble({ ...options, model: 'import' }, source);
-  const args = `${preamble.use('adapter')}, ${data}`;
-  const body = formatTest(runner, model.machine.id, title, args, timeoutOfTest(test));
+  const callee = source.credentials?.isUsed ? preamble.defineCredential(options.exported) : undefined;
+  const args = `${preamble.use('adapter')}, ${dataOf(written, writerWith(credentials, callee))}`;
+  const body = formatTest(runner, model.machine.id, credentials.title(title), args, timeoutOfTest(test));
   return finishFile(`${preamble.format([runner.describe, runner.it])}\n${body}`, options);
 }
+
+const writerWith = (credentials: CaseCredentials | undefined, callee?: string): TestSourceWriter =>
+  new TestSourceWriter(undefined, credentials && new CredentialCode(credentials, callee));
 
 function assertWritten({ unwritable: lost }: TestSourceWriter): void {
   if (lost.length === 0) return;

@@ -1,7 +1,7 @@
 import type { SynodError } from '@synod/protocol';
 import { truncateText } from '@synod/protocol/internal/trace';
 import { describeError } from '@synod/statechart/internal';
-import { describeStimulus } from '../play/play.ts';
+import { titleOfStimulus } from '../play/play.ts';
 import { type IndexedTransition, relativeStateName, selfAndDescendants } from '../targets/chart-index.ts';
 import { isRival } from '../targets/dead.ts';
 import type { CoverageTarget } from '../targets/target.ts';
@@ -213,7 +213,7 @@ class Explainer {
 
 function neverSo(name: string | undefined, asked: GuardStatistics, outcome: boolean): string {
   const times = asked.true + asked.false;
-  const samples = [...asked.samples.values()].map((stimulus) => shorten(describeStimulus(stimulus))).join('; ');
+  const samples = [...asked.samples.values()].map((stimulus) => shorten(titleOfStimulus(stimulus))).join('; ');
   const what = name === undefined ? 'its guard' : `"${name}"`;
   const often = times === 1 ? 'the one time' : `all ${withCommas(times)} times`;
   return `${what} was ${!outcome} ${often} that it was asked${samples === '' ? '' : `, for example on ${samples}`}`;

@@ -9,6 +9,7 @@ import {
 } from '@synod/protocol/internal/values';
 import { ActorStandIn } from '@synod/statechart/internal';
 import { type FileConstants, onOneLine } from './constants.ts';
+import type { CredentialCode } from './credential-code.ts';
 import { isBuffer, isData } from './equality.ts';
 import { splitGuardedInput } from './guarded-input.ts';
 import { anything, instance } from './instance.ts';
@@ -33,7 +34,7 @@ export interface SourceLiteral {
   readonly helpers: ReadonlySet<TestHelperName>;
 }
 
-interface LiteralOptions extends Partial<LiteralPosition> {
+export interface LiteralOptions extends Partial<LiteralPosition> {
   /**
    * Whether the value is only compared, not passed to the machine.
    * If so, it may use `instance('Card', { … })` for class instances and `anything` for unwritable parts.
@@ -41,6 +42,8 @@ interface LiteralOptions extends Partial<LiteralPosition> {
   readonly expected?: boolean;
   /** The constants that replace recurring parts. */
   readonly constants?: FileConstants | undefined;
+  /** The calls that replace the credentials of the cases. */
+  readonly credentials?: CredentialCode | undefined;
 }
 
 /**
@@ -48,9 +51,9 @@ interface LiteralOptions extends Partial<LiteralPosition> {
  * Unwritable parts are listed, and appear as `undefined`, or as `anything` in an expectation.
  */
 export function literal(value: unknown, options: LiteralOptions = {}): SourceLiteral {
-  const { constants, expected = false, indent = 0, before = 0, place = '' } = options;
-  if (constants && !expected) keepRepeatedPartsInline(value, constants);
-  const writer = new Writer(expected, constants);
+  const { constants, credentials, expected = false, indent = 0, before = 0, place = '' } = options;
+  if (constants && !expected) keepRepeatedPartsInline(value, constants, options);
+  const writer = new Writer(expected, constants, credentials);
   const text = writer.of(value, { indent, before, place });
   return { text, unwritable: writer.unwritable, helpers: writer.helpers };
 }
@@ -59,14 +62,14 @@ export function literal(value: unknown, options: LiteralOptions = {}): SourceLit
  * Keeps the repeated parts of a payload inline. As a constant, equal parts of one payload would be the same object, and
  * a machine that mutates one row of a board would change all.
  */
-function keepRepeatedPartsInline(payload: unknown, constants: FileConstants): void {
+function keepRepeatedPartsInline(payload: unknown, constants: FileConstants, options: LiteralOptions): void {
   const seen = new Set<string>();
   const use: FileConstants['use'] = ({ text, format }) => {
     if (seen.has(text)) constants.keepInline(text);
     seen.add(text);
     return format(0, 0);
   };
-  new Writer(false, { use }).of(payload, { indent: 0, before: 0, place: '' });
+  new Writer(false, { use }, options.credentials).of(payload, { indent: 0, before: 0, place: options.place ?? '' });
 }
 
 /** Formats a value for messages. Unwritable parts appear as `anything`. */
@@ -86,14 +89,18 @@ class Writer extends LiteralWriter {
   readonly #expected: boolean;
   readonly #around: object[] = [];
   readonly #constants: Pick<FileConstants, 'use'> | undefined;
+  readonly #credentials: CredentialCode | undefined;
 
-  constructor(expected: boolean, constants?: Pick<FileConstants, 'use'>) {
+  constructor(expected: boolean, constants?: Pick<FileConstants, 'use'>, credentials?: CredentialCode) {
     super();
+    this.#credentials = credentials;
     this.#constants = constants;
     this.#expected = expected;
   }
 
   override of(value: unknown, at: LiteralPosition): string {
+    if (typeof value === 'number' || typeof value === 'bigint')
+      return this.#credentials?.number(value, at.place) ?? super.of(value, at);
     if (typeof value !== 'object' || value === null) return super.of(value, at);
     if (value === anything) return this.#not(at, 'another in each run');
     if (this.#around.includes(value)) return this.#not(at, 'an object that contains itself');
@@ -106,15 +113,24 @@ class Writer extends LiteralWriter {
       return text;
     };
     if (!this.#constants) return format(at.indent, at.before);
-    const { text } = literal(value, { expected: this.#expected });
+    const { text } = literal(value, { expected: this.#expected, credentials: this.#credentials, place: at.place });
     const word = at.place.split('.').findLast((key) => /[a-z]/i.test(key)) ?? '';
     return this.#constants.use({ text, word: word === 'send' ? 'event' : word, format }, at.indent, at.before);
+  }
+
+  protected override text(text: string, at: LiteralPosition): string {
+    return this.#credentials?.text(text, at.place) ?? super.text(text, at);
+  }
+
+  protected override key(key: string): string {
+    const code = this.#credentials?.key(key);
+    return code === undefined ? super.key(key) : `[${code}]`;
   }
 
   /** An expected error is compared by its name and message alone. */
   protected override error(value: Error, at: LiteralPosition): string {
     if (!this.#expected) return super.error(value, at);
-    const message = stringLiteral(value.message);
+    const message = this.text(value.message, at);
     return BUILT_IN_ERRORS.some((each) => value.constructor === each && value.name === each.name)
       ? `new ${value.name}(${message})`
       : `Object.assign(new Error(${message}), { name: ${stringLiteral(value.name)} })`;

@@ -4,7 +4,9 @@ import { headingOf, readPreviousFile } from '../previous/file.ts';
 import { withoutMark } from '../steps/step.ts';
 import type { TestCase, TestStep } from '../steps/test-case.ts';
 import { withoutInternalIds } from '../targets/titles.ts';
+import { CaseCredentials } from '../values/case-credentials.ts';
 import { FileConstants } from '../values/constants.ts';
+import { CredentialCode } from '../values/credential-code.ts';
 import type { FileContents, OmittedTest } from './contents.ts';
 import { finishFile } from './finish.ts';
 import { coverageSummary, notesOnGaps, withHeader } from './header.ts';
@@ -18,21 +20,23 @@ export interface WrittenFile {
   readonly leftOut: readonly OmittedTest[];
 }
 
-const OPTIONS = `adapter command empty file language model previous runner setup tsconfigs inVirtualTime
+const OPTIONS = `adapter cases command empty file language model previous runner setup tsconfigs inVirtualTime
   isLocal module name needsDom recipe role`;
 
 /** Formats tests as a readable file for a test runner. The output is deterministic. */
 export function writeTests(contents: FileContents, options: FileOptions): WrittenFile {
   checkOptions('writeTests', options, OPTIONS);
   const runner = RUNNER_SYNTAX[options.runner ?? 'vitest'];
-  const source = new TestSourceWriter();
+  const credentials = credentialsOfSuite(contents, options.cases?.values);
+  const calls = options.cases && new CredentialCode(credentials);
+  const source = new TestSourceWriter(undefined, calls);
   const tests = contents.tests
     .map((test) => (options.adapter ? test : { ...test, steps: test.steps.map(withoutMark) }))
     .filter((test) => source.test(test.name, dataOf(test, source)).length > 0);
   const constants = new FileConstants(options.language !== 'javascript');
-  const sharing = new TestSourceWriter(constants);
+  const sharing = new TestSourceWriter(constants, calls);
   for (const test of tests) dataOf(test, sharing);
-  constants.assignNames(readPreviousFile(options.previous).names);
+  constants.assignNames(readPreviousFile(options.previous, options.cases?.values).names);
   const data = tests.map((test) => dataOf(test, sharing));
   const declarations = [...constants.declarations.values()].map((text) => `${text}\n`);
   // Assets need mocks only if a test may expect their empty text.
@@ -40,18 +44,32 @@ export function writeTests(contents: FileContents, options: FileOptions): Writte
   // The helpers of omitted tests would be unused imports.
   for (const helper of source.helpers) if (!sharing.helpers.has(helper)) source.helpers.delete(helper);
   const preamble = new FilePreamble(hasEmpty ? options : { ...options, empty: [] }, source);
+  const callee = options.cases && calls?.isUsed ? preamble.defineCredential({ cases: options.cases }) : 'credential';
+  // In CommonJS, a test may have to wait for the credentials, which a constant cannot do.
+  const waiting =
+    callee === 'credential' ? undefined : new TestSourceWriter(undefined, new CredentialCode(credentials, callee));
   const blocks = tests.map((test, at) => {
-    const args = `${preamble.use('adapter')}, ${data[at]}`;
-    return formatTest(runner, headingOf(test.target), test.name, args, options.adapter && timeoutOfTest(test));
+    const args = `${preamble.use('adapter')}, ${waiting ? dataOf(test, waiting) : data[at]}`;
+    const [heading, name] = [credentials.title(headingOf(test.target)), credentials.title(test.name)];
+    return formatTest(runner, heading, name, args, options.adapter && timeoutOfTest(test));
   });
-  const code =
-    tests.length === 0
-      ? formatPendingTest(runner)
-      : [preamble.format([runner.describe, runner.it], [...constants.types]), ...declarations, ...blocks].join('\n');
+  const head = () => [
+    preamble.format([runner.describe, runner.it], waiting ? [] : [...constants.types]),
+    ...(waiting ? [] : declarations),
+  ];
+  const code = tests.length === 0 ? formatPendingTest(runner) : [...head(), ...blocks].join('\n');
   const covered = coverageSummary(contents.coverage) || 'nothing, since the machine has none of what was asked for';
-  const notes = [...(preamble.note ? [preamble.note] : []), ...notesOnGaps(contents, source).map(withoutInternalIds)];
+  const gaps = notesOnGaps(contents, source, credentials).map((note) => credentials.title(withoutInternalIds(note)));
+  const notes = [...(preamble.note ? [preamble.note] : []), ...gaps];
   return { source: finishFile(withHeader(code, options.command, covered, notes), options), leftOut: source.leftOut };
 }
+
+/** The credentials of the cases, as the tests and the failed runs of a generation use them. */
+export const credentialsOfSuite = ({ tests, thrown }: FileContents, cases: unknown): CaseCredentials =>
+  new CaseCredentials({ cases }, () => [
+    ...tests.flatMap(({ input, start, steps }) => [{ input }, start, ...steps]),
+    ...thrown.flatMap(({ input, stimuli }) => [{ input }, ...stimuli]),
+  ]);
 
 /** Formats the second argument of `play`. */
 export function dataOf({ input, start = {}, steps }: Omit<TestCase, 'name'>, source: TestSourceWriter): string {
@@ -72,7 +90,7 @@ export function dataOf({ input, start = {}, steps }: Omit<TestCase, 'name'>, sou
 }
 
 const candidateOf = (step: object, source: TestSourceWriter, isStart: boolean) => ({
-  text: new TestSourceWriter().step(step, 0, 8, isStart),
+  text: new TestSourceWriter(undefined, source.credentials).step(step, 0, 8, isStart),
   format: (indent: number, before: number) => source.step(step, indent, before, isStart),
 });
 

@@ -1,6 +1,7 @@
 import { escapeLine } from '@synod/protocol/internal/values';
-import { describeStimulus } from '../play/play.ts';
+import { titleOfStimulus } from '../play/play.ts';
 import { COVERAGE_KINDS } from '../targets/target.ts';
+import type { CaseCredentials } from '../values/case-credentials.ts';
 import type { UnwritableValue } from '../values/literal.ts';
 import type { FileContents } from './contents.ts';
 import type { TestSourceWriter } from './steps.ts';
@@ -52,6 +53,7 @@ export const formatUncovered = <T extends { readonly target: { readonly kind: st
 export const notesOnGaps = (
   { unreached, thrown }: FileContents,
   { leftOut, overlooked }: TestSourceWriter,
+  credentials: CaseCredentials,
 ): readonly string[] => [
   ...formatUncovered(
     COVERAGE_KINDS,
@@ -63,7 +65,7 @@ export const notesOnGaps = (
     'The machine throws:',
     thrown.map(
       ({ error, stimuli }) =>
-        `${error.code}: ${error.message} After: ${stimuli.map(describeStimulus).join(', ') || 'its start'}.`,
+        `${error.code}: ${credentials.message(error.message)} After: ${stimuli.map(titleOfStimulus).join(', ') || 'its start'}.`,
     ),
   ),
   ...section(

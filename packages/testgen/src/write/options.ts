@@ -1,4 +1,5 @@
 import type { MachineRecipe } from '../load/to-machine.ts';
+import type { PayloadOptions } from '../payloads/options.ts';
 import type { TestRunner } from './runners.ts';
 
 /** How a generated file imports its machine. */
@@ -19,6 +20,11 @@ export interface MachineImport {
   readonly recipe?: MachineRecipe;
 }
 
+/** Where the options `check`, `properties` and `cases` are exported. Cases may also be a JSON file. */
+export type ExportedOptions = Readonly<
+  Partial<Record<'check' | 'properties' | 'cases', Pick<MachineImport, 'module' | 'name'>>>
+>;
+
 /** The options of `writeTests`. */
 export interface FileOptions extends MachineImport {
   /** The path of the generated file. The file then follows the `tsconfig.json` that applies there. */
@@ -33,6 +39,11 @@ export interface FileOptions extends MachineImport {
   readonly adapter?: Pick<MachineImport, 'module' | 'name'>;
   /** The second argument of `forModel`: the paths of the model's states, or the imported model. */
   readonly model?: readonly string[] | 'import';
+  /**
+   * The cases of the tests, and the export or JSON file that has them. The tests then read their credentials
+   * from there. Without this option, the file has them in clear.
+   */
+  readonly cases?: Pick<MachineImport, 'module' | 'name'> & { readonly values: PayloadOptions };
   /** The command that generates the file again. */
   readonly command?: string;
   /** A module to import before the machine's: `./setup.ts`. */

@@ -1,13 +1,13 @@
 import { type FileSyntax, syntaxOfFile } from '@synod/files/internal/modules';
-import { stringLiteral } from '@synod/protocol/internal/values';
+import { isIdentifier, stringLiteral } from '@synod/protocol/internal/values';
 import { formatImports, type ImportClause, importing } from './imports.ts';
-import type { FileOptions } from './options.ts';
+import type { ExportedOptions, FileOptions, MachineImport } from './options.ts';
 import { RUNNER_SYNTAX } from './runners.ts';
 import type { TestSourceWriter } from './steps.ts';
 
 /** The names that a generated file may declare or import for itself. Its constants end in a digit. */
 const TAKEN =
-  /^(default|adapter|system|forModel|args|loading|play|describe|it|test|vi|input|start|actor|instance|machineAdapter|toMachine|.*\d)$/;
+  /^(default|adapter|system|forModel|args|loading|play|describe|it|test|vi|input|start|actor|instance|machineAdapter|toMachine|credential|.*\d)$/;
 
 /** The code between the header of a generated file and its tests, which defines `adapter`. */
 export class FilePreamble {
@@ -82,6 +82,41 @@ export class FilePreamble {
     return `new URL(${stringLiteral(path)}, pathToFileURL(__filename))`;
   }
 
+  /** Defines `credential`, by which the tests read the cases. Returns the expression for it. */
+  defineCredential({ check, cases }: ExportedOptions): string {
+    const lists = [check && `Object(${this.#load(check, 'check')}).cases`, cases && this.#load(cases, 'cases')];
+    return this.defineCredentialOf(check && cases ? `{ ...${lists[0]}, ...Object(cases) }` : lists[0] || 'cases');
+  }
+
+  /** As `defineCredential`, with the source of the arguments of `credentialsOf`. */
+  defineCredentialOf(args: string): string {
+    this.statements.push(`const credential = ${this.#call('credentialsOf', args)};\n`);
+    return this.use('credential');
+  }
+
+  /** Defines `local` by Synod's loader, which reads JSON with comments, and modules that a runner may refuse. */
+  loadCases({ module, name }: Pick<MachineImport, 'module' | 'name'>, local = 'cases'): void {
+    const url = this.url(isJsonFile(module) ? module : `${module}#${name}`);
+    this.statements.push(`const ${local} = await ${this.#call('loadCases', url, this.fromLoad)};\n`);
+  }
+
+  /** Defines `local` as an export. The runner imports the machine's module only if it does so for the machine. */
+  #load(from: Pick<MachineImport, 'module' | 'name'>, local: string): string {
+    const { module, needsDom, inVirtualTime } = this.#options;
+    const isOwn = from.module === module;
+    const isImported = isOwn
+      ? this.imports.some((each) => each.from === module)
+      : !needsDom && !inVirtualTime && !needsLoader({ ...this.#options, ...from, isLocal: false });
+    if (!isImported) this.loadCases(from, local);
+    else {
+      // Formatters sort the names of an import.
+      const later = this.imports.filter((each) => each.from === from.module && each.text > `{ ${from.name}`);
+      this.#import(from.module, from.name, local);
+      for (const each of later) this.imports.push(...this.imports.splice(this.imports.indexOf(each), 1));
+    }
+    return local;
+  }
+
   #customAdapter({ module, name }: NonNullable<FileOptions['adapter']>): void {
     const { model } = this.#options;
     const local = model ? 'system' : 'adapter';
@@ -91,7 +126,7 @@ export class FilePreamble {
       );
     else this.#import(module, name, local);
     if (!model) return;
-    const tied = model === 'import' ? this.#machine() : this.#source.value(model, 'states', 0, 35);
+    const tied = model === 'import' ? this.#machine() : this.#source.setting(model, 'states', 0, 35);
     this.statements.push(`const adapter = ${this.#call('forModel', `system, ${tied}`)};\n`);
   }
 
@@ -108,7 +143,7 @@ export class FilePreamble {
   }
 
   #import(from: string, name: string, local: string): void {
-    const named = name === local ? name : `${name} as ${local}`;
+    const named = name === local ? name : `${isIdentifier(name) ? name : stringLiteral(name)} as ${local}`;
     this.imports.push({ from, text: name === 'default' ? local : `{ ${named} }` });
   }
 
@@ -126,7 +161,7 @@ export class FilePreamble {
       this.setup = undefined;
     }
     const args = recipe?.args && (recipe.args.length === 0 ? '[]' : 'args');
-    if (args === 'args') this.statements.push(`const args = ${this.#source.value(recipe?.args, args, 0, 12)};\n`);
+    if (args === 'args') this.statements.push(`const args = ${this.#source.setting(recipe?.args, args, 0, 12)};\n`);
     if (needsLoader(this.#options)) {
       const given = `${this.url(`${module}#${name}`)}${args ? `, ${args}` : ''}`;
       this.statements.push(`const { machine } = await ${this.#call('loadMachine', given, this.fromLoad)};\n`);
@@ -157,6 +192,8 @@ export class FilePreamble {
     return local;
   }
 }
+
+export const isJsonFile = (module: string): boolean => /\.jsonc?$/i.test(module);
 
 const PATH_SETTINGS: Readonly<Record<string, string>> = {
   vitest: 'Vitest must know them, too: with resolve.alias, or resolve.tsconfigPaths of Vite 8.',

@@ -1,6 +1,7 @@
 import { layOutItems } from '@synod/protocol/internal/values';
 import type { FileConstants } from '../values/constants.ts';
-import { literal, type TestHelperName, type UnwritableValue } from '../values/literal.ts';
+import type { CredentialCode } from '../values/credential-code.ts';
+import { type LiteralOptions, literal, type TestHelperName, type UnwritableValue } from '../values/literal.ts';
 import type { OmittedTest } from './contents.ts';
 
 /** The fields of a step whose values are passed to the machine. They need real values, not matchers. */
@@ -15,8 +16,10 @@ export class TestSourceWriter {
   readonly unwritable: UnwritableValue[] = [];
   readonly leftOut: OmittedTest[] = [];
   readonly constants: FileConstants | undefined;
+  readonly credentials: CredentialCode | undefined;
 
-  constructor(constants?: FileConstants) {
+  constructor(constants?: FileConstants, credentials?: CredentialCode) {
+    this.credentials = credentials;
     this.constants = constants;
   }
 
@@ -33,9 +36,18 @@ export class TestSourceWriter {
 
   /** Formats a value. Unless it is `expected`, it is passed to the machine. */
   value(value: unknown, place: string, indent: number, before: number, expected = false): string {
-    const written = literal(value, { place, indent, before, expected, constants: this.constants });
+    return this.#write(value, { place, indent, before, expected, credentials: this.credentials });
+  }
+
+  /** Formats a value of the code above the tests, where the credentials are not yet defined. */
+  setting(value: unknown, place: string, indent: number, before: number): string {
+    return this.#write(value, { place, indent, before });
+  }
+
+  #write(value: unknown, options: LiteralOptions): string {
+    const written = literal(value, { ...options, constants: this.constants });
     for (const helper of written.helpers) this.helpers.add(helper);
-    (expected ? this.overlooked : this.unwritable).push(...written.unwritable);
+    (options.expected ? this.overlooked : this.unwritable).push(...written.unwritable);
     return written.text;
   }
 

@@ -1,7 +1,8 @@
 import type { HostValues, Protocol } from '@synod/protocol';
 import { withHostValues } from '@synod/protocol/internal/define';
+import { SECRET_PLACEHOLDER } from '@synod/protocol/internal/secrets';
 import { plainJson } from '@synod/protocol/internal/trace';
-import { canonical } from '@synod/protocol/internal/values';
+import { canonical, isObject } from '@synod/protocol/internal/values';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
 import type { MisfitCode } from '../misfit.ts';
 import { jsonDifference, sameJson, shortValueText } from '../same.ts';
@@ -69,6 +70,18 @@ export function compareStep(
   return { code: 'CONTEXT_DIFFERS', message, told: where.told, machine: where.machine };
 }
 
+/**
+ * Hides the items of `told` that `own` hides. A recording of 0.5.0 or earlier shows the value of a header in a list,
+ * and truncation may have removed the name before it.
+ */
+function withHiddenItemsOf(own: unknown, told: unknown, isItem = false): unknown {
+  if (isItem && own === SECRET_PLACEHOLDER && typeof told === 'string') return own;
+  if (Array.isArray(own) && Array.isArray(told)) return told.map((item, at) => withHiddenItemsOf(own[at], item, true));
+  if (!isObject(own) || !isObject(told) || Array.isArray(told)) return told;
+  const fields = Object.entries(told).map(([key, value]) => [key, withHiddenItemsOf((own as Fields)[key], value)]);
+  return Object.fromEntries(fields);
+}
+
 function differentField(changed: Fields, before: Fields, after: Fields, { limits, isCut }: ReplayContext) {
   // Convert all fields together, as the recorder did: truncation depends on a value's depth and on the values before
   // it.
@@ -76,10 +89,11 @@ function differentField(changed: Fields, before: Fields, after: Fields, { limits
   const told = (isCut ? changed : plainJson(changed, limits)) as Fields;
   const own = plainJson(Object.fromEntries(fields.map((field) => [field, after[field]])), limits) as Fields;
   for (const field of fields) {
-    // A recording of 0.3.0 or earlier hides fewer credentials.
+    // A recording of an earlier release hides fewer credentials.
     const redacted = (all: Fields) => (plainJson(all, {}) as Fields)[field];
     const where =
-      jsonDifference(told[field], own[field], field) && jsonDifference(redacted(told), redacted(own), field);
+      jsonDifference(told[field], own[field], field) &&
+      jsonDifference(redacted({ ...told, [field]: withHiddenItemsOf(own[field], told[field]) }), redacted(own), field);
     if (where) return { path: where.path, told: shortValueText(where.a), machine: shortValueText(where.b) };
   }
   for (const field in after) {

@@ -1,7 +1,13 @@
 import { installDomFor, isDomInstalled, withDomIfNeeded } from '@synod/files/internal/modules';
 import type { Output } from '@synod/terminal/output';
 import type { AppOptions } from '@synod/testgen';
-import { type AppFindings, type PayloadSource, savedRunOf, searchLoadedMachine } from '@synod/testgen/internal';
+import {
+  type AppFindings,
+  type PayloadSource,
+  savedRunOf,
+  searchLoadedMachine,
+  shownAppRun,
+} from '@synod/testgen/internal';
 import type { AppSource } from '../load/app-source.ts';
 import { saveMachineRun } from '../saved-runs/save.ts';
 
@@ -69,6 +75,16 @@ export async function checkAppSource(
   });
   const hasRules = Boolean(source.options.properties?.length);
   return { machine: machine.id, module, ...result, failures, hasRules, notes: loadingNotesOf(source), wallSeconds };
+}
+
+/** Returns a report without the secrets of its runs, to be printed. */
+export function shownReport(report: AppReport, source: AppSource, flags: AppCommandOptions): AppReport {
+  const [{ machine }, options] = [source.subject, appOptionsOf(source, flags)];
+  return {
+    ...report,
+    failures: report.failures.map((each) => shownAppRun(each, machine, options)),
+    warnings: report.warnings.map((each) => shownAppRun(each, machine, options)),
+  };
 }
 
 /** If the start or a step misses a global that the project's DOM has, searches again with that DOM. */

@@ -3,7 +3,7 @@ import nodeModule from 'node:module';
 import { Output, toJson } from '@synod/terminal/output';
 import { loadAppSource } from '../load/app-source.ts';
 import { defineGlobals } from '../load/globals.ts';
-import { type AppCommandOptions, type AppReport, checkAppSource } from './app.ts';
+import { type AppCommandOptions, type AppReport, checkAppSource, shownReport } from './app.ts';
 import { describeLoadFailure } from './failure.ts';
 import { connectToParent } from './requests.ts';
 
@@ -50,7 +50,7 @@ try {
   const outcome = await checkAppSource(module, source, flags, { onProgress }, new Output(true));
   // Node would write its cache at the exit, but the parent kills this process.
   Reflect.get(nodeModule, 'flushCompileCache')?.();
-  send({ outcome: JSON.parse(toJson(outcome)) });
+  send({ outcome: JSON.parse(toJson(shownReport(outcome, source, flags))) });
 } catch (thrown) {
   send({ outcome: { verdict: 'unchecked', ...describeLoadFailure(thrown) } });
 }

@@ -1,5 +1,5 @@
 import { valuesReadBy } from '@synod/inspector/internal';
-import { isCredentialField, redactValue, SECRET_PLACEHOLDER } from '@synod/protocol/internal/secrets';
+import { redactValue, SECRET_PLACEHOLDER, SecretPolicy } from '@synod/protocol/internal/secrets';
 import { describeState, truncateText } from '@synod/protocol/internal/trace';
 import { isObject, isPlain } from '@synod/protocol/internal/values';
 import { unlessThrown } from '@synod/statechart/internal';
@@ -54,9 +54,9 @@ const withEvidence = (property: MachineProperty, evidence: unknown): MachineProp
 function redactRead(root: object, path: readonly string[], value: unknown): unknown {
   if (typeof value === 'boolean' || (value ?? '') === '') return value;
   let holder = root;
-  for (const key of path) {
+  for (const [at, key] of path.entries()) {
     const inner: unknown = Reflect.get(holder, key);
-    if (isCredentialField(holder, key, inner)) return SECRET_PLACEHOLDER;
+    if (SecretPolicy.of().secrecyOf(path.slice(0, at), holder, key, inner)) return SECRET_PLACEHOLDER;
     holder = asRecord(inner);
   }
   return redactValue(value);

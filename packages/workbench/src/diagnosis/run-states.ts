@@ -1,6 +1,6 @@
 import type { Address, ClusterConfiguration, NodeView } from '@synod/protocol';
 import { viewOf } from '@synod/protocol/internal/define';
-import { redactValue } from '@synod/protocol/internal/secrets';
+import { redactValue, SecretPolicy } from '@synod/protocol/internal/secrets';
 import type { Roles } from '@synod/protocol/internal/verify';
 import type { ActorChange } from '@synod/trace/internal';
 
@@ -45,5 +45,6 @@ export class RunStates {
   }
 
   /** Hides the secrets and credentials in a value, or all of it if `field` is secret. */
-  redact = <T>(value: T, field = ''): T => Object.values(redactValue({ [field]: value }, this.#secrets))[0] as T;
+  redact = <T>(value: T, field = ''): T =>
+    Object.values(redactValue({ [field]: value }, SecretPolicy.of().withMarks(this.#secrets)))[0] as T;
 }

@@ -15,7 +15,7 @@ import {
   type TestSubject,
   withoutInternalIds,
 } from '@synod/testgen/internal';
-import { loadCases } from './cases.ts';
+import { loadCases } from '@synod/testgen/load';
 import { isSpecificationName, loadNamedSpecification, locateSpecification } from './specifications.ts';
 
 /** A machine to generate tests for, with the values for its events. */

@@ -14,6 +14,7 @@ import {
   writeSystemTest,
 } from '@synod/testgen/internal';
 import type { AppSource } from '../load/app-source.ts';
+import { exportedOptionsOf } from '../test-files/exported.ts';
 import { destinationOf, importPath, relativeImportOf } from '../test-files/format.ts';
 import { testOfMachineRun } from '../test-files/machine-run.ts';
 import type { PlayedMachine } from './play.ts';
@@ -36,7 +37,8 @@ export async function testOfRun(machine: PlayedMachine, played: PlayedRun, setup
   if (stimuli && run.length === untimed.length && endsAlike(source, run, stimuli)) {
     const labels = shown.slice(0, run.length - 1).map(({ label }) => label);
     const globals = setup !== undefined && { setup: importPath(setup, out) };
-    const options = { ...relativeImportOf(subjects, out), ...globals, ...destinationOf(out) };
+    const given = { exported: exportedOptionsOf(source, { command: 'check' }, out), cases: source.options.cases };
+    const options = { ...relativeImportOf(subjects, out), ...globals, ...destinationOf(out), ...given };
     const code = writeSystemTest(subject, { input, steps: stimuli }, options, labels.join(', ') || 'starts');
     return copied(code, 'It compares the state, context and actions of each machine after each step.');
   }

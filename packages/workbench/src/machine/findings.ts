@@ -18,9 +18,10 @@ import {
   followSteps,
   withoutInternalIds,
 } from '@synod/testgen/internal';
-import { type AppReport, checkAppSource } from '../check/app.ts';
+import { type AppReport, checkAppSource, shownReport } from '../check/app.ts';
 import type { AppSource } from '../load/app-source.ts';
-import { choiceIdOf, hasPayload, jsonOf, payloadOf } from './steps.ts';
+import { hasPayload, payloadOf } from './steps.ts';
+import { PageValues } from './values.ts';
 import { isUnhandled, leavesOf, machinesIn, shownChartOf } from './words.ts';
 
 const SHOWN_PLACES = 6;
@@ -29,21 +30,22 @@ const SHOWN_PLACES = 6;
 export async function checkForPage(module: string, source: AppSource, onProgress: () => void): Promise<MachineCheck> {
   const report = await checkAppSource(module, source, { save: false }, { onProgress }, new Output(true));
   const app = new App(source.subject.machine, source.options);
+  const [shown, values] = [shownReport(report, source, {}), new PageValues(source.options)];
   const placed = ({ file, line, input, steps }: AppReport['warnings' | 'failures'][number], property?: string) => {
     const run = followSteps(app, input, steps);
-    return { file: resolve(file), line, places: endOf(run), run: playedRunOf(run, input, property) };
+    return { file: resolve(file), line, places: endOf(run), run: playedRunOf(run, input, values, property) };
   };
   const findings: MachineFinding[] = [
-    ...report.failures.map((failure) => ({
+    ...report.failures.map((failure, at) => ({
       kind: 'violation' as const,
       title: `“${failure.property}” is violated.`,
-      detail: withoutInternalIds(detailOf(failure)),
+      detail: withoutInternalIds(detailOf(shown.failures[at] as typeof failure)),
       ...placed(failure, failure.property),
     })),
-    ...report.warnings.map((warning) => ({
+    ...report.warnings.map((warning, at) => ({
       kind: 'warning' as const,
       title: 'Warning',
-      detail: withoutInternalIds(warning.message),
+      detail: withoutInternalIds(shown.warnings[at]?.message ?? ''),
       ...placed(warning),
     })),
     ...unreachedOf(app, source, report),
@@ -88,15 +90,21 @@ function endOf(run: readonly AppTransition[]): MachineFinding['places'] {
 }
 
 /** Returns undefined if JSON cannot hold a value of the run. */
-function playedRunOf(run: readonly AppTransition[], input: unknown, property?: string): PlayedRun | undefined {
+function playedRunOf(
+  run: readonly AppTransition[],
+  input: unknown,
+  values: PageValues,
+  property?: string,
+): PlayedRun | undefined {
+  for (const { state } of run) values.observe(state);
   const steps = run.flatMap((taken) => {
     const { step } = taken;
     if (!step) return [];
-    const value = hasPayload(step) ? jsonOf(payloadOf(step)) : '';
-    return { choice: choiceIdOf(step), value, ...(isUnhandled(taken) && { isIgnored: true as const }) };
+    const value = hasPayload(step) ? values.jsonOf(payloadOf(step)) : '';
+    return { choice: values.choiceOf(step), value, ...(isUnhandled(taken) && { isIgnored: true as const }) };
   });
-  if (jsonOf(input) === undefined || steps.some(({ value }) => value === undefined)) return undefined;
-  return { input: jsonOf(input), steps, ...(property !== undefined && { property }) };
+  if (values.jsonOf(input) === undefined || steps.some(({ value }) => value === undefined)) return undefined;
+  return { input: values.jsonOf(input), steps, ...(property !== undefined && { property }) };
 }
 
 function unreachedOf({ roots }: App, { subjects }: AppSource, report: AppReport): readonly MachineFinding[] {

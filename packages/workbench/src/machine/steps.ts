@@ -1,23 +1,11 @@
 // Converts between the steps of the model and the text that the page holds while the machine is loaded again.
-import type { PlayedValue, ValueSample } from '@synod/inspector/internal';
 import { SynodError } from '@synod/protocol';
-import { truncateText } from '@synod/protocol/internal/trace';
 import { canonical, isPlainObject } from '@synod/protocol/internal/values';
-import { describeError, unlessThrown } from '@synod/statechart/internal';
-import {
-  type AppStep,
-  decodeReplayValue,
-  displayValueOnOneLine,
-  encodeReplayValue,
-  PAYLOAD_FIELDS,
-  withActorPaths,
-} from '@synod/testgen/internal';
+import { unlessThrown } from '@synod/statechart/internal';
+import { type AppStep, encodeReplayValue, PAYLOAD_FIELDS, withActorPaths } from '@synod/testgen/internal';
 import { asRecord } from '@synod/testgen/internal/as-record';
 
 const fieldOf = (step: AppStep) => Object.entries(PAYLOAD_FIELDS).find(([kind]) => kind in step)?.[1];
-
-export const preview = (value: unknown): string =>
-  value === undefined ? '' : truncateText(displayValueOnOneLine(withActorPaths(value)), 200);
 
 /** Returns the payload of a step. That of an event lacks its type. */
 export function payloadOf(step: AppStep): unknown {
@@ -51,35 +39,4 @@ export function choiceIdOf({ atMs: _, ...step }: AppStep): string {
   return JSON.stringify(Object.fromEntries(fields.map(([key, value]) => [key, encoded(value)])));
 }
 
-export const stepOfChoice = (id: string): AppStep => decodeReplayValue(JSON.parse(id)) as AppStep;
-
-/** An error without further fields is written as its message after this text. */
-const ERROR = 'Error: ';
-
-/** Returns undefined if JSON cannot hold the value. */
-export function jsonOf(value: unknown): string | undefined {
-  const isPlainError = value instanceof Error && value.name === 'Error' && Object.keys(value).length === 0;
-  if (isPlainError && !value.message.includes('\n')) return ERROR + value.message;
-  return value === undefined ? '' : unlessThrown(() => JSON.stringify(encodeReplayValue(value)));
-}
-
-export const sampleOf = (value: unknown, index: number): ValueSample => ({
-  value: jsonOf(value) ?? index,
-  preview: preview(value),
-});
-
 export const hasPayload = (step: AppStep): boolean => fieldOf(step) !== undefined;
-
-/** @throws SynodError `USAGE` if the text is not JSON, or if the sample does not exist. */
-export function readValue(value: PlayedValue, samples: () => readonly unknown[]): unknown {
-  if (typeof value === 'number') {
-    if (value < samples().length) return samples()[value];
-    throw new SynodError('USAGE', 'The machine no longer has this sample value.');
-  }
-  if (value.startsWith(ERROR)) return new Error(value.slice(ERROR.length));
-  try {
-    return value.trim() === '' ? undefined : decodeReplayValue(JSON.parse(value));
-  } catch (error) {
-    throw new SynodError('USAGE', `The value is not valid JSON: ${describeError(error)}`);
-  }
-}

@@ -27,10 +27,9 @@ import {
   memoizeWeak,
   type OutsideStep,
   titleOfActor,
-  withoutInternalIds,
 } from '@synod/testgen/internal';
 import { asRecord } from '@synod/testgen/internal/as-record';
-import { preview } from './steps.ts';
+import type { PageValues } from './values.ts';
 
 type Actor = ReturnType<typeof actorsIn>[number];
 export type GuardCall = Parameters<NonNullable<App['main']['onDecision']>>[0];
@@ -82,10 +81,10 @@ export const leavesOf = ({ chart, actor }: RunningMachine): readonly string[] =>
   activeLeaves(chart, actor.snapshot.value);
 
 /** Names a step without its payload: `PAY`, `charge resolves`, `after 30 s`. */
-export function labelOf(step: AppStep, state: AppState): string {
+export function labelOf(step: AppStep, state: AppState, values: PageValues): string {
   const notes = [
     ...Object.entries(step.guards ?? {}).map(([guard, result]) => `${guard} is ${result}`),
-    ...('by' in step && step.by !== undefined ? [`by ${preview(step.by)}`] : []),
+    ...('by' in step && step.by !== undefined ? [`by ${values.preview(step.by)}`] : []),
     ...(step.nth ? [`no. ${step.nth + 1}`] : []),
     ...(step.draw ? [`draw ${step.draw + 1}`] : []),
   ];
@@ -144,9 +143,15 @@ export function placeOfError(before: AppState, { step, members }: AppTransition)
 }
 
 /** Says what a step did. `calls` are the guards that it has evaluated. */
-export function outcomeOf(app: App, before: AppState, taken: AppTransition, calls: readonly GuardCall[]): Outcome {
+export function outcomeOf(
+  app: App,
+  before: AppState,
+  taken: AppTransition,
+  calls: readonly GuardCall[],
+  values: PageValues,
+): Outcome {
   const failure = taken.members.find((each) => each.failure)?.failure;
-  if (failure) return { outcome: 'threw', summary: withoutInternalIds(failure.message) };
+  if (failure) return { outcome: 'threw', summary: values.message(failure.message) };
   const earlier = machinesIn(before);
   const [moves, fields]: [string[], string[]] = [[], []];
   for (const now of machinesIn(taken.state)) {
@@ -158,7 +163,9 @@ export function outcomeOf(app: App, before: AppState, taken: AppTransition, call
     if (only(now, was).length > 0) moves.push(`${prefix}${only(was, now).join(', ')} → ${only(now, was).join(', ')}`);
     const { context } = now.actor.snapshot;
     for (const key of differingFields(was.actor.snapshot.context, context))
-      fields.push(`${prefix}${key} = ${truncateText(preview(context[key]) || 'undefined', MAX_VALUE_LENGTH)}`);
+      fields.push(
+        `${prefix}${key} = ${truncateText(values.preview(context[key], context, [key]) || 'undefined', MAX_VALUE_LENGTH)}`,
+      );
   }
   if (moves.length > 0) return { outcome: 'moved', summary: [...moves, ...fields].join('; ') };
   if (fields.length > 0) return { outcome: 'changed', summary: fields.join(', ') };
@@ -166,12 +173,12 @@ export function outcomeOf(app: App, before: AppState, taken: AppTransition, call
   const results = taken.members.flatMap(({ result }) => result ?? []);
   if (results.some(({ transitions }) => transitions.length > 0) || results.every(({ guards }) => guards.length === 0))
     return { outcome: 'handled', summary: '' };
-  const reasons = calls.filter(({ outcome }) => outcome === false).map((call) => explainRefusal(app, call));
+  const reasons = calls.filter(({ outcome }) => outcome === false).map((call) => explainRefusal(app, call, values));
   return { outcome: 'refused', summary: [...new Set(reasons)].join('; ') };
 }
 
 /** Names a guard that was false, and the values that it has read. */
-function explainRefusal({ roots }: App, { decision, args, params }: GuardCall): string {
+function explainRefusal({ roots }: App, { decision, args, params }: GuardCall, shown: PageValues): string {
   const name: unknown = typeof decision.guard === 'string' ? decision.guard : asRecord(decision.guard).type;
   const owner = roots.flatMap(machineAndDescendants).find(({ id }) => id === decision.machine.id);
   const guard: unknown = typeof name === 'string' ? owner?.implementations.guards[name] : decision.guard;
@@ -182,7 +189,9 @@ function explainRefusal({ roots }: App, { decision, args, params }: GuardCall): 
       : undefined;
   const values = (reads ?? [])
     .slice(-MAX_READS)
-    .map(({ path, value }) => `${valuePathText(path)} is ${preview(value) || 'undefined'}`);
+    .map(
+      ({ path, value }) => `${valuePathText(path)} is ${shown.preview(value, { context, event }, path) || 'undefined'}`,
+    );
   const subject = `${typeof name === 'string' ? name : 'the guard'} was false`;
   return values.length > 0 ? `${subject} (${values.join(', ')})` : subject;
 }

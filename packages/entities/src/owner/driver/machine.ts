@@ -1,5 +1,6 @@
 import { address } from '@synod/protocol';
 import { ENTITY_OUTBOX } from '@synod/protocol/internal/define';
+import { redactThrown, SecretPolicy, secretsIn } from '@synod/protocol/internal/secrets';
 import {
   type ActorStep,
   type CellDriver,
@@ -8,8 +9,10 @@ import {
   internalsOf,
   type RestoredPromises,
 } from '@synod/runtime/internal/hosting';
+import { unlessThrown } from '@synod/statechart/internal';
 import type { ActorRecord } from '@synod/statechart/internal/host';
 import type { HistoryEntry } from '../../history/format.ts';
+import { Redactor } from '../../history/redact.ts';
 import type { EntityOperation, NumberedRequest } from '../../requests/requests.ts';
 import { type EntityState, firstTimerOf, versionOf } from '../../row/state.ts';
 import { entityParkedError } from '../../shared/errors.ts';
@@ -48,6 +51,8 @@ export class EntityMachine implements CellDriver {
   /** Created for the first promise. */
   #runner: EntityPromises | undefined;
   #waiters: Set<() => void> | undefined;
+  /** The event whose step is being undone. Its error may quote it. */
+  #failedEvent: unknown;
 
   constructor(row: CachedRow, listener: MachineListener) {
     this.#row = row;
@@ -147,11 +152,20 @@ export class EntityMachine implements CellDriver {
     this.#migrated = undefined;
   }
 
+  loggedError(error: unknown): unknown {
+    const { state, host } = this.#row;
+    const [policy, redactor] = [SecretPolicy.of(host.context.redact), new Redactor(host.context.redact)];
+    if (state.actor) redactor.actor(state.actor);
+    unlessThrown(() => secretsIn(this.#failedEvent, policy, redactor.copies));
+    return redactThrown(error, policy, redactor.copies);
+  }
+
   park(cause: unknown): void {
     const { warn, version } = this.#row.host.context;
     const error = errorTextOf(cause);
-    const { code, message } = entityParkedError(this.#row.label, error);
-    warn(code, message, cause);
+    const logged = this.loggedError(cause);
+    const { code, message } = entityParkedError(this.#row.label, errorTextOf(logged));
+    warn(code, message, logged);
     const parkedBy = versionOf(this.#row.state.actor) < version ? version : undefined;
     this.change({ error, parkedBy, attempts: undefined }, { kind: 'parked', error });
   }
@@ -236,6 +250,7 @@ export class EntityMachine implements CellDriver {
       this.#stage(undoStep(row, { ...undo, error: effects.failure?.error }, row.now));
       this.#migrated = undo.migrated;
     }
+    this.#failedEvent = effects.failure?.cause?.event;
     const restart = cell.undo(effects);
     const request = (effects.receipt as StepCause | undefined)?.request;
     const note = !cell.hasEnded && effects.failure && noteOfFailure(row, effects.failure, request, row.now);
@@ -244,6 +259,7 @@ export class EntityMachine implements CellDriver {
     this.#stage(new RowStep(row, undo ? effects : undefined));
     if (!undo) cell.finish(effects);
     if (cell.isParked) this.park(cell.failure?.error);
+    this.#failedEvent = undefined;
     this.take(restart);
   }
 

@@ -1,7 +1,8 @@
+import { loadExport, referenceOf, referenceText, withDomIfNeeded } from '@synod/files/internal/modules';
 import { SynodError } from '@synod/protocol';
 import { describeIssues } from '@synod/protocol/internal/host';
-import { loadExport } from '@synod/testgen/internal';
 import * as v from 'valibot';
+import type { PayloadOptions } from '../payloads/options.ts';
 
 const values = v.array(v.unknown());
 const schema = v.strictObject({
@@ -22,13 +23,16 @@ const schema = v.strictObject({
 });
 
 /**
- * Loads the cases that `--cases` names, from a JSON file or a module.
- * @throws SynodError `PAYLOAD_INVALID`, `FILE_UNREADABLE`, and what `loadExport` throws.
+ * Loads cases from a path or URL: a JSON file, or an export such as `./login.ts#cases`.
+ * @throws SynodError `PAYLOAD_INVALID`, `FILE_UNREADABLE`, `MODULE_NOT_FOUND`, `MODULE_THREW`, `EXPORT_NOT_FOUND`.
  */
-export const loadCases = async (reference: string): Promise<unknown> =>
-  /\.jsonc?$/i.test(reference)
+export async function loadCases(from: string | URL): Promise<PayloadOptions> {
+  const reference = referenceText(from);
+  const cases = /\.jsonc?$/i.test(reference)
     ? (await import('@synod/files/internal')).readJson(reference, 'file of cases', 'PAYLOAD_INVALID', checked)
-    : loadExport(reference);
+    : await withDomIfNeeded(referenceOf(reference).file, () => loadExport(reference));
+  return cases as PayloadOptions;
+}
 
 function checked(value: unknown): unknown {
   const { success, issues, output } = v.safeParse(schema, value);

@@ -1,0 +1,29 @@
+// The steps of `check` and `sim` lack the contexts, which may recognise a credential. So these functions take the run.
+
+import type { AnyStateMachine } from 'xstate';
+import { App } from '../app/app.ts';
+import { followSteps } from '../app/confirm.ts';
+import { contextsOf } from '../app/describe.ts';
+import type { AppOptions } from '../app/options.ts';
+import type { AppRun } from '../app/result.ts';
+import { type ReportedRun, secretsOfRun, shownRun } from '../steps/shown-run.ts';
+import { CaseCredentials } from '../values/case-credentials.ts';
+import { withActorPaths } from '../values/refs.ts';
+import type { SavedRun } from './file.ts';
+
+type Steps = Pick<AppRun, 'input' | 'steps'>;
+
+const contextsOfRun = ({ input, steps }: Steps, machine: AnyStateMachine, options: AppOptions): readonly unknown[] =>
+  followSteps(new App(machine, options), input, steps).flatMap(({ state }) => contextsOf(state).map(withActorPaths));
+
+/** The credentials of the cases, as a run uses them. */
+export const credentialsOfRun = (run: SavedRun, machine: AnyStateMachine, options: AppOptions): CaseCredentials =>
+  new CaseCredentials(options, () => [
+    ...[run.input, ...run.steps, run.race],
+    // The steps of `property` have the changes of the context.
+    ...(run.command === 'property' ? [] : contextsOfRun(run, machine, options)),
+  ]);
+
+/** As `shownRun`, for a run of `check` or `sim`. */
+export const shownAppRun = <T extends Steps & ReportedRun>(run: T, machine: AnyStateMachine, options: AppOptions): T =>
+  shownRun(run, secretsOfRun(run, contextsOfRun(run, machine, options)));

@@ -1,0 +1,99 @@
+// Converts between the values of a run and the texts of the page. The page gets no secret: it has the path of each
+// credential of the cases, as a saved run does.
+import type { PlayedValue, ValueSample } from '@synod/inspector/internal';
+import { SynodError } from '@synod/protocol';
+import { redactWithCopies, SECRET_PLACEHOLDER, SecretPolicy } from '@synod/protocol/internal/secrets';
+import { truncateText } from '@synod/protocol/internal/trace';
+import { describeError, unlessThrown } from '@synod/statechart/internal';
+import type { AppOptions } from '@synod/testgen';
+import {
+  type AppState,
+  type AppStep,
+  CaseCredentials,
+  contextsOf,
+  decodeReplayValue,
+  displayValueOnOneLine,
+  encodeReplayValue,
+  withActorPaths,
+  withCaseSecrets,
+  withoutInternalIds,
+} from '@synod/testgen/internal';
+import { asRecord } from '@synod/testgen/internal/as-record';
+import { choiceIdOf } from './steps.ts';
+
+/** An error without further fields is written as its message after this text. */
+const ERROR = 'Error: ';
+
+export class PageValues {
+  readonly #options: AppOptions;
+  readonly #credentials: CaseCredentials;
+
+  constructor(options: AppOptions) {
+    this.#options = options;
+    this.#credentials = new CaseCredentials(options);
+  }
+
+  /** Notes the cases that a state has in a secret field, such as the bare result of a promise. */
+  observe(state: AppState): void {
+    this.#credentials.observe(() => contextsOf(state).map(withActorPaths));
+  }
+
+  /** Returns the value at the end of `path` without its secrets. */
+  shownAt(root: unknown, path: readonly string[], value: unknown): unknown {
+    let holder = asRecord(root);
+    for (const [at, key] of path.entries()) {
+      if (SecretPolicy.of().hides(path.slice(0, at), holder, key, holder[key])) return SECRET_PLACEHOLDER;
+      holder = asRecord(holder[key]);
+    }
+    // The name of a list may say that it has headers.
+    const name = path.at(-1) ?? '';
+    return Object.values(redactWithCopies({ [name]: withActorPaths(value) }, this.#credentials.copies))[0];
+  }
+
+  preview(value: unknown, root?: unknown, path: readonly string[] = []): string {
+    return value === undefined ? '' : truncateText(displayValueOnOneLine(this.shownAt(root, path, value)), 200);
+  }
+
+  message(text: string): string {
+    return withoutInternalIds(this.#credentials.message(text));
+  }
+
+  /** Returns undefined if JSON cannot hold the value. */
+  jsonOf(value: unknown): string | undefined {
+    const isPlainError = value instanceof Error && value.name === 'Error' && Object.keys(value).length === 0;
+    if (isPlainError && !value.message.includes('\n') && !this.#credentials.partsOf(value.message))
+      return ERROR + value.message;
+    if (value === undefined) return '';
+    return unlessThrown(() => JSON.stringify(this.#credentials.value(encodeReplayValue(value))));
+  }
+
+  sampleOf(value: unknown, index: number): ValueSample {
+    return { value: this.jsonOf(value) ?? index, preview: this.preview(value) };
+  }
+
+  /** As `choiceIdOf`, without the credentials of the caller. */
+  choiceOf(step: AppStep): string {
+    const fields = JSON.parse(choiceIdOf(step));
+    return JSON.stringify({ ...fields, ...('by' in fields && { by: this.#credentials.value(fields.by) }) });
+  }
+
+  /** @throws SynodError `RUN_NOT_REPEATABLE` if the cases lack a credential. */
+  stepOf(choice: string): AppStep {
+    return decodeReplayValue(withCaseSecrets(JSON.parse(choice), this.#options)) as AppStep;
+  }
+
+  /** @throws SynodError `USAGE` if the text is not JSON, or if the sample does not exist; `RUN_NOT_REPEATABLE`. */
+  read(value: PlayedValue, samples: () => readonly unknown[]): unknown {
+    if (typeof value === 'number') {
+      if (value < samples().length) return samples()[value];
+      throw new SynodError('USAGE', 'The machine no longer has this sample value.');
+    }
+    if (value.startsWith(ERROR)) return new Error(value.slice(ERROR.length));
+    try {
+      return value.trim() === '' ? undefined : decodeReplayValue(withCaseSecrets(JSON.parse(value), this.#options));
+    } catch (error) {
+      if (error instanceof SynodError) throw error;
+      throw new SynodError('USAGE', `The value is not valid JSON: ${describeError(error)}`);
+    }
+  }
+}
