@@ -17,11 +17,14 @@ import { TestSourceWriter } from '../write/steps.ts';
 import type { RegressionRun } from './check-run.ts';
 import { withChildren } from './children.ts';
 
-export interface RunTestOptions extends Omit<FileOptions, 'cases'> {
-  readonly exported: ExportedOptions;
+export interface SystemTestOptions extends Omit<FileOptions, 'cases'> {
+  /** The cases, whose credentials the test reads from `exported`. */
+  readonly cases?: unknown;
+  readonly exported?: ExportedOptions;
 }
 
-export interface RegressionTestOptions extends RunTestOptions {
+export interface RegressionTestOptions extends Omit<FileOptions, 'cases'> {
+  readonly exported: ExportedOptions;
   /** The credentials of the exported cases, which the test reads from there. */
   readonly credentials?: CaseCredentials;
   /** Whether the test reads the machine's types, so that its pending promises get the results the check gave them. */
@@ -93,7 +96,7 @@ export function writeRegressionTest(given: RegressionRun, options: RegressionTes
 export function writeSystemTest(
   model: TestSubject,
   { input, steps }: Pick<PropertyRun, 'input' | 'steps'>,
-  { cases, ...options }: RunTestOptions & { readonly cases: unknown },
+  { cases, exported = {}, ...options }: SystemTestOptions,
   title = 'behaves like its model',
 ): string {
   const { test } = recordModelRun(model, input, steps.map(stimulusOfStep));
@@ -103,7 +106,7 @@ export function writeSystemTest(
   dataOf(written, source);
   assertWritten(source);
   const preamble = new FilePreamble({ ...options, model: 'import' }, source);
-  const callee = source.credentials?.isUsed ? preamble.defineCredential(options.exported) : undefined;
+  const callee = source.credentials?.isUsed ? preamble.defineCredential(exported) : undefined;
   const args = `${preamble.use('adapter')}, ${dataOf(written, writerWith(credentials, callee))}`;
   const body = formatTest(runner, model.machine.id, credentials.title(title), args, timeoutOfTest(test));
   return finishFile(`${preamble.format([runner.describe, runner.it])}\n${body}`, options);
