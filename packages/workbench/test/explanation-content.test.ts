@@ -96,6 +96,12 @@ function explain(...given: Parameters<typeof specify>) {
 const contextOf = (view?: NodeView) => view?.context as Context;
 const isClosed = ([, b]: NodeView[]) => b?.value !== 'open';
 
+it('opens the counterexample of a property that names no source, as JavaScript allows', () => {
+  const { saved, why } = explain({ holds: isClosed, source: undefined });
+  expect(JSON.parse(saved).tracks[0]).not.toHaveProperty('source');
+  expect(why).toMatch(/open/);
+});
+
 describe('credentials that no protocol declares', () => {
   const holds = (all: NodeView[]) => isClosed(all) || !contextOf(all[0]).db || contextOf(all[0]).password === 'SEK1';
   const evidence = ([a]: NodeView[]) => ({

@@ -100,7 +100,15 @@ const schema = v.strictObject({
   ),
   verdicts: v.optional(v.array(v.strictObject({ name: text, kind, verdict, message: v.optional(text) }))),
   tracks: v.optional(
-    v.array(v.strictObject({ name: text, kind, source: text, changes: v.array(v.tuple([whole, v.boolean()])) })),
+    v.array(
+      v.strictObject({
+        name: text,
+        kind,
+        // A property that is written in JavaScript may lack its source.
+        source: v.optional(text, ''),
+        changes: v.array(v.tuple([whole, v.boolean()])),
+      }),
+    ),
   ),
   cycleFrom: v.optional(whole),
   steps: v.array(v.strictObject({ action: text, node: text, text })),
