@@ -1,11 +1,12 @@
 /** @module-tag exhaustive */
+/** @module-tag longer */
 
 import { existsSync, readdirSync } from 'node:fs';
 import type { Address, Member, Message, Specification } from '@synod/protocol';
 import { seededEntropy, toReceivedEvent, withHostValues } from '@synod/protocol/internal/define';
 import type { ExternalRequest, Roles } from '@synod/protocol/internal/verify';
 import type { Effect } from '@synod/statechart';
-import { few } from '@synod/test-support/few';
+import { few, sample } from '@synod/test-support/few';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { EventObject } from 'xstate';
@@ -28,7 +29,9 @@ interface Configuration {
 
 /** The clusters of the models and simulations, at their default sizes. */
 const clusters = specifications.flatMap(({ name, roles, models, simulations }) => [
-  ...few(models).map((model) => [`${name}, model ${model.name}`, roles, model.configure(model.nodes.default)] as const),
+  ...sample(models).map(
+    (model) => [`${name}, model ${model.name}`, roles, model.configure(model.nodes.default)] as const,
+  ),
   ...few(simulations, models.length === 0 ? 1 : 0).map((simulation) => {
     const configuration: Configuration = simulation.configure({
       nodes: simulation.nodes.default,

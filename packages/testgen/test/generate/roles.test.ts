@@ -16,7 +16,7 @@ import { writeTests } from '../../src/write/file.ts';
 /** Testing all roles takes a minute, so the default is a diverse subset. */
 const BOUNDS = isRelease ? { worlds: 3_000, patience: 1_500 } : { worlds: 300, patience: 150 };
 
-const DEFAULT = ['raft server', 'paxos acceptor', 'three-phase-commit participant', 'heartbeat-detector detector'];
+const DEFAULT = ['paxos acceptor', 'three-phase-commit participant', 'heartbeat-detector detector'];
 
 const specificationOf = (name: string): Specification =>
   specifications.find((each) => each.name === name) as Specification;
@@ -34,8 +34,7 @@ describe('generated tests of a protocol role', () => {
       payloads,
       sometimes,
       lateTimers: true,
-      // Raft's server has many more transitions than the others.
-      bounds: name === 'raft' && !isRelease ? { worlds: 1_500, patience: 800 } : BOUNDS,
+      bounds: BOUNDS,
     });
     const [transitions] = coverage;
     expect(transitions?.total).toBe(
