@@ -25,6 +25,9 @@ const MAX_PLAIN_LENGTH = 64;
 
 const byOption = new WeakMap<readonly string[], { readonly length: number; readonly policy: SecretPolicy }>();
 
+/** It is created on demand, so that a bundler can drop the class. */
+let savedTraces: SecretPolicy | undefined;
+
 /**
  * Decides what is secret, for all of Synod's output. An encoder walks its values in its own way, and asks the policy
  * about each field, item, key and text.
@@ -39,6 +42,15 @@ export class SecretPolicy {
     this.#names = names;
     this.#marks = marks;
     this.#plainNames = plainNames;
+  }
+
+  /**
+   * The rules for opening a saved trace, which are those of the traces of 0.5.0. They know no flat lists of headers,
+   * and no marks. So a trace of 0.5.0 or later opens as it was written, whatever protocols are loaded.
+   */
+  static ofSavedTraces(): SecretPolicy {
+    savedTraces ??= new SecretPolicy(undefined);
+    return savedTraces;
   }
 
   /** The built-in rules, with the names, paths and exemptions of an option `redact`. */
@@ -59,7 +71,7 @@ export class SecretPolicy {
 
   /** The policy for all that an object holds. A message adds the marked fields of its type. */
   within(holder: object, read?: FieldReader): SecretPolicy {
-    return this.withMarks(secretsOfEvent(holder, read));
+    return this === savedTraces ? this : this.withMarks(secretsOfEvent(holder, read));
   }
 
   /** Says whether and why a field, a map's entry or an array's item is secret. An empty value is never `named`. */
@@ -112,6 +124,8 @@ export class SecretPolicy {
     const name: unknown = at % 2 === 1 && Object.getOwnPropertyDescriptor(list, at - 1)?.value;
     if (typeof name !== 'string') return undefined;
     const isEntry = list.length === 2 && Number(above.at(-1)) >= 0;
+    if (this === savedTraces)
+      return isEntry && typeof value === 'string' ? this.#ofField(above, list, name, value) : undefined;
     const secrecy =
       isEntry || /headers$/i.test(String(above.at(-1))) ? this.#ofField(above, list, name, value) : undefined;
     if (secrecy || typeof value !== 'string' || value === '' || !isSecretHeader(name)) return secrecy;

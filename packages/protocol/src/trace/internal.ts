@@ -31,7 +31,14 @@ export {
   type TraceFault,
 } from './fault.ts';
 export { IN_DOUBT_NOTE, type InDoubtReport, inDoubtReportSchema, type PartInDoubt } from './in-doubt.ts';
-export { type RecordedLine, recordingHeader, traceHeader, traceRecordSchema, VIEWER_LIMITS } from './json.ts';
+export {
+  encodeSavedRecord,
+  type RecordedLine,
+  recordingHeader,
+  traceHeader,
+  traceRecordSchema,
+  VIEWER_LIMITS,
+} from './json.ts';
 export { plainJson, type TraceLimits, unredactedJson } from './plain-json.ts';
 export { redactRecord } from './redact-record.ts';
 export { type DropReason, TRACE_VERSION, type TraceBase, type TraceEvent, type TraceHeader } from './trace.ts';

@@ -1,6 +1,7 @@
 import { assert, checkOptions, SynodError } from '@synod/statechart/internal';
 import * as v from 'valibot';
 import { describeIssues } from '../host/messages.ts';
+import { SecretPolicy } from '../secrets/policy.ts';
 import { type TypeNote, typeNotes } from './exact.ts';
 import { faultEventSchema } from './fault.ts';
 import { inDoubtReportSchema } from './in-doubt.ts';
@@ -30,9 +31,16 @@ const WHOLE = new Set(['chart', 'clock', 'draws', 'fault', 'guards', 'hidden', '
  */
 export function encodeTrace(record: TraceRecord | TraceHeader, limits: TraceLimits = {}): string {
   checkOptions('encodeTrace', limits, 'characters depth items values');
+  return encodeWith(record, limits, SecretPolicy.of());
+}
+
+/** As `encodeTrace`, for a record that was read from a file. */
+export const encodeSavedRecord = (record: TraceRecord): string => encodeWith(record, {}, SecretPolicy.ofSavedTraces());
+
+function encodeWith(record: TraceRecord | TraceHeader, limits: TraceLimits, policy: SecretPolicy): string {
   const entries = Object.entries(record)
     .filter(([key]) => key !== 'input')
-    .map(([key, value]) => [key, WHOLE.has(key) ? value : plainJson(value, limits)]);
+    .map(([key, value]) => [key, WHOLE.has(key) ? value : plainJson(value, limits, policy)]);
   return JSON.stringify(Object.fromEntries(entries));
 }
 

@@ -1,7 +1,7 @@
 import { inFile, readText } from '@synod/files/internal';
 import { FILE_LIMITS, type FileFormat, formatOf, parseJson } from '@synod/files/internal/text';
-import { decodeTrace, encodeTrace, SynodError, type TraceRecord } from '@synod/protocol';
-import type { TraceHeader } from '@synod/protocol/internal/trace';
+import { decodeTrace, SynodError, type TraceRecord } from '@synod/protocol';
+import { encodeSavedRecord, type TraceHeader } from '@synod/protocol/internal/trace';
 import { parseReplay, type ReplayFile } from '@synod/simulator';
 import { type CounterexampleFile, parseCounterexample } from './counterexample-file.ts';
 import { openTraceFile, traceRecords } from './trace-file.ts';
@@ -65,5 +65,5 @@ function unknown(path: string, text: string, format: FileFormat | undefined): Sy
  * @throws SynodError `TRACE_INVALID`.
  */
 export function checkedTrace({ trace }: RunFile): readonly TraceRecord[] {
-  return trace.map((record) => decodeTrace(encodeTrace(record)) as TraceRecord);
+  return trace.map((record) => decodeTrace(encodeSavedRecord(record)) as TraceRecord);
 }
