@@ -49,3 +49,20 @@ it.each(['abc', 'SEKRET-SEKRET'])('an error that the context has stored loses on
   expect(last('crash').reason).toBe('Wrong password (secret)');
   expect(JSON.stringify(records)).not.toContain(password);
 });
+
+it.each([
+  ['password', 'confirm'],
+  ['iban', 'repeat'],
+])('the error of a later step loses a quoted %s that the context also has as %s', async (name, copy) => {
+  // The process remembers the texts of errors, so each case needs its own value.
+  const value = crypto.randomUUID();
+  const fail = () => {
+    throw new Error(`rejected ${value}`);
+  };
+  const on = { SUBMIT: { actions: assign({ [copy]: value, [name]: value }) }, FAIL: { actions: fail } };
+  const { actor, records, last } = observeApp(createMachine({ context: {}, on } as never), { redact: ['iban'] });
+  actor.send({ type: 'SUBMIT', [name]: value, [copy]: value });
+  actor.send({ type: 'FAIL' });
+  await expect.poll(() => last('crash')?.reason).toBe('rejected (secret)');
+  expect(JSON.stringify(records)).not.toContain(value);
+});

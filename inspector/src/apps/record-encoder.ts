@@ -1,4 +1,4 @@
-import { SECRET_PLACEHOLDER } from '@synod/protocol/internal/secrets';
+import { SECRET_PLACEHOLDER, SecretCopies } from '@synod/protocol/internal/secrets';
 import type { TracedGuard, TraceEvent } from '@synod/protocol/internal/trace';
 import type { AnyActor, EventObject } from 'xstate';
 import { withoutLiterals } from '../pure/chart/guard-code.ts';
@@ -48,9 +48,14 @@ function sourcesOf(actor: AnyActor, event: unknown, changed: unknown, options: R
   ];
   for (let each: AnyActor | undefined = actor; each; each = each.options?.parent as AnyActor | undefined)
     sources.push([[], { input: each.options?.input }], [['context'], each.getSnapshot?.()?.context]);
-  const encoded = sources.map(([path, value]) =>
-    new ValueEncoder(options, () => '', path, LARGE_SCALE).fields(Object(value)),
-  );
+  const copies = new SecretCopies();
+  const encode = () =>
+    sources.map(([path, value]) =>
+      new ValueEncoder({ ...options, copies }, () => '', path, LARGE_SCALE).fields(Object(value)),
+    );
+  const first = encode();
+  // A copy may come before its original, and must not make that count as public.
+  const encoded = copies.size > 0 ? encode() : first;
   return [sources.map(([, value]) => value), encoded] as const;
 }
 
