@@ -1,3 +1,4 @@
+import { SECRET_PLACEHOLDER } from '@synod/protocol/internal/secrets';
 import { canonical } from '@synod/protocol/internal/values';
 import type { AnyStateMachine } from 'xstate';
 import type { RunInspector } from '../app/real-run.ts';
@@ -16,6 +17,8 @@ import type { AnyAdapter } from '../steps/implementation.ts';
 import { stimulusOfStep, withoutMark } from '../steps/step.ts';
 import type { TestSubject } from '../steps/subject.ts';
 import type { TestStep } from '../steps/test-case.ts';
+import { anything, maskIgnoredValues } from '../values/instance.ts';
+import { mapTexts } from '../values/map-fields.ts';
 import { modelOf, toAppSubject } from '../world/subject.ts';
 import type { ExploreOptions, PropertyFailure } from './explored.ts';
 import { PropertyWalk } from './walk.ts';
@@ -102,8 +105,12 @@ export async function replayOnSystem(
 
 function compare(saved: readonly TestStep[], taken: readonly TestStep[], failing?: Pick<PropertyRun, 'steps'>) {
   // The files of earlier releases do not mark refused events.
-  const keyOf = (step: TestStep | undefined) => canonical(step && withoutMark(step));
-  const differsAt = saved.findIndex((step, at) => keyOf(step) !== keyOf(taken[at])) + 1;
+  const differs = (step: TestStep, other: TestStep | undefined) => {
+    // A file has the placeholder for a converted credential.
+    const expected = mapTexts(withoutMark(step), (text) => (text === SECRET_PLACEHOLDER ? anything : text));
+    return canonical(expected) !== canonical(maskIgnoredValues(expected, other && withoutMark(other)));
+  };
+  const differsAt = saved.findIndex((step, at) => differs(step, taken[at])) + 1;
   return { sameFailure: failing?.steps.length === saved.length, ...(differsAt > 0 && { differsAt }) };
 }
 

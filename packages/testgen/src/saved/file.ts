@@ -70,10 +70,11 @@ export const savedRunOf = (
 /** Replaces the secrets in the encoded values of a run, and in its message. */
 interface Hider {
   value(json: unknown): unknown;
+  savedStep(step: object): unknown;
   message(text: string): string;
 }
 
-const NO_HIDER: Hider = { value: (json) => json, message: (text) => text };
+const NO_HIDER: Hider = { value: (json) => json, savedStep: encodeReplayValue, message: (text) => text };
 
 /** Encodes a run as JSON, with one step per line. @throws SynodError `VALUE_UNWRITABLE`. */
 export function encodeSavedRun({ steps, ...rest }: Omit<SavedRun, 'command'>, hide = NO_HIDER): string {
@@ -81,7 +82,7 @@ export function encodeSavedRun({ steps, ...rest }: Omit<SavedRun, 'command'>, hi
   const fields = asRecord(encodeDefined({ ...rest, broken }));
   const values = { input: hide.value(fields.input), race: hide.value(fields.race) };
   const head = JSON.stringify({ ...fields, ...values }, undefined, 2).slice(0, -2);
-  const lines = steps.map((step) => `\n    ${JSON.stringify(hide.value(encodeReplayValue(step)))}`);
+  const lines = steps.map((step) => `\n    ${JSON.stringify(hide.savedStep(step))}`);
   return `${head},\n  "steps": [${lines.join()}\n  ]\n}\n`;
 }
 

@@ -19,7 +19,7 @@ const contextsOfRun = ({ input, steps }: Steps, machine: AnyStateMachine, option
 /** The credentials of the cases, as a run uses them. */
 export const credentialsOfRun = (run: SavedRun, machine: AnyStateMachine, options: AppOptions): CaseCredentials =>
   new CaseCredentials(options, () => [
-    ...[run.input, ...run.steps, run.race],
+    ...[{ input: run.input }, ...run.steps, run.race],
     // The steps of `property` have the changes of the context.
     ...(run.command === 'property' ? [] : contextsOfRun(run, machine, options)),
   ]);

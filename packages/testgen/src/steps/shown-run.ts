@@ -9,6 +9,9 @@ const DATA_FIELDS = new Set(
   ),
 );
 
+/** The clause of derived evidence that names the state. A weak password may equal that name. */
+const STATE_CLAUSE = /((?:^At the end,|,| and) the state is [^'"]*?(?=(?:,|,? and) \S+ is |\.$))/;
+
 /** A run or a finding, with the parts that may hold a secret. */
 export interface ReportedRun {
   readonly input?: unknown;
@@ -44,6 +47,13 @@ export function shownRun<T extends ReportedRun>(run: T, copies = secretsOfRun(ru
     Object.fromEntries(Object.entries(step).map(([key, value]) => [key, DATA_FIELDS.has(key) ? shown(value) : value]));
   // The lines of a story already lack the secret fields.
   const shownLines = (lines: readonly string[]) => lines.map((line) => copies.name(line));
+  const shownEvidence = (text: string) =>
+    text.startsWith('At the end, ')
+      ? text
+          .split(STATE_CLAUSE)
+          .map((part, at) => (at % 2 === 1 ? copies.name(part) : shown(part)))
+          .join('')
+      : shown(text);
   const history = race?.history.map((each) => ({ ...each, ...shown({ input: each.input, output: each.output }) }));
   return {
     ...run,
@@ -51,7 +61,7 @@ export function shownRun<T extends ReportedRun>(run: T, copies = secretsOfRun(ru
     ...(steps && { steps: steps.map(shownStep) }),
     ...(race && { race: { ...race, commands: shown(race.commands), history } }),
     ...(message !== undefined && { message: shown(message) }),
-    ...(evidence !== undefined && { evidence: shown(evidence) }),
+    ...(evidence !== undefined && { evidence: shownEvidence(evidence) }),
     ...(story && { story: story.map(shownLines) }),
     ...(deciding && { deciding: { ...deciding, instead: shownLines(deciding.instead) } }),
   };

@@ -1,20 +1,25 @@
+import { SynodError } from '@synod/protocol';
 import { quotationPattern, SECRET_PLACEHOLDER, SecretCopies, SecretPolicy } from '@synod/protocol/internal/secrets';
 import { stringLiteral } from '@synod/protocol/internal/values';
 import { asRecord } from './as-record.ts';
 import { type CaseOptions, casesOf, credentialsOf, encodeStorable, type Leaf, leavesOfCases } from './case-values.ts';
-import { TAG } from './encode.ts';
+import { ConvertedCredentials, nameAt, OBSERVED_FIELDS } from './converted-credentials.ts';
+import { encodeReplayValue, TAG } from './encode.ts';
 import { mapFields } from './map-fields.ts';
 
 /** A part of a text: as it is, or the path of a credential within the cases. */
 export type TextPart = string | readonly string[];
 
-/** `isSecret` says whether the policy hides a field around the leaf. `name` is that of the nearest field. */
-type LeafMap = (leaf: Leaf, isSecret: boolean, name: string) => unknown;
+/** `isSecret` says whether the policy hides a field around the leaf. */
+type LeafMap = (leaf: Leaf, isSecret: boolean, path: readonly string[]) => unknown;
+
+/** Returns what to store in place of an object's key. */
+type KeyMap = (key: string) => unknown;
 
 /** Copies the JSON of `encodeReplayValue` with other texts and numbers. */
-function mapLeaves(json: unknown, map: LeafMap): unknown {
+function mapLeaves(json: unknown, map: LeafMap, mapKey: KeyMap = (key) => key): unknown {
   const visit = (value: unknown, outer: SecretPolicy, path: readonly string[], isSecret: boolean): unknown => {
-    if (typeof value === 'string' || typeof value === 'number') return map(value, isSecret, nameAt(path));
+    if (typeof value === 'string' || typeof value === 'number') return map(value, isSecret, path);
     if (typeof value !== 'object' || value === null) return value;
     if (TAG in value)
       return { ...value, ...('value' in value && { value: visit(value.value, outer, path, isSecret) }) };
@@ -23,15 +28,18 @@ function mapLeaves(json: unknown, map: LeafMap): unknown {
     const above = Array.isArray(value) && value.length === 2 ? [...path, 0] : path;
     const fields = Object.entries(value).map(([key, inner]) => {
       const hides = isSecret || policy.secrecyOf(above, value, key, inner) !== undefined;
-      return [key, visit(inner, policy, [...path, key], hides)];
+      return [mapKey(key), visit(inner, policy, [...path, key], hides)];
     });
-    return Array.isArray(value) ? fields.map(([, inner]) => inner) : Object.fromEntries(fields);
+    if (Array.isArray(value)) return fields.map(([, inner]) => inner);
+    const hasPlainKeys = fields.every(([key]) => typeof key === 'string');
+    return hasPlainKeys ? Object.fromEntries(fields) : { [TAG]: 'caseKeys', value: fields };
   };
   return visit(json, SecretPolicy.of(), [], false);
 }
 
-/** The last key of a path that is not an index. */
-export const nameAt = (path: readonly string[]): string => path.findLast((key) => /\D/.test(key)) ?? '';
+/** `mapLeaves` omits the key `value` of a tagged value, so paths are compared without it. */
+const placeOf = (leaf: Leaf, path: readonly string[]): string =>
+  JSON.stringify([leaf, path.filter((key) => key !== 'value')]);
 
 /** Adds the forms in which a message prints each text. */
 export const withEscapedForms = (texts: readonly string[]): readonly string[] =>
@@ -39,19 +47,31 @@ export const withEscapedForms = (texts: readonly string[]): readonly string[] =>
 
 /** The values of the cases that are credentials, each with its path. */
 export class CaseCredentials {
+  readonly converted = new ConvertedCredentials();
+  /** The leaves in secret fields come first. */
   readonly #leaves: readonly (readonly [Leaf, readonly string[]])[];
   /** The leaves that were seen in a secret place. */
   readonly #found = new Set<Leaf>();
   /** Each of them with the name of its field. Under another name, a number may be equal by chance. */
   readonly #named = new Set<string>();
-  #paths: ReadonlyMap<Leaf, readonly string[]> = new Map();
+  /** The paths of each credential, and of each text of the cases that contains one. */
+  #paths = new Map<Leaf, (readonly string[])[]>();
   #pattern = quotationPattern([]);
   #copies = new SecretCopies();
 
   /** `values` is passed to `observe`. */
   constructor(options: CaseOptions, values: () => readonly unknown[] = () => []) {
-    this.#leaves = leavesOfCases(options);
-    this.#note(casesOf(options).map(({ json, type }) => (type === undefined ? json : { ...asRecord(json), type })));
+    const cases = casesOf(options).map(({ json, type, path }) => ({
+      path,
+      json: type === undefined ? json : { ...asRecord(json), type },
+    }));
+    const secret = new Set<string>();
+    for (const { json, path } of cases)
+      mapLeaves(json, (leaf, isSecret, inner) => isSecret && secret.add(placeOf(leaf, [...path, ...inner])));
+    const rank = ([leaf, path]: readonly [Leaf, readonly string[]]) => (secret.has(placeOf(leaf, path)) ? 0 : 1);
+    this.#leaves = leavesOfCases(options).sort((a, b) => rank(a) - rank(b));
+    for (const [leaf] of this.#leaves) this.converted.noteGiven(leaf);
+    this.#note(cases.map(({ json }) => json));
     this.observe(values);
   }
 
@@ -69,44 +89,87 @@ export class CaseCredentials {
   }
 
   #note(encoded: readonly unknown[]): void {
-    const known = this.#found.size;
+    const known = this.#named.size;
     for (const json of encoded)
-      mapLeaves(json, (leaf, isSecret, name) => {
+      mapLeaves(json, (leaf, isSecret, path) => {
+        const isMade = OBSERVED_FIELDS.has(path[0] ?? '');
+        if (!isMade) this.converted.noteGiven(leaf);
         if (leaf === '' || (!isSecret && SecretPolicy.of().text(String(leaf)) === String(leaf))) return;
+        if (isMade) this.converted.noteMade(leaf, isSecret ? nameAt(path) : undefined);
         this.#found.add(leaf);
-        this.#named.add(`${name} ${leaf}`);
+        this.#named.add(`${nameAt(path)} ${leaf}`);
       });
-    if (this.#found.size === known) return;
-    this.#paths = new Map(this.#leaves.filter(([leaf]) => this.#found.has(leaf)).reverse());
-    const texts = [...this.#paths.keys()].filter((leaf) => typeof leaf === 'string');
+    if (this.#named.size === known) return;
+    const found = [...new Set(this.#leaves.map(([leaf]) => leaf))].filter((leaf) => this.#found.has(leaf));
+    const texts = found.filter((leaf) => typeof leaf === 'string');
     this.#pattern = quotationPattern(texts);
     this.#copies = new SecretCopies(withEscapedForms(texts));
-    this.#copies.add([...this.#paths.keys()].filter((leaf) => typeof leaf === 'number'));
+    this.#copies.add(found.filter((leaf) => typeof leaf === 'number'));
+    this.#paths = new Map();
+    for (const [leaf, path] of this.#leaves)
+      if (this.#found.has(leaf) || (typeof leaf === 'string' && leaf.search(this.#pattern) >= 0))
+        this.#paths.set(leaf, [...(this.#paths.get(leaf) ?? []), path]);
+    if (found.length > 0) this.converted.update((text) => text.replace(this.#pattern, SECRET_PLACEHOLDER));
   }
 
-  /** Splits a text at its credentials. Returns undefined if it has none. */
-  partsOf(text: string): readonly TextPart[] | undefined {
-    const parts = text.split(this.#pattern).map((part, at) => (at % 2 === 1 ? (this.#paths.get(part) ?? part) : part));
+  /** Of several fields with this value, prefers one with this name, and then a secret one. */
+  #pathTo(leaf: Leaf, name?: string): readonly string[] | undefined {
+    const paths = this.#paths.get(leaf);
+    return paths?.find((path) => nameAt(path) === name) ?? paths?.[0];
+  }
+
+  /** Splits the text of the field `name` at its credentials. Returns undefined if it has none. */
+  partsOf(text: string, name?: string): readonly TextPart[] | undefined {
+    const whole = this.#pathTo(text, name);
+    if (whole) return [whole];
+    const parts = text.split(this.#pattern).map((part, at) => (at % 2 === 1 ? (this.#pathTo(part) ?? part) : part));
     return parts.length > 1 ? parts.filter((part) => part !== '') : undefined;
+  }
+
+  /** As `partsOf`. A key counts only if it cannot be the name of a field. */
+  partsOfKey(key: string): readonly TextPart[] | undefined {
+    return this.#copies.name(key) === key ? undefined : this.partsOf(key);
   }
 
   /** The path of a number, or of a bigint's digits, if it is a credential in a field of this name. */
   pathOf(leaf: Leaf, name: string): readonly string[] | undefined {
-    return this.#named.has(`${name} ${leaf}`) ? this.#paths.get(leaf) : undefined;
+    return this.#named.has(`${name} ${leaf}`) ? this.#pathTo(leaf, name) : undefined;
   }
 
   /** Replaces the credentials in the JSON of `encodeReplayValue` with their paths. */
   value(json: unknown): unknown {
-    return mapLeaves(json, (leaf, isSecret) => {
-      const path = isSecret ? this.#paths.get(leaf) : undefined;
-      const parts = typeof leaf === 'string' ? this.partsOf(leaf) : path && [path];
-      return parts ? { [TAG]: 'case', value: parts } : leaf;
-    });
+    const reference = (parts: readonly TextPart[] | undefined) => parts && { [TAG]: 'case', value: parts };
+    const ofLeaf: LeafMap = (leaf, isSecret, keys) => {
+      if (typeof leaf === 'string') return reference(this.partsOf(leaf, nameAt(keys))) ?? leaf;
+      const path = isSecret ? this.#pathTo(leaf, nameAt(keys)) : undefined;
+      return reference(path && [path]) ?? leaf;
+    };
+    return mapLeaves(json, ofLeaf, (key) => reference(this.partsOfKey(key)) ?? key);
+  }
+
+  /**
+   * Encodes a step for a saved run. An observation has the placeholder for a converted credential.
+   * @throws SynodError `VALUE_UNWRITABLE` if the step passes one to the machine.
+   */
+  savedStep(step: object): unknown {
+    const refuse = (_: unknown, place: string) => {
+      throw new SynodError(
+        'VALUE_UNWRITABLE',
+        `A replay file cannot store ${place}, a credential that the cases lack; add its value to the cases.`,
+      );
+    };
+    const fields = Object.entries(step).map(([key, part]) => [
+      key,
+      this.converted.replace(part, key, OBSERVED_FIELDS.has(key) ? () => SECRET_PLACEHOLDER : refuse),
+    ]);
+    const json = asRecord(encodeReplayValue(Object.fromEntries(fields)));
+    // The name of a state may equal a weak password.
+    return { ...asRecord(this.value(json)), ...('state' in json && { state: json.state }) };
   }
 
   /** Replaces the credentials in a message with the placeholder. */
   message(text: string): string {
-    return SecretPolicy.of().text(this.copies.quotation(text));
+    return SecretPolicy.of().text(this.converted.message(this.copies.quotation(text), SECRET_PLACEHOLDER));
   }
 
   /**
@@ -144,6 +207,7 @@ export function withCaseSecrets(json: unknown, options?: CaseOptions): unknown {
       if (!options) return SECRET_PLACEHOLDER;
       return parts.length === 1 ? partOf(parts[0]) : parts.map(partOf).join('');
     }
+    if (tag === 'caseKeys' && Array.isArray(parts)) return Object.fromEntries(restore(parts) as [string, unknown][]);
     const restored = mapFields(value, restore);
     // A URL or a bigint cannot be decoded from the placeholder.
     return !options && tag !== undefined && restored !== value ? SECRET_PLACEHOLDER : restored;

@@ -1,12 +1,6 @@
 import { stringLiteral } from '@synod/protocol/internal/values';
-import { type CaseCredentials, nameAt, type TextPart } from './case-credentials.ts';
-
-const IN_STEP = String.raw`^(run\.)?(steps\.\d+\.|(children|actors|told)\.\d+\.)?`;
-const NAMES =
-  'state|status|done|fail|relay|next|to|fire|of|effect|on|from|crash|restart|overdue|path|property|kind|command';
-
-/** The places in a test that name a state, an event, an action or an actor. A weak password may equal such a name. */
-const NAMING_PLACE = new RegExp(String.raw`${IN_STEP}((${NAMES})(\.|$)|actions\.\d+$)|\.type$`);
+import type { CaseCredentials, TextPart } from './case-credentials.ts';
+import { CONVERTED, kindOf, NAMING_PLACE, nameAt } from './converted-credentials.ts';
 
 /**
  * Writes the calls by which a test reads the credentials of its cases.
@@ -24,20 +18,27 @@ export class CredentialCode {
     this.#callee = callee;
   }
 
-  text(text: string, place: string): string | undefined {
-    const parts = NAMING_PLACE.test(place) ? undefined : this.#credentials.partsOf(text);
-    return parts?.map((part) => this.#part(part)).join(' + ');
+  /** Copies a value without its converted credentials. An `expected` value keeps their kinds. */
+  withoutConverted(value: unknown, place: string, expected: boolean): unknown {
+    return this.#credentials.converted.replace(value, place, expected ? kindOf : () => CONVERTED);
   }
 
-  /** A key counts only if it cannot be the name of a field. */
+  text(text: string, place: string): string | undefined {
+    return NAMING_PLACE.test(place) ? undefined : this.#sum(this.#credentials.partsOf(text, nameAt(place.split('.'))));
+  }
+
   key(key: string): string | undefined {
-    return this.#credentials.copies.name(key) === key ? undefined : this.text(key, '');
+    return this.#sum(this.#credentials.partsOfKey(key));
   }
 
   number(value: number | bigint, place: string): string | undefined {
     const isBig = typeof value === 'bigint';
     const path = this.#credentials.pathOf(isBig ? String(value) : value, nameAt(place.split('.')));
     return path && (isBig ? `BigInt(${this.#part(path)})` : this.#part(path));
+  }
+
+  #sum(parts: readonly TextPart[] | undefined): string | undefined {
+    return parts?.map((part) => this.#part(part)).join(' + ');
   }
 
   #part(part: TextPart): string {

@@ -9,6 +9,7 @@ import {
 } from '@synod/protocol/internal/values';
 import { ActorStandIn } from '@synod/statechart/internal';
 import { type FileConstants, onOneLine } from './constants.ts';
+import { CONVERTED } from './converted-credentials.ts';
 import type { CredentialCode } from './credential-code.ts';
 import { isBuffer, isData } from './equality.ts';
 import { splitGuardedInput } from './guarded-input.ts';
@@ -103,6 +104,7 @@ class Writer extends LiteralWriter {
       return this.#credentials?.number(value, at.place) ?? super.of(value, at);
     if (typeof value !== 'object' || value === null) return super.of(value, at);
     if (value === anything) return this.#not(at, 'another in each run');
+    if (value === CONVERTED) return this.#not(at, 'a credential that the cases lack');
     if (this.#around.includes(value)) return this.#not(at, 'an object that contains itself');
     const { guards, input } = splitGuardedInput(value);
     const format = (indent: number, before: number) => {

@@ -14,7 +14,7 @@ export function mapFields(value: object, map: (part: unknown) => unknown): objec
 }
 
 /** Copies a value with other texts. `name` is that of the nearest field. */
-export function mapTexts<T>(value: T, map: (text: string, name: string) => string, name = ''): T {
+export function mapTexts<T>(value: T, map: (text: string, name: string) => unknown, name = ''): T {
   const inner = (part: unknown, key: unknown = name) => mapTexts(part, map, typeof key === 'string' ? key : name);
   if (typeof value === 'string') return map(value, name) as T;
   if (Array.isArray(value)) return value.map((item) => inner(item)) as T;

@@ -36,7 +36,8 @@ export class TestSourceWriter {
 
   /** Formats a value. Unless it is `expected`, it is passed to the machine. */
   value(value: unknown, place: string, indent: number, before: number, expected = false): string {
-    return this.#write(value, { place, indent, before, expected, credentials: this.credentials });
+    const shown = this.credentials ? this.credentials.withoutConverted(value, place, expected) : value;
+    return this.#write(shown, { place, indent, before, expected, credentials: this.credentials });
   }
 
   /** Formats a value of the code above the tests, where the credentials are not yet defined. */
