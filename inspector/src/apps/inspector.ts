@@ -1,5 +1,6 @@
 import { assert } from '@synod/protocol';
 import { asInspectionEvent } from '@synod/protocol/internal/observer';
+import { redactWarnings } from '@synod/protocol/internal/secrets';
 import { traceHeader } from '@synod/protocol/internal/trace';
 import { checkOptions, describeError, isXState6, xstate6Error } from '@synod/statechart/internal';
 import * as v from 'valibot';
@@ -126,6 +127,8 @@ function targetOf(url: string, token: string | undefined): string {
 function joinConnection(options: SynodInspectorOptions): SynodInspector & DefaultInspector {
   const { url, token, name = nameInScope(), acceptEvents = false } = options;
   assertAppOptions(options);
+  for (const text of redactWarnings(Array.isArray(options.redact) ? options.redact : []))
+    warnOnce(text, { code: 'OPTION_INVALID', text });
   if (url === undefined) {
     // Server-side rendering runs the same code without the plugin.
     const text = 'createSynodInspector has no url. Pass one, or add the plugin of @synod/inspector/vite.';

@@ -11,3 +11,8 @@ test.each([
   const { t } = await start({}, options);
   expect(t.logs).toMatchObject(names.map((name) => ({ code: 'OPTION_CONFLICT', text: expect.stringContaining(name) })));
 });
+
+test('a doubtful item of redact gets a warning', async () => {
+  const { t } = await start({}, { redact: ['iban,ssn'] });
+  expect(t.logs).toMatchObject([{ code: 'OPTION_INVALID', text: expect.stringContaining('"iban,ssn"') }]);
+});

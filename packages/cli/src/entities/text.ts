@@ -1,4 +1,4 @@
-import { SecretPolicy } from '@synod/protocol/internal/secrets';
+import { redactWarnings, SecretPolicy } from '@synod/protocol/internal/secrets';
 import { formatCompact } from '@synod/protocol/internal/trace';
 import { escapeLine } from '@synod/protocol/internal/values';
 import { formatCount, formatTable, paint } from '@synod/terminal/output';
@@ -23,6 +23,11 @@ export const tableText = (rows: readonly (readonly string[])[]): string =>
     rows.map((row) => row.map((cell) => escapeLine(cell))),
     () => undefined,
   );
+
+/** Warns of the doubtful values of `--redact`. */
+export function printRedactWarnings(flags: { readonly json?: boolean; readonly redact?: readonly string[] }): void {
+  for (const text of redactWarnings(flags.redact ?? [])) printWarning(flags, `OPTION_INVALID: ${text}`);
+}
 
 /** Unlike a remark, a warning also appears with `--json`. */
 export function printWarning({ json }: { readonly json?: boolean }, text: string, id?: string): void {

@@ -19,6 +19,22 @@ const pathOf = (name: string): string[] =>
 /** Whether a name in `redact` exempts a field from the built-in names. */
 export const isExemption = (name: string): boolean => name.startsWith('!');
 
+const NAME = String.raw`\$*[\p{L}\p{M}\d_-][\p{L}\p{M}\d_$-]*`;
+/** Names with dots between them. Indexes and `*` may stand before the last name. */
+const PATH = new RegExp(String.raw`^!?((${NAME}|\*+)(\[(\d+|\*)?\])*\.)*${NAME}$`, 'u');
+
+/**
+ * Describes each item of `redact` that is probably a mistake, for the warning `OPTION_INVALID`.
+ * Such an item is no error, because a field may have any name.
+ */
+export const redactWarnings = (names: readonly string[]): string[] =>
+  [...new Set(names)]
+    .filter((name) => !PATH.test(name) || ROOT.test(`${name}.*`) !== ROOT.test(name))
+    .map(
+      (name) =>
+        `The item ${JSON.stringify(name)} of redact may hide nothing; give each field as a name or a path, such as "iban" or "user.iban".`,
+    );
+
 /** Matches the names and paths in an option `redact`, for `SecretPolicy`. */
 export class SecretNames {
   /** Each name also hides the field that has exactly this name, even if it looks like a path or an exemption. */

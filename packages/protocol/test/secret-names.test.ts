@@ -1,0 +1,35 @@
+import { readFileSync } from 'node:fs';
+import { expect, it } from 'vitest';
+import { SecretPolicy } from '../src/secrets/policy.ts';
+import { redactWarnings } from '../src/secrets/secret-names.ts';
+
+const MANUAL = readFileSync(new URL('../../docs/reference/secrets.md', import.meta.url), 'utf8');
+
+/** The names in a row of the manual's table. */
+const listed = (rule: string): string[] =>
+  (MANUAL.split(`\n| ${rule} |`)[1]?.split('\n')[0] ?? '').split('`').filter((_, at) => at % 2 === 1);
+
+const isHidden = (name: string, redact?: string[]) => SecretPolicy.of(redact).hides([], {}, name, 'text');
+
+it('the built-in names follow the manual', () => {
+  const [endings, whole, others] = [listed('ends in'), listed('is'), listed('is not covered, such as')];
+  expect([endings.length, whole.length, others.length]).toEqual([21, 6, 5]);
+  const forms = (name: string) => [name, `${name}s`, name.toUpperCase(), name.replace(/[A-Z]/, '_$&')];
+  expect([...endings, ...whole].flatMap(forms).filter((name) => !isHidden(name))).toEqual([]);
+  expect(endings.filter((name) => !isHidden(`my${name}`))).toEqual([]);
+  expect([...whole.map((name) => `my${name}`), ...others].filter((name) => isHidden(name))).toEqual([]);
+});
+
+it('a name in redact hides its plural, but a plural does not hide the name', () => {
+  expect([isHidden('ibans', ['iban']), isHidden('iban', ['ibans'])]).toEqual([true, false]);
+});
+
+it.each(['iban,ssn', 'iban ssn', '$.user.iban', 'user["iban"]', 'user/iban', '*iban*', '*', 'context', '', '!'])(
+  'the item %j of redact gets one warning',
+  (item) => expect(redactWarnings(['iban', item, item])).toEqual([expect.stringContaining(JSON.stringify(item))]),
+);
+
+it('names, paths and exemptions get no warning', () => {
+  const items = ['iban', 'x-id', '$ref', 'größe', 'context.user.ssn', 'users.*.ssn', 'users[0].ssn', '!a.token', '2'];
+  expect(redactWarnings(items)).toEqual([]);
+});
