@@ -27,6 +27,8 @@ export class Tracer {
   /** Emits just before a subscriber joins `trace$`, and completes with it. */
   readonly subscribed$ = new Subject<void>();
   readonly pruner: ClockPruner;
+  /** The functions that may add `BEFORE_ENCODING` to a record, by the name of their entities. */
+  readonly markers = new Map<string, (event: TraceEvent) => TraceEvent>();
   readonly #records = new Subject<TraceRecord>();
   readonly #node: string;
   readonly #time: Clock;
@@ -47,7 +49,11 @@ export class Tracer {
     present: () => Iterable<TraceEvent>,
     hide = (event: TraceEvent) => event,
   ) {
-    this.#hide = hide;
+    this.#hide = (event) => {
+      let shown = hide(event);
+      for (const mark of this.markers.values()) shown = mark(shown);
+      return shown;
+    };
     this.#node = node;
     this.#time = clock;
     this.pruner = new ClockPruner(node);

@@ -16,7 +16,7 @@ import { checkForPage } from '@synod/workbench/machine/findings';
 import { PlayedMachine } from '@synod/workbench/machine/play';
 import { expect, it, onTestFinished } from 'vitest';
 import { WebSocketServer } from 'ws';
-import { type AnyEventObject, assign, createActor, createMachine } from 'xstate';
+import { type AnyEventObject, assign, createActor, createMachine, fromPromise } from 'xstate';
 import { emptyDirectory, synod } from '../src/command/synod.ts';
 import { REDACT, ROWS } from './fixtures/secret-values.ts';
 
@@ -155,6 +155,20 @@ const WITH_REDACT: Readonly<Record<string, Outlet>> = {
       await expect.poll(hasBegun, PATIENT).toBe(true);
       for (const { event } of rows) await entity.send(event);
     }),
+  ...Object.fromEntries(
+    Object.entries({ encodeTrace, encodeRecording }).map(([name, encode]): [string, Outlet] => [
+      `an entity's trace from ${name}`,
+      async (rows) => {
+        const system = await systemWith();
+        const lines: string[] = [];
+        system.trace$.subscribe((record) => lines.push(encode(record)));
+        const entity = (await entities({ system, name: 'row', machine: sink, redact: REDACT })).get('1');
+        await entity.create();
+        for (const { event } of rows) await entity.send(event);
+        return lines.join('\n');
+      },
+    ]),
+  ),
   async "an entity's log"(rows) {
     const entries: unknown[] = [];
     const system = await systemWith({ log: (entry) => entries.push(entry) });
@@ -251,3 +265,28 @@ it.for(Object.entries(WITH_REDACT))('%s hides credentials, and follows the optio
 it.for(Object.entries(WITHOUT_REDACT))('%s hides credentials', ([, outlet]) =>
   expectToShow(outlet, ROWS, ['plain'], ({ kind }) => kind !== 'named'),
 );
+
+it("an entity's trace hides a copy, and the quotation in an error of a later step", async () => {
+  const system = await systemWith();
+  const records: TraceRecord[] = [];
+  system.trace$.subscribe((record) => records.push(record));
+  const iban = 'DE02120300000000202051';
+  const refuse = () => Promise.reject(new Error(`refused ${iban}`));
+  const machine = createMachine({
+    context: {},
+    initial: 'open',
+    on: { SET: { actions: assign(({ event }) => ({ iban: event.iban, repeat: event.repeat })) }, PAY: '.paying' },
+    states: { open: {}, paying: { invoke: { src: fromPromise(refuse), onError: 'open' } } },
+  });
+  const entity = (await entities({ system, name: 'row', machine, redact: ['iban'] })).get('1');
+  await entity.create();
+  await entity.send({ type: 'SET', iban, repeat: iban });
+  await entity.send({ type: 'PAY' });
+  const text = () => records.map((record) => encodeTrace(record)).join('\n');
+  await expect.poll(text).toContain('refused ');
+  expect(
+    text()
+      .split('\n')
+      .filter((line) => line.includes(iban)),
+  ).toEqual([]);
+});

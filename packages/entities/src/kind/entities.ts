@@ -11,6 +11,7 @@ import { type EntitiesParts, partsOfEntities } from '../client/parts.ts';
 import type { EntityFields, EntityStore, EntityTable } from '../contract/store.ts';
 import { withoutClients } from '../hosts/members.ts';
 import { exposeEntitiesToInspector } from '../observe/inspection.ts';
+import { redactEntitiesInTrace } from '../observe/trace-secrets.ts';
 import { keptMessagesOf } from '../operator/kept-messages.ts';
 import type { EntityPeer, OwnerContext } from '../owner/context.ts';
 import { ReceiverVersions } from '../owner/receiver-versions.ts';
@@ -46,6 +47,7 @@ export async function entities<TMachine extends AnyStateMachine, TFields extends
   checkNodeOptions('entities', options, ENTITIES_OPTIONS, { log: logOf(options.system) });
   const settings = readEntitySettings(options as EntitiesOptions);
   warnOfConflicts(settings);
+  redactEntitiesInTrace(settings);
   // Each start needs a new instance id. Otherwise its requests would look like repeats.
   const open = (own = readEntitySettings(options as EntitiesOptions)) =>
     own.startUp.open(own, () => openInstance(own, options));

@@ -13,8 +13,8 @@ export const redactValue = <T>(value: T, policy = SecretPolicy.of()): T =>
   new ValueRedactor({ isLikeTrace: true }).of(value, policy) as T;
 
 /** As `redactValue`, and also hides the quotations of `copies`. An empty text stays. */
-export const redactWithCopies = <T>(value: T, copies: SecretCopies): T =>
-  new ValueRedactor({ copies }).of(value, SecretPolicy.of()) as T;
+export const redactWithCopies = <T>(value: T, copies: SecretCopies, policy = SecretPolicy.of()): T =>
+  new ValueRedactor({ copies }).of(value, policy) as T;
 
 /** Adds the secrets within a value to `found`, and returns that. */
 export function secretsIn(value: unknown, policy = SecretPolicy.of(), found = new SecretCopies()): SecretCopies {

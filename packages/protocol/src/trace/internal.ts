@@ -32,6 +32,7 @@ export {
 } from './fault.ts';
 export { IN_DOUBT_NOTE, type InDoubtReport, inDoubtReportSchema, type PartInDoubt } from './in-doubt.ts';
 export {
+  BEFORE_ENCODING,
   encodeSavedRecord,
   type RecordedLine,
   recordingHeader,
@@ -40,6 +41,7 @@ export {
   VIEWER_LIMITS,
 } from './json.ts';
 export { plainJson, type TraceLimits, unredactedJson } from './plain-json.ts';
+export { APP_DATA_FIELDS, entitiesOfAddress, QuotableValues } from './quotable.ts';
 export { redactRecord } from './redact-record.ts';
 export { type DropReason, TRACE_VERSION, type TraceBase, type TraceEvent, type TraceHeader } from './trace.ts';
 export { faultsOfNotes } from './version-1.ts';

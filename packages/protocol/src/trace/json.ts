@@ -25,13 +25,19 @@ export const traceHeader = (about: Readonly<Record<string, unknown>> = {}): Trac
  */
 const WHOLE = new Set(['chart', 'clock', 'draws', 'fault', 'guards', 'hidden', 'inDoubt', 'state']);
 
+/** The key of a record's function that returns the record without the secrets of its entities. */
+export const BEFORE_ENCODING = Symbol.for('synod.beforeEncoding');
+
+const prepared = <T extends object>(record: T): T =>
+  (record as { [BEFORE_ENCODING]?: (record: T) => T })[BEFORE_ENCODING]?.(record) ?? record;
+
 /**
  * Encodes a record as one line of JSON, without the line break. `limits` do not apply to charts, clocks, faults, guards
  * and states. The machine's input is omitted, because only a recording needs it.
  */
 export function encodeTrace(record: TraceRecord | TraceHeader, limits: TraceLimits = {}): string {
   checkOptions('encodeTrace', limits, 'characters depth items values');
-  return encodeWith(record, limits, SecretPolicy.of());
+  return encodeWith(prepared(record), limits, SecretPolicy.of());
 }
 
 /** As `encodeTrace`, for a record that was read from a file. */
@@ -63,9 +69,9 @@ const EXACT: Readonly<Partial<Record<TraceRecord['type'], readonly string[]>>> =
  */
 export function encodeRecording(record: TraceRecord, changed: TraceLimits = VIEWER_LIMITS): string {
   checkOptions('encodeRecording', changed, 'characters depth items values');
-  const fields = record as unknown as Readonly<Record<string, unknown>>;
+  const fields = prepared(record) as unknown as Readonly<Record<string, unknown>>;
   const notes = (EXACT[record.type] ?? []).flatMap((field) => typeNotes(fields[field], [field]));
-  const entries = Object.entries(record).map(([key, value]) => [
+  const entries = Object.entries(fields).map(([key, value]) => [
     key,
     WHOLE.has(key) ? value : plainJson(value, key === 'changed' ? changed : {}),
   ]);
