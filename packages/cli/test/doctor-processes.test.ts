@@ -43,7 +43,9 @@ describe('real processes', { tags: 'exhaustive' }, () => {
     expect(await cluster.synod('doctor')).toMatchObject({ code: 4 });
   });
 
-  it('"synod node" logs JSON, exports OpenTelemetry spans, and lets synod doctor find all nodes from one address', async () => {
+  it('"synod node" logs JSON, exports OpenTelemetry spans, and lets synod doctor find all nodes from one address', {
+    tags: 'release',
+  }, async () => {
     const directory = await emptyDirectory();
     const named = (name: string) => ['--name', name, '--data', join(directory, name)];
     const start = async (name: string, ...flags: string[]) => {

@@ -42,7 +42,7 @@ describe('"Repair a replica" of OPERATE.md', { tags: 'exhaustive' }, () => {
     await expect.poll(doctor, WITHIN).toMatchObject({ code: 0, out: expect.stringMatching(EQUAL) });
   });
 
-  it('works under "synod node", with shards', async () => {
+  it('works under "synod node", with shards', { tags: 'release' }, async () => {
     const home = await emptyDirectory();
     const named = (name: string) => ['--name', name, '--data', join(home, name)];
     const start = async (name: string, ...flags: string[]) => {

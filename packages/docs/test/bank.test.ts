@@ -263,7 +263,7 @@ describe.skipIf(lacksPostgres)('a bank on two PostgreSQL servers', { timeout: 24
     await audit(servers, new Map([['rent', { from: 'ann', to: 'bob', cents: 300, decision: 'commit' }]]));
   });
 
-  it('keeps its money while instances without disks are paused, killed and replaced', async () => {
+  it('keeps its money while instances without disks are paused, killed and replaced', { tags: 'release' }, async () => {
     const servers = await startServers();
     const pools = { a: postgresPool(servers.a.url), b: postgresPool(servers.b.url) };
     const bank = await openBank(servers);
@@ -303,27 +303,33 @@ describe.skipIf(lacksPostgres)('a bank on two PostgreSQL servers', { timeout: 24
     expect(await files()).toEqual(sources);
   });
 
-  it.for(['two-phase', 'three-phase'])('keeps its money through crashes, with %s commit', async (protocol) => {
-    const servers = await startServers();
-    const bank = await openBank(servers, protocol);
-    await Promise.all([...SIDES, 'teller'].map(bank.start));
-    await openAccounts(servers, ['held']);
-    // Each fault gets new clients, because the earlier ones may be waiting for a timeout.
-    const stopping = [];
-    for (const victim of ['teller', 'a', 'b', 'database'] as const) {
-      const stop = await startClients(bank, servers, victim);
-      await (victim === 'database' ? crashDatabase(bank, servers) : killNode(bank, servers, victim));
-      stopping.push(stop());
-    }
-    await Promise.all(stopping);
-    for (const node of [...SIDES, 'teller'] as const)
-      await eventually(async () => expect(await bank.inDoubt(node), node).toEqual([]));
-    await audit(servers, bank.told);
+  it.for(['two-phase', 'three-phase'])(
+    'keeps its money through crashes, with %s commit',
+    { tags: 'release' },
+    async (protocol) => {
+      const servers = await startServers();
+      const bank = await openBank(servers, protocol);
+      await Promise.all([...SIDES, 'teller'].map(bank.start));
+      await openAccounts(servers, ['held']);
+      // Each fault gets new clients, because the earlier ones may be waiting for a timeout.
+      const stopping = [];
+      for (const victim of ['teller', 'a', 'b', 'database'] as const) {
+        const stop = await startClients(bank, servers, victim);
+        await (victim === 'database' ? crashDatabase(bank, servers) : killNode(bank, servers, victim));
+        stopping.push(stop());
+      }
+      await Promise.all(stopping);
+      for (const node of [...SIDES, 'teller'] as const)
+        await eventually(async () => expect(await bank.inDoubt(node), node).toEqual([]));
+      await audit(servers, bank.told);
 
-    if (protocol === 'two-phase') await resolveBlocked(bank, servers);
-    await loseTeller(bank, servers, protocol);
-    // The remaining nodes know every key, and apply none again.
-    await Promise.all([...bank.told].map(([key, order], index) => bank.transfer(key, order, [index % 2 ? 'a' : 'b'])));
-    await audit(servers, bank.told);
-  });
+      if (protocol === 'two-phase') await resolveBlocked(bank, servers);
+      await loseTeller(bank, servers, protocol);
+      // The remaining nodes know every key, and apply none again.
+      await Promise.all(
+        [...bank.told].map(([key, order], index) => bank.transfer(key, order, [index % 2 ? 'a' : 'b'])),
+      );
+      await audit(servers, bank.told);
+    },
+  );
 });

@@ -69,7 +69,7 @@ describe('synod torture kv --shards', () => {
   });
 
   it('conserves money while shards move, nodes die and others are upgraded', {
-    tags: 'exhaustive',
+    tags: 'release',
   }, async () => {
     const directory = await emptyDirectory();
     const file = join(directory, 'history.jsonl');

@@ -41,7 +41,7 @@ describe('synod torture elect', () => {
   });
 
   it('finds no two nodes running the job at once under kills, pauses and partitions', {
-    tags: 'exhaustive',
+    tags: 'release',
   }, async () => {
     const directory = await emptyDirectory();
     const run = ['torture', 'elect', '--seconds', '15', '--faults', 'kill,pause,partition', '--seed', '2', '--json'];

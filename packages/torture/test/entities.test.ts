@@ -220,7 +220,7 @@ describe('synod torture entities', () => {
     },
   );
 
-  it('loses no step in a failover to a synchronous standby', { tags: 'exhaustive' }, async () => {
+  it('loses no step in a failover to a synchronous standby', { tags: 'release' }, async () => {
     const run = 'torture entities --store postgres --seconds 3 --faults db-failover --seed 1 --json';
     const { out } = await startCommand(run.split(' '), undefined, await emptyDirectory()).ended;
     const report = JSON.parse(out);
