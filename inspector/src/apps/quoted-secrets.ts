@@ -18,7 +18,7 @@ const replacements = new Map<string, string>();
 export function withoutSecrets(text: string, options: EncodingOptions): string {
   let shown = text;
   for (const [quoting, replacement] of replacements) shown = shown.replaceAll(quoting, () => replacement);
-  return policyOf(options).text(shown);
+  return policyOf(options).text(shown, (secret) => options.copies?.add(secret));
 }
 
 /** Hides the credentials in an object's key, and the hidden texts of the step. */

@@ -1,15 +1,28 @@
 /** @module-tag slow */
 
-import { readFile, symlink } from 'node:fs/promises';
+import { readFile, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { ROOT, runInCleanShell } from '@synod/test-support/command/packed';
 import { emptyDirectory, synod, synodJson } from '@synod/test-support/command/synod';
 import { CaseCredentials } from '@synod/testgen/internal';
+import { PlayedMachine } from '@synod/workbench/machine/play';
 import { expect, it } from 'vitest';
 
 const MODULE = fileURLToPath(new URL('./fixtures/converted.mjs', import.meta.url));
-const SECRET = new RegExp(`SEKRET|${btoa('SEKRET')}`);
+const COPIED = fileURLToPath(new URL('./fixtures/copied.mjs', import.meta.url));
+const SECRET = new RegExp(`SEKRET|${btoa('SEKRET')}|918273`);
+
+/** Copies modules into a project that can run their tests. */
+async function projectWith(modules: Readonly<Record<string, string>>): Promise<string> {
+  const directory = await emptyDirectory();
+  await symlink(join(ROOT, 'node_modules'), join(directory, 'node_modules'));
+  for (const [name, path] of Object.entries(modules)) await writeFile(join(directory, name), await readFile(path));
+  return directory;
+}
+
+const edit = async (file: string, from: string, to: string) =>
+  writeFile(file, (await readFile(file, 'utf8')).replace(from, to));
 
 it('a saved run has no converted credential and none as a key, and repeats', async () => {
   const file = join(await emptyDirectory(), 'run.json');
@@ -23,18 +36,51 @@ it('a saved run has no converted credential and none as a key, and repeats', asy
   expect(out).toContain('the state is admin');
 });
 
-it('a written test compares only the kind of a converted credential, and passes', async () => {
-  const directory = await emptyDirectory();
-  await symlink(join(ROOT, 'node_modules'), join(directory, 'node_modules'));
-  const generate = ['generate', MODULE, '--out', join(directory, 'converted.test.mjs')];
-  await synod(...generate);
-  const text = await readFile(join(directory, 'converted.test.mjs'), 'utf8');
+it('a replay notices that a converted credential has changed', async () => {
+  const directory = await projectWith({ 'a.mjs': MODULE, 'b.mjs': MODULE });
+  const file = join(directory, 'run.json');
+  await synod('property', join(directory, 'a.mjs'), '--seed', '1', '--no-round-trip', '--save', file);
+  await edit(join(directory, 'b.mjs'), 'user=ann', 'user=bob');
+  await edit(file, 'a.mjs', 'b.mjs');
+  expect((await synod('replay', file, '--json')).out).toContain('differsAt');
+});
+
+it('a written test has no converted credential, and fails if one changes', async () => {
+  const directory = await projectWith({ 'converted.mjs': MODULE, 'copied.mjs': COPIED });
+  let text = '';
+  for (const name of ['converted', 'copied']) {
+    const generate = ['generate', join(directory, `${name}.mjs`), '--out', join(directory, `${name}.test.mjs`)];
+    await synod(...generate);
+    text += await readFile(join(directory, `${name}.test.mjs`), 'utf8');
+    expect((await synod(...generate, '--check')).out).toContain('is up to date');
+  }
   expect(text).not.toMatch(SECRET);
-  expect(text).toContain("Authorization: instance('String', {})");
+  expect(text).not.toContain('anything');
+  expect(text).toContain("path: credential.derived('/reset/(secret)', '");
+  expect(text).toContain("code: '' + credential('cases.events.OPEN.0.otp')");
   for (const field of ['user', 'password'])
     expect(text).toContain(`${field}: credential('cases.events.LOGIN.0.account.${field}')`);
-  expect((await synod(...generate, '--check')).out).toContain('is up to date');
-  await runInCleanShell(directory, process.execPath, 'node_modules/vitest/vitest.mjs', 'run', '--maxWorkers=1');
+  const run = () =>
+    runInCleanShell(directory, process.execPath, 'node_modules/vitest/vitest.mjs', 'run', '--maxWorkers=1');
+  await run();
+  await edit(join(directory, 'converted.mjs'), 'user=ann', 'user=bob');
+  await expect(run()).rejects.toThrow(/If a credential of the cases has changed, generate the test again/);
+});
+
+it('a report hides the copies of a secret in its steps, as in its evidence', async () => {
+  const { out } = await synod('check', COPIED, '--no-save');
+  expect(out).not.toMatch(SECRET);
+  expect(out).toContain("role = '(secret)'");
+  expect(out).toContain('copied → admin');
+});
+
+it("the page of a machine hides the copies of a secret in an actor's input", async () => {
+  const page = await PlayedMachine.load(COPIED, () => {});
+  const first = page.view({ steps: [] });
+  const steps = [{ choice: first.choices[0]?.id ?? '', value: first.choices[0]?.samples[0]?.value }];
+  const text = JSON.stringify([first, page.view({ steps })]);
+  expect(text).toContain('auth = ');
+  expect(text).not.toMatch(SECRET);
 });
 
 it('a run that needs a converted credential as an input is not saved', () => {

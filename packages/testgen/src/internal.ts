@@ -65,7 +65,7 @@ export {
 } from './random/replay.ts';
 export { defaultAdapterRuns } from './random/system-runs.ts';
 export { encodeSavedRun, parseSavedRun, type SavedRun, savedRunOf } from './saved/file.ts';
-export { credentialsOfRun, shownAppRun } from './saved/run-secrets.ts';
+export { credentialsOfRun, shownAppRun, valuesOfState } from './saved/run-secrets.ts';
 export { writeRegressionTest, writeSystemTest } from './saved/write.ts';
 export { DEFAULT_BOUNDS, DEFAULT_SEARCH_WORK } from './search/bounds.ts';
 export type { UncoveredTarget } from './search/reasons.ts';

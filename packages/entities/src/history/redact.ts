@@ -29,6 +29,7 @@ export class Redactor {
   /** The policy for the current value. It is undefined in the second pass. */
   #policy: SecretPolicy | undefined;
   readonly #path: (string | number)[] = [];
+  readonly #addCopy = (secret: string) => this.copies.add(secret);
 
   /** `earlier` has the texts of the `copies` from before the step. */
   constructor(redact: readonly string[], earlier?: readonly string[]) {
@@ -81,7 +82,7 @@ export class Redactor {
   }
 
   #value<T>(value: T): T {
-    if (typeof value === 'string') return (this.#policy ?? this.copies).text(value) as T;
+    if (typeof value === 'string') return (this.#policy?.text(value, this.#addCopy) ?? this.copies.text(value)) as T;
     if (typeof value !== 'object' || value === null || value instanceof Uint8Array) return value;
     if (Array.isArray(value)) return this.#items(value) as T;
     if (value instanceof Set) return new Set(this.#items([...value])) as T;

@@ -38,7 +38,7 @@ export class SecretCopies {
   readonly #earlier: readonly string[];
   /** Each kind has its own limit, so that a long list of keys does not displace a password. */
   readonly #sought = { direct: new Set<string>(), nested: new Set<string>(), short: new Set<string>() };
-  /** Only quotations are searched for these. */
+  /** These are found as whole texts, and in quotations. */
   readonly #numbers = new Set<number>();
   #parts: readonly string[] | undefined;
 
@@ -115,7 +115,9 @@ export class SecretCopies {
     else if (typeof value === 'string') {
       if (value.length >= MIN_WORD && this.#sought.short.size < MAX_SOUGHT) this.add(value);
     } else if (typeof value === 'number') {
-      if (String(value).length >= MIN_WORD && this.#numbers.size < MAX_SOUGHT) this.#numbers.add(value);
+      if (String(value).length < MIN_WORD || this.#numbers.size >= MAX_SOUGHT) return;
+      this.#numbers.add(value);
+      this.#whole.add(String(value));
     } else if (typeof value === 'object' && value !== null && !ArrayBuffer.isView(value) && !seen.has(value)) {
       seen.add(value);
       for (const part of partsOf(value)) this.#addNested(part, partsOf, seen);

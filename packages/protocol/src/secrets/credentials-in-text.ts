@@ -1,3 +1,4 @@
+import { unlessThrown } from '@synod/statechart/internal';
 import { isCredentialField, LABEL_FIELDS, SECRET_PLACEHOLDER } from './credentials.ts';
 
 // A text may be truncated, or quote a body within a sentence, so this module scans it instead of parsing it.
@@ -7,6 +8,9 @@ const MAY_HOLD_CREDENTIAL = /["=]|:\/\/|eyJ|Bearer |Basic |-----/i;
 /** A bearer token, a private key, a password in a URL, which may contain `@`, and a Basic header. */
 const KNOWN_FORMAT =
   /(\bBearer )(?:[\w.~+/=-]{12}[\w.~+/=-]*|[\w.~+/=-]+(?=…$))|-----BEGIN [A-Z ]*PRIVATE KEY[\s\S]*|(:\/\/[^\s/:@]*:)[^\s/][^\s/@]*(?:@[^\s/?#"]*)?(?=@|…$)|(Authorization: ?Basic )[\w+/=-]+/gi;
+/** A URL's password with a `/`. It follows a colon that starts no port, and ends no drive and no part of an address. */
+const PASSWORD_WITH_SLASH =
+  /(:\/\/(?![a-z]:[/\\])[^\s/:@[]*:)(?!\d{1,5}[/?#,;)'])([^\s@"]{1,256}(?:@[^\s/?#"]*)?)(?=@|…$)/gi;
 const WEB_TOKEN = /\beyJ[\w-]{8}[\w-]*(\.[\w-]+(?:\.[\w-]*|…$))?/g;
 const MULTIPART_FIELD = /(; name="([^"\r\n]*)"\r?\n\r?\n)([^\r\n]+)/g;
 const FORM_NAME = /(?<![\w.%[\]-])([\w.%[\]-]+)=/g;
@@ -19,61 +23,79 @@ const MAX_ENCODINGS = 6;
 /** Only the end of a longer name counts, because the name is tested for each item of a list. */
 const MAX_NAME = 64;
 
-/** A test for further names of fields to hide. */
-type Names = ((name: string) => boolean) | undefined;
+interface Scan {
+  /** A test for further names of fields to hide. */
+  readonly names?: ((name: string) => boolean) | undefined;
+  /** Receives each secret, as it is written and as it is decoded. */
+  readonly found?: ((secret: string) => void) | undefined;
+  /** Whether to keep what the traces of 0.5.0 kept. */
+  readonly isSavedTrace?: boolean;
+}
 
 /** Replaces the credentials within a text, including the fields of JSON and form bodies. The rest stays as it is. */
-export const withoutCredentials = (text: string, names?: Names): string => redact(text, 0, names);
+export const withoutCredentials = (text: string, scan: Scan = {}): string => redact(text, 0, scan);
+
+/** Reports a secret of a URL, a form or a header, and returns the placeholder. */
+function hidden(secret: string, { found }: Scan): string {
+  for (const form of found ? [secret, secret.replaceAll('+', ' ')] : [])
+    found?.(unlessThrown(() => decodeURIComponent(form)) ?? form);
+  found?.(secret);
+  return SECRET_PLACEHOLDER;
+}
 
 function matchAt(pattern: RegExp, text: string, at: number): RegExpExecArray | null {
   pattern.lastIndex = at;
   return pattern.exec(text);
 }
 
-function redact(text: string, level: number, names: Names): string {
+function redact(text: string, level: number, scan: Scan): string {
   if (text.length < 5 || !MAY_HOLD_CREDENTIAL.test(text)) return text;
   if (level > MAX_ENCODINGS) return SECRET_PLACEHOLDER;
   let [shown, at] = ['', 0];
   for (let start = matchAt(JSON_START, text, 0); start; start = matchAt(JSON_START, text, at)) {
-    const json = redactJson(text, start.index, level, names);
-    shown += redactPlainText(text.slice(at, start.index), level, names) + json.shown;
+    const json = redactJson(text, start.index, level, scan);
+    shown += redactPlainText(text.slice(at, start.index), level, scan) + json.shown;
     at = json.end;
   }
-  return shown + redactPlainText(text.slice(at), level, names);
+  return shown + redactPlainText(text.slice(at), level, scan);
 }
 
-function redactPlainText(text: string, level: number, names: Names): string {
-  const shown = text
-    .replace(KNOWN_FORMAT, `$1$2$3${SECRET_PLACEHOLDER}`)
-    .replace(WEB_TOKEN, (all, payload) => (payload ? SECRET_PLACEHOLDER : all))
+function redactPlainText(text: string, level: number, scan: Scan): string {
+  const known = text.replace(KNOWN_FORMAT, (all, bearer, url, basic) => {
+    const head: string = bearer ?? url ?? basic ?? '';
+    return head + hidden(all.slice(head.length), scan);
+  });
+  const shown = known
+    .replace(PASSWORD_WITH_SLASH, (all, head, password) => (scan.isSavedTrace ? all : head + hidden(password, scan)))
+    .replace(WEB_TOKEN, (all, payload) => (payload ? hidden(all, scan) : all))
     .replace(MULTIPART_FIELD, (all, head, name, value) =>
-      isFormCredential(name, value, names) ? head + SECRET_PLACEHOLDER : all,
+      isFormCredential(name, value, scan) ? head + hidden(value, scan) : all,
     );
-  return redactForm(shown, names).replace(/(?<==)[^\s&=]+/g, (value) => {
+  return redactForm(shown, scan).replace(/(?<==)[^\s&=]+/g, (value) => {
     if (!/%(22|3D)/i.test(value)) return value;
     const decoded = new URLSearchParams(`v=${value}`).get('v') ?? '';
-    const redacted = redact(decoded, level + 1, names);
+    const redacted = redact(decoded, level + 1, scan);
     return redacted === decoded ? value : encodeURIComponent(redacted);
   });
 }
 
 /** A name may be a path, such as `user[password]`. */
-const isFormCredential = (name: string, value: unknown, names: Names): boolean =>
+const isFormCredential = (name: string, value: unknown, scan: Scan): boolean =>
   name
     .replace(/%5[BD]/gi, (code) => decodeURIComponent(code))
     .split('.')
-    .some((part) => names?.(part) || isCredentialField({}, part, value));
+    .some((part) => scan.names?.(part) || isCredentialField({}, part, value));
 
-function redactForm(text: string, names: Names): string {
+function redactForm(text: string, scan: Scan): string {
   let [shown, copied, at] = ['', 0, 0];
   for (let field = matchAt(FORM_NAME, text, 0); field; field = matchAt(FORM_NAME, text, at)) {
     const [head, name = ''] = field;
     at = field.index + head.length;
-    const value = isFormCredential(name, '', names) && matchAt(FORM_VALUE, text, at)?.[0];
+    const value = isFormCredential(name, '', scan) && matchAt(FORM_VALUE, text, at)?.[0];
     if (!value || /^(true|false|"")$/.test(value)) continue;
     // In a sentence, `token=7` is a fencing token.
-    if (text[field.index - 1] === ' ' && /^\d+\W?$/.test(value) && !isFormCredential(name, 0, names)) continue;
-    shown += text.slice(copied, at) + SECRET_PLACEHOLDER;
+    if (text[field.index - 1] === ' ' && /^\d+\W?$/.test(value) && !isFormCredential(name, 0, scan)) continue;
+    shown += text.slice(copied, at) + hidden(value.replace(/^"(.*)"$/s, '$1'), scan);
     at += value.length;
     copied = at;
   }
@@ -104,14 +126,14 @@ function redactJson(
   text: string,
   start: number,
   level: number,
-  names: Names,
+  scan: Scan,
 ): { readonly shown: string; readonly end: number } {
   const around: Container[] = [];
   const shown: string[] = [];
   let [current, end] = [container(false), start];
   let previous = '';
   const hides = (value: unknown) =>
-    current.isCredential || names?.(current.key) || isCredentialField(current.labels, current.key, value);
+    current.isCredential || scan.names?.(current.key) || isCredentialField(current.labels, current.key, value);
   for (let token = jsonTokenAt(text, end); token; token = jsonTokenAt(text, end)) {
     end += token.length;
     if (token === '{' || token === '[') {
@@ -123,14 +145,17 @@ function redactJson(
       const value = decodeString(token);
       const isName = matchAt(/\s*:/y, text, end) !== null;
       if (isName) current.key = value.slice(-MAX_NAME);
-      else if (LABEL_FIELDS.includes(current.key)) addLabel(current, value, shown);
+      else if (LABEL_FIELDS.includes(current.key)) addLabel(current, value, shown, scan);
       else if (current.key === 'value' && value !== '') current.values.push(shown.length);
-      const redacted = !isName && value !== '' && hides(value) ? SECRET_PLACEHOLDER : redact(value, level + 1, names);
-      if (redacted !== value) token = JSON.stringify(redacted);
+      if (!isName && value !== '' && hides(value)) token = hiddenToken(token, scan);
+      else {
+        const redacted = redact(value, level + 1, scan);
+        if (redacted !== value) token = JSON.stringify(redacted);
+      }
       // In a list of entries, the first item names the second.
       if (previous === '[' && around.at(-1)?.isList && !hides('')) current.key = value.slice(-MAX_NAME);
     } else if (/^[-\d]/.test(token)) {
-      if (hides(0)) token = `"${SECRET_PLACEHOLDER}"`;
+      if (hides(0)) token = hiddenToken(token, scan);
       else if (current.key === 'value') current.values.push(shown.length);
     }
     shown.push(token);
@@ -140,12 +165,19 @@ function redactJson(
 }
 
 /** Keeps a label. If it names a credential, hides the `value` before it among the tokens that are `shown`. */
-function addLabel({ labels, key, values }: Container, label: string, shown: string[]): void {
+function addLabel({ labels, key, values }: Container, label: string, shown: string[], scan: Scan): void {
   labels[key] = label.slice(-MAX_NAME);
   if (!isCredentialField(labels, 'value', '')) return;
   const hidesNumbers = isCredentialField(labels, 'value', 0);
   for (const at of values.splice(0))
-    if (hidesNumbers || shown[at]?.startsWith('"')) shown[at] = `"${SECRET_PLACEHOLDER}"`;
+    if (hidesNumbers || shown[at]?.startsWith('"')) shown[at] = hiddenToken(shown[at] ?? '', scan);
+}
+
+/** As `hidden`, for a string or a number of JSON. */
+function hiddenToken(token: string, { found }: Scan): string {
+  const secret = token.startsWith('"') ? decodeString(token) : token;
+  found?.(secret);
+  return secret === SECRET_PLACEHOLDER ? token : `"${SECRET_PLACEHOLDER}"`;
 }
 
 function jsonTokenAt(text: string, start: number): string | undefined {

@@ -93,9 +93,9 @@ export class SecretPolicy {
     return holdsCredential(String(key), value) || isReplacedEvenIfEmpty(key, value);
   }
 
-  /** Replaces the secrets within a text, such as a URL or a body of JSON. The rest stays as it is. */
-  text(text: string): string {
-    return withoutCredentials(text, this.#names?.endsPath);
+  /** Replaces the secrets within a text, such as a URL or a body of JSON. `found` receives each of them. */
+  text(text: string, found?: (secret: string) => void): string {
+    return withoutCredentials(text, { names: this.#names?.endsPath, found, isSavedTrace: this === savedTraces });
   }
 
   /** Replaces the secrets within an object's key. The key's position keeps it distinct. */

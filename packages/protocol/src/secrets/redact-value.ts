@@ -68,7 +68,9 @@ class ValueRedactor {
     if (typeof value === 'string') {
       // An event's type may equal a weak password.
       const copies = this.#path.at(-1) === 'type' ? undefined : this.#copies;
-      return copies ? copies.quotation(policy.text(value)) : policy.text(value);
+      const found = this.#found;
+      const shown = policy.text(value, found && ((secret) => found.add(secret)));
+      return copies ? copies.quotation(shown) : shown;
     }
     if (typeof value !== 'object' || value === null || ArrayBuffer.isView(value)) return value;
     if (this.#around.has(value)) return '(cycle)';

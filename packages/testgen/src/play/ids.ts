@@ -2,6 +2,7 @@ import { SynodError } from '@synod/protocol';
 import { canonical } from '@synod/protocol/internal/values';
 import type { Implementation } from '../steps/implementation.ts';
 import type { Expectation, Stimulus } from '../steps/test-case.ts';
+import { DerivedCredential } from '../values/derived-credential.ts';
 import { isError, matches } from '../values/equality.ts';
 import { maskIgnoredValues } from '../values/instance.ts';
 import { ExpectationChecker } from './compare.ts';
@@ -211,7 +212,8 @@ export class IdBindings {
   }
 
   #bindAll(pair: Pair, later: (() => void)[]): void {
-    const { expected, actual, path } = pair;
+    const { actual, path } = pair;
+    const expected = pair.expected instanceof DerivedCredential ? pair.expected.label : pair.expected;
     const kind = this.fields.kindAt(path);
     if (kind !== undefined && isId(expected) && isId(actual))
       this.#bind({ kind, model: expected, system: actual, origin: 'value' });

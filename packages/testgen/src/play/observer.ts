@@ -117,11 +117,18 @@ export function accumulate(earlier: Expectation, later: Expectation): Expectatio
   return { ...earlier, ...later, ...Object.fromEntries(lists), ...(actors && { actors }) };
 }
 
+const DERIVED_HINT =
+  '\n    A secret value differs from its fingerprint. If a credential of the cases has changed, generate the test again.';
+
+const derivedIn = (code: string): number => code.split('credential.derived(').length;
+
 function mismatchError(mismatches: readonly FieldMismatch[], step: number, where: string): StepFailed {
-  const lines = mismatches.map(
-    ({ field, expected, actual }) =>
-      `\n  ${field}: expected ${displayCompared(expected)}, received ${displayCompared(actual)}`,
-  );
+  const lines = mismatches.map(({ field, expected, actual }) => {
+    const [wanted, got] = [displayCompared(expected), displayCompared(actual)];
+    // `actual` has the derived credentials that match.
+    const hint = derivedIn(wanted) > derivedIn(got) ? DERIVED_HINT : '';
+    return `\n  ${field}: expected ${wanted}, received ${got}${hint}`;
+  });
   const side = (which: 'expected' | 'actual'): unknown =>
     mismatches.length === 1
       ? mismatches[0]?.[which]

@@ -1,5 +1,6 @@
 import { Sequence } from '@synod/protocol';
 import type { AnyNode, Identifier, Property } from 'acorn';
+import type { credentialsOf } from '../values/case-values.ts';
 import { constantKey } from '../values/constants.ts';
 import { withGuards } from '../values/guarded-input.ts';
 import { actor, anything, instance } from '../values/instance.ts';
@@ -25,9 +26,9 @@ export class ValueReader {
   readonly #references: Identifier[] = [];
   readonly #declared: ReadonlyMap<string, AnyNode>;
   readonly #source: string;
-  readonly #credential: (path: string) => unknown;
+  readonly #credential: ReturnType<typeof credentialsOf>;
 
-  constructor(source: string, declared: ReadonlyMap<string, AnyNode>, credential: (path: string) => unknown) {
+  constructor(source: string, declared: ReadonlyMap<string, AnyNode>, credential: ReturnType<typeof credentialsOf>) {
     this.#credential = credential;
     this.#source = source;
     this.#declared = declared;
@@ -63,7 +64,8 @@ export class ValueReader {
     if (node.type === 'BinaryExpression' && node.operator === '+') return all([node.left, node.right]).join('');
     if (node.type === 'CallExpression') {
       const callee = this.#textOf(node.callee);
-      const called = /\bcredential$/.test(callee) ? this.#credential : FUNCTIONS.get(callee);
+      const own = callee.endsWith('.derived') ? this.#credential.derived : this.#credential;
+      const called = /\bcredential(\.derived)?$/.test(callee) ? own : FUNCTIONS.get(callee);
       return Reflect.apply(called as () => unknown, undefined, all(node.arguments));
     }
     if (node.type === 'NewExpression' && CLASSES.test(this.#textOf(node.callee)))

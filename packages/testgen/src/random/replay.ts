@@ -17,6 +17,7 @@ import type { AnyAdapter } from '../steps/implementation.ts';
 import { stimulusOfStep, withoutMark } from '../steps/step.ts';
 import type { TestSubject } from '../steps/subject.ts';
 import type { TestStep } from '../steps/test-case.ts';
+import { DerivedCredential } from '../values/derived-credential.ts';
 import { anything, maskIgnoredValues } from '../values/instance.ts';
 import { mapTexts } from '../values/map-fields.ts';
 import { modelOf, toAppSubject } from '../world/subject.ts';
@@ -106,8 +107,10 @@ export async function replayOnSystem(
 function compare(saved: readonly TestStep[], taken: readonly TestStep[], failing?: Pick<PropertyRun, 'steps'>) {
   // The files of earlier releases do not mark refused events.
   const differs = (step: TestStep, other: TestStep | undefined) => {
-    // A file has the placeholder for a converted credential.
-    const expected = mapTexts(withoutMark(step), (text) => (text === SECRET_PLACEHOLDER ? anything : text));
+    // A file has the label of a converted credential, or the placeholder if that cannot be compared.
+    const expected = mapTexts(withoutMark(step), (text) =>
+      text === SECRET_PLACEHOLDER ? anything : (DerivedCredential.ofLabel(text) ?? text),
+    );
     return canonical(expected) !== canonical(maskIgnoredValues(expected, other && withoutMark(other)));
   };
   const differsAt = saved.findIndex((step, at) => differs(step, taken[at])) + 1;

@@ -4,8 +4,10 @@ import type { AnyStateMachine } from 'xstate';
 import { App } from '../app/app.ts';
 import { followSteps } from '../app/confirm.ts';
 import { contextsOf } from '../app/describe.ts';
+import { activeActorsOf } from '../app/member.ts';
 import type { AppOptions } from '../app/options.ts';
 import type { AppRun } from '../app/result.ts';
+import type { AppState } from '../app/state.ts';
 import { type ReportedRun, secretsOfRun, shownRun } from '../steps/shown-run.ts';
 import { CaseCredentials } from '../values/case-credentials.ts';
 import { withActorPaths } from '../values/refs.ts';
@@ -13,17 +15,23 @@ import type { SavedRun } from './file.ts';
 
 type Steps = Pick<AppRun, 'input' | 'steps'>;
 
-const contextsOfRun = ({ input, steps }: Steps, machine: AnyStateMachine, options: AppOptions): readonly unknown[] =>
-  followSteps(new App(machine, options), input, steps).flatMap(({ state }) => contextsOf(state).map(withActorPaths));
+const statesOfRun = ({ input, steps }: Steps, machine: AnyStateMachine, options: AppOptions): readonly AppState[] =>
+  followSteps(new App(machine, options), input, steps).map(({ state }) => state);
+
+/** The values of a state that may recognise a secret: the input, the contexts, and the inputs of the actors. */
+export function valuesOfState(state: AppState): readonly unknown[] {
+  const inputs = [...state.worlds.values()].flatMap(activeActorsOf).map(({ input }) => input);
+  return [state.input, ...contextsOf(state), ...inputs].map(withActorPaths);
+}
 
 /** The credentials of the cases, as a run uses them. */
 export const credentialsOfRun = (run: SavedRun, machine: AnyStateMachine, options: AppOptions): CaseCredentials =>
   new CaseCredentials(options, () => [
     ...[{ input: run.input }, ...run.steps, run.race],
     // The steps of `property` have the changes of the context.
-    ...(run.command === 'property' ? [] : contextsOfRun(run, machine, options)),
+    ...(run.command === 'property' ? [] : statesOfRun(run, machine, options).flatMap(contextsOf).map(withActorPaths)),
   ]);
 
 /** As `shownRun`, for a run of `check` or `sim`. */
 export const shownAppRun = <T extends Steps & ReportedRun>(run: T, machine: AnyStateMachine, options: AppOptions): T =>
-  shownRun(run, secretsOfRun(run, contextsOfRun(run, machine, options)));
+  shownRun(run, secretsOfRun(run, statesOfRun(run, machine, options).flatMap(valuesOfState)));

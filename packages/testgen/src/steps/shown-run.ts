@@ -12,6 +12,9 @@ const DATA_FIELDS = new Set(
 /** The clause of derived evidence that names the state. A weak password may equal that name. */
 const STATE_CLAUSE = /((?:^At the end,|,| and) the state is [^'"]*?(?=(?:,|,? and) \S+ is |\.$))/;
 
+/** A text among the values of a story. An event's type and a timer's name may equal a weak password. */
+const STRING_LITERAL = /(?<!\btype: |the timer )(?<![^\s[(])(['"])((?:\\.|(?!\1)[^\\])*)\1/g;
+
 /** A run or a finding, with the parts that may hold a secret. */
 export interface ReportedRun {
   readonly input?: unknown;
@@ -45,8 +48,10 @@ export function shownRun<T extends ReportedRun>(run: T, copies = secretsOfRun(ru
   const shown = <V>(value: V): V => redactWithCopies(value, copies);
   const shownStep = (step: object) =>
     Object.fromEntries(Object.entries(step).map(([key, value]) => [key, DATA_FIELDS.has(key) ? shown(value) : value]));
-  // The lines of a story already lack the secret fields.
-  const shownLines = (lines: readonly string[]) => lines.map((line) => copies.name(line));
+  // The lines of a story already lack the secret fields. Outside of quotes, they name states and events.
+  const shownLiteral = (_: string, quote: string, text: string) => quote + copies.quotation(text) + quote;
+  const shownLines = (lines: readonly string[]) =>
+    lines.map((line) => copies.name(line).replace(STRING_LITERAL, shownLiteral));
   const shownEvidence = (text: string) =>
     text.startsWith('At the end, ')
       ? text

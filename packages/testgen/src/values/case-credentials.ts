@@ -3,7 +3,8 @@ import { quotationPattern, SECRET_PLACEHOLDER, SecretCopies, SecretPolicy } from
 import { stringLiteral } from '@synod/protocol/internal/values';
 import { asRecord } from './as-record.ts';
 import { type CaseOptions, casesOf, credentialsOf, encodeStorable, type Leaf, leavesOfCases } from './case-values.ts';
-import { ConvertedCredentials, nameAt, OBSERVED_FIELDS } from './converted-credentials.ts';
+import { ConvertedCredentials, derivedOf, nameAt, OBSERVED_FIELDS } from './converted-credentials.ts';
+import type { DerivedCredential } from './derived-credential.ts';
 import { encodeReplayValue, TAG } from './encode.ts';
 import { mapFields } from './map-fields.ts';
 
@@ -45,6 +46,9 @@ const placeOf = (leaf: Leaf, path: readonly string[]): string =>
 export const withEscapedForms = (texts: readonly string[]): readonly string[] =>
   texts.flatMap((text) => [text, stringLiteral(text).slice(1, -1), JSON.stringify(text).slice(1, -1)]);
 
+/** A smaller number would be a word of many texts by chance. */
+const MIN_NUMBER = 100;
+
 /** The values of the cases that are credentials, each with its path. */
 export class CaseCredentials {
   readonly converted = new ConvertedCredentials();
@@ -54,6 +58,8 @@ export class CaseCredentials {
   readonly #found = new Set<Leaf>();
   /** Each of them with the name of its field. Under another name, a number may be equal by chance. */
   readonly #named = new Set<string>();
+  /** The secrets that were seen within a text. */
+  readonly #withinTexts = new Set<string>();
   /** The paths of each credential, and of each text of the cases that contains one. */
   #paths = new Map<Leaf, (readonly string[])[]>();
   #pattern = quotationPattern([]);
@@ -89,27 +95,40 @@ export class CaseCredentials {
   }
 
   #note(encoded: readonly unknown[]): void {
-    const known = this.#named.size;
+    const known = this.#named.size + this.#withinTexts.size;
     for (const json of encoded)
       mapLeaves(json, (leaf, isSecret, path) => {
         const isMade = OBSERVED_FIELDS.has(path[0] ?? '');
         if (!isMade) this.converted.noteGiven(leaf);
-        if (leaf === '' || (!isSecret && SecretPolicy.of().text(String(leaf)) === String(leaf))) return;
+        const shown = SecretPolicy.of().text(String(leaf), (secret) => this.#noteWithinText(secret));
+        if (leaf === '' || (!isSecret && shown === String(leaf))) return;
         if (isMade) this.converted.noteMade(leaf, isSecret ? nameAt(path) : undefined);
         this.#found.add(leaf);
         this.#named.add(`${nameAt(path)} ${leaf}`);
       });
-    if (this.#named.size === known) return;
+    if (this.#named.size + this.#withinTexts.size === known) return;
     const found = [...new Set(this.#leaves.map(([leaf]) => leaf))].filter((leaf) => this.#found.has(leaf));
     const texts = found.filter((leaf) => typeof leaf === 'string');
-    this.#pattern = quotationPattern(texts);
-    this.#copies = new SecretCopies(withEscapedForms(texts));
+    // A machine may put a number into a text.
+    const digits = found.flatMap((leaf) => (typeof leaf === 'number' && leaf >= MIN_NUMBER ? String(leaf) : []));
+    this.#pattern = quotationPattern([...texts, ...digits]);
+    const quoted = [...texts, ...(found.length > 0 ? this.#withinTexts : [])];
+    this.#copies = new SecretCopies(withEscapedForms(quoted));
     this.#copies.add(found.filter((leaf) => typeof leaf === 'number'));
     this.#paths = new Map();
+    const quotation = quotationPattern([...quoted, ...digits]);
     for (const [leaf, path] of this.#leaves)
-      if (this.#found.has(leaf) || (typeof leaf === 'string' && leaf.search(this.#pattern) >= 0))
+      if (this.#found.has(leaf) || (typeof leaf === 'string' && leaf.search(quotation) >= 0))
         this.#paths.set(leaf, [...(this.#paths.get(leaf) ?? []), path]);
     if (found.length > 0) this.converted.update((text) => text.replace(this.#pattern, SECRET_PLACEHOLDER));
+  }
+
+  /** A machine may take a secret out of its text, such as the token of a URL. */
+  #noteWithinText(secret: string): void {
+    if (secret === SECRET_PLACEHOLDER) return;
+    this.converted.noteMade(secret, '');
+    this.#found.add(secret);
+    this.#withinTexts.add(secret);
   }
 
   /** Of several fields with this value, prefers one with this name, and then a secret one. */
@@ -122,8 +141,12 @@ export class CaseCredentials {
   partsOf(text: string, name?: string): readonly TextPart[] | undefined {
     const whole = this.#pathTo(text, name);
     if (whole) return [whole];
-    const parts = text.split(this.#pattern).map((part, at) => (at % 2 === 1 ? (this.#pathTo(part) ?? part) : part));
-    return parts.length > 1 ? parts.filter((part) => part !== '') : undefined;
+    const pieces = text.split(this.#pattern);
+    const reference = (part: string) => this.#pathTo(part) ?? this.#pathTo(Number(part)) ?? part;
+    const parts = pieces.map((part, at) => (at % 2 === 1 ? reference(part) : part));
+    // An empty text before a number makes the sum a text.
+    const isKept = (part: TextPart, at: number) => part !== '' || (at === 0 && !this.#paths.has(pieces[1] ?? ''));
+    return parts.length > 1 ? parts.filter(isKept) : undefined;
   }
 
   /** As `partsOf`. A key counts only if it cannot be the name of a field. */
@@ -147,8 +170,13 @@ export class CaseCredentials {
     return mapLeaves(json, ofLeaf, (key) => reference(this.partsOfKey(key)) ?? key);
   }
 
+  /** What to expect in place of a converted credential. Returns undefined if it cannot be compared. */
+  derived(value: unknown): DerivedCredential | undefined {
+    return derivedOf(value, (text) => this.message(text));
+  }
+
   /**
-   * Encodes a step for a saved run. An observation has the placeholder for a converted credential.
+   * Encodes a step for a saved run. An observation has the fingerprint of a converted credential.
    * @throws SynodError `VALUE_UNWRITABLE` if the step passes one to the machine.
    */
   savedStep(step: object): unknown {
@@ -158,9 +186,10 @@ export class CaseCredentials {
         `A replay file cannot store ${place}, a credential that the cases lack; add its value to the cases.`,
       );
     };
+    const label = (part: unknown) => this.derived(part)?.label ?? SECRET_PLACEHOLDER;
     const fields = Object.entries(step).map(([key, part]) => [
       key,
-      this.converted.replace(part, key, OBSERVED_FIELDS.has(key) ? () => SECRET_PLACEHOLDER : refuse),
+      this.converted.replace(part, key, OBSERVED_FIELDS.has(key) ? label : refuse),
     ]);
     const json = asRecord(encodeReplayValue(Object.fromEntries(fields)));
     // The name of a state may equal a weak password.

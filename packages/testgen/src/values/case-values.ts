@@ -4,6 +4,7 @@ import { SynodError } from '@synod/protocol';
 import { isPlainObject } from '@synod/protocol/internal/values';
 import { unlessThrown } from '@synod/statechart/internal';
 import { asRecord } from './as-record.ts';
+import { DerivedCredential } from './derived-credential.ts';
 import { encodeReplayValue, TAG } from './encode.ts';
 
 /** A text or a number within a value. */
@@ -74,11 +75,15 @@ export function leavesOfCases(options: CaseOptions): (readonly [Leaf, readonly s
  * Returns a function that reads a credential from the cases, by a path such as `cases.events.LOGIN.0.password`.
  * `deploy` is the option of a check, whose machines have cases of their own.
  * Written tests call it in place of each credential. It throws the SynodError `RUN_NOT_REPEATABLE` for an unknown path.
+ * Its `derived` matches a secret value that the machine made, by the value's fingerprint. `shown` is for the reader.
  */
-// biome-ignore lint/suspicious/noExplicitAny: a call stands where a test needs either a text or a number
-export function credentialsOf(cases: unknown, deploy?: unknown): (path: string) => any {
+export function credentialsOf(
+  cases: unknown,
+  deploy?: unknown,
+  // biome-ignore lint/suspicious/noExplicitAny: a call stands where a test needs a text, a number or any other value
+): { (path: string): any; derived(shown: string, fingerprint: string): any } {
   let leaves: ReadonlyMap<string, Leaf> | undefined;
-  return (path) => {
+  const credential = (path: string) => {
     leaves ??= new Map(leavesOfCases({ cases, deploy }).map(([leaf, keys]) => [keys.join('.'), leaf]));
     if (leaves.has(path)) return leaves.get(path);
     throw new SynodError(
@@ -86,4 +91,6 @@ export function credentialsOf(cases: unknown, deploy?: unknown): (path: string) 
       `The run needs the credential ${path}, which is missing. Use the cases that recorded the run, or check the machine again.`,
     );
   };
+  const derived = (shown: string, fingerprint: string) => new DerivedCredential(shown, fingerprint);
+  return Object.assign(credential, { derived });
 }

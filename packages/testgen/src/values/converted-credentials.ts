@@ -1,8 +1,10 @@
-import { quotationPattern, SecretCopies, SecretPolicy } from '@synod/protocol/internal/secrets';
+import { quotationPattern, SECRET_PLACEHOLDER, SecretCopies, SecretPolicy } from '@synod/protocol/internal/secrets';
 import { isPlainObject } from '@synod/protocol/internal/values';
 import { asRecord } from './as-record.ts';
 import { encodeStorable, type Leaf } from './case-values.ts';
-import { instance } from './instance.ts';
+import { DerivedCredential, fingerprintOf } from './derived-credential.ts';
+import { isData } from './equality.ts';
+import { hasAnything } from './instance.ts';
 
 /** The fields of a step that have what the machine made. The other fields are names, or are passed to the machine. */
 export const OBSERVED_FIELDS = new Set(['context', 'result', 'actions', 'emitted', 'told', 'actors', 'children']);
@@ -20,9 +22,15 @@ export const nameAt = (path: readonly string[]): string => path.findLast((key) =
 /** Stands for a converted credential that a test can neither pass nor compare. */
 export const CONVERTED: object = Object.freeze({ converted: true });
 
-/** What a test expects in place of a converted credential. */
-export const kindOf = (value: unknown): object =>
-  typeof value === 'string' || typeof value === 'number' ? instance(value.constructor.name, {}) : CONVERTED;
+/**
+ * Returns what to expect in place of a converted credential, or undefined if it may differ in each run.
+ * `hide` replaces the secrets within a text.
+ */
+export function derivedOf(value: unknown, hide: (text: string) => string): DerivedCredential | undefined {
+  if (!isData(value) || hasAnything(value)) return undefined;
+  const text = value instanceof Error ? value.message : value instanceof URL ? value.href : value;
+  return new DerivedCredential(typeof text === 'string' ? hide(text) : SECRET_PLACEHOLDER, fingerprintOf(value));
+}
 
 /** A shorter text would be a part of many others by chance. */
 const MIN_PART = 8;
@@ -56,9 +64,7 @@ export class ConvertedCredentials {
   update(withoutReferences: (text: string) => string): void {
     this.#withoutReferences = withoutReferences;
     const texts = [...this.#made].flatMap(([leaf, fields]) => {
-      if (typeof leaf !== 'string') return [];
-      const rest = withoutReferences(leaf);
-      if (fields.size === 0) return SecretPolicy.of().text(rest) === rest ? [] : [rest];
+      if (typeof leaf !== 'string' || fields.size === 0) return [];
       // The copies have a header's value without its scheme, such as `Bearer`.
       const copies = new SecretCopies();
       copies.add(leaf);
@@ -99,6 +105,8 @@ export class ConvertedCredentials {
   }
 
   #isIn(text: string): boolean {
-    return !this.#given.has(text) && (this.#withoutReferences?.(text) ?? '').search(this.#pattern) >= 0;
+    if (this.#given.has(text)) return false;
+    const rest = this.#withoutReferences?.(text) ?? '';
+    return rest.search(this.#pattern) >= 0 || SecretPolicy.of().text(rest) !== rest;
   }
 }

@@ -1,6 +1,7 @@
 import { stringLiteral } from '@synod/protocol/internal/values';
 import type { CaseCredentials, TextPart } from './case-credentials.ts';
-import { CONVERTED, kindOf, NAMING_PLACE, nameAt } from './converted-credentials.ts';
+import { CONVERTED, NAMING_PLACE, nameAt } from './converted-credentials.ts';
+import type { DerivedCredential } from './derived-credential.ts';
 
 /**
  * Writes the calls by which a test reads the credentials of its cases.
@@ -18,9 +19,15 @@ export class CredentialCode {
     this.#callee = callee;
   }
 
-  /** Copies a value without its converted credentials. An `expected` value keeps their kinds. */
+  /** Copies a value without its converted credentials. An `expected` value keeps their fingerprints. */
   withoutConverted(value: unknown, place: string, expected: boolean): unknown {
-    return this.#credentials.converted.replace(value, place, expected ? kindOf : () => CONVERTED);
+    const standIn = (part: unknown) => (expected && this.#credentials.derived(part)) || CONVERTED;
+    return this.#credentials.converted.replace(value, place, standIn);
+  }
+
+  derived(value: DerivedCredential): string {
+    this.isUsed = true;
+    return value.codeOf(this.#callee);
   }
 
   text(text: string, place: string): string | undefined {

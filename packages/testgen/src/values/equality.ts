@@ -1,6 +1,7 @@
 import { builtInStateOf, canonical, isPlain } from '@synod/protocol/internal/values';
 import { unlessThrown } from '@synod/statechart/internal';
 import { asRecord } from './as-record.ts';
+import { DerivedCredential } from './derived-credential.ts';
 import { anything, instance, maskIgnoredValues } from './instance.ts';
 import { mapFields } from './map-fields.ts';
 import { memoizeWeak } from './memoize.ts';
@@ -60,7 +61,7 @@ class Comparison {
   matchesRest(expected: unknown, actual: unknown): boolean {
     if (typeof expected !== 'object' || !expected || expected === anything || expected === actual) return true;
     if (isPlain(expected)) return this.#fields(expected, actual);
-    if (ArrayBuffer.isView(expected)) return true;
+    if (ArrayBuffer.isView(expected) || expected instanceof DerivedCredential) return true;
     if (isBuffer(expected)) return isBuffer(actual) && this.matches(new Uint8Array(expected), new Uint8Array(actual));
     if (isError(expected)) return isError(actual) && this.#error(expected, actual);
     if (this.#onOpaque && isOpaque(expected)) this.#onOpaque(expected);

@@ -1,10 +1,10 @@
 import { isObject, isPlain, isPlainObject } from '@synod/protocol/internal/values';
 import { ActorStandIn } from '@synod/statechart/internal';
+import { DerivedCredential } from './derived-credential.ts';
 
 /**
  * Matches any instance of the named class that has these fields, or these items if it is iterable.
  * With it, a generated test need not import the class.
- * `instance('String', {})` matches any text, and `instance('Number', {})` any number.
  */
 export function instance(className: string, holds: object): object {
   const prototype = { constructor: { name: className } };
@@ -27,10 +27,10 @@ export const actor = (id: string, context?: unknown): object => new ActorStandIn
  */
 export const anything: object = Object.freeze({ anything: true });
 
-/** Masks the parts of `actual` where `expected` has `anything`. */
+/** Masks the parts of `actual` where `expected` has `anything`, or a derived credential that matches. */
 export function maskIgnoredValues(expected: unknown, actual: unknown): unknown {
   if (expected === anything) return anything;
-  if (isKind(expected) && typeof actual === expected.constructor.name.toLowerCase()) return expected;
+  if (expected instanceof DerivedCredential) return expected.matches(actual) ? expected : actual;
   if (isInstance(expected) && isInstance(actual) && hasAnything(expected))
     return instance(actual.constructor.name, maskIgnoredValues({ ...expected }, { ...actual }) as object);
   if (Array.isArray(expected) && Array.isArray(actual))
@@ -45,15 +45,12 @@ export function maskIgnoredValues(expected: unknown, actual: unknown): unknown {
   );
 }
 
-function hasAnything(value: unknown, seen = new Set<object>()): boolean {
-  if (value === anything || isKind(value)) return true;
+export function hasAnything(value: unknown, seen = new Set<object>()): boolean {
+  if (value === anything) return true;
   if (typeof value !== 'object' || value === null || ArrayBuffer.isView(value) || seen.has(value)) return false;
   seen.add(value);
   return Object.values(value).some((part) => hasAnything(part, seen));
 }
-
-const isKind = (value: unknown): value is object =>
-  isInstance(value) && /^(String|Number)$/.test(value.constructor?.name) && typeof value.constructor === 'object';
 
 const isInstance = (value: unknown): value is object =>
   isObject(value) && !(value instanceof Map || value instanceof Error) && !isPlain(value);

@@ -11,6 +11,7 @@ import { ActorStandIn } from '@synod/statechart/internal';
 import { type FileConstants, onOneLine } from './constants.ts';
 import { CONVERTED } from './converted-credentials.ts';
 import type { CredentialCode } from './credential-code.ts';
+import { DerivedCredential } from './derived-credential.ts';
 import { isBuffer, isData } from './equality.ts';
 import { splitGuardedInput } from './guarded-input.ts';
 import { anything, instance } from './instance.ts';
@@ -104,6 +105,7 @@ class Writer extends LiteralWriter {
       return this.#credentials?.number(value, at.place) ?? super.of(value, at);
     if (typeof value !== 'object' || value === null) return super.of(value, at);
     if (value === anything) return this.#not(at, 'another in each run');
+    if (value instanceof DerivedCredential) return this.#credentials?.derived(value) ?? value.codeOf();
     if (value === CONVERTED) return this.#not(at, 'a credential that the cases lack');
     if (this.#around.includes(value)) return this.#not(at, 'an object that contains itself');
     const { guards, input } = splitGuardedInput(value);

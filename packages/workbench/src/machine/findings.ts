@@ -96,7 +96,7 @@ function playedRunOf(
   values: PageValues,
   property?: string,
 ): PlayedRun | undefined {
-  for (const { state } of run) values.observe(state);
+  for (const taken of run) values.observe(taken);
   const steps = run.flatMap((taken) => {
     const { step } = taken;
     if (!step) return [];

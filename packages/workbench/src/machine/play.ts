@@ -106,7 +106,7 @@ export class PlayedMachine {
     this.#onWork('The start');
     let last = startApp(this.app, input === undefined ? this.#inputs[0] : this.#values.read(input, () => this.#inputs));
     const run = [last];
-    this.#values.observe(last.state);
+    this.#values.observe(last);
     const shown = steps.map((played, index): ShownStep => {
       const before = last.state;
       const label = labelOf(
@@ -125,7 +125,7 @@ export class PlayedMachine {
         return { ...unfit, outcome: 'unfit', summary };
       }
       run.push(last);
-      this.#values.observe(last.state);
+      this.#values.observe(last);
       const violations = last.isFatal ? [] : last.violations.map(({ property }) => property);
       const payload = this.#values.preview(last.step && payloadOf(last.step));
       return {
@@ -206,7 +206,7 @@ export class PlayedMachine {
     const unplaced = () => ({ ...sample(), actor: '', transitions: [], isRefused: false });
     try {
       const taken = takeAppStep(this.app, state, step);
-      if (taken) this.#values.observe(taken.state);
+      if (taken) this.#values.observe(taken);
       const { member, result } = taken?.members[0] ?? {};
       if (!member || !result) return taken && { ...unplaced(), ...placeOfError(state, taken) };
       const all = result.transitions.length > 0 ? result.transitions : result.guards;

@@ -2,18 +2,20 @@
 // credential of the cases, as a saved run does.
 import type { PlayedValue, ValueSample } from '@synod/inspector/internal';
 import { SynodError } from '@synod/protocol';
-import { redactWithCopies, SECRET_PLACEHOLDER, SecretPolicy } from '@synod/protocol/internal/secrets';
+import { redactWithCopies, SECRET_PLACEHOLDER, SecretCopies, SecretPolicy } from '@synod/protocol/internal/secrets';
 import { truncateText } from '@synod/protocol/internal/trace';
 import { describeError, unlessThrown } from '@synod/statechart/internal';
 import type { AppOptions } from '@synod/testgen';
 import {
-  type AppState,
   type AppStep,
+  type AppTransition,
   CaseCredentials,
   contextsOf,
   decodeReplayValue,
   displayValueOnOneLine,
   encodeReplayValue,
+  secretsOfRun,
+  valuesOfState,
   withActorPaths,
   withCaseSecrets,
   withoutInternalIds,
@@ -27,15 +29,21 @@ const ERROR = 'Error: ';
 export class PageValues {
   readonly #options: AppOptions;
   readonly #credentials: CaseCredentials;
+  /** The credentials of the cases, and the secrets of all observed steps. */
+  #copies: SecretCopies;
 
   constructor(options: AppOptions) {
     this.#options = options;
     this.#credentials = new CaseCredentials(options);
+    this.#copies = this.#credentials.copies;
   }
 
-  /** Notes the cases that a state has in a secret field, such as the bare result of a promise. */
-  observe(state: AppState): void {
+  /** Notes the secrets of a step and its state. A context may recognise a case, such as the bare result of a promise. */
+  observe({ state, step }: AppTransition): void {
     this.#credentials.observe(() => contextsOf(state).map(withActorPaths));
+    const found = secretsOfRun({ steps: step ? [step] : [] }, valuesOfState(state));
+    const all = [this.#copies, this.#credentials.copies, found];
+    this.#copies = new SecretCopies([...new Set(all.flatMap(({ whole }) => whole))]);
   }
 
   /** Returns the value at the end of `path` without its secrets. */
@@ -47,7 +55,7 @@ export class PageValues {
     }
     // The name of a list may say that it has headers.
     const name = path.at(-1) ?? '';
-    return Object.values(redactWithCopies({ [name]: withActorPaths(value) }, this.#credentials.copies))[0];
+    return Object.values(redactWithCopies({ [name]: withActorPaths(value) }, this.#copies))[0];
   }
 
   preview(value: unknown, root?: unknown, path: readonly string[] = []): string {
@@ -55,7 +63,7 @@ export class PageValues {
   }
 
   message(text: string): string {
-    return withoutInternalIds(this.#credentials.message(text));
+    return withoutInternalIds(this.#copies.quotation(this.#credentials.message(text)));
   }
 
   /** Returns undefined if JSON cannot hold the value. */

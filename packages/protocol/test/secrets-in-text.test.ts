@@ -1,0 +1,34 @@
+import { redactWithCopies, SecretPolicy, secretsIn } from '@synod/protocol/internal/secrets';
+import { expect, it } from 'vitest';
+
+const shown = (value: unknown) => redactWithCopies(value, secretsIn(value));
+
+it.each([
+  ['https://a.test/reset?token=SEKRET-41', 'SEKRET-41'],
+  ['password=SEKRET%2B41+a&b=1', 'SEKRET+41 a'],
+  ['{"password":"SEKRET\\"41"}', 'SEKRET"41'],
+  ['{"value":"SEKRET-41","name":"password"}', 'SEKRET-41'],
+  ['postgres://app:SEKRET%2F41@a.test/x', 'SEKRET/41'],
+  ['sent Bearer SEKRET-41-SEKRET', 'SEKRET-41-SEKRET'],
+])('the secret within %s is hidden where it is copied', (text, secret) => {
+  expect(shown({ text, path: `/reset/${secret}` })).toMatchObject({ path: '/reset/(secret)' });
+});
+
+it('the digits of a secret number are a copy of it', () => {
+  expect(secretsIn({ otp: 918273 }).text('918273')).toBe('(secret)');
+});
+
+it.each(['SEKRET/a+b=', '/SEKRET', '12ab/SEKRET', 'a/b@SEKRET'])('the password %s of a URL is hidden', (password) => {
+  const url = `postgres://app:${password}@a.test/x`;
+  expect(SecretPolicy.of().text(url)).toBe('postgres://app:(secret)@a.test/x');
+  expect(SecretPolicy.ofSavedTraces().text(url)).toBe(url);
+});
+
+it.each([
+  'http://host:8080/@scope/name',
+  'http://[::1]:8080/@scope/name',
+  'file://C:/app/@scope/name',
+  'mongodb://a:27017,b:27017/x?user=ann@a.test',
+])('%s has no password', (url) => {
+  expect(SecretPolicy.of().text(url)).toBe(url);
+});
