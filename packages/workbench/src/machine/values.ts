@@ -38,7 +38,7 @@ export class PageValues {
     this.#copies = this.#credentials.copies;
   }
 
-  /** Notes the secrets of a step and its state. A context may recognise a case, such as the bare result of a promise. */
+  /** Notes the secrets of a step and its state. A context may recognise a case, such as a bare result. */
   observe({ state, step }: AppTransition): void {
     this.#credentials.observe(() => contextsOf(state).map(withActorPaths));
     const found = secretsOfRun({ steps: step ? [step] : [] }, valuesOfState(state));
