@@ -11,7 +11,9 @@ import { expect, it } from 'vitest';
 
 const MODULE = fileURLToPath(new URL('./fixtures/converted.mjs', import.meta.url));
 const COPIED = fileURLToPath(new URL('./fixtures/copied.mjs', import.meta.url));
-const SECRET = new RegExp(`SEKRET|${btoa('SEKRET')}|918273`);
+const MADE = fileURLToPath(new URL('./fixtures/made-secrets.mjs', import.meta.url));
+const TRIMMED = fileURLToPath(new URL('./fixtures/trimmed.mjs', import.meta.url));
+const SECRET = new RegExp(`SEKRET|${btoa('SEKRET')}|${btoa('app:SEKRET').slice(0, 12)}|918273`);
 
 /** Copies modules into a project that can run their tests. */
 async function projectWith(modules: Readonly<Record<string, string>>): Promise<string> {
@@ -83,11 +85,39 @@ it("the page of a machine hides the copies of a secret in an actor's input", asy
   expect(text).not.toMatch(SECRET);
 });
 
-it('a run that needs a converted credential as an input is not saved', () => {
+it('a run that needs a secret of the machine as an input is saved, and names the field', () => {
   const steps = [
-    { send: { type: 'LOGIN', password: ' SEKRET ' }, context: { password: 'SEKRET' } },
-    { done: 'api', output: { echo: 'SEKRET' } },
+    { send: { type: 'LOGIN', password: 'SEKRET' }, context: { otp: '555123' } },
+    { done: 'api', output: { echo: '555123' } },
   ];
-  const credentials = new CaseCredentials({ cases: { events: { LOGIN: [{ password: ' SEKRET ' }] } } }, () => steps);
-  expect(() => steps.map((step) => credentials.savedStep(step))).toThrow(/output\.echo/);
+  const credentials = new CaseCredentials({ cases: { events: { LOGIN: [{ password: 'SEKRET' }] } } }, () => steps);
+  expect(steps.map((step) => credentials.savedStep(step))[1]).toEqual(steps[1]);
+  expect(credentials.inClear(steps)).toEqual(['output.echo']);
+});
+
+it('a test that needs a secret of the machine as an input is written, and the command names the field', async () => {
+  const { out, err } = await synod('generate', MADE);
+  expect(out).toContain("state: 'in'");
+  expect(err).toContain('The file has secrets in clear, because the cases lack them: send.otp.');
+});
+
+it.each([
+  ['an encoded credential', MADE],
+  ['a case that contains a secret', TRIMMED],
+])('%s is in no test, report or saved run', async (_, module) => {
+  const file = join(await emptyDirectory(), 'run.json');
+  expect(JSON.stringify(await synod('generate', module))).not.toMatch(SECRET);
+  for (const command of [['check'], ['check', '--json'], ['property', '--seed', '1', '--no-round-trip']]) {
+    expect(JSON.stringify(await synod(...command, module, '--save', file))).not.toMatch(SECRET);
+    expect(await readFile(file, 'utf8')).not.toMatch(SECRET);
+    expect(await synodJson('replay', file)).toMatchObject({ repeats: true });
+  }
+});
+
+it('the command names the secret fields that a test copies from --from', async () => {
+  const file = join(await emptyDirectory(), 'from.json');
+  await writeFile(file, JSON.stringify({ state: 'typed', context: { password: 'of-the-snapshot' } }));
+  const { out, err } = await synod('generate', TRIMMED, '--from', file);
+  expect(out).toContain('of-the-snapshot');
+  expect(err).toMatch(/The file has secrets in clear, because the cases lack them: \S*context\.password\./);
 });

@@ -32,3 +32,16 @@ it.each([
 ])('%s has no password', (url) => {
   expect(SecretPolicy.of().text(url)).toBe(url);
 });
+
+it.each(['SEKRET%20a%2F(b)', 'SEKRET+a%2F%28b%29'])('the encoded copy %s is hidden', (copy) => {
+  expect(shown({ password: 'SEKRET a/(b)', url: `/x?p=${copy}&a=1` })).toMatchObject({ url: '/x?p=(secret)&a=1' });
+});
+
+it('Basic hides only the base64 of a user and a password', () => {
+  const text = `sent Basic ${btoa('app:SEKRET')} twice`;
+  expect(SecretPolicy.of().text(text)).toBe('sent Basic (secret) twice');
+  expect(SecretPolicy.ofSavedTraces().text(text)).toBe(text);
+  expect(SecretPolicy.of().text(`Basic ${btoa('{"alg":"HS256"}')}.SEKRET.SEKRET`)).toBe('Basic (secret)');
+  for (const plain of ['Basic plan', 'Basic information', `Basic ${btoa('no colon')}`])
+    expect(SecretPolicy.of().text(plain)).toBe(plain);
+});

@@ -7,6 +7,8 @@ import {
   DEFAULT_BOUNDS,
   type FailingTest,
   payloadsThatThrow,
+  remarksOnSecrets,
+  splitInput,
   type UncoveredTarget,
   type WrittenFile,
   withoutInternalIds,
@@ -29,14 +31,17 @@ export interface GenerateReport {
   readonly changed: boolean;
 }
 
-/** Hides the credentials of the cases in the texts of a report. */
+/** Hides the credentials of the cases in the texts of a report. `remarks` names the secrets that the tests keep. */
 export function withoutCredentials(
   generated: GeneratedSuite,
   failing: readonly FailingTest[],
   cases: PayloadOptions,
-): Pick<GenerateReport, 'generated' | 'failing'> {
+): Pick<GenerateReport, 'generated' | 'failing'> & { readonly remarks: readonly string[] } {
   const credentials = credentialsOfSuite(generated, cases);
   return {
+    remarks: remarksOnSecrets(
+      generated.tests.flatMap(({ input, steps }) => credentials.inClear(steps, splitInput(input).from)),
+    ),
     generated: {
       ...generated,
       tests: generated.tests.map((test) => ({ ...test, name: credentials.title(test.name) })),

@@ -80,7 +80,7 @@ export async function runGenerate(machine: string, given: GenerateCommandOptions
     changed,
   };
   printGenerated(written, options, output, formatGenerateReport(report, options), generateReportToJson(report));
-  for (const note of [...source.notes, ...metaTests, ...missingIn(generated)])
+  for (const note of [...source.notes, ...metaTests, ...missingIn(generated), ...report.remarks])
     output.remark(forTerminal(note, process.stderr));
   if (generated.ended === 'aborted') return EXIT.unknown;
   if (failing.length > 0 || (options.check === true && changed)) return EXIT.failed;

@@ -1,3 +1,4 @@
+import { unlessThrown } from '@synod/statechart/internal';
 import { SECRET_PLACEHOLDER } from './credentials.ts';
 
 /** A shorter text would be a part of many others by chance. */
@@ -18,6 +19,16 @@ const valuesOf: PartsOf = (holder) =>
   holder instanceof Map || holder instanceof Set ? holder.values() : Object.values(holder);
 
 const longestFirst = (texts: Iterable<string>): string[] => [...new Set(texts)].sort((a, b) => b.length - a.length);
+
+/** The other forms of a text in a URL and in a form's body. A short text has none. */
+export function percentEncodedForms(text: string): string[] {
+  if (text.length < MIN_PART) return [];
+  const forms = [
+    unlessThrown(() => encodeURIComponent(text)) ?? text,
+    String(new URLSearchParams({ v: text })).slice(2),
+  ];
+  return forms.filter((form) => form !== text);
+}
 
 /**
  * Returns a pattern with one group, which matches where a text quotes one of the secrets.
@@ -68,9 +79,13 @@ export class SecretCopies {
     return [...this.#whole];
   }
 
-  /** The texts that are also hidden within others, longest first. */
+  /** The texts that are also hidden within others, and their encoded forms, longest first. */
   get parts(): readonly string[] {
-    this.#parts ??= longestFirst([...this.texts, ...this.#earlier].filter(({ length }) => length >= MIN_PART));
+    this.#parts ??= longestFirst(
+      [...this.texts, ...this.#earlier]
+        .filter(({ length }) => length >= MIN_PART)
+        .flatMap((text) => [text, ...percentEncodedForms(text)]),
+    );
     return this.#parts;
   }
 

@@ -11,6 +11,7 @@ const KNOWN_FORMAT =
 /** A URL's password with a `/`. It follows a colon that starts no port, and ends no drive and no part of an address. */
 const PASSWORD_WITH_SLASH =
   /(:\/\/(?![a-z]:[/\\])[^\s/:@[]*:)(?!\d{1,5}[/?#,;)'])([^\s@"]{1,256}(?:@[^\s/?#"]*)?)(?=@|…$)/gi;
+const BASIC = /(\bBasic )([\w+/]+=*)/g;
 const WEB_TOKEN = /\beyJ[\w-]{8}[\w-]*(\.[\w-]+(?:\.[\w-]*|…$))?/g;
 const MULTIPART_FIELD = /(; name="([^"\r\n]*)"\r?\n\r?\n)([^\r\n]+)/g;
 const FORM_NAME = /(?<![\w.%[\]-])([\w.%[\]-]+)=/g;
@@ -68,6 +69,7 @@ function redactPlainText(text: string, level: number, scan: Scan): string {
   const shown = known
     .replace(PASSWORD_WITH_SLASH, (all, head, password) => (scan.isSavedTrace ? all : head + hidden(password, scan)))
     .replace(WEB_TOKEN, (all, payload) => (payload ? hidden(all, scan) : all))
+    .replace(BASIC, (all, head, code) => (!scan.isSavedTrace && isLogin(code) ? head + hidden(code, scan) : all))
     .replace(MULTIPART_FIELD, (all, head, name, value) =>
       isFormCredential(name, value, scan) ? head + hidden(value, scan) : all,
     );
@@ -78,6 +80,9 @@ function redactPlainText(text: string, level: number, scan: Scan): string {
     return redacted === decoded ? value : encodeURIComponent(redacted);
   });
 }
+
+/** Whether a text is the base64 of `user:password` in printable ASCII. */
+const isLogin = (code: string): boolean => /^[ -9;-~]*:[ -~]*$/.test(unlessThrown(() => atob(code)) ?? '');
 
 /** A name may be a path, such as `user[password]`. */
 const isFormCredential = (name: string, value: unknown, scan: Scan): boolean =>

@@ -1,4 +1,3 @@
-import { SynodError } from '@synod/protocol';
 import { quotationPattern, SECRET_PLACEHOLDER, SecretCopies, SecretPolicy } from '@synod/protocol/internal/secrets';
 import { stringLiteral } from '@synod/protocol/internal/values';
 import { asRecord } from './as-record.ts';
@@ -45,6 +44,12 @@ const placeOf = (leaf: Leaf, path: readonly string[]): string =>
 /** Adds the forms in which a message prints each text. */
 export const withEscapedForms = (texts: readonly string[]): readonly string[] =>
   texts.flatMap((text) => [text, stringLiteral(text).slice(1, -1), JSON.stringify(text).slice(1, -1)]);
+
+/** The remark of a command on the result of `CaseCredentials.inClear`, if there is any. */
+export const remarksOnSecrets = (places: readonly string[]): readonly string[] =>
+  places.length === 0
+    ? []
+    : [`The file has secrets in clear, because the cases lack them: ${[...new Set(places)].join(', ')}.`];
 
 /** A smaller number would be a word of many texts by chance. */
 const MIN_NUMBER = 100;
@@ -107,7 +112,13 @@ export class CaseCredentials {
         this.#named.add(`${nameAt(path)} ${leaf}`);
       });
     if (this.#named.size + this.#withinTexts.size === known) return;
-    const found = [...new Set(this.#leaves.map(([leaf]) => leaf))].filter((leaf) => this.#found.has(leaf));
+    const leaves = new Set(this.#leaves.map(([leaf]) => leaf));
+    // A machine may take a secret out of a value of the cases, as with `trim()`.
+    const taken = quotationPattern(
+      [...this.#found].flatMap((leaf) => (typeof leaf === 'string' && !leaves.has(leaf) ? leaf : [])),
+    );
+    for (const leaf of leaves) if (typeof leaf === 'string' && leaf.search(taken) >= 0) this.#found.add(leaf);
+    const found = [...leaves].filter((leaf) => this.#found.has(leaf));
     const texts = found.filter((leaf) => typeof leaf === 'string');
     // A machine may put a number into a text.
     const digits = found.flatMap((leaf) => (typeof leaf === 'number' && leaf >= MIN_NUMBER ? String(leaf) : []));
@@ -120,7 +131,7 @@ export class CaseCredentials {
     for (const [leaf, path] of this.#leaves)
       if (this.#found.has(leaf) || (typeof leaf === 'string' && leaf.search(quotation) >= 0))
         this.#paths.set(leaf, [...(this.#paths.get(leaf) ?? []), path]);
-    if (found.length > 0) this.converted.update((text) => text.replace(this.#pattern, SECRET_PLACEHOLDER));
+    if (found.length > 0) this.converted.update(texts, (text) => text.replace(this.#pattern, SECRET_PLACEHOLDER));
   }
 
   /** A machine may take a secret out of its text, such as the token of a URL. */
@@ -176,20 +187,26 @@ export class CaseCredentials {
   }
 
   /**
-   * Encodes a step for a saved run. An observation has the fingerprint of a converted credential.
-   * @throws SynodError `VALUE_UNWRITABLE` if the step passes one to the machine.
+   * The places of the secrets that a file has in clear, because the machine needs them and no reference expresses them.
+   * `from` is the starting point of the steps.
    */
+  inClear(steps: readonly object[], from?: unknown): readonly string[] {
+    const places: string[] = [];
+    mapLeaves(encodeStorable(from), (leaf, isSecret, path) => {
+      const isHidden = isSecret ? leaf !== '' : SecretPolicy.of().text(String(leaf)) !== String(leaf);
+      if (isHidden && !this.#pathTo(leaf)) places.push(['from', ...path].join('.'));
+    });
+    for (const [key, part] of steps.flatMap((step) => Object.entries(step)))
+      if (!OBSERVED_FIELDS.has(key)) this.converted.replace(part, key, (_, place) => places.push(place));
+    return places;
+  }
+
+  /** Encodes a step for a saved run. An observation has the fingerprint of a converted credential. */
   savedStep(step: object): unknown {
-    const refuse = (_: unknown, place: string) => {
-      throw new SynodError(
-        'VALUE_UNWRITABLE',
-        `A replay file cannot store ${place}, a credential that the cases lack; add its value to the cases.`,
-      );
-    };
     const label = (part: unknown) => this.derived(part)?.label ?? SECRET_PLACEHOLDER;
     const fields = Object.entries(step).map(([key, part]) => [
       key,
-      this.converted.replace(part, key, OBSERVED_FIELDS.has(key) ? label : refuse),
+      OBSERVED_FIELDS.has(key) ? this.converted.replace(part, key, label) : part,
     ]);
     const json = asRecord(encodeReplayValue(Object.fromEntries(fields)));
     // The name of a state may equal a weak password.

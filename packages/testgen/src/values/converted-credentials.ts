@@ -1,4 +1,10 @@
-import { quotationPattern, SECRET_PLACEHOLDER, SecretCopies, SecretPolicy } from '@synod/protocol/internal/secrets';
+import {
+  percentEncodedForms,
+  quotationPattern,
+  SECRET_PLACEHOLDER,
+  SecretCopies,
+  SecretPolicy,
+} from '@synod/protocol/internal/secrets';
 import { isPlainObject } from '@synod/protocol/internal/values';
 import { asRecord } from './as-record.ts';
 import { encodeStorable, type Leaf } from './case-values.ts';
@@ -19,7 +25,7 @@ export const NAMING_PLACE = new RegExp(String.raw`${IN_STEP}((${NAMES})(\.|$)|ac
 /** The last key of a path that is not an index. */
 export const nameAt = (path: readonly string[]): string => path.findLast((key) => /\D/.test(key)) ?? '';
 
-/** Stands for a converted credential that a test can neither pass nor compare. */
+/** Stands for a converted credential that a test cannot compare. */
 export const CONVERTED: object = Object.freeze({ converted: true });
 
 /**
@@ -45,6 +51,7 @@ export class ConvertedCredentials {
   /** The other secret values, each with the names of the secret fields that held it. */
   readonly #made = new Map<Leaf, Set<string>>();
   #pattern = quotationPattern([]);
+  #hasEncoded = false;
   #withoutReferences: ((text: string) => string) | undefined;
 
   noteGiven(leaf: Leaf): void {
@@ -60,8 +67,8 @@ export class ConvertedCredentials {
     this.#made.set(leaf, field === undefined ? fields : fields.add(field));
   }
 
-  /** Without this call, no value counts. `withoutReferences` hides the credentials of the cases within a text. */
-  update(withoutReferences: (text: string) => string): void {
+  /** Without this call, no value counts. `withoutReferences` hides the `credentials` of the cases within a text. */
+  update(credentials: readonly string[], withoutReferences: (text: string) => string): void {
     this.#withoutReferences = withoutReferences;
     const texts = [...this.#made].flatMap(([leaf, fields]) => {
       if (typeof leaf !== 'string' || fields.size === 0) return [];
@@ -70,7 +77,9 @@ export class ConvertedCredentials {
       copies.add(leaf);
       return copies.texts.filter((text) => !this.#given.has(text)).map(withoutReferences);
     });
-    this.#pattern = quotationPattern(texts);
+    const encoded = [...credentials, ...texts].flatMap(percentEncodedForms).map(withoutReferences);
+    this.#pattern = quotationPattern([...texts, ...encoded]);
+    this.#hasEncoded = encoded.length > 0;
   }
 
   /** Replaces the converted credentials within a message. */
@@ -80,7 +89,7 @@ export class ConvertedCredentials {
 
   /** Copies a value, with the result of `standIn` for each part that has a converted credential. */
   replace(value: unknown, place: string, standIn: (part: unknown, place: string) => unknown): unknown {
-    if (!this.#withoutReferences || this.#made.size === 0) return value;
+    if (!this.#withoutReferences || (this.#made.size === 0 && !this.#hasEncoded)) return value;
     const inner = (part: unknown, key: unknown) => this.replace(part, `${place}.${String(key)}`, standIn);
     if (!this.#isWithin(encodeStorable(value), place)) return value;
     if (Array.isArray(value)) return value.map(inner);

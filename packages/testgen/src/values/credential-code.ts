@@ -19,9 +19,9 @@ export class CredentialCode {
     this.#callee = callee;
   }
 
-  /** Copies a value without its converted credentials. An `expected` value keeps their fingerprints. */
-  withoutConverted(value: unknown, place: string, expected: boolean): unknown {
-    const standIn = (part: unknown) => (expected && this.#credentials.derived(part)) || CONVERTED;
+  /** Copies an expected value, with fingerprints in place of its converted credentials. */
+  withoutConverted(value: unknown, place: string): unknown {
+    const standIn = (part: unknown) => this.#credentials.derived(part) ?? CONVERTED;
     return this.#credentials.converted.replace(value, place, standIn);
   }
 

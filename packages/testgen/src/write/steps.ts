@@ -36,7 +36,7 @@ export class TestSourceWriter {
 
   /** Formats a value. Unless it is `expected`, it is passed to the machine. */
   value(value: unknown, place: string, indent: number, before: number, expected = false): string {
-    const shown = this.credentials ? this.credentials.withoutConverted(value, place, expected) : value;
+    const shown = expected && this.credentials ? this.credentials.withoutConverted(value, place) : value;
     return this.#write(shown, { place, indent, before, expected, credentials: this.credentials });
   }
 

@@ -4,7 +4,7 @@ import { isSynodError } from '@synod/protocol';
 import { forTerminal } from '@synod/terminal/escape';
 import { type Output, withSlashes } from '@synod/terminal/output';
 import type { AppOptions } from '@synod/testgen';
-import { credentialsOfRun, encodeSavedRun, type SavedRun } from '@synod/testgen/internal';
+import { credentialsOfRun, encodeSavedRun, remarksOnSecrets, type SavedRun } from '@synod/testgen/internal';
 import type { AnyStateMachine } from 'xstate';
 import type { MachineSource } from '../load/machine-source.ts';
 
@@ -29,10 +29,10 @@ export function saveMachineRun(
   // A run that was saved on Windows must also find its modules elsewhere.
   const modules = MODULE_FIELDS.flatMap((key) => (run[key] === undefined ? [] : [[key, withSlashes(run[key])]]));
   try {
-    writeText(
-      path,
-      encodeSavedRun({ ...run, ...Object.fromEntries(modules) }, credentialsOfRun(run, machine, options)),
-    );
+    const credentials = credentialsOfRun(run, machine, options);
+    writeText(path, encodeSavedRun({ ...run, ...Object.fromEntries(modules) }, credentials));
+    for (const remark of remarksOnSecrets(credentials.inClear(run.steps)))
+      output.remark(forTerminal(remark, process.stderr));
     return path;
   } catch (error) {
     if (!isSynodError(error, 'VALUE_UNWRITABLE')) throw error;
