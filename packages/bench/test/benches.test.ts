@@ -20,7 +20,7 @@ async function bench(name: string, ...args: string[]) {
 
 // Small runs that check that the benches work and count correctly, not how fast they are.
 
-describe('npm run bench', { tags: 'release' }, () => {
+describe('npm run bench', { tags: 'exhaustive' }, () => {
   beforeAll(async () => {
     await run(join(root, 'node_modules/.bin/tsc'), ['-p', 'packages/bench', '--checkers', '1'], { cwd: root });
   });
@@ -141,7 +141,7 @@ describe('npm run bench', { tags: 'release' }, () => {
   it.for([
     { store: 'synod', drivers: ['synod'] },
     { store: 'etcd', drivers: ['etcd', 'grpc'] },
-  ])('kv measures $store', async ({ store, drivers }, { skip }) => {
+  ])('kv measures $store', { tags: 'release' }, async ({ store, drivers }, { skip }) => {
     skip(store === 'etcd' && !hasEtcd && !process.env.CI, 'there is no etcd on the PATH');
     const cases = ['--cases', 'put:2,get:2:1024'];
     const report = await bench('kv', '--store', store, '--rounds', '1', '--seconds', '0.1', ...cases);

@@ -42,7 +42,7 @@ export async function probeLongHistory(orders: Orders, records: number): Promise
 /** The median time of a list of one customer's orders, read to its end as the HTTP handler does. */
 export async function probeLists(orders: Orders, stored: number): Promise<number> {
   // The handler's call has no public import.
-  const { partsOfEntities } = await import(new URL('observe/parts.js', import.meta.resolve('@synod/entities')).href);
+  const { partsOfEntities } = await import(new URL('client/parts.js', import.meta.resolve('@synod/entities')).href);
   const list = async (customer: number) => {
     partsOfEntities.get(orders).indexFields(['customer']);
     let found = 0;
