@@ -164,11 +164,15 @@ it.each([
   };
   const used = create();
   const sent = [send(used), ...Array.from({ length: 20 }, () => send(create()))];
-  await sleep(0);
   setFlagsFromString('--expose-gc');
-  runInNewContext('gc')();
+  const survivors = async () => {
+    await sleep(0);
+    runInNewContext('gc')();
+    return sent.map(({ data }) => data.deref() !== undefined);
+  };
   const expected = sent.map((_, at) => at === 0 || at > 13);
-  expect(sent.map(({ data }) => data.deref() !== undefined)).toEqual(expected);
+  // V8 holds a closure and its values while it optimises the closure in the background.
+  await expect.poll(survivors, { timeout: 10_000 }).toEqual(expected);
   expect(sent.map(({ id }) => observer.omitted(id) !== undefined)).toEqual(expected);
   expect(sent[0]?.data.deref()).toBe(used);
 });
