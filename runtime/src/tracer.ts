@@ -61,7 +61,7 @@ export class Tracer {
     this.trace$ = new Observable((subscriber) => {
       // Only the new subscriber sees these records, so offset only its sequence numbers. No subscriber then sees a gap.
       let more = 0;
-      for (const event of present()) subscriber.next(Object.assign(this.#stamp(this.#seq + ++more), hide(event)));
+      for (const event of present()) subscriber.next(Object.assign(this.#stamp(this.#seq + ++more), this.#hide(event)));
       if (this.#isPruned) subscriber.next(Object.assign(this.#stamp(this.#seq + ++more), PRUNED));
       this.subscribed$.next();
       if (more === 0) return this.#records.subscribe(subscriber);
