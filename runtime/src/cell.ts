@@ -1,3 +1,5 @@
+// biome-ignore-all lint/style/noExcessiveLinesPerFile: one class holds the life cycle that all actors share
+
 import { type Address, actorOf, assert, type Message, type Protocol, type SynodError } from '@synod/protocol';
 import type { DurableState, MessageValidation } from '@synod/protocol/internal/host';
 import type { TraceEvent } from '@synod/protocol/internal/trace';
@@ -195,7 +197,7 @@ export abstract class Cell {
     const { code, message: text } = refusal;
     this.writer.endSpan(error);
     this.host.tracer.record({ type: 'note', actor: this.address, code, text });
-    const logged = this.loggedError?.(error) ?? error;
+    const logged = this.loggedError(error);
     const warn = () => this.host.warn(code, eventRefusedError(this.address, type, logged, hasActed).message, logged);
     return () => void ((entry && this.reject(entry, refusal)) || warn());
   }
@@ -248,11 +250,13 @@ export abstract class Cell {
   }
 
   protected reportCrash(error: unknown, directive: Directive): void {
-    this.host.crashed(this.address, this.loggedError?.(error) ?? error, directive);
+    this.host.crashed(this.address, this.loggedError(error), directive);
   }
 
   /** Returns an error of the machine without the secrets that only this cell knows, for the log. */
-  protected loggedError?(error: unknown): unknown;
+  protected loggedError(error: unknown): unknown {
+    return error;
+  }
 
   protected schedule(): void {
     if (this.#scheduled || this.phase !== 'running' || this.isHeld || this.mailbox.length === 0) return;

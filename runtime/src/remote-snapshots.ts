@@ -1,4 +1,4 @@
-import { type Address, actorOf, address, type Message, nodeOf, SynodError } from '@synod/protocol';
+import { type Address, actorOf, address, type Message, nodeOf, type SynodError } from '@synod/protocol';
 import { Observable, Subject } from 'rxjs';
 import * as v from 'valibot';
 import type { Cell } from './cell.ts';
@@ -6,6 +6,7 @@ import type { Clock, Timer } from './clock.ts';
 import type { RemoteSnapshot } from './remote.ts';
 import { type ObservedMessage, type SnapshotControl, snapshotControlSchema } from './remote-control.ts';
 import { SnapshotPublisher } from './snapshot-publisher.ts';
+import { actorUnknownError } from './system-errors.ts';
 import { SYSTEM_ACTOR, WATCH_RENEWAL_MS } from './watches.ts';
 
 /** A subscription to a remote actor's snapshots. */
@@ -106,7 +107,7 @@ export class RemoteSnapshots {
     const read = this.#reads.get(actor);
     if (!read) return;
     if (status === 'unknown') {
-      if (read.incarnationId === undefined) this.#end(actor, read, actorUnknown(actor));
+      if (read.incarnationId === undefined) this.#end(actor, read, actorUnknownError(actor));
       // The actor ended, but the notification was lost. If the node has restarted, the actor may not have started yet.
       else if (read.incarnationId === life) this.#end(actor, read);
       return;
@@ -126,6 +127,3 @@ export class RemoteSnapshots {
     else this.#host.send(this.#self, to, message);
   }
 }
-
-const actorUnknown = (actor: Address) =>
-  new SynodError('ACTOR_UNKNOWN', `No actor ${actor} is running; start it first.`);

@@ -8,7 +8,7 @@ import type { ArrivedMessage, DurabilityWaiter } from './mailbox.ts';
 import { refusalMessageFor } from './refusals.ts';
 import { type PeerRules, readRules, refuseByRules } from './rules.ts';
 import type { ResumedSnapshot } from './snapshot/resumed.ts';
-import { actorParkedError } from './system-errors.ts';
+import { actorParkedError, actorUnknownError } from './system-errors.ts';
 import type { Tracer } from './tracer.ts';
 import { DELIVERY, deliveryOf, messageDeliveries, type TrackedEnvelope, WITHDRAWN } from './transport/delivery.ts';
 import { isRefusal, TOKEN_IN_USE_CODE, tokenInUseError } from './transport/endings.ts';
@@ -145,12 +145,12 @@ export class MessageRouter {
     const { id, from, to, message } = entry;
     const cell = cells.get(actor);
     if (cell?.isParked) return this.#refuse(entry, 'stopped', actorParkedError(to, cell.failure?.error));
-    if (cell?.hasEnded && !cell.isProtocol) return this.#refuse(entry, 'stopped', actorUnknown(to));
+    if (cell?.hasEnded && !cell.isProtocol) return this.#refuse(entry, 'stopped', actorUnknownError(to));
     if (cell || (isAskName(actor) && asks.answer(to, message))) {
       if (tracer.watched) tracer.record({ type: 'deliver', id: tracer.idOf(id), from, to, message: message.type });
       const refused = cell?.post(entry);
       if (refused) this.#refuse(refused, 'mailbox-full', mailboxFull(to));
-    } else if (!this.#parts.resumed?.keep(entry)) this.#refuse(entry, 'dead-letter', actorUnknown(to));
+    } else if (!this.#parts.resumed?.keep(entry)) this.#refuse(entry, 'dead-letter', actorUnknownError(to));
   }
 
   /** Rejects the `ask` that has the address `from`, here or on another node. False if `from` is no such request. */
@@ -213,7 +213,5 @@ export class MessageRouter {
  * Whether to log a lost message to this address. Late replies, and replies to the embedder's `send`, are not logged.
  */
 const isLossLogged = (to: Address): boolean => !isAskName(actorOf(to)) && actorOf(to) !== SYSTEM_ACTOR;
-
-const actorUnknown = (to: Address) => new SynodError('ACTOR_UNKNOWN', `No actor ${to} is running; start it first.`);
 
 const mailboxFull = (to: Address) => new SynodError('MAILBOX_FULL', `The mailbox of ${to} is full; try again later.`);

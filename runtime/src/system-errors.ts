@@ -50,3 +50,6 @@ export const notStoredError = (): SynodError =>
   new SynodError('SYSTEM_STOPPED', 'The actor system stopped before the step was known to be stored.', {
     definite: false,
   });
+
+export const actorUnknownError = (actor: string): SynodError =>
+  new SynodError('ACTOR_UNKNOWN', `No actor ${actor} is running; start it first.`);

@@ -142,7 +142,7 @@ export abstract class ActorCell extends Cell implements ActorHost {
   }
 
   effectFailed(thrown: unknown): void {
-    const error = this.loggedError?.(thrown) ?? thrown;
+    const error = this.loggedError(thrown);
     const text = `An async action, a cleanup or a listener of ${this.address} failed: ${describeError(error)}`;
     this.host.warn('EFFECT_FAILED', text, error);
   }

@@ -269,7 +269,7 @@ export class DrivenCell extends ActorCell {
   }
 
   protected override loggedError(error: unknown): unknown {
-    return this.#driver.loggedError?.(error);
+    return this.#driver.loggedError?.(error) ?? error;
   }
 
   /** The driver reports that the actor is parked. */

@@ -21,12 +21,13 @@ export const METADATA_KEYS = {
 export function checkMetadata(metadata: Metadata): void {
   const facts = Object.entries(metadata);
   if (facts.length > MAX_FACTS)
-    throw invalid(`there are ${facts.length} entries, but at most ${MAX_FACTS} are allowed`);
+    throw invalidMetadata(`there are ${facts.length} entries, but at most ${MAX_FACTS} are allowed`);
   for (const [key, value] of facts) {
-    if (key === METADATA_KEYS.life || key === METADATA_KEYS.age) throw invalid(`"${key}" is reserved for the runtime`);
+    if (key === METADATA_KEYS.life || key === METADATA_KEYS.age)
+      throw invalidMetadata(`"${key}" is reserved for the runtime`);
     const isText = typeof value === 'string' && key.length > 0;
     if (!isText || key.length > MAX_CHARACTERS || value.length > MAX_CHARACTERS) {
-      throw invalid(`"${key.slice(0, 50)}" must be a string of at most ${MAX_CHARACTERS} characters`);
+      throw invalidMetadata(`"${key.slice(0, 50)}" must be a string of at most ${MAX_CHARACTERS} characters`);
     }
   }
 }
@@ -49,4 +50,4 @@ export const nextJoinOrder = (members: Iterable<MemberView>): number => {
   return oldest + 1;
 };
 
-const invalid = (why: string) => new SynodError('METADATA_INVALID', `Invalid metadata: ${why}.`);
+const invalidMetadata = (why: string) => new SynodError('METADATA_INVALID', `Invalid metadata: ${why}.`);

@@ -44,11 +44,11 @@ export class FactRegistry implements Registry {
 
   register(name: string, actor: Address): void {
     const { node, isAlive } = this.#host;
-    check(name);
+    checkServiceName(name);
     if (nodeOf(actor) !== node || !isAlive(actorOf(actor))) throw notLocalActorError(actor, node, 'registers');
     const actors = this.#own.get(name) ?? new Set();
     if (actors.has(actorOf(actor))) return;
-    if (actors.size >= MAX_ACTORS || (actors.size === 0 && this.#own.size >= MAX_NAMES)) throw full(name, node);
+    if (actors.size >= MAX_ACTORS || (actors.size === 0 && this.#own.size >= MAX_NAMES)) throw registryFull(name, node);
     this.#own.set(name, actors.add(actorOf(actor)));
     this.#publish(name, actors);
   }
@@ -63,7 +63,7 @@ export class FactRegistry implements Registry {
   }
 
   lookup(name: string): readonly Address[] {
-    check(name);
+    checkServiceName(name);
     const found: Address[] = [];
     for (const [node, actors] of this.#host.facts.valuesOf(PREFIX + name)) {
       for (const actor of actors.split(' ', MAX_ACTORS)) if (isActorName(actor)) found.push(address(actor, node));
@@ -72,7 +72,7 @@ export class FactRegistry implements Registry {
   }
 
   changes$(name: string): Observable<readonly Address[]> {
-    check(name);
+    checkServiceName(name);
     return new Observable((subscriber) => {
       let last: string | undefined;
       const next = (key: string) => {
@@ -98,9 +98,9 @@ export class FactRegistry implements Registry {
   }
 }
 
-const check = (name: string): void => checkRegistryName(name, 'service', 'SERVICE_INVALID');
+const checkServiceName = (name: string): void => checkRegistryName(name, 'service', 'SERVICE_INVALID');
 
-const full = (name: string, node: string) =>
+const registryFull = (name: string, node: string) =>
   new SynodError(
     'REGISTRY_FULL',
     `${node} cannot register another actor as "${name}"; the limits are ${MAX_NAMES} names, and ${MAX_ACTORS} actors per name. Register one actor for several.`,

@@ -22,7 +22,7 @@ export const isName = (name: string): boolean => NAME.test(name);
  * @throws SynodError `ADDRESS_INVALID` when either name is invalid.
  */
 export function address(actor: string, node: string): Address {
-  if (!isActorName(actor) || !isName(node)) throw invalid(`${actor}@${node}`);
+  if (!isActorName(actor) || !isName(node)) throw invalidAddress(`${actor}@${node}`);
   return `${actor}@${node}`;
 }
 
@@ -34,7 +34,7 @@ export function parseAddress(text: string): { actor: string; node: string } {
   const at = text.lastIndexOf('@');
   const actor = text.slice(0, at);
   const node = text.slice(at + 1);
-  if (at < 0 || !isActorName(actor) || !isName(node)) throw invalid(text);
+  if (at < 0 || !isActorName(actor) || !isName(node)) throw invalidAddress(text);
   return { actor, node };
 }
 
@@ -54,7 +54,7 @@ export const nodeOf = (to: Address): string => to.slice(to.lastIndexOf('@') + 1 
 /** The actor of a well-formed address. Does not validate. */
 export const actorOf = (to: Address): string => to.slice(0, to.lastIndexOf('@'));
 
-const invalid = (text: string) =>
+const invalidAddress = (text: string) =>
   new SynodError(
     'ADDRESS_INVALID',
     `Invalid address "${text.slice(0, 200)}"; write actor@node, without spaces, and with only letters, digits, ".", "-" or "_" in the name of the node.`,

@@ -15,7 +15,7 @@ export const isMap = (value: object): value is Iterable<[unknown, unknown]> =>
 export const isList = (value: object): value is Iterable<unknown> =>
   Symbol.iterator in value && !('next' in value) && !isMap(value);
 
-const entriesOf = (value: object): (readonly [string, unknown])[] => {
+const fieldsAndItemsOf = (value: object): (readonly [string, unknown])[] => {
   if (isMap(value)) return Array.from(value, ([key, inner]) => [String(key), inner] as const);
   return Object.entries(isList(value) ? [...value] : value);
 };
@@ -28,7 +28,7 @@ export function hide(value: unknown, outer: readonly string[], found: Found, aro
   around.add(value);
   const names = [...outer, ...secretsOfEvent(value)];
   let isChanged = false;
-  const entries = entriesOf(value).map(([key, inner]) => {
+  const entries = fieldsAndItemsOf(value).map(([key, inner]) => {
     const isSecret = isMarkedField(names, key, inner);
     if (isSecret) found(key, inner);
     const shown = isSecret ? SECRET_PLACEHOLDER : hide(inner, names, found, around);
@@ -50,7 +50,7 @@ function leavesOf(value: unknown, around = new Set<object>()): string[] {
   if (ArrayBuffer.isView(value)) return [String(value)];
   if (around.has(value)) return [];
   around.add(value);
-  return entriesOf(value).flatMap(([, inner]) => leavesOf(inner, around));
+  return fieldsAndItemsOf(value).flatMap(([, inner]) => leavesOf(inner, around));
 }
 
 const WITHHELD = 'its text is withheld, because it may quote a secret; see its stack, or repeat the step in a test';
