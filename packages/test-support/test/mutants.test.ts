@@ -1,3 +1,5 @@
+/** @module-tag isolated */
+
 import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
