@@ -1,4 +1,4 @@
-// What every host needs to run a protocol.
+// The parts that every host needs to run a protocol.
 // This entry is for Synod's other packages, and is not published.
 
 export { checkNodeOptions } from './check-node-options.ts';

@@ -142,7 +142,7 @@ export class CaseCredentials {
     this.#withinTexts.add(secret);
   }
 
-  /** Of several fields with this value, prefers one with this name, and then a secret one. */
+  /** If several fields have this value, the search prefers one with this name, and then a secret one. */
   #pathTo(leaf: Leaf, name?: string): readonly string[] | undefined {
     const paths = this.#paths.get(leaf);
     return paths?.find((path) => nameAt(path) === name) ?? paths?.[0];
@@ -181,7 +181,7 @@ export class CaseCredentials {
     return mapLeaves(json, ofLeaf, (key) => reference(this.partsOfKey(key)) ?? key);
   }
 
-  /** What to expect in place of a converted credential. Returns undefined if it cannot be compared. */
+  /** The expected value for a converted credential, or undefined if it cannot be compared. */
   derived(value: unknown): DerivedCredential | undefined {
     return derivedOf(value, (text) => this.message(text));
   }

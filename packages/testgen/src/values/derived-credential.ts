@@ -7,7 +7,7 @@ export function fingerprintOf(value: unknown): string {
   return (((hash >>> 20) ^ hash) & 0xfffff).toString(16).padStart(5, '0');
 }
 
-/** What a test or a saved run expects in place of a secret value that the machine made. */
+/** The value that a test or a saved run expects in place of a secret that the machine made. */
 export class DerivedCredential {
   /** The value without its secrets. It is only for the reader. */
   readonly shown: string;
