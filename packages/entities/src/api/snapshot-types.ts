@@ -37,7 +37,7 @@ type SnapshotFields<TMachine extends AnyStateMachine> = Pick<
 
 /** A stored state of an entity. It is a copy, and has no children. */
 export type EntitySnapshot<TMachine extends AnyStateMachine = AnyStateMachine> = SnapshotFields<TMachine> & {
-  /** Undefined, except in the result of `send`. */
+  /** Undefined, except in the result of `send`. A `create` that repeats a key has `{ repeated: true }`. */
   // biome-ignore lint/suspicious/noExplicitAny: Released programs reassign `send`'s result with other snapshots.
   readonly outcome: any;
 };
@@ -45,5 +45,8 @@ export type EntitySnapshot<TMachine extends AnyStateMachine = AnyStateMachine> =
 /** The snapshot after an event. */
 export type SentSnapshot<TMachine extends AnyStateMachine> = SnapshotFields<TMachine> & {
   /** A repeated key gets its first outcome. Missing if a host of Synod 0.3.0 has handled the request or its key. */
-  readonly outcome: EventOutcome;
+  readonly outcome: EventOutcome & {
+    /** Set if an earlier call has used the key, so that this one has changed nothing. */
+    readonly repeated?: true;
+  };
 };

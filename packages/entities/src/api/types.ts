@@ -106,7 +106,7 @@ export interface EntityRequestOptions {
 export interface EntityWriteOptions extends EntityRequestOptions {
   /**
    * An idempotency key of at most 256 characters.
-   * A later request with the same key changes nothing, and gets the current snapshot.
+   * A later request with the same key changes nothing, and gets the current snapshot with `outcome.repeated`.
    * An event on which the machine throws leaves its key unused.
    */
   readonly key?: string | undefined;
@@ -131,7 +131,10 @@ export interface Entity<TMachine extends AnyStateMachine = AnyStateMachine> {
   readonly id: string;
   /** Starts the machine, and resolves when it is stored. @throws SynodError `ENTITY_EXISTS`, `EVENT_REFUSED`. */
   create(...args: CreateArguments<TMachine, EntityWriteOptions>): Promise<EntitySnapshot<TMachine>>;
-  /** Like `create`, but returns the snapshot of an entity that exists. */
+  /**
+   * Like `create`, but returns the snapshot of an entity that exists.
+   * @throws SynodError `ENTITY_DONE` if `keepDoneMs` has erased an entity whose keys may still be repeated.
+   */
   getOrCreate(...args: CreateArguments<TMachine, Omit<EntityWriteOptions, 'key'>>): Promise<EntitySnapshot<TMachine>>;
   /**
    * Sends an event, and resolves with the snapshot after that event, once that is stored.

@@ -36,9 +36,11 @@ export class SnapshotCopy {
 
   // The following fields are getters, so that two snapshots of one revision are equal and have the same JSON.
 
-  get outcome(): EventOutcome | undefined {
-    const { outcome } = this.#stored;
-    return outcome === true ? { taken: true } : outcome && { taken: false, guards: [...outcome] };
+  get outcome(): (Partial<EventOutcome> & { readonly repeated?: true }) | undefined {
+    const { outcome, isRepeated } = this.#stored;
+    const first: EventOutcome | undefined =
+      outcome === true ? { taken: true } : outcome && { taken: false, guards: [...outcome] };
+    return isRepeated ? { ...first, repeated: true } : first;
   }
 
   get updatedAt(): number | undefined {

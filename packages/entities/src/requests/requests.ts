@@ -106,6 +106,8 @@ export interface StoredSnapshot extends Partial<EntityWaiting> {
   readonly revision: number;
   readonly updatedAt?: number | undefined;
   readonly outcome?: StoredOutcome | undefined;
+  /** Whether an earlier call has used the request's key. */
+  readonly isRepeated?: boolean | undefined;
 }
 
 /** Null: the entity does not exist. Only a `poll` has more or fewer than one snapshot. */

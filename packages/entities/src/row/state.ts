@@ -96,6 +96,8 @@ export interface KeyReceipt {
   /** The code of the error with which the message was rejected. */
   readonly code?: string;
   readonly outcome?: StoredOutcome;
+  /** The request that used the key, and the revision after it. Releases up to 0.5.0 do not record this. */
+  readonly use?: readonly [purpose: string, calledAt: number, revision: number];
 }
 
 /** The requests of one instance that it may still repeat. */
@@ -137,6 +139,8 @@ export interface EntityState {
   readonly expiresAt: number;
   /** The revision of the last deletion. */
   readonly deletedAt?: number;
+  /** Keeps `getOrCreate` from using the id of an expired entity. It holds only after the deletion that it names. */
+  readonly reservation?: { readonly deletedAt: number; readonly until: number } | undefined;
   /** The version that has parked the entity without migrating it. An older version resumes it. */
   readonly parkedBy?: number | undefined;
   readonly failures?: PromiseFailures | undefined;

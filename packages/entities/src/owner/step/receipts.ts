@@ -27,11 +27,17 @@ export function classifyRequest(state: EntityState, request: NumberedRequest, no
   return record?.applied.some((each) => each > sequence) ? 'overtaken' : 'new';
 }
 
+const MAX_PURPOSE_LENGTH = 200;
+
+/** Tells requests with one key apart, as `create` or `send PAY`. */
+export const purposeOf = (type: EntityOperation['type'], eventType: string | undefined): string =>
+  type === 'send' ? `send ${eventType}`.slice(0, MAX_PURPOSE_LENGTH).toWellFormed() : type;
+
 /** Records the key of a request. */
 export const withKey = (
   receipts: readonly KeyReceipt[],
   { key, alias, sender }: EntityOperation,
-  result?: Pick<KeyReceipt, 'code' | 'outcome'>,
+  result?: Pick<KeyReceipt, 'code' | 'outcome' | 'use'>,
 ): readonly KeyReceipt[] => {
   const all = key === undefined ? receipts : [...receipts, { key, ...(sender && { sender }), ...result }];
   return alias === undefined ? all : [...all, { key: alias, ...result }];
@@ -45,12 +51,18 @@ export function recordRequest(
   isFirst: boolean,
   outcome?: StoredOutcome,
   code?: string,
+  eventType?: string,
 ): void {
-  const rejection = code ? { code } : undefined;
-  // An event that repeats the key of a creation or a deletion is not taken.
-  if (isFirst && operation.key !== undefined)
-    draft.receipts = withKey(draft.receipts, operation, operation.sender ? rejection : { outcome: outcome ?? [] });
-  if (operation.sender) return;
+  const hasNewKey = isFirst && operation.key !== undefined;
+  if (operation.sender) {
+    if (hasNewKey) draft.receipts = withKey(draft.receipts, operation, code ? { code } : undefined);
+    return;
+  }
+  if (hasNewKey) {
+    const use = [purposeOf(operation.type, eventType), at, draft.revision] as const;
+    // An event that repeats the key of a creation or a deletion is not taken.
+    draft.receipts = withKey(draft.receipts, operation, { outcome: outcome ?? [], use });
+  }
   // The request's caller becomes the last one.
   const others: CallerRecord[] = [];
   let own: CallerRecord | undefined;

@@ -123,7 +123,8 @@ export function machineStep(row: RowView, input: MachineInput, now: number): Row
   const code = request?.operation.mustBeTaken
     ? rejectionOf(row.host.context.machine, origin, effects, request.operation.key)
     : undefined;
-  if (cause?.request) recordRequest(state, cause.request, now, isFirst, cause.outcome, code);
+  if (cause?.request)
+    recordRequest(state, cause.request, now, isFirst, cause.outcome, code, effects.causes[0]?.event.type);
   if (!before.actor && cause?.operation?.sender) state.createdBy = cause.operation.key;
   const undelivered =
     isFirst && cause?.undelivered && cause.outcome === true

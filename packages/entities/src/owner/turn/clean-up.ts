@@ -10,6 +10,7 @@ import {
   wakeColumnOf,
 } from '../../row/retention.ts';
 import type { LoadedEntity } from '../start/loaded-entity.ts';
+import { reservationOf } from '../step/used-keys.ts';
 
 /** The pause after a history could not be read, in milliseconds. */
 const RETRY_MS = 60_000;
@@ -53,6 +54,8 @@ async function deleteFinished(entity: LoadedEntity): Promise<boolean> {
   if (oldest === undefined) return false;
   // A step on 0.4.0 drops `hasRemains`.
   if (history && oldest < history.first) row.note({ history: { ...history, hasRemains: true } });
+  const reservation = reservationOf(row.host.context, row.state);
+  if (reservation) row.note({ reservation });
   machine.delete();
   return row.state.history?.hasRemains === true;
 }

@@ -14,6 +14,7 @@ import { migrateEntity, resumeEntity } from '../start/versions.ts';
 import { checkRoom } from '../step/limits.ts';
 import { classifyRequest, receiptExpiry, withKey } from '../step/receipts.ts';
 import type { StepCause } from '../step/step.ts';
+import { isReserved } from '../step/used-keys.ts';
 import type { QueuedWork } from './queued-work.ts';
 
 /**
@@ -59,6 +60,11 @@ export function performRequest(entity: LoadedEntity, work: QueuedWork, request: 
   if (row.state.actor && type === 'create')
     throw new SynodError('ENTITY_EXISTS', `The entity ${row.label} already exists; use getOrCreate, or another id.`);
   if (row.state.actor) return undefined;
+  if (type === 'getOrCreate' && isReserved(row.state, row.now))
+    throw new SynodError(
+      'ENTITY_DONE',
+      `The entity ${row.label} has finished, and keepDoneMs has erased it. Its id stays taken for keyTtlMs; to use it again now, call create or delete.`,
+    );
   return entity.create(request).then((state) => withUnsent(storedSnapshotOf(state), row.outbox));
 }
 

@@ -1,9 +1,11 @@
 import { isSynodError } from '@synod/protocol';
-import type { EntityResult } from '../../requests/requests.ts';
+import type { EntityResult, NumberedRequest } from '../../requests/requests.ts';
+import type { KeyReceipt } from '../../row/state.ts';
 import { findReceipt } from '../commit/side-rows.ts';
 import type { Watchers } from '../outputs/watchers.ts';
 import type { LoadedEntity } from '../start/loaded-entity.ts';
 import { prepareRead, resumeIfRepaired } from '../start/versions.ts';
+import { isRepetition, purposeOfOperation, warnOfEarlierEntity, warnOfOtherPurpose } from '../step/used-keys.ts';
 import { performRequest } from './operations.ts';
 import type { QueuedWork } from './queued-work.ts';
 
@@ -45,13 +47,23 @@ export async function prepareTurn(entity: LoadedEntity, turn: readonly QueuedWor
   return isMigration ? entity.obstacle : undefined;
 }
 
+/** Returns whether the app has repeated a key, and logs a repetition that may be a mistake. */
+function noteRepetition({ row }: LoadedEntity, request: NumberedRequest, receipt: KeyReceipt): boolean {
+  if (request.operation.sender || !isRepetition(row.state, request, receipt, row.now)) return false;
+  warnOfOtherPurpose(row.host.context, row.label, receipt, purposeOfOperation(request.operation));
+  warnOfEarlierEntity(row.host.context, row.label, receipt, row.state);
+  return true;
+}
+
 /** Carries out a request or a task, and answers it. It rejects if the entity must leave memory. */
 export async function performWork(entity: LoadedEntity, work: QueuedWork, watchers: Watchers): Promise<void> {
   const { driver } = entity;
   const { request, receipt } = work;
   let failure: EntityResult | undefined;
+  let isRepeated = false;
   work.hasBegun = true;
   try {
+    if (request && receipt) isRepeated = noteRepetition(entity, request, receipt);
     const own = request ? await performRequest(entity, work, request) : void (await work.task?.());
     if (own !== undefined) return work.settle({ snapshots: [own] });
   } catch (error) {
@@ -62,5 +74,7 @@ export async function performWork(entity: LoadedEntity, work: QueuedWork, watche
   const { type, sender } = request?.operation ?? {};
   const current = failure || !request || sender || type === 'delete' ? null : watchers.read(type === 'watch');
   const outcome = type === 'send' ? receipt?.outcome : undefined;
-  work.settle(failure ?? { snapshots: [current && { ...current, outcome }] });
+  // A receipt of 0.3.0 has no outcome that could carry the mark.
+  const mark = isRepeated && (type !== 'send' || outcome) && { isRepeated };
+  work.settle(failure ?? { snapshots: [current && { ...current, outcome, ...mark }] });
 }

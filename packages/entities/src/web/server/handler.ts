@@ -7,7 +7,7 @@ import { READ_HEADER, type ViewedEntity } from '../wire.ts';
 import { streamOpeners } from './kinds.ts';
 import { readPage } from './lists.ts';
 import { entityTagOf, Preconditions } from './preconditions.ts';
-import { HttpRefusal, NOT_VISIBLE, PRIVATE_HEADERS, responseOfProblem } from './problems.ts';
+import { HttpRefusal, NOT_VISIBLE, PRIVATE_HEADERS, repetitionHeaders, responseOfProblem } from './problems.ts';
 import { entityIdOf, isRequest, refuseCrossSite } from './request.ts';
 import { EntityService, isDenial } from './service.ts';
 import { readStreamBody, responseOfStream, StreamSubscriptions, streamIdsOf } from './subscriptions.ts';
@@ -76,12 +76,17 @@ export function serveEntities<
       if (id === undefined) return responseOfStream(await openStream(incoming, () => readStreamOptions(request)));
       refuseCrossSite(request, options.origins);
       const [perform, status] = request.method === 'PUT' ? [createForCaller, 201] : [sendForCaller, 200];
-      const shown = await perform(service, await readHttpWrite(service, incoming, id));
+      const { shown, isRepeated } = await perform(service, await readHttpWrite(service, incoming, id));
       subscriptions.watches.noteWrite(id);
-      if (shown) return Response.json(shown, { status, headers: headersOf(shown, PRIVATE_HEADERS) });
-      return new Response(null, { status: 204, headers: { ...PRIVATE_HEADERS } });
+      const headers = { ...PRIVATE_HEADERS, ...repetitionHeaders(isRepeated) };
+      if (shown) return Response.json(shown, { status, headers: headersOf(shown, headers) });
+      return new Response(null, { status: 204, headers });
     } catch (error) {
-      return responseOfProblem(service.report(error), methods.join(', '));
+      return responseOfProblem(
+        service.report(error),
+        methods.join(', '),
+        error instanceof HttpRefusal && error.isRepeated,
+      );
     }
   };
   const read = async (id: string, from: unknown, context?: unknown) => {

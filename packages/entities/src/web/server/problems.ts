@@ -26,9 +26,14 @@ const INDEFINITE = ' The request may have taken effect; repeat it only with the 
 
 export const PRIVATE_HEADERS = { 'cache-control': 'no-store', 'x-content-type-options': 'nosniff' };
 
+/** Marks the answer to a write whose key was used before. */
+export const repetitionHeaders = (isRepeated: boolean) => (isRepeated ? { 'idempotent-replayed': 'true' } : undefined);
+
 /** A definite error whose message and details are meant for the caller. */
 export class HttpRefusal extends Error {
   readonly problem: EntityProblem;
+  /** Whether it is the first outcome of a repeated key. */
+  isRepeated = false;
 
   constructor(status: number, code: string, message: string, details: EntityProblem['details'] = {}) {
     super(message);
@@ -62,11 +67,12 @@ export function invalidFields(issues: readonly { field: string; message: string 
 
 export const invalidField = (field: string, message: string): HttpRefusal => invalidFields([{ field, message }]);
 
-export const responseOfProblem = (problem: EntityProblem, allow: string): Response =>
+export const responseOfProblem = (problem: EntityProblem, allow: string, isRepeated = false): Response =>
   new Response(JSON.stringify(problem), {
     status: problem.status,
     headers: {
       ...PRIVATE_HEADERS,
+      ...repetitionHeaders(isRepeated),
       'content-type': 'application/problem+json',
       ...([429, 503].includes(problem.status) && { 'retry-after': '1' }),
       ...(problem.status === 405 && { allow }),

@@ -2,7 +2,9 @@ import { isSynodError, SynodError } from '@synod/protocol';
 import type { EventObject } from 'xstate';
 import type { EntitySnapshot } from '../../api/snapshot-types.ts';
 import { SERVED } from '../../client/handle.ts';
-import { withDefinite } from '../../shared/errors.ts';
+import { purposeOf } from '../../owner/step/receipts.ts';
+import { warnOfOtherPurpose } from '../../owner/step/used-keys.ts';
+import { entityLabel, withDefinite } from '../../shared/errors.ts';
 import { packCaller } from '../../values/values.ts';
 import type { ViewedEntity } from '../wire.ts';
 import { callerKey, storedReceipt } from './keys.ts';
@@ -15,8 +17,11 @@ import type { Incoming } from './types.ts';
 
 type HttpWrite = Readonly<Awaited<ReturnType<typeof readHttpWrite>>>;
 
-/** Undefined if the write has taken effect, and its caller has no view now. */
-type Written = ViewedEntity | undefined;
+interface Written {
+  /** Undefined if the write has taken effect, and its caller has no view now. */
+  readonly shown: ViewedEntity | undefined;
+  readonly isRepeated: boolean;
+}
 
 const NOT_TAKEN = 'The entity does not take this event from you in its current state.';
 
@@ -39,26 +44,31 @@ async function earlierReceipt({ instance }: EntityService, { id, key, alias }: H
 export async function sendForCaller(service: EntityService, write: HttpWrite): Promise<Written> {
   const { id, by, key, alias, body, conditions } = write;
   const before = await service.read(id, by);
+  // The client puts a conditional event in an array, so that a handler of 0.4.0 refuses it instead of ignoring
+  // If-Match.
+  const sent = conditions.isPresent && Array.isArray(body) ? body[0] : body;
   let event: EventObject;
   try {
     if (!before) throw NOT_VISIBLE;
-    // The client puts a conditional event in an array, so that a handler of 0.4.0 refuses it instead of ignoring
-    // If-Match.
-    event = await checkedEvent(service, conditions.isPresent && Array.isArray(body) ? body[0] : body);
+    event = await checkedEvent(service, sent);
     // The first try of a request has changed the revision that its repetition requires.
     if (conditions.isPresent && !(await earlierReceipt(service, write))) conditions.check(before.revision);
   } catch (error) {
     // An earlier try of this request may have removed the view, or passed an earlier schema.
     const receipt = await earlierReceipt(service, write);
-    if (receipt && (receipt.outcome ?? true) === true) return service.read(id, by);
-    throw error;
+    if (!receipt || (receipt.outcome ?? true) !== true) throw error;
+    // The log gets no text of a caller.
+    const type = service.events.has(Object(sent).type) ? Object(sent).type : '(an unlisted event)';
+    warnOfOtherPurpose(service.instance, entityLabel(service.entities.name, id), receipt, purposeOf('send', type));
+    return { shown: await service.read(id, by), isRepeated: true };
   }
   // The entity may change between the read and the step, so its owner compares the revision again.
   const options = { by, key, [SERVED]: { alias, revision: conditions.namesRevisions ? before.revision : undefined } };
   const snapshot = await service.entities.get(id).send(event, options);
-  if (snapshot.outcome?.taken === false)
-    throw new HttpRefusal(409, 'EVENT_NOT_TAKEN', refusalText(service, id, snapshot, by, event));
-  return showWritten(service, id, by, snapshot);
+  if (snapshot.outcome?.taken !== false) return showWritten(service, id, by, snapshot);
+  const refusal = new HttpRefusal(409, 'EVENT_NOT_TAKEN', refusalText(service, id, snapshot, by, event));
+  refusal.isRepeated = snapshot.outcome.repeated === true;
+  throw refusal;
 }
 
 /** A failure of the app's function must not hide the refusal. */
@@ -86,7 +96,7 @@ export async function createForCaller(service: EntityService, write: HttpWrite):
   const { id, by, key, alias, body, conditions } = write;
   const { create } = service.options;
   // `create.input` may refuse a second time, for example because of a quota.
-  if (await earlierReceipt(service, write)) return service.read(id, by);
+  if (await earlierReceipt(service, write)) return { shown: await service.read(id, by), isRepeated: true };
   const forbidden = () => new HttpRefusal(403, 'ENTITY_FORBIDDEN', 'You may not create an entity with this id.');
   const checked = await checkPayload(create?.schema ?? true, body);
   const input = await callApp('The option "create"', () => create?.input(checked, by, id));
@@ -110,7 +120,7 @@ export async function createForCaller(service: EntityService, write: HttpWrite):
 
 function showWritten(service: EntityService, id: string, by: unknown, snapshot: EntitySnapshot): Written {
   try {
-    return service.show(id, snapshot, by);
+    return { shown: service.show(id, snapshot, by), isRepeated: snapshot.outcome?.repeated === true };
   } catch (error) {
     throw withDefinite(error as SynodError, false);
   }
