@@ -25,7 +25,7 @@ const HISTORICAL = {
   EntityState: 'error failures history',
   RowContent: 'answers',
   StoredAnswers: 'patches',
-  KeyReceipt: 'outcome',
+  KeyReceipt: 'outcome use',
   CallerRecord: 'outcome',
 };
 
@@ -36,7 +36,7 @@ const BOOKKEEPING = {
   ChildRecord: 'id unlisted',
   TimerRecord: 'replaced',
   EntityState: `format revision isBusy receipts hasSpilled callers forgottenAt expiresAt deletedAt parkedBy attempts
-    updatedAt timedRevision failedRequests runsRevision createdBy kinds unclaimed`,
+    updatedAt timedRevision failedRequests runsRevision createdBy kinds unclaimed reservation`,
   KeptRecord: 'from code at redact',
   RunRecord: 'id failures retryAt',
   OutboxMessage: 'key name id revision isOptional from',

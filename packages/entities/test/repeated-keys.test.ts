@@ -1,6 +1,10 @@
 /** @module-tag slow */
 
 import { describe, expect, expectTypeOf, test } from 'vitest';
+import { createMachine } from 'xstate';
+import { sendToEntity } from '../src/index.ts';
+import { isRepetition } from '../src/owner/step/used-keys.ts';
+import { ABSENT_ENTITY } from '../src/row/state.ts';
 import { HOUR, set, start, storedRow } from './history-support.ts';
 import { range } from './instances.ts';
 import { ADD, requestOf, servedClaims } from './web/served-claims.ts';
@@ -38,6 +42,13 @@ describe('a repeated key', () => {
     const send = async () => (await t.settle(entity.send(set({ n: 1 }), { key: 'k' }))).outcome;
     expect([await send(), await send()]).toEqual([{ taken: true }, { taken: true, repeated: true }]);
     expect(faults).toBeGreaterThan(0);
+  });
+
+  test('is told from a retry by its time, once the row has forgotten the caller', () => {
+    const state = { ...ABSENT_ENTITY, forgottenAt: 9 };
+    const retry = { operation: { type: 'send' }, caller: 'a', floor: 1, sequence: 1, at: 5, isFirst: false } as const;
+    const usedAt = (at: number) => isRepetition(state, retry, { key: 'k', use: ['send SET', at, 1] }, 10);
+    expect([usedAt(5), usedAt(4)]).toEqual([false, true]);
   });
 
   test('is marked over HTTP', async () => {
@@ -87,6 +98,14 @@ describe('an entity that keepDoneMs has erased', () => {
   test('is not created by a used key', async () => {
     const { t, entity } = await expired();
     await expect(t.settle(entity.create({}, { key: 'payment' }))).rejects.toMatchObject({ code: 'ENTITY_NOT_FOUND' });
+  });
+
+  test('is replaced by a new message with an input', async () => {
+    const { t, entity } = await expired();
+    const sender = createMachine({ id: 'shop', entry: sendToEntity('claim', '1', set({ n: 1 }), { input: {} }) });
+    await t.settle((await t.open('a', sender)).get('1').create());
+    await t.clock.advance(1_000);
+    expect((await t.settle(entity.getSnapshot()))?.context).toEqual({ n: 1 });
   });
 
   test('frees its id with delete, and a successor logs the keys that it ignores', async () => {

@@ -52,7 +52,7 @@ function TypeButton({ name }: { name: string }) {
   useEffect(() => {
     entitySummaries.value = new Map(entitySummaries.peek()).set(name, { overview, counts, error });
   }, [overview, counts, error]);
-  const { total, parked = 0, kept = 0 } = counts?.result ?? {};
+  const { total, parked = 0, kept = 0, isIncomplete } = counts?.result ?? {};
   return (
     <button
       type="button"
@@ -60,6 +60,7 @@ function TypeButton({ name }: { name: string }) {
       onClick={() => changeEntitySelection({ name, id: undefined, filter: {} })}
     >
       {name} {total !== undefined && formatCount(total)}
+      {isIncomplete && <span title="The numbers by state may be wrong until migrateAll() has run."> · incomplete</span>}
       {parked > 0 && name !== shownEntityType.value && <span class="bad"> · {formatCount(parked)} parked</span>}
       {kept > 0 && name !== shownEntityType.value && <span class="bad"> · {formatCount(kept)} kept</span>}
     </button>

@@ -8,6 +8,8 @@ export const MAX_SEARCHED_FIELDS = 4;
 const storable = v.pipe(text, v.excludes('\0'));
 const time = v.optional(v.number());
 const error = v.optional(v.string());
+/** Whether some entities have their final states or fields only after their migration. */
+const isIncomplete = v.optional(v.boolean());
 
 /** Without a condition, a filter selects the unfinished entities. */
 const filter = v.strictObject({
@@ -46,6 +48,7 @@ const counts = v.object({
   /** The number of kept messages. Publishers up to 0.4.0 omit it. */
   kept: v.optional(count),
   limitation: error,
+  isIncomplete,
 });
 export type EntityCounts = v.InferOutput<typeof counts>;
 
@@ -78,6 +81,6 @@ const scanned = <Schema extends v.GenericSchema>(result: Schema) =>
 export const SCAN_ANSWERS = {
   /** `estimate` has rough numbers by state while `result` is missing. */
   counts: v.object({ ...scanned(counts).entries, estimate: v.optional(v.array(v.tuple([v.string(), count]))) }),
-  search: scanned(v.array(row)),
+  search: v.object({ ...scanned(v.array(row)).entries, isIncomplete }),
   parked: scanned(v.object({ total: count, ids: v.array(text) })),
 };

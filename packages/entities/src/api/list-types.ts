@@ -12,7 +12,7 @@ type StoredField<TValue> = TValue extends Date ? string : TValue extends undefin
 
 /** Selects the entities that `list` returns. All conditions must hold. A time is a Date, or milliseconds since 1970. */
 export interface EntityListQuery<TMachine extends AnyStateMachine = AnyStateMachine, TFields = EntityFields> {
-  /** The path of an active state, such as `paying` or `paying.card`. */
+  /** The path of an active state in this instance's machine, such as `paying` or `paying.card`. */
   readonly state?: (SnapshotFrom<TMachine> extends { readonly value: infer V } ? StatePaths<V> : string) | undefined;
   readonly status?: EntityStatus | undefined;
   /** The values that fields must equal. Null selects a field without a value. */
@@ -35,7 +35,7 @@ export interface EntityListQuery<TMachine extends AnyStateMachine = AnyStateMach
 export interface ListedEntity<TFields = EntityFields> {
   readonly id: string;
   readonly status: EntityStatus;
-  /** The paths of its active states and their ancestors, as last stored. */
+  /** The paths of its active states and their ancestors, with the names that its migrations give them. */
   readonly states: readonly string[];
   /** The result of the option `fields`, as last stored. A field that was added since is missing. */
   readonly fields: { readonly [Name in keyof TFields]?: StoredField<TFields[Name]> };
@@ -48,6 +48,12 @@ export interface ListedEntity<TFields = EntityFields> {
   readonly error: string | undefined;
 }
 
+/** The result of `list`. */
+export interface EntityList<TFields = EntityFields> extends AsyncGenerator<ListedEntity<TFields>, void> {
+  /** Set if the list may lack entities, or have wrong ones, until `migrateAll` has run. Read it after the loop. */
+  readonly incomplete?: true | undefined;
+}
+
 /** The numbers of entities that meet the conditions of `count`. */
 export interface EntityCounts {
   readonly total: number;
@@ -58,4 +64,6 @@ export interface EntityCounts {
   readonly versions: Readonly<Record<number, number>> & { readonly unknown?: number };
   /** The entities left out because they lack a field or time that a condition needs. Missing if there are none. */
   readonly unknown?: number;
+  /** Set if the numbers may be wrong until `migrateAll` has run. The log has the reason. */
+  readonly incomplete?: true;
 }

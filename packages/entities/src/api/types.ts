@@ -13,7 +13,7 @@ import type {
 import type { EntityFields, EntityStore } from '../contract/store.ts';
 import type { FieldValues } from '../values/fields.ts';
 import type { HistoryRange, HistoryRecord } from './history-types.ts';
-import type { EntityCounts, EntityListQuery, ListedEntity } from './list-types.ts';
+import type { EntityCounts, EntityList, EntityListQuery } from './list-types.ts';
 import type { EntityNotTaken, EntityUndelivered } from './send-to-entity.ts';
 import type { EntitySnapshot, SentSnapshot } from './snapshot-types.ts';
 
@@ -239,7 +239,7 @@ export interface Entities<TMachine extends AnyStateMachine = AnyStateMachine, TF
    */
   get(id: string): Entity<TMachine>;
   /** Reads the store page by page, without loading the entities. */
-  list(query?: EntityListQuery<TMachine, TFields>): AsyncGenerator<ListedEntity<TFields>, void>;
+  list(query?: EntityListQuery<TMachine, TFields>): EntityList<TFields>;
   /** Counts the entities that `list` would return. Both can throw `ENTITY_INVALID` and `ENTITY_UNSUPPORTED`. */
   count(query?: Omit<EntityListQuery<TMachine, TFields>, 'after'>): Promise<EntityCounts>;
   /**

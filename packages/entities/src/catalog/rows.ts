@@ -7,9 +7,9 @@ import { entityInvalidError } from '../shared/errors.ts';
 
 // Queries on any store. They need no machine, and their ids are those of rows.
 
-export type QueriedTable = Pick<EntityTable, 'list' | 'search' | 'groups' | 'limitation'>;
+export type QueriedTable = Pick<EntityTable, 'list' | 'search' | 'groups' | 'limitation' | 'isInByteOrder'>;
 
-const PAGE = 1_000;
+export const PAGE = 1_000;
 
 /** The size of a page whose rows are loaded. */
 export const LOAD_PAGE = 100;
@@ -77,7 +77,7 @@ export async function groupRows(table: QueriedTable, filter: RowFilter): Promise
   return table.groups ? table.groups(filter) : groupPages(pagesOfRows(table, filter));
 }
 
-const totalOf = (groups: readonly RowGroup[]): number => groups.reduce((sum, { count }) => sum + count, 0);
+export const totalOf = (groups: readonly RowGroup[]): number => groups.reduce((sum, { count }) => sum + count, 0);
 
 /**
  * Counts the rows in the filter's state and status that lack a column for its other conditions.

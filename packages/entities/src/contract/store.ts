@@ -143,6 +143,14 @@ export interface RowGroup extends Pick<EntitySummary, 'states'> {
   readonly details?: Omit<EntityDetails, 'fields'>;
 }
 
+/** The rows that no host can run, beyond those that a later version has stored. */
+export interface StrandedRows {
+  /** The groups for which the migrations lack an entry or a state. */
+  readonly unfit: readonly RowGroup[];
+  /** The ids of at most 1,000 rows with a message that needs another version or migration of its receiver. */
+  readonly senders: readonly string[];
+}
+
 /** A part of a store's content. Rows and records belong to the table before them. */
 export type StorePart =
   | { readonly type: 'table'; readonly name: string; readonly shards: number; readonly version: number }
@@ -173,6 +181,11 @@ export interface EntityTable {
    * Default: 5,000, or more if the app has raised `leaseMs` and `timeoutMs`.
    */
   readonly timeoutMs?: number;
+  /**
+   * Whether `list` and `search` order ids by their bytes in UTF-8.
+   * Otherwise, a list by a state that a migration has renamed reads all rows.
+   */
+  readonly isInByteOrder?: boolean;
   /**
    * Applies `updateOwnership`.
    * Once it has changed a token, all commits under the old token are visible, and no more succeed.
@@ -212,6 +225,8 @@ export interface EntityTable {
   index?(field: string): void;
   /** Quickly counts the entities in each state, for the dashboard. It may lack recent writes, and omit states. */
   estimate?(): Promise<readonly (readonly [state: string, count: number])[]>;
+  /** Shows readers of the database what the host `member` has found. Without `rows`, that host withdraws its report. */
+  report?(member: string, rows: StrandedRows | undefined): Promise<void>;
   close(): Promise<void>;
 }
 

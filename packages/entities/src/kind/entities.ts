@@ -5,11 +5,15 @@ import { Subject } from 'rxjs';
 import type { AnyStateMachine, EventObject } from 'xstate';
 import type { Entities, EntitiesOptions, Entity } from '../api/types.ts';
 import { catalogOf } from '../catalog/catalog.ts';
+import { kindRowsOf } from '../catalog/kind-rows.ts';
+import { runningVersionOf } from '../catalog/stranded.ts';
+import { StrandedMonitor } from '../catalog/stranded-monitor.ts';
 import { EntityCalls } from '../client/calls.ts';
 import { EntityHandle } from '../client/handle.ts';
 import { type EntitiesParts, partsOfEntities } from '../client/parts.ts';
 import type { EntityFields, EntityStore, EntityTable } from '../contract/store.ts';
 import { withoutClients } from '../hosts/members.ts';
+import type { Ownership } from '../hosts/ownership.ts';
 import { exposeEntitiesToInspector } from '../observe/inspection.ts';
 import { redactEntitiesInTrace } from '../observe/trace-secrets.ts';
 import { keptMessagesOf } from '../operator/kept-messages.ts';
@@ -116,9 +120,12 @@ async function startInstance(
     ownership: withoutClients(ownership.table$.value),
   });
   const keptMessages = keptMessagesOf(kind, { server, ownership, isClosed: () => peers.get(name)?.table !== table });
-  cleanUps.push(exposeEntitiesToInspector(settings, kind, { status, peers, keptMessages, get: (id) => api.get(id) }));
+  const rows = kindRowsOf(settings, table, opened, ownership);
+  const inspected = { status, peers, keptMessages, get: (id: string) => api.get(id) };
+  cleanUps.push(exposeEntitiesToInspector(settings, kind, rows, inspected));
   cleanUps.push(await listen().catch(abort));
-  cleanUps.push(addPeer(server, calls), () => calls.close());
+  const monitor = new StrandedMonitor(server, rows, opened);
+  cleanUps.push(addPeer(server, calls, ownership, monitor), () => calls.close());
 
   let closing: Promise<void> | undefined;
   const leave = (holdRequests?: () => void) => {
@@ -131,7 +138,7 @@ async function startInstance(
     const stopped = stop().catch((error: unknown) => system.failed(`Closing the entities "${name}"`, error));
     closing ??= stopped;
   });
-  const { indexFields, ...catalog } = catalogOf(settings, { table, opened, ownership, calls });
+  const { indexFields, ...catalog } = catalogOf(settings, { table, opened, ownership, calls }, rows);
   const api: Entities = {
     name,
     get(id) {
@@ -151,6 +158,7 @@ async function startInstance(
     owner,
     server,
     calls,
+    strandedCounts: () => monitor.counts,
     indexFields(names) {
       const newest = parts.newest?.() ?? parts;
       if (newest !== parts) newest.indexFields(names);
@@ -163,9 +171,9 @@ async function startInstance(
   return { api, leave };
 }
 
-/** Lets the other kinds send to an instance. Returns the function that ends this. */
-function addPeer(server: EntityServer, calls: EntityCalls): () => void {
-  const { system, name, instance, table, version, redact, migrate, shards, receivers } = server.context;
+/** Lets the other kinds send to an instance, and follow its hosts. Returns the function that ends this. */
+function addPeer(server: EntityServer, calls: EntityCalls, ownership: Ownership, monitor: StrandedMonitor): () => void {
+  const { system, name, instance, table, version, redact, migrate, shards, receivers, isHost } = server.context;
   const peers = peersOf(system);
   for (const peer of peers.values()) peer.receivers.opened(name);
   peers.set(name, {
@@ -177,7 +185,18 @@ function addPeer(server: EntityServer, calls: EntityCalls): () => void {
     shards,
     receivers,
     revalidate: () => server.revalidate(),
+    async runningVersion() {
+      // A client sends no heartbeats that would tell it.
+      if (!isHost) await ownership.refresh();
+      return runningVersionOf(ownership.table$.value, version);
+    },
+    versionsChanged: () => monitor.lookSoon(),
     request: (id, operation) => calls.request(id, operation),
   });
-  return () => peers.delete(name);
+  const following = ownership.table$.subscribe((each) => monitor.follow(each));
+  return () => {
+    peers.delete(name);
+    following.unsubscribe();
+    monitor.close();
+  };
 }

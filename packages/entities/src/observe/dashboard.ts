@@ -32,8 +32,8 @@ const MAX_IDS_BYTES = 2_000_000;
 /** The most promises and messages that a row of the list names. */
 const MAX_WAITS = 3;
 
-export async function countEntities({ settings, table }: InspectedEntities) {
-  const groups = await groupRows(table, {});
+export async function countEntities({ settings, table, rows }: InspectedEntities) {
+  const groups = await groupRows(rows, {});
   const states = new Map<string, { path: string; count: number; parked: number; done: number; since?: number }>();
   for (const { states: paths, status, count, details } of groups)
     for (const [index, path] of paths.entries()) {
@@ -81,7 +81,7 @@ function rowFiltersOf({ settings }: InspectedEntities, filter: DashboardFilter):
 async function* matchingPages(entities: InspectedEntities, filter: DashboardFilter) {
   const causeOf = createCauseFinder(entities.settings);
   for (const each of rowFiltersOf(entities, filter))
-    for await (const page of pagesOfRows(entities.table, each))
+    for await (const page of pagesOfRows(entities.rows, each))
       yield page.filter((row) => filter.cause === undefined || causeOf(row) === filter.cause);
 }
 
@@ -92,7 +92,7 @@ export async function searchEntities(
   const { table } = entities;
   const query = { state: filter.state, after: after && { ...after, id: rowIdOf(after.id) }, limit, isByStay: true };
   async function* firstPages() {
-    for (const each of rowFiltersOf(entities, filter)) yield searchRows(table, { ...each, ...query });
+    for (const each of rowFiltersOf(entities, filter)) yield searchRows(entities.rows, { ...each, ...query });
   }
   const found = await longestStays(filter.cause === undefined ? firstPages() : matchingPages(entities, filter), query);
   const shown = [];

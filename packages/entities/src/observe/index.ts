@@ -33,7 +33,14 @@ export function observeEntities(...all: readonly Pick<Entities, 'name' | 'status
   const { histograms, registry } = createEntityMetrics();
   const undos = observed.flatMap(({ parts, counts }) => instrumentEntities(parts, counts, histograms));
   const metrics = () =>
-    registry.text(observed.map(({ entities, counts }) => ({ name: entities.name, ...entities.status(), ...counts })));
+    registry.text(
+      observed.map(({ entities, parts, counts }) => ({
+        name: entities.name,
+        ...entities.status(),
+        ...(parts.newest?.() ?? parts).strandedCounts(),
+        ...counts,
+      })),
+    );
   for (const { parts } of observed) parts.metrics = metrics;
   return {
     contentType: METRICS_TYPE,

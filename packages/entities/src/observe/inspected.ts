@@ -1,6 +1,7 @@
 import { isExemption, redactValue, SecretPolicy, secretsIn } from '@synod/protocol/internal/secrets';
 import { plainJson, unredactedJson, VIEWER_LIMITS } from '@synod/protocol/internal/trace';
 import type { ActorRecord } from '@synod/statechart/internal/host';
+import type { QueriedTable } from '../catalog/rows.ts';
 import type { EntityTable } from '../contract/store.ts';
 import { Redactor } from '../history/redact.ts';
 import type { OwnerContext } from '../owner/context.ts';
@@ -12,6 +13,8 @@ const MAX_TEXT = 1_000;
 export interface InspectedEntities {
   readonly settings: EntitySettings;
   readonly table: EntityTable;
+  /** The rows with the states that their migrations give them. */
+  readonly rows: QueriedTable;
   readonly peers: OwnerContext['peers'];
   /** Runs a read of the store. @throws SynodError `ENTITY_BUSY` if the inspector has too many open. */
   limited<T>(read: () => Promise<T>): Promise<T>;

@@ -1,6 +1,8 @@
 import { chartOf } from '@synod/protocol';
 import { describeError } from '@synod/statechart/internal';
 import type { Entities, Entity } from '../api/types.ts';
+import type { KindRows } from '../catalog/kind-rows.ts';
+import { migratedRows } from '../catalog/migrated-rows.ts';
 import type { SummaryQuery } from '../contract/store.ts';
 import { keptKeysOf } from '../operator/kept-messages.ts';
 import type { EditedKind } from '../operator/row-editor.ts';
@@ -32,7 +34,12 @@ const COUNTS = { kind: 'counts' };
 type Instance = Pick<Entities, 'status' | 'get' | 'keptMessages'> & Pick<InspectedEntities, 'peers'>;
 
 /** Lets `publishTrace` reach the entities. Reads wake none of them. Returns a function that removes this access. */
-export function exposeEntitiesToInspector(settings: EntitySettings, kind: EditedKind, instance: Instance) {
+export function exposeEntitiesToInspector(
+  settings: EntitySettings,
+  kind: EditedKind,
+  { map, census }: KindRows,
+  instance: Instance,
+) {
   const { system, name, machine, shards } = settings;
   const { status, get, peers } = instance;
   const table = kind.opened;
@@ -43,7 +50,8 @@ export function exposeEntitiesToInspector(settings: EntitySettings, kind: Edited
     reads++;
     return result.finally(() => reads--);
   };
-  const inspected = { settings, table, peers, limited };
+  const rows = map.hasMigrations ? migratedRows(table, map, () => census.isCurrent) : table;
+  const inspected = { settings, table, rows, peers, limited };
   const scans = new PacedScans();
   const scan = async (query: object, run: () => Promise<unknown>) => {
     const { failure, ...latest } = await scans.read(JSON.stringify(query), run);
@@ -72,24 +80,31 @@ export function exposeEntitiesToInspector(settings: EntitySettings, kind: Edited
       };
     },
     async list({ state, status, after, limit }: SummaryQuery) {
-      const rows = await limited(() => table.list({ state, status, after: after && rowIdOf(after), limit }));
-      return rows.map(({ id, status, states }) => ({ id: idOfRow(id), status, states, shard: shardOfRow(id, shards) }));
+      const page = await limited(() => rows.list({ state, status, after: after && rowIdOf(after), limit }));
+      return page.map(({ id, status, states }) => ({ id: idOfRow(id), status, states, shard: shardOfRow(id, shards) }));
     },
-    ...oneEntityReader(inspected, (row) => checkCounts([row])),
+    ...oneEntityReader(inspected, (row) => checkCounts([map.migrated(row)])),
     async counts() {
-      const estimate = counts ? undefined : estimates.read('states', async () => table.estimate?.());
+      // An estimate has the stored names of states.
+      const estimate =
+        counts || map.renamesStates ? undefined : estimates.read('states', async () => table.estimate?.());
       const answer = await scan(COUNTS, async () => {
         counts = await countEntities(inspected);
-        return { ...counts, kept: (await keptKeysOf(kind)).length };
+        const isIncomplete = (await census.doubtsOf({}, true)) > 0 || undefined;
+        return { ...counts, kept: (await keptKeysOf(kind)).length, isIncomplete };
       });
       return answer.result ? answer : { ...answer, estimate: (await estimate)?.result };
     },
-    search: (query: DashboardSearch) =>
-      scan(query, async () => {
-        const rows = await searchEntities(inspected, query);
-        checkCounts(rows, query);
-        return rows;
-      }),
+    async search(query: DashboardSearch) {
+      const { state, status, version, where = [] } = query.filter;
+      const { result, ...answer } = await scan(query, async () => {
+        const found = await searchEntities(inspected, query);
+        checkCounts(found, query);
+        const doubts = await census.doubtsOf({ state, status, version, where: Object.fromEntries(where) }, false);
+        return { result: found, ...(doubts > 0 && { isIncomplete: true }) };
+      });
+      return { ...answer, ...(result as object | undefined) };
+    },
     parked: (query: { filter: DashboardFilter }) => scan(query, () => findParked(inspected, query.filter)),
     resume: ({ ids }: { ids: readonly string[] }, by = 'inspector') =>
       resumeEntities(inspected, ids.map(get), by).finally(() => scans.outdate()),

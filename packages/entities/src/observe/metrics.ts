@@ -5,6 +5,7 @@ import {
   type ScrapedMetric,
 } from '@synod/replicated/internal/observe';
 import type { EntitiesStatus } from '../api/types.ts';
+import type { EntitiesParts } from '../client/parts.ts';
 import { ENTITY_OUTCOMES } from './outcomes.ts';
 
 /**
@@ -34,7 +35,7 @@ export class EntityCounts {
   undelivered = 0;
 }
 
-type Reading = EntityCounts & EntitiesStatus & { readonly name: string };
+type Reading = EntityCounts & EntitiesStatus & ReturnType<EntitiesParts['strandedCounts']> & { readonly name: string };
 
 const PREFIX = 'synod_entities_';
 
@@ -62,6 +63,12 @@ const SCRAPED = [
   byOutcome('store_calls_total', 'Calls to the store that have ended or timed out.', 'storeCalls'),
   single('fenced_writes_total', 'Writes refused for an outdated token or revision.', ({ fenced }) => fenced),
   single('parked_total', 'Failures that parked an entity.', ({ parked }) => parked),
+  single('stranded', 'Entities that no host can run. One host reports them.', ({ stranded }) => stranded),
+  single(
+    'stranded_messages',
+    'Messages that no host can deliver. One host reports them.',
+    (each) => each.strandedMessages,
+  ),
   single(
     'undelivered_total',
     'Deliveries of messages that were rejected, or failed while overdue.',

@@ -58,7 +58,7 @@ function editOf(context: PlanContext, before: RowContent, cause: HistoryEntry['k
   const isStep = cause !== 'start';
   const draft = { ...before, ...change, revision: before.revision + Number(isStep) };
   if (draft.runs) draft.runsRevision = draft.revision;
-  stampTimes(draft, before, now, cause === 'resumed');
+  stampTimes(draft, before, now, cause === 'resumed', settings);
   const storedNames = before.history?.redact.filter((name) => !settings || !isExemption(name)) ?? [];
   const rules = {
     historyMs: settings?.historyMs || (hasGap(before) ? 0 : (before.history?.historyMs ?? 0)),

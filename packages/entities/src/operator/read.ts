@@ -4,7 +4,7 @@ import type { EntityWaiting } from '../api/snapshot-types.ts';
 import { filterOfQuery } from '../catalog/conditions.ts';
 import { countsOfGroups, listedEntityOf } from '../catalog/results.ts';
 import { correctedPages, correctedRow, type Rollback } from '../catalog/rollback.ts';
-import { countUnknownRows, groupPages, groupRows, pagesOfRows } from '../catalog/rows.ts';
+import { countUnknownRows, groupPages, groupRows, pagesOfRows, totalOf } from '../catalog/rows.ts';
 import { readHistory } from '../history/read.ts';
 import { Redactor } from '../history/redact.ts';
 import type { StoredSnapshot } from '../requests/requests.ts';
@@ -57,6 +57,14 @@ export async function warningsOf(kind: StoredKind, query: EntityListQuery): Prom
       `The filter leaves out ${unknown} of the entities "${name}", which lack its fields or times; migrate them.`,
     );
   const rollback = await rollbackOf(kind);
+  const isByContent = (query.state ?? query.where) !== undefined && query.version === undefined;
+  const current = isByContent ? (rollback?.running ?? (await kind.access.newestVersion?.(name)) ?? 0) : 0;
+  const groups = current > 1 ? await groupRows(opened, { status: query.status }) : [];
+  const earlier = totalOf(groups.filter(({ details }) => (details?.version ?? 0) < current));
+  if (earlier > 0)
+    warnings.push(
+      `The result may be incomplete: ${earlier} of the entities "${name}" have the states and fields of a version before ${current}; migrate them.`,
+    );
   if (rollback)
     warnings.push(
       `The hosts of "${name}" are back at version ${rollback.running}. Entities of a later version count as parked until that version returns.`,

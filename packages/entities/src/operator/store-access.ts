@@ -7,7 +7,7 @@ import { isHostMember } from '../hosts/members.ts';
 import { entityInvalidError } from '../shared/errors.ts';
 import { localStore } from '../stores/local/index.ts';
 import { type PostgresPool, postgresStore } from '../stores/postgres/index.ts';
-import { storedKinds } from '../stores/sorted/node-data.ts';
+import { localVersion, storedKinds } from '../stores/sorted/node-data.ts';
 import { BatchedTable } from '../table/batched-table.ts';
 
 /** The time limit of each call to a store, in milliseconds. */
@@ -26,6 +26,8 @@ export interface StoreAccess {
   readonly system: System;
   readonly store: EntityStore;
   kinds(): Promise<readonly string[]>;
+  /** The highest version of a kind's machine that may have stored an entity. */
+  newestVersion?(name: string): Promise<number>;
   /** Missing for the local store, which no host can have open. */
   deployment?(name: string): Promise<Deployment>;
 }
@@ -43,7 +45,12 @@ export async function localAccess(system: System, advice: string): Promise<Store
   const kinds = await storedKinds(system);
   if (kinds.some(({ isReplicated }) => isReplicated))
     throw new SynodError('ENTITY_UNSUPPORTED', `The directory holds one replica of a replicated store; ${advice}.`);
-  return { system, store: localStore(), kinds: async () => kinds.map(({ name }) => name).sort() };
+  return {
+    system,
+    store: localStore(),
+    kinds: async () => kinds.map(({ name }) => name).sort(),
+    newestVersion: (name) => localVersion(system, name),
+  };
 }
 
 export function postgresAccess(system: System, pool: PostgresPool, schema = 'synod'): StoreAccess {
@@ -57,6 +64,10 @@ export function postgresAccess(system: System, pool: PostgresPool, schema = 'syn
     async kinds() {
       const [exists] = await query<boolean>('SELECT to_json(to_regclass($1) IS NOT NULL)', sets);
       return exists ? (await query<string>(`SELECT to_json(name) FROM ${sets}`)).sort() : [];
+    },
+    async newestVersion(name) {
+      const [versions = []] = await query<number[]>(`SELECT to_json(versions) FROM ${sets} WHERE name = $1`, name);
+      return Math.max(0, ...versions);
     },
     async deployment(name) {
       const [[members, tokens, versions] = [[], [], []]] = await query<[OwnershipMember[], number[], number[]]>(

@@ -20,6 +20,10 @@ export interface EntityPeer {
   readonly shards: number;
   readonly receivers: ReceiverVersions;
   revalidate(): void;
+  /** The highest version among the kind's hosts. */
+  runningVersion(): Promise<number>;
+  /** Call it when the hosts of any kind have changed their versions. */
+  versionsChanged(): void;
   request(id: string, operation: EntityOperation): Promise<StoredSnapshots>;
 }
 

@@ -1,4 +1,5 @@
 // The PostgreSQL store runs on schema 1 while an instance of 0.3.0 does, and then migrates it.
+// Schema 2, of 0.4.0 and 0.5.0, is migrated beside their instances.
 
 import type { OwnershipMember } from '@synod/machines/internal/shard-ownership';
 import { sqlStateOf, sqlText } from '@synod/runtime/internal/postgres';
@@ -94,7 +95,7 @@ export function postgresMigration(name: string, runSql: () => Promise<unknown>):
       pauseMs = Math.min(MAX_PAUSE_MS, 2 * pauseMs);
       warn(
         'POSTGRES_MIGRATION_NEEDED',
-        `The migration of "${name}" to schema 2 has failed (${describeError((error as Error).cause)}). The entities keep running on schema 1${isForbidden ? '' : ', and will try again'}; to migrate, run the SQL of postgresSchema('${name}') as the schema's owner.`,
+        `The migration of "${name}" to schema 3 has failed (${describeError((error as Error).cause)}). The entities keep running on schema 1${isForbidden ? '' : ', and will try again'}; to migrate, run the SQL of postgresSchema('${name}') as the schema's owner.`,
       );
       return false;
     }
@@ -109,5 +110,26 @@ export function postgresMigration(name: string, runSql: () => Promise<unknown>):
     }
     // The set's own calls report an outage.
     await lastLook.then((isMigrated) => (isMigrated ? set.check() : undefined)).catch(() => {});
+  };
+}
+
+/** Returns a function that tries to migrate schema 2, unless it has done so or must pause. That never rejects. */
+export function schema2Migration(name: string, runSql: () => Promise<unknown>) {
+  let tryAt = 0;
+  let pauseMs = LOOK_MS;
+  return async ({ options: { warn } }: MigratedSet): Promise<void> => {
+    if (performance.now() < tryAt) return;
+    tryAt = Number.POSITIVE_INFINITY;
+    try {
+      await runSql();
+    } catch (error) {
+      const isForbidden = sqlStateOf(error) === INSUFFICIENT_PRIVILEGE;
+      if (!isForbidden) tryAt = performance.now() + pauseMs;
+      pauseMs = Math.min(MAX_PAUSE_MS, 2 * pauseMs);
+      warn(
+        'POSTGRES_MIGRATION_NEEDED',
+        `The migration of "${name}" to schema 3 has failed (${describeError((error as Error).cause)}). The entities keep running${isForbidden ? '' : ' and will try again'}, but entities_view does not show stranded ones; to migrate, run the SQL of postgresSchema('${name}') as the schema's owner.`,
+      );
+    }
   };
 }

@@ -2,6 +2,7 @@ import { isSynodError } from '@synod/protocol';
 import type { Clock, System } from '@synod/runtime';
 import { describeError, processWide } from '@synod/statechart/internal';
 import { Observable } from 'rxjs';
+import type { EntityList } from '../api/list-types.ts';
 import type { Entities, Entity } from '../api/types.ts';
 import { type EntitiesParts, partsOfEntities } from '../client/parts.ts';
 import { checkNumericOption, type EntitySettings } from '../settings/settings.ts';
@@ -21,8 +22,13 @@ export async function openReloadable(settings: EntitySettings, open: OpenInstanc
   const following: Entities = {
     name,
     get: (id) => followingEntity(kind, clock, id),
-    async *list(query) {
-      yield* await kind.call((api) => api.list(query));
+    list(query) {
+      let current: EntityList | undefined;
+      async function* read() {
+        current = await kind.call((api) => api.list(query));
+        yield* current;
+      }
+      return Object.defineProperty(read(), 'incomplete', { get: () => current?.incomplete });
     },
     count: (query) => kind.call((api) => api.count(query)),
     migrateAll: (options) => kind.call((api) => api.migrateAll(options)),

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { describeError } from '@synod/statechart/internal';
-import { type ActorRecord, traitsByKey } from '@synod/statechart/internal/host';
+import { type ActorRecord, migratedStatePath, traitsByKey, type Versions } from '@synod/statechart/internal/host';
 import type { EntityDetails, EntityFields, EntityRow } from '../contract/store.ts';
 import { Redactor } from '../history/redact.ts';
 import type { EntitySettings } from '../settings/settings.ts';
@@ -20,14 +20,23 @@ import { viewOf } from './view.ts';
  * Sets the times of a state that follows `before`. Without `isChange`, as for a refusal or a migration, the entity
  * keeps its age, also in renamed states. Unknown times begin now.
  */
-export function stampTimes(draft: EntityDraft, before: EntityState, now: number, isChange: boolean): void {
+export function stampTimes(
+  draft: EntityDraft,
+  before: EntityState,
+  now: number,
+  isChange: boolean,
+  versions?: Versions,
+): void {
   const known = before.actor ? before.enteredAt : undefined;
   const at = Math.floor(now);
   draft.timedRevision = draft.revision;
   draft.updatedAt = isChange || !known ? at : before.updatedAt;
   draft.enteredAt = known;
   if (known && before.actor?.snapshot.value === draft.actor?.snapshot.value) return;
-  const paths = statePathsOf(before);
+  let paths = statePathsOf(before);
+  if (versions?.migrate && versionOf(before.actor) < versionOf(draft.actor))
+    for (const [from, migration] of Object.entries(versions.migrate))
+      if (Number(from) >= versionOf(before.actor)) paths = paths.map((path) => migratedStatePath(path, migration));
   const added = isChange || !known?.length ? at : Math.max(...known);
   draft.enteredAt = statePathsOf(draft).map((path) => known?.[paths.indexOf(path)] ?? added);
 }

@@ -1,4 +1,5 @@
 import { type ActorRecord, leafPathsOf, traitsByKey } from '@synod/statechart/internal/host';
+import type { StateValue } from 'xstate';
 import type { EntityRow, EntityStatus } from '../contract/store.ts';
 import type { HistoryMark } from '../history/format.ts';
 import { stillHolds } from '../releases/rows.ts';
@@ -246,8 +247,9 @@ export function wakeTimeOf(state: EntityState, unsent: number): number | null {
 }
 
 /** The column `states`. */
-export function statePathsOf({ actor }: EntityState): string[] {
-  const value = actor?.snapshot.value ?? {};
+export const statePathsOf = ({ actor }: EntityState): string[] => pathsOfValue(actor?.snapshot.value ?? {});
+
+export function pathsOfValue(value: StateValue): string[] {
   if (typeof value === 'string' && !value.includes('.')) return [value];
   const states = new Set<string>();
   for (const path of leafPathsOf(value)) {

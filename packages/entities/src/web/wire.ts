@@ -48,6 +48,8 @@ export interface EntityPage {
   readonly items: readonly (ViewedEntity & { readonly id: string })[];
   readonly next?: string | undefined;
   readonly error?: EntityProblem;
+  /** Set if the list may lack entities, or have wrong ones, until they are migrated. */
+  readonly incomplete?: true;
 }
 
 /**

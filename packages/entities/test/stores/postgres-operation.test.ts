@@ -246,7 +246,7 @@ function testMigration(): void {
     await expect.poll(() => beat().then(() => logs), SLOWLY).toMatchObject([{ code: 'POSTGRES_MIGRATION_NEEDED' }]);
     await table.commit([entityWrite('x')]);
     await end();
-    await expect.poll(() => beat().then(schemaNumber), SLOWLY).toBe(2);
+    await expect.poll(() => beat().then(schemaNumber), SLOWLY).toBe(3);
     expect([await files(), await revisionOf(table, 'x'), onReset.mock.calls]).toEqual([before, 1, []]);
     // 0.3.0 refuses any other version.
     expect((await admin.query('SELECT version FROM synod.entity_schema')).rows).toEqual([{ version: 1 }]);
@@ -283,7 +283,7 @@ describe.skipIf(lacksPostgres)('the PostgreSQL store in operation', { tags: ['ex
 
   describe.each([
     [1, `${SCHEMA_1} ${oldMemberSql()}`],
-    [2, postgresSchema()],
+    [3, postgresSchema()],
   ])('on schema %i', (_, creation) => {
     beforeEach(async () => void (await admin.query(creation)));
     testDurability();

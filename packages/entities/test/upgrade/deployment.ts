@@ -115,7 +115,7 @@ export async function createDeployment(kind: StoreKind, old: Build) {
     return instance;
   }
 
-  return { start, logs, isSchemaMigrated: watchSchema(site) };
+  return { start, logs, site, isSchemaMigrated: watchSchema(site) };
 }
 
 export async function listedIds(list: AsyncIterable<{ id: string }>): Promise<string[]> {

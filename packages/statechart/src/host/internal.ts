@@ -9,6 +9,7 @@ export { type EncoderOptions, StorageEncoder } from './encoder.ts';
 export { type EventReads, eventReadsOf } from './event-reads.ts';
 export { dropFinishedChildren } from './finished-children.ts';
 export { eventDescriptorsOf, handlesEvent, unknownNames, warnOfUnknownNames } from './fit-names.ts';
+export { migrateStateValue, stateIndexOf } from './fit-states.ts';
 export { HostedActor } from './hosted-actor.ts';
 export { DELIVER, hasEffects, idPathOf, resolvePromise, settleChild } from './internals.ts';
 export {
@@ -21,6 +22,7 @@ export {
   type Migration,
   migratedEvent,
   migratedMessage,
+  migratedStatePath,
   migratedValue,
   migrationsFrom,
   type Versions,

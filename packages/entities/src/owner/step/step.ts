@@ -108,7 +108,7 @@ export function machineStep(row: RowView, input: MachineInput, now: number): Row
   const before = row.state;
   const isFirst = !cause?.state;
   const origin = migrated ? draftOf(before, { actor: migrated }) : before;
-  if (migrated) stampTimes(origin, before, now, false);
+  if (migrated) stampTimes(origin, before, now, false, row.host.context);
   const state = draftOf(before);
   state.revision++;
   state.actor = effects.record;
@@ -116,7 +116,7 @@ export function machineStep(row: RowView, input: MachineInput, now: number): Row
   if (input.kinds > 1 || before.kinds) state.kinds = input.kinds;
   if (input.runs || before.runs) state.runs = input.runs;
   const isChange = effects.hasChanged || effects.causes[0]?.outcome?.taken === true;
-  stampTimes(state, origin, now, isChange && !effects.isRestore);
+  stampTimes(state, origin, now, isChange && !effects.isRestore, row.host.context);
   const failures = failuresAfter(row, effects.causes);
   if (failures) state.failures = failures;
   const request = isFirst ? cause?.request : undefined;
@@ -160,7 +160,7 @@ export function changeStep(
   const state = draftOf(row.state, change);
   state.revision++;
   if (request) recordRequest(state, request, now, true);
-  stampTimes(state, row.state, now, entry?.kind !== 'migrated');
+  stampTimes(state, row.state, now, entry?.kind !== 'migrated', row.host.context);
   const answers = state.actor ? answersAfter(row.answers, row.state, row.host, now) : NO_ANSWERS;
   return { ...stepTo(row, state, now, entry && { entry }), answers };
 }

@@ -3,13 +3,14 @@ import { checkNodeOptions } from '@synod/protocol/internal/host';
 import { internalsOf } from '@synod/runtime/internal/hosting';
 import { BEGIN_BRIEFLY, connectionsOf, type PostgresPool } from '@synod/runtime/internal/postgres';
 import type { EntityStore } from '../../contract/store.ts';
-import { postgresMigration, schema1Limitation } from '../../releases/postgres.ts';
+import { postgresMigration, schema1Limitation, schema2Migration } from '../../releases/postgres.ts';
 import { attached } from '../../shared/attached.ts';
 import { warnOfHiddenEntities } from '../sorted/node-data.ts';
 import { postgresDatabase } from './database.ts';
 import { dumpPostgres } from './dump.ts';
 import { postgresFieldIndexes } from './field-indexes.ts';
 import { joinHeartbeats, postgresOwnership } from './ownership.ts';
+import { postgresReport } from './reports.ts';
 import { restorePostgres } from './restore.ts';
 import { postgresRows } from './rows.ts';
 import { postgresSchema } from './schema.ts';
@@ -60,6 +61,7 @@ function createStore(pool: PostgresPool, schema: string, timeoutMs: number): Ent
   // At a higher isolation level, an instance that has waited for the lock would not see what another has created.
   const schemaSql = BEGIN_BRIEFLY + postgresSchema(schema);
   const advanceMigration = postgresMigration(schema, () => query(schemaSql));
+  const advanceSchema2 = schema2Migration(schema, () => query(schemaSql));
   return {
     dump: (system) => dumpPostgres(database, system),
     restore: (system, dumped) => restorePostgres(database, system, dumped),
@@ -69,8 +71,8 @@ function createStore(pool: PostgresPool, schema: string, timeoutMs: number): Ent
       const release = connections.retain();
       try {
         // The second look notices if another release has created the schema first.
-        if ((await schemaNumberOf(query, schema)) === 0)
-          await query(schemaSql).then(() => schemaNumberOf(query, schema));
+        const number =
+          (await schemaNumberOf(query, schema)) || (await query(schemaSql).then(() => schemaNumberOf(query, schema)));
         const set = await PostgresSet.open(database, { name, shards, warn, onReset });
         const update = postgresOwnership(set, sendHeartbeat);
         const closed = new AbortController();
@@ -79,14 +81,18 @@ function createStore(pool: PostgresPool, schema: string, timeoutMs: number): Ent
           shards: set.stored.shards,
           // A call waits for a connection, and then for a response.
           timeoutMs: 2 * timeoutMs,
+          isInByteOrder: true,
           ...postgresRows(set),
           ...postgresSearch(set),
           index: postgresFieldIndexes(set, closed.signal),
+          report: postgresReport(set),
           limitation: () => (set.stored.identity ? undefined : schema1Limitation(schema)),
           async updateOwnership(change) {
             const isFirst = !migrating;
             // Only hosts get here, so a script never migrates.
             if (set.stored.identity === null && !change.member.isLeaving) migrating = advanceMigration(set);
+            else if (number === 2 && !change.member.isLeaving)
+              migrating = Promise.all([migrating, advanceSchema2(set)]).then(() => {});
             // The first steps after an upgrade get their history and fields too.
             if (isFirst && migrating) await migrating;
             return update(change);

@@ -1,4 +1,5 @@
-// Schema 2 only adds to schema 1, so 0.3.0 can still use it. `entity_schema.version` stays 1 for that reason.
+// Later schemas only add to schema 1, so 0.3.0 can still use them.
+// `entity_schema.version` stays 1 for that reason.
 
 import { SynodError } from '@synod/protocol';
 import { MAX_ROW_BYTES } from '../../contract/store.ts';
@@ -18,6 +19,7 @@ import {
   ROW_JSON,
   SUMMARY_JSON,
 } from './columns.ts';
+import { migrationToSchema3 } from './schema-3.ts';
 
 /**
  * No statement reads or rewrites `entities`. Tables are locked in the order in which commits use them. `entity_schema`
@@ -256,9 +258,12 @@ IF NOT EXISTS (SELECT FROM pg_namespace WHERE nspname = '${schema}') THEN CREATE
 ${createSchema1(quoted)}
 END IF;
 
-IF EXISTS (SELECT FROM pg_tables WHERE schemaname = '${schema}' AND tablename = 'entity_history') THEN RETURN; END IF;
+IF EXISTS (SELECT FROM pg_tables WHERE schemaname = '${schema}' AND tablename = 'entity_reports') THEN RETURN; END IF;
 SET LOCAL lock_timeout = '500ms';
+IF NOT EXISTS (SELECT FROM pg_tables WHERE schemaname = '${schema}' AND tablename = 'entity_history') THEN
 ${[tables, commit, history, write, load, lists, grants].map((part) => part(quoted)).join('\n')}
+END IF;
+${migrationToSchema3(quoted)}
 PERFORM set_config('lock_timeout', usual_timeout, true);
 END $schema$;
 `;

@@ -5,6 +5,7 @@ import type { RaftDurableState } from '@synod/machines/internal/raft';
 import { SynodError } from '@synod/protocol';
 import type { System } from '@synod/runtime';
 import { internalsOf } from '@synod/runtime/internal/hosting';
+import { numberIn } from './keys.ts';
 import { hasEntities } from './rows.ts';
 import { storageTableOf } from './storage-tables.ts';
 
@@ -36,6 +37,9 @@ export async function localShards(system: System, name: string): Promise<number 
   const stored = await storageTableOf(system, name).read((reader) => reader.get(SHARDS_KEY));
   return stored && Number(Buffer.from(stored).toString());
 }
+
+export const localVersion = (system: System, name: string): Promise<number> =>
+  storageTableOf(system, name).read((reader) => numberIn(reader.get(VERSION_KEY)));
 
 export function warnOfUnusedStore(system: System, name: string, kind: 'local' | 'replicated'): void {
   internalsOf(system).host.warn(

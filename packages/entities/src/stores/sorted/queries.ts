@@ -123,7 +123,8 @@ export const rowQueries = (
   read: StorageTable['read'],
   ownership: () => OwnershipTable | null | undefined,
   indexes: FieldIndexes,
-): Pick<EntityTable, 'load' | 'history' | 'due' | 'list' | 'index' | 'estimate'> => ({
+): Pick<EntityTable, 'load' | 'history' | 'due' | 'list' | 'index' | 'estimate' | 'isInByteOrder'> => ({
+  isInByteOrder: true,
   load: (ids, _postpone, check) =>
     read((reader) => {
       check?.found({ tokens: check.shards.map((shard) => ownership()?.shards[shard]?.token) });

@@ -101,6 +101,7 @@ class List {
     this.state = {
       items: page && items,
       hasMore: !!page?.next,
+      incomplete: page?.incomplete,
       connection: isStopped ? 'reconnecting' : (late?.connection ?? (page ? 'live' : 'connecting')),
       error: error ?? (page?.error && problemError(page.error)) ?? late?.error,
     };

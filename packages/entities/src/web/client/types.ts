@@ -89,6 +89,8 @@ export interface LiveListState<TTypes extends ServedTypes = ServedTypes> {
   /** In the order of their ids. Undefined while the list loads, and if the user may not read it. */
   readonly items: readonly LiveListItem<TTypes>[] | undefined;
   readonly hasMore: boolean;
+  /** Set if the list may lack items, or have wrong ones, until the server has migrated its entities. */
+  readonly incomplete?: true | undefined;
   /** `live` if the last read of the members has succeeded, and all items are live. */
   readonly connection: LiveEntityState['connection'];
   /** Why the list is missing, outdated or incomplete. */

@@ -1,4 +1,4 @@
-import type { EntityListQuery } from '../../api/list-types.ts';
+import type { EntityList, EntityListQuery } from '../../api/list-types.ts';
 import { CONDITIONS } from '../../catalog/conditions.ts';
 import { isEntityId } from '../../values/ids.ts';
 import { type EntityPage, type EntityProblem, MAX_PAGE_ITEMS } from '../wire.ts';
@@ -30,10 +30,9 @@ async function queryOf(service: EntityService, name: string, caller: unknown): P
 }
 
 /** Yields the ids of a list. Only a failure of the store is temporary; any other is a mistake in the app's query. */
-async function* idsOf(service: EntityService, name: string, query: EntityListQuery): AsyncGenerator<string, void> {
-  service.parts.indexFields(Object.keys(query.where ?? {}));
+async function* idsOf(name: string, list: EntityList): AsyncGenerator<string, void> {
   try {
-    for await (const { id } of service.entities.list(query)) yield id;
+    for await (const { id } of list) yield id;
   } catch (error) {
     const { code } = Object(error);
     throw code === 'ENTITY_STORE_UNAVAILABLE' || code === 'SYSTEM_STOPPED'
@@ -58,7 +57,10 @@ export async function readPage(service: EntityService, search: URLSearchParams, 
   if (!Number.isInteger(limit) || limit < 1 || limit > MAX_PAGE_ITEMS)
     throw invalidField('limit', `Use a whole number from 1 to ${MAX_PAGE_ITEMS}.`);
   if (after !== null && !isEntityId(after)) throw invalidField('after', 'Pass the "next" of an earlier page.');
-  const ids = idsOf(service, name, { ...(await queryOf(service, name, caller)), after: after ?? undefined });
+  const query = await queryOf(service, name, caller);
+  service.parts.indexFields(Object.keys(query.where ?? {}));
+  const list = service.entities.list({ ...query, after: after ?? undefined });
+  const ids = idsOf(name, list);
   const items: Item[] = [];
   let error: EntityProblem | undefined;
   const itemOf = async (id: string): Promise<Item | undefined> => {
@@ -87,5 +89,10 @@ export async function readPage(service: EntityService, search: URLSearchParams, 
     await ids.return();
   }
   const next = items.length > limit ? items[limit - 1]?.id : undefined;
-  return { items: items.slice(0, limit), ...(next !== undefined && { next }), ...(error && { error }) };
+  return {
+    items: items.slice(0, limit),
+    ...(next !== undefined && { next }),
+    ...(error && { error }),
+    ...(list.incomplete && { incomplete: true }),
+  };
 }

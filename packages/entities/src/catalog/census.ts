@@ -1,0 +1,110 @@
+import type { RowFilter, RowGroup } from '../contract/store.ts';
+import { withoutClients } from '../hosts/members.ts';
+import type { Ownership } from '../hosts/ownership.ts';
+import type { EntitySettings } from '../settings/settings.ts';
+import { groupRows, type QueriedTable, totalOf } from './rows.ts';
+import type { StateMap } from './state-map.ts';
+
+/** The least time between two counts that nobody waits for, in milliseconds, and as a multiple of their duration. */
+const MIN_PAUSE_MS = 60_000;
+const PAUSE_FACTOR = 100;
+
+interface Count {
+  readonly groups: readonly RowGroup[];
+  /** The `#seal` at its start. */
+  readonly seal: number | undefined;
+  readonly renewAt: number;
+}
+
+/** Counts the rows that another version of the machine has stored. That reads all rows, so the result is kept. */
+export class VersionCensus {
+  readonly #settings: EntitySettings;
+  readonly #stored: QueriedTable;
+  readonly #ownership: Ownership;
+  readonly #map: StateMap;
+  #latest: Count | undefined;
+  #running: Promise<Count> | undefined;
+
+  constructor(settings: EntitySettings, stored: QueriedTable, ownership: Ownership, map: StateMap) {
+    this.#settings = settings;
+    this.#stored = stored;
+    this.#ownership = ownership;
+    this.#map = map;
+  }
+
+  /** Whether all rows are known to have this instance's version. */
+  get isCurrent(): boolean {
+    return this.#latest?.groups.length === 0 && this.#isClosed;
+  }
+
+  /** Whether no host of another version can have written since the last count. Its groups can then only shrink. */
+  get #isClosed(): boolean {
+    return this.#latest?.seal !== undefined && this.#latest.seal === this.#seal;
+  }
+
+  /** Changes whenever a shard moves. Undefined unless all hosts are known to have this version. */
+  get #seal(): number | undefined {
+    const { members, shards } = withoutClients(this.#ownership.table$.value);
+    if (!this.#settings.isHost || members.some(({ version }) => version !== this.#settings.version)) return undefined;
+    return shards.reduce((sum, { token }) => sum + token, 0);
+  }
+
+  /** Call it after many rows have been migrated. */
+  forget(): void {
+    this.#latest = this.#running = undefined;
+  }
+
+  /** The groups of the rows that have another version, or an unknown one. */
+  async take(): Promise<readonly RowGroup[]> {
+    if (this.isCurrent) return [];
+    this.#running ??= this.#count();
+    const running = this.#running;
+    try {
+      const count = await running;
+      if (this.#running === running) this.#latest = count;
+      return count.groups;
+    } finally {
+      if (this.#running === running) this.#running = undefined;
+    }
+  }
+
+  /**
+   * The number of rows that a query may judge wrongly until they are migrated. A count also depends on the states
+   * of all its rows. It looks again unless there were none, whereas a list waits only for the first look.
+   */
+  async doubtsOf(filter: RowFilter, isCount: boolean): Promise<number> {
+    const [needsStates, needsFields] = [
+      isCount || filter.state !== undefined,
+      Object.keys(filter.where ?? {}).length > 0,
+    ];
+    if (!needsStates && !needsFields) return 0;
+    const doubtsIn = (groups: readonly RowGroup[]) =>
+      totalOf(groups.filter((group) => this.#isDoubtful(group, filter, needsStates, needsFields)));
+    const { hasMigrations } = this.#map;
+    if (!this.#latest) return hasMigrations ? doubtsIn(await this.take()) : 0;
+    const doubts = doubtsIn(this.#latest.groups);
+    if (doubts > 0 && isCount && hasMigrations) return doubtsIn(await this.take());
+    const mayChange = doubts > 0 || (hasMigrations && !this.#isClosed);
+    // The query itself reports a failure of the store.
+    if (mayChange && this.#settings.clock.now() >= this.#latest.renewAt) this.take().catch(() => {});
+    return doubts;
+  }
+
+  #isDoubtful(group: RowGroup, { state, status, version }: RowFilter, needsStates: boolean, needsFields: boolean) {
+    const isDone = group.status === 'done';
+    if (version !== undefined && version !== group.details?.version) return false;
+    const { states, doubt, changesFields } = this.#map.fateOf(group);
+    // A restore may finish an entity, and may park or resume it.
+    if (status !== undefined && isDone !== (status === 'done') && (isDone || doubt !== 'open')) return false;
+    if (needsFields && (changesFields || doubt) && (state === undefined || states.includes(state))) return true;
+    if (!needsStates || !doubt) return false;
+    return state === undefined ? doubt === 'open' || !isDone : !isDone || this.#map.mayBeFinal(state);
+  }
+
+  async #count(): Promise<Count> {
+    const { clock, version } = this.#settings;
+    const [seal, began] = [this.#seal, clock.now()];
+    const groups = (await groupRows(this.#stored, {})).filter(({ details }) => details?.version !== version);
+    return { groups, seal, renewAt: clock.now() + Math.max(MIN_PAUSE_MS, PAUSE_FACTOR * (clock.now() - began)) };
+  }
+}

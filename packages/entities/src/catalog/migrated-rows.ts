@@ -1,0 +1,94 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { longestStays, predicateOf } from '../contract/filter.ts';
+import type { EntitySummary, RowFilter, SearchQuery } from '../contract/store.ts';
+import { groupPages, PAGE, pagesOfRows, type QueriedTable } from './rows.ts';
+import type { StateMap } from './state-map.ts';
+
+// Answers queries as if all rows were migrated. It reads only their columns.
+
+type ReadPage = (
+  state: string | undefined,
+  after: string | undefined,
+  limit: number,
+) => Promise<readonly EntitySummary[]>;
+
+const compareIds = (a: string, b: string): number => Buffer.compare(Buffer.from(a), Buffer.from(b));
+
+/**
+ * The rows of some stored states after an id, up to the id `end` at which the first of their pages ends.
+ * The states are read in order, so that a row which is migrated meanwhile is found in the last one.
+ */
+async function readTogether(
+  read: ReadPage,
+  states: readonly (string | undefined)[],
+  after: string | undefined,
+  limit: number,
+) {
+  const rows = new Map<string, EntitySummary>();
+  let end: string | undefined;
+  for (const state of states) {
+    const page = await read(state, after, limit);
+    for (const row of page) rows.set(row.id, row);
+    const last = page[limit - 1]?.id;
+    if (last !== undefined && (end === undefined || compareIds(last, end) < 0)) end = last;
+  }
+  if (states.length === 1) return { rows: [...rows.values()], end };
+  const complete = [...rows.values()].filter(({ id }) => end === undefined || compareIds(id, end) <= 0);
+  return { rows: complete.sort((a, b) => compareIds(a.id, b.id)), end };
+}
+
+/** `isCurrent` tells that no row needs a migration. */
+export function migratedRows(stored: QueriedTable, map: StateMap, isCurrent: () => boolean): QueriedTable {
+  const [search, groups] = [stored.search?.bind(stored), stored.groups?.bind(stored)];
+  const migrated = (rows: readonly EntitySummary[]) => rows.map((row) => map.migrated(row));
+
+  /** One page of the rows that are in `state` after their migration, and pass `filter`. */
+  async function pageOf(state: string, filter: RowFilter, from: string | undefined, limit: number, read: ReadPage) {
+    const sources = map.sourcesOf(state);
+    // Pages in an unknown order cannot be merged.
+    const states = sources && (sources.length === 1 || stored.isInByteOrder) ? sources : [undefined];
+    const passes = predicateOf(filter);
+    const found: EntitySummary[] = [];
+    for (let after = from, size = limit; ; size = Math.max(limit, PAGE)) {
+      const { rows, end } = await readTogether(read, states, after, size);
+      found.push(...migrated(rows).filter(passes));
+      if (end === undefined || found.length >= limit) return found.slice(0, limit);
+      after = end;
+      if (size >= PAGE) await nextTurn();
+    }
+  }
+
+  async function searchMigrated(search: NonNullable<QueriedTable['search']>, query: SearchQuery) {
+    const { isByStay, after: from, limit: size, ...filter } = query;
+    if (filter.state === undefined || isCurrent()) return migrated(await search(query));
+    if (isByStay) return longestStays(pagesOfRows(table, filter), query);
+    // The store would take the time of the stored state.
+    const { enteredBefore: _, ...conditions } = filter;
+    return pageOf(filter.state, filter, from?.id, size, (state, id, limit) =>
+      search({ ...conditions, state, after: id === undefined ? id : { id }, limit }),
+    );
+  }
+
+  async function groupMigrated(groups: NonNullable<QueriedTable['groups']>, filter: RowFilter) {
+    const { state, enteredBefore } = filter;
+    if (state === undefined || isCurrent()) return (await groups(filter)).map((group) => map.migrated(group));
+    if (enteredBefore !== undefined) return groupPages(pagesOfRows(table, filter));
+    // One call counts each row once, also if it is migrated meanwhile.
+    const sources = map.sourcesOf(state);
+    const all = await groups({ ...filter, state: sources?.length === 1 ? sources[0] : undefined });
+    return all.map((group) => map.migrated(group)).filter(({ states }) => states.includes(state));
+  }
+
+  const table: QueriedTable = {
+    limitation: () => stored.limitation?.(),
+    async list(query) {
+      if (query.state === undefined || isCurrent()) return migrated(await stored.list(query));
+      return pageOf(query.state, { state: query.state }, query.after, query.limit, (state, after, limit) =>
+        stored.list({ ...query, state, after, limit }),
+      );
+    },
+    ...(search && { search: (query) => searchMigrated(search, query) }),
+    ...(groups && { groups: (filter) => groupMigrated(groups, filter) }),
+  };
+  return table;
+}

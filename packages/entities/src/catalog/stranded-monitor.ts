@@ -1,0 +1,125 @@
+import type { OwnershipTable } from '@synod/machines/internal/shard-ownership';
+import type { Timer } from '@synod/runtime';
+import { describeError } from '@synod/statechart/internal';
+import type { EntityTable } from '../contract/store.ts';
+import { withoutClients } from '../hosts/members.ts';
+import type { EntityHost, OwnerContext } from '../owner/context.ts';
+import type { KindRows } from './kind-rows.ts';
+import { totalOf } from './rows.ts';
+import { findStranded, isAheadOfReceivers, nothingStranded, type Stranded } from './stranded.ts';
+
+/** The hosts' versions must stay the same for this many milliseconds, so that a restart raises no alarm. */
+const SETTLE_MS = 30_000;
+
+/** The least pause while anything is stranded, in milliseconds and as a multiple of the duration of a look. */
+const RECHECK_MS = 300_000;
+const PAUSE_FACTOR = 100;
+
+/** One line for each cause. */
+function complaintsOf(name: string, { newer, newestVersion, unfit, messages }: Stranded): string[] {
+  const [example] = unfit;
+  return [
+    newer > 0 &&
+      `No host can run ${newer} of the entities "${name}", because versions up to ${newestVersion} have stored them. Their requests fail, and their timers wait; deploy version ${newestVersion} or a later one.`,
+    example &&
+      `No host can run ${totalOf(unfit)} of the entities "${name}", because migrate lacks an entry or a state for them, as for version ${example.details?.version} in ${JSON.stringify(example.states.at(-1))}; correct the option migrate.`,
+    messages > 0 &&
+      `No host can deliver ${messages} of the messages that the entities "${name}" have sent, because they need a later version of their receiver, or their migration fails; deploy that version, or correct its option migrate.`,
+  ].filter((text) => typeof text === 'string');
+}
+
+/**
+ * Reports what no host can run. The owner of shard 0 does so for the whole kind. It looks after each change of the
+ * hosts' versions, and repeats that only while anything is or may become stranded.
+ */
+export class StrandedMonitor {
+  readonly #host: EntityHost;
+  readonly #context: OwnerContext;
+  readonly #rows: KindRows;
+  readonly #opened: EntityTable;
+  #found = nothingStranded();
+  #versions = '';
+  #isReporter = false;
+  #isClosed = false;
+  /** Whether the store may hold a report of this instance. */
+  #hasStored = false;
+  /** The timer of the next or the running look. */
+  #timer: Timer | undefined;
+
+  constructor(host: EntityHost, rows: KindRows, opened: EntityTable) {
+    this.#host = host;
+    this.#context = host.context;
+    this.#rows = rows;
+    this.#opened = opened;
+  }
+
+  get counts(): { readonly stranded: number; readonly strandedMessages: number } {
+    const { newer, unfit, messages } = this.#found;
+    return { stranded: newer + totalOf(unfit), strandedMessages: messages };
+  }
+
+  /** Call it with each ownership table. */
+  follow(table: OwnershipTable): void {
+    const isReporter = table.shards[0]?.owner === this.#context.instance;
+    const versions = [...new Set(withoutClients(table).members.map(({ version }) => version))].sort().join();
+    if (isReporter === this.#isReporter && versions === this.#versions) return;
+    this.#isReporter = isReporter;
+    this.#versions = versions;
+    // The next owner of the shard goes on reporting.
+    if (!isReporter) this.#found = nothingStranded();
+    this.lookSoon();
+    for (const peer of this.#context.peers.values()) peer.versionsChanged();
+  }
+
+  /** Call it when the versions of this kind or of a receiver have changed. */
+  lookSoon(): void {
+    this.#schedule(SETTLE_MS);
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#found = nothingStranded();
+    this.lookSoon();
+  }
+
+  #schedule(ms: number): void {
+    this.#timer = void this.#timer?.cancel();
+    if (this.#isClosed || !(this.#isReporter || this.#hasStored)) return;
+    const timer = this.#context.clock.setTimer(() => void this.#look(() => this.#timer !== timer), ms);
+    this.#timer = timer;
+  }
+
+  async #look(isOutdated: () => boolean): Promise<void> {
+    const { clock, name } = this.#context;
+    const began = clock.now();
+    try {
+      const found = this.#isReporter ? await findStranded(this.#context, this.#rows) : nothingStranded();
+      if (isOutdated()) return;
+      const isAny = this.#announce(found);
+      if (isAny || this.#hasStored) await this.#store(isAny ? found : undefined);
+      if (!isAny && !(await isAheadOfReceivers(this.#context))) return;
+    } catch (error) {
+      const text = `The look for stranded entities "${name}" has failed, and will be repeated: ${describeError(error)}`;
+      // A host that has lost its lease has logged the outage.
+      if (!isOutdated() && this.#host.serves(0)) this.#context.warn('ENTITY_STORE_UNAVAILABLE', text);
+    }
+    if (!isOutdated()) this.#schedule(Math.max(RECHECK_MS, PAUSE_FACTOR * (clock.now() - began)));
+  }
+
+  /** Logs what has changed. Returns whether anything is stranded. */
+  #announce(found: Stranded): boolean {
+    const { name, warn } = this.#context;
+    const [before, now] = [complaintsOf(name, this.#found), complaintsOf(name, found)];
+    this.#found = found;
+    for (const text of now) if (!before.includes(text)) warn('ENTITY_STRANDED', text);
+    if (before.length > 0 && now.length === 0)
+      warn('ENTITY_STRANDED_ENDED', `None of the entities "${name}" or of their messages is stranded any more.`);
+    return now.length > 0;
+  }
+
+  async #store(found: Stranded | undefined): Promise<void> {
+    this.#hasStored = true;
+    await this.#opened.report?.(this.#context.instance, found && { unfit: found.unfit, senders: found.senders });
+    this.#hasStored = found !== undefined;
+  }
+}

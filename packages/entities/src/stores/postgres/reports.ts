@@ -1,0 +1,34 @@
+import { BEGIN_BRIEFLY, sqlStateOf, sqlText } from '@synod/runtime/internal/postgres';
+import type { EntityTable, StrandedRows } from '../../contract/store.ts';
+import type { PostgresSet } from './set.ts';
+
+const UNDEFINED_TABLE = '42P01';
+
+/** The combinations of states by version, in the form that the view compares. */
+function unfitJson({ unfit }: StrandedRows): string {
+  const byVersion: Record<string, string[]> = {};
+  for (const { details, states } of unfit) {
+    const version = String(details?.version);
+    byVersion[version] ??= [];
+    byVersion[version].push(states.join(' '));
+  }
+  return JSON.stringify(byVersion);
+}
+
+/** The view shows a report only while its author is a member, so none outlives a crash or a rollback of Synod. */
+export const postgresReport =
+  (set: PostgresSet): NonNullable<EntityTable['report']> =>
+  async (member, rows) => {
+    const { schema, query } = set.database;
+    const isSet = set.conditionOf(set.stored);
+    const sql = rows
+      ? `INSERT INTO ${schema}.entity_reports
+        SELECT ${set.id}, ${sqlText(member)}, ${sqlText(unfitJson(rows))}::jsonb, ARRAY[${rows.senders.map(sqlText)}]::text[]
+        WHERE ${isSet}
+        ON CONFLICT (set_id) DO UPDATE SET member = excluded.member, unfit = excluded.unfit, senders = excluded.senders`
+      : `DELETE FROM ${schema}.entity_reports WHERE set_id = ${set.id} AND member = ${sqlText(member)} AND ${isSet}`;
+    await query(BEGIN_BRIEFLY + sql).catch((error: unknown) => {
+      // The host has logged that the schema needs its migration.
+      if (sqlStateOf(error) !== UNDEFINED_TABLE) throw error;
+    });
+  };

@@ -1,0 +1,39 @@
+// Schema 3 shows stranded entities in the view. It only adds to schema 2, and takes no lock that blocks a commit.
+
+/** Each role gets the rights on the new table that it has on `entities`. */
+export const migrationToSchema3 = (schema: string): string => `
+ALTER TABLE ${schema}.entity_schema DROP migration, ADD migration integer NOT NULL DEFAULT 3;
+
+CREATE TABLE ${schema}.entity_reports (
+  set_id integer PRIMARY KEY,
+  member text COLLATE "C" NOT NULL,
+  unfit jsonb NOT NULL,
+  senders text[] NOT NULL
+);
+
+CREATE OR REPLACE VIEW ${schema}.entities_view AS
+  SELECT s.name, e.id, CASE WHEN version > running THEN 'parked' ELSE status END AS status, states, version,
+    to_timestamp(updated_at / 1e3) AS updated_at,
+    (SELECT to_timestamp(max(at) / 1e3) FROM unnest(entered_at) at) AS entered_at,
+    CASE WHEN version > running
+      THEN format('It was stored by version %s of the machine, and the hosts run version %s.', version, running)
+      ELSE error END AS error,
+    fields,
+    CASE WHEN version > running THEN 'version'
+      WHEN status <> 'done' AND r.unfit->version::text @> to_jsonb(array_to_string(states, ' ')) THEN 'migration'
+      WHEN e.id = ANY (r.senders) THEN 'message' END AS stranded
+  FROM ${schema}.entity_sets s
+    LEFT JOIN (SELECT set_id, nullif(max((member->>'version')::bigint), 0) AS running
+      FROM ${schema}.entity_members GROUP BY 1) hosts ON hosts.set_id = s.id
+    LEFT JOIN ${schema}.entity_reports r ON r.set_id = s.id
+      AND EXISTS (SELECT FROM ${schema}.entity_members m WHERE m.set_id = r.set_id AND m.id = r.member)
+    JOIN ${schema}.entities e ON e.set_id = s.id
+  WHERE status IS NOT NULL;
+
+FOR granting IN
+  SELECT format('GRANT %s ON ${schema}.entity_reports TO %s', privilege_type,
+    coalesce(nullif(grantee, 0)::regrole::text, 'PUBLIC'))
+  FROM pg_class, aclexplode(coalesce(relacl, acldefault('r', relowner))) WHERE oid = '${schema}.entities'::regclass
+LOOP
+  EXECUTE granting;
+END LOOP;`;

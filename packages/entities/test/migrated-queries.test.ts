@@ -1,0 +1,211 @@
+/** @module-tag slow */
+/** @module-tag clusters */
+
+import { describe, expect, test, vi } from 'vitest';
+import { type AnyStateMachine, createMachine } from 'xstate';
+import type { Entities, EntitiesOptions, EntityListQuery, EntityTable } from '../src/index.ts';
+import { warningsOf } from '../src/operator/read.ts';
+import { localAccess, openKind, postgresAccess } from '../src/operator/store-access.ts';
+import { serveEntities } from '../src/web/server/index.ts';
+import { deployments, STORES } from './deployments.ts';
+import { range, TestInstances } from './instances.ts';
+
+/** The event `PATH` leads to the state with that path. */
+function machineOf(config: object, ...paths: string[]): AnyStateMachine {
+  const on = Object.fromEntries(paths.map((path) => [path, `.${path}`]));
+  return createMachine({ id: 'order', context: { cents: 100 }, on, ...config });
+}
+
+const flat = (...names: string[]) =>
+  machineOf({ initial: names[0], states: Object.fromEntries(names.map((name) => [name, {}])) }, ...names);
+
+const fields = ({ context }: { context: { cents: number } }) => ({ cents: context.cents });
+
+async function put(orders: Entities, places: Record<string, string>): Promise<void> {
+  const putOne = async ([id, type]: [string, string]) =>
+    orders
+      .get(id)
+      .create()
+      .then(() => orders.get(id).send({ type }));
+  await Promise.all(Object.entries(places).map(putOne));
+}
+
+async function read(orders: Entities, query: EntityListQuery) {
+  const [list, rows] = [orders.list(query), []] as [
+    ReturnType<Entities['list']>,
+    { id: string; states: readonly string[] }[],
+  ];
+  for await (const row of list) rows.push(row);
+  return { rows, ids: rows.map(({ id }) => id), incomplete: list.incomplete };
+}
+
+/** Each state's list and count must agree with the snapshots, before and after `migrateAll`. */
+async function expectAgreement(orders: Entities, machine: AnyStateMachine): Promise<void> {
+  const pathsOf = (node: AnyStateMachine['root']): string[] =>
+    Object.values(node.states).flatMap((child) => [child.path.join('.'), ...pathsOf(child)]);
+  const { ids, rows } = await read(orders, {});
+  const snapshots = await Promise.all(ids.map((id) => orders.get(id).getSnapshot()));
+  const paths = pathsOf(machine.root);
+  expect(rows.map(({ states }) => states.toSorted())).toEqual(
+    snapshots.map((snapshot) => paths.filter((path) => snapshot?.matches(path)).sort()),
+  );
+  for (const _ of ['before', 'after']) {
+    for (const state of paths) {
+      const expected = ids.filter((_, at) => snapshots[at]?.matches(state));
+      for (const more of [{}, { updatedAfter: 0 }, { enteredBefore: Infinity }]) {
+        expect(await read(orders, { state, ...more }), state).toMatchObject({ ids: expected, incomplete: undefined });
+        const { total, incomplete } = await orders.count({ state, ...more });
+        expect([total, incomplete], state).toEqual([expected.length, undefined]);
+      }
+      expect((await read(orders, { state, after: expected[0] })).ids).toEqual(expected.slice(1));
+      expect((await orders.count()).states[state] ?? 0).toBe(expected.length);
+    }
+    await orders.migrateAll();
+  }
+}
+
+describe.each(STORES)('on the %s store, a query', (kind) => {
+  test('follows a chain of renames, a swap, and a name that is used anew', async () => {
+    const { deploy, logs } = await deployments(kind);
+    await put(await deploy(flat('cart', 'left', 'right')), { a: 'cart', d: 'left', g: 'right', '\u{1F600}': 'cart' });
+    const first = { states: { cart: 'basket', left: 'right', right: 'left' } };
+    const second = await deploy(flat('basket', 'left', 'right'), { version: 2, migrate: { 1: first } });
+    await put(second, { b: 'basket', e: 'left', h: 'right', '\uFFFD': 'basket' });
+    const machine = flat('bag', 'cart', 'left', 'right');
+    const orders = await deploy(machine, { version: 3, migrate: { 1: first, 2: { states: { basket: 'bag' } } } });
+    await put(orders, { c: 'bag', f: 'left', i: 'cart' });
+    expect((await read(orders, { state: 'bag' })).ids).toEqual(['a', 'b', 'c', '\uFFFD', '\u{1F600}']);
+    await expectAgreement(orders, machine);
+    expect(logs).toEqual([]);
+  });
+
+  test('follows moved substates, new substates and new regions, and keeps the times of renamed states', async () => {
+    const { deploy } = await deployments(kind);
+    const paying = { initial: 'card', states: { card: {}, bank: {}, cash: {} } };
+    const old = await deploy(
+      machineOf(
+        { initial: 'paying', states: { paying, sent: {} } },
+        'paying.card',
+        'paying.bank',
+        'paying.cash',
+        'sent',
+      ),
+    );
+    await put(old, { 1: 'paying.card', 3: 'paying.cash', 4: 'sent' });
+    const { updatedAt: enteredAt = 0 } = await old.get('2').create();
+    await vi.waitUntil(() => Date.now() > enteredAt + 2);
+    await old.get('2').send({ type: 'paying.bank' });
+    const checkout = { initial: 'card', states: { card: {}, wire: {} } };
+    const sent = {
+      type: 'parallel',
+      states: { parcel: { initial: 'road', states: { road: {}, door: {} } }, bill: {} },
+    };
+    const machine = machineOf({ initial: 'checkout', states: { checkout, counter: {}, sent } });
+    const states = { paying: 'checkout', 'paying.bank': 'checkout.wire', 'paying.cash': 'counter' };
+    const orders = await deploy(machine, { version: 2, migrate: { 1: { states } } });
+    const early = async () => (await read(orders, { state: 'checkout', enteredBefore: enteredAt + 1 })).ids;
+    expect(await early()).toEqual(['1', '2']);
+    await expectAgreement(orders, machine);
+    expect(await early()).toEqual(['1', '2']);
+  });
+
+  test('follows states into a parallel root, over several pages', async () => {
+    const { deploy } = await deployments(kind);
+    const places = Object.fromEntries(range(330).map((n) => [`${n}`, ['a', 'b', 'c'][n % 3] as string]));
+    await put(await deploy(flat('a', 'b', 'c'), { fields }), places);
+    const main = { initial: 'z', states: { x: {}, z: {} } };
+    const machine = machineOf({ type: 'parallel', states: { main, audit: { initial: 'open', states: { open: {} } } } });
+    const migrate = { 1: { states: { a: 'main.x', b: 'main.x', c: 'main.z' } } };
+    const orders = await deploy(machine, { version: 2, migrate, fields });
+    expect((await read(orders, { state: 'main.x', where: { cents: 100 } })).ids).toHaveLength(220);
+    await expectAgreement(orders, machine);
+  });
+
+  test('says that it is incomplete until a context is migrated, also over HTTP', async () => {
+    const { deploy, logs } = await deployments(kind);
+    await put(await deploy(flat('cart'), { fields }), { 1: 'cart', 2: 'cart', 3: 'cart' });
+    const migrate = { 1: { context: () => ({ cents: 5 }) } };
+    const orders = await deploy(flat('cart'), { version: 2, migrate, fields });
+    const api = serveEntities(orders, {
+      caller: () => 'ann',
+      view: () => ({}),
+      lists: { old: () => ({ where: { cents: 100 } }) },
+    });
+    const page = async () => (await api(new Request('http://localhost/orders/-?list=old&limit=1'))).json();
+    const where = { cents: 5 };
+    expect([(await read(orders, { state: 'cart' })).incomplete, logs]).toEqual([undefined, []]);
+    expect(await read(orders, { where })).toMatchObject({ ids: [], incomplete: true });
+    expect(await orders.count({ where })).toMatchObject({ total: 0, incomplete: true });
+    expect(await page()).toMatchObject({ next: '1', incomplete: true });
+    expect(logs).toMatchObject([{ code: 'ENTITY_QUERY_INCOMPLETE', text: expect.stringContaining('3 of') }]);
+    await orders.migrateAll();
+    expect(await read(orders, { where })).toMatchObject({ ids: ['1', '2', '3'], incomplete: undefined });
+    expect(await page()).toEqual({ items: [] });
+  });
+});
+
+test.each(STORES.filter((kind) => kind !== 'replicated'))('the command warns of earlier versions: %s', async (kind) => {
+  const { deploy, restart, pool, system } = await deployments(kind);
+  await put(await deploy(flat('cart')), { 1: 'cart' });
+  await put(await deploy(flat('bag'), { version: 2, migrate: { 1: { states: { cart: 'bag' } } } }), { 2: 'bag' });
+  await restart();
+  const access = pool ? postgresAccess(system(), pool) : await localAccess(system(), '');
+  const warnings = (query: EntityListQuery) => openKind(access, 'order', (stored) => warningsOf(stored, query));
+  expect(await warnings({ state: 'bag' })).toEqual([expect.stringContaining('incomplete: 1 of')]);
+  expect(await warnings({ status: 'active' })).toEqual([]);
+});
+
+const SPLIT = machineOf({
+  initial: 'cart',
+  states: { cart: { always: { guard: () => true, target: 'bag' } }, bag: {} },
+});
+
+test.each<[string, AnyStateMachine, Partial<EntitiesOptions>]>([
+  ['an entry is missing', flat('bag', 'cart'), { version: 3, migrate: { 2: { states: { basket: 'bag' } } } }],
+  ['a rename is missing', flat('bag'), { version: 2, migrate: { 1: {} } }],
+  ['a guard decides the new state', SPLIT, { version: 2, migrate: { 1: {} } }],
+])('a query says that it is incomplete if %s', async (_, machine, options) => {
+  const { deploy } = await deployments('local');
+  await put(await deploy(flat('cart')), { 1: 'cart' });
+  const orders = await deploy(machine, options);
+  expect(await read(orders, { state: 'bag' })).toMatchObject({ ids: [], incomplete: true });
+  expect(await orders.count()).toMatchObject({ total: 1, incomplete: true });
+  expect(await read(orders, {})).toMatchObject({ ids: ['1'], incomplete: undefined });
+});
+
+describe('on a store with an unknown order of ids', () => {
+  async function renamed() {
+    const t = new TestInstances();
+    await t.settle(put(await t.open('a', flat('cart', 'paid'), { fields }), { 1: 'cart', 2: 'paid' }));
+    await t.shutdown('a');
+    const orders = await t.open('a', flat('bag', 'paid'), {
+      fields,
+      version: 2,
+      migrate: { 1: { states: { cart: 'bag' } } },
+    });
+    await t.settle(put(orders, { 0: 'bag' }));
+    return { t, orders };
+  }
+
+  test('a list follows a rename, and costs one call once all rows are migrated', async () => {
+    const { t, orders } = await renamed();
+    expect(await t.ids(orders.list({ state: 'bag' }))).toEqual(['0', '1']);
+    await t.settle(orders.migrateAll());
+    await t.ids(orders.list({ state: 'bag' }));
+    await t.clock.advance(120_000);
+    const list = vi.spyOn(t.tables.get('order') as EntityTable, 'list');
+    expect(await t.ids(orders.list({ state: 'bag' }))).toEqual(['0', '1']);
+    expect(list.mock.calls).toMatchObject([[{ state: 'bag' }]]);
+  });
+
+  test('the dashboard follows a rename, and says where it cannot', async () => {
+    const { t } = await renamed();
+    const reader = Reflect.get(t.nodes.system('a').trace$, Symbol.for('synod.entityReaders')).get('order');
+    const ask = (kind: string, query = {}) => t.settle(reader[kind]({ kind, limit: 10, ...query }));
+    const rows = [{ states: ['bag'] }, { states: ['bag'] }];
+    expect(await ask('counts')).toMatchObject({ result: { states: [{ path: 'bag', count: 2 }, { path: 'paid' }] } });
+    expect(await ask('list', { state: 'bag' })).toMatchObject(rows);
+    expect(await ask('search', { filter: { state: 'bag' } })).toMatchObject({ result: rows });
+    expect(await ask('search', { filter: { where: [['cents', '100']] } })).toMatchObject({ isIncomplete: true });
+  });
+});
