@@ -38,7 +38,7 @@ const BOOKKEEPING = {
   EntityState: `format revision isBusy receipts hasSpilled callers forgottenAt expiresAt deletedAt parkedBy attempts
     updatedAt timedRevision failedRequests runsRevision createdBy kinds unclaimed reservation`,
   KeptRecord: 'from code at redact',
-  RunRecord: 'id failures retryAt',
+  RunRecord: 'id failures retryAt pauseMs isWaiting',
   OutboxMessage: 'key name id revision isOptional from',
   PageReference: 'id sent',
   StoredAnswers: 'revision',

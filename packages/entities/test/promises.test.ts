@@ -225,7 +225,8 @@ describe('a stored promise', () => {
     await test.clock.advance(ms);
     const accounts = await test.open('a', createMachine({ id: 'account' }));
     expect((await after(2_000))?.value).toBe(value);
-    expect(test.logs).toMatchObject(value === 'paid' ? [] : [{ code: 'ENTITY_OPENED_LATE' }]);
+    const late = value === 'paid' ? [] : ['ENTITY_OPENED_LATE'];
+    expect(test.logs.map(({ code }) => code)).toEqual([...late, 'ENTITY_PROMISE_REPEATED']);
   });
 
   it.each([
@@ -268,13 +269,15 @@ describe('the option `actors`', () => {
     const machine = orderWith(() => Promise.reject(new Error(`down ${times.push(test.clock.now())}`)));
     const options = { actors: { charge: { attempts: 4, backoffMs: 10_000 } } };
     const first = await open(machine, options);
-    expect((await first.after(11_000))?.waiting.promises).toMatchObject([
+    expect((await first.after(16_000))?.waiting.promises).toMatchObject([
       { failures: 2, error: expect.stringContaining('down 2') },
     ]);
     await test.kill('a');
     const { after } = await open(machine, options, 'b');
     expect((await after(100_000))?.value).toBe('failed');
-    expect(times.map((ms) => Math.floor(ms / 1_000))).toEqual([0, 10, 30, 70]);
+    // Jitter adds up to a half.
+    const pauses = times.slice(1).map((ms, at) => (ms - (times[at] as number)) / (10_000 * 2 ** at));
+    expect(pauses.map((share) => share >= 1 && share < 1.51)).toEqual([true, true, true]);
   });
 
   it.each([

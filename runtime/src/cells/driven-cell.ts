@@ -1,7 +1,7 @@
 import { type Address, address, type Message, nodeOf, SynodError } from '@synod/protocol';
 import { isSentBeforeDurable } from '@synod/protocol/internal/host';
 import { durableRecord } from '@synod/protocol/internal/trace';
-import { describeError } from '@synod/statechart/internal';
+import { describeError, unlessThrown } from '@synod/statechart/internal';
 import {
   dropFinishedChildren,
   type HostedTimer,
@@ -46,14 +46,14 @@ export class DrivenCell extends ActorCell {
   /** Unloading and restoring the actor must be invisible to its machine. */
   readonly restoresSilently = true;
   readonly endStep = dropFinishedChildren;
+  /** The starts of the promises that are left to the actor's next host, unless `startPromises` is called. */
+  unstarted: StepTransaction['effects'] | undefined;
   readonly #driver: CellDriver;
   readonly #cells: SystemInternals['cells'];
   readonly #sender = address(SYSTEM_ACTOR, nodeOf(this.address));
   #sent = new SentEvents();
   #restarting: SynodError | undefined;
   #isKilled = false;
-  /** The starts of the promises that are left to the actor's next host. */
-  #unstarted: StepTransaction['effects'] | undefined;
 
   constructor(
     { host, cells }: Pick<SystemInternals, 'host' | 'cells'>,
@@ -73,8 +73,18 @@ export class DrivenCell extends ActorCell {
 
   /** The actors of the promises that run, or will once their step is stored. */
   get promises(): object[] {
-    const isLeft = (actor: object) => this.#unstarted?.some((each) => each.actor === actor);
+    const isLeft = (actor: object) => this.unstarted?.some((each) => each.actor === actor);
     return [...(this.live?.living ?? [])].filter((actor) => isPromise(actor) && !isLeft(actor));
+  }
+
+  startPromises(): void {
+    const run = () => {
+      const { live } = this;
+      const starts = this.unstarted?.filter(({ actor }) => live?.living.has(actor)) ?? [];
+      this.unstarted = undefined;
+      if (live) this.run(() => live.transact((step) => step.effects.push(...starts)), {});
+    };
+    if (this.unstarted) this.post({ kind: 'task', run });
   }
 
   register(): void {
@@ -95,7 +105,7 @@ export class DrivenCell extends ActorCell {
   dispatch(message: Message, receipt: JournalReceipt, isAlone = false): void {
     // Restarts may keep failing for half a minute.
     if (this.phase === 'backingOff' && this.#restarting) return receipt.reject(this.#restarting);
-    if (this.#unstarted) this.post({ kind: 'task', run: () => this.#startPromises() });
+    this.startPromises();
     const { host, address: to } = this;
     const from = this.#sender;
     // The router's lookups are slow with many actors. It is needed only to trace the event or to refuse it.
@@ -137,7 +147,7 @@ export class DrivenCell extends ActorCell {
     step.isWritten = stored !== undefined;
     // A waiting input could stop the promises.
     if (step.isBusy && step.mustBeSaved && this.#driver.isLeaving && this.mailbox.length === 0)
-      this.#unstarted = step.withdrawPromises(live.living) ?? this.#unstarted;
+      this.unstarted = step.withdrawPromises(live.living) ?? this.unstarted;
     const { snapshot } = live;
     this.phase = 'running';
     this.waiting = step.hasEffects ? transaction : undefined;
@@ -288,19 +298,8 @@ export class DrivenCell extends ActorCell {
     }
   }
 
-  #startPromises(): void {
-    const { live } = this;
-    const starts = this.#unstarted?.filter(({ actor }) => live?.living.has(actor)) ?? [];
-    this.#unstarted = undefined;
-    if (live) this.run(() => live.transact((step) => step.effects.push(...starts)), {});
-  }
-
   #matchesStored(): boolean {
-    try {
-      return this.#driver.matches?.(this.save()) ?? true;
-    } catch {
-      return false;
-    }
+    return unlessThrown(() => this.#driver.matches?.(this.save()) ?? true) ?? false;
   }
 
   #traceWrite(): void {

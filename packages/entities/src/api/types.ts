@@ -21,12 +21,18 @@ import type { EntitySnapshot, SentSnapshot } from './snapshot-types.ts';
 export interface PromisePolicy {
   /** How many calls may fail before the machine gets the last error. Default 1. */
   readonly attempts?: number | undefined;
-  /** The pause after the first failure, in milliseconds. It doubles up to six times. Default 1,000. */
+  /** The pause after the first failure, in milliseconds. It doubles up to six times, with jitter. Default 1,000. */
   readonly backoffMs?: number | undefined;
   /** Unless it returns true, the machine gets the error at once. */
   readonly retryIf?: ((error: unknown) => boolean | Promise<boolean>) | undefined;
+  /** The pause that an error asks for, as with `Retry-After`, in milliseconds. If undefined, `backoffMs` applies. */
+  readonly retryAfterMs?: ((error: unknown) => number | undefined | Promise<number | undefined>) | undefined;
+  /** Milliseconds until a call fails with `ENTITY_PROMISE_TIMEOUT`. Its wait does not count. Default: no limit. */
+  readonly timeoutMs?: number | undefined;
   /** The most calls that run at once on one host, for all entities of the kind. Default: no limit. */
   readonly concurrency?: number | undefined;
+  /** The most calls that begin within any `perMs` on one host, for all entities of the kind. Default: no limit. */
+  readonly rate?: { readonly calls: number; readonly perMs: number } | undefined;
 }
 
 /** The options of `entities`. */
@@ -80,8 +86,10 @@ export interface EntitiesOptions<TMachine extends AnyStateMachine = AnyStateMach
   readonly timeoutMs?: number | undefined;
   /** Milliseconds of silence after which other instances take over this one's shards. Default 5,000. */
   readonly leaseMs?: number | undefined;
-  /** How long a shutdown or a planned move of shards waits for a running promise, in milliseconds. Default 5,000. */
+  /** How long a shutdown or an urgent move of shards waits for a running promise, in milliseconds. Default 5,000. */
   readonly handOverMs?: number | undefined;
+  /** How long a host that stays up keeps a shard for its running promises, in milliseconds. Default: ten minutes. */
+  readonly rebalanceMs?: number | undefined;
   /** The least time for which the key of a request is remembered, in milliseconds. Default: one day. */
   readonly keyTtlMs?: number | undefined;
   /** The number of shards of a new store, at most 4,096. An existing store keeps its own. Default 256. */

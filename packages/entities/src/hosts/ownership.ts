@@ -20,6 +20,13 @@ import { newestStayingVersion } from './members.ts';
 /** A lone instance needs this many updates to join, take part, and claim its shards. */
 const START_UPDATES = 3;
 
+/** Shards that the protocol wants drained. It allows a drain to take any time. */
+export interface MovePlan {
+  /** `urgent`: requests or entities wait for the move. `none`: the shard would now come back to this instance. */
+  needOf(shard: number): 'urgent' | 'balance' | 'none';
+  handOver(shards: readonly number[]): void;
+}
+
 /** The part of an instance that runs the entities of its shards. */
 export interface ShardServer {
   /** Starts to serve a shard under a fencing token. */
@@ -29,6 +36,8 @@ export interface ShardServer {
    * It never rejects.
    */
   drain(shards: readonly number[]): Promise<void>;
+  /** Chooses the time of each shard's drain. `check` says that a move may have become urgent. */
+  readonly moves?: { add(shards: readonly number[], plan: MovePlan): void; check(): void };
   /** Stops the entities of these shards at once. */
   lose(shards: readonly number[]): void;
   /** Checks what it has cached, because the store may have lost writes. */
@@ -114,7 +123,8 @@ class OwnerDriver implements Ownership {
     if (demand.version > newestStayingVersion(this.table$.value)) return;
     if (this.#demands.size === 0)
       internalsOf(this.#options.system).host.later(() => {
-        void this.#dispatch({ type: 'owner.demand', demands: [...this.#demands.values()] });
+        const demands = [...this.#demands.values()];
+        void this.#dispatch({ type: 'owner.demand', demands }).then(() => this.#options.server.moves?.check());
         this.#demands.clear();
       });
     this.#demands.set(demand.shard, demand);
@@ -122,6 +132,7 @@ class OwnerDriver implements Ownership {
 
   async handOver(): Promise<void> {
     await this.#dispatch({ type: 'owner.leave' });
+    this.#options.server.moves?.check();
     // An endless lease would wait for a broken store forever.
     const isEndless = this.#options.leaseMs >= Number.MAX_SAFE_INTEGER;
     const ended$ = this.#actor.snapshots$.pipe(
@@ -157,8 +168,7 @@ class OwnerDriver implements Ownership {
     } else if (event.type === 'Acquire') {
       for (const { shard, token } of event.grants) server.acquire(shard, token);
     } else if (event.type === 'Drain') {
-      const { grants } = event;
-      void server.drain(grants.map(({ shard }) => shard)).then(() => this.#dispatch({ type: 'Drained', grants }));
+      this.#move(event.grants);
     } else if (event.type === 'Lose') {
       server.lose(event.grants.map(({ shard }) => shard));
     } else if (event.type === 'owner.rewound') {
@@ -166,6 +176,28 @@ class OwnerDriver implements Ownership {
       internalsOf(system).host.warn('ENTITY_STORE_REWOUND', text);
       server.revalidate?.();
     }
+  }
+
+  #move(all: readonly { readonly shard: number; readonly token: number }[]): void {
+    const { server } = this.#options;
+    const handOver = (shards: readonly number[]) => {
+      const due = new Set(shards);
+      const grants = all.filter(({ shard }) => due.has(shard));
+      void server.drain(shards).then(() => this.#dispatch({ type: 'Drained', grants }));
+    };
+    const shards = all.map(({ shard }) => shard);
+    if (server.moves) server.moves.add(shards, { handOver, needOf: (shard) => this.#needOf(shard) });
+    else handOver(shards);
+  }
+
+  #needOf(shard: number): ReturnType<MovePlan['needOf']> {
+    const { member, members, shards, wanted, demands } = this.#actor.getSnapshot().context;
+    if (member.isLeaving || members.some(({ id, isLeaving }) => id === member.id && isLeaving)) return 'urgent';
+    if (wanted[shard] === member.id) return 'none';
+    // A newer version may have stored entities that this one cannot run.
+    const next = members.find(({ id }) => id === wanted[shard]);
+    const isOutdated = Math.min(shards[shard]?.version ?? 0, next?.version ?? 0) > member.version;
+    return isOutdated || demands.some((demand) => demand.shard === shard) ? 'urgent' : 'balance';
   }
 
   async #update(update: OwnershipUpdate): Promise<void> {

@@ -43,6 +43,8 @@ export function instrumentEntities(
     replace(owner, 'warn', (code, text, error) => {
       if (code === 'ENTITY_PARKED') counts.parked++;
       if (code === 'ENTITY_UNDELIVERED') counts.undelivered++;
+      if (code === 'ENTITY_PROMISE_REPEATED') counts.repeated++;
+      if (code === 'ENTITY_PROMISE_ABANDONED') counts.abandoned++;
       warn(code, text, error);
     }),
   ];

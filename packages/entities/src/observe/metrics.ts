@@ -33,6 +33,8 @@ export class EntityCounts {
   fenced = 0;
   parked = 0;
   undelivered = 0;
+  repeated = 0;
+  abandoned = 0;
 }
 
 type Reading = EntityCounts & EntitiesStatus & ReturnType<EntitiesParts['strandedCounts']> & { readonly name: string };
@@ -73,6 +75,12 @@ const SCRAPED = [
     'undelivered_total',
     'Deliveries of messages that were rejected, or failed while overdue.',
     ({ undelivered }) => undelivered,
+  ),
+  single('promises_repeated_total', 'Promises that started again after an interruption.', ({ repeated }) => repeated),
+  single(
+    'promises_abandoned_total',
+    'Promises whose state was left in their queue, or soon after it.',
+    ({ abandoned }) => abandoned,
   ),
 ];
 

@@ -48,6 +48,8 @@ export interface EntityHost {
   readonly keptSweeper: { schedule(): void };
   /** Whether new promises of a shard are left to its next owner. */
   isLeaving(shard: number): boolean;
+  /** How long a new promise may wait for the next owner while its shard waits to move, or 0. */
+  holdMs(shard: number): number;
   /** Returns an id that no instance has used. */
   nextId(): string;
   /** Makes sure that the store is scanned for rows with this `wakeAt`. */

@@ -62,6 +62,10 @@ export interface RunRecord {
   /** The number of its failed attempts, and the time of the next one. */
   readonly failures?: number;
   readonly retryAt?: number;
+  /** The length of the pause that ends at `retryAt`. */
+  readonly pauseMs?: number;
+  /** Whether its next call has not begun. Release 0.5.0 calls without clearing it. */
+  readonly isWaiting?: boolean;
 }
 
 export interface PageReference {

@@ -21,6 +21,7 @@ const NUMBERS = {
   timeoutMs: [15_000, 1, Infinity],
   leaseMs: [5_000, 100, 3_600_000],
   handOverMs: [5_000, 0, 3_600_000],
+  rebalanceMs: [600_000, 0, 86_400_000],
   keyTtlMs: [86_400_000, 0, 100 * YEAR_MS],
   historyMs: [0, 0, Infinity],
   keepDoneMs: [Infinity, 0, Infinity],
@@ -121,4 +122,4 @@ export function readEntitySettings(options: EntitiesOptions): EntitySettings {
 }
 
 export const ENTITIES_OPTIONS = `system name machine store peers host url shards version migrate fields redact validate
-  actors historyMs handOverMs idleMs keepDoneMs keyTtlMs leaseMs maxActive maxPending timeoutMs`;
+  actors historyMs handOverMs idleMs keepDoneMs keyTtlMs leaseMs maxActive maxPending rebalanceMs timeoutMs`;

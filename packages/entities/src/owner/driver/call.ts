@@ -1,3 +1,5 @@
+import { SynodError } from '@synod/protocol';
+import type { Timer } from '@synod/runtime';
 import type { DrivenPromise } from '@synod/runtime/internal/hosting';
 import type { RowView } from '../context.ts';
 import { copyData } from './copy.ts';
@@ -19,7 +21,9 @@ function hasFunction(value: unknown): boolean {
  * the same host. An abort could leave it unknown whether the call has succeeded.
  */
 export class PromiseCall {
+  /** It rejects when the call times out. The function may end later. */
   readonly result: Promise<unknown>;
+  readonly ended: Promise<void>;
   readonly shard: number;
   readonly #host: RowView['host'];
   readonly #start: DrivenPromise;
@@ -27,13 +31,16 @@ export class PromiseCall {
   #success: { readonly output: unknown } | undefined;
   #lastEvent: ReturnType<DrivenPromise['lastEvent']>;
   #controller: AbortController | undefined;
+  #timer: Timer | undefined;
+  #timeout: SynodError | undefined;
   /** Whether it has used `self`, `system` or `emit`. */
   #hasUsedScope = false;
   #hasLostMachine = false;
   #isAborted = false;
   #hasEnded = false;
 
-  constructor({ host, location }: RowView, start: DrivenPromise) {
+  constructor(row: RowView, start: DrivenPromise, timeoutMs: number | undefined) {
+    const { host, location } = row;
     this.#host = host;
     this.#start = start;
     this.shard = location.shard;
@@ -43,11 +50,12 @@ export class PromiseCall {
       return Reflect.get(args, field);
     };
     this.follow(start);
-    this.result = Promise.resolve(start.create(new Proxy(start.args, { get })));
-    this.result.then(
+    const result = Promise.resolve(start.create(new Proxy(start.args, { get })));
+    this.ended = result.then(
       (output) => this.#end({ output: copyData(output) }),
       () => this.#end(),
     );
+    this.result = !timeoutMs || this.#isAborted ? result : this.#limit(result, timeoutMs, row.label);
   }
 
   /** Its result. That is incomplete, and so missing, until the events that it may have sent are stored. */
@@ -61,7 +69,7 @@ export class PromiseCall {
     return this.#hasUsedScope || hasFunction(this.#start.args.input);
   }
 
-  /** Whether it still runs, and cannot have noticed an interruption. */
+  /** Whether it still runs, and cannot have noticed an interruption or a timeout. */
   get maySucceed(): boolean {
     return !this.#hasEnded && !(this.#isAborted && this.#controller) && !(this.#hasLostMachine && this.#isBound);
   }
@@ -70,7 +78,8 @@ export class PromiseCall {
   follow({ args, hasMachineEnded }: DrivenPromise): void {
     args.signal.addEventListener('abort', () => {
       this.#hasLostMachine = true;
-      if (hasMachineEnded() && this.maySucceed && this.#host.serves(this.shard)) this.#host.detachedCalls.add(this);
+      const goesOn = hasMachineEnded() && this.maySucceed && !this.#timeout && this.#host.serves(this.shard);
+      if (goesOn) this.#host.detachedCalls.add(this);
       else this.abort();
     });
   }
@@ -78,14 +87,33 @@ export class PromiseCall {
   abort(): void {
     this.#host.detachedCalls.delete(this);
     this.#isAborted = true;
-    if (!this.#hasEnded) this.#controller?.abort();
+    this.#timer?.cancel();
+    if (!this.#hasEnded) this.#controller?.abort(this.#timeout);
+  }
+
+  #limit(result: Promise<unknown>, timeoutMs: number, label: string): Promise<unknown> {
+    const { context } = this.#host;
+    const promise = `The promise "${this.#start.actor.src}" of ${label}`;
+    return new Promise((resolve, reject) => {
+      const timeOut = () => {
+        const text = `${promise} has not ended within ${timeoutMs} ms. It may still take effect.`;
+        this.#timeout = new SynodError('ENTITY_PROMISE_TIMEOUT', text, { definite: false });
+        reject(this.#timeout);
+        this.abort();
+      };
+      this.#timer = context.clock.setTimer(timeOut, timeoutMs);
+      result.then((output) => {
+        if (!this.#timeout) return resolve(output);
+        context.warn('ENTITY_PROMISE_TIMEOUT', `${promise} has succeeded after its timeoutMs of ${timeoutMs}.`);
+      }, reject);
+    });
   }
 
   #signalFor({ guard }: DrivenPromise): AbortSignal {
     if (this.#controller) return this.#controller.signal;
     this.#controller = new AbortController();
     guard(this.#controller.signal);
-    if (this.#isAborted) this.#controller.abort();
+    if (this.#isAborted) this.#controller.abort(this.#timeout);
     return this.#controller.signal;
   }
 
@@ -93,6 +121,7 @@ export class PromiseCall {
     if (this.maySucceed) this.#success = success;
     this.#lastEvent = this.#start.lastEvent();
     this.#hasEnded = true;
+    this.#timer?.cancel();
     this.#host.detachedCalls.delete(this);
   }
 }

@@ -24,7 +24,7 @@ import { errorTextOf, requestEntry } from '../step/entries.ts';
 import { noteOfFailure } from '../step/failures.ts';
 import { receiptExpiry } from '../step/receipts.ts';
 import { changeStep, machineStep, RowStep, type StepCause, type StepUndo, undoStep } from '../step/step.ts';
-import { EntityPromises } from './promises.ts';
+import { EntityPromises, holdMsOf } from './promises.ts';
 import { RunMemory } from './runs.ts';
 
 export interface MachineListener {
@@ -51,6 +51,8 @@ export class EntityMachine implements CellDriver {
   /** Created for the first promise. */
   #runner: EntityPromises | undefined;
   #waiters: Set<() => void> | undefined;
+  /** Whether the step that it takes is a restore. The calls of the restored promises may still be running. */
+  #isRestoring = false;
   /** The event whose step is being undone. Its error may quote it. */
   #failedEvent: unknown;
 
@@ -75,7 +77,12 @@ export class EntityMachine implements CellDriver {
   /** Whether new promises are left to the next owner. One with a near deadline must start now. */
   get isLeaving(): boolean {
     const { host, location, state, now } = this.#row;
-    return host.isLeaving(location.shard) && firstTimerOf(state) > now + 3 * host.context.handOverMs;
+    const mayWait = host.isLeaving(location.shard) || (this.holdMs > 0 && !this.#isRestoring);
+    return mayWait && firstTimerOf(state) > now + 3 * host.context.handOverMs;
+  }
+
+  get holdMs(): number {
+    return holdMsOf(this.#row);
   }
 
   get #promises(): EntityPromises {
@@ -134,7 +141,9 @@ export class EntityMachine implements CellDriver {
   take(effects: ActorStep | undefined, previous?: RowStep): void {
     const { cell } = this;
     if (!cell || !effects) return;
+    this.#isRestoring = effects.isRestore;
     const step = cell.prepare(effects, () => this.#stageTransition(effects));
+    if (step && cell.unstarted) for (const { actor } of cell.unstarted) this.#promises.held(actor);
     if (previous && !effects.undone) this.#finish(previous);
     if (step) return;
     if (effects.failure) return this.#fail(cell, effects, previous);

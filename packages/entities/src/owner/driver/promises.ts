@@ -1,23 +1,25 @@
 import type { DrivenCell, DrivenPromise, RestoredPromises } from '@synod/runtime/internal/hosting';
 import { idPathOf, resolvePromise } from '@synod/statechart/internal/host';
 import type { PromisePolicy } from '../../api/types.ts';
-import type { EntityState, RunRecord } from '../../row/state.ts';
+import { type EntityState, firstTimerOf, type RunRecord } from '../../row/state.ts';
 import type { CachedRow } from '../commit/cached-row.ts';
-import { pause } from '../outputs/pause.ts';
+import { pauseUnlessAborted } from '../outputs/pause.ts';
 import { noteOfRetry } from '../step/failures.ts';
-import { takeTurn } from './concurrency.ts';
+import type { PromiseCall } from './call.ts';
+import { CallTurn } from './call-turn.ts';
 import { copyData } from './copy.ts';
+import { mayRetry, pauseAfter, restOfPause } from './retry.ts';
 import { RunMemory } from './runs.ts';
-
-/** The default of `backoffMs`, and how often it doubles. */
-const BACKOFF_MS = 1_000;
-const MAX_DOUBLINGS = 6;
 
 /** How often a waiting promise checks whether its shard stays after all, or a kind has opened, in milliseconds. */
 const CHECK_MS = 250;
 
 type DueTimers = DrivenCell['dueTimers'];
 type PromiseActor = DrivenPromise['actor'];
+
+/** How long a new promise may wait for the next owner while the shard waits to move. It leaves time for a deadline. */
+export const holdMsOf = ({ host, location, state, now }: CachedRow): number =>
+  host.holdMs(location.shard) && Math.min(host.holdMs(location.shard), (firstTimerOf(state) - now) / 4);
 
 /** Decides when the promises of one entity call their functions. */
 export class EntityPromises {
@@ -29,6 +31,10 @@ export class EntityPromises {
   readonly #ids = new WeakMap<object, string>();
   /** The actors that get a remembered result through the mailbox. */
   readonly #resolved = new WeakSet<object>();
+  /** The restored actors whose function may have been called without a stored result. */
+  readonly #interrupted = new WeakSet<object>();
+  /** The actors whose next call has already waited for the next owner. */
+  readonly #held = new WeakSet<object>();
 
   /** The errors of last attempts, by the id of the run. A restart of the machine gets them again, without a call. */
   readonly #lastErrors = new Map<string, unknown>();
@@ -51,6 +57,7 @@ export class EntityPromises {
       if (!actor) continue;
       this.memory.checkRepetition(run);
       this.#ids.set(actor, run.id);
+      if (!run.isWaiting) this.#interrupted.add(actor);
       if (!success) continue;
       this.#resolved.add(actor);
       resolvePromise(actor, copyData(success.output));
@@ -68,11 +75,21 @@ export class EntityPromises {
     const missing = () => this.#missingKinds(start.args.signal);
     const app = mayBeEarly ? (startUp.ended(instance)?.then(missing) ?? missing()) : undefined;
     const obstacle = earlier ?? app ?? dueTimers();
-    if (!policy && !obstacle && !this.memory.successOf(id)) return this.memory.call(id, start);
+    if (!policy && !obstacle && !this.memory.successOf(id)) {
+      // The call cannot wait for this write, because the next event could stop it.
+      if (this.#recordOf(id)?.isWaiting) void Promise.resolve().then(() => this.#storeWaiting(start.actor, false));
+      return this.#call(id, start).result;
+    }
     return Promise.allSettled([obstacle]).then(() => {
       const success = this.memory.successOf(id);
       return success ? copyData(success.output) : this.#attempt(id, start, policy ?? {}, dueTimers);
     });
+  }
+
+  /** Call it when the machine leaves a promise to the next owner. */
+  held(actor: object): void {
+    this.#held.add(actor);
+    void this.#storeWaiting(actor, true);
   }
 
   /** Forgets the calls and errors of promises that have ended. Call it with each stored state. */
@@ -99,59 +116,92 @@ export class EntityPromises {
 
   async #attempt(id: string, start: DrivenPromise, policy: PromisePolicy, dueTimers: DueTimers): Promise<unknown> {
     const row = this.#row;
-    const { attempts = 1, backoffMs = BACKOFF_MS, concurrency } = policy;
+    const { attempts = 1, timeoutMs } = policy;
     const {
       actor,
       args: { signal },
     } = start;
-    const { failures: stored = 0, retryAt = 0 } = row.state.runs?.find((run) => run.id === id) ?? {};
-    // The clock that has set `retryAt` may have been ahead.
-    let pauseMs = Math.min(retryAt - row.now, backoffMs * 2 ** MAX_DOUBLINGS);
-    for (let failures = stored + 1; ; failures++) {
+    const stored = this.#recordOf(id);
+    let pauseMs = restOfPause(policy, stored, row.now);
+    for (let failures = (stored?.failures ?? 0) + 1; ; failures++) {
       this.waiting.add(actor);
       await this.#pause(pauseMs, signal);
-      const release = concurrency && !signal.aborted ? await takeTurn(row, start, concurrency) : undefined;
+      const turn = new CallTurn(row, start, policy);
       try {
-        while (row.host.isLeaving(row.location.shard) && !signal.aborted) await this.#pause(CHECK_MS, signal);
+        if (!this.memory.successOf(id)) await this.#takeTurn(start, turn, pauseMs > 0);
         this.waiting.delete(actor);
+        if (!signal.aborted) await this.#storeWaiting(actor, false);
         if (!signal.aborted) await dueTimers(true);
         signal.throwIfAborted();
         const success = this.memory.successOf(id);
         if (success) return copyData(success.output);
         // A call may change its input in place.
         const input = attempts > 1 ? copyData(start.args.input) : start.args.input;
-        return await this.memory.call(id, { ...start, args: { ...start.args, input } });
+        return await turn.use(() => this.#call(id, { ...start, args: { ...start.args, input } }, timeoutMs));
       } catch (error) {
-        const isLast = signal.aborted || failures >= attempts || !(await this.#mayRetry(policy, error));
+        const isLast = signal.aborted || failures >= attempts || !(await mayRetry(row, policy, error));
         if (isLast && policy.attempts && !signal.aborted) this.#lastErrors.set(id, error);
+        if (!isLast) pauseMs = await pauseAfter(row, policy, failures, error);
         if (isLast || signal.aborted) throw error;
-        pauseMs = backoffMs * 2 ** Math.min(failures - 1, MAX_DOUBLINGS);
-        row.note(noteOfRetry(row, { id, path: idPathOf(actor), failures, retryAt: row.now + pauseMs }, error));
+        const retry = { failures, retryAt: row.now + pauseMs, pauseMs, isWaiting: true };
+        row.note(noteOfRetry(row, { id, path: idPathOf(actor), ...retry }, error));
       } finally {
-        release?.();
+        turn.giveBack();
       }
       this.waiting.add(actor);
       await this.#commit();
     }
   }
 
-  async #mayRetry({ retryIf }: PromisePolicy, error: unknown): Promise<boolean> {
-    try {
-      return !retryIf || (await retryIf(error));
-    } catch (cause) {
-      this.#row.host.context.system.failed(`The function retryIf of ${this.#row.label}`, cause);
-      return false;
+  /** A call that waits for the next owner gives its turn back, so that the calls of other shards go on. */
+  async #takeTurn({ actor, args: { signal } }: DrivenPromise, turn: CallTurn, hasPaused: boolean): Promise<void> {
+    const row = this.#row;
+    const { clock } = row.host.context;
+    const onWait = () => void (signal.aborted || this.#storeWaiting(actor, true));
+    let heldUntil = this.#held.delete(actor) ? -Infinity : undefined;
+    const isHeld = () => {
+      if (signal.aborted) return false;
+      if (row.host.isLeaving(row.location.shard)) return true;
+      // The machine has decided for a call that begins at once.
+      const holdMs = hasPaused || turn.waitedMs !== undefined ? holdMsOf(row) : 0;
+      if (holdMs > 0) heldUntil ??= clock.now() + holdMs;
+      return holdMs > 0 && clock.now() < (heldUntil as number);
+    };
+    await turn.take(onWait);
+    while (isHeld()) {
+      turn.giveBack();
+      onWait();
+      while (isHeld()) await this.#pause(CHECK_MS, signal);
+      await turn.take(onWait);
     }
   }
 
-  async #pause(ms: number, signal: AbortSignal): Promise<void> {
-    if (ms <= 0 || signal.aborted) return;
-    const ends = new Set<() => void>();
-    const paused = pause(this.#row.host.context.clock, ms, ends);
-    const [end] = [...ends] as [() => void];
-    signal.addEventListener('abort', end);
-    await paused;
-    signal.removeEventListener('abort', end);
+  #call(id: string, start: DrivenPromise, timeoutMs?: number): PromiseCall {
+    const [{ host, label }, { src }] = [this.#row, start.actor];
+    if (this.#interrupted.delete(start.actor))
+      host.context.warn(
+        'ENTITY_PROMISE_REPEATED',
+        `The promise "${typeof src === 'string' ? src : start.actor.id}" of ${label} starts again, because no result of its last start was stored.`,
+      );
+    return this.memory.call(id, start, timeoutMs);
+  }
+
+  /** Stores whether the next call of a promise has yet to begin, so that the next owner can tell a repetition. */
+  #storeWaiting(actor: object, isWaiting: boolean): Promise<void> | undefined {
+    const row = this.#row;
+    const run = this.#recordOf(this.#idOf(actor));
+    if (!run || !!run.isWaiting === isWaiting || this.#interrupted.has(actor)) return undefined;
+    if (isWaiting && !row.host.spaceRulesOf(row.id).makesOptionalWrites) return undefined;
+    row.note({ runs: row.state.runs?.map((each) => (each === run ? { ...run, isWaiting } : each)) });
+    return this.#commit();
+  }
+
+  #recordOf(id: string): RunRecord | undefined {
+    return this.#row.state.runs?.find((run) => run.id === id);
+  }
+
+  #pause(ms: number, signal: AbortSignal): Promise<void> {
+    return pauseUnlessAborted(this.#row.host.context.clock, ms, signal);
   }
 
   #idOf(actor: object): string {

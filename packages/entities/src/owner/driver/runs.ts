@@ -67,14 +67,14 @@ export class RunMemory {
     throw new Error(`its promise "${path.join('/')}" was interrupted ${MAX_INTERRUPTIONS} times in a row.`);
   }
 
-  call(id: string, start: DrivenPromise): Promise<unknown> {
+  call(id: string, start: DrivenPromise, timeoutMs?: number): PromiseCall {
     const { instance, clock } = this.#row.host.context;
     const [last, calledAt] = [this.#runs.get(id), clock.now()];
     const interruptions = last?.instance === instance && calledAt < last.calledAt + FORGET_MS ? last.interruptions : 0;
     last?.call.abort();
-    const call = new PromiseCall(this.#row, start);
+    const call = new PromiseCall(this.#row, start, timeoutMs);
     this.#runs.set(id, { origin: this.#origin, instance, calledAt, interruptions, wasInterrupted: false, call });
-    return call.result;
+    return call;
   }
 
   /** Aborts and forgets the promises that a stored state no longer has. */

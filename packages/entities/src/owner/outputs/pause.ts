@@ -10,3 +10,13 @@ export const pause = (clock: Clock, ms: number, ends: Set<() => void>): Promise<
     const timer = clock.setTimer(end, ms);
     ends.add(end);
   });
+
+export async function pauseUnlessAborted(clock: Clock, ms: number, signal: AbortSignal): Promise<void> {
+  if (ms <= 0 || signal.aborted) return;
+  const ends = new Set<() => void>();
+  const paused = pause(clock, ms, ends);
+  const [end] = [...ends] as [() => void];
+  signal.addEventListener('abort', end);
+  await paused;
+  signal.removeEventListener('abort', end);
+}

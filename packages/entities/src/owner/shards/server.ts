@@ -12,6 +12,7 @@ import { EntityQueue } from '../turn/entity-queue.ts';
 import { ActiveEntities } from './active-entities.ts';
 import { finishPromises, unloadEntities } from './hand-over.ts';
 import { KeptSweeper } from './kept-sweeper.ts';
+import { ShardMoves } from './moves.ts';
 import { StalledSenders } from './stalled-senders.ts';
 import { StoreFailures } from './store-failures.ts';
 import { EntityWaker } from './waker.ts';
@@ -36,6 +37,7 @@ export class EntityServer implements ShardServer, EntityHost {
   readonly #pending = { requests: 0, polls: 0, served: 0 };
   readonly #failures: StoreFailures;
   readonly #stalled: StalledSenders;
+  readonly moves: ShardMoves;
   /** The number of each caller's oldest open request. */
   readonly #oldestOpen = new Map<string, number>();
   /** The shards whose new promises are left to their next owner. */
@@ -46,6 +48,7 @@ export class EntityServer implements ShardServer, EntityHost {
   constructor(context: OwnerContext) {
     this.context = context;
     this.#active = new ActiveEntities(context);
+    this.moves = new ShardMoves(this, this.#active);
     this.#failures = new StoreFailures(context.clock, (row) => this.wake(row) !== undefined);
     this.#stalled = new StalledSenders(context.clock, (row) => this.wake(row) ?? this.wakeBy(0));
     this.keptSweeper = new KeptSweeper(context, this.#tokens);
@@ -137,7 +140,11 @@ export class EntityServer implements ShardServer, EntityHost {
   }
 
   isLeaving(shard: number): boolean {
-    return this.#leaving.has(shard);
+    return this.#leaving.has(shard) || this.moves.isEnding(shard);
+  }
+
+  holdMs(shard: number): number {
+    return this.moves.holdMs(shard);
   }
 
   async drain(shards: readonly number[]): Promise<void> {
@@ -225,6 +232,7 @@ export class EntityServer implements ShardServer, EntityHost {
   /** Stops taking requests for shards, and returns their entities. */
   #release(shards: readonly number[]): EntityQueue[] {
     for (const shard of shards) this.#tokens.delete(shard);
+    this.moves.delete(shards);
     for (const call of this.detachedCalls) if (!this.serves(call.shard)) call.abort();
     // The shard's next token fences all writes, but an undo stays owed.
     for (const [id, { shard, undo }] of this.#remains) if (!undo && !this.serves(shard)) this.#remains.delete(id);

@@ -1,0 +1,185 @@
+import type { System, Timer } from '@synod/runtime';
+import type { PromiseStart } from '@synod/statechart/internal/host';
+import type { PromisePolicy } from '../../api/types.ts';
+import { attached } from '../../shared/attached.ts';
+import type { RowView } from '../context.ts';
+import { pauseUnlessAborted } from '../outputs/pause.ts';
+import { Slots } from '../slots.ts';
+import type { PromiseCall } from './call.ts';
+
+/** A call that ignores its abort keeps its turn for this many milliseconds. It may never end. */
+const ABORTED_MS = 30_000;
+
+/** A call that waits for this many milliseconds is logged. */
+const LONG_WAIT_MS = 60_000;
+
+/** Each slot of a rate serves one call in `perMs`. `freeAt` has the times from which the used ones serve the next. */
+interface Rate {
+  readonly slots: Slots;
+  readonly freeAt: number[];
+  unused: number;
+}
+
+/** The limits belong to the system, because a call may outlive a reload of its kind. */
+const limitsOn = attached('promiseLimits', (system: System) => {
+  const timers = new Set<Timer>();
+  void system.closed.then(() => {
+    for (const timer of timers) timer.cancel();
+  });
+  const concurrencies = new Map<string, { readonly slots: Slots; readonly holders: Set<{ readonly label: string }> }>();
+  return { timers, concurrencies, rates: new Map<string, Rate>() };
+});
+
+/** The place of one attempt under the limits `concurrency` and `rate`. */
+export class CallTurn {
+  /** The time that it has waited for the limits. Undefined if it has not had to wait. */
+  waitedMs: number | undefined;
+  readonly #row: RowView;
+  readonly #start: PromiseStart;
+  readonly #policy: PromisePolicy;
+  #isQueued = false;
+  #calledAt: number | undefined;
+  #timer: Timer | undefined;
+  #releaseSlot: (() => void) | undefined;
+  #releaseRate: ((isUsed: boolean) => void) | undefined;
+
+  constructor(row: RowView, start: PromiseStart, policy: PromisePolicy) {
+    this.#row = row;
+    this.#start = start;
+    this.#policy = policy;
+  }
+
+  /** Resolves when the function may be called, or after an abort. It calls `onWait` if that is not at once. */
+  async take(onWait: () => void): Promise<void> {
+    const { concurrency, rate } = this.#policy;
+    const { signal } = this.#start.args;
+    if (signal.aborted || !(concurrency || rate)) return;
+    signal.addEventListener('abort', this.#aborted);
+    if (concurrency) await this.#takeSlot(concurrency, onWait);
+    if (rate && !signal.aborted) await this.#takeRate(rate, onWait);
+    if (signal.aborted) this.giveBack();
+  }
+
+  /** Begins a call, and keeps the turn until its function has ended. */
+  use(begin: () => PromiseCall): Promise<unknown> {
+    this.#calledAt = this.#row.host.context.clock.now();
+    this.#releaseRate?.(true);
+    this.#releaseRate = undefined;
+    try {
+      const { result, ended } = begin();
+      void ended.then(this.#release);
+      result.catch(() => this.#expire());
+      return result;
+    } catch (error) {
+      this.#release();
+      throw error;
+    }
+  }
+
+  /** Ends a turn that no call has used. */
+  giveBack(): void {
+    if (this.#calledAt === undefined) this.#release();
+  }
+
+  async #takeSlot(concurrency: number, onWait: () => void): Promise<void> {
+    const { system, name } = this.#row.host.context;
+    const { concurrencies } = limitsOn(system);
+    const key = `${name} ${concurrency} ${this.#start.actor.src}`;
+    const limit = concurrencies.get(key) ?? { slots: new Slots(concurrency), holders: new Set() };
+    concurrencies.set(key, limit);
+    const advice = () => {
+      const [oldest] = limit.holders;
+      return `The oldest call is that of ${oldest?.label}; set timeoutMs, or raise the limits.`;
+    };
+    await this.#wait(limit.slots.acquire(), onWait, advice);
+    const holder = { label: this.#row.label };
+    limit.holders.add(holder);
+    this.#releaseSlot = () => {
+      limit.holders.delete(holder);
+      limit.slots.release();
+    };
+  }
+
+  async #takeRate({ calls, perMs }: NonNullable<PromisePolicy['rate']>, onWait: () => void): Promise<void> {
+    const { system, name, clock } = this.#row.host.context;
+    const { rates } = limitsOn(system);
+    const key = `${name} ${calls}/${perMs} ${this.#start.actor.src}`;
+    const rate = rates.get(key) ?? { slots: new Slots(calls), freeAt: [], unused: calls };
+    rates.set(key, rate);
+    const advice = () => 'They come faster than their rate allows.';
+    await this.#wait(rate.slots.acquire(), onWait, advice);
+    const freeAt = rate.unused-- > 0 ? -Infinity : (rate.freeAt.shift() as number);
+    this.#releaseRate = (isUsed) => {
+      if (isUsed) rate.freeAt.push(clock.now() + perMs);
+      else rate.freeAt.unshift(freeAt);
+      rate.slots.release();
+    };
+    const { signal } = this.#start.args;
+    while (clock.now() < freeAt && !signal.aborted)
+      await this.#wait(pauseUnlessAborted(clock, Math.ceil(freeAt - clock.now()), signal), onWait, advice);
+  }
+
+  async #wait(until: Promise<void> | undefined, onWait: () => void, advice: () => string): Promise<void> {
+    if (!until) return;
+    const { context } = this.#row.host;
+    const [began, before] = [context.clock.now(), this.waitedMs ?? 0];
+    const complain = () => {
+      const text = `Promises "${this.#start.actor.src}" have waited a minute for their turn. ${advice()}`;
+      context.warn('ENTITY_PROMISE_QUEUED', text);
+    };
+    if (before < LONG_WAIT_MS) this.#setTimer(complain, LONG_WAIT_MS - before);
+    this.#isQueued = true;
+    onWait();
+    await until;
+    this.#isQueued = false;
+    this.#cancelTimer();
+    this.waitedMs = before + context.clock.now() - began;
+  }
+
+  readonly #aborted = (): void => {
+    if (!this.#start.hasMachineEnded()) this.#reportIfAbandoned();
+    if (this.#calledAt === undefined) this.#release();
+    else this.#expire();
+  };
+
+  /** The texts name no entity, so that the log counts them together. */
+  #reportIfAbandoned(): void {
+    const { clock, name, warn } = this.#row.host.context;
+    const ranMs = clock.now() - (this.#calledAt ?? clock.now());
+    if (!this.#isQueued && (this.waitedMs ?? 0) <= ranMs) return;
+    const when =
+      this.#calledAt === undefined
+        ? 'while it waited for its turn, so it was not called'
+        : 'during a call that had waited longer than it ran, and that may have taken effect';
+    warn(
+      'ENTITY_PROMISE_ABANDONED',
+      `An entity "${name}" has left the state of its promise "${this.#start.actor.src}" ${when}. If a deadline did that, use timeoutMs instead, or raise the limits.`,
+    );
+  }
+
+  /** Nobody waits for the call any more, but its function may still run. */
+  #expire(): void {
+    this.#start.args.signal.removeEventListener('abort', this.#aborted);
+    if (this.#releaseSlot && !this.#timer) this.#setTimer(this.#release, ABORTED_MS);
+  }
+
+  readonly #release = (): void => {
+    this.#cancelTimer();
+    this.#start.args.signal.removeEventListener('abort', this.#aborted);
+    this.#releaseRate?.(false);
+    this.#releaseSlot?.();
+    this.#releaseRate = this.#releaseSlot = undefined;
+  };
+
+  #setTimer(callback: () => void, ms: number): void {
+    const { system, clock } = this.#row.host.context;
+    this.#timer = clock.setTimer(callback, ms);
+    limitsOn(system).timers.add(this.#timer);
+  }
+
+  #cancelTimer(): void {
+    if (!this.#timer) return;
+    limitsOn(this.#row.host.context.system).timers.delete(this.#timer);
+    this.#timer = void this.#timer.cancel();
+  }
+}

@@ -1,0 +1,204 @@
+/** @module-tag slow */
+
+import { beforeEach, expect, it } from 'vitest';
+import { fromPromise, setup } from 'xstate';
+import type { Entities, EntitiesOptions } from '../src/index.ts';
+import { range, TestInstances } from './instances.ts';
+
+interface Run {
+  readonly id: string;
+  readonly ms: number;
+  readonly deadlineMs?: number;
+}
+
+interface Call {
+  readonly id: string;
+  readonly at: number;
+  isAborted: boolean;
+}
+
+let test: TestInstances;
+let calls: Call[];
+beforeEach(() => {
+  test = new TestInstances();
+  calls = [];
+});
+
+/** Each run makes one call, which takes the time in its input. */
+function open(node: string, options: Partial<EntitiesOptions> = {}): Promise<Entities> {
+  const ask = fromPromise<void, Run>(({ input: { id, ms }, signal }) => {
+    const call = { id, at: test.clock.now(), isAborted: false };
+    calls.push(call);
+    signal.addEventListener('abort', () => Object.assign(call, { isAborted: true }));
+    return test.sleep(ms);
+  });
+  const machine = setup({
+    types: { context: {} as Run, input: {} as Run },
+    actors: { ask },
+    delays: { limit: ({ context }) => context.deadlineMs ?? 1e9 },
+  }).createMachine({
+    id: 'run',
+    context: ({ input }) => input,
+    initial: 'asking',
+    on: { PING: {} },
+    states: {
+      asking: { invoke: { src: 'ask', input: ({ context }) => context, onDone: 'answered' }, after: { limit: 'late' } },
+      answered: {},
+      late: {},
+    },
+  });
+  return test.open(node, machine, { shards: 4, ...options } as never) as never;
+}
+
+const start = (runs: Entities, prefix: string, count: number, ms: number, deadlineMs?: number) =>
+  test.settle(Promise.all(range(count).map((at) => runs.get(prefix + at).create({ id: prefix + at, ms, deadlineMs }))));
+const aborted = () => calls.filter(({ isAborted }) => isAborted);
+const repetitions = () => test.logs.filter(({ code }) => code === 'ENTITY_PROMISE_REPEATED');
+/** Each host has its own machine, which looks like a reload. */
+const logs = () => test.logs.filter(({ code }) => code !== 'ENTITY_OPEN_TWICE');
+const shardsOf = (runs: Entities) => runs.status().shards;
+
+it('lets running promises finish before their shards move, and serves requests meanwhile', async () => {
+  const a = await open('a');
+  await start(a, 'r', 30, 90_000);
+  const b = await open('b');
+  await test.clock.advance(60_000);
+  const before = test.clock.now();
+  await test.settle(Promise.all(range(30).map((at) => b.get(`r${at}`).send({ type: 'PING' }))));
+  expect([test.clock.now() - before < 100, shardsOf(b)]).toEqual([true, 0]);
+  await test.clock.advance(33_000);
+  expect(shardsOf(b)).toBeGreaterThan(0);
+  expect(await test.ids(b.list({ state: 'answered' }))).toHaveLength(30);
+  expect([calls.length, aborted(), logs()]).toEqual([30, [], []]);
+});
+
+it('moves an idle shard at once', async () => {
+  const a = await open('a', { shards: 16 });
+  await start(a, 'r', 1, 90_000);
+  const b = await open('b');
+  await test.clock.advance(3_000);
+  const early = shardsOf(b);
+  await test.clock.advance(90_000);
+  expect(early).toBeGreaterThanOrEqual(Math.max(1, shardsOf(b) - 1));
+});
+
+it.each([
+  ['no policy', {}],
+  ['a queue', { actors: { ask: { concurrency: 40 } } }],
+])('moves shards that are never idle, with %s, and calls each promise once', async (_, options) => {
+  const a = await open('a', options);
+  let b: Entities | undefined;
+  for (const second of range(80)) {
+    if (second === 20) b = await open('b', options);
+    await start(a, `${second}.`, 2, 25_000);
+    await test.clock.advance(1_000);
+  }
+  expect(shardsOf(b as Entities)).toBeGreaterThan(0);
+  await test.clock.advance(60_000);
+  expect(await test.ids(a.list({ state: 'answered' }))).toHaveLength(160);
+  expect([calls.length, aborted(), logs()]).toEqual([160, [], []]);
+});
+
+it('aborts only the promises that outlast `rebalanceMs`, and logs their repetitions', async () => {
+  const options = { rebalanceMs: 100_000 };
+  const a = await open('a', options);
+  await start(a, 'endless', 20, 1e8);
+  const b = await open('b', options);
+  for (const second of range(115)) {
+    await start(a, `${second}.`, 1, 15_000);
+    // Nothing waits for a promise that may never end.
+    if (second < 75) expect(calls).toHaveLength(21 + second);
+    if (second < 100) expect(shardsOf(b)).toBe(0);
+    await test.clock.advance(1_000);
+  }
+  expect(shardsOf(b)).toBeGreaterThan(0);
+  expect(new Set(aborted().map(({ id }) => id.replace(/\d+$/, '')))).toEqual(new Set(['endless']));
+  expect(repetitions()).toHaveLength(aborted().length);
+});
+
+/** Starts a move whose first promises have ended, while later ones keep all shards for 500 seconds. */
+async function holdingMove(options = {}, queued = 0) {
+  const a = await open('a', options);
+  await start(a, 'first', 20, 10_000);
+  await open('b', options);
+  await test.clock.advance(5_000);
+  await start(a, 'long', 20, 500_000);
+  calls = [];
+  await start(a, 'queued', queued, 1_000);
+  await test.clock.advance(6_000);
+  return a;
+}
+
+it.each([
+  [undefined, 120],
+  [80_000, 20],
+  [10_000, 0],
+])('holds a new promise with a deadline of %s ms for at most %i seconds', async (deadlineMs, seconds) => {
+  const a = await holdingMove();
+  const before = test.clock.now();
+  await start(a, 'new', 20, 1_000, deadlineMs);
+  await test.clock.advance(125_000);
+  expect(await test.ids(a.list({ state: 'late' }))).toEqual([]);
+  expect([calls.length, Math.floor((Math.max(...calls.map(({ at }) => at)) - before) / 1_000)]).toEqual([20, seconds]);
+});
+
+it('holds a call with a queue only once', async () => {
+  const a = await holdingMove({ actors: { ask: { concurrency: 41 } } });
+  await start(a, 'new', 100, 100);
+  await test.clock.advance(125_000);
+  expect(calls).toHaveLength(100);
+});
+
+it('leaves the turns of held calls to the shards that stay', async () => {
+  await holdingMove({ actors: { ask: { concurrency: 41 } } }, 200);
+  await test.clock.advance(20_000);
+  const early = calls.length;
+  await test.clock.advance(80_000);
+  expect([early > 50 && early < 200, calls.length]).toEqual([true, early]);
+  await test.clock.advance(40_000);
+  expect(calls).toHaveLength(200);
+});
+
+it('starts held promises and aborts none once the joining host has gone', async () => {
+  const a = await holdingMove({ rebalanceMs: 200_000 });
+  await start(a, 'new', 20, 300_000);
+  expect(calls.length).toBeLessThan(20);
+  await test.shutdown('b');
+  await test.clock.advance(3_000);
+  expect(calls).toHaveLength(20);
+  await test.clock.advance(500_000);
+  expect([await test.ids(a.list({ state: 'asking' })), aborted(), logs(), shardsOf(a)]).toEqual([[], [], [], 4]);
+});
+
+it('hands a shard over in time for a request of a newer version', async () => {
+  const a = await open('a');
+  await start(a, 'r', 20, 90_000);
+  const b = await open('b', { version: 2 });
+  await test.clock.advance(20_000);
+  expect(aborted()).toEqual([]);
+  await test.settle(Promise.all(range(20).map((at) => b.get(`r${at}`).send({ type: 'PING' }))));
+  await test.clock.advance(1_000);
+  expect([shardsOf(b), aborted().length, repetitions().length]).toEqual([4, 20, 20]);
+});
+
+it('does not delay a shutdown', async () => {
+  const a = await open('a');
+  await start(a, 'r', 20, 90_000);
+  const b = await open('b');
+  await test.clock.advance(20_000);
+  const before = test.clock.now();
+  await test.shutdown('a');
+  expect(test.clock.now() - before).toBeLessThan(6_000);
+  await test.clock.advance(3_000);
+  expect([shardsOf(b), repetitions().length]).toEqual([4, 20]);
+});
+
+it('does not wait for a pause, and counts no repetition after it', async () => {
+  const options = { actors: { ask: { attempts: 2, timeoutMs: 1_000, backoffMs: 60_000 } } };
+  await start(await open('a', options), 'r', 20, 1e8);
+  const b = await open('b', options);
+  await test.clock.advance(4_000);
+  expect(shardsOf(b)).toBeGreaterThan(0);
+  await test.clock.advance(90_000);
+  expect([calls.length, repetitions()]).toEqual([40, []]);
+});
