@@ -129,6 +129,9 @@ catalogs:
     commander:
       specifier: ^14.0.3
       version: 14.0.3
+    croner:
+      specifier: ^11.2.1
+      version: 11.2.1
     diff:
       specifier: ^8.0.4
       version: 8.0.4
@@ -1226,6 +1229,9 @@ importers:
       '@synod/statechart':
         specifier: workspace:^
         version: link:../statechart
+      croner:
+        specifier: 'catalog:'
+        version: 11.2.1
       valibot:
         specifier: 'catalog:'
         version: 1.5.0(typescript@7.1.2)
@@ -3466,6 +3472,10 @@ packages:
   copy-anything@4.1.5:
     resolution: {integrity: sha512-vePst2VLTSqPglW7Q98VwFpGiGpOHTyXIo81MO5VyLecA5zMbZw/P/V1vmwD1jksa2iJpn/YkDrJ3XhTfzUyhQ==}
     engines: {node: '>=18'}
+
+  croner@11.2.1:
+    resolution: {integrity: sha512-hjI6YpuuHXKEuNp6JvNqqtz0KUxgTFGBoqQQ9A77kN5kF+INZdQoqFI9J7nQF8H9LXK/vKMVBt27X2qSljrd5A==}
+    engines: {node: '>=18.0'}
 
   cross-spawn@7.1.2:
     resolution: {integrity: sha512-8BPK2r+sKWC8sDinRwLwrFMq2lXTBBwzYYEB9LiCznfMurOi4FOvQflq3XOLGG+HPdMSVpe+k/s96+AtDEOgPg==}
@@ -6362,6 +6372,8 @@ snapshots:
       is-what: 4.1.16
 
   copy-anything@4.1.5: {}
+
+  croner@11.2.1: {}
 
   cross-spawn@7.1.2:
     dependencies:

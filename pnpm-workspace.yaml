@@ -63,6 +63,7 @@ catalog:
   cli-progress: ^3.12.0
   comlink: ^4.4.2
   commander: ^14.0.3
+  croner: ^11.2.1
   dependency-cruiser: ^17.4.3
   diff: ^8.0.4
   echarts: ^6.1.0

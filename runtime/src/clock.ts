@@ -8,12 +8,33 @@ export interface Clock {
   setTimer(callback: () => void, delayMs: number): Timer;
   /** Calls `callback` soon, after pending I/O. */
   defer(callback: () => void): void;
-  /** The time of day in milliseconds since 1970, for delays that outlast the process. Default: `Date.now()`. */
+  /**
+   * The time of day in milliseconds since 1970, for delays that outlast the process. Default: `Date.now()`.
+   * In the steps of an app's machine, `Date.now()` and `new Date()` follow it.
+   */
   wall?(): number;
 }
 
 /** The time of day of a clock. */
 export const wallTime = (clock: Clock): number => clock.wall?.() ?? Date.now();
+
+/** The time of day for `Date` in a machine's step. Undefined if it is the real time. */
+export const wallClockOf = (clock: Clock): (() => number) | undefined => clock.wall?.bind(clock);
+
+/** How often a timer for a time of day reads that time. The clock may have been set, or the computer suspended. */
+const RECHECK_MS = 3_600_000;
+
+/** Calls `callback` once the time of day has reached `dueAt`. */
+export function setTimerAt(clock: Clock, dueAt: number, callback: () => void): Timer {
+  const wait = (leftMs: number) => clock.setTimer(check, Math.min(Math.ceil(leftMs), RECHECK_MS));
+  const check = () => {
+    const leftMs = dueAt - wallTime(clock);
+    if (leftMs > 0) timer = wait(leftMs);
+    else callback();
+  };
+  let timer: Timer = wait(Math.max(0, dueAt - wallTime(clock)));
+  return { cancel: () => timer.cancel() };
+}
 
 /** A pending callback of a `Clock`. */
 export interface Timer {

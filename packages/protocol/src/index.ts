@@ -4,6 +4,7 @@ export {
   assert,
   type Chart,
   chartOf,
+  deadline,
   type Effects,
   isSynodError,
   type Message,

@@ -51,6 +51,7 @@ export {
 } from './check-options.ts';
 export type { Compiled } from './compile/compile.ts';
 export { processWide, recogniseAcrossCopies } from './copies.ts';
+export { type DelayArguments, deadline, delayUntil } from './deadline.ts';
 export { machineClassOf } from './dialect.ts';
 export { type SendEvent, toEmitEffect } from './effects.ts';
 export { describeError, isSynodError, SynodError, unlessThrown } from './errors.ts';
@@ -109,6 +110,7 @@ export * from './play/player.ts';
 export * from './play/steps.ts';
 export type { CallView, LogView, ProtocolView, QuorumView, RequestView, StoryView } from './protocol-view.ts';
 export { nextRandom, type RandomState, seedFrom } from './random.ts';
+export { describeReturnedAction, isReturnedAction } from './returned-action.ts';
 export { applyRuleEffects, type Effects, rulesFor } from './rules.ts';
 export { callerOf, inputForTrace, inputFromTrace, receivedAt, senderOf, withCaller, withSender } from './sender.ts';
 export { shareSteps } from './shared-steps.ts';

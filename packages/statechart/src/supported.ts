@@ -47,18 +47,27 @@ export function checkSupported(root: unknown, name = 'The machine'): void {
     if (!isMachine(logic)) continue;
     if (isTooOld(logic))
       throw new SynodError('XSTATE_TOO_OLD', `${what} comes from an XState older than 5.19; run: npm install xstate@5`);
-    const { actors, actions } = logic.implementations;
-    const sources = [...Object.values(actions), ...partsOf(logic.root)].map((part) => Object(part).src);
-    for (const child of [...Object.values(actors), ...sources])
+    const sources = actionsAndInvokesOf(logic).map((part) => Object(part).src);
+    for (const child of [...Object.values(logic.implementations.actors), ...sources])
       if (child && typeof child === 'object') family.set(child, `A child of the machine "${logic.id}"`);
   }
   if (isMachine(root)) supported.add(root);
 }
 
-/** The invocations and actions of a state and its descendants. Those that start an actor have `src`. */
+/** The actions and invocations of a machine. Those that start an actor have `src`. */
+export const actionsAndInvokesOf = ({ implementations, root }: AnyStateMachine): readonly unknown[] => [
+  ...Object.values(implementations.actions),
+  ...partsOf(root),
+];
+
 function partsOf(node: AnyStateNode): readonly unknown[] {
   const transitions = [...node.transitions.values(), node.always ?? []].flat();
-  const actions = [node.entry, node.exit, ...transitions.map((each) => each.actions)];
+  const actions = [
+    node.entry,
+    node.exit,
+    Object(node.config.initial).actions,
+    ...transitions.map((each) => each.actions),
+  ];
   return [node.config.invoke, ...actions, ...Object.values(node.states).map(partsOf)].flat();
 }
 

@@ -1,12 +1,13 @@
 import { type Address, actorOf, type Message, senderOf, withSender } from '@synod/protocol';
-import type { ActorOutput, DurableChange, MessageValidation } from '@synod/protocol/internal/host';
+import type { DurableChange, MessageValidation } from '@synod/protocol/internal/host';
 import type { TraceEvent } from '@synod/protocol/internal/trace';
-import { describeError, toEmitEffect, withCaller } from '@synod/statechart/internal';
+import { describeError, withCaller } from '@synod/statechart/internal';
 import {
   type ActorHost,
   type ActorRecord,
   HostedActor,
   type HostedTimer,
+  inRealTime,
   type PromiseStart,
   restoreActor,
   type StepTransaction,
@@ -16,13 +17,13 @@ import {
 } from '@synod/statechart/internal/host';
 import type { AnyStateMachine, EventObject, InspectionEvent } from 'xstate';
 import { Cell } from '../cell.ts';
-import { type Timer, wallTime } from '../clock.ts';
+import { setTimerAt, type Timer, wallClockOf, wallTime } from '../clock.ts';
 import type { CellHost } from '../host.ts';
 import type { ArrivedMessage } from '../mailbox.ts';
 import { ActorTrace, runLogAction } from './actor-trace.ts';
 import { candidateInputs, validateEvent } from './host-fields.ts';
 import type { JournalReceipt } from './journal.ts';
-import { bareProtocol, normaliseAppEffect } from './machine-cell.ts';
+import { bareProtocol } from './machine-cell.ts';
 import { type RecordedActor, recordActor } from './recorded-actor.ts';
 import { SavePolicy } from './save-policy.ts';
 import type { CellOptions } from './types.ts';
@@ -84,7 +85,8 @@ export abstract class ActorCell extends Cell implements ActorHost {
   protected restored?(result: ReturnType<typeof restoreActor>): void;
 
   setTimer(timer: HostedTimer, ms: number): Timer {
-    return this.host.clock.setTimer(() => this.postTimer(timer), ms);
+    const [{ clock }, fire] = [this.host, () => this.postTimer(timer)];
+    return inRealTime(() => (timer.isDeadline ? setTimerAt(clock, timer.dueAt, fire) : clock.setTimer(fire, ms)));
   }
 
   /** A promise whose deadline has passed does not start. */
@@ -130,7 +132,11 @@ export abstract class ActorCell extends Cell implements ActorHost {
   }
 
   wallTime(): number {
-    return wallTime(this.host.clock);
+    return inRealTime(() => wallTime(this.host.clock));
+  }
+
+  get wallClock(): (() => number) | undefined {
+    return wallClockOf(this.host.clock);
   }
 
   log(values: readonly unknown[]): void {
@@ -145,6 +151,10 @@ export abstract class ActorCell extends Cell implements ActorHost {
     const error = this.loggedError(thrown);
     const text = `An async action, a cleanup or a listener of ${this.address} failed: ${describeError(error)}`;
     this.host.warn('EFFECT_FAILED', text, error);
+  }
+
+  actionReturned(text: string): void {
+    this.host.warn('ACTION_RETURNED', text);
   }
 
   /** Stops gracefully: effects that wait for the disk still run, and queued messages are still handled. */
@@ -285,17 +295,4 @@ export abstract class ActorCell extends Cell implements ActorHost {
       return step;
     };
   }
-}
-
-/** Collects the messages of the root and all its children. As in XState, only the root's other events are emitted. */
-export function outputsOf(step: StepTransaction): readonly ActorOutput[] {
-  const outputs: ActorOutput[] = [];
-  for (const { event, isRoot } of step.emitted) {
-    const effect = normaliseAppEffect(toEmitEffect(event));
-    if (effect.kind === 'emit' && isRoot) outputs.push(effect);
-    if (effect.kind !== 'send') continue;
-    const { message, early } = effect;
-    for (const to of effect.to) outputs.push({ kind: 'send', to, message, ...(early && { early }) });
-  }
-  return outputs;
 }

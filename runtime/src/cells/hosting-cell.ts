@@ -3,8 +3,9 @@ import { ENTITY_OUTBOX } from '@synod/protocol/internal/define';
 import type { DurableChange, DurableState } from '@synod/protocol/internal/host';
 import type { ActorRecord, HostedActor, StepTransaction } from '@synod/statechart/internal/host';
 import { actorCrashedError } from '../system-errors.ts';
-import { ACTOR_FIELD, ActorCell, actorFieldChanges, outputsOf, type StepCause } from './actor-cell.ts';
+import { ACTOR_FIELD, ActorCell, actorFieldChanges, type StepCause } from './actor-cell.ts';
 import { type RecordedActor, toStoredActor } from './recorded-actor.ts';
+import { outputsOf } from './step-outputs.ts';
 
 /** A stored step whose effects have just run. */
 interface Stored {

@@ -3,8 +3,9 @@ import { isAddress } from '@synod/protocol/internal/define';
 import type { MessageValidation, TimerEffect } from '@synod/protocol/internal/host';
 import type { Effect, Engine, Step } from '@synod/statechart';
 import { inputForTrace } from '@synod/statechart/internal';
-import { type EventReads, eventReadsOf } from '@synod/statechart/internal/host';
+import { type EventReads, eventReadsOf, withWallClock } from '@synod/statechart/internal/host';
 import type { AnyMachineSnapshot, AnyStateMachine, EventObject } from 'xstate';
+import { wallClockOf } from '../clock.ts';
 import type { CellHost } from '../host.ts';
 import type { MailboxEntry } from '../mailbox.ts';
 import { candidateInputs, validateEvent } from './host-fields.ts';
@@ -27,10 +28,12 @@ export class MachineCell extends ProtocolCell {
   #count = 0;
 
   constructor(host: CellHost, address: Address, engine: Engine, options: CellOptions) {
+    const wall = wallClockOf(host.clock);
     super(host, address, bareProtocol(engine.machine), options, {
       machine: engine.machine,
-      initial: (input) => asStepOfApp(engine.initial(input)),
-      step: (snapshot, event, taken, asked) => asStepOfApp(engine.step(snapshot, event, taken, asked)),
+      initial: (input) => asStepOfApp(withWallClock(wall, () => engine.initial(input))),
+      step: (snapshot, event, taken, asked) =>
+        asStepOfApp(withWallClock(wall, () => engine.step(snapshot, event, taken, asked))),
     });
     this.#hostFields = options.hostFields !== false;
     this.#reads = eventReadsOf(engine.machine);

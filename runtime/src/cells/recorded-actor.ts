@@ -2,7 +2,7 @@ import type { StoredTimer } from '@synod/statechart/internal';
 import type { ActorRecord } from '@synod/statechart/internal/host';
 import type { StateValue } from 'xstate';
 
-/** A timer with the time that it had left. */
+/** A timer with the time that it had left. A deadline also keeps its `dueAt`. */
 type RecordedTimer = Omit<StoredTimer, 'dueAt'> & { readonly leftMs: number };
 
 /** An actor in a snapshot of its system, as XState persists it. */
@@ -23,7 +23,11 @@ export interface RecordedActor {
 
 /** Converts a stored actor for a system snapshot. `now` is the current time on its timers' clock. */
 export function recordActor({ snapshot, timers, ...rest }: ActorRecord, now: number): RecordedActor {
-  const left = timers.map(({ dueAt, ...timer }) => ({ ...timer, leftMs: Math.max(0, dueAt - now) }));
+  const left = timers.map(({ dueAt, ...timer }) => ({
+    ...timer,
+    leftMs: Math.max(0, dueAt - now),
+    ...(timer.isDeadline && { dueAt }),
+  }));
   return { ...rest, ...snapshot, timers: left } as unknown as RecordedActor;
 }
 
@@ -32,6 +36,6 @@ export function toStoredActor(
   { version, machineVersion, unnamed, timers, traits, ...snapshot }: RecordedActor,
   now: number,
 ): ActorRecord {
-  const due = timers.map(({ leftMs, ...timer }) => ({ ...timer, dueAt: now + leftMs }));
+  const due = timers.map(({ leftMs, ...timer }) => ({ dueAt: now + leftMs, ...timer }));
   return { version, machineVersion, unnamed, snapshot, timers: due, traits } as unknown as ActorRecord;
 }

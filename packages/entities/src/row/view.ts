@@ -2,6 +2,7 @@ import { describeError } from '@synod/statechart/internal';
 import {
   type ActorHost,
   type ActorRecord,
+  inRealTime,
   restoreActor,
   saveActor,
   warnOfRestore,
@@ -42,7 +43,8 @@ export function restoreView(settings: EntitySettings, id: string, record: ActorR
   const host: ActorHost = {
     defersEffects: true,
     restoresSilently: true,
-    wallTime: settings.wallTime,
+    wallTime: () => inRealTime(settings.wallTime),
+    wallClock: settings.clock.wall && settings.wallTime,
     setTimer: () => ({ cancel: ignore }),
     request: ignore,
     log: ignore,

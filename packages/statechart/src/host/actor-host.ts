@@ -6,8 +6,8 @@ import type { StepTransaction } from './transaction.ts';
 
 /** The code that runs a `HostedActor`. */
 export interface ActorHost extends TimerHost {
-  /** Whether effects wait for `runEffects`. Otherwise they run during their step, as under `createActor`. */
-  readonly defersEffects: boolean;
+  /** The time of day that `Date` shows to the machine's own functions. Default: the real time. */
+  readonly wallClock?: (() => number) | undefined;
   /** Set for entities. Restored children skip the `onSnapshot` event that XState sends when they start. */
   readonly restoresSilently?: boolean;
   /** Runs as the last part of each step that has not failed. Entities drop their finished children here. */
@@ -24,4 +24,6 @@ export interface ActorHost extends TimerHost {
   inspect(event: InspectionEvent): void;
   /** Receives an error that no machine can handle any more, such as that of a cleanup or an async action. */
   effectFailed?(error: unknown): void;
+  /** Receives the description of a custom action that has returned an action. */
+  actionReturned?(text: string): void;
 }

@@ -1,4 +1,6 @@
 import type { EventObject } from 'xstate';
+import { dueAtOf } from '../deadline.ts';
+import { implementationOf } from './delays.ts';
 import { handlesEvent } from './fit-names.ts';
 import {
   isSelfOrSubstateOf,
@@ -32,16 +34,20 @@ export function migrateTimers(
   const delays: DelayedTransition[] = [];
   for (const { after } of active)
     for (const delay of after) if (delays.at(-1)?.eventType !== delay.eventType) delays.push(delay);
-  const present = (fitting.snapshot.ended ?? []).map(
-    (id) => id.startsWith(AFTER_TIMER_PREFIX) && match(fitting, delays, id)?.delay,
-  );
+  const matchOf = (id: string | undefined) =>
+    id?.startsWith(AFTER_TIMER_PREFIX) ? match(fitting, delays, id) : undefined;
+  const present = (fitting.snapshot.ended ?? []).map((id) => matchOf(id)?.delay);
+  const matches = stored.map(({ id }) => matchOf(id));
+  // A deadline cannot move to a state that has its own timer for it.
+  const own = matches.flatMap((found) => (found && !found.isMoved ? found.delay : []));
   const kept: MigratedTimer[] = [];
-  for (const timer of stored) {
+  for (const [at, timer] of stored.entries()) {
     if (!timer.id?.startsWith(AFTER_TIMER_PREFIX)) {
       kept.push({ timer });
       continue;
     }
-    const found = match(fitting, delays, timer.id);
+    const found = matches[at];
+    if (found?.isMoved && [...own, ...present].includes(found.delay)) continue;
     if (found) {
       const type = found.delay.eventType;
       present.push(found.delay);
@@ -60,10 +66,24 @@ export function migrateTimers(
   return { kept, missing };
 }
 
-/** Finds the delay for a stored timer id. Returns null if a migration cancels it. */
+/**
+ * Finds the delay for a stored timer id. Returns null if a migration cancels it.
+ * A deadline that its state has lost goes on in another active state that has it.
+ */
 function match(fitting: SnapshotToRestore, delays: readonly DelayedTransition[], id: string) {
   const same = !hasEntries(fitting.migrations) && delays.find(({ eventType }) => eventType === id);
-  if (same) return { delay: same, isChanged: false };
+  if (same) return { delay: same, isChanged: false, isMoved: false };
+  const own = matchKey(fitting, id, (state) => delays.filter(({ source }) => source === state));
+  const deadlines = delays.filter(({ delay }) => dueAtOf(implementationOf(fitting.machine, delay)));
+  return own ?? matchKey(fitting, id, () => deadlines) ?? own;
+}
+
+/** `delaysFor` returns the delays that may continue a timer of a state. */
+function matchKey(
+  fitting: SnapshotToRestore,
+  id: string,
+  delaysFor: (state: MachineStateNode | undefined) => readonly DelayedTransition[],
+) {
   // Both the key of the delay and the id of the state may contain dots.
   for (let dot = id.indexOf('.', AFTER_TIMER_PREFIX.length); dot > 0; dot = id.indexOf('.', dot + 1)) {
     const state = migratedStateOf(fitting, id.slice(dot + 1));
@@ -78,8 +98,8 @@ function match(fitting: SnapshotToRestore, delays: readonly DelayedTransition[],
     );
     for (const key of isTaken ? keys.toReversed() : keys) {
       if (key === null) return null;
-      const delay = delays.find((each) => each.source === state && String(each.delay) === key);
-      if (delay) return { delay, isChanged: key !== keys[0] };
+      const delay = delaysFor(state).find((each) => String(each.delay) === key);
+      if (delay) return { delay, isChanged: key !== keys[0], isMoved: delay.source !== state };
     }
   }
   return undefined;

@@ -1,10 +1,12 @@
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
 import { describeError } from '../errors.ts';
 import { spawnChild } from '../xstate.ts';
+import { type Timing, timingOf } from './delays.ts';
 import type { ActiveInvoke } from './fit-children.ts';
 import { stateLabelOf } from './fit-states.ts';
 import type { DelayedTransition } from './fit-timers.ts';
 import type { InternalActor } from './internals.ts';
+import { withWallClock } from './wall-clock.ts';
 
 // Sets up the delays and invokes that the states of a restored actor have gained.
 
@@ -33,12 +35,18 @@ const argumentsOf = (self: InternalActor) => ({
   system: self.system,
 });
 
-/** The length of a delay in milliseconds. */
-export function lengthOf(actor: InternalActor, { delay, source }: DelayedTransition): number {
+/** Computes the timer of an `after` as if it started at `startedAt`, also if the delay reads `Date.now()`. */
+export function timingAfter(
+  actor: InternalActor,
+  { delay, source }: DelayedTransition,
+  startedAt: number,
+  firedAt: number | undefined,
+): Timing {
   const { machine } = actor._snapshot as AnyMachineSnapshot;
-  const given: unknown = typeof delay === 'string' ? machine.implementations.delays[delay] : delay;
-  const compute = () => (typeof given === 'function' ? given(argumentsOf(actor)) : given);
-  return Math.max(0, explained(`the delay ${delay} of ${stateLabelOf(source)} cannot start`, compute) || 0);
+  const compute = () => timingOf(machine, delay, [argumentsOf(actor)], startedAt, firedAt);
+  return explained(`the delay ${delay} of ${stateLabelOf(source)} cannot start`, () =>
+    withWallClock(() => startedAt, compute),
+  );
 }
 
 /** Creates the child as XState does when it enters the state. The child starts with its parent. */

@@ -18,6 +18,7 @@ import { thrownObjects } from './salvage.ts';
 import type { ActorTree } from './save.ts';
 import { type ActorDelivery, type HostedTimer, UndoableScheduler } from './scheduler.ts';
 import { type DeferredEffect, StepTransaction } from './transaction.ts';
+import { inRealTime, withWallClock } from './wall-clock.ts';
 
 /** The input or snapshot to start from. `unnamed` counts the children spawned without an id so far. */
 export type HostedStart = { readonly input: unknown } | { readonly snapshot: object; readonly unnamed: number };
@@ -48,7 +49,8 @@ export class HostedActor implements Interceptor, ActorTree {
     const { input, snapshot } = start as { input?: unknown; snapshot?: Snapshot<unknown> };
     const logger = (...args: unknown[]) => host.log(args);
     const inspect = (event: InspectionEvent) => this.onInspection(event);
-    this.root = createActor(machine, { input, snapshot, id, logger, inspect } as never) as unknown as InternalActor;
+    const create = () => createActor(machine, { input, snapshot, id, logger, inspect } as never);
+    this.root = withWallClock(host.wallClock, create) as unknown as InternalActor;
     // Free the restored snapshots, which XState would otherwise keep for the lifetime of the actors.
     for (const actor of this.living) if (actor.options.snapshot) actor.options.snapshot = undefined;
     // The spread with which XState builds the options gives each of them a hidden class of its own. Copies share one.
@@ -62,6 +64,10 @@ export class HostedActor implements Interceptor, ActorTree {
 
   get timers(): readonly HostedTimer[] {
     return this.scheduler.timers;
+  }
+
+  get firedAt(): number | undefined {
+    return this.scheduler.firedAt;
   }
 
   snapshotOf(actor: InternalActor): Snapshot<unknown> {
@@ -109,7 +115,7 @@ export class HostedActor implements Interceptor, ActorTree {
       const sent: ActorDelivery[] = [];
       this.#sent = sent;
       step.deliveries = deliveries;
-      for (const effect of effects) if (!step.failure && !this.isMuted) this.#run(effect, step);
+      for (const effect of effects) if (!step.failure && !this.isMuted) step.runEffect(effect);
       this.#sent = undefined;
       for (const delivery of sent) this.onRelay(delivery);
     });
@@ -123,7 +129,9 @@ export class HostedActor implements Interceptor, ActorTree {
     for (const actor of this.living)
       if (actor.options.systemId && actor._processingStatus === RUNNING)
         actor.system._set(actor.options.systemId, actor);
-    return stopped.length === 0 ? undefined : () => this.transact(() => stopped.forEach(restartLogic));
+    return stopped.length === 0
+      ? undefined
+      : () => this.transact(() => inRealTime(() => stopped.forEach(restartLogic)));
   }
 
   /** Stops all actors: promises are aborted, and callbacks clean up. */
@@ -138,7 +146,7 @@ export class HostedActor implements Interceptor, ActorTree {
     const step = new StepTransaction();
     this.#step = this.scheduler.transaction = step;
     try {
-      work(step);
+      withWallClock(this.#host.wallClock, () => work(step));
       if (!step.failure) this.#host.endStep?.(this, step);
     } catch (error) {
       step.failure ??= { error };
@@ -154,7 +162,7 @@ export class HostedActor implements Interceptor, ActorTree {
     if (this.#skipsSnapshots && event.type.startsWith('xstate.snapshot.')) return;
     if (!step) return this.#request(source, event, () => this.onRelay(delivery));
     const isEffect = !isInterceptedBy(target, this) || (hasEffects(target) && (source !== target || !!this.#sent));
-    if (isEffect) this.#effect({ actor: target, kind: 'other', run: () => this.#deliver(delivery) });
+    if (isEffect) this.#effect({ actor: target, kind: 'other', run: () => inRealTime(() => this.#deliver(delivery)) });
     else if (this.#sent) this.#sent.push(delivery);
     else this.#deliver(delivery);
   }
@@ -164,12 +172,13 @@ export class HostedActor implements Interceptor, ActorTree {
     this.#step?.touch(actor);
     if (!this.#host.defersEffects || !hasEffects(actor)) {
       if (this.#step && hasEffects(actor)) this.#step.hasActed = true;
-      return originalMethodsOf(actor).start.call(actor);
+      const start = () => originalMethodsOf(actor).start.call(actor);
+      return hasEffects(actor) ? inRealTime(start) : start();
     }
     if (actor._processingStatus === RUNNING) return;
     // For the rest of the step, XState treats the actor as started.
     actor._processingStatus = RUNNING;
-    this.#effect({ actor, kind: 'start', run: () => startDeferredActor(actor) });
+    this.#effect({ actor, kind: 'start', run: () => inRealTime(() => startDeferredActor(actor)) });
   }
 
   onStop(actor: InternalActor): void {
@@ -182,7 +191,7 @@ export class HostedActor implements Interceptor, ActorTree {
       originalMethodsOf(actor)._stop.call(actor);
     };
     if (this.isMuted || actor._processingStatus !== RUNNING || !hasEffects(actor)) run();
-    else this.#effect({ actor, kind: 'other', run });
+    else this.#effect({ actor, kind: 'other', run: () => inRealTime(run) });
     step?.stopped.push(actor);
   }
 
@@ -222,19 +231,17 @@ export class HostedActor implements Interceptor, ActorTree {
     this.#effect({ actor, kind: 'action', run });
   }
 
+  onActionReturned(text: string): void {
+    this.#host.actionReturned?.(text);
+  }
+
   onPromise(start: PromiseStart): PromiseLike<unknown> {
     return this.#host.runPromise ? this.#host.runPromise(start) : start.create(start.args);
   }
 
   onStrayError(actor: InternalActor, error: unknown, isFatal: boolean): void {
     if (!isFatal || !this.living.has(actor)) return this.#host.effectFailed?.(error);
-    this.#request(actor, { type: 'xstate.error' }, () => this.living.has(actor) && this.#crash(actor, error));
-  }
-
-  #crash(actor: InternalActor, error: unknown): void {
-    this.#step?.touch(actor);
-    actor._snapshot = { ...actor._snapshot, status: 'error', error, output: undefined };
-    actor._error(error);
+    this.#request(actor, { type: 'xstate.error' }, () => this.living.has(actor) && this.#step?.crash(actor, error));
   }
 
   /** Requests a step from the host. The step is skipped if `source` has stopped by then. */
@@ -258,26 +265,6 @@ export class HostedActor implements Interceptor, ActorTree {
     if (step && this.#host.defersEffects && !this.#sent) return void step.effects.push(effect);
     if (step) step.hasActed = true;
     effect.run();
-  }
-
-  /**
-   * As under `createActor`, an action that throws ends its actor. That actor's remaining actions and child starts are
-   * skipped.
-   */
-  #run({ actor, kind, run }: DeferredEffect, step: StepTransaction): void {
-    const owner = kind === 'start' ? actor._parent : actor;
-    if (kind !== 'other' && step.crashed.includes(owner as InternalActor)) return;
-    step.hasActed = true;
-    if (kind !== 'other') step.touch(actor);
-    try {
-      run();
-      if (kind === 'start' && actor._snapshot.status !== 'error') step.hasStarted = true;
-    } catch (error) {
-      // The parent of an actor that has ended cannot handle its error any more.
-      if (kind !== 'action' || actor._processingStatus !== RUNNING) throw error;
-      step.crashed.push(actor);
-      this.#crash(actor, error);
-    }
   }
 
   onInspection(event: InspectionEvent): void {

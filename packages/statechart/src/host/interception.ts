@@ -1,6 +1,9 @@
 import type { AnyActorScope, EventObject, InspectionEvent, Snapshot } from 'xstate';
+import { isMachine } from '../open/functions.ts';
+import { describeReturnedAction, isReturnedAction } from '../returned-action.ts';
 import { refuseXState6 } from '../supported.ts';
 import { type Container, catchRejection, containedLogic } from './contained-logic.ts';
+import { hookDelays } from './delays.ts';
 import type { InternalActor, SystemInternals } from './internals.ts';
 import type { ActorDelivery, UndoableScheduler } from './scheduler.ts';
 
@@ -18,6 +21,7 @@ export interface Interceptor extends Container {
   onEmit(actor: InternalActor, event: EventObject, emit: AnyActorScope['emit']): void;
   /** Receives a custom action to run later. */
   onAction(actor: InternalActor, run: () => void): void;
+  onActionReturned(text: string): void;
 }
 
 const INTERCEPTOR = Symbol('interceptor');
@@ -85,21 +89,17 @@ export function interceptActor(actor: InternalActor, defersActions: boolean): vo
   const scope = actor._actorScope;
   const { emit, actionExecutor } = scope;
   scope.emit = (event) => of(actor).onEmit(actor, event, emit);
-  if (!defersActions) return;
-  actor.logic = containedLogic(actor.logic, of);
+  if (isMachine(actor.logic)) hookDelays(actor.logic);
+  if (defersActions) actor.logic = containedLogic(actor.logic, of);
   scope.actionExecutor = (action) => {
     const { exec, type, info, params } = action;
     if (!exec || type.startsWith('xstate.')) return actionExecutor(action);
-    actionExecutor({
-      ...action,
-      exec: () =>
-        of(actor).onAction(
-          actor,
-          asOfNow(actor, () =>
-            catchRejection(exec(info, params), (error) => of(actor).onStrayError(actor, error, false)),
-          ),
-        ),
-    });
+    const run = () => {
+      const result: unknown = exec(info, params);
+      if (isReturnedAction(result)) of(actor).onActionReturned(describeReturnedAction(type, Object(actor.logic).id));
+      if (defersActions) catchRejection(result, (error) => of(actor).onStrayError(actor, error, false));
+    };
+    actionExecutor({ ...action, exec: defersActions ? () => of(actor).onAction(actor, asOfNow(actor, run)) : run });
   };
 }
 

@@ -37,3 +37,4 @@ export type { HostedTimer } from './scheduler.ts';
 export { hasEscape, RESERVED } from './storable.ts';
 export { traitsByKey, type ValueTraits } from './traits.ts';
 export { StepTransaction, type StepTrigger } from './transaction.ts';
+export { inRealTime, withWallClock } from './wall-clock.ts';

@@ -19,6 +19,8 @@ export interface ActorRecord {
   readonly machineVersion?: number;
   readonly snapshot: SnapshotRecord;
   readonly timers: readonly TimerRecord[];
+  /** The due time of the latest deadline that has fired. Releases up to 0.5.0 ignore this field. */
+  readonly firedAt?: number;
   /** How many children without an id were spawned so far. */
   readonly unnamed: number;
   /** The traits of this record, such as its shared references. Releases up to 0.3.0 ignore them. */
@@ -65,6 +67,8 @@ export interface TimerRecord {
   /** The due time in milliseconds since 1970. */
   dueAt: number;
   readonly replaced?: true;
+  /** Set if the timer follows the time of day. Releases up to 0.5.0 ignore this field. */
+  readonly isDeadline?: true;
 }
 
 export type MachineStateNode = AnyStateMachine['root'];

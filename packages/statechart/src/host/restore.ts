@@ -9,7 +9,7 @@ import { fitContext } from './fit-fields.ts';
 import { migrateHistory, migrateStateValue, type SnapshotToRestore, stateLabelOf } from './fit-states.ts';
 import { type DelayedTransition, ignoresDelayedEvent, type MigratedTimer, migrateTimers } from './fit-timers.ts';
 import { checkInput, migratedTimerEvent, migrateValues } from './fit-values.ts';
-import { addChild, explained, INIT, lengthOf } from './gained.ts';
+import { addChild, explained, INIT } from './gained.ts';
 import { HostedActor } from './hosted-actor.ts';
 import { type InternalActor, isMachineSnapshot } from './internals.ts';
 import {
@@ -27,12 +27,12 @@ import {
   RECORD_VERSION,
   type SnapshotRecord,
   snapshotMismatchError,
-  type TimerRecord,
 } from './record.ts';
-import type { HostedTimer } from './scheduler.ts';
+import { type DecodedTimer, RestoredTimers } from './restore-timers.ts';
 import { type ActorLink, unescapeText } from './storable.ts';
 import { traitsByKey, type ValueTraits } from './traits.ts';
 import type { StepTransaction } from './transaction.ts';
+import { withWallClock } from './wall-clock.ts';
 
 /** A value that migrations may convert. */
 export interface StoredValue {
@@ -75,7 +75,7 @@ export function restoreActor(
   host: ActorHost,
 ): RestoreResult {
   try {
-    return new Restoration(name, machine, record, versions, host);
+    return withWallClock(host.wallClock, () => new Restoration(name, machine, record, versions, host));
   } catch (error) {
     throw snapshotMismatchError(name, describeError(error), error);
   }
@@ -92,11 +92,6 @@ interface RestorePlan {
   readonly invokes: readonly ActiveInvoke[];
 }
 
-interface DecodedTimer extends TimerRecord {
-  readonly order: number;
-  copyOfEvent(): EventObject;
-}
-
 const keyOf = (path: ActorIdPath): string => path.join('\0');
 
 class Restoration implements RestoreResult {
@@ -108,14 +103,12 @@ class Restoration implements RestoreResult {
   readonly notNumbers: string[] = [];
   readonly dropped: string[] = [];
   readonly #decoder = new StorageDecoder();
-  readonly #stored = new Map<string, DecodedTimer[]>();
   readonly #actors = new Map<string, { readonly actor: InternalActor; readonly plan: RestorePlan }>();
-  readonly #timers: (HostedTimer & { order: number })[] = [];
+  readonly #timers: RestoredTimers;
   /** For each actor of a migrated record, a function that decodes a field so that it shares nothing. */
   readonly #copiers = new Map<string, (field: string) => unknown>();
   readonly #ended = new Map<ActorLink, EndedActor>();
   readonly #isMigrated: boolean;
-  readonly #now: number;
 
   constructor(name: string, machine: AnyStateMachine, record: ActorRecord, versions: Versions, host: ActorHost) {
     const [from, to] = [record.machineVersion ?? 1, versions.version ?? 1];
@@ -123,19 +116,8 @@ class Restoration implements RestoreResult {
       throw new Error(`its format has version ${record.version}, and this release reads version ${RECORD_VERSION}`);
     if (from > to) throw new Error(`it was stored by version ${from} of the machine, and this is version ${to}`);
     this.#isMigrated = from < to;
-    this.#now = host.wallTime();
+    this.#timers = new RestoredTimers(record, this.#decoder, host.wallTime());
     const traits = traitsByKey(record.traits);
-    const timerTraits = traitsByKey(traits?.get('timers'));
-    record.timers.forEach((stored, order) => {
-      const decode = (by: StorageDecoder) => by.value(stored, stored.source, timerTraits?.get(order)) as TimerRecord;
-      const timer = Object.assign(decode(this.#decoder), {
-        order,
-        copyOfEvent: () => decode(new StorageDecoder()).event,
-      });
-      const own = this.#stored.get(keyOf(timer.source)) ?? [];
-      own.push(timer);
-      this.#stored.set(keyOf(timer.source), own);
-    });
     const snapshot = this.#decode(record.snapshot, [], traits?.get('snapshot'));
     const isOld = record.machineVersion === undefined;
     const migrations = migrationsFrom(from, versions);
@@ -152,12 +134,9 @@ class Restoration implements RestoreResult {
   }
 
   start(): StepTransaction {
-    const { scheduler } = this.actor;
     return this.actor.transact((step) => {
       step.isDirty = this.#isMigrated || this.added.length > 0;
-      // Cap the remaining time at the original delay, in case the clock was set back.
-      for (const timer of this.#timers.sort((a, b) => a.dueAt - b.dueAt || a.order - b.order))
-        scheduler.arm(timer, Math.min(timer.delayMs, Math.max(0, timer.dueAt - this.#now)));
+      this.#timers.arm(this.actor.scheduler);
       this.actor.startRestored();
       // Sending `INIT` triggers only `always` transitions.
       for (const { actor } of this.#actors.values()) if (this.#hasNewAlways(actor)) actor.send(INIT);
@@ -210,7 +189,7 @@ class Restoration implements RestoreResult {
     if (notNumber) this.notNumbers.push(notNumber);
     this.dropped.push(...dropped);
     const { kept, missing: invokes } = migrateChildren(fitting, active);
-    const { kept: timers, missing: delays } = migrateTimers(fitting, active, this.#stored.get(keyOf(path)) ?? []);
+    const { kept: timers, missing: delays } = migrateTimers(fitting, active, this.#timers.storedOf(path));
     const children: RestorePlan['children'] = [];
     snapshot.children = {};
     if (snapshot.ended) delete snapshot.ended;
@@ -222,7 +201,7 @@ class Restoration implements RestoreResult {
         this.#convert(record.snapshot, migrations, inner, `"${record.src}"`);
         if (isMachine(logic))
           return this.#fit({ ...fitting, machine: logic, snapshot: record.snapshot, migrations }, inner);
-        const own = (this.#stored.get(keyOf(inner)) ?? []).map((timer) => ({ timer }));
+        const own = this.#timers.storedOf(inner).map((timer) => ({ timer }));
         return { path: inner, children: [], migrations, timers: own, delays: [], invokes: [] };
       };
       children.push([child, explained(`its actor "${storedId}" does not fit`, fit)]);
@@ -266,10 +245,11 @@ class Restoration implements RestoreResult {
     const contextAfter = (some: readonly Migration[]) =>
       linked(migratedValue(this.#copiers.get(keyOf(path))?.('context'), 'context', some));
     if (this.#isMigrated) for (const [child] of children) checkInput(source, child, migrations, contextAfter);
-    for (const { timer, delay } of timers) {
+    for (const migrated of timers) {
+      const timer = migrated.timer as DecodedTimer;
       const { actor: target, plan } = this.#actors.get(keyOf(timer.target)) ?? {};
       if (!target || !plan) continue;
-      const { id, replaced: isReplaced = false, order, copyOfEvent } = timer as DecodedTimer;
+      const { copyOfEvent } = timer;
       const isConverted = convertsEvent(timer.event, plan.migrations);
       const event = linked(
         isConverted ? migratedTimerEvent(copyOfEvent(), plan.migrations) : timer.event,
@@ -279,16 +259,11 @@ class Restoration implements RestoreResult {
         this.unhandled.push(timer.event.type);
       if (this.#isMigrated && Object.keys(event).length > 1)
         this.values.push({ name: `the delayed event ${event.type}`, migrations: plan.migrations, source: copyOfEvent });
-      const delayMs = delay ? lengthOf(source, delay) : timer.delayMs;
-      const startedAt = Number.isFinite(timer.dueAt) ? timer.dueAt - timer.delayMs : this.#now;
-      const dueAt = delay ? startedAt + delayMs : timer.dueAt;
-      this.#timers.push({ source, target, event, id, delayMs, dueAt, isReplaced, order });
+      this.#timers.keep(source, target, event, migrated);
     }
     if (source._snapshot.status !== 'active') return;
     for (const delay of delays) {
-      const [id, delayMs] = [delay.eventType, lengthOf(source, delay)];
-      const [event, dueAt, order] = [{ type: id }, this.#now + delayMs, Number.MAX_SAFE_INTEGER];
-      this.#timers.push({ source, target: source, event, id, delayMs, dueAt, isReplaced: false, order });
+      this.#timers.add(source, delay);
       this.added.push(`the delay ${delay.delay} of ${stateLabelOf(delay.source)}`);
     }
     for (const invoke of invokes) {

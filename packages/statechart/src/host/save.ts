@@ -20,6 +20,7 @@ export interface ActorTree {
   readonly living: Iterable<InternalActor>;
   readonly timers: readonly HostedTimer[];
   readonly unnamed: number;
+  readonly firedAt?: number | undefined;
   snapshotOf(actor: InternalActor): Snapshot<unknown>;
 }
 
@@ -77,11 +78,12 @@ class Saving {
   }
 
   record(machineVersion: number): ActorRecord {
-    const { root, unnamed } = this.#tree;
+    const { root, unnamed, firedAt } = this.#tree;
     const timers = this.#tree.timers
       .filter(({ target }) => this.#places.has(target))
       .map((timer, at) => this.#timer(timer, at));
     const record = { version: RECORD_VERSION, machineVersion, unnamed, snapshot: this.#snapshot(root, ''), timers };
+    if (firedAt !== undefined) Object.assign(record, { firedAt });
     const traits = this.#encoder.traitsOf(record);
     return traits ? Object.assign(record, { traits }) : record;
   }
@@ -116,6 +118,7 @@ class Saving {
       delayMs: timer.delayMs,
       dueAt: timer.dueAt,
     };
+    if (timer.isDeadline) Object.assign(record, { isDeadline: true });
     if (isReplaced) return Object.assign(record, { replaced: true as const });
     if (source === this.#tree.root && id?.startsWith(AFTER_TIMER_PREFIX)) timer.record = record;
     return record;

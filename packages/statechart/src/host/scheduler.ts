@@ -1,4 +1,6 @@
-import type { EventObject } from 'xstate';
+import type { AnyStateMachine, EventObject } from 'xstate';
+import { dueAtOf } from '../deadline.ts';
+import { implementationOf, type Timing, timingOf } from './delays.ts';
 import type { InternalActor } from './internals.ts';
 import type { TimerRecord } from './record.ts';
 import type { StepTransaction } from './transaction.ts';
@@ -11,12 +13,9 @@ export interface ActorDelivery {
 }
 
 /** A delayed event. */
-export interface HostedTimer extends ActorDelivery {
+export interface HostedTimer extends ActorDelivery, Timing {
   readonly source: InternalActor;
   readonly id: string | undefined;
-  readonly delayMs: number;
-  /** The due time in milliseconds since 1970. */
-  readonly dueAt: number;
   /**
    * Whether another timer with the same id has since been set or fired. As in XState, this one then still fires but
    * cannot be cancelled.
@@ -27,6 +26,8 @@ export interface HostedTimer extends ActorDelivery {
 }
 
 export interface TimerHost {
+  /** Whether effects wait for `runEffects`. Otherwise they run during their step, as under `createActor`. */
+  readonly defersEffects: boolean;
   /** Returns the time in milliseconds since 1970. */
   wallTime(): number;
   /** Passes the timer to `HostedActor.fire` after `ms` milliseconds, between two steps. */
@@ -48,6 +49,8 @@ const placeOf = (timer: HostedTimer): string | HostedTimer =>
 export class UndoableScheduler {
   /** The step that is being taken. */
   transaction: StepTransaction | undefined;
+  /** The due time of the latest deadline that has fired. A schedule does not repeat it if the clock is set back. */
+  firedAt: number | undefined;
   readonly #host: TimerHost;
   readonly #armed = new Map<string | HostedTimer, Armed>();
   #count = 0;
@@ -66,19 +69,35 @@ export class UndoableScheduler {
   /** The timers in the form of `system.getSnapshot()`. */
   getSnapshot(): object {
     const offset = Date.now() - this.#host.wallTime();
-    const entries = this.timers.map(({ delayMs: delay, dueAt, isReplaced, record: _, ...timer }, at) => [
+    const entries = this.timers.map(({ delayMs: delay, dueAt, isReplaced, isDeadline, record: _, ...timer }, at) => [
       keyOf(timer.source, timer.id === undefined || isReplaced ? `#${at}` : timer.id),
       { ...timer, delay, startedAt: Number.isFinite(delay) ? dueAt - delay + offset : 0 },
     ]);
     return { _scheduledEvents: Object.fromEntries(entries) };
   }
 
+  /**
+   * Computes a delay that starts now. A host that stores its actor refuses invalid delays.
+   * Other hosts leave all but deadlines to XState, and get undefined.
+   */
+  timingOf(machine: AnyStateMachine, delay: unknown, args: readonly unknown[]): Timing | undefined {
+    if (!this.#host.defersEffects && !dueAtOf(implementationOf(machine, delay))) return undefined;
+    return timingOf(machine, delay, args, this.#host.wallTime(), this.firedAt);
+  }
+
+  /** XState calls this for the delays that it has computed. */
   schedule(source: InternalActor, target: InternalActor, event: EventObject, delay: number, id?: string): void {
     // As for `setTimeout`, a negative delay and NaN count as 0.
     const delayMs = Math.max(0, delay || 0);
+    this.set(source, target, event, { delayMs, dueAt: 0 }, id);
+  }
+
+  set(source: InternalActor, target: InternalActor, event: EventObject, timing: Timing, id?: string): void {
+    const { delayMs, isDeadline } = timing;
+    // A length counts from the end of the step, in which a delay may have read the clock.
+    const dueAt = isDeadline ? timing.dueAt : this.#host.wallTime() + delayMs;
     this.#replace(source, id);
-    const dueAt = this.#host.wallTime() + delayMs;
-    this.arm({ source, target, event, id, delayMs, dueAt, isReplaced: false, record: undefined }, delayMs);
+    this.arm({ source, target, event, id, delayMs, dueAt, isDeadline, isReplaced: false, record: undefined }, delayMs);
     if (this.transaction) this.transaction.isDirty = true;
   }
 
@@ -108,6 +127,11 @@ export class UndoableScheduler {
     if (armed?.timer !== timer) return false;
     this.#remove(armed);
     this.#replace(timer.source, timer.id);
+    const { firedAt } = this;
+    if (timer.isDeadline) {
+      this.firedAt = Math.max(firedAt ?? timer.dueAt, timer.dueAt);
+      this.transaction?.onUndo(() => Object.assign(this, { firedAt }));
+    }
     return true;
   }
 

@@ -83,6 +83,33 @@ export class StepTransaction {
     this.trigger = outer;
   }
 
+  /**
+   * As under `createActor`, an action that throws ends its actor. That actor's remaining actions and child starts are
+   * skipped.
+   */
+  runEffect({ actor, kind, run }: DeferredEffect): void {
+    const owner = kind === 'start' ? actor._parent : actor;
+    if (kind !== 'other' && this.crashed.includes(owner as InternalActor)) return;
+    this.hasActed = true;
+    if (kind !== 'other') this.touch(actor);
+    try {
+      run();
+      if (kind === 'start' && actor._snapshot.status !== 'error') this.hasStarted = true;
+    } catch (error) {
+      // The parent of an actor that has ended cannot handle its error any more.
+      if (kind !== 'action' || actor._processingStatus !== RUNNING) throw error;
+      this.crashed.push(actor);
+      this.crash(actor, error);
+    }
+  }
+
+  /** Ends an actor with an error. */
+  crash(actor: InternalActor, error: unknown): void {
+    this.touch(actor);
+    actor._snapshot = { ...actor._snapshot, status: 'error', error, output: undefined };
+    actor._error(error);
+  }
+
   /** Remembers the state of an actor. Call it before the actor changes. */
   touch(actor: InternalActor): void {
     if (this.#before.has(actor)) return;

@@ -12,6 +12,7 @@ import { warningsOfEffects } from './effects.ts';
 import { NO_DEADLOCK, NO_LOOPS } from './goals.ts';
 import { withInventedEventNote } from './guesses.ts';
 import type { AppResult, AppWarning } from './result.ts';
+import { returnedActionsOf } from './returned-actions.ts';
 import { type SearchOutcome, type Suspect, violationKey } from './search.ts';
 
 const BUILT_IN = { error: NO_ERRORS, stopped: NO_STOPPED_RECEIVERS, loop: NO_LOOPS, deadlock: NO_DEADLOCK };
@@ -47,7 +48,7 @@ export function summarise(app: App, { suspects, states, runs, depth }: SearchOut
   return {
     verdict: failures.length > 0 ? 'violated' : gaps.length > 0 ? 'unknown' : 'holds',
     failures,
-    warnings: [...warningsOfEffects(app), ...warnings],
+    warnings: [...warningsOfEffects(app), ...returnedActionsOf(app).map(({ warning }) => warning), ...warnings],
     properties: names.map((name) => ({
       name,
       verdict: isViolated(name) ? 'violated' : general.length > 0 || undecided.has(name) ? 'unknown' : 'holds',

@@ -8,6 +8,7 @@ import { effectsOf } from '../app/effects.ts';
 import type { AppOptions } from '../app/options.ts';
 import { withDecidingStep } from '../app/passing.ts';
 import type { AppFailure, AppResult, AppWarning } from '../app/result.ts';
+import { returnedActionsOf } from '../app/returned-actions.ts';
 import { type ChartPart, ChartSource, type SourceLine } from '../load/chart-source.ts';
 import { blameOf } from './blame.ts';
 import { partOfPlace, placeOfRun } from './place.ts';
@@ -45,15 +46,15 @@ export async function searchLoadedMachine(
     const run = followSteps(app, failure.input, failure.steps);
     return { ...failure, ...locate(blameOf(app, run, failure)?.part ?? placeOfRun(run, failure)) };
   });
-  const effect = effectsOf(app)[0]?.fn;
-  const guesses = [...result.warnings, ...(await findRaisedEvents(app, result))].map((warning) => ({
-    ...warning,
-    ...locate(
-      warning.kind === 'effect'
-        ? effect && partOfPlace(effect, app.roots)
-        : placeOfRun(followSteps(app, warning.input, warning.steps)),
-    ),
-  }));
+  // A warning without a run belongs to a function.
+  const functions = { effect: effectsOf(app), returned: [...returnedActionsOf(app)] };
+  const guesses = [...result.warnings, ...(await findRaisedEvents(app, result))].map((warning) => {
+    const { kind, input, steps } = warning;
+    if (kind !== 'effect' && kind !== 'returned')
+      return { ...warning, ...locate(placeOfRun(followSteps(app, input, steps))) };
+    const fn = (kind === 'effect' ? functions.effect[0] : functions.returned.shift())?.fn;
+    return { ...warning, ...locate(fn && partOfPlace(fn, app.roots)) };
+  });
   const races = withPatchedGlobals(() => samples.warnings(app, onTry)).map(({ kind, message, run, part }) => ({
     kind,
     message,

@@ -8,7 +8,7 @@ import type { Call } from './effects.ts';
 import { ID_GENERATORS, Interpreter } from './interpreter.ts';
 import { isActorOrSystem, Reference } from './reference.ts';
 import { BuiltIn, Closure, type Scope, Site } from './scope.ts';
-import { formsWithin, type Trace } from './trace.ts';
+import { formsWithin, NEW_ACTION, type Trace } from './trace.ts';
 import { callByName, callEach, callForeign, callGlobal, isMethodName, mayReject } from './traced-calls.ts';
 import {
   Cell,
@@ -36,6 +36,9 @@ const MAX_WITH_CLOSURES = 3 * MAX_EXPRESSIONS;
 /** The functions of XState and Synod that only describe an actor or an action. */
 const DESCRIBING =
   /^(from(Promise|Callback|(Event)?Observable|Transition)|createMachine|sendTo(Actor|Entity)|sendParent|forwardTo)$/;
+
+/** The code of those that return an action. */
+const SENDING = /\breturn sendTo\(|entity\.message|sendToActor: /;
 
 /** The part of `ArgumentTracer` that enters closures and helpers. */
 export abstract class FunctionTracer extends Interpreter {
@@ -105,7 +108,7 @@ export abstract class FunctionTracer extends Interpreter {
   }
 
   #callHelper(fn: Callable, call: Call): Value | undefined {
-    if (builtInNameOf(fn)) return this.#builtInAction(call);
+    if (builtInNameOf(fn)) return either(this.#builtInAction(call), NEW_ACTION);
     if (isCallerOf(fn)) return this.#caller.value;
     if (ID_GENERATORS.test(fn.name)) return either(FORMS.data, this.effects.convert(...call.args));
     // Without a signal, this promise cannot reject.
@@ -115,7 +118,7 @@ export abstract class FunctionTracer extends Interpreter {
     }
     if (DESCRIBING.test(fn.name)) {
       this.effects.at({ isDeferred: true }, () => callForeign(this.effects, call));
-      return FORMS.data;
+      return either(FORMS.data, SENDING.test(String(fn)) ? NEW_ACTION : NOTHING);
     }
     const helpers = this.site.at('helpers').keep(this.effects.position.title, () => new Set<Callable>());
     if (helpers.size < MAX_HELPERS && Function.prototype.toString.call(fn).length <= MAX_SOURCE_LENGTH) helpers.add(fn);

@@ -1,11 +1,12 @@
+import { isReturnedAction } from '@synod/statechart/internal';
 import { ANY_FIELD, type Callable, isCallable, parseFunction } from '../code/source.ts';
 import { tryReadProperty } from '../code/term.ts';
 import { memoizeWeak } from '../values/memoize.ts';
 import { isActorOrSystem, Reference } from './reference.ts';
-import { Trace, type TracedCall } from './trace.ts';
+import { isOuter, NEW_ACTION, Trace, type TracedCall } from './trace.ts';
 import { mayReject, PURE_GLOBALS } from './traced-calls.ts';
 import { ArgumentTracer } from './tracer.ts';
-import { NOTHING, untilStableAlone, type Value } from './value.ts';
+import { either, itemsOf, NOTHING, untilStableAlone, type Value, valueOfForm } from './value.ts';
 
 /** The possible effects of a function and its helpers. Code that was not followed is a `foreign` call. */
 type FunctionSummary = ReturnType<typeof summarize>;
@@ -72,6 +73,15 @@ export const staysInProgram = ({ reads, changes, calls, traits }: FunctionSummar
   !traits.has('awaits') &&
   calls.every(({ kind, callee }) => kind === 'method' && callee?.key !== 'getSnapshot') &&
   [...reads.keys(), ...changes.keys()].every(({ origin, name }) => origin !== 'global' || PURE_GLOBALS.test(name));
+
+/** Whether a function may return a built-in action, or a list with one. */
+export function mayReturnAction(fn: Callable): boolean {
+  const { result } = summaryOf(fn);
+  const lists = [...result.forms].filter(({ kind }) => kind === 'array').map(valueOfForm);
+  return [...either(result, ...lists.map(itemsOf)).forms].some(
+    (form) => NEW_ACTION.forms.has(form) || (isOuter(form) && form.resolve().some(isReturnedAction)),
+  );
+}
 
 /** False only if the code of a `fromPromise` cannot reject, given that it has an input. */
 export const canReject = (creator: Callable): boolean =>

@@ -42,6 +42,9 @@ export interface TracedCall extends Position {
 /** `computes` stands for a call of a built-in function that has no model. */
 type Trait = 'logs' | 'throws' | 'computes' | 'isAsync' | 'awaits' | 'entersMethod';
 
+/** The result of a function that creates a built-in action, such as `assign`. */
+export const NEW_ACTION: Value = valueOfForm({ kind: 'data' });
+
 /** The result of a built-in function without a model, such as a Map. It may hold its contents at any depth. */
 export class Collection extends Container {
   readonly kind = 'data';

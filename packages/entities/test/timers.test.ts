@@ -1,0 +1,273 @@
+/** @module-tag slow */
+
+import { deadline } from '@synod/protocol';
+import { cron } from '@synod/protocol/cron';
+import { type Clock, createSystem, createVirtualClock, type LogEntry } from '@synod/runtime';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import {
+  type AnyStateMachine,
+  assign,
+  createMachine,
+  enqueueActions,
+  fromCallback,
+  fromPromise,
+  raise,
+  sendTo,
+} from 'xstate';
+import { type Entities, entities, sendToEntity } from '../src/index.ts';
+
+const [HOUR, DAY] = [3_600_000, 86_400_000];
+const START = Date.UTC(2027, 2, 1);
+const END = START + 31 * DAY;
+
+type Args = { context: { periodEnd: number; runs: number[] } };
+const record = assign({ runs: ({ context }: Args) => [...context.runs, Date.now()] });
+const chart = (config: object, implementations = {}): AnyStateMachine =>
+  createMachine({ id: 'plan', context: { periodEnd: END, runs: [] }, ...config }, implementations);
+
+/** A host whose machine can be replaced, and whose time of day can be set apart from its timers. */
+async function startHost() {
+  const [virtual, logs] = [createVirtualClock(START), [] as LogEntry[]];
+  let offsetMs = 0;
+  const clock: Clock = { ...virtual, wall: () => virtual.now() + offsetMs };
+  const system = await createSystem({ node: 'a', clock, log: (entry) => logs.push(entry) });
+  let kind: Entities<AnyStateMachine> | undefined;
+  onTestFinished(() => system.shutdown());
+  return {
+    advance: (ms: number) => virtual.advance(ms),
+    codes: () => [...new Set(logs.map(({ code }) => code))],
+    logs,
+    shift(ms: number) {
+      offsetMs += ms;
+    },
+    close: async () => kind?.close(),
+    async deploy(machine: AnyStateMachine, options = {}) {
+      await kind?.close();
+      kind = await entities({ system, name: 'plan', machine, ...options });
+      await kind.migrateAll();
+      return kind.get('ann');
+    },
+    runs: async () => (await kind?.get('ann').getSnapshot())?.context.runs,
+  };
+}
+
+const delays = {
+  periodEnd: deadline(({ context }: Args) => context.periodEnd),
+  asDate: deadline(({ context }: Args) => new Date(context.periodEnd)),
+  now: ({ context }: Args) => Math.max(0, context.periodEnd - Date.now()),
+  newDate: ({ context }: Args) => context.periodEnd - Date.parse(new Date().toISOString()),
+  length: 31 * DAY,
+  nightly: cron('0 3 * * *', { timeZone: 'Europe/Berlin' }),
+};
+const renewing = (key: string | number) =>
+  chart(
+    { initial: 'active', states: { active: { after: { [key]: 'renewed' } }, renewed: { entry: record } } },
+    { delays },
+  );
+
+describe('a timer whose key a migration changes', () => {
+  it.each(['periodEnd', 'asDate', 'now', 'newDate', 'length'])('to %s fires at the end of the period', async (key) => {
+    const host = await startHost();
+    await (await host.deploy(renewing(30 * DAY))).create();
+    await host.advance(20 * DAY);
+    const migrate = { 1: { delays: { [30 * DAY]: key } } };
+    await host.deploy(renewing(key), { version: 2, migrate });
+    await host.advance(5 * DAY);
+    await host.deploy(renewing('now'), { version: 3, migrate: { ...migrate, 2: { delays: { [key]: 'now' } } } });
+    await host.advance(20 * DAY);
+    expect(await host.runs()).toEqual([END]);
+  });
+});
+
+describe('a deadline', () => {
+  it('is stored as its time, and fires at once if that has passed', async () => {
+    const host = await startHost();
+    const plan = await host.deploy(renewing('periodEnd'));
+    expect((await plan.create()).waiting.timers).toMatchObject([{ dueAt: END }]);
+    await plan.delete();
+    await host.advance(40 * DAY);
+    await plan.create();
+    await host.advance(1);
+    expect(await host.runs()).toEqual([START + 40 * DAY]);
+  });
+
+  it.each([-DAY, DAY])('follows a clock that is set by %i ms, in memory and after a restart', async (ms) => {
+    const host = await startHost();
+    await (await host.deploy(renewing('periodEnd'), { idleMs: 100 * DAY })).create();
+    host.shift(ms);
+    await (await host.deploy(renewing('periodEnd'), { idleMs: 100 * DAY })).send({ type: 'PING' });
+    host.shift(ms);
+    await host.advance(40 * DAY);
+    expect(await host.runs()).toEqual([END]);
+  });
+
+  const whole = (key: string) =>
+    chart({ initial: 'active', states: { active: { after: { [key]: { actions: record } } } } }, { delays });
+  const split = (key: string) => {
+    const part = { after: { [key]: { actions: record } }, on: { UPGRADE: 'paid' } };
+    return chart(
+      { initial: 'active', states: { active: { initial: 'free', states: { free: part, paid: part } } } },
+      { delays },
+    );
+  };
+
+  it.each([20, 35])('fires once if its state is split on day %i', async (day) => {
+    const host = await startHost();
+    await (await host.deploy(whole('periodEnd'))).create();
+    await host.advance(day * DAY);
+    await host.deploy(split('periodEnd'), { version: 2, migrate: { 1: { states: { active: 'active.free' } } } });
+    await host.deploy(whole('periodEnd'), {
+      version: 3,
+      migrate: { 1: {}, 2: { states: { 'active.free': 'active' } } },
+    });
+    await host.deploy(split('periodEnd'), { version: 4, migrate: { 3: {} } });
+    await host.advance(20 * DAY);
+    expect([await host.runs(), host.codes()]).toEqual([[END], []]);
+  });
+
+  it('of a schedule is not skipped if its state is split during downtime', async () => {
+    const host = await startHost();
+    await (await host.deploy(whole('nightly'))).create();
+    await host.close();
+    await host.advance(5 * HOUR);
+    await host.deploy(split('nightly'), { version: 2 });
+    await host.advance(HOUR);
+    expect(await host.runs()).toHaveLength(1);
+  });
+
+  it('serves raise and sendTo, also in enqueueActions', async () => {
+    const [host, event] = [await startHost(), { type: 'DUE' }];
+    const entry = [
+      raise(event, { delay: 'periodEnd' }),
+      sendTo(({ self }) => self, event, { delay: delays.asDate }),
+      enqueueActions(({ enqueue }) => enqueue.raise(event, { delay: 'periodEnd' })),
+    ];
+    await (
+      await host.deploy(chart({ entry, on: { DUE: { actions: record } } }, { delays }), { idleMs: 100 * DAY })
+    ).create();
+    host.shift(-DAY);
+    await host.advance(40 * DAY);
+    expect(await host.runs()).toEqual([END, END, END]);
+  });
+});
+
+describe('a schedule', () => {
+  const job = chart(
+    {
+      initial: 'waiting',
+      states: { waiting: { after: { nightly: 'ran' } }, ran: { entry: record, after: { 1000: 'waiting' } } },
+    },
+    { delays },
+  );
+  const times = async (host: { runs(): Promise<number[]> }) =>
+    (await host.runs()).map((at) => new Date(at).toISOString().slice(5, 16));
+
+  it('keeps its local time when daylight saving time begins, and runs once after downtime', async () => {
+    const host = await startHost();
+    await host.advance(26 * DAY);
+    await (await host.deploy(job)).create();
+    await host.advance(2 * DAY);
+    await host.close();
+    await host.advance(4 * DAY + 12 * HOUR);
+    await host.deploy(job);
+    await host.advance(DAY);
+    expect(await times(host)).toEqual(['03-27T02:00', '03-28T01:00', '04-02T12:00', '04-03T01:00']);
+  });
+
+  it('does not repeat a run on a host whose clock is behind', async () => {
+    const host = await startHost();
+    await (await host.deploy(job)).create();
+    await host.advance(2 * HOUR + 500);
+    await host.close();
+    host.shift(-60_000);
+    await (await host.deploy(job)).send({ type: 'PING' });
+    await host.advance(DAY + HOUR);
+    expect(await times(host)).toEqual(['03-01T02:00', '03-02T02:00']);
+  });
+});
+
+describe('an invalid delay', () => {
+  const values = [Number.NaN, undefined, null, '1000', new Date(END)];
+  const invalid = values.flatMap((value) => [() => value, deadline(() => (value instanceof Date ? 'soon' : value))]);
+  const places = (delay: unknown) => [
+    { after: { bad: 'done' } },
+    { entry: raise({ type: 'DUE' }, { delay: 'bad' }) },
+    { entry: sendTo(({ self }) => self, { type: 'DUE' }, { delay: delay ?? 'bad' }) },
+    { entry: enqueueActions(({ enqueue }) => enqueue.raise({ type: 'DUE' }, { delay: delay ?? 'bad' })) },
+  ];
+
+  it.each([undefined, ...invalid].map((bad, at) => ({ bad, at })))('number $at refuses the event', async ({ bad }) => {
+    const host = await startHost();
+    for (const waiting of places(bad)) {
+      const states = { idle: { on: { GO: 'waiting' } }, waiting: { ...waiting, on: { DUE: 'done' } }, done: {} };
+      const plan = await host.deploy(chart({ initial: 'idle', states }, { delays: bad && { bad } }));
+      await plan.getOrCreate();
+      const message = expect.stringMatching(/delay.* is (unknown|NaN|undefined|null|a value)|A deadline is/);
+      await expect(plan.send({ type: 'GO' })).rejects.toMatchObject({ code: 'EVENT_REFUSED', message });
+      expect((await plan.getSnapshot())?.value).toBe('idle');
+    }
+  });
+
+  it('after a promise parks the entity, and the promise runs once', async () => {
+    const host = await startHost();
+    let charges = 0;
+    const states = {
+      charging: { invoke: { src: 'charge', onDone: 'active' } },
+      active: { after: { period: 'charging' } },
+    };
+    const parts = { actors: { charge: fromPromise(async () => charges++) }, delays: { period: () => Number.NaN } };
+    const plan = await host.deploy(chart({ initial: 'charging', states }, parts));
+    await plan.create();
+    await host.advance(HOUR);
+    expect(await plan.getSnapshot()).toMatchObject({ status: 'parked', error: expect.stringContaining('"period"') });
+    expect(charges).toBe(1);
+  });
+
+  it('that a state gains parks the entity', async () => {
+    const host = await startHost();
+    await (await host.deploy(chart({ initial: 'active', states: { active: {} } }))).create();
+    const plan = await host.deploy(renewing('misspelt'), { version: 2 });
+    expect(await plan.getSnapshot()).toMatchObject({ value: 'active', error: expect.stringContaining('is unknown') });
+  });
+});
+
+it('Date follows the clock in steps and migrations, but not in promises and callbacks', async () => {
+  const [host, RealDate, realNow] = [await startHost(), Date, Date.now];
+  const seen: Record<string, boolean> = {};
+  const note = (place: string) => {
+    seen[place] = Date.now() === START + DAY && new Date().toISOString().startsWith('2027-03-02T00:00:00');
+    return {};
+  };
+  const machine = chart(
+    {
+      context: () => note('context'),
+      entry: [assign(() => note('assign')), () => note('action')],
+      invoke: ['promise', 'callback'].map((src) => ({ src, input: () => note('input') })),
+      on: { PING: { guard: () => !note('guard') } },
+    },
+    {
+      actors: {
+        promise: fromPromise(async () => note('promise')),
+        callback: fromCallback(() => void note('callback')),
+      },
+    },
+  );
+  await host.advance(DAY);
+  await (await host.deploy(machine)).create();
+  const migrate = { 1: { context: () => note('migration') } };
+  await (await host.deploy(machine, { version: 2, migrate })).send({ type: 'PING' });
+  const inStep = { context: true, assign: true, action: true, input: true, guard: true, migration: true };
+  expect(seen).toEqual({ ...inStep, promise: false, callback: false });
+  expect([Date, Date.now, new Date().constructor]).toEqual([RealDate, realNow, RealDate]);
+});
+
+it.each([
+  ['sendToEntity', () => sendToEntity('invoice', '1', { type: 'CREDIT' }), ['ACTION_RETURNED']],
+  ['a list', () => [assign({})], ['ACTION_RETURNED']],
+  ['another function', () => () => {}, []],
+])('a custom action that returns %s logs that if it is an action', async (_, credit, codes) => {
+  const host = await startHost();
+  await (await host.deploy(chart({ entry: 'credit' }, { actions: { credit } }))).create();
+  expect(host.codes()).toEqual(codes);
+  for (const { text } of host.logs) expect(text).toContain('The action "credit" of the machine "plan"');
+});

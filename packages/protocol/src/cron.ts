@@ -1,0 +1,58 @@
+// This module has its own entry, so that only apps with a schedule load the library.
+
+import { checkOptions, type DelayArguments, delayUntil, describeError, SynodError } from '@synod/statechart/internal';
+import { Cron } from 'croner';
+import type { EventObject, MachineContext } from 'xstate';
+
+type Text<TContext, TEvent> = string | ((args: DelayArguments<TContext, TEvent>) => string);
+
+/**
+ * A delay that ends at the next time of a cron expression: `delays: { nightly: cron('0 3 * * *', { timeZone:
+ * 'Europe/Berlin' }) }`. Like any delay, it starts when its state is entered, and fires once.
+ * The expression has five fields, or six with the seconds first.
+ * @throws SynodError `DELAY_INVALID`.
+ */
+export function cron<TContext extends MachineContext, TEvent extends EventObject>(
+  expression: Text<TContext, TEvent>,
+  options: {
+    /** The name of an IANA time zone, such as `America/New_York` or `UTC`. */
+    readonly timeZone: Text<TContext, TEvent>;
+  },
+): (args: DelayArguments<TContext, TEvent>) => number {
+  checkOptions('cron', options ?? {}, 'timeZone');
+  const timeZone = options?.timeZone;
+  // Checks the parts that do not depend on the context at once.
+  nextTime(
+    typeof expression === 'function' ? '@daily' : expression,
+    typeof timeZone === 'function' ? 'UTC' : timeZone,
+    0,
+  );
+  return delayUntil((args, now) =>
+    nextTime(
+      typeof expression === 'function' ? expression(args) : expression,
+      typeof timeZone === 'function' ? timeZone(args) : timeZone,
+      now,
+    ),
+  );
+}
+
+const invalid = (why: string, cause?: unknown) =>
+  new SynodError('DELAY_INVALID', `The cron schedule ${why}.`, { cause });
+
+function nextTime(expression: unknown, timezone: unknown, now: number): number {
+  // The library would take a text with a colon as a date, and a missing zone as that of the computer.
+  if (typeof expression !== 'string' || expression.includes(':'))
+    throw invalid('needs an expression such as "0 3 * * *"');
+  if (typeof timezone !== 'string' || timezone === '')
+    throw invalid('needs a timeZone such as "Europe/Berlin" or "UTC"');
+  let next: Date | null;
+  try {
+    // With this rule, a list of hours does not run twice when the clocks go back.
+    const schedule = new Cron(expression, { timezone, mode: '5-or-6-parts', fixedTimeRule: 'no-wildcard' });
+    next = schedule.nextRun(new Date(now));
+  } catch (cause) {
+    throw invalid(`"${expression}" in "${timezone}" is invalid: ${describeError(cause).replace(/\.$/, '')}`, cause);
+  }
+  if (!next) throw invalid(`"${expression}" names no day that exists`);
+  return next.getTime();
+}

@@ -1,0 +1,89 @@
+/** @module-tag slow */
+
+import { afterEach, describe, expect, it, vi } from 'vitest';
+import { createActor, setup } from 'xstate';
+import { cron } from '../src/cron.ts';
+import { deadline } from '../src/index.ts';
+
+const [MINUTE, HOUR, DAY] = [60_000, 3_600_000, 86_400_000];
+afterEach(() => void vi.useRealTimers());
+
+function nextAfter(delay: (args: never) => number, now: number, context = {}): number {
+  vi.setSystemTime(now);
+  return now + delay({ context } as never);
+}
+
+/** The first minute of each local day at which the clocks show the time or a later one. */
+function dailyRuns(timeZone: string, time: string, from: number): number[] {
+  const format = new Intl.DateTimeFormat('sv', { timeZone, dateStyle: 'short', timeStyle: 'short' });
+  const runs = new Map<string, number>();
+  for (let at = from - 2 * DAY; at < from + 4 * DAY; at += 15 * MINUTE) {
+    const [day, shown] = format.format(at).split(' ') as [string, string];
+    if (shown >= time && !runs.has(day)) runs.set(day, at);
+  }
+  return [...runs.values()];
+}
+
+describe('cron', () => {
+  it.each([
+    ['Europe/Berlin', '2027-03-28'],
+    ['Europe/Berlin', '2027-10-31'],
+    ['America/New_York', '2027-03-14'],
+    ['America/New_York', '2027-11-07'],
+    ['America/Santiago', '2027-04-04'],
+    ['America/Santiago', '2027-09-05'],
+    ['Australia/Lord_Howe', '2027-04-04'],
+    ['Australia/Lord_Howe', '2027-10-03'],
+  ])('runs once a day when the clocks of %s change on %s', (timeZone, day) => {
+    const from = Date.parse(day) - DAY;
+    for (const time of ['00:00', '01:45', '02:00', '02:15', '03:00', '23:30']) {
+      const delay = cron(`${time.split(':').map(Number).reverse().join(' ')} * * *`, { timeZone });
+      const runs = dailyRuns(timeZone, time, from);
+      for (let now = from; now < from + 2 * DAY; now += 30 * MINUTE)
+        expect(nextAfter(delay, now), `${time} after ${now}`).toBe(runs.find((at) => at > now));
+    }
+  });
+
+  it('does not repeat an hour of a list when the clocks go back', () => {
+    const delay = cron('30 2,14 * * *', { timeZone: 'Europe/Berlin' });
+    expect(nextAfter(delay, Date.parse('2027-10-31T00:30Z'))).toBe(Date.parse('2027-10-31T13:30Z'));
+  });
+
+  it('takes its expression and zone from the context', () => {
+    const delay = cron(({ context }) => context.when, { timeZone: ({ context }) => context.zone });
+    expect(nextAfter(delay, 0, { when: '0 18 * * *', zone: 'Asia/Tokyo' })).toBe(9 * HOUR);
+    expect(() => nextAfter(delay, 0, { when: '0 18 * * *' })).toThrow('needs a timeZone');
+  });
+
+  it.each([
+    ['0 3 * *', { timeZone: 'UTC' }, 'is invalid'],
+    ['0 24 * * *', { timeZone: 'UTC' }, 'is invalid'],
+    ['0 3 * * *', { timeZone: 'Europe/Bonn' }, 'is invalid'],
+    ['0 3 30 2 *', { timeZone: 'UTC' }, 'no day that exists'],
+    ['2027-01-01T03:00:00', { timeZone: 'UTC' }, 'needs an expression'],
+    ['0 3 * * *', undefined, 'needs a timeZone'],
+  ])('refuses %j with %j', (expression, options, text) => {
+    const error = expect.objectContaining({ code: 'DELAY_INVALID', message: expect.stringContaining(text) });
+    expect(() => cron(expression, options as never)).toThrow(error);
+  });
+});
+
+it('deadline and cron are ordinary delays under createActor', () => {
+  vi.useFakeTimers({ now: 0 });
+  const machine = setup({
+    types: { context: {} as { endsAt: Date } },
+    delays: { end: deadline(({ context }) => context.endsAt), nightly: cron('0 3 * * *', { timeZone: 'UTC' }) },
+  }).createMachine({
+    context: { endsAt: new Date(DAY) },
+    initial: 'trial',
+    states: { trial: { after: { end: 'ended' } }, ended: { after: { nightly: 'erased' } }, erased: {} },
+  });
+  const changes: unknown[] = [];
+  const actor = createActor(machine).start();
+  actor.subscribe(({ value }) => changes.push([value, Date.now()]));
+  vi.advanceTimersByTime(2 * DAY);
+  expect(changes).toEqual([
+    ['ended', DAY],
+    ['erased', DAY + 3 * HOUR],
+  ]);
+});

@@ -1,0 +1,49 @@
+import type { EventObject, MachineContext } from 'xstate';
+import { SynodError } from './errors.ts';
+
+/** What a delay may read. */
+export interface DelayArguments<TContext, TEvent> {
+  readonly context: TContext;
+  readonly event: TEvent;
+}
+
+/** Returns a time in milliseconds since 1970. A schedule returns its first time after `now`. */
+type DueAt<TArguments> = (args: TArguments, now: number) => number;
+
+/** The key of a deadline's `DueAt`. All copies of Synod share it. */
+const DUE_AT = Symbol.for('synod.dueAt');
+
+/** Creates a delay that ends at a point in time. A host stores that time, and XState gets the time that is left. */
+export function delayUntil<TArguments>(dueAt: DueAt<TArguments>): (args: TArguments) => number {
+  const delay = (args: TArguments) => {
+    const now = Date.now();
+    return Math.max(0, dueAt(args, now) - now);
+  };
+  return Object.assign(delay, { [DUE_AT]: dueAt });
+}
+
+/** Returns undefined for a delay that is no deadline. */
+export const dueAtOf = (delay: unknown): DueAt<unknown> | undefined => Object(delay)[DUE_AT];
+
+/** Names the kind of a value that is no time. The value itself may be secret. */
+export const kindOfNonNumber = (value: unknown): string =>
+  value == null || typeof value === 'number' ? String(value) : `a value of the type ${typeof value}`;
+
+/**
+ * A delay that ends at a point in time: `delays: { periodEnd: deadline(({ context }) => context.periodEnd) }`.
+ * `time` returns a `Date` or milliseconds since 1970. It runs when the timer starts. A past time is due at once.
+ * An entity or a persisted actor stores the time, so no restart or migration moves it.
+ */
+export function deadline<TContext extends MachineContext, TEvent extends EventObject>(
+  time: (args: DelayArguments<TContext, TEvent>) => Date | number,
+): (args: DelayArguments<TContext, TEvent>) => number {
+  if (typeof time !== 'function')
+    throw new SynodError('DELAY_INVALID', 'deadline needs a function; write deadline(({ context }) => context.dueAt).');
+  return delayUntil((args) => {
+    const given: unknown = time(args);
+    const dueAt = given instanceof Date ? given.getTime() : given;
+    if (typeof dueAt === 'number' && !Number.isNaN(dueAt)) return dueAt;
+    const text = `A deadline is ${kindOfNonNumber(dueAt)}; return a valid Date, or milliseconds since 1970.`;
+    throw new SynodError('DELAY_INVALID', text);
+  });
+}

@@ -1,0 +1,63 @@
+import type { EventObject } from 'xstate';
+import { StorageDecoder } from './decoder.ts';
+import type { DelayedTransition, MigratedTimer } from './fit-timers.ts';
+import { timingAfter } from './gained.ts';
+import type { InternalActor } from './internals.ts';
+import type { ActorIdPath, ActorRecord, TimerRecord } from './record.ts';
+import type { HostedTimer, UndoableScheduler } from './scheduler.ts';
+import { traitsByKey } from './traits.ts';
+
+export interface DecodedTimer extends TimerRecord {
+  readonly order: number;
+  copyOfEvent(): EventObject;
+}
+
+/** The timers of an actor that is being restored. */
+export class RestoredTimers {
+  readonly #bySource = new Map<string, DecodedTimer[]>();
+  readonly #timers: (HostedTimer & { order: number })[] = [];
+  readonly #firedAt: number | undefined;
+  readonly #now: number;
+
+  constructor(record: ActorRecord, decoder: StorageDecoder, now: number) {
+    const traits = traitsByKey(traitsByKey(record.traits)?.get('timers'));
+    this.#now = now;
+    this.#firedAt = record.firedAt;
+    record.timers.forEach((stored, order) => {
+      const decode = (by: StorageDecoder) => by.value(stored, stored.source, traits?.get(order)) as TimerRecord;
+      const timer = Object.assign(decode(decoder), { order, copyOfEvent: () => decode(new StorageDecoder()).event });
+      const own = this.storedOf(timer.source);
+      own.push(timer);
+      this.#bySource.set(timer.source.join('\0'), own);
+    });
+  }
+
+  /** The stored timers that an actor has set. */
+  storedOf(path: ActorIdPath): DecodedTimer[] {
+    return this.#bySource.get(path.join('\0')) ?? [];
+  }
+
+  /** Keeps a stored timer. A changed delay is computed for the time at which the timer started. */
+  keep(source: InternalActor, target: InternalActor, event: EventObject, { timer, delay }: MigratedTimer): void {
+    const { id, replaced: isReplaced = false, order, delayMs, dueAt, isDeadline } = timer as DecodedTimer;
+    const startedAt = Number.isFinite(dueAt) ? dueAt - delayMs : this.#now;
+    const timing = delay ? timingAfter(source, delay, startedAt, this.#firedAt) : { delayMs, dueAt, isDeadline };
+    this.#timers.push({ source, target, event, id, isReplaced, order, ...timing });
+  }
+
+  /** Starts the timer of a delay that an active state has gained. */
+  add(source: InternalActor, delay: DelayedTransition): void {
+    const [id, order] = [delay.eventType, Number.MAX_SAFE_INTEGER];
+    const timing = timingAfter(source, delay, this.#now, this.#firedAt);
+    this.#timers.push({ source, target: source, event: { type: id }, id, isReplaced: false, order, ...timing });
+  }
+
+  arm(scheduler: UndoableScheduler): void {
+    scheduler.firedAt = this.#firedAt;
+    for (const timer of this.#timers.sort((a, b) => a.dueAt - b.dueAt || a.order - b.order)) {
+      const leftMs = Math.max(0, timer.dueAt - this.#now);
+      // If the clock was set back, a delay lasts no longer than its length.
+      scheduler.arm(timer, timer.isDeadline ? leftMs : Math.min(timer.delayMs, leftMs));
+    }
+  }
+}

@@ -1,0 +1,41 @@
+// Lets `Date` show the time of a host's clock while a machine's own functions run.
+
+type WallClock = () => number;
+
+let current: WallClock | undefined;
+let isPatched = false;
+
+/** Runs synchronous `work` while `Date.now()` and `new Date()` follow `wall`. Without `wall`, they show the real time. */
+export function withWallClock<T>(wall: WallClock | undefined, work: () => T): T {
+  const outer = current;
+  if (wall === outer) return work();
+  const restore = isPatched ? undefined : patchDate();
+  current = wall;
+  try {
+    return work();
+  } finally {
+    current = outer;
+    restore?.();
+  }
+}
+
+/** Promises and callbacks see the real time, because they go on after their step. */
+export const inRealTime = <T>(work: () => T): T => withWallClock(undefined, work);
+
+/** Wraps the present `Date`, which may be that of a test. Returns a function that restores it. */
+function patchDate(): () => void {
+  const own = Date;
+  const ownNow = own.now;
+  // A clock may itself read `Date.now()`.
+  const now = () => (current ? Math.floor(inRealTime(current)) : ownNow.call(own));
+  const patched = new Proxy(own, {
+    construct: (target, args, made) => Reflect.construct(target, args.length > 0 ? args : [now()], made),
+  });
+  const install = (type: DateConstructor, read: WallClock) => {
+    isPatched = type !== own;
+    own.now = read;
+    globalThis.Date = own.prototype.constructor = type;
+  };
+  install(patched, now);
+  return () => install(own, ownNow);
+}
