@@ -33,8 +33,8 @@ export function performAction(host: ActionHost, ref: PureActorRef, type: string,
     case 'xstate.emit':
       return host.defer(ref, () => host.emit(ref, params.event as EventObject));
     case 'xstate.raise': {
-      const delay = delayOf(params);
-      if (delay !== undefined) host.defer(ref, () => host.arm(ref, timerRequestOf(params, ref, delay)));
+      const { delay } = params;
+      if (typeof delay === 'number') host.defer(ref, () => host.arm(ref, timerRequestOf(params, ref, delay)));
       return;
     }
     case 'xstate.cancel':
@@ -58,12 +58,6 @@ export function performAction(host: ActionHost, ref: PureActorRef, type: string,
   }
 }
 
-/** A delay that is no number counts as NaN, which is an error. XState would skip the wait. */
-function delayOf({ delay, id }: Params): number | undefined {
-  if (typeof delay === 'number') return delay;
-  return delay !== undefined || String(id).startsWith('xstate.after.') ? Number.NaN : undefined;
-}
-
 const timerRequestOf = ({ id, event }: Params, target: PureActorRef, delay: number): TimerRequest => ({
   target,
   event: event as EventObject,
@@ -73,8 +67,8 @@ const timerRequestOf = ({ id, event }: Params, target: PureActorRef, delay: numb
 
 function sendTo(host: ActionHost, ref: PureActorRef, params: Params): void {
   const target = params.to as PureActorRef;
-  const delay = delayOf(params);
-  if (delay !== undefined) return host.arm(ref, timerRequestOf(params, target, delay));
+  const { delay } = params;
+  if (typeof delay === 'number') return host.arm(ref, timerRequestOf(params, target, delay));
   const event = params.event as EventObject & { readonly data?: unknown };
   const { id } = ref;
   if (typeof Object(target)._send !== 'function') throw notAnActorError(id, event.type);

@@ -70,7 +70,8 @@ export const isUserCodeError = ({ code }: SynodError): boolean =>
 /** Converts a machine's error to a coded error that names its place in the chart. */
 export function toLocatedError(error: unknown, circumstances: ErrorCircumstances): SynodError {
   if (error instanceof AssertionError) throw error;
-  if (isSynodError(error)) return error;
+  // A deadline throws within the action that sets its timer, as under `createActor`.
+  if (isSynodError(error) && error.code !== 'DELAY_INVALID') return error;
   const { guard, event, state } = circumstances;
   const on = event === undefined ? 'at the start' : `on "${event.type}" in ${stateOf(state)}`;
   const message = describeError(error);
