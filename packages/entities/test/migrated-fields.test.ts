@@ -11,7 +11,7 @@ const MIGRATED = {
   ActorRecord: 'machineVersion snapshot timers traits',
   SnapshotRecord: 'value context input output historyValue children ended',
   ChildRecord: 'snapshot src systemId syncSnapshot invoked',
-  TimerRecord: 'source target id event delayMs dueAt',
+  TimerRecord: 'source target id event delayMs dueAt isDeadline',
   EntityState: 'actor outbox page enteredAt kept runs',
   KeptRecord: 'message',
   RunRecord: 'path',
@@ -31,7 +31,7 @@ const HISTORICAL = {
 
 /** These fields mean the same in all versions. */
 const BOOKKEEPING = {
-  ActorRecord: 'version unnamed',
+  ActorRecord: 'version unnamed firedAt',
   SnapshotRecord: 'status',
   ChildRecord: 'id unlisted',
   TimerRecord: 'replaced',
