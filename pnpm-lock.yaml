@@ -301,6 +301,9 @@ importers:
       acorn:
         specifier: ^8.16.0
         version: 8.16.0
+      croner:
+        specifier: ^11.2.1
+        version: 11.2.1
       diff:
         specifier: ^8.0.4
         version: 8.0.4
