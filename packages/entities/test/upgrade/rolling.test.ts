@@ -214,7 +214,7 @@ describeBuilds('instances of $version under load', RELEASES, (release) => {
     await expect.poll(isSchemaMigrated).toBe(hasOldSchema ? kind === 'postgres' : kind.endsWith('postgres'));
     await expect
       .poll(() => logs.some(({ code }) => code === 'POSTGRES_MIGRATION_NEEDED'))
-      .toBe(hasOldSchema && kind === 'restricted postgres');
+      .toBe(kind === 'restricted postgres');
     await app.burst('c', 'journal', 'new');
     const sharing = await app.createAt('c', 'sharing');
     await app.replace('c', NEW_BUILD);
