@@ -62,6 +62,7 @@ const QUESTIONS = [
   ['how do I stop a job from running twice?', /guides\/elect/],
   ['what does 3PC add, and when does it fail?', /algorithms\/commit|three-phase-commit/],
   ['how do I back up the store?', /#.*back/],
+  ['run a cron job every night', /guides\/nightly-job/],
   ['how do I install a specific release?', /guides\/install/],
   ['remote call at most once', /guides\/call/],
   ['how do I upgrade?', /upgrade/],

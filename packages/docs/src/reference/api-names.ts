@@ -14,7 +14,7 @@ export function namesByImport(which: 'public' | 'deprecated'): Map<string, strin
 /** Replaces the workspace's import paths with those of the installed package. */
 export const withInstalledImports = (code: string): string =>
   code
-    .replace(/(['`])@synod\/protocol\1/g, '$1synod$1')
+    .replace(/(['`])@synod\/protocol(\/cron)?\1/g, '$1synod$2$1')
     .replace(/(['`])@synod\/inspector\/vite\1/g, '$1synod/vite$1')
     .replace(/(['`])@synod\//g, '$1synod/');
 

@@ -19,6 +19,7 @@ const FILE = 'signatures.d.ts';
 /** The imports of the package that have another name in the workspace. */
 const MODULES: Readonly<Record<string, string>> = {
   synod: '@synod/protocol',
+  'synod/cron': '@synod/protocol/cron',
   'synod/vite': '@synod/inspector/vite',
   'synod/rpc:browser': '../../rpc/src/browser.ts',
   'synod/runtime:browser': '../../../runtime/src/browser.ts',
