@@ -181,6 +181,32 @@ it('hands a shard over in time for a request of a newer version', async () => {
   expect([shardsOf(b), aborted().length, repetitions().length]).toEqual([4, 20, 20]);
 });
 
+it('returns a shard to the newer version that has owned it, whose entities would wait', async () => {
+  await open('b', { version: 2 });
+  const a = await open('a');
+  await test.shutdown('b');
+  await start(a, 'r', 20, 90_000);
+  const b = await open('b', { version: 2 });
+  await test.clock.advance(12_000);
+  expect(shardsOf(b)).toBe(4);
+});
+
+it.each([
+  [10_000, false],
+  [125_000, true],
+])('after a crash %i ms later, counts a held promise only if it had started', async (ms, hasStarted) => {
+  const a = await holdingMove();
+  await start(a, 'new', 20, 400_000);
+  await test.clock.advance(ms);
+  const started = calls.length;
+  await test.kill('a');
+  await test.clock.advance(15_000);
+  expect(started === 20).toBe(hasStarted);
+  expect(repetitions().filter(({ text }) => text.includes('"new'))).toHaveLength(
+    calls.filter(({ id }) => id.startsWith('new')).length - 20,
+  );
+});
+
 it('does not delay a shutdown', async () => {
   const a = await open('a');
   await start(a, 'r', 20, 90_000);
