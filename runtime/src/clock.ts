@@ -4,8 +4,11 @@ import { cancelTurn, nextTurn } from '#platform';
 export interface Clock {
   /** Monotonic milliseconds since an arbitrary start. */
   now(): number;
-  /** Calls `callback` once, `delayMs` milliseconds from now. `Infinity`: never. */
-  setTimer(callback: () => void, delayMs: number): Timer;
+  /**
+   * Calls `callback` once, `delayMs` milliseconds from now. `Infinity`: never.
+   * With `isWeak`, the timer need not keep the process alive.
+   */
+  setTimer(callback: () => void, delayMs: number, isWeak?: boolean): Timer;
   /** Calls `callback` soon, after pending I/O. */
   defer(callback: () => void): void;
   /**
@@ -57,7 +60,7 @@ const held = new Set<unknown>();
  */
 export const systemClock: Clock = {
   now: () => performance.now(),
-  setTimer(callback, delayMs) {
+  setTimer(callback, delayMs, isWeak) {
     const due = performance.now() + delayMs;
     let late: unknown;
     let timer: ReturnType<typeof setTimeout>;
@@ -76,6 +79,7 @@ export const systemClock: Clock = {
     const wait = (restMs: number) => {
       timer =
         restMs > LONGEST_MS ? setTimeout(() => wait(due - performance.now()), LONGEST_MS) : setTimeout(fire, restMs);
+      if (isWeak) Object(timer).unref?.();
     };
     // The delay may be negative if a deadline has passed.
     wait(Math.max(0, delayMs));

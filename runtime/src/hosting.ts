@@ -5,7 +5,8 @@ import type { NodeSystem } from './node-system.ts';
 import type { System } from './system.ts';
 
 export type { ActorStep } from './cells/actor-step.ts';
-export { type CellDriver, DrivenCell, type RestoredPromises } from './cells/driven-cell.ts';
+export type { CellDriver, RestoredPromises } from './cells/cell-driver.ts';
+export { DrivenCell } from './cells/driven-cell.ts';
 export type { JournalCause, JournalFailure, JournalReceipt } from './cells/journal.ts';
 export type { DrivenPromise } from './cells/sent-events.ts';
 export type { LeasedCellOptions } from './cells/types.ts';

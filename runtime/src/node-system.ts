@@ -82,7 +82,7 @@ export class NodeSystem implements System {
     const { node, transport, clock = systemClock, traceClock = clock, seed = randomSeed() } = options;
     assert(Number.isSafeInteger(seed) && seed >= 0, 'a seed is a whole number from 0');
     this.node = node;
-    this.storage = new StoredActors(storage, this.#cells);
+    this.storage = new StoredActors(storage, this.#cells, () => this.#host);
     this.#transport = transport;
     this.#embedder = address(SYSTEM_ACTOR, node);
     const hide = createSecretRedactor(node, this.#cells);

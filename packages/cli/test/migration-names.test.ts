@@ -145,23 +145,10 @@ it('logs a stored delayed event that the machine does not handle', async () => {
   );
 });
 
-it('both checks list a context field that seems to be renamed without a migration', async () => {
-  const withContext = (context: object) => setup({}).createMachine({ id: 'booking', context });
-  const before = withContext({ total: 0 });
-  const [renamed, extended] = [withContext({ amount: 0 }), withContext({ total: 0, amount: 0 })];
-  const cause = expect.stringContaining('the context field "total"');
-  expect(checkUpgrade(before, renamed, { version: 2 }).unconverted).toEqual([cause]);
-  const { unconverted } = await checkUpgrade(before, renamed, { version: 2, entities: await storedBy(before) });
-  expect(unconverted).toMatchObject([{ cause }]);
-  expect(checkUpgrade(before, extended, { version: 2 }).unconverted).toEqual([]);
-  const migrate = { 1: { context: ({ total }: { total: number }) => ({ amount: total }) } };
-  expect(checkUpgrade(before, renamed, { version: 2, migrate }).unconverted).toEqual([]);
-});
-
 it.each<[string, (old: { note: unknown; price: number; prise: number }) => object, string?]>([
   ['computes with a misspelt field', (old) => ({ note: old.note, cents: 100 * old.prise }), 'gives NaN for cents'],
   ['loses a number in a nested field', (old) => ({ note: 'a', cents: { net: +old.prise } }), 'gives NaN for cents.net'],
-  ['copies a misspelt field', (old) => ({ note: old.note, cents: old.prise }), 'missing prise, and drops price'],
+  ['copies a misspelt field', (old) => ({ note: old.note, cents: old.prise })],
   ['resets a field, and drops another', () => ({ note: 'a', cents: undefined })],
   ['converts a field', (old) => ({ note: old.note, cents: 100 * old.price })],
   ['adds an optional field', (old) => ({ note: old.note, cents: 100 * old.price, coupon: undefined })],
@@ -176,12 +163,12 @@ it.each<[string, (old: { note: unknown; price: number; prise: number }) => objec
   }
 });
 
-it('checkUpgrade lists a field that a migration drops while it reads a missing one', () => {
+it('checkUpgrade lists a field that a migration drops from items', () => {
   const before = setup({}).createMachine({ context: { items: [{ price: 1 }, { price: 2 }] } });
   const after = setup({}).createMachine({ context: { items: [] } });
   const context = (old: { items: { cost: number }[] }) => ({ items: old.items.map(({ cost }) => ({ cents: cost })) });
-  expect(checkUpgrade(before, after, { version: 2, migrate: { 1: { context } } }).unconverted).toEqual([
-    expect.stringContaining('the context field "items[].price"'),
+  expect(checkUpgrade(before, after, { version: 2, migrate: { 1: { context } } }).dropped).toEqual([
+    expect.stringContaining('"items.*.price"'),
   ]);
 });
 

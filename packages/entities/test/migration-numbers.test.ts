@@ -45,28 +45,19 @@ it.each<[string, object, Convert]>([
   expect((await spawn()).getSnapshot().context).toEqual(context);
 });
 
-it.each<[string, object, Convert]>([
-  ['totl, and drops total', { total: 900 }, (old) => ({ cents: old.totl })],
-  ['totl, and drops total', { total: 900 }, (old) => ({ total: old.totl })],
-  ['totl, and drops total', { total: 900 }, (old) => ({ ...old, total: old.totl })],
-  ['citty, and drops city', { city: 'Oslo' }, (old) => ({ address: { town: old.citty } })],
-  ['items.0.prise, and drops price', { items: [{ price: 5 }] }, (old) => ({ items: old.items.map(toAmount) })],
-])('a migration that reads the missing %s fails, and changes nothing', async (text, context, convert) => {
-  const restart = await stored(context);
-  const wrong = await restart(convert);
-  await expect(wrong.spawn()).rejects.toThrow(`reads the missing ${text}`);
-  await expect(wrong.orders.get('17').send({ type: 'TOUCH' })).rejects.toMatchObject({ code: 'ENTITY_PARKED' });
-  const { orders } = await restart((old) => old);
-  expect((await orders.get('17').send({ type: 'TOUCH' })).context).toEqual(context);
-});
-
-it('a misspelt field in the second of two migrations fails too', async () => {
-  const restart = await stored({ sum: 9 });
-  const { spawn } = await restart(
-    (old) => ({ total: old.sum }),
-    (old) => ({ cents: old.totl }),
-  );
-  await expect(spawn()).rejects.toThrow('reads the missing totl, and drops total');
+it.each<[object, Convert]>([
+  [{ total: 900 }, (old) => ({ cents: old.totl })],
+  [{ total: 900 }, (old) => ({ total: old.totl })],
+  [{ total: 900 }, (old) => ({ ...old, total: old.totl })],
+  [{ city: 'Oslo' }, (old) => ({ address: { town: old.citty } })],
+  [{ items: [{ price: 5 }] }, (old) => ({ items: old.items.map(toAmount) })],
+  [{ customer_id: 'c' }, (old) => ({ customerId: old.customerId ?? old.customer_id, customer_id: undefined })],
+  [{ paused: false }, (old) => ({ pausedAt: old.pausedAt })],
+])('a migration that drops a field of %j runs, whatever it reads, and is logged', async (context, convert) => {
+  const { orders, spawn, logs } = await (await stored(context))(convert);
+  expect((await orders.get('17').send({ type: 'TOUCH' })).context).toEqual(convert(context));
+  expect((await spawn()).getSnapshot().context).toEqual(convert(context));
+  expect(logs).toEqual([expect.stringMatching(/^CONTEXT_DROPPED: /)]);
 });
 
 it('a migration that computes with an optional field is logged, also by migrateAll', async () => {
@@ -76,6 +67,7 @@ it('a migration that computes with an optional field is logged, also by migrateA
   expect((await spawn()).getSnapshot().context).toEqual({ cents: 900, tip: Number.NaN });
   expect(logs).toEqual([
     expect.stringMatching(/^MIGRATION_INVALID: .*order\/17.* NaN for tip;/),
+    expect.stringMatching(/^CONTEXT_DROPPED: .*"price"/),
     expect.stringMatching(/^MIGRATION_INVALID: .*cart.* NaN for tip;/),
   ]);
 });
@@ -93,5 +85,5 @@ it.each<[string, object, ...Convert[]]>([
 ])('a migration that %s is accepted', async (_, context, ...conversions) => {
   const { orders, spawn, logs } = await (await stored(context))(...conversions);
   await Promise.all([orders.get('17').send({ type: 'TOUCH' }), spawn()]);
-  expect(logs).toEqual([]);
+  expect(logs.filter((each) => !each.startsWith('CONTEXT_DROPPED'))).toEqual([]);
 });

@@ -47,6 +47,8 @@ describe('checkUpgrade', () => {
       unconverted: ['the context of "parcel"'],
       isComplete: true,
       added: [],
+      dropped: [],
+      unchecked: [],
     });
     expect(charge).not.toHaveBeenCalled();
   });

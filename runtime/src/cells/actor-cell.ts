@@ -5,10 +5,12 @@ import { describeError, withCaller } from '@synod/statechart/internal';
 import {
   type ActorHost,
   type ActorRecord,
+  type DroppedFields,
   HostedActor,
   type HostedTimer,
   inRealTime,
   type PromiseStart,
+  type RestoreResult,
   restoreActor,
   type StepTransaction,
   saveActor,
@@ -82,7 +84,7 @@ export abstract class ActorCell extends Cell implements ActorHost {
   protected abstract run(take: () => StepTransaction, cause: StepCause): void;
 
   /** Called before the first step of a restored actor. */
-  protected restored?(result: ReturnType<typeof restoreActor>): void;
+  protected restored?(result: RestoreResult, dropped: readonly DroppedFields[] | undefined): void;
 
   setTimer(timer: HostedTimer, ms: number): Timer {
     const [{ clock }, fire] = [this.host, () => this.postTimer(timer)];
@@ -217,11 +219,16 @@ export abstract class ActorCell extends Cell implements ActorHost {
    * Creates or restores the actor, and returns a function that takes its first step.
    * With `isNew`, the record is not stored yet.
    */
-  protected instantiate(seed: number, record: ActorRecord | undefined, isNew = false): () => StepTransaction {
+  protected instantiate(
+    seed: number,
+    record: ActorRecord | undefined,
+    dropped?: readonly DroppedFields[],
+    isNew = false,
+  ): () => StepTransaction {
     const { tracer } = this.host;
     this.#queued = 0;
     this.trace = tracer.watched ? new ActorTrace(tracer, this.address, this.recovered) : undefined;
-    const first = record ? this.#restore(record, isNew) : this.#create(seed);
+    const first = record ? this.#restore(record, dropped, isNew) : this.#create(seed);
     tracer.tick();
     return first;
   }
@@ -280,14 +287,14 @@ export abstract class ActorCell extends Cell implements ActorHost {
     return () => (this.live as HostedActor).start();
   }
 
-  #restore(record: ActorRecord, isNew: boolean): () => StepTransaction {
+  #restore(record: ActorRecord, dropped: readonly DroppedFields[] | undefined, isNew: boolean): () => StepTransaction {
     const { machine } = this.protocol;
-    const restored = restoreActor(this.name, machine, record, this.#options, this);
+    const restored = restoreActor(this.name, machine, record, this.#options, this, dropped);
     this.live = restored.actor;
-    this.restored?.(restored);
+    this.restored?.(restored, dropped);
     const isSameVersion = (record.machineVersion ?? 1) === (this.#options.version ?? 1);
     if (isSameVersion) warnOfAdditions(machine.id, restored, this.host);
-    warnOfRestore(this.name, restored, this.host);
+    warnOfRestore(this.name, restored, this.host, this.host.tracer);
     return () => {
       const step = restored.start();
       step.isDirty ||= isNew;

@@ -7,7 +7,7 @@ import {
   type HostedTimer,
   hasEffects,
   type PromiseStart,
-  type restoreActor,
+  type RestoreResult,
   StepTransaction,
   type Versions,
 } from '@synod/statechart/internal/host';
@@ -20,25 +20,10 @@ import { actorEndedError, nameTakenError, notStoredError } from '../system-error
 import { SYSTEM_ACTOR } from '../watches.ts';
 import { ActorCell, actorFieldChanges, type StepCause } from './actor-cell.ts';
 import { ActorStep, isPromise } from './actor-step.ts';
-import type { ActorJournal, JournalReceipt } from './journal.ts';
-import { type DrivenPromise, SentEvents } from './sent-events.ts';
+import type { CellDriver } from './cell-driver.ts';
+import type { JournalReceipt } from './journal.ts';
+import { SentEvents } from './sent-events.ts';
 import type { CellOptions } from './types.ts';
-
-/** Finds a promise of a restored machine. If it is resolved at once, its step comes before any timer. */
-export type RestoredPromises = (storedPath: readonly string[]) => PromiseStart['actor'] | undefined;
-
-export interface CellDriver extends Pick<ActorJournal, 'ownAddress' | 'isLeaving' | 'read' | 'matches'> {
-  /**
-   * Must pass the step to `prepare`, store it, call `runEffects` if it has any, and then `finish`.
-   * A failed step goes to `undo`.
-   */
-  take?(step: ActorStep): void;
-  restored?(promises: RestoredPromises): void;
-  runPromise?(start: DrivenPromise, dueTimers: ActorCell['dueTimers'], isRestored: boolean): Promise<unknown>;
-  whenStored?(callback: () => void): void;
-  /** Returns an error of the machine without the secrets that only the driver knows. */
-  loggedError?(error: unknown): unknown;
-}
 
 /** Gives a machine an address, a trace and a supervisor, and hands its steps to a driver. System snapshots omit it. */
 export class DrivenCell extends ActorCell {
@@ -98,7 +83,7 @@ export class DrivenCell extends ActorCell {
     if (this.hasEnded) throw actorEndedError(this.address);
     const record = this.#driver.read();
     this.recovered = record !== undefined;
-    return new ActorStep(this.instantiate(0, record)(), { start: { record }, spawn });
+    return new ActorStep(this.instantiate(0, record, this.#driver.readDropped?.())(), { start: { record }, spawn });
   }
 
   /** With `isAlone`, the event skips the mailbox if nothing waits. */
@@ -240,8 +225,11 @@ export class DrivenCell extends ActorCell {
     return this.#driver.runPromise?.(driven, this.dueTimers.bind(this), this.recovered) ?? super.runPromise(start);
   }
 
-  protected override restored(result: ReturnType<typeof restoreActor>): void {
-    this.#driver.restored?.((path) => [result.actorAt(path)].find((actor) => actor && isPromise(actor)));
+  protected override restored(result: RestoreResult): void {
+    this.#driver.restored?.(
+      (path) => [result.actorAt(path)].find((actor) => actor && isPromise(actor)),
+      result.contexts?.kept,
+    );
   }
 
   protected run(take: () => StepTransaction, cause: StepCause): void {

@@ -1,11 +1,26 @@
 import { isSynodError, SynodError } from '@synod/protocol';
 import { ENTITY_OUTBOX } from '@synod/protocol/internal/define';
 import type { DurableChange, DurableState } from '@synod/protocol/internal/host';
-import type { ActorRecord, HostedActor, StepTransaction } from '@synod/statechart/internal/host';
+import type {
+  ActorRecord,
+  DroppedFields,
+  HostedActor,
+  RestoreResult,
+  StepTransaction,
+} from '@synod/statechart/internal/host';
 import { actorCrashedError } from '../system-errors.ts';
 import { ACTOR_FIELD, ActorCell, actorFieldChanges, type StepCause } from './actor-cell.ts';
 import { type RecordedActor, toStoredActor } from './recorded-actor.ts';
 import { outputsOf } from './step-outputs.ts';
+
+/** The durable field that holds what migrations have dropped. Earlier releases leave it alone, and erase it. */
+export const DROPPED_FIELD = 'synod.dropped';
+
+export const droppedFieldChange = (value: readonly DroppedFields[] = []): DurableChange => ({
+  field: DROPPED_FIELD,
+  kind: 'value',
+  value,
+});
 
 /** A stored step whose effects have just run. */
 interface Stored {
@@ -29,6 +44,8 @@ function refuseEntityMessages(step: StepTransaction): void {
  */
 export class HostingCell extends ActorCell {
   readonly defersEffects = this.isDurable;
+  /** Set while the machine starts, if its migration changes the dropped fields. */
+  #dropped: { readonly before: readonly DroppedFields[]; readonly after: readonly DroppedFields[] } | undefined;
 
   /** Whether the actor is about to start or restart from its stored state. */
   get isStarting(): boolean {
@@ -37,11 +54,16 @@ export class HostingCell extends ActorCell {
 
   protected begin(seed: number, state: DurableState | undefined): Promise<void> | undefined {
     const record = state?.[ACTOR_FIELD] as ActorRecord | undefined;
-    return this.#start(record, this.instantiate(seed, record));
+    const dropped = state?.[DROPPED_FIELD] as readonly DroppedFields[] | undefined;
+    return this.#start(record, this.instantiate(seed, record, dropped));
+  }
+
+  protected override restored({ contexts }: RestoreResult, before: readonly DroppedFields[] = []): void {
+    this.#dropped = contexts && before.length + contexts.kept.length > 0 ? { before, after: contexts.kept } : undefined;
   }
 
   protected resume(seed: number, recorded: RecordedActor): Promise<void> | undefined {
-    return this.#start(undefined, this.instantiate(seed, toStoredActor(recorded, this.wallTime()), true));
+    return this.#start(undefined, this.instantiate(seed, toStoredActor(recorded, this.wallTime()), undefined, true));
   }
 
   /** At the first start, the promise settles when the first step is stored. */
@@ -57,7 +79,8 @@ export class HostingCell extends ActorCell {
     const step = take();
     if (step.emitted.length > 0) refuseEntityMessages(step);
     const mustSave = this.isDurable && this.live === live && !step.failure && step.hasChanged;
-    const changes = mustSave ? this.saveStep(step, actorFieldChanges) : undefined;
+    let changes = mustSave ? this.saveStep(step, actorFieldChanges) : undefined;
+    if (changes && cause.start && this.#dropped) changes = [...changes, droppedFieldChange(this.#dropped.after)];
     if (!live || this.live !== live) return this.#interrupted(step, cause, before);
     if (step.failure) return this.#undo(live, step, cause, before);
     this.phase = 'running';
@@ -87,7 +110,7 @@ export class HostingCell extends ActorCell {
       return this.conclude({ outputs, changes, isActive: true, stored, lost });
     }
     const { snapshot } = live;
-    this.settle(step, !!cause.start);
+    this.#settle(step, cause);
     this.waiting = undefined;
     this.conclude({ outputs, changes, isActive: true, lost });
     if (entry?.receipt) this.writer.outbox.push(() => entry.receipt?.resolve(snapshot));
@@ -98,8 +121,13 @@ export class HostingCell extends ActorCell {
     this.schedule();
   }
 
+  #settle(step: StepTransaction, { start }: StepCause): void {
+    this.#dropped = undefined;
+    this.settle(step, !!start);
+  }
+
   #keep({ step, release }: Stored, cause: StepCause): void {
-    this.settle(step, !!cause.start);
+    this.#settle(step, cause);
     cause.spawn?.resolve();
     const outputs = cause.spawn ? outputsOf(step) : [];
     if (!outputs.some(({ kind }) => kind === 'emit')) return release();
@@ -149,8 +177,11 @@ export class HostingCell extends ActorCell {
     if (!spawn) return this.fail(error);
     const isWritten = stored?.isWritten;
     this.kill();
-    const reverted =
-      isWritten && (start?.record ? storage.write(name, actorFieldChanges(start.record)) : storage.erase(name));
+    const changes = [
+      ...actorFieldChanges(start?.record),
+      ...(this.#dropped ? [droppedFieldChange(this.#dropped.before)] : []),
+    ];
+    const reverted = isWritten && (start?.record ? storage.write(name, changes) : storage.erase(name));
     Promise.resolve(reverted).then(() => spawn.reject(error), spawn.reject);
   }
 

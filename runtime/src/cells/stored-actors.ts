@@ -1,12 +1,14 @@
 import { isSynodError, SynodError } from '@synod/protocol';
 import { isObject } from '@synod/protocol/internal/values';
-import type { ActorRecord } from '@synod/statechart/internal/host';
+import { type ActorRecord, type DroppedFields, unexpired } from '@synod/statechart/internal/host';
 import type { Subscription } from 'rxjs';
 import type { AnyMachineSnapshot, StateValue } from 'xstate';
 import type { Cell } from '../cell.ts';
+import { type Timer, wallTime } from '../clock.ts';
+import type { CellHost } from '../host.ts';
 import type { Storage } from '../storage/storage.ts';
 import { ACTOR_FIELD, actorFieldChanges } from './actor-cell.ts';
-import { HostingCell } from './hosting-cell.ts';
+import { DROPPED_FIELD, droppedFieldChange, HostingCell } from './hosting-cell.ts';
 
 /** A machine that was stored with `persist`. */
 export interface StoredMachine {
@@ -27,8 +29,12 @@ export class StoredActors {
   readonly #subscription: Subscription | undefined;
   /** The actors with a failed write or erasure that may still take effect. */
   readonly #inDoubt = new Set<string>();
+  /** The timers that erase the fields which migrations have dropped. They outlast their actors. */
+  readonly #expiries = new Map<string, Timer>();
+  readonly #host: () => CellHost;
 
-  constructor(storage: Storage, cells: ReadonlyMap<string, Cell>) {
+  constructor(storage: Storage, cells: ReadonlyMap<string, Cell>, host: () => CellHost) {
+    this.#host = host;
     this.#storage = storage;
     this.#cells = cells;
     this.#subscription = storage.erasing$?.subscribe((name) => void this.#stop(name));
@@ -43,10 +49,15 @@ export class StoredActors {
       if (record) await this.write(name, actorFieldChanges(record));
       this.#inDoubt.delete(name);
     }
+    this.#expire(name, state?.[DROPPED_FIELD]);
     return state;
   };
 
-  readonly write: Storage['write'] = (name, changes) => this.#watch(name, this.#storage.write(name, changes));
+  readonly write: Storage['write'] = (name, changes) => {
+    const last = changes.at(-1);
+    if (last?.field === DROPPED_FIELD && last.kind === 'value') this.#expire(name, last.value);
+    return this.#watch(name, this.#storage.write(name, changes));
+  };
 
   readonly erase: Storage['erase'] = async (name) => {
     const cell = this.#cells.get(name);
@@ -71,6 +82,21 @@ export class StoredActors {
 
   close(): void {
     this.#subscription?.unsubscribe();
+    for (const timer of this.#expiries.values()) timer.cancel();
+  }
+
+  #expire(name: string, stored?: unknown): void {
+    const dropped = (stored ?? []) as readonly DroppedFields[];
+    this.#expiries.get(name)?.cancel();
+    this.#expiries.delete(name);
+    if (dropped.length === 0) return;
+    const { clock, warn } = this.#host();
+    const erase = () =>
+      this.write(name, [droppedFieldChange(unexpired(dropped, wallTime(clock)))]).catch((error: unknown) =>
+        warn('CONTEXT_DROPPED', `The dropped fields of "${name}" stay stored until it is spawned again.`, error),
+      );
+    const first = dropped.reduce((time, { until }) => Math.min(time, until), Infinity);
+    this.#expiries.set(name, clock.setTimer(erase, Math.max(0, first - wallTime(clock)), true));
   }
 
   #watch(name: string, written: Promise<void>): Promise<void> {
@@ -81,6 +107,7 @@ export class StoredActors {
 
   #stop(name: string): Promise<void> | undefined {
     const cell = this.#cells.get(name);
+    this.#expire(name);
     return cell instanceof HostingCell && cell.isDurable ? cell.stopNow() : undefined;
   }
 }

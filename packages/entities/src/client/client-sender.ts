@@ -2,6 +2,7 @@ import { isSynodError, SynodError } from '@synod/protocol';
 import type { RequestDelivery } from '@synod/runtime/internal/wire';
 import type { EntityOperation, EntityResult } from '../requests/requests.ts';
 import { needsRetry, notHandled } from '../requests/results.ts';
+import { loadDropped } from '../row/dropped.ts';
 import { stateOfRow } from '../row/state.ts';
 import { viewedSnapshotOf } from '../row/view.ts';
 import { loadOutbox, withUnsent } from '../row/waiting.ts';
@@ -31,6 +32,7 @@ export function clientSender(settings: EntitySettings, table: BatchedTable, toHo
   async function read(id: string): Promise<EntityResult> {
     try {
       const state = stateOfRow(await table.load(rowIdOf(id)), entityLabel(settings.name, id));
+      if (state.dropped) await loadDropped(state, (row) => table.load(row));
       const outbox = await loadOutbox(state, (page) => table.load(page));
       return { snapshots: [withUnsent(viewedSnapshotOf(settings, id, state), outbox)] };
     } catch (error) {

@@ -5,6 +5,7 @@ import type { DueRow } from '../contract/store.ts';
 import { readHistory } from '../history/read.ts';
 import { Redactor } from '../history/redact.ts';
 import type { EntityPeer } from '../owner/context.ts';
+import { droppedOf, loadDropped } from '../row/dropped.ts';
 import { valuesOfMessage } from '../row/message-versions.ts';
 import { KEPT_FROM, stateIfReadable, stateOfRow } from '../row/state.ts';
 import { loadOutbox } from '../row/waiting.ts';
@@ -31,9 +32,12 @@ export async function* storedEntities(
     const rows = await Promise.all(page.map(({ id }) => table.load(id)));
     for (const [at, summary] of page.entries()) {
       const id = idOfRow(summary.id);
-      const state = () => stateOfRow(rows[at], entityLabel(name, id));
+      const readable = stateIfReadable(rows[at]);
+      const state = () => readable ?? stateOfRow(rows[at], entityLabel(name, id));
+      if (readable) await loadDropped(readable, (row) => table.load(row));
       yield {
         id,
+        dropped: readable && droppedOf(readable),
         redact,
         actor: () => state().actor,
         history: () => (state().history ? readHistory(table, name, id) : []),

@@ -4,6 +4,7 @@ import type { EntityRow } from '../contract/store.ts';
 import type { HistoryEntry } from '../history/format.ts';
 import { answersAfter, packAnswers, unpackAnswers } from '../row/answers.ts';
 import { detailsOf, fieldsOf, stampTimes } from '../row/details.ts';
+import { droppedRowsOf, dropsFields, withDropped } from '../row/dropped.ts';
 import { hasGap, newSecretNames, recordChange } from '../row/recording.ts';
 import { wakeColumnOf } from '../row/retention.ts';
 import {
@@ -45,7 +46,13 @@ const UNPARKED = { error: null, parkedBy: undefined };
 const labelOf = ({ kind, row }: PlanContext) => entityLabel(kind.name, idOfRow(row.id));
 
 /** A recent caller may repeat its request, and must then get the snapshot that this change replaces. */
-function withAnswers({ answers, ...state }: RowContent, before: RowContent, now: number): RowContent {
+function withAnswers(
+  { answers, ...state }: RowContent,
+  before: RowContent,
+  now: number,
+  settings?: EntitySettings,
+): RowContent {
+  if (settings && dropsFields(before, state, settings)) return state;
   const mayRepeat = () => before.callers.some(({ at }) => at > now - MAX_REQUEST_AGE_MS);
   const kept = answersAfter(unpackAnswers(answers, before), before, { mayRepeat }, now);
   if (kept.length === 0) return state;
@@ -69,17 +76,18 @@ function editOf(context: PlanContext, before: RowContent, cause: HistoryEntry['k
   const isLimited = !!kind.opened.limitation?.();
   const records =
     rules.historyMs > 0 && !isLimited ? recordChange(draft, before, { entry: { kind: cause, by } }, rules, now) : [];
-  const fields =
-    settings?.fields && draft.actor ? fieldsOf(settings, row.id, draft.actor, row.details) : row.details?.fields;
+  const fields = settings?.fields && draft.actor ? fieldsOf(settings, row.id, draft, row.details) : row.details?.fields;
   // The host has redacted the listed error, perhaps with more names.
   const error = draft.error && (row.details?.error ?? draft.error);
   const details = !isLimited && detailsOf({ ...draft, error }, fields ?? null, rules.redact);
   const keepsExpiry = row.status === 'done' && rules.keepDoneMs === Infinity && row.wakeAt !== null;
+  const wakeAt = wakeColumnOf(rules, draft, draft.outbox.length + (draft.pages?.length ?? 0));
+  const expiry = draft.dropped ? Math.min(row.wakeAt ?? Infinity, wakeAt ?? Infinity) : row.wakeAt;
   return {
     status: entityStatusOf(draft),
     states: statePathsOf(draft),
-    wakeAt: keepsExpiry ? row.wakeAt : wakeColumnOf(rules, draft, draft.outbox.length + (draft.pages?.length ?? 0)),
-    data: packBytes(isStep ? withAnswers(draft, before, now) : draft),
+    wakeAt: keepsExpiry ? expiry : wakeAt,
+    data: packBytes(isStep ? withAnswers(draft, before, now, settings) : draft),
     ...(details && { details }),
     ...(records.length > 0 && { history: { put: records.map((each) => each.row) } }),
   } satisfies RowEdit;
@@ -113,12 +121,16 @@ export function planMigration(context: Required<PlanContext>): RowEdit | 'unchan
         'module',
         `it has no migration from version ${from}, so add that of the app, or migrate: { ${from}: {} } if the app has none`,
       );
-  const { actor, mismatch, hasEffects } = viewOf(settings, idOfRow(row.id), state.actor);
+  if (droppedRowsOf(state).length > 0) return 'deferred';
+  const { actor, dropped, mismatch, hasEffects } = viewOf(settings, idOfRow(row.id), state.actor, state.dropped);
   if (mismatch !== undefined) throw mismatch;
   if (state.error !== null && !state.error.startsWith('SNAPSHOT_MISMATCH'))
     throw entityParkedError(label, row.details?.error ?? state.error);
   if (hasEffects || state.isBusy) return 'deferred';
   const bytes = packTransient(actor).length;
   if (bytes > MAX_VALUE_BYTES) throw entityTooLargeError(`The entity ${label}`, bytes, MAX_VALUE_BYTES);
-  return editOf(context, state, 'migrated', { ...UNPARKED, actor });
+  const change = { ...UNPARKED, actor, ...withDropped(state, dropped) };
+  // Only a host can move dropped fields to rows of their own.
+  if (change.dropped && packTransient(change).length > MAX_VALUE_BYTES) return 'deferred';
+  return editOf(context, state, 'migrated', change);
 }

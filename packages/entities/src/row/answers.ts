@@ -21,6 +21,8 @@ export interface KeptAnswer {
   readonly sequence: number;
   readonly keptUntil: number;
   readonly snapshot: StoredSnapshot;
+  /** Set if the snapshot may have a field that a migration has dropped since. */
+  readonly isOnlyInMemory?: true;
   /** The last stored form, which stays valid while the next snapshot is `base`. */
   packed?: { readonly base: StoredSnapshot | null; readonly bytes: Uint8Array };
 }
@@ -52,7 +54,8 @@ export function packAnswers(kept: readonly KeptAnswer[], state: EntityState, fre
   let base = storedSnapshotOf(state);
   let left = Math.min(freeBytes, MAX_BYTES);
   for (const answer of kept) {
-    const { caller, sequence, keptUntil, snapshot } = answer;
+    const { caller, sequence, keptUntil, snapshot, isOnlyInMemory } = answer;
+    if (isOnlyInMemory) break;
     if (answer.packed?.base !== base) {
       const fields: PackedAnswer = [caller, sequence, keptUntil, createPatch(base, snapshot)];
       answer.packed = { base, bytes: packBytes(fields) };

@@ -48,11 +48,11 @@ export function stampTimes(
 export function fieldsOf(
   settings: EntitySettings,
   rowId: string,
-  stored: ActorRecord,
+  { actor: stored, dropped }: EntityState,
   last: EntityDetails | undefined,
 ): EntityFields | null {
-  if (!settings.fields && versionOf(stored) <= settings.version) return null;
-  const { actor } = viewOf(settings, idOfRow(rowId), stored);
+  if (!stored || (!settings.fields && versionOf(stored) <= settings.version)) return null;
+  const { actor } = viewOf(settings, idOfRow(rowId), stored, dropped);
   if (!settings.fields || versionOf(actor) !== settings.version) return last?.fields ?? null;
   const { value, context } = actor.snapshot;
   try {
@@ -113,7 +113,5 @@ export function isStale(settings: EntitySettings, table: BatchedTable, row: Deco
   if (settings.historyMs > 0 && table.keepsHistory && hasGap(state)) return true;
   if (newSecretNames(state, settings.redact)) return true;
   if (details && state.error && details.error !== redactedError(state.actor, state.error, settings.redact)) return true;
-  return details
-    ? !isDeepStrictEqual(details.fields, fieldsOf(settings, row.id, state.actor, details))
-    : table.keepsDetails;
+  return details ? !isDeepStrictEqual(details.fields, fieldsOf(settings, row.id, state, details)) : table.keepsDetails;
 }

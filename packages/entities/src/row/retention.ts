@@ -1,5 +1,6 @@
 import { expiryDelayOf } from '../history/expire.ts';
 import type { EntitySettings } from '../settings/settings.ts';
+import { droppedExpiryOf } from './dropped.ts';
 import { type EntityState, entityStatusOf, wakeTimeOf } from './state.ts';
 
 // The deadlines of the options `historyMs` and `keepDoneMs`, as times of day. Infinity stands for none.
@@ -24,7 +25,9 @@ export const deletionTimeOf = ({ keepDoneMs }: Retention, state: EntityState): n
 
 export function cleanUpTimeOf(settings: Retention, state: EntityState): number {
   if (state.history?.hasRemains) return 0;
-  return state.actor ? Math.min(historyExpiryOf(settings, state), deletionTimeOf(settings, state)) : Infinity;
+  return state.actor
+    ? Math.min(historyExpiryOf(settings, state), deletionTimeOf(settings, state), droppedExpiryOf(state))
+    : Infinity;
 }
 
 /** The column `wakeAt`. Rows are loaded ahead of it, which a clean-up does not need. */

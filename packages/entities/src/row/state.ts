@@ -122,6 +122,15 @@ export interface CallerRecord {
 /** The last request of an instance, or the message with a key, whose failure is in the history. */
 export type FailedRequest = readonly [caller: string, sequence: number, at: number];
 
+/** What one migration has dropped from one context. It has either the `fields`, or the id of a `row` with them. */
+export interface DroppedRecord {
+  readonly owner: string;
+  readonly version: number;
+  readonly until: number;
+  readonly fields?: unknown;
+  readonly row?: string;
+}
+
 export interface EntityState {
   readonly format: number;
   /** Counts the steps. Several steps may share one write of the row. */
@@ -165,6 +174,11 @@ export interface EntityState {
   readonly createdBy?: string | undefined;
   /** The number of kinds that the app opens at its start. The entity's promises wait for that many. */
   readonly kinds?: number | undefined;
+  readonly dropped?: readonly DroppedRecord[] | undefined;
+  /** The `deletedAt` with which `dropped` was stored. An owner of 0.5.0 leaves that list when it deletes the entity. */
+  readonly droppedAfter?: number | undefined;
+  /** Set in a row that holds the `fields` of a `DroppedRecord`. */
+  readonly droppedFields?: unknown;
   readonly kept?: KeptRecord;
   /** Set in a row that holds unsent messages of the row `of`. */
   readonly page?: { readonly of: string; readonly messages: readonly OutboxMessage[] };
@@ -203,6 +217,7 @@ export function stateOfRow(row: Pick<EntityRow, 'data'> | undefined, label: stri
     const hasActor = actor === null || (actor.snapshot.value != null && Array.isArray(actor.timers));
     if (!hasActor || ![outbox, receipts, callers].every(Array.isArray)) throw new Error('it lacks a field');
     if (state.runs && !stillHolds(state.runsRevision, state)) (state as EntityDraft).runs = undefined;
+    if (state.dropped && (!actor || state.droppedAfter !== state.deletedAt)) (state as EntityDraft).dropped = undefined;
     return stillHolds(state.timedRevision, state) ? state : { ...state, updatedAt: undefined, enteredAt: undefined };
   } catch (error) {
     throw entityUnreadableError(label, error);

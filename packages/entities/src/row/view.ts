@@ -2,6 +2,7 @@ import { describeError } from '@synod/statechart/internal';
 import {
   type ActorHost,
   type ActorRecord,
+  type DroppedFields,
   inRealTime,
   restoreActor,
   saveActor,
@@ -10,6 +11,7 @@ import {
 import type { StoredSnapshot } from '../requests/requests.ts';
 import type { EntitySettings } from '../settings/settings.ts';
 import { entityActorName } from '../values/ids.ts';
+import { droppedOf } from './dropped.ts';
 import { type EntityState, storedSnapshotOf, versionOf } from './state.ts';
 
 // Shows a stored entity as this instance's machine would restore it. It stores nothing, and runs no effect.
@@ -17,6 +19,8 @@ import { type EntityState, storedSnapshotOf, versionOf } from './state.ts';
 export interface EntityView {
   /** The stored record itself, if it is current or does not fit. */
   readonly actor: ActorRecord;
+  /** Set after a migration. It must be stored with `actor`. */
+  readonly dropped?: readonly DroppedFields[] | undefined;
   /** Whether the restore would run an action or an invoked actor, or send a message. */
   readonly hasEffects?: boolean;
   /** Whether the restore adds a timer, an invoke or a field, or takes a transition. */
@@ -39,7 +43,12 @@ function isOutdated({ machine, version }: EntitySettings, actor: ActorRecord): b
 /** Whether the entity was parked because it did not fit its machine. */
 export const isParkedAsUnfit = ({ error }: EntityState): boolean => !!error?.startsWith('SNAPSHOT_MISMATCH');
 
-export function restoreView(settings: EntitySettings, id: string, record: ActorRecord): EntityView {
+export function restoreView(
+  settings: EntitySettings,
+  id: string,
+  record: ActorRecord,
+  dropped?: EntityState['dropped'],
+): EntityView {
   const host: ActorHost = {
     defersEffects: true,
     restoresSilently: true,
@@ -52,29 +61,34 @@ export function restoreView(settings: EntitySettings, id: string, record: ActorR
   };
   const name = entityActorName(settings.name, id);
   try {
-    const restored = restoreActor(name, settings.machine, record, settings, host);
+    const restored = restoreActor(name, settings.machine, record, settings, host, droppedOf({ dropped }));
     const { failure, effects, emitted, stopped, hasChanged } = restored.start();
     if (failure) throw failure.error;
     const actor = saveActor(name, restored.actor, settings.version, stopped);
     // `migrateAll` stores this record without another restore.
-    warnOfRestore(name, restored, settings);
-    return { actor, hasChanged, hasEffects: effects.length + emitted.length > 0 };
+    warnOfRestore(name, restored, settings, settings.internals.host.tracer);
+    return { actor, dropped: restored.contexts?.kept, hasChanged, hasEffects: effects.length + emitted.length > 0 };
   } catch (error) {
     settings.warn('SNAPSHOT_MISMATCH', describeError(error), error);
     return { actor: record, mismatch: error ?? new Error('its machine has thrown') };
   }
 }
 
-export function viewOf(settings: EntitySettings, id: string, actor: ActorRecord): EntityView {
+export function viewOf(
+  settings: EntitySettings,
+  id: string,
+  actor: ActorRecord,
+  dropped: EntityState['dropped'],
+): EntityView {
   if (!isOutdated(settings, actor)) return { actor };
-  if (!views.has(actor)) views.set(actor, restoreView(settings, id, actor));
+  if (!views.has(actor)) views.set(actor, restoreView(settings, id, actor, dropped));
   return views.get(actor) as EntityView;
 }
 
 /** An entity that does not fit has the reason as its `error`. */
 export function viewedSnapshotOf(settings: EntitySettings, id: string, state: EntityState): StoredSnapshot | null {
   if (!state.actor) return null;
-  const { actor, mismatch } = viewOf(settings, id, state.actor);
+  const { actor, mismatch } = viewOf(settings, id, state.actor, state.dropped);
   const snapshot = storedSnapshotOf(actor === state.actor ? state : { ...state, actor }) as StoredSnapshot;
   if (mismatch === undefined) return snapshot;
   return { ...snapshot, status: snapshot.status === 'done' ? 'done' : 'parked', error: describeError(mismatch) };

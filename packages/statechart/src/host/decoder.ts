@@ -11,6 +11,8 @@ import {
   errorClassOf,
   type Fields,
   isActor,
+  isLink,
+  isPlainObject,
   NodeBuffer,
   SENDER,
   type StoredError,
@@ -28,6 +30,12 @@ export class StorageDecoder {
   /** Whether a copy contains an `ActorLink`. */
   hasLinks = false;
   #shared: Map<number, unknown> | undefined;
+  readonly #marksLinks: boolean;
+
+  /** With `marksLinks`, each link gets a field that no app's value may have, so that a clone of it is still a link. */
+  constructor(marksLinks = false) {
+    this.#marksLinks = marksLinks;
+  }
 
   /** `owner` is the path of the actor that holds the value. */
   value(value: unknown, owner: ActorIdPath, traits?: ValueTraits): unknown {
@@ -77,7 +85,8 @@ export class StorageDecoder {
     }
     if (!(ACTOR in fields || CHILD in fields)) return fields;
     this.hasLinks = true;
-    return new ActorLink((fields[ACTOR] ?? [...owner, fields.id]) as ActorIdPath, fields.status as string | undefined);
+    const link = new ActorLink((fields[ACTOR] ?? [...owner, fields.id]) as ActorIdPath, fields.status as string);
+    return this.#marksLinks ? Object.assign(link, { [ACTOR]: true }) : link;
   }
 }
 
@@ -90,20 +99,43 @@ function errorOf({ [ERROR]: fields, hidden, listed, ...cause }: StoredError): Er
   return error;
 }
 
-/** Replaces each `ActorLink` in a decoded value, in place. */
-export function resolveLinks(value: unknown, actorOf: (link: ActorLink) => unknown): unknown {
-  if (typeof value !== 'object' || value === null || value instanceof Uint8Array || isActor(value)) return value;
-  if (value instanceof ActorLink) return actorOf(value);
+/** A frozen container gets a shallow copy, which keeps the hidden fields of an event. */
+function thawed(value: object): object {
+  if (!Object.isFrozen(value)) return value;
+  if (value instanceof Set) return new Set(value);
+  if (value instanceof Map) return new Map(value);
+  if (Array.isArray(value)) return value.slice();
+  if (!isPlainObject(value)) return value;
+  const copy = Object.assign(Object.create(Object.getPrototypeOf(value)), value);
+  for (const key of Reflect.ownKeys(value))
+    if (!Object.hasOwn(copy, key)) defineHidden(copy, key, value[key as string]);
+  return copy;
+}
+
+/**
+ * Replaces each marked link in a decoded value, in place. A migration may have frozen parts of the value, and those are
+ * copied. `seen` has the results so far, so that a shared object stays one.
+ */
+export function resolveLinks(
+  given: unknown,
+  actorOf: (link: ActorLink) => unknown,
+  seen: Map<unknown, unknown> = new Map(),
+): unknown {
+  if (typeof given !== 'object' || given === null || given instanceof Uint8Array || isActor(given)) return given;
+  if (isLink(given)) return actorOf(given);
+  if (seen.has(given)) return seen.get(given);
+  const value = thawed(given);
+  seen.set(given, value);
   if (value instanceof Set || value instanceof Map) {
     const items = itemsOf(value);
-    const resolved = items.map((item) => resolveLinks(item, actorOf));
+    const resolved = items.map((item) => resolveLinks(item, actorOf, seen));
     if (resolved.every((item, at) => Object.is(item, items[at]))) return value;
     value.clear();
     return addItems(value, resolved);
   }
   for (const key of value instanceof Error ? Object.getOwnPropertyNames(value) : Object.keys(value)) {
     const item = (value as Fields)[key];
-    const resolved = resolveLinks(item, actorOf);
+    const resolved = resolveLinks(item, actorOf, seen);
     if (!Object.is(resolved, item)) (value as Fields)[key] = resolved;
   }
   return value;

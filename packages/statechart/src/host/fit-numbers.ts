@@ -2,21 +2,20 @@
 
 type Numbers = ReadonlyMap<string, number>;
 
-/** The numbers at any depth of a context by path, and the paths of its undefined fields. */
-export function leavesIn(context: object): { readonly numbers: Numbers; readonly empty: ReadonlySet<string> } {
-  const [numbers, empty, seen] = [new Map<string, number>(), new Set<string>(), new Set<unknown>()];
+/** The numbers at any depth of a context, by path. */
+export function numbersIn(context: object): Numbers {
+  const [numbers, seen] = [new Map<string, number>(), new Set<unknown>()];
   const visit = (owner: object, prefix: string): void => {
     if (seen.has(owner) || ArrayBuffer.isView(owner)) return;
     seen.add(owner);
     for (const [key, value] of owner instanceof Map ? owner : Object.entries(owner)) {
       const path = prefix + (typeof key === 'string' || typeof key === 'number' ? key : '*');
       if (typeof value === 'number') numbers.set(path, value);
-      else if (value === undefined) empty.add(path);
       else if (value && typeof value === 'object') visit(value, `${path}.`);
     }
   };
   visit(context, '');
-  return { numbers, empty };
+  return numbers;
 }
 
 export const describeNaN = (path: string): string =>

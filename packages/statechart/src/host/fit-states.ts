@@ -2,7 +2,7 @@ import type { AnyStateMachine, StateValue } from 'xstate';
 import { hasEntries, leafPathsOf, type Migration, migratedStatePath, StateIndex } from './migration.ts';
 import type { MachineStateNode, SnapshotRecord } from './record.ts';
 
-// Migrates the states, history and context of a stored snapshot.
+// Migrates the states and the history of a stored snapshot.
 // Each function throws an Error that describes any mismatch.
 
 /** A stored snapshot, with the machine and the migrations to restore it. */
@@ -96,28 +96,6 @@ export function migrateHistory(fitting: SnapshotToRestore): void {
     });
   }
   snapshot.historyValue = historyValue;
-}
-
-/**
- * Migrates the context. If the machine's context is an object,
- * its new fields get their initial values; returns their names.
- */
-export function migrateContext({ machine, migrations, snapshot }: SnapshotToRestore): readonly string[] {
-  const stored = hasEntries(migrations) ? Object.keys(snapshot.context) : [];
-  for (const { context } of migrations) {
-    if (!context) continue;
-    const migrated = context(snapshot.context);
-    if (typeof migrated !== 'object' || migrated === null || migrated instanceof Promise)
-      throw new Error('"context" of a migration must return the new context, and not wait');
-    snapshot.context = migrated as SnapshotRecord['context'];
-  }
-  const initial: unknown = machine.config.context;
-  if (typeof initial !== 'object' || initial === null) return [];
-  const added = Object.keys(initial).filter((field) => !(field in snapshot.context));
-  const lost = added.filter((field) => stored.includes(field));
-  if (lost.length > 0) throw new Error(`"context" of a migration drops ${lost.join(', ')}; return the whole context`);
-  if (added.length > 0) snapshot.context = { ...initial, ...snapshot.context };
-  return added;
 }
 
 /**

@@ -5,6 +5,7 @@ export { defineHidden } from '../sender.ts';
 export type { ActorHost } from './actor-host.ts';
 export { isHostedPromise, type PromiseStart } from './contained-logic.ts';
 export { StorageDecoder } from './decoder.ts';
+export { unexpired } from './dropped.ts';
 export { type EncoderOptions, StorageEncoder } from './encoder.ts';
 export { type EventReads, eventReadsOf } from './event-reads.ts';
 export { dropFinishedChildren } from './finished-children.ts';
@@ -16,6 +17,7 @@ export {
   changesValues,
   checkVersions,
   conversionsOfEvent,
+  convertsContext,
   leafPathsOf,
   type MessageValues,
   MISSING_MIGRATION,
@@ -29,9 +31,9 @@ export {
 } from './migration.ts';
 export { type EventOutcome, outcomeOfEvent } from './outcome.ts';
 export { pureEngineFor } from './pure-engine.ts';
-export type { ActorRecord } from './record.ts';
-export { restoreActor } from './restore.ts';
-export { describeUnhandled, warnOfAdditions, warnOfRestore } from './restore-warnings.ts';
+export type { ActorRecord, DroppedFields } from './record.ts';
+export { type RestoreResult, restoreActor } from './restore.ts';
+export { describeRemaining, describeUnhandled, warnOfAdditions, warnOfRestore } from './restore-warnings.ts';
 export { type ActorTree, saveActor } from './save.ts';
 export type { HostedTimer } from './scheduler.ts';
 export { hasEscape, RESERVED } from './storable.ts';

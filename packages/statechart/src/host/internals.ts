@@ -20,7 +20,7 @@ export interface SystemInternals {
 
 export interface InternalActor extends Omit<AnyActorRef, 'system' | '_parent'> {
   logic: AnyActorLogic;
-  options: { readonly systemId?: string; readonly syncSnapshot?: boolean; snapshot?: unknown };
+  options: { readonly systemId?: string; readonly syncSnapshot?: boolean; snapshot?: unknown; owner?: string };
   readonly mailbox: { readonly _active: boolean; start(): void; clear(): void };
   readonly _parent: InternalActor | undefined;
   readonly _deferred: unknown[];

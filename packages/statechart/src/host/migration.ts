@@ -21,8 +21,19 @@ export interface Migration {
   readonly delays?: Readonly<Record<string, string | number | null>>;
   /** Changed ids of invoked and spawned actors. `null` drops the actor. */
   readonly children?: Readonly<Record<string, string | null>>;
-  /** Returns the new context. It may move references to actors, but cannot use them. */
+  /** Returns the new context. It may move or clone references to actors, but cannot use them. */
   readonly context?: Conversion<object>;
+  /**
+   * The paths that `context` drops on purpose: `['ssn', 'items.*.price']`. They are erased at once, also from what
+   * earlier migrations have dropped. Any other dropped field is kept for 30 days.
+   */
+  readonly drops?: readonly string[];
+  /**
+   * Returns the context with fields that earlier migrations have dropped. It runs before `context`.
+   * `dropped[1]` has the shape of the context, and holds what `migrate[1]` has dropped. It may be undefined.
+   */
+  // biome-ignore lint/suspicious/noExplicitAny: as for `Conversion`
+  readonly recover?: (old: any, dropped: Readonly<Record<number, any>>) => object;
   /** Returns the new input of a running promise, callback or observable, or of a message that creates an entity. */
   readonly input?: Conversion;
   /** Returns the new output of an actor that is done. */
@@ -67,6 +78,8 @@ const MAPS = new Map<string, (value: unknown) => boolean>([
 export const CONVERTED_FIELDS = ['context', 'input', 'output'] as const;
 export type ConvertedField = (typeof CONVERTED_FIELDS)[number];
 
+const FUNCTIONS = [...CONVERTED_FIELDS, 'recover'];
+
 /** @throws SynodError `MIGRATION_INVALID`. */
 export function checkVersions({ version = 1, migrate }: Versions): void {
   if (!Number.isSafeInteger(version) || version < 1)
@@ -85,9 +98,13 @@ export function checkVersions({ version = 1, migrate }: Versions): void {
 function checkMigration(migration: Migration, place: string): void {
   if (!isRecord(migration)) throw invalid(`${place} is no object; write { states, context }`);
   for (const [field, value] of Object.entries(migration)) {
+    if (field === 'drops') {
+      if (Array.isArray(value) && value.every(isText)) continue;
+      throw invalid(`${place}.drops must be a list of paths, such as ['address.zip']`);
+    }
     const isValid = MAPS.get(field);
-    if (!isValid && !CONVERTED_FIELDS.includes(field as never))
-      throw invalid(`${place}.${field} is unknown; use ${[...CONVERTED_FIELDS, ...MAPS.keys()].join(', ')}`);
+    if (!isValid && !FUNCTIONS.includes(field))
+      throw invalid(`${place}.${field} is unknown; use ${[...FUNCTIONS, 'drops', ...MAPS.keys()].join(', ')}`);
     if (isValid ? isRecord(value) && Object.values(value).every(isValid) : typeof value === 'function') continue;
     const entries = field === 'events' ? 'functions' : 'old and new names';
     throw invalid(`${place}.${field} must be ${isValid ? `an object of ${entries}` : 'a function'}`);
@@ -99,6 +116,8 @@ function checkMigration(migration: Migration, place: string): void {
 export const UNCHANGED: Migration = {};
 
 export const hasEntries = (migrations: readonly Migration[]): boolean => migrations.some((each) => each !== UNCHANGED);
+
+export const convertsContext = ({ context, recover }: Migration): boolean => !!(context ?? recover);
 
 /** Whether a migration may change the meaning of other values too. */
 export const changesValues = ({ context, events }: Migration): boolean => !!(context ?? events);

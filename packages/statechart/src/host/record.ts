@@ -56,6 +56,20 @@ export interface ChildRecord {
   id?: string;
   /** Set if the child is running, but a later child has replaced it in the parent's snapshot. */
   unlisted?: true;
+  /** Set once a migration has dropped fields from its context. A later child with the same id is another owner. */
+  owner?: string;
+}
+
+/** The fields that one migration has dropped from one context without saying so. They are stored beside the record. */
+export interface DroppedFields {
+  /** The `owner` of a child, or empty for the root actor. */
+  readonly owner: string;
+  /** The key of the migration in `migrate`. */
+  readonly version: number;
+  /** When they are erased, in milliseconds since 1970. */
+  readonly until: number;
+  /** The dropped parts, in the shape and the stored form of the context. */
+  readonly fields: unknown;
 }
 
 export interface TimerRecord {

@@ -25,7 +25,10 @@ export class RestoredTimers {
     this.#firedAt = record.firedAt;
     record.timers.forEach((stored, order) => {
       const decode = (by: StorageDecoder) => by.value(stored, stored.source, traits?.get(order)) as TimerRecord;
-      const timer = Object.assign(decode(decoder), { order, copyOfEvent: () => decode(new StorageDecoder()).event });
+      const timer = Object.assign(decode(decoder), {
+        order,
+        copyOfEvent: () => decode(new StorageDecoder(true)).event,
+      });
       const own = this.storedOf(timer.source);
       own.push(timer);
       this.#bySource.set(timer.source.join('\0'), own);

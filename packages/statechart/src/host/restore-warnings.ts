@@ -1,15 +1,41 @@
 import type { OptionLog } from '../check-options.ts';
+import { type ContextPath, KEEP_DROPPED_DAYS } from './dropped.ts';
 import { describeNaN } from './fit-numbers.ts';
 import type { RestoreResult } from './restore.ts';
 
 export const describeUnhandled = (type: string): string =>
   `no transition takes its delayed event ${type}; convert it in "events" of a migration, or return it unchanged there to drop it`;
 
-/** Logs what a restore has found that may be a mistake in a migration, but may also be intended. */
-export function warnOfRestore(name: string, { unhandled, notNumbers }: RestoreResult, log: OptionLog): void {
+export const describeRemaining = ({ actor, version, path }: ContextPath): string =>
+  `migrate.${version} names "${path}" in "drops", but the context of ${actor} still has it; remove it in "context"`;
+
+/** The keys within a field may be data, so this names only the field. */
+const describeDrop = ({ actor, version, path: [field = '', inner] }: ContextPath): string =>
+  `migrate.${version} drops ${inner ? 'a part of ' : ''}"${field}" from the context of ${actor}. Each actor keeps that for ${KEEP_DROPPED_DAYS} days; get it back with "recover", or erase it with "drops"`;
+
+/** Field names may be data too, so the warnings of a machine are limited. */
+const MAX_WARNINGS = 100;
+
+const warnedBySystem = new WeakMap<object, WeakMap<object, Set<string>>>();
+
+/**
+ * Logs what a restore has found that may be a mistake in a migration, but may also be intended.
+ * The findings on dropped fields are logged once for each machine in `system`.
+ */
+export function warnOfRestore(name: string, restored: RestoreResult, log: OptionLog, system: object): void {
+  const { unhandled, notNumbers, contexts, actor } = restored;
   const warn = (code: string, text: string) => log.warn(code, `The stored actor "${name}" is restored, but ${text}.`);
+  const once = (code: string, text: string) => {
+    const machines = warnedBySystem.get(system) ?? new WeakMap<object, Set<string>>();
+    const warned = machines.get(actor.root.logic) ?? new Set();
+    if (warned.has(text) || warned.size >= MAX_WARNINGS) return;
+    warnedBySystem.set(system, machines.set(actor.root.logic, warned.add(text)));
+    warn(code, text);
+  };
   for (const type of unhandled) warn('MACHINE_CHANGED', describeUnhandled(type));
   for (const path of notNumbers) warn('MIGRATION_INVALID', describeNaN(path));
+  for (const each of contexts?.undeclared ?? []) once('CONTEXT_DROPPED', describeDrop(each));
+  for (const each of contexts?.remaining ?? []) once('MIGRATION_INVALID', describeRemaining(each));
 }
 
 /** Logs what a restore without a new version has added. */

@@ -3,20 +3,21 @@ import { describeError } from '../errors.ts';
 import { isMachine } from '../open/functions.ts';
 import type { ActorHost } from './actor-host.ts';
 import { resolveLinks, StorageDecoder } from './decoder.ts';
+import { ContextConverter } from './dropped.ts';
 import { EndedActor } from './ended-actor.ts';
 import { type ActiveInvoke, type MigratedChild, migrateChildren } from './fit-children.ts';
-import { fitContext } from './fit-fields.ts';
+import { checkContextSchema, fitContext } from './fit-context.ts';
 import { migrateHistory, migrateStateValue, type SnapshotToRestore, stateLabelOf } from './fit-states.ts';
 import { type DelayedTransition, ignoresDelayedEvent, type MigratedTimer, migrateTimers } from './fit-timers.ts';
-import { checkInput, migratedTimerEvent, migrateValues } from './fit-values.ts';
+import { fitInput, migratedTimerEvent, migrateValues } from './fit-values.ts';
 import { addChild, explained, INIT } from './gained.ts';
 import { HostedActor } from './hosted-actor.ts';
 import { type InternalActor, isMachineSnapshot } from './internals.ts';
 import {
   type ConvertedField,
+  convertsContext,
   convertsEvent,
   type Migration,
-  migratedValue,
   migrationsFrom,
   type Versions,
 } from './migration.ts';
@@ -24,6 +25,7 @@ import {
   type ActorIdPath,
   type ActorRecord,
   type ChildRecord,
+  type DroppedFields,
   RECORD_VERSION,
   type SnapshotRecord,
   snapshotMismatchError,
@@ -54,8 +56,8 @@ export interface RestoreResult {
   readonly unhandled: readonly string[];
   /** For each context to which a migration has added NaN, the path of one such field. */
   readonly notNumbers: readonly string[];
-  /** The paths of the context fields that a migration drops, while it reads a missing field beside them. */
-  readonly dropped: readonly string[];
+  /** Set after a migration. Its `kept` fields replace the stored ones, in the write of the migrated record. */
+  readonly contexts: ContextConverter | undefined;
   /** Finds an actor by its path in the record, even if a migration has renamed it. */
   actorAt(path: ActorIdPath): InternalActor | undefined;
   /** Sets the timers, and takes the first step. */
@@ -64,7 +66,7 @@ export interface RestoreResult {
 
 /**
  * Migrates a stored actor, checks that it fits the machine, and creates it.
- * Nothing runs before `start`, and the record is not changed.
+ * Nothing runs before `start`, and the record is not changed. `dropped` is what its earlier migrations have dropped.
  * @throws SynodError `SNAPSHOT_MISMATCH`.
  */
 export function restoreActor(
@@ -73,9 +75,10 @@ export function restoreActor(
   record: ActorRecord,
   versions: Versions,
   host: ActorHost,
+  dropped: readonly DroppedFields[] = [],
 ): RestoreResult {
   try {
-    return withWallClock(host.wallClock, () => new Restoration(name, machine, record, versions, host));
+    return withWallClock(host.wallClock, () => new Restoration(name, machine, record, versions, host, dropped));
   } catch (error) {
     throw snapshotMismatchError(name, describeError(error), error);
   }
@@ -85,6 +88,8 @@ export function restoreActor(
 interface RestorePlan {
   /** The actor's path in the record. */
   readonly path: ActorIdPath;
+  /** Identifies the dropped fields of its context. */
+  readonly owner: string;
   readonly children: [child: MigratedChild, plan: RestorePlan][];
   readonly migrations: readonly Migration[];
   readonly timers: readonly MigratedTimer[];
@@ -101,31 +106,44 @@ class Restoration implements RestoreResult {
   readonly migrations: (readonly Migration[])[] = [];
   readonly unhandled: string[] = [];
   readonly notNumbers: string[] = [];
-  readonly dropped: string[] = [];
-  readonly #decoder = new StorageDecoder();
+  readonly contexts: ContextConverter | undefined;
+  readonly #decoder = new StorageDecoder(true);
   readonly #actors = new Map<string, { readonly actor: InternalActor; readonly plan: RestorePlan }>();
   readonly #timers: RestoredTimers;
   /** For each actor of a migrated record, a function that decodes a field so that it shares nothing. */
   readonly #copiers = new Map<string, (field: string) => unknown>();
   readonly #ended = new Map<ActorLink, EndedActor>();
+  readonly #linked = new Map<unknown, unknown>();
   readonly #isMigrated: boolean;
+  readonly #from: number;
 
-  constructor(name: string, machine: AnyStateMachine, record: ActorRecord, versions: Versions, host: ActorHost) {
+  constructor(
+    name: string,
+    machine: AnyStateMachine,
+    record: ActorRecord,
+    versions: Versions,
+    host: ActorHost,
+    dropped: readonly DroppedFields[],
+  ) {
     const [from, to] = [record.machineVersion ?? 1, versions.version ?? 1];
     if (record.version !== RECORD_VERSION)
       throw new Error(`its format has version ${record.version}, and this release reads version ${RECORD_VERSION}`);
     if (from > to) throw new Error(`it was stored by version ${from} of the machine, and this is version ${to}`);
     this.#isMigrated = from < to;
+    this.#from = from;
+    if (from < to) this.contexts = new ContextConverter(dropped, from, host.wallTime());
     this.#timers = new RestoredTimers(record, this.#decoder, host.wallTime());
     const traits = traitsByKey(record.traits);
     const snapshot = this.#decode(record.snapshot, [], traits?.get('snapshot'));
     const isOld = record.machineVersion === undefined;
     const migrations = migrationsFrom(from, versions);
-    this.#convert(snapshot, migrations, [], 'the machine');
-    const plan = this.#fit({ machine, snapshot, migrations, isOld, isMigrated: from < to }, []);
+    const plan = this.#fit({ machine, snapshot, migrations, isOld, isMigrated: from < to }, [], '', 'the machine');
     this.actor = new HostedActor(machine, name, { snapshot, unnamed: record.unnamed }, host);
     this.#collect(this.actor.root, plan, snapshot);
-    if (this.#decoder.hasLinks) for (const { actor } of this.#actors.values()) this.#link(actor);
+    if (this.#decoder.hasLinks || from < to) for (const { actor } of this.#actors.values()) this.#link(actor);
+    if (from < to)
+      for (const { _snapshot: own, _parent } of [...this.#actors.values()].map(({ actor }) => actor))
+        if (isMachineSnapshot(own) && (own.status === 'active' || !_parent)) checkContextSchema(own);
     for (const each of this.#actors.values()) this.#complete(each.actor, each.plan);
   }
 
@@ -155,7 +173,7 @@ class Restoration implements RestoreResult {
     const parts = traitsByKey(traits);
     if (this.#isMigrated)
       this.#copiers.set(keyOf(path), (field) =>
-        new StorageDecoder().value(stored[field as never], path, parts?.get(field)),
+        new StorageDecoder(true).value(stored[field as never], path, parts?.get(field)),
       );
     if (!stored.children) return this.#decoder.value(stored, path, traits) as SnapshotRecord;
     const snapshot = this.#decoder.value({ ...stored, children: {} }, path, traits) as SnapshotRecord;
@@ -168,26 +186,28 @@ class Restoration implements RestoreResult {
     return snapshot;
   }
 
-  #convert(snapshot: SnapshotRecord, migrations: readonly Migration[], path: ActorIdPath, name: string): void {
+  /** Converts the input and the output of an actor. Returns a function that converts its context. */
+  #convert(snapshot: SnapshotRecord, migrations: readonly Migration[], path: ActorIdPath, owner: string, name: string) {
+    const { contexts } = this;
     const copyOf = this.#copiers.get(keyOf(path));
-    if (!copyOf) return;
+    if (!copyOf || !contexts) return (context: unknown) => context;
     this.migrations.push(migrations);
     for (const field of migrateValues(snapshot, migrations, copyOf))
       this.values.push({ name: `the ${field} of ${name}`, migrations, source: field });
+    // A migration may change its context in place. An object of several actors would then be migrated once for each.
+    const needsCopy = path.length > 0 && migrations.some(convertsContext);
+    return (context: unknown) => contexts.convert(needsCopy ? copyOf('context') : context, migrations, owner, name);
   }
 
   /** Migrates a stored snapshot and its children's snapshots in place, so that XState can restore them. */
-  #fit(fitting: SnapshotToRestore, path: ActorIdPath): RestorePlan {
+  #fit(fitting: SnapshotToRestore, path: ActorIdPath, owner: string, name: string): RestorePlan {
     const { snapshot } = fitting;
-    // A migration may change its context in place. An object of several actors would then be migrated once for each.
-    const copyOf = fitting.migrations.some(({ context }) => context) && this.#copiers.get(keyOf(path));
-    if (copyOf && path.length > 0) snapshot.context = copyOf('context') as SnapshotRecord['context'];
+    const convert = this.#convert(snapshot, fitting.migrations, path, owner, name);
     const active = migrateStateValue(fitting);
     migrateHistory(fitting);
-    const { added, notNumber, dropped = [] } = fitContext(fitting, copyOf && (() => copyOf('context')));
+    const { added, notNumber } = fitContext(fitting, convert);
     for (const field of added) this.added.push(`the context field "${field}"`);
     if (notNumber) this.notNumbers.push(notNumber);
-    this.dropped.push(...dropped);
     const { kept, missing: invokes } = migrateChildren(fitting, active);
     const { kept: timers, missing: delays } = migrateTimers(fitting, active, this.#timers.storedOf(path));
     const children: RestorePlan['children'] = [];
@@ -197,16 +217,18 @@ class Restoration implements RestoreResult {
       const { storedId, id, record, logic, migrations } = child;
       snapshot.children[id] = record;
       const inner = [...path, storedId];
+      const { snapshot: stored, src, owner = `${this.#from} ${JSON.stringify(inner)}` } = record;
       const fit = (): RestorePlan => {
-        this.#convert(record.snapshot, migrations, inner, `"${record.src}"`);
         if (isMachine(logic))
-          return this.#fit({ ...fitting, machine: logic, snapshot: record.snapshot, migrations }, inner);
+          return this.#fit({ ...fitting, machine: logic, snapshot: stored, migrations }, inner, owner, `"${src}"`);
+        const convert = this.#convert(stored, migrations, inner, owner, `"${src}"`);
+        if (stored.context !== undefined) stored.context = convert(stored.context) as SnapshotRecord['context'];
         const own = this.#timers.storedOf(inner).map((timer) => ({ timer }));
-        return { path: inner, children: [], migrations, timers: own, delays: [], invokes: [] };
+        return { path: inner, owner, children: [], migrations, timers: own, delays: [], invokes: [] };
       };
       children.push([child, explained(`its actor "${storedId}" does not fit`, fit)]);
     }
-    return { path, children, migrations: fitting.migrations, timers, delays, invokes };
+    return { path, owner, children, migrations: fitting.migrations, timers, delays, invokes };
   }
 
   #collect(actor: InternalActor, plan: RestorePlan, stored: SnapshotRecord): void {
@@ -214,8 +236,12 @@ class Restoration implements RestoreResult {
     if (status === 'error' && stored.status !== 'error') throw error;
     this.#actors.set(keyOf(plan.path), { actor, plan });
     for (const [{ id: key }, inner] of plan.children) {
-      const [child, { snapshot, id, unlisted }] = [children[key] as InternalActor, stored.children[key] as ChildRecord];
+      const [child, { snapshot, id, unlisted, owner }] = [
+        children[key] as InternalActor,
+        stored.children[key] as ChildRecord,
+      ];
       this.#collect(child, inner, snapshot);
+      if (owner || this.contexts?.owners.has(inner.owner)) child.options.owner = inner.owner;
       if (id !== undefined) child.id = child._actorScope.id = id;
       if (!unlisted) continue;
       delete children[key];
@@ -226,7 +252,11 @@ class Restoration implements RestoreResult {
   #link({ _snapshot: snapshot }: InternalActor): void {
     const fields = snapshot as Record<string, unknown>;
     for (const field of isMachineSnapshot(snapshot) ? ['context', 'output', 'error'] : Object.keys(fields))
-      fields[field] = resolveLinks(fields[field], (link) => this.#resolve(link));
+      fields[field] = this.#withActors(fields[field]);
+  }
+
+  #withActors(value: unknown): unknown {
+    return resolveLinks(value, (link) => this.#resolve(link), this.#linked);
   }
 
   #resolve(link: ActorLink): unknown {
@@ -240,18 +270,17 @@ class Restoration implements RestoreResult {
   }
 
   /** Adds the timers of an actor, and the invokes that the record lacks. */
-  #complete(source: InternalActor, { path, children, migrations, timers, delays, invokes }: RestorePlan): void {
-    const linked = (value: unknown) => resolveLinks(value, (link) => this.#resolve(link));
+  #complete(source: InternalActor, { path, owner, children, migrations, timers, delays, invokes }: RestorePlan): void {
     const contextAfter = (some: readonly Migration[]) =>
-      linked(migratedValue(this.#copiers.get(keyOf(path))?.('context'), 'context', some));
-    if (this.#isMigrated) for (const [child] of children) checkInput(source, child, migrations, contextAfter);
+      this.#withActors(this.contexts?.preview(this.#copiers.get(keyOf(path))?.('context'), some, owner));
+    if (this.#isMigrated) for (const [child] of children) fitInput(source, child, migrations, contextAfter);
     for (const migrated of timers) {
       const timer = migrated.timer as DecodedTimer;
       const { actor: target, plan } = this.#actors.get(keyOf(timer.target)) ?? {};
       if (!target || !plan) continue;
       const { copyOfEvent } = timer;
       const isConverted = convertsEvent(timer.event, plan.migrations);
-      const event = linked(
+      const event = this.#withActors(
         isConverted ? migratedTimerEvent(copyOfEvent(), plan.migrations) : timer.event,
       ) as EventObject;
       // A conversion that keeps the type says that the event may go unhandled.

@@ -157,7 +157,7 @@ class Saving {
     }
     const children: Record<string, ChildRecord> = place.children ? {} : NO_FIELDS;
     for (const [id, child] of place.children ?? []) {
-      const { systemId, syncSnapshot } = child.options;
+      const { systemId, syncSnapshot, owner } = child.options;
       const own = this.#snapshot(child, `${prefix}children.${id}.`);
       const record: ChildRecord = {
         src: child.src as string,
@@ -166,6 +166,7 @@ class Saving {
         snapshot: own,
       };
       if (invoked.includes(id)) record.invoked = true;
+      if (owner) record.owner = escapeId(owner);
       if (child.id !== id) record.id = escapeId(child.id);
       if (snapshot.children[id] !== child) record.unlisted = true;
       children[escapeId(id)] = record;

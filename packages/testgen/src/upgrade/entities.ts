@@ -54,11 +54,10 @@ export interface EntityUpgradeReport {
   readonly outdated: readonly UpgradeFinding[];
   readonly different: readonly UpgradeFinding[];
   readonly unchecked: readonly UpgradeFinding[];
-  /**
-   * The stored values that stay as they are, although a migration has `context` or `events`. Also the context fields
-   * that seem to be renamed without a migration.
-   */
+  /** The stored values that stay as they are, although a migration has `context`, `events` or `drops`. */
   readonly unconverted: readonly UpgradeFinding[];
+  /** The context fields that a migration drops without naming them in `drops`. */
+  readonly dropped: readonly UpgradeFinding[];
   /** The timers, invokes and context fields that a restore adds. */
   readonly added: readonly string[];
 }
@@ -100,6 +99,7 @@ class EntityCheck {
     different: new Findings(),
     unchecked: new Findings(),
     unconverted: new Findings(),
+    dropped: new Findings(),
   };
   readonly #added = new Set<string>();
   /** The ids of the stored children, and the types of the incoming messages. */
@@ -125,11 +125,12 @@ class EntityCheck {
       record = entity.actor();
       if (!record) return;
       for (const id of childIdsOf(record.snapshot)) this.#storedNames.add(id);
-      const { restored, unconverted } = this.#restore(record);
+      const { restored, unconverted, dropped } = this.#restore(record, entity.dropped);
       for (const each of started(restored).restored.added) this.#added.add(each);
       for (const each of unconverted) this.#found.unconverted.add(each, entity.id);
+      for (const each of dropped) this.#found.dropped.add(redactValue(each), entity.id);
     } catch (error) {
-      const cause = record ? this.#causeWithoutSecrets(error, record, entity.redact(record)) : 'its row is unreadable';
+      const cause = record ? this.#causeWithoutSecrets(error, record, entity) : 'its row is unreadable';
       this.#found[record?.snapshot.status === 'done' ? 'outdated' : 'unrestorable'].add(cause, entity.id);
     }
     this.progress.entities++;
@@ -166,11 +167,14 @@ class EntityCheck {
   }
 
   /** An error may quote any part of a secret in any encoding, so its text comes from a restore without the secrets. */
-  #causeWithoutSecrets(error: unknown, record: ActorRecord, redacted: ActorRecord): string {
-    const reason = reasonOfFailure(error);
-    if (canonical(record) === canonical(redacted)) return redactValue(reason);
+  #causeWithoutSecrets(error: unknown, record: ActorRecord, entity: StoredEntity): string {
+    const [reason, redacted] = [reasonOfFailure(error), entity.redact(record)];
+    const redactFields = (context: unknown) =>
+      entity.redact({ ...record, snapshot: { ...record.snapshot, context: context as never } }).snapshot.context;
+    const dropped = entity.dropped?.map((each) => ({ ...each, fields: redactFields(each.fields) }));
+    if (canonical([record, entity.dropped]) === canonical([redacted, dropped])) return redactValue(reason);
     try {
-      started(this.#restore(redacted).restored);
+      started(this.#restore(redacted, dropped).restored);
       return WITHHELD;
     } catch (other) {
       const shown = reasonOfFailure(other);
@@ -203,7 +207,7 @@ class EntityCheck {
   }
 
   get report(): EntityUpgradeReport {
-    const { unrestorable, outdated, different, unchecked, unconverted } = this.#found;
+    const { unrestorable, outdated, different, unchecked, unconverted, dropped } = this.#found;
     return {
       entities: this.progress.entities,
       withHistory: this.#withHistory,
@@ -214,6 +218,7 @@ class EntityCheck {
       different: different.list,
       unchecked: unchecked.list,
       unconverted: unconverted.list,
+      dropped: dropped.list,
       added: [...this.#added],
     };
   }

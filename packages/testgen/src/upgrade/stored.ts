@@ -1,4 +1,4 @@
-import type { ActorRecord, EventOutcome, MessageValues } from '@synod/statechart/internal/host';
+import type { ActorRecord, DroppedFields, EventOutcome, MessageValues } from '@synod/statechart/internal/host';
 import type { AnyEventObject } from 'xstate';
 
 // The data that the result of `entities` supplies to `checkUpgrade`.
@@ -10,6 +10,8 @@ export interface StoredEntity {
   readonly id: string;
   /** Throws if the row is unreadable. Returns null if the entity was deleted meanwhile. */
   actor(): ActorRecord | null;
+  /** What earlier migrations have dropped. */
+  readonly dropped?: readonly DroppedFields[] | undefined;
   /** Hides the values that the history hides. */
   redact(actor: ActorRecord): ActorRecord;
   history(): AsyncIterable<StoredStep> | readonly StoredStep[];

@@ -1,4 +1,4 @@
-import { isSynodError, SynodError } from '@synod/protocol';
+import { SynodError } from '@synod/protocol';
 import {
   type ActorTreeState,
   activeStates,
@@ -9,6 +9,7 @@ import {
   withPatchedGlobals,
 } from '@synod/statechart/internal';
 import {
+  type ActorRecord,
   type ActorTree,
   checkVersions,
   type Migration,
@@ -19,17 +20,19 @@ import {
 import type { AnyStateMachine } from 'xstate';
 import { stateNodesOf } from '../code/machine-parts.ts';
 import { type RunNode, StateSearch, stepsTo } from '../explore/search.ts';
-import { possibleStimuli } from '../explore/stimuli.ts';
+import { keyWithoutPayload, possibleStimuli } from '../explore/stimuli.ts';
 import { createPayloads } from '../payloads/create.ts';
-import { PAYLOAD_OPTIONS, type PayloadOptions, payloadOptionsOf } from '../payloads/options.ts';
+import { entryForActor, PAYLOAD_OPTIONS, type PayloadOptions, payloadOptionsOf } from '../payloads/options.ts';
 import { describeStimulus } from '../play/play.ts';
 import type { SubjectState, SubjectStep } from '../steps/subject.ts';
 import type { Stimulus } from '../steps/test-case.ts';
 import { chartIndexOf, relativeStateName, restingLeaves } from '../targets/chart-index.ts';
-import { createSubject } from '../world/subject.ts';
+import { asRecord } from '../values/as-record.ts';
 import type { LazySubjectState } from '../world/world.ts';
 import { checkEntityUpgrade, type EntityUpgradeOptions, type EntityUpgradeReport } from './entities.ts';
-import { reasonOfFailure, restorerOf, unlessRefused, upgradeFailed } from './restore.ts';
+import { Failures } from './failures.ts';
+import { tolerantSubjectOf, unlessRefused } from './generated.ts';
+import { restorerOf, upgradeFailed } from './restore.ts';
 
 /**
  * Options of `checkUpgrade`. `version` and `migrate` are as for `spawn`. The payload options supply values for
@@ -57,11 +60,12 @@ export interface UpgradeReport {
   readonly isComplete: boolean;
   /** The timers, invokes and context fields that a restore adds. */
   readonly added: readonly string[];
-  /**
-   * The stored values that stay as they are, although a migration has `context` or `events`. Also the context fields
-   * that seem to be renamed without a migration.
-   */
+  /** The stored values that stay as they are, although a migration has `context`, `events` or `drops`. */
   readonly unconverted: readonly string[];
+  /** The context fields that a migration drops without naming them in `drops`. */
+  readonly dropped: readonly string[];
+  /** The restores that failed with generated values. To judge them, give lists of real values, as in `inputs`. */
+  readonly unchecked: readonly string[];
 }
 
 /** Maximum values to try per event or actor result. */
@@ -69,6 +73,8 @@ const VALUES = 4;
 
 interface Reached extends RunNode<Stimulus> {
   readonly world: SubjectState;
+  /** Whether a generated value has led here. */
+  readonly isGenerated: boolean;
 }
 
 /**
@@ -106,8 +112,9 @@ export function checkUpgrade(
 function checkReachable(before: AnyStateMachine, after: AnyStateMachine, options: UpgradeOptions): UpgradeReport {
   checkVersions(options);
   const { version = 1, from = Math.max(1, version - 1), maxSnapshots = 1_000, unreachable = [] } = options;
-  const [states, added, failures] = [new Set<string>(), new Set<string>(), new Map<string, string>()];
-  const [childIds, unconverted] = [new Set<string>(), new Set<string>()];
+  const [states, added] = [new Set<string>(), new Set<string>()];
+  const [childIds, unconverted, dropped] = [new Set<string>(), new Set<string>(), new Set<string>()];
+  const failures = new Failures(before, { ...options, machine: after });
   const machines = new Map([['', before]]);
   const restore = restorerOf({ machine: before, version: from }, after, options);
   let [snapshots, isComplete] = [0, true];
@@ -123,21 +130,23 @@ function checkReachable(before: AnyStateMachine, after: AnyStateMachine, options
       if (!machines.has(prefix)) machines.set(prefix, snapshot.machine);
       for (const { path } of activeStates(snapshot)) if (path.length > 0) states.add(prefix + path.join('.'));
     }
+    let record: ActorRecord | undefined;
     try {
-      const result = restore(saveActor(before.id, treeOf(open), from));
+      record = saveActor(before.id, treeOf(open), from);
+      const result = restore(record);
       for (const each of result.restored.added) added.add(each);
       for (const each of result.unconverted) unconverted.add(each);
+      for (const each of result.dropped) dropped.add(each);
+      failures.hasRestored = true;
     } catch (error) {
-      const reason = reasonOfFailure(error);
-      const way = reached.step ? `After ${stepsTo(reached).map(describeStimulus).join(', ')}` : 'At the start';
-      const kind = isSynodError(error, 'NOT_SERIALISABLE') ? error.code : reason;
-      if (!failures.has(kind)) failures.set(kind, `${way}: ${reason}`);
+      const way = () => (reached.step ? `After ${stepsTo(reached).map(describeStimulus).join(', ')}` : 'At the start');
+      failures.add(error, record, reached.isGenerated, way);
     }
   }
   const migration = options.migrate?.[from] ?? {};
-  for (const text of unknownStates(before, migration)) failures.set(text, text);
-  for (const text of unknownNames(before, migration, (name) => childIds.has(name))) failures.set(text, text);
-  if (failures.size > 0) throw upgradeFailed(`actors of "${before.id}"`, { failures: [...failures.values()] });
+  const { certain, unchecked } = failures.result;
+  certain.push(...unknownStates(before, migration), ...unknownNames(before, migration, (name) => childIds.has(name)));
+  if (certain.length > 0) throw upgradeFailed(`actors of "${before.id}"`, { failures: [...new Set(certain)] });
   const unreached = [...machines]
     .flatMap(([prefix, machine]) => restingStates(machine, prefix !== '').map((path) => prefix + path))
     .filter((path) => !states.has(path) && !unreachable.includes(path));
@@ -147,7 +156,25 @@ function checkReachable(before: AnyStateMachine, after: AnyStateMachine, options
       `${snapshots} snapshots restore, but the search did not reach ${unreached.join(', ') || 'any state'}; give inputs, events or actors that lead there, raise maxSnapshots, or list the states in unreachable.`,
       { details: { unreached } },
     );
-  return { snapshots, states: [...states].sort(), isComplete, added: [...added], unconverted: [...unconverted] };
+  const lists = { added: [...added], unconverted: [...unconverted], dropped: [...dropped], unchecked };
+  return { snapshots, states: [...states].sort(), isComplete, ...lists };
+}
+
+/** Whether the options have a list of cases for the value of a step. */
+function hasCases(step: Stimulus, { actors }: SubjectState, options: PayloadOptions): boolean {
+  if ('send' in step) return Array.isArray(options.events?.[step.send.type]);
+  return actors.some(({ path, src }) =>
+    ['done', 'fail', 'relay', 'next'].some(
+      (kind) =>
+        asRecord(step)[kind] === path &&
+        Array.isArray(entryForActor(options.actors, [path, path.split('/').at(-1) as string, src], kind)),
+    ),
+  );
+}
+
+function hasValue(step: Stimulus): boolean {
+  const { send, event = send, output, error, value, by } = asRecord(step);
+  return Object.keys(event ?? {}).length > 1 || [output, error, value, by].some((each) => each !== undefined);
 }
 
 /**
@@ -155,23 +182,29 @@ function checkReachable(before: AnyStateMachine, after: AnyStateMachine, options
  * exhaust `maxSnapshots` early.
  */
 function* reachable(machine: AnyStateMachine, options: PayloadOptions): Generator<Reached> {
-  const [subject, payloads] = [createSubject(machine), createPayloads(machine, payloadOptionsOf(options))];
+  const [subject, payloads] = [tolerantSubjectOf(machine), createPayloads(machine, payloadOptionsOf(options))];
   const [search, shapes] = [new StateSearch<Reached>(), new Set<string>()];
   const costOf = ({ world }: Reached) => {
     const { size } = shapes;
     shapes.add([...new Set(world.actors.map(({ src, value }) => JSON.stringify([src, value])))].join());
     return shapes.size > size ? 0 : 1;
   };
-  const add = (take: () => SubjectStep, parent?: Reached, step?: Stimulus) => {
+  const add = (take: () => SubjectStep, isGenerated: boolean, parent?: Reached, step?: Stimulus) => {
     const world = unlessRefused(take);
-    if (world) search.reach(world.key, { world, parent, step }, costOf);
+    if (world) search.reach(world.key, { world, isGenerated, parent, step }, costOf);
   };
-  for (const input of payloads.inputs) add(() => subject.start(input));
+  const generatesInputs = !Array.isArray(options.inputs) && payloads.inputs.some((each) => each !== undefined);
+  for (const input of payloads.inputs) add(() => subject.start(input), generatesInputs);
   for (const reached of search.nodes()) {
     yield reached;
     withPatchedGlobals(() => {
-      for (const step of possibleStimuli(subject, payloads, reached.world, VALUES))
-        add(() => subject.step(reached.world, step), reached, step);
+      const steps = possibleStimuli(subject, payloads, reached.world, VALUES);
+      // The lack of a value is generated too, if the step takes one.
+      const takesValue = new Set(steps.filter(hasValue).map(keyWithoutPayload));
+      for (const step of steps) {
+        const isGenerated = takesValue.has(keyWithoutPayload(step)) && !hasCases(step, reached.world, options);
+        add(() => subject.step(reached.world, step), reached.isGenerated || isGenerated, reached, step);
+      }
     });
   }
 }

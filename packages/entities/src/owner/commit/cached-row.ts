@@ -5,6 +5,7 @@ import { isUpgraded } from '../../releases/hosts.ts';
 import { withRevisions } from '../../releases/rows.ts';
 import { NO_ANSWERS, packAnswers, unpackAnswers } from '../../row/answers.ts';
 import { detailsOf, fieldsOf } from '../../row/details.ts';
+import { droppedRowsOf, dropsFields, loadDropped, spillDropped } from '../../row/dropped.ts';
 import { Outbox } from '../../row/outbox.ts';
 import type { RecordedChange } from '../../row/recording.ts';
 import { wakeColumnOf } from '../../row/retention.ts';
@@ -50,6 +51,8 @@ export class CachedRow implements RowView {
   #packed: Uint8Array | undefined;
   #history: PendingHistory | undefined;
   #commit: RowCommit | undefined;
+  /** The rows with dropped fields that the last load or write has named. */
+  #droppedRows: readonly string[] | undefined;
 
   constructor(host: EntityHost, location: RowLocation) {
     this.id = location.id;
@@ -114,9 +117,10 @@ export class CachedRow implements RowView {
       this.putRecord(record.row, mark);
       mark = record.mark;
     }
+    const mayStoreAnswers = answers.length === 0 || !dropsFields(this.state, state, this.host.context);
     this.#setState(state);
     this.#packed = packed;
-    this.answers = answers;
+    this.answers = mayStoreAnswers ? answers : answers.map((each) => ({ ...each, isOnlyInMemory: true }));
     for (const message of removed) this.removeMessage(message);
     for (const message of messages) this.#addMessage(message);
   }
@@ -165,7 +169,8 @@ export class CachedRow implements RowView {
     if (this.#hasChanged) this.#encode();
     const commit = this.#commit as RowCommit;
     this.#commit = undefined;
-    commit.unusedPages = this.outbox?.unusedPages.splice(0);
+    const pages = this.outbox?.unusedPages.splice(0);
+    if (pages) commit.unusedPages = commit.unusedPages?.concat(pages) ?? pages;
     return commit;
   }
 
@@ -203,15 +208,20 @@ export class CachedRow implements RowView {
   }
 
   #encode(): void {
+    let data = this.#packed ?? packTransient(this.state);
+    const spilled =
+      this.state.dropped &&
+      spillDropped(this.state, data.length, this.#droppedRows ?? [], () => pageRowId(this.host.nextId()));
+    if (spilled) [this.state, data] = [spilled.state, packTransient(spilled.state)];
     const { state, outbox, answers } = this;
     const { context } = this.host;
-    let data = this.#packed ?? packTransient(state);
-    let pages: RowValues['pages'];
+    let pages: RowValues['pages'] = spilled?.rows;
     if (this.unsent > 0 || answers.length > 0) {
       const free = () =>
         MAX_ROW_BYTES - NAMES_BYTES - data.length - (outbox ? outbox.inlineBytes + outbox.referenceBytes : 0);
       outbox?.compact(free());
-      if (outbox?.inline.size && (free() < 0 || (outbox.wantsPages && this.mayPage))) pages = this.#pagesOf(outbox);
+      if (outbox?.inline.size && (free() < 0 || (outbox.wantsPages && this.mayPage)))
+        pages = [...(pages ?? []), ...this.#pagesOf(outbox)];
       data = packTransient({
         ...state,
         ...(outbox && { outbox: [...outbox.inline] }),
@@ -224,13 +234,21 @@ export class CachedRow implements RowView {
       states: statePathsOf(state),
       wakeAt: wakeColumnOf(context, state, this.unsent),
       data,
-      details: detailsOf(state, state.actor && fieldsOf(context, this.id, state.actor, this.details), context.redact),
+      details: detailsOf(state, fieldsOf(context, this.id, state, this.details), context.redact),
       history: this.#history,
       pages,
     });
+    if (spilled || this.#droppedRows) this.#releaseDroppedRows(this.#commit as RowCommit);
   }
 
-  #pagesOf(outbox: Outbox): RowValues['pages'] {
+  #releaseDroppedRows(commit: RowCommit): void {
+    const named = droppedRowsOf(this.state);
+    const unused = this.#droppedRows?.filter((id) => !named.includes(id)) ?? [];
+    commit.unusedPages = [...(commit.unusedPages ?? []), ...unused];
+    this.#droppedRows = named.length > 0 ? named : undefined;
+  }
+
+  #pagesOf(outbox: Outbox): NonNullable<RowValues['pages']> {
     const blank = { ...ABSENT_ENTITY, format: PAGED_FORMAT, expiresAt: this.#expiry };
     return outbox
       .moveToPages(() => pageRowId(this.host.nextId()))
@@ -247,6 +265,10 @@ export class CachedRow implements RowView {
         if (!page) throw new Error('a row with its unsent messages is missing');
         this.outbox.addPage(reference, page.messages);
       }
+    }
+    if (state.dropped) {
+      await loadDropped(state, (id) => this.host.context.table.load(id));
+      this.#droppedRows = droppedRowsOf(state);
     }
     for (const message of withRevisions(content)) this.#addMessage(message);
     // An owner of an earlier release removes messages without their marks.

@@ -10,20 +10,21 @@ import {
   type RestoredPromises,
 } from '@synod/runtime/internal/hosting';
 import { unlessThrown } from '@synod/statechart/internal';
-import type { ActorRecord } from '@synod/statechart/internal/host';
+import type { ActorRecord, DroppedFields } from '@synod/statechart/internal/host';
 import type { HistoryEntry } from '../../history/format.ts';
 import { Redactor } from '../../history/redact.ts';
 import type { EntityOperation, NumberedRequest } from '../../requests/requests.ts';
+import { droppedOf, withDropped } from '../../row/dropped.ts';
 import { type EntityState, firstTimerOf, versionOf } from '../../row/state.ts';
 import { entityParkedError } from '../../shared/errors.ts';
 import { entityActorName, idOfRow } from '../../values/ids.ts';
 import { createPatch } from '../../values/patch.ts';
 import type { CachedRow } from '../commit/cached-row.ts';
 import { outboxMessagesOf } from '../outputs/delivery.ts';
+import { deletionOf } from '../step/deletion.ts';
 import { errorTextOf, requestEntry } from '../step/entries.ts';
 import { noteOfFailure } from '../step/failures.ts';
-import { receiptExpiry } from '../step/receipts.ts';
-import { changeStep, machineStep, RowStep, type StepCause, type StepUndo, undoStep } from '../step/step.ts';
+import { addsWork, changeStep, machineStep, RowStep, type StepCause, type StepUndo, undoStep } from '../step/step.ts';
 import { EntityPromises, holdMsOf } from './promises.ts';
 import { RunMemory } from './runs.ts';
 
@@ -48,6 +49,8 @@ export class EntityMachine implements CellDriver {
   #committing: RowStep[] | undefined;
   /** The restored record, until a step replaces it. It differs from that of the row after a migration. */
   #migrated: ActorRecord | undefined;
+  /** The dropped fields after the migration of the running machine. They are stored with its first record. */
+  #dropped: readonly DroppedFields[] | undefined;
   /** Created for the first promise. */
   #runner: EntityPromises | undefined;
   #waiters: Set<() => void> | undefined;
@@ -95,7 +98,8 @@ export class EntityMachine implements CellDriver {
     if (RunMemory.hasRunsOf(this.#row)) this.#promises.follow(this.#row.state);
   }
 
-  restored(promises: RestoredPromises): void {
+  restored(promises: RestoredPromises, dropped: readonly DroppedFields[] | undefined): void {
+    this.#dropped = dropped;
     if (this.#row.state.runs) this.#promises.restored(promises);
   }
 
@@ -105,6 +109,10 @@ export class EntityMachine implements CellDriver {
 
   read(): ActorRecord | undefined {
     return this.#row.state.actor ?? undefined;
+  }
+
+  readDropped(): readonly DroppedFields[] | undefined {
+    return droppedOf(this.#row.state);
   }
 
   matches({ snapshot }: ActorRecord): boolean {
@@ -157,7 +165,8 @@ export class EntityMachine implements CellDriver {
 
   /** Stores the result of a restore, if no step has done so. */
   storeRestored(operation?: EntityOperation): void {
-    if (this.#migrated) this.change({ actor: this.#migrated }, requestEntry('migrated', operation));
+    const dropped = withDropped(this.#row.state, this.#dropped);
+    if (this.#migrated) this.change({ actor: this.#migrated, ...dropped }, requestEntry('migrated', operation));
     this.#migrated = undefined;
   }
 
@@ -180,24 +189,14 @@ export class EntityMachine implements CellDriver {
   }
 
   delete(request?: NumberedRequest): void {
-    const row = this.#row;
-    const cleared = {
-      actor: null,
-      isBusy: false,
-      error: null,
-      attempts: undefined,
-      failures: undefined,
-      runs: undefined,
-    };
-    const [expiresAt, deletedAt] = [receiptExpiry(row.host.context, row.now), row.state.revision + 1];
     this.kill();
-    row.discardDamage();
-    this.change({ ...cleared, expiresAt, deletedAt }, undefined, request);
+    this.#row.discardDamage();
+    this.change(deletionOf(this.#row, this.#row.now), undefined, request);
   }
 
   kill(): void {
     this.cell?.remove();
-    this.#migrated = undefined;
+    this.#migrated = this.#dropped = undefined;
     this.#checkWaiters();
   }
 
@@ -238,7 +237,11 @@ export class EntityMachine implements CellDriver {
     const messages = effects.outputs.length ? outboxMessagesOf(effects.outputs, row.host, row.state.revision + 1) : [];
     const [{ startUp }, { kinds: former = 0 }] = [row.host.context, row.state];
     const kinds = startUp.awaits(former) ? former : startUp.size;
-    const step = machineStep(row, { effects, cause, messages, runs, kinds, migrated: this.#migrated }, row.now);
+    const step = machineStep(
+      row,
+      { effects, cause, messages, runs, kinds, migrated: this.#migrated, dropped: this.#dropped },
+      row.now,
+    );
     this.#stage(step);
     if (cause) cause.state = step.state;
     this.#migrated = undefined;
@@ -293,10 +296,3 @@ export class EntityMachine implements CellDriver {
     if (this.#waiters) for (const check of this.#waiters) check();
   }
 }
-
-/**
- * Whether a restore has changed what must survive a crash.
- * A busy entity may wait long for its next step, so its new timers count.
- */
-const addsWork = ({ actor, isBusy }: EntityState, step: ActorStep): boolean =>
-  step.isBusy !== isBusy || (isBusy && step.record.timers.length > (actor?.timers.length ?? 0));

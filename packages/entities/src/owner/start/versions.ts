@@ -1,6 +1,7 @@
 import { MISSING_MIGRATION } from '@synod/statechart/internal/host';
 import type { EntityOperation } from '../../requests/requests.ts';
 import { isStale } from '../../row/details.ts';
+import { withDropped } from '../../row/dropped.ts';
 import { newSecretNames } from '../../row/recording.ts';
 import { type EntityView, isParkedAsUnfit, restoreView, viewOf } from '../../row/view.ts';
 import { entityParkedError } from '../../shared/errors.ts';
@@ -11,7 +12,7 @@ import type { LoadedEntity } from './loaded-entity.ts';
 // Migrates, parks and resumes an entity that another version of its machine has stored.
 
 const currentView = ({ row }: LoadedEntity): EntityView | null =>
-  row.state.actor && viewOf(row.host.context, idOfRow(row.id), row.state.actor);
+  row.state.actor && viewOf(row.host.context, idOfRow(row.id), row.state.actor, row.state.dropped);
 
 function unpark({ machine, driver }: LoadedEntity, operation?: EntityOperation): Promise<void> {
   machine.change({ error: null, parkedBy: undefined }, requestEntry('resumed', operation));
@@ -30,7 +31,7 @@ export async function resumeIfRepaired(entity: LoadedEntity): Promise<void> {
   const { host, id, state } = entity.row;
   if (entity.isFitChecked || !state.actor || !isParkedAsUnfit(state)) return;
   entity.isFitChecked = true;
-  if (restoreView(host.context, idOfRow(id), state.actor).mismatch === undefined) await unpark(entity);
+  if (restoreView(host.context, idOfRow(id), state.actor, state.dropped).mismatch === undefined) await unpark(entity);
 }
 
 export async function resumeEntity(entity: LoadedEntity, operation: EntityOperation): Promise<undefined> {
@@ -63,7 +64,7 @@ export async function migrateEntity(entity: LoadedEntity, operation: EntityOpera
 }
 
 /** The timers of a migrated entity start later, as for any sleeping one. */
-async function storeMigrated(entity: LoadedEntity, operation: EntityOperation): Promise<void> {
+export async function storeMigrated(entity: LoadedEntity, operation?: EntityOperation): Promise<void> {
   const { row, machine } = entity;
   const view = currentView(entity);
   if (!view || view.actor === row.state.actor) return;
@@ -71,7 +72,10 @@ async function storeMigrated(entity: LoadedEntity, operation: EntityOperation): 
   if (isParkedAsUnfit(row.state)) await unpark(entity, operation);
   if (row.state.error !== null) return;
   if (!machine.isRunning && !view.hasEffects && !row.state.isBusy)
-    return machine.change({ actor: view.actor }, requestEntry('migrated', operation));
+    return machine.change(
+      { actor: view.actor, ...withDropped(row.state, view.dropped) },
+      requestEntry('migrated', operation),
+    );
   await entity.start(false, operation);
   machine.storeRestored(operation);
 }

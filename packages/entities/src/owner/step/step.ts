@@ -1,10 +1,11 @@
 import type { ActorStep, JournalReceipt } from '@synod/runtime/internal/hosting';
-import type { ActorRecord } from '@synod/statechart/internal/host';
+import type { ActorRecord, DroppedFields } from '@synod/statechart/internal/host';
 import { withoutRecords } from '../../history/expire.ts';
 import type { HistoryEntry } from '../../history/format.ts';
 import type { EntityOperation, NumberedRequest, StoredOutcome } from '../../requests/requests.ts';
 import { answersAfter, type KeptAnswer, NO_ANSWERS } from '../../row/answers.ts';
 import { stampTimes } from '../../row/details.ts';
+import { leastBytesOf, withDropped } from '../../row/dropped.ts';
 import { type MarkedRecord, type RecordedChange, recordChange } from '../../row/recording.ts';
 import { type EntityDraft, type EntityState, type OutboxMessage, versionOf } from '../../row/state.ts';
 import { packTransient } from '../../values/values.ts';
@@ -69,6 +70,8 @@ export interface MachineInput {
   readonly runs: EntityState['runs'];
   /** The record from which the step began, if the row has an older one. */
   readonly migrated: ActorRecord | undefined;
+  /** Set if the machine was migrated when it started. */
+  readonly dropped?: readonly DroppedFields[] | undefined;
 }
 
 /** The data with which a stored step is taken back. */
@@ -102,6 +105,13 @@ function reasonOf({ actor }: EntityState, { effects, cause, migrated }: MachineI
   return { entry: isMigration ? requestEntry('migrated', operation) : stepEntry(effects, operation), migrated };
 }
 
+/**
+ * Whether a restore has changed what must survive a crash.
+ * A busy entity may wait long for its next step, so its new timers count.
+ */
+export const addsWork = ({ actor, isBusy }: EntityState, step: ActorStep): boolean =>
+  step.isBusy !== isBusy || (isBusy && step.record.timers.length > (actor?.timers.length ?? 0));
+
 /** A transition of the machine. @throws SynodError `ENTITY_TOO_LARGE`, `ENTITY_BUSY`. */
 export function machineStep(row: RowView, input: MachineInput, now: number): RowStep {
   const { effects, cause, messages, migrated } = input;
@@ -113,6 +123,8 @@ export function machineStep(row: RowView, input: MachineInput, now: number): Row
   state.revision++;
   state.actor = effects.record;
   state.isBusy = effects.isBusy;
+  if (input.dropped && versionOf(before.actor) < versionOf(state.actor))
+    Object.assign(state, withDropped(before, input.dropped));
   if (input.kinds > 1 || before.kinds) state.kinds = input.kinds;
   if (input.runs || before.runs) state.runs = input.runs;
   const isChange = effects.hasChanged || effects.causes[0]?.outcome?.taken === true;
@@ -133,7 +145,7 @@ export function machineStep(row: RowView, input: MachineInput, now: number): Row
   const reason = row.isRecording ? reasonOf(before, input) : undefined;
   const step = stepTo(row, state, now, reason, effects);
   step.packed = packTransient(state);
-  checkSize(row, state, step.packed.length, messages);
+  checkSize(row, state, leastBytesOf(state, step.packed.length), messages);
   step.messages = messages;
   if (isFirst) step.answers = answersAfter(row.answers, before, row.host, now);
   if (undelivered) step.removed = [undelivered];
@@ -173,6 +185,7 @@ export function undoStep(row: RowView, undo: StepUndo, now: number): RowStep {
   const revision = row.state.revision + 1;
   const receipts = request && withoutReceipt(row.state, request);
   const change = { actor, isBusy, updatedAt, enteredAt, failures, runs, revision, ...receipts };
+  if (before.dropped !== row.state.dropped) Object.assign(change, { dropped: before.dropped });
   return {
     ...noteStep(row, change, now, entry && { entry: asFailure(entry, error), replaces: sequence }),
     kind: 'undo',

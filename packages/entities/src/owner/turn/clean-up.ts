@@ -1,6 +1,8 @@
 import { describeError } from '@synod/statechart/internal';
+import { unexpired } from '@synod/statechart/internal/host';
 import { expiryDelayOf, MAX_RECORDS, planExpiry } from '../../history/expire.ts';
 import type { HistoryMark } from '../../history/format.ts';
+import { awaits, droppedExpiryOf, droppedOf, withDropped } from '../../row/dropped.ts';
 import {
   cleanUpTimeOf,
   deletionTimeOf,
@@ -10,6 +12,7 @@ import {
   wakeColumnOf,
 } from '../../row/retention.ts';
 import type { LoadedEntity } from '../start/loaded-entity.ts';
+import { storeMigrated } from '../start/versions.ts';
 import { reservationOf } from '../step/used-keys.ts';
 
 /** The pause after a history could not be read, in milliseconds. */
@@ -79,7 +82,15 @@ async function expireHistory({ row, driver }: LoadedEntity, now: number): Promis
   row.note({ history: { ...mark, first, oldestAt, digest, base: Math.max(first, mark.base) } });
 }
 
-/** Deletes a finished entity or old records if due, without starting the machine. Returns whether more may be due. */
+/** A sleeping entity first gets the migrations that would recover the fields. */
+async function expireDropped(entity: LoadedEntity): Promise<void> {
+  const { row, driver } = entity;
+  if (awaits(row.state, row.host.context, 'recover')) await storeMigrated(entity);
+  await driver.commit();
+  row.note(withDropped(row.state, unexpired(droppedOf(row.state) ?? [], row.now)));
+}
+
+/** Deletes a finished entity, old records or dropped fields if due. Returns whether more may be due. */
 export async function cleanUp(entity: LoadedEntity): Promise<boolean> {
   const { row, machine, isStranded } = entity;
   const { host, state, wakeAt, now } = row;
@@ -88,6 +99,7 @@ export async function cleanUp(entity: LoadedEntity): Promise<boolean> {
   if (!state.actor) return false;
   // A running machine may still undo its last step.
   if (deletionTimeOf(host.context, state) <= now && !machine.isRunning) return deleteFinished(entity);
+  if (droppedExpiryOf(state) <= now) return expireDropped(entity).then(() => true);
   if (historyExpiryOf(host.context, state) <= now) return expireHistory(entity, now).then(() => true);
   // The options have changed, and the old deadline would hide the timers after it.
   if (wakeAt && !row.hasWrites && wakeAt !== wakeColumnOf(host.context, state, row.unsent)) row.note({});

@@ -1,0 +1,93 @@
+import { type Fields, isActor, isLink, isPlainObject } from './storable.ts';
+import { itemsOf } from './traits.ts';
+
+// Compares and copies contexts part by part. Objects and Maps have parts by key, and arrays and Sets by position.
+
+type Part = readonly [key: unknown, value: unknown];
+
+const isList = (value: unknown): value is unknown[] | Set<unknown> => Array.isArray(value) || value instanceof Set;
+
+/** Undefined for a value that is no container, such as a Date or a reference to an actor. */
+function partsOf(value: unknown): Part[] | undefined {
+  if (isList(value)) return [...[...value].entries()];
+  if (value instanceof Map) return [...value];
+  return isPlainObject(value) && !isLink(value) ? Object.entries(value) : undefined;
+}
+
+function containerLike(model: unknown, parts: readonly Part[]): unknown {
+  if (!isList(model)) return model instanceof Map ? new Map(parts) : Object.fromEntries(parts as [string, unknown][]);
+  const items = parts.map(([, item]) => item);
+  return model instanceof Set ? new Set(items) : items;
+}
+
+/** Copies the containers of a value, and passes all else through `map`. */
+export function mapLeaves(value: unknown, map: (leaf: unknown) => unknown): unknown {
+  const parts = partsOf(value)?.map(([key, part]): Part => [mapLeaves(key, map), mapLeaves(part, map)]);
+  return parts ? containerLike(value, parts) : map(value);
+}
+
+/** Copies a value without the parts at some paths, such as `items.*.price`. It adds those parts to `removed`. */
+export function without(value: unknown, paths: readonly string[], removed: unknown[] = []): unknown {
+  const parts = partsOf(value)?.flatMap(([key, part]): Part[] => {
+    const names = typeof key === 'object' ? ['*'] : ['*', String(key)];
+    if (names.some((name) => paths.includes(name))) {
+      removed.push(part);
+      return [];
+    }
+    const inner = names.flatMap((name) =>
+      paths.filter((path) => path.startsWith(`${name}.`)).map((path) => path.slice(name.length + 1)),
+    );
+    return [[key, without(part, inner, removed)]];
+  });
+  return parts ? containerLike(value, parts) : value;
+}
+
+/**
+ * Returns the parts of `before` that have no value in `after`, or undefined if there are none. It reports each one to
+ * `found`. A list that has lost anything is returned whole, because positions do not identify its items.
+ */
+export function missingParts(
+  before: unknown,
+  after: unknown,
+  found: (path: readonly string[], old: unknown, replacement: unknown) => void,
+  path: readonly string[] = [],
+): unknown {
+  const [parts, others] = [partsOf(before), partsOf(after)];
+  if (before === undefined) return undefined;
+  if (!parts || !others || isList(before) !== isList(after)) {
+    const isLost = after === undefined || !!parts?.length || (isLink(before) && !isLink(after));
+    if (isLost) found(path, before, after);
+    return isLost ? before : undefined;
+  }
+  // An object as the key of a Map has been copied, so it is matched by its position.
+  const nameOf = ([key]: Part, at: number) => (typeof key === 'object' ? at : String(key));
+  const values = new Map(others.map((part, at) => [nameOf(part, at), part[1]]));
+  const lost = parts.flatMap((part, at): Part[] => {
+    const name = isPlainObject(before) ? String(part[0]) : '*';
+    const inner = missingParts(part[1], values.get(nameOf(part, at)), found, [...path, name]);
+    return inner === undefined ? [] : [[part[0], inner]];
+  });
+  if (lost.length === 0) return undefined;
+  return isList(before) ? before : containerLike(before, lost);
+}
+
+/** Adds to a copy of `value` the fields that `fresh` has gained over `old`, except where it has lost one. */
+export function withAdditions(value: unknown, old: unknown, fresh: unknown): unknown {
+  const [parts, before, after] = [value, old, fresh].map((each) => {
+    const own = each?.constructor === value?.constructor && partsOf(each);
+    return own ? new Map(own) : undefined;
+  });
+  if (!parts || !before || !after || [...before.keys()].some((key) => !after.has(key))) return value;
+  const isNew = ([key]: Part) => isPlainObject(value) && !before.has(key) && !((key as string) in (value as Fields));
+  const own = [...parts].map(([key, part]): Part => [key, withAdditions(part, before.get(key), after.get(key))]);
+  const added = [...after].filter(isNew);
+  const isKept = added.length === 0 && own.every(([key, part]) => Object.is(part, parts.get(key)));
+  return isKept ? value : containerLike(value, [...own, ...added]);
+}
+
+export function isSame(a: unknown, b: unknown): boolean {
+  if (typeof a !== 'object' || typeof b !== 'object' || !a || !b || isActor(a)) return Object.is(a, b);
+  if (a instanceof Date) return b instanceof Date && Object.is(+a, +b);
+  const [left, right] = [a, b].map((each) => Object(each instanceof Map || each instanceof Set ? itemsOf(each) : each));
+  return Object.keys({ ...left, ...right }).every((key) => isSame(left[key], right[key]));
+}

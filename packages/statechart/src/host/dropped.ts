@@ -1,0 +1,124 @@
+import { isSame, mapLeaves, missingParts, without } from './context-parts.ts';
+import { resolveLinks, StorageDecoder } from './decoder.ts';
+import { StorageEncoder } from './encoder.ts';
+import { EndedActor } from './ended-actor.ts';
+import { type Migration, migratedValue } from './migration.ts';
+import type { DroppedFields } from './record.ts';
+import { type ActorLink, isLink } from './storable.ts';
+
+// A migration that drops a field without naming it in `drops` may be wrong. So the field is kept for a time.
+
+export const KEEP_DROPPED_DAYS = 30;
+
+/** A path in the context of an actor, such as `the machine`. */
+export interface ContextPath {
+  readonly actor: string;
+  /** The version whose entry in `migrate` concerns it. */
+  readonly version: number;
+  readonly path: readonly string[];
+}
+
+export const unexpired = <T extends Pick<DroppedFields, 'until'>>(all: readonly T[], now: number): T[] =>
+  all.filter(({ until }) => until > now);
+
+const decode = ({ fields }: DroppedFields): unknown => new StorageDecoder(true).value(fields, []);
+
+function encode(fields: unknown): unknown {
+  const links = new Map<unknown, ActorLink>();
+  const encoder = new StorageEncoder('', (actor) => links.get(actor));
+  return encoder.value(
+    mapLeaves(fields, (leaf) => {
+      // Only an earlier migration of the same restore can have made a value that cannot be stored.
+      if (!isLink(leaf)) return encoder.ifStorable(leaf) === undefined ? undefined : leaf;
+      const actor = new EndedActor('', 'stopped', undefined);
+      links.set(actor, leaf);
+      return actor;
+    }),
+    'context',
+  );
+}
+
+/** Converts the contexts of one stored actor and its children, and keeps what the conversions drop. */
+export class ContextConverter {
+  /** The fields that the migrations have dropped without saying so. */
+  readonly undeclared: ContextPath[] = [];
+  /** The paths in `drops` that still have their old value. */
+  readonly remaining: ContextPath[] = [];
+  /** The dropped fields of the actors so far. Those of a child that has gone are left out. */
+  readonly kept: DroppedFields[] = [];
+  /** The owners of `kept`. */
+  readonly owners: Set<string> = new Set();
+  readonly #stored: readonly DroppedFields[];
+  readonly #from: number;
+  readonly #now: number;
+
+  constructor(stored: readonly DroppedFields[], from: number, now: number) {
+    this.#stored = stored;
+    this.#from = from;
+    this.#now = now;
+  }
+
+  /** Applies migrations to a context, which they may change in place. `actor` names its `owner` for people. */
+  convert(context: unknown, migrations: readonly Migration[], owner: string, actor: string): unknown {
+    let kept = this.#stored.filter((each) => each.owner === owner);
+    const converted = migrations.reduce((old, migration, at) => {
+      const { recover, drops = [] } = migration;
+      if (!recover && !migration.context && drops.length === 0) return old;
+      const version = this.#from + at;
+      const before = without(old, []);
+      const recovered = (own: unknown) =>
+        recover?.(own, Object.fromEntries(kept.map((each) => [each.version, decode(each)]))) as object;
+      const result = migratedValue(old, 'context', [recover ? { context: recovered } : {}, migration]);
+      // The next migration may change its argument in place, so a frozen result is copied.
+      const after = resolveLinks(result, (link) => link);
+      const fields = this.#compare(before, after, drops, { actor, version });
+      kept = kept.flatMap((each) => withoutDeclared(each, drops));
+      const until = Math.ceil(this.#now) + KEEP_DROPPED_DAYS * 86_400_000;
+      if (fields !== undefined) kept.push({ owner, version, until, fields: encode(fields) });
+      return after;
+    }, context);
+    this.kept.push(...unexpired(kept, this.#now));
+    if (kept.length > 0) this.owners.add(owner);
+    return converted;
+  }
+
+  /** As `convert`, but it notes nothing. */
+  preview(context: unknown, migrations: readonly Migration[], owner: string): unknown {
+    return new ContextConverter(this.#stored, this.#from, this.#now).convert(context, migrations, owner, '');
+  }
+
+  /** Returns what is lost without a declaration. Throws if the result has a damaged copy of a reference. */
+  #compare(before: unknown, after: unknown, drops: readonly string[], place: Omit<ContextPath, 'path'>): unknown {
+    for (const path of drops) {
+      const [old, still]: [unknown[], unknown[]] = [[], []];
+      without(before, [path], old);
+      without(after, [path], still);
+      if (!path.endsWith('*') && still.some(Boolean) && isSame(old, still))
+        this.remaining.push({ ...place, path: [path] });
+    }
+    const seen = new Set<string>();
+    return missingParts(without(before, drops), after, (path, old, replacement) => {
+      if (isLink(old) && hasLink(after, old)) return;
+      if (isLink(old) && Object(replacement) === replacement)
+        throw new Error(`"context" of a migration damages the reference to an actor in ${path.join('.')}; pass it on`);
+      if (!seen.has(String(path))) this.undeclared.push({ ...place, path });
+      seen.add(String(path));
+    });
+  }
+}
+
+function hasLink(context: unknown, { path }: ActorLink): boolean {
+  let isFound = false;
+  mapLeaves(context, (leaf) => {
+    isFound ||= isLink(leaf) && isSame(leaf.path, path);
+  });
+  return isFound;
+}
+
+function withoutDeclared(kept: DroppedFields, drops: readonly string[]): DroppedFields[] {
+  const removed: unknown[] = [];
+  const rest = drops.length > 0 && without(decode(kept), drops, removed);
+  if (removed.length === 0) return [kept];
+  const { owner, version, until } = kept;
+  return isSame(rest, {}) ? [] : [{ owner, version, until, fields: encode(rest) }];
+}

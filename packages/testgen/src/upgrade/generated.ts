@@ -1,0 +1,73 @@
+import { isSynodError } from '@synod/protocol';
+import { isObject, isPlain } from '@synod/protocol/internal/values';
+import { isMachine, unlessThrown } from '@synod/statechart/internal';
+import type { AnyStateMachine } from 'xstate';
+import { createPayloads } from '../payloads/create.ts';
+import type { PayloadOptions } from '../payloads/options.ts';
+import type { SubjectState, SubjectStep, TestSubject } from '../steps/subject.ts';
+import { createSubject } from '../world/subject.ts';
+import { stepOrError } from '../world/try-step.ts';
+
+// Runs a machine with generated values. It may refuse them, and that says nothing about an upgrade.
+
+/** Takes a step. Returns undefined if it fails, because the runtime never stores a failed step. */
+export function unlessRefused(take: () => SubjectStep): SubjectState | undefined {
+  const taken = stepOrError(take);
+  if (!isSynodError(taken)) return taken.world.status === 'error' ? undefined : taken.world;
+  if (/_THREW$|^(MACHINE_LOOPS|ACTOR_MISSING|SYSTEM_ID_TAKEN|DELAY_INVALID)$/.test(taken.code)) return undefined;
+  throw taken;
+}
+
+/** A named delay that cannot be computed from generated values takes a millisecond, so that its state is reached. */
+function withValidDelays(machine: AnyStateMachine, ancestors: readonly AnyStateMachine[] = []): AnyStateMachine {
+  if (ancestors.includes(machine)) return machine;
+  const { delays, actors } = machine.implementations;
+  const valid =
+    (delay: (...args: never[]) => unknown) =>
+    (...args: never[]) => {
+      const ms = unlessThrown(() => delay(...args));
+      return Number.isFinite(ms) ? ms : 1;
+    };
+  const mapped = (all: object, map: (each: never) => unknown) =>
+    Object.fromEntries(Object.entries(all).map(([name, each]) => [name, map(each as never)])) as never;
+  return machine.provide({
+    delays: mapped(delays, (each) => (typeof each === 'function' ? valid(each) : each)),
+    actors: mapped(actors, (each) => (isMachine(each) ? withValidDelays(each, [...ancestors, machine]) : each)),
+  });
+}
+
+export const tolerantSubjectOf = (machine: AnyStateMachine): TestSubject =>
+  createSubject(withValidDelays(machine), { machine });
+
+function withoutField(value: unknown, field: string): unknown {
+  if (!isPlain(value) || Array.isArray(value)) return value;
+  const others = Object.entries(value as object).filter(([key]) => key !== field);
+  return Object.fromEntries(others.map(([key, each]) => [key, withoutField(each, field)]));
+}
+
+/** The initial context of a machine, for given and generated inputs. */
+export interface InitialFields {
+  /** The fields that it has for every input, except those that are always undefined. */
+  readonly fields: readonly string[];
+  /** Whether it takes over any field of the input, as `{ ...input }` does. */
+  readonly isOpen: boolean;
+}
+
+export function initialFieldsOf(machine: AnyStateMachine, { inputs }: PayloadOptions): InitialFields {
+  const subject = tolerantSubjectOf(machine);
+  const contextFor = (input: unknown) => unlessThrown(() => unlessRefused(() => subject.start(input))?.context);
+  const generated = unlessThrown(() => createPayloads(machine).inputs) ?? [];
+  const tried = [...(Array.isArray(inputs) ? inputs : []), ...generated];
+  const contexts = tried.map(contextFor).filter(isObject);
+  const isAlwaysThere = (field: string) =>
+    [...contexts, ...tried.map((input) => contextFor(withoutField(input, field))).filter(isObject)].every(
+      (each) => field in each,
+    );
+  const unknown = 'a field that no machine names';
+  return {
+    fields: Object.keys(contexts[0] ?? {}).filter(
+      (field) => contexts.some((each) => each[field] !== undefined) && isAlwaysThere(field),
+    ),
+    isOpen: tried.some((input) => unknown in Object(contextFor({ ...Object(input), [unknown]: 1 }))),
+  };
+}

@@ -1,0 +1,289 @@
+import * as v from 'valibot';
+import { describe, expect, it } from 'vitest';
+import { type AnyStateMachine, assign, createMachine, fromPromise, fromTransition, sendTo, setup } from 'xstate';
+import type { Migration } from '../src/index.ts';
+import { crashable, throws } from './support.ts';
+
+type Convert = NonNullable<Migration['context']>;
+
+const DAY = 86_400_000;
+
+const holding = (context: object, config: object = {}, options: object = {}): AnyStateMachine =>
+  setup(options).createMachine({ context: () => context, ...config } as never);
+
+/** Stores an actor. `deploy` restarts its node, and spawns it with migrations. */
+async function stored(first: AnyStateMachine) {
+  const node = await crashable();
+  const deploy = async (migrations: Migration[], machine = first) => {
+    await node.restart();
+    const migrate = Object.fromEntries(migrations.map((each, at) => [at + 1, each]));
+    return node.system.spawn('m', machine, { persist: true, version: migrations.length + 1, migrate });
+  };
+  const actor = await deploy([]);
+  const isStored = async (text: string) => JSON.stringify((await node.storage.recover('m')) ?? {}).includes(text);
+  return { node, actor, deploy, isStored, codes: () => node.log.map(({ code }) => code) };
+}
+
+/** A migration that notes what `recover` gets. */
+const reading = (seen: unknown[]): Migration => ({ recover: (old, dropped) => seen.push(dropped) && old });
+
+describe('what a migration drops', () => {
+  const items = [
+    { id: 1, price: 5 },
+    { id: 2, price: 6 },
+  ];
+  const withoutPrices: Convert = (old) => ({ items: old.items.map(({ id }: { id: number }) => ({ id })) });
+
+  it.each<[string, object, Convert, unknown, string[]]>([
+    ['a field', { a: 1, b: null }, () => ({ a: 2 }), { b: null }, ['b']],
+    ['a field that becomes undefined', { total: 9 }, (old) => ({ total: old.totl }), { total: 9 }, ['total']],
+    ['a renamed field', { sum: 9 }, ({ sum }) => ({ total: sum }), { sum: 9 }, ['sum']],
+    ['a nested field', { to: { city: 'Oslo', zip: 1 } }, () => ({ to: { city: '' } }), { to: { zip: 1 } }, ['to.zip']],
+    ['a field deleted in place', { to: { zip: 1 } }, (old) => delete old.to.zip && old, { to: { zip: 1 } }, ['to.zip']],
+    ['a key with a dot', { to: { 'a.b': 1 } }, () => ({ to: {} }), { to: { 'a.b': 1 } }, ['to.a.b']],
+    ['an object that becomes null', { card: { last: 4 } }, () => ({ card: null }), { card: { last: 4 } }, ['card']],
+    ['a field of items', { items }, withoutPrices, { items }, ['items.*.price']],
+    ['an item', { items }, (old) => ({ items: old.items.slice(1) }), { items }, ['items.*']],
+    ['an item of a Set', { tags: new Set('ab') }, () => ({ tags: new Set('b') }), { tags: new Set('ab') }, ['tags.*']],
+    [
+      'a Map in a clone through JSON',
+      { prices: new Map([[1, 5]]) },
+      (old) => JSON.parse(JSON.stringify(old)),
+      { prices: new Map([[1, 5]]) },
+      ['prices.*'],
+    ],
+  ])('is kept for %s, unless it is declared', async (_, context, convert, kept, drops) => {
+    for (const migration of [{ context: convert }, { context: convert, drops }]) {
+      const [{ deploy, codes }, seen] = [await stored(holding(structuredClone(context))), [] as unknown[]];
+      await deploy([migration]);
+      await deploy([migration, reading(seen)]);
+      expect([seen, codes()]).toEqual('drops' in migration ? [[{}], []] : [[{ 1: kept }], ['CONTEXT_DROPPED']]);
+    }
+  });
+
+  it.each<[string, object, Convert]>([
+    ['a changed value', { total: 9, at: new Date(1) }, () => ({ total: null, at: 1 })],
+    ['a field without a value', { note: undefined }, () => ({})],
+    ['sorted items', { items }, (old) => ({ items: old.items.toReversed() })],
+    ['an object that becomes a Map', { prices: { tea: 1 } }, () => ({ prices: new Map([['tea', 1]]) })],
+  ])('is nothing for %s', async (_, context, convert) => {
+    const { deploy, codes } = await stored(holding(context));
+    await deploy([{ context: convert }]);
+    expect(codes()).toEqual([]);
+  });
+
+  it('is kept for each version of one restore, and a later migration erases a part', async () => {
+    const [{ deploy }, seen] = [await stored(holding({ items, note: 'a' })), [] as unknown[]];
+    const migrations = [{ context: withoutPrices }, { context: () => ({}) }];
+    await deploy([...migrations, reading(seen), { drops: ['items.*.price', 'note'] }, reading(seen)]);
+    const ids = { items: [{ id: 1 }, { id: 2 }] };
+    expect(seen).toEqual([
+      { 1: { items, note: 'a' }, 2: ids },
+      { 1: ids, 2: ids },
+    ]);
+  });
+
+  it('is logged if it is declared and still there', async () => {
+    const { deploy, node } = await stored(holding({ ssn: 1 }));
+    await deploy([{ drops: ['ssn'] }]);
+    expect(node.log).toMatchObject([{ code: 'MIGRATION_INVALID', text: expect.stringContaining('still has it') }]);
+  });
+
+  it('is not passed to "context", whose second parameter keeps its default', async () => {
+    const { deploy } = await stored(holding({ sum: 1 }));
+    const context = (old: { sum: number }, rate?: number) => ({ sum: old.sum * (rate ?? 100) });
+    expect((await deploy([{ context }])).getSnapshot().context).toEqual({ sum: 100 });
+  });
+
+  it.each([{ drops: 'ssn' }, { drops: [''] }, { recover: {} }])('cannot be described by %j', async (migration) => {
+    const { deploy } = await stored(holding({}));
+    await expect(deploy([migration as never])).rejects.toMatchObject({ code: 'MIGRATION_INVALID' });
+  });
+
+  describe.each([
+    ['a machine', holding({ fee: 3 })],
+    ['a reducer', fromTransition((state) => state, { fee: 3 })],
+  ])('from a child that is %s', (_, child) => {
+    const parent = (id: string) =>
+      holding(
+        {},
+        {
+          initial: 'a',
+          states: { a: { invoke: { id, src: 'child' }, on: { AGAIN: { target: 'a', reenter: true } } } },
+        },
+        { actors: { child } },
+      );
+    const drop: Migration = { actors: { child: { context: () => ({}) } } };
+
+    it('follows that child through steps and a new id', async () => {
+      const [{ deploy }, seen] = [await stored(parent('old')), [] as unknown[]];
+      await (await deploy([drop])).dispatch({ type: 'PING' });
+      const earlier = [drop, { children: { old: 'new' } }];
+      await deploy(earlier, parent('new'));
+      await deploy([...earlier, { actors: { child: reading(seen) } }], parent('new'));
+      expect(seen).toEqual([{ 1: { fee: 3 } }]);
+    });
+
+    it('does not go to a later child with the same id', async () => {
+      const [{ deploy }, seen] = [await stored(parent('old')), [] as unknown[]];
+      await (await deploy([drop])).dispatch({ type: 'AGAIN' });
+      await deploy([drop, { actors: { child: reading(seen) } }]);
+      expect(seen).toEqual([{}]);
+    });
+  });
+
+  describe('from a persisted actor', () => {
+    const wipe = { context: () => ({}) };
+    const machine = holding(
+      { ssn: 'forty' },
+      { initial: 'a', states: { a: { on: { END: 'b' } }, b: { type: 'final' } } },
+    );
+
+    it.each(['PING', 'END'])('is erased after 30 days, also after %s and a restart', async (type) => {
+      const { node, deploy, isStored } = await stored(machine);
+      await (await deploy([wipe])).dispatch({ type });
+      await node.clock.advance(29 * DAY);
+      await deploy([wipe]);
+      expect(await isStored('forty')).toBe(true);
+      await node.clock.advance(DAY + 1);
+      expect(await isStored('forty')).toBe(false);
+    });
+
+    it('is erased with the actor, and nothing is written later', async () => {
+      const { node, deploy } = await stored(machine);
+      await deploy([wipe]);
+      await node.system.erase('m');
+      await node.clock.advance(31 * DAY);
+      expect(await node.storage.recover('m')).toBeUndefined();
+    });
+
+    it('stays if the start after a later migration is undone', async () => {
+      const { deploy, isStored } = await stored(machine);
+      await deploy([wipe]);
+      const failing = holding({}, { initial: 'a', states: { a: { always: { target: 'b', actions: throws } }, b: {} } });
+      await expect(deploy([wipe, { drops: ['ssn'] }], failing)).rejects.toThrow('no such item');
+      expect(await isStored('forty')).toBe(true);
+    });
+  });
+});
+
+describe('a reference to a child', () => {
+  const child = createMachine({ context: { pings: 0 }, on: { PING: { actions: assign({ pings: 1 }) } } });
+  const machine: AnyStateMachine = setup({ actors: { child } }).createMachine({
+    context: ({ spawn }) => ({ list: [{ ref: spawn('child', { id: 'c' }) }] }),
+    on: { PING: { actions: sendTo(({ context }) => context.list[0]?.ref as never, { type: 'PING' }) } },
+  });
+  const frozen = <T>(value: T): T => {
+    if (typeof value === 'object' && value) for (const part of Object.values(Object.freeze(value))) frozen(part);
+    return value;
+  };
+  const withPrototypes = (value: object): object =>
+    typeof value !== 'object' || Array.isArray(value)
+      ? (value?.map?.(withPrototypes) ?? value)
+      : Object.assign(
+          Object.create(Object.getPrototypeOf(value)),
+          Object.fromEntries(Object.entries(value).map(([key, part]) => [key, withPrototypes(part)])),
+        );
+
+  it.each<[string, ...Migration[]]>([
+    ['structuredClone', { context: (old) => structuredClone(old) }],
+    ['JSON', { context: (old) => JSON.parse(JSON.stringify(old)) }],
+    ['a clone with prototypes', { context: withPrototypes }],
+    ['a deep freeze', { context: frozen }],
+    ['a change in place after a freeze', { context: frozen }, { context: (old) => old.list.push({}) && old }],
+    ['a drop and its recovery', { context: () => ({}) }, { recover: (_, dropped) => dropped[1] }],
+  ])('survives %s', async (_, ...migrations) => {
+    const { deploy } = await stored(machine);
+    await deploy(migrations);
+    const { context, children } = await (await deploy(migrations)).dispatch({ type: 'PING' });
+    expect(context.list[0].ref).toBe(children.c);
+    expect(children.c.getSnapshot().context.pings).toBe(1);
+  });
+
+  it('fails the restore if a copy lacks its fields', async () => {
+    const { deploy } = await stored(machine);
+    await expect(deploy([{ context: () => ({ list: [{ ref: {} }] }) }])).rejects.toThrow(
+      'reference to an actor in list',
+    );
+  });
+});
+
+describe('the schema of a context', () => {
+  const cents = v.object({ cents: v.pipe(v.number(), v.transform(String)), tip: v.optional(v.number(), 0) });
+  const withSchema = (context: unknown) => holding({}, {}, { schemas: { context } });
+
+  it('refuses a migrated context without quoting it, and the data stays', async () => {
+    const { deploy } = await stored(holding({ price: 'forty' }));
+    const refused = deploy([{ context: ({ price }) => ({ cents: price }) }], withSchema(cents));
+    await expect(refused).rejects.toMatchObject({
+      code: 'SNAPSHOT_MISMATCH',
+      message: expect.stringMatching(/^(?!.*forty).*refuses context.cents/),
+    });
+    await expect(deploy([{}], withSchema(cents))).rejects.toThrow('context.cents');
+    expect((await deploy([], withSchema(cents))).getSnapshot().context).toEqual({ price: 'forty' });
+  });
+
+  it('neither transforms nor strips', async () => {
+    const { deploy } = await stored(holding({ cents: 5, note: 'a' }));
+    expect((await deploy([{}], withSchema(cents))).getSnapshot().context).toEqual({ cents: 5, note: 'a' });
+  });
+
+  it('must be synchronous', async () => {
+    const { deploy } = await stored(holding({}));
+    await expect(deploy([{}], withSchema(v.objectAsync({})))).rejects.toThrow('use a synchronous schema');
+  });
+
+  it('is checked for a child machine', async () => {
+    const parent = (child: AnyStateMachine) => holding({}, { invoke: { src: 'child' } }, { actors: { child } });
+    const { deploy } = await stored(parent(holding({})));
+    await expect(deploy([{}], parent(withSchema(cents)))).rejects.toThrow('context.cents');
+  });
+});
+
+describe('the input of a running promise', () => {
+  // biome-ignore lint/suspicious/noExplicitAny: each case reads other fields
+  type Input = (args: { context: any; event: any }) => unknown;
+
+  async function inputAfter(input: Input, context: Convert) {
+    const inputs: unknown[] = [];
+    const charge = fromPromise((args) => new Promise(() => inputs.push(args.input)));
+    const states = { open: { on: { PAY: 'paying' } }, paying: { invoke: { src: 'charge', input } } };
+    const machine = holding({ sum: 5, items: [{ id: 1 }] }, { initial: 'open', states }, { actors: { charge } });
+    const { actor, deploy } = await stored(machine);
+    await actor.dispatch({ type: 'PAY', card: { id: 7 }, parts: [2] });
+    return deploy([{ context }]).then(
+      () => inputs[1],
+      ({ message }) => /an input from the old context/.test(message) && 'refused',
+    );
+  }
+  const [items, cents] = [[{ id: 1 }], (old: { sum: number }) => ({ ...old, sum: 100 * old.sum })];
+  const adds: Convert = (old) => ({ ...old, currency: 'EUR' });
+
+  it.each<[string, Input, Convert, unknown]>([
+    ['gets a field that the context gains', ({ context }) => context, adds, { sum: 5, items, currency: 'EUR' }],
+    [
+      'gets that field beside a value of its event',
+      ({ context, event }) => ({ ...context, card: event.card.id }),
+      adds,
+      { sum: 5, items, currency: 'EUR', card: 7 },
+    ],
+    [
+      'gets a field that items gain',
+      ({ context }) => ({ order: context }),
+      (old) => ({ ...old, items: old.items.map(adds) }),
+      { order: { sum: 5, items: [{ id: 1, currency: 'EUR' }] } },
+    ],
+    ['is refused after a rename', ({ context }) => context, ({ sum, items }) => ({ total: sum, items }), 'refused'],
+    ['is refused after an addition and a change', ({ context }) => context, (old) => adds(cents(old)), 'refused'],
+    ['stays if only its event has the name of a converted field', ({ event: sum }) => sum.card.id, cents, 7],
+    ['is refused if it reads a converted field', (args) => args.event.card.id + args.context.sum, cents, 'refused'],
+    [
+      'is refused if a callback reads a converted field',
+      ({ context, event }) => event.parts.map((part: number) => part * context.sum),
+      cents,
+      'refused',
+    ],
+  ])('%s', async (_, input, context, expected) => {
+    expect(await inputAfter(input, context)).toEqual(expected);
+  });
+});
