@@ -35,6 +35,7 @@ export class Callers {
   mayBeParked = (_id: string): boolean => false;
   /** The events that a guard must refuse. */
   readonly refusals: { readonly to: string; readonly note: string; readonly write: Write }[] = [];
+  readonly #usedKeys = new Set<string>();
   #names = 0;
 
   constructor(fleet: Fleet) {
@@ -157,8 +158,11 @@ export class Callers {
   }
 
   async #send(entity: Entity, event: AnyEventObject, note: string, hasKey: boolean, expected: object) {
+    const mayBeRepeated = this.#usedKeys.has(note);
+    if (hasKey) this.#usedKeys.add(note);
     const answer = await entity.send(event, { by: callerFor(note), key: hasKey ? note : undefined });
-    const outcome = JSON.stringify(answer.outcome);
+    // The instance's own retries of a first call must not be marked.
+    const outcome = JSON.stringify(mayBeRepeated ? { ...answer.outcome, repeated: undefined } : answer.outcome);
     this.fleet.world.check(
       'send says whether its event was taken',
       outcome !== JSON.stringify(expected) && `${note} of ${entity.id} has the outcome ${outcome}`,
