@@ -1,6 +1,15 @@
 import * as v from 'valibot';
 import { describe, expect, it } from 'vitest';
-import { type AnyStateMachine, assign, createMachine, fromPromise, fromTransition, sendTo, setup } from 'xstate';
+import {
+  type AnyStateMachine,
+  assertEvent,
+  assign,
+  createMachine,
+  fromPromise,
+  fromTransition,
+  sendTo,
+  setup,
+} from 'xstate';
 import type { Migration } from '../src/index.ts';
 import { crashable, throws } from './support.ts';
 
@@ -9,7 +18,7 @@ type Convert = NonNullable<Migration['context']>;
 const DAY = 86_400_000;
 
 const holding = (context: object, config: object = {}, options: object = {}): AnyStateMachine =>
-  setup(options).createMachine({ context: () => context, ...config } as never);
+  setup(options).createMachine({ context: () => context, ...config } as never) as never;
 
 /** Stores an actor. `deploy` restarts its node, and spawns it with migrations. */
 async function stored(first: AnyStateMachine) {
@@ -228,6 +237,12 @@ describe('the schema of a context', () => {
     expect((await deploy([{}], withSchema(cents))).getSnapshot().context).toEqual({ cents: 5, note: 'a' });
   });
 
+  it('is logged if it is no Standard Schema', async () => {
+    const { deploy, codes } = await stored(holding({}));
+    await deploy([{}], withSchema({ cents: v.number() }));
+    expect(codes()).toEqual(['MIGRATION_INVALID']);
+  });
+
   it('must be synchronous', async () => {
     const { deploy } = await stored(holding({}));
     await expect(deploy([{}], withSchema(v.objectAsync({})))).rejects.toThrow('use a synchronous schema');
@@ -249,10 +264,10 @@ describe('the input of a running promise', () => {
     const charge = fromPromise((args) => new Promise(() => inputs.push(args.input)));
     const states = { open: { on: { PAY: 'paying' } }, paying: { invoke: { src: 'charge', input } } };
     const machine = holding({ sum: 5, items: [{ id: 1 }] }, { initial: 'open', states }, { actors: { charge } });
-    const { actor, deploy } = await stored(machine);
+    const { actor, deploy, codes } = await stored(machine);
     await actor.dispatch({ type: 'PAY', card: { id: 7 }, parts: [2] });
     return deploy([{ context }]).then(
-      () => inputs[1],
+      () => codes().find((code) => code !== 'CONTEXT_DROPPED') ?? inputs[1],
       ({ message }) => /an input from the old context/.test(message) && 'refused',
     );
   }
@@ -273,10 +288,25 @@ describe('the input of a running promise', () => {
       (old) => ({ ...old, items: old.items.map(adds) }),
       { order: { sum: 5, items: [{ id: 1, currency: 'EUR' }] } },
     ],
+    [
+      'is logged if it needs its real event',
+      ({ event }) => event.card.id === 7 || throws(),
+      cents,
+      'MIGRATION_INVALID',
+    ],
     ['is refused after a rename', ({ context }) => context, ({ sum, items }) => ({ total: sum, items }), 'refused'],
     ['is refused after an addition and a change', ({ context }) => context, (old) => adds(cents(old)), 'refused'],
     ['stays if only its event has the name of a converted field', ({ event: sum }) => sum.card.id, cents, 7],
     ['is refused if it reads a converted field', (args) => args.event.card.id + args.context.sum, cents, 'refused'],
+    [
+      'is refused if it reads a converted field after an assertion',
+      ({ context, event }) => {
+        assertEvent(event, 'PAY');
+        return context.sum;
+      },
+      cents,
+      'refused',
+    ],
     [
       'is refused if a callback reads a converted field',
       ({ context, event }) => event.parts.map((part: number) => part * context.sum),

@@ -13,7 +13,7 @@ type Read = (args: { input: any; context: any; event: any }) => unknown;
 const DAY = 86_400_000;
 
 const chart = (context: Read, config: object = {}, options: object = {}): AnyStateMachine =>
-  setup(options).createMachine({ id: 'plan', context, ...config } as never);
+  setup(options).createMachine({ id: 'plan', context, ...config } as never) as never;
 
 const by = (migration: Migration) => ({ version: 2, migrate: { 1: migration } });
 

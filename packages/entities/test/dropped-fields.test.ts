@@ -135,6 +135,15 @@ describe('a field that a migration drops without saying so', () => {
     expect(isStored('forty')).toBe(false);
   });
 
+  it('is erased from an entity that a later migration has parked while its timer is due', async () => {
+    const waiting = createMachine({ context: ({ input }) => input as object, after: { [DAY]: {} } });
+    const { deploy, pass, isStored } = await stored({ credit: 'forty' }, { machine: waiting });
+    await (await deploy(wipe)).kind.migrateAll();
+    await deploy(wipe, { context: fail });
+    await pass(30.5);
+    expect(isStored('forty')).toBe(false);
+  });
+
   it('is recovered for a sleeping entity before it is erased', async () => {
     const { deploy, pass } = await stored({ credit: 42 });
     await (await deploy(wipe)).kind.migrateAll();

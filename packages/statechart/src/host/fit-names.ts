@@ -79,6 +79,9 @@ export function warnOfUnknownNames(
   const migrationsAfter = (version: number) =>
     Object.entries(migrate).flatMap(([from, each]) => (Number(from) > version ? withChildren(each) : []));
   const isRenamed = (name: string) => migrationsAfter(0).some(({ ids, children }) => name in { ...ids, ...children });
+  const schema: unknown = Object(machine.schemas).context;
+  if (schema && !('~standard' in Object(schema)) && Object.keys(migrate).length > 0)
+    log.warn('MIGRATION_INVALID', `schemas.context of "${machine.id}" is no Standard Schema, so it checks nothing.`);
   for (const [from, migration] of Object.entries(migrate))
     for (const text of unknownNames(machine, migration, isRenamed, migrationsAfter(Number(from))))
       log.warn('MIGRATION_INVALID', `${text}. Unless version ${from} had that name, correct migrate.${from}.`);

@@ -42,13 +42,13 @@ export const migratedTimerEvent = (event: EventObject, migrations: readonly Migr
   withSender(migratedEvent(event, migrations), senderOf(event), receivedAt(event), 'from' in event);
 
 /** Stands for the event that entered a state, which is not stored. It has every field and method, to some depth. */
-function anyEvent(onRead: () => void, depth = 0): unknown {
-  const inner = () => (depth < 8 ? anyEvent(onRead, depth + 1) : undefined);
+function anyEvent(type: string, onRead: () => void, depth = 0): unknown {
+  const inner = () => (depth < 8 ? anyEvent(type, onRead, depth + 1) : undefined);
   const get = (_: object, name: string | symbol) => {
     onRead();
     if (name === Symbol.toPrimitive) return () => 1;
     if (name === Symbol.iterator) return () => [inner()].values();
-    return name === 'type' && depth === 0 ? 'xstate.init' : inner();
+    return name === 'type' && depth === 0 ? type : inner();
   };
   const apply = (_: object, __: unknown, [first]: unknown[]) => {
     if (typeof first === 'function') first(inner(), inner());
@@ -61,35 +61,44 @@ function anyEvent(onRead: () => void, depth = 0): unknown {
  * Throws if a migration of a parent's context has outdated the input of a running child, or the context of a child
  * machine. The input is not replaced by a new one, because it may hold an idempotency key. It only gets the fields that
  * were added to an object of the context that it holds. `contextAfter` applies migrations to the stored context.
+ * Returns false if the input cannot be judged, because its function throws without the real event.
  */
 export function fitInput(
   self: InternalActor,
   { id, storedId, invoke, migrations: own }: MigratedChild,
   migrations: readonly Migration[],
   contextAfter: (migrations: readonly Migration[]) => unknown,
-): void {
-  const { context, children, status } = self._snapshot as AnyMachineSnapshot;
+): boolean {
+  const { context, children, status, machine } = self._snapshot as AnyMachineSnapshot;
   const [child, input] = [children[id]?.getSnapshot(), invoke?.definition.input];
-  if (status !== 'active' || child?.status !== 'active' || typeof input !== 'function') return;
+  if (status !== 'active' || child?.status !== 'active' || typeof input !== 'function') return true;
   const field = 'input' in child ? 'input' : 'context';
-  if (migrations.every((each, at) => !convertsContext(each) || own[at]?.[field])) return;
+  if (migrations.every((each, at) => !convertsContext(each) || own[at]?.[field])) return true;
   // The child matches the context that has had only the migrations which convert the child too.
   const before = unlessThrown(() => contextAfter(migrations.map((each, at) => (own[at]?.[field] ? each : {}))));
-  let readsEvent = false;
-  const event = anyEvent(() => {
-    readsEvent = true;
-  });
-  const inputOf = (each: unknown) => unlessThrown(() => input({ context: each, event, self } as never));
-  const [fresh, old, again] = [context, before, context].map(inputOf);
-  if (field === 'input') child.input = withAdditions(child.input, old, fresh);
-  if (
-    isOutdated(field, child[field], fresh, withAdditions(old, old, fresh), again) ||
-    (readsEvent && readsChange(inputOf, Object(before), context))
-  )
-    throw new Error(
-      `its actor "${storedId}" may run with an input from the old context; convert it with "${field}" in "actors" of each entry that has "context"`,
-    );
+  let [readsEvent, isJudged] = [false, false];
+  // The function may assert the type of its event, or branch on it.
+  for (const type of ['xstate.init', ...machine.events]) {
+    const event = anyEvent(type, () => {
+      readsEvent = true;
+    });
+    const inputOf = (each: unknown) => unlessThrown(() => [input({ context: each, event, self } as never)]);
+    const results = [context, before, context].map(inputOf);
+    const [fresh, old, again] = results.map((each) => each?.[0]);
+    if (field === 'input' && !isJudged) child.input = withAdditions(child.input, old, fresh);
+    isJudged ||= !!results[0];
+    if (
+      isOutdated(field, child[field], fresh, withAdditions(old, old, fresh), again) ||
+      (readsEvent && readsChange(inputOf, Object(before), context))
+    )
+      throw new Error(describeInput(storedId, field));
+    if (!readsEvent) return true;
+  }
+  return isJudged || isSame(withAdditions(before, before, context), context);
 }
+
+export const describeInput = (id: string, field = 'input'): string =>
+  `its actor "${id}" may run with an input from the old context; convert it with "${field}" in "actors" of each entry that has "context"`;
 
 /** An input that needs its event cannot be computed again. Tells whether its function reads a converted field. */
 function readsChange(inputOf: (context: unknown) => unknown, before: Fields, after: Fields): boolean {

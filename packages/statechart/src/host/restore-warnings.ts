@@ -1,6 +1,7 @@
 import type { OptionLog } from '../check-options.ts';
 import { type ContextPath, KEEP_DROPPED_DAYS } from './dropped.ts';
 import { describeNaN } from './fit-numbers.ts';
+import { describeInput } from './fit-values.ts';
 import type { RestoreResult } from './restore.ts';
 
 export const describeUnhandled = (type: string): string =>
@@ -20,10 +21,10 @@ const warnedBySystem = new WeakMap<object, WeakMap<object, Set<string>>>();
 
 /**
  * Logs what a restore has found that may be a mistake in a migration, but may also be intended.
- * The findings on dropped fields are logged once for each machine in `system`.
+ * The findings that most of its actors would share are logged once for each machine in `system`.
  */
 export function warnOfRestore(name: string, restored: RestoreResult, log: OptionLog, system: object): void {
-  const { unhandled, notNumbers, contexts, actor } = restored;
+  const { unhandled, notNumbers, unjudged, contexts, actor } = restored;
   const warn = (code: string, text: string) => log.warn(code, `The stored actor "${name}" is restored, but ${text}.`);
   const once = (code: string, text: string) => {
     const machines = warnedBySystem.get(system) ?? new WeakMap<object, Set<string>>();
@@ -34,6 +35,7 @@ export function warnOfRestore(name: string, restored: RestoreResult, log: Option
   };
   for (const type of unhandled) warn('MACHINE_CHANGED', describeUnhandled(type));
   for (const path of notNumbers) warn('MIGRATION_INVALID', describeNaN(path));
+  for (const id of unjudged) once('MIGRATION_INVALID', describeInput(id));
   for (const each of contexts?.undeclared ?? []) once('CONTEXT_DROPPED', describeDrop(each));
   for (const each of contexts?.remaining ?? []) once('MIGRATION_INVALID', describeRemaining(each));
 }

@@ -2,9 +2,8 @@ import type { AnyMachineSnapshot, AnyStateMachine, EventObject } from 'xstate';
 import { describeError } from '../errors.ts';
 import { isMachine } from '../open/functions.ts';
 import type { ActorHost } from './actor-host.ts';
-import { resolveLinks, StorageDecoder } from './decoder.ts';
+import { StorageDecoder } from './decoder.ts';
 import { ContextConverter } from './dropped.ts';
-import { EndedActor } from './ended-actor.ts';
 import { type ActiveInvoke, type MigratedChild, migrateChildren } from './fit-children.ts';
 import { checkContextSchema, fitContext } from './fit-context.ts';
 import { migrateHistory, migrateStateValue, type SnapshotToRestore, stateLabelOf } from './fit-states.ts';
@@ -30,8 +29,9 @@ import {
   type SnapshotRecord,
   snapshotMismatchError,
 } from './record.ts';
+import { RestoredLinks } from './restore-links.ts';
 import { type DecodedTimer, RestoredTimers } from './restore-timers.ts';
-import { type ActorLink, unescapeText } from './storable.ts';
+import { unescapeText } from './storable.ts';
 import { traitsByKey, type ValueTraits } from './traits.ts';
 import type { StepTransaction } from './transaction.ts';
 import { withWallClock } from './wall-clock.ts';
@@ -56,6 +56,8 @@ export interface RestoreResult {
   readonly unhandled: readonly string[];
   /** For each context to which a migration has added NaN, the path of one such field. */
   readonly notNumbers: readonly string[];
+  /** The ids of the running children whose input may be outdated. */
+  readonly unjudged: readonly string[];
   /** Set after a migration. Its `kept` fields replace the stored ones, in the write of the migrated record. */
   readonly contexts: ContextConverter | undefined;
   /** Finds an actor by its path in the record, even if a migration has renamed it. */
@@ -106,14 +108,14 @@ class Restoration implements RestoreResult {
   readonly migrations: (readonly Migration[])[] = [];
   readonly unhandled: string[] = [];
   readonly notNumbers: string[] = [];
+  readonly unjudged: string[] = [];
   readonly contexts: ContextConverter | undefined;
   readonly #decoder = new StorageDecoder(true);
   readonly #actors = new Map<string, { readonly actor: InternalActor; readonly plan: RestorePlan }>();
   readonly #timers: RestoredTimers;
   /** For each actor of a migrated record, a function that decodes a field so that it shares nothing. */
   readonly #copiers = new Map<string, (field: string) => unknown>();
-  readonly #ended = new Map<ActorLink, EndedActor>();
-  readonly #linked = new Map<unknown, unknown>();
+  readonly #links = new RestoredLinks((path) => this.actorAt(path));
   readonly #isMigrated: boolean;
   readonly #from: number;
 
@@ -140,7 +142,8 @@ class Restoration implements RestoreResult {
     const plan = this.#fit({ machine, snapshot, migrations, isOld, isMigrated: from < to }, [], '', 'the machine');
     this.actor = new HostedActor(machine, name, { snapshot, unnamed: record.unnamed }, host);
     this.#collect(this.actor.root, plan, snapshot);
-    if (this.#decoder.hasLinks || from < to) for (const { actor } of this.#actors.values()) this.#link(actor);
+    if (this.#decoder.hasLinks || from < to)
+      for (const { actor } of this.#actors.values()) this.#links.linkSnapshot(actor);
     if (from < to)
       for (const { _snapshot: own, _parent } of [...this.#actors.values()].map(({ actor }) => actor))
         if (isMachineSnapshot(own) && (own.status === 'active' || !_parent)) checkContextSchema(own);
@@ -249,38 +252,19 @@ class Restoration implements RestoreResult {
     }
   }
 
-  #link({ _snapshot: snapshot }: InternalActor): void {
-    const fields = snapshot as Record<string, unknown>;
-    for (const field of isMachineSnapshot(snapshot) ? ['context', 'output', 'error'] : Object.keys(fields))
-      fields[field] = this.#withActors(fields[field]);
-  }
-
-  #withActors(value: unknown): unknown {
-    return resolveLinks(value, (link) => this.#resolve(link), this.#linked);
-  }
-
-  #resolve(link: ActorLink): unknown {
-    const { path, status } = link;
-    const running = status ? undefined : this.#actors.get(keyOf(path))?.actor;
-    if (running) return running;
-    const parent = this.#resolve({ path: path.slice(0, -1), status: undefined });
-    const ended = this.#ended.get(link) ?? new EndedActor(path.at(-1) as string, status ?? 'stopped', parent);
-    this.#ended.set(link, ended);
-    return ended;
-  }
-
   /** Adds the timers of an actor, and the invokes that the record lacks. */
   #complete(source: InternalActor, { path, owner, children, migrations, timers, delays, invokes }: RestorePlan): void {
     const contextAfter = (some: readonly Migration[]) =>
-      this.#withActors(this.contexts?.preview(this.#copiers.get(keyOf(path))?.('context'), some, owner));
-    if (this.#isMigrated) for (const [child] of children) fitInput(source, child, migrations, contextAfter);
+      this.#links.linked(this.contexts?.preview(this.#copiers.get(keyOf(path))?.('context'), some, owner));
+    for (const [child] of this.#isMigrated ? children : [])
+      if (!fitInput(source, child, migrations, contextAfter)) this.unjudged.push(child.storedId);
     for (const migrated of timers) {
       const timer = migrated.timer as DecodedTimer;
       const { actor: target, plan } = this.#actors.get(keyOf(timer.target)) ?? {};
       if (!target || !plan) continue;
       const { copyOfEvent } = timer;
       const isConverted = convertsEvent(timer.event, plan.migrations);
-      const event = this.#withActors(
+      const event = this.#links.linked(
         isConverted ? migratedTimerEvent(copyOfEvent(), plan.migrations) : timer.event,
       ) as EventObject;
       // A conversion that keeps the type says that the event may go unhandled.

@@ -9,7 +9,7 @@ import { Slots } from '../slots.ts';
 /** How often a shared store is scanned from the beginning, for rows that were changed behind their owner's back. */
 const FULL_SCAN_MS = 300_000;
 
-/** The row of an entity that a migration has parked may stay due, so only a full scan lets its history expire. */
+/** The row of an entity that a migration has parked may stay due, so only a full scan runs its clean-ups. */
 const EXPIRY_SCAN_MS = 3_600_000;
 
 const PAGE = 512;
@@ -112,14 +112,15 @@ export class EntityWaker {
   }
 
   #check(): void {
-    const { clock, wallTime, leaseMs, historyMs } = this.#context;
+    const { clock, wallTime, leaseMs, historyMs, version } = this.#context;
     const now = Math.ceil(wallTime());
     this.#checkAt = Infinity;
     if (clock.now() >= this.#fullScanAt) {
       this.#backlogUntil = now;
       // An exclusive store has an endless lease, and no other writer.
       this.#fullScanAt =
-        clock.now() + Math.max(FULL_SCAN_MS, historyMs > 0 ? Math.min(leaseMs, EXPIRY_SCAN_MS) : leaseMs);
+        clock.now() +
+        Math.max(FULL_SCAN_MS, historyMs > 0 || version > 1 ? Math.min(leaseMs, EXPIRY_SCAN_MS) : leaseMs);
       this.#unfinished.include(0);
       this.#timely.include(1);
     }
