@@ -186,6 +186,24 @@ describe('a pause', () => {
   });
 });
 
+it.each([
+  ['a timeout', never, 50],
+  ['an error', () => test.sleep(400).then(down), 50],
+  ['an error', () => test.sleep(400).then(down), 1_000],
+])('counts %s of a call during which a write has failed, and pauses (%#)', async (_, work, outageMs) => {
+  const { times, charge } = timed(work);
+  const invoices = await open(charge, { attempts: 2, timeoutMs: 2_000, backoffMs: 10_000 });
+  await create(invoices);
+  test.storeFault = (_node, method) => (method === 'commit' ? 'refused' : undefined);
+  const noted = invoices.get('0').send({ type: 'NOTE' }, { key: 'note' });
+  await test.clock.advance(outageMs);
+  test.storeFault = () => undefined;
+  await test.settle(noted);
+  expect([(await after(8_000, invoices))?.value, times.length]).toEqual(['charging', 1]);
+  expect([(await after(20_000, invoices))?.value, times.length]).toEqual(['failed', 2]);
+  expect(logged('ENTITY_PROMISE_REPEATED')).toEqual([]);
+});
+
 describe('`rate`', () => {
   it.each([undefined, 2])('limits all attempts in each span of time, with a concurrency of %s', async (concurrency) => {
     const { times, charge } = timed(({ input }) => test.sleep(37 * (Number(input) % 5)).then(down));

@@ -25,6 +25,8 @@ export class PromiseCall {
   readonly result: Promise<unknown>;
   readonly ended: Promise<void>;
   readonly shard: number;
+  /** Its error, unless an abort may have caused that. It is cleared once a policy has counted it. */
+  failure: { readonly error: unknown } | undefined;
   readonly #host: RowView['host'];
   readonly #start: DrivenPromise;
   /** A copy, because a step that is not stored may change the output in place. */
@@ -53,7 +55,10 @@ export class PromiseCall {
     const result = Promise.resolve(start.create(new Proxy(start.args, { get })));
     this.ended = result.then(
       (output) => this.#end({ output: copyData(output) }),
-      () => this.#end(),
+      (error: unknown) => {
+        if (this.maySucceed && !this.#isAborted) this.failure = { error };
+        this.#end();
+      },
     );
     this.result = !timeoutMs || this.#isAborted ? result : this.#limit(result, timeoutMs, row.label);
   }
@@ -98,6 +103,7 @@ export class PromiseCall {
       const timeOut = () => {
         const text = `${promise} has not ended within ${timeoutMs} ms. It may still take effect.`;
         this.#timeout = new SynodError('ENTITY_PROMISE_TIMEOUT', text, { definite: false });
+        this.failure = { error: this.#timeout };
         reject(this.#timeout);
         this.abort();
       };

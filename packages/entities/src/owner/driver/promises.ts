@@ -128,6 +128,8 @@ export class EntityPromises {
       await this.#pause(pauseMs, signal);
       const turn = new CallTurn(row, start, policy);
       try {
+        const failure = policy.attempts ? this.memory.failureOf(id) : undefined;
+        if (failure && this.#interrupted.delete(actor)) throw failure.error;
         if (!this.memory.successOf(id)) await this.#takeTurn(start, turn, pauseMs > 0);
         this.waiting.delete(actor);
         if (!signal.aborted) await this.#storeWaiting(actor, false);
@@ -142,6 +144,7 @@ export class EntityPromises {
         const isLast = signal.aborted || failures >= attempts || !(await mayRetry(row, policy, error));
         if (isLast && policy.attempts && !signal.aborted) this.#lastErrors.set(id, error);
         if (!isLast) pauseMs = await pauseAfter(row, policy, failures, error);
+        if (!signal.aborted) this.memory.forgetFailure(id);
         if (isLast || signal.aborted) throw error;
         const retry = { failures, retryAt: row.now + pauseMs, pauseMs, isWaiting: true };
         row.note(noteOfRetry(row, { id, path: idPathOf(actor), ...retry }, error));

@@ -51,6 +51,18 @@ export class RunMemory {
     return run?.origin === this.#origin ? run.call.success : undefined;
   }
 
+  /** The failure of an earlier call whose actor had ended, and so could not count it. */
+  failureOf(id: string): PromiseCall['failure'] {
+    const run = this.#runs.get(id);
+    const isCurrent = run?.origin === this.#origin && run.instance === this.#row.host.context.instance;
+    return isCurrent && !run.call.success ? run.call.failure : undefined;
+  }
+
+  forgetFailure(id: string): void {
+    const run = this.#runs.get(id);
+    if (run) run.call.failure = undefined;
+  }
+
   /** The result of an earlier call that may still succeed. Returns undefined if there is none. */
   earlierCall(id: string, start: DrivenPromise): Promise<unknown> | undefined {
     const { origin, instance, call } = this.#runs.get(id) ?? {};
