@@ -180,7 +180,7 @@ describe('a reference to a child', () => {
   const child = createMachine({ context: { pings: 0 }, on: { PING: { actions: assign({ pings: 1 }) } } });
   const machine: AnyStateMachine = setup({ actors: { child } }).createMachine({
     context: ({ spawn }) => ({ list: [{ ref: spawn('child', { id: 'c' }) }] }),
-    on: { PING: { actions: sendTo(({ context }) => context.list[0]?.ref as never, { type: 'PING' }) } },
+    on: { PING: { actions: sendTo(({ context }) => context.list[0]?.ref as never, { type: 'PING' } as never) } },
   });
   const frozen = <T>(value: T): T => {
     if (typeof value === 'object' && value) for (const part of Object.values(Object.freeze(value))) frozen(part);

@@ -53,6 +53,18 @@ it('refuses a module that omits a migration or the secret names', async () => {
   expect((await show()).context).toMatchObject({ total: 1_200, iban: '(secret)' });
 });
 
+it('keeps the fields that a migration by the command drops, and gives them to a later one', async () => {
+  const wipe = { context: ({ total: _, ...rest }: { total: number }) => rest };
+  const app = { version: 2, migrate: { 1: wipe }, redact: [] };
+  const { t, migrate, show } = await redeploy({}, app);
+  expect(await migrate(app)).toMatchObject({ changed: 1 });
+  expect((await show()).context).not.toHaveProperty('total');
+  await t.shutdown('b');
+  const recover = (old: object, dropped: Record<number, object>) => ({ ...old, ...dropped[1] });
+  const claims = await t.open('c', claim, { version: 3, migrate: { 1: wipe, 2: { recover } } });
+  expect((await t.settle(claims.get('1').getSnapshot()))?.context).toMatchObject({ total: 12 });
+});
+
 it.for(['app', 'app without history', 'command'])('a migration by the %s stores new secret names', async (who) => {
   const app = { redact: ['iban'], historyMs: who === 'app without history' ? 0 : HOUR };
   const { t, claims, migrate, show } = await redeploy({}, app);
