@@ -5,7 +5,7 @@ import { createMemoryStorage, createSystem, createVirtualClock, type LogEntry } 
 
 const DAY = 86_400_000;
 
-const reminder = (due: unknown, entry?: unknown) =>
+const reminder = (due: unknown, entry?: () => unknown) =>
   createMachine(
     {
       context: () => ({ bookedAt: Date.now(), remindedAt: 0 }),
@@ -15,7 +15,7 @@ const reminder = (due: unknown, entry?: unknown) =>
         reminded: { entry: assign({ remindedAt: () => Date.now() }) },
       },
     },
-    { delays: { due } },
+    { delays: { due: due as never } },
   );
 
 async function start() {
@@ -26,9 +26,9 @@ async function start() {
   return { clock, codes, system };
 }
 
-const delays = {
+const delays: Record<string, unknown> = {
   deadline: deadline(({ context }) => context.bookedAt + 25 * DAY),
-  'Date.now()': ({ context }) => context.bookedAt + 25 * DAY - Date.now(),
+  'Date.now()': ({ context }: { context: { bookedAt: number } }) => context.bookedAt + 25 * DAY - Date.now(),
 };
 
 it.each(Object.keys(delays).flatMap((name) => [false, true].map((persist) => ({ name, persist }))))(

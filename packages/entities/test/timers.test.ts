@@ -138,9 +138,9 @@ describe('a deadline', () => {
   it('serves raise and sendTo, also in enqueueActions', async () => {
     const [host, event] = [await startHost(), { type: 'DUE' }];
     const entry = [
-      raise(event, { delay: 'periodEnd' }),
+      raise(event, { delay: 'periodEnd' as never }),
       sendTo(({ self }) => self, event, { delay: delays.asDate }),
-      enqueueActions(({ enqueue }) => enqueue.raise(event, { delay: 'periodEnd' })),
+      enqueueActions(({ enqueue }) => enqueue.raise(event, { delay: 'periodEnd' as never })),
     ];
     await (
       await host.deploy(chart({ entry, on: { DUE: { actions: record } } }, { delays }), { idleMs: 100 * DAY })
@@ -188,12 +188,15 @@ describe('a schedule', () => {
 
 describe('an invalid delay', () => {
   const values = [Number.NaN, undefined, null, '1000', new Date(END)];
-  const invalid = values.flatMap((value) => [() => value, deadline(() => (value instanceof Date ? 'soon' : value))]);
+  const invalid = values.flatMap((value) => [
+    () => value,
+    deadline(() => (value instanceof Date ? 'soon' : value) as never),
+  ]);
   const places = (delay: unknown) => [
     { after: { bad: 'done' } },
-    { entry: raise({ type: 'DUE' }, { delay: 'bad' }) },
-    { entry: sendTo(({ self }) => self, { type: 'DUE' }, { delay: delay ?? 'bad' }) },
-    { entry: enqueueActions(({ enqueue }) => enqueue.raise({ type: 'DUE' }, { delay: delay ?? 'bad' })) },
+    { entry: raise({ type: 'DUE' }, { delay: 'bad' as never }) },
+    { entry: sendTo(({ self }) => self, { type: 'DUE' }, { delay: (delay ?? 'bad') as never }) },
+    { entry: enqueueActions(({ enqueue }) => enqueue.raise({ type: 'DUE' }, { delay: (delay ?? 'bad') as never })) },
   ];
 
   it.each([undefined, ...invalid].map((bad, at) => ({ bad, at })))('number $at refuses the event', async ({ bad }) => {

@@ -5,7 +5,7 @@ type WallClock = () => number;
 let current: WallClock | undefined;
 let isPatched = false;
 
-/** Runs synchronous `work` while `Date.now()` and `new Date()` follow `wall`. Without `wall`, they show the real time. */
+/** Runs synchronous `work` while `Date.now()` and `new Date()` follow `wall`, or else the real time. */
 export function withWallClock<T>(wall: WallClock | undefined, work: () => T): T {
   const outer = current;
   if (wall === outer) return work();

@@ -7,21 +7,26 @@ import { assign, createMachine, enqueueActions, raise, sendParent } from 'xstate
 import { searchMachine } from '../../src/index.ts';
 
 async function warningsOf(credit: unknown): Promise<string[]> {
-  const machine = createMachine({ id: 'customer', on: { APPLY: { actions: 'credit' } } }, { actions: { credit } });
+  const machine = createMachine(
+    { id: 'customer', on: { APPLY: { actions: 'credit' } } },
+    { actions: { credit: credit as never } },
+  );
   const { warnings } = await searchMachine(machine);
   return warnings.filter(({ kind }) => kind === 'returned').map(({ message }) => message);
 }
+
+type Args = { event: { id: string } };
 
 const reset = assign({});
 const creditOf = (id: string) => sendToEntity('invoice', id, { type: 'CREDIT' });
 const forwardTo = (id: string) => id.length;
 
 it.each<[string, unknown]>([
-  ['sendToEntity', ({ event }) => sendToEntity('invoice', event.id, { type: 'CREDIT' })],
+  ['sendToEntity', ({ event }: Args) => sendToEntity('invoice', event.id, { type: 'CREDIT' })],
   ['sendToActor', () => sendToActor('a@b', { type: 'CREDIT' })],
   ['sendParent', () => sendParent({ type: 'CREDIT' })],
   ['assign', () => assign({})],
-  ['raise in one branch', ({ event }) => (event.id ? raise({ type: 'DONE' }) : undefined)],
+  ['raise in one branch', ({ event }: Args) => (event.id ? raise({ type: 'DONE' }) : undefined)],
   ['a list of actions', () => [assign({})]],
   ['an action of a helper', () => creditOf('1')],
   ['an action in a variable', () => reset],
