@@ -13,7 +13,7 @@ interface Simulation {
 
 const COVERING_RUNS = 30;
 
-const HELP = `Usage: npm run simulate -- [bank | cluster | deployments | entities | transactions] [options]
+const HELP = `Usage: npm run simulate -- [bank | cluster | deployments | entities | subscriptions | transactions] [options]
 
 Runs real systems under random faults in virtual time. Ends with status 1 if a property is violated.
 The default simulation is cluster.
@@ -40,6 +40,10 @@ const SIMULATIONS = {
   cluster: async () => ({ ...(await import('./cluster/plan.ts')), ...(await import('./cluster/run.ts')) }),
   deployments: async () => ({ ...(await import('./deployments/plan.ts')), ...(await import('./deployments/run.ts')) }),
   entities: async () => ({ ...(await import('./entities/plan.ts')), ...(await import('./entities/run.ts')) }),
+  subscriptions: async () => ({
+    ...(await import('./subscriptions/plan.ts')),
+    ...(await import('./subscriptions/run.ts')),
+  }),
   transactions: async () => ({
     ...(await import('./transactions/plan.ts')),
     ...(await import('./transactions/run.ts')),

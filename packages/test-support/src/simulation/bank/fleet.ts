@@ -1,4 +1,4 @@
-import { type Entities, type EntityStore, entities } from '@synod/entities';
+import { type EntityStore, entities } from '@synod/entities';
 import { Fleet, type Instance } from '../entities/fleet.ts';
 import type { Incarnation, Stop } from '../world.ts';
 import { DEADLINE_MS, kindsOf, type OutsideCalls, unitsPerDollar } from './machines.ts';
@@ -14,17 +14,6 @@ export class BankFleet extends Fleet {
   firstMigration = 1;
   readonly #random = this.world.random('outside bank');
   readonly #stops = this.world.random('stops');
-
-  /** Calls a kind on any instance. Returns false if the call fails, or its process ends. */
-  async attempt(name: string, call: (kind: Entities) => Promise<unknown>): Promise<boolean> {
-    const { kinds, process, onEnd } = await this.pick();
-    return new Promise((resolve, reject) => {
-      const failed = (error: { code?: string }) => (error.code ? resolve(false) : reject(error));
-      onEnd.add(() => resolve(false));
-      process.run(() => call(kinds.get(name) as Entities).then(() => resolve(true), failed));
-      if (process.isDead) resolve(false);
-    });
-  }
 
   /** In half of the graceful stops, the app first closes its kinds one after the other. */
   override async stop(incarnation: Incarnation, how: Stop): Promise<void> {

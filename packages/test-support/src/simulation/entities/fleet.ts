@@ -75,6 +75,11 @@ export class Fleet {
     this.#random = world.random('fleet');
   }
 
+  /** The true time of day, in milliseconds since 1970. */
+  get now(): number {
+    return this.#epochMs + this.world.time.now();
+  }
+
   /** Runs the processes until `scenario` has finished or a property is violated. */
   async run(scenario: () => Promise<void>): Promise<void> {
     for (const node of this.nodes) this.world.background(() => this.#supervise(node));
@@ -96,6 +101,17 @@ export class Fleet {
       if (open.length > 0) return this.#random.pick(open);
       await this.world.sleep(200);
     }
+  }
+
+  /** Calls a kind on any instance. Returns false if the call fails, or its process ends. */
+  async attempt(name: string, call: (kind: Entities) => Promise<unknown>): Promise<boolean> {
+    const { kinds, process, onEnd } = await this.pick();
+    return new Promise((resolve, reject) => {
+      const failed = (error: { code?: string }) => (error.code ? resolve(false) : reject(error));
+      onEnd.add(() => resolve(false));
+      process.run(() => call(kinds.get(name) as Entities).then(() => resolve(true), failed));
+      if (process.isDead) resolve(false);
+    });
   }
 
   entity({ kinds }: Instance, id: string): Entity {
@@ -142,11 +158,6 @@ export class Fleet {
 
   async #supervise(node: string): Promise<void> {
     const { world, plan } = this;
-    const log = ({ level, code, text, error }: LogEntry) => {
-      this.instances.get(node)?.logged.add(code);
-      if (level === 'error' && !EXPECTED.includes(code) && !text.includes('simulated'))
-        world.fail('no unexpected error', `${node} logs ${code}: ${text}\n${(error as Error | undefined)?.stack}`);
-    };
     const named = plan.store === 'replicated' ? plan.nodes : [];
     const wire = { peers: Object.fromEntries(named.map((peer) => [peer, world.network.hostNameOf(peer)])) };
     for (;;) {
@@ -155,7 +166,7 @@ export class Fleet {
       if (plan.store === 'database' && this.#random.chance(0.3)) world.network.move(node);
       const incarnation = await world.start(node, {
         wire,
-        log,
+        log: (entry) => this.onLog(node, entry),
         hasTransport: plan.store !== 'local' && node !== READER,
       });
       const instance: Instance = {
@@ -183,6 +194,12 @@ export class Fleet {
     }
   }
 
+  protected onLog(node: string, { level, code, text, error }: LogEntry): void {
+    this.instances.get(node)?.logged.add(code);
+    if (level === 'error' && !EXPECTED.includes(code) && !text.includes('simulated'))
+      this.world.fail('no unexpected error', `${node} logs ${code}: ${text}\n${(error as Error | undefined)?.stack}`);
+  }
+
   /** Opens the kinds of the app. */
   protected async open(instance: Instance): Promise<void> {
     const { plan, app } = this;
@@ -191,7 +208,7 @@ export class Fleet {
       ...plan.options,
       system,
       machine: journalMachine(version, app.hooksFor(instance)),
-      store: this.storeCalls.wrap(this.#storeOf(instance), instance),
+      store: this.storeCalls.wrap(this.storeOf(instance), instance),
       host: isHost,
       ...(app.has('history') && {
         historyMs: app.has('short history') ? 30_000 : 365 * 86_400_000,
@@ -208,7 +225,7 @@ export class Fleet {
     if (instance.phase === 'starting') instance.phase = 'open';
   }
 
-  #storeOf({ node, process }: Instance): EntityStore {
+  protected storeOf({ node, process }: Instance): EntityStore {
     const { store, nodes } = this.plan;
     if (store === 'database') return this.database.storeFor(process);
     if (store === 'local') return localStore();

@@ -1,0 +1,153 @@
+import type { RandomStream } from '@synod/protocol/internal/values';
+import type { Migration } from '@synod/runtime';
+
+export const PERIOD_MS = 60_000;
+
+/** A `fixed` delay is a number, and a `remaining` one subtracts `Date.now()` from the end of the period. */
+export const FORMS = ['fixed', 'remaining', 'deadline'] as const;
+export const CHANGES = [
+  'renamed state',
+  'split state',
+  'changed delay',
+  'added field',
+  'renamed field',
+  'erased field',
+] as const;
+export const MISTAKES = ['forgotten field', 'dropped field', 'partial context'] as const;
+export type Form = (typeof FORMS)[number];
+export type Change = (typeof CHANGES)[number];
+export type Mistake = (typeof MISTAKES)[number];
+
+const SPELLINGS = ['customer_id', 'customerId', 'customerID', 'customer', 'client'];
+
+/** What the versions of the machine differ in. */
+export interface Shape {
+  /** The name of the state that waits for the end of a period. */
+  readonly state: string;
+  /** Whether a second state waits for the last half of the period. */
+  readonly isSplit: boolean;
+  readonly form: Form;
+  /** Distinguishes the keys of the delays. */
+  readonly key: number;
+  /** The name of the field that holds the customer. */
+  readonly customer: string;
+  /** The names of the fields that hold the length of a period. The delays read the last one. */
+  readonly lengths: readonly string[];
+  /** Whether the context has the field `card`. Once it is erased, no version gets it back. */
+  readonly hasCard: boolean;
+}
+
+export interface Release {
+  readonly shape: Shape;
+  /** The migration from the version before. */
+  readonly migration: Migration;
+}
+
+type Fields = Record<string, unknown>;
+
+/** The states that wait in turn for the end of a period. The timer of each ends `before` that many periods earlier. */
+export function waitsOf({ state, isSplit, form, key }: Shape) {
+  const names = isSplit ? [state, `${state}Noticed`] : [state];
+  // Each fixed delay has two seconds to spare for the errors of two clocks.
+  const fixedMs = PERIOD_MS / names.length + 2_000 + 2 * key;
+  return names.map((name, at) => {
+    const before = (names.length - 1 - at) / 2;
+    return { name, before, key: form === 'fixed' ? fixedMs + at : `${before > 0 ? 'notice' : 'renewal'}${key}` };
+  });
+}
+
+const without = (old: Fields, names: readonly string[]) =>
+  Object.fromEntries(Object.entries(old).filter(([name]) => !names.includes(name)));
+
+/** Correct ways to rename a field. */
+const RENAMES: readonly ((old: Fields, from: string, to: string) => Fields)[] = [
+  (old, from, to) => ({ ...without(old, [from]), [to]: old[from] }),
+  (old, from, to) => ({ ...old, [to]: old[to] ?? old[from], [from]: undefined }),
+];
+const RESULTS: readonly ((fields: Fields) => Fields)[] = [(fields) => fields, structuredClone, Object.freeze];
+
+/** The versions of an app's machine, which a developer writes at random. */
+export class Releases {
+  /** Version 1 comes first. */
+  readonly all: Release[];
+  readonly #random: RandomStream;
+  readonly #forms: readonly Form[];
+
+  constructor(random: RandomStream, forms: readonly Form[]) {
+    this.#random = random;
+    this.#forms = forms;
+    const names = { state: 'active', key: 1, customer: 'customer_id', lengths: ['length1'] };
+    this.all = [{ shape: { ...names, isSplit: false, hasCard: true, form: forms[0] as Form }, migration: {} }];
+  }
+
+  shapeOf(version = this.all.length): Shape {
+    return (this.all[version - 1] as Release).shape;
+  }
+
+  /** Adds a version with a correct migration, and returns its number. */
+  add(wanted: Shape): number {
+    const old = this.shapeOf();
+    const shape = { ...wanted, hasCard: wanted.hasCard && old.hasCard };
+    return this.all.push({ shape, migration: { ...this.#moveTimers(old, shape), ...this.#moveFields(old, shape) } });
+  }
+
+  /** Returns the shape of the last version after `changes`. */
+  changed(changes: readonly Change[]): Shape {
+    const [random, old, next] = [this.#random, this.shapeOf(), this.all.length + 1];
+    const edits: Record<Change, Partial<Shape>> = {
+      'renamed state': { state: `active${next}` },
+      'split state': { isSplit: !old.isSplit },
+      'changed delay': { form: random.pick(this.#forms), key: next },
+      'added field': { lengths: [...old.lengths, `length${next}`] },
+      'renamed field': { customer: random.pick(SPELLINGS.filter((each) => each !== old.customer)) },
+      'erased field': { hasCard: false },
+    };
+    return Object.assign({ ...old }, ...changes.map((change) => edits[change]));
+  }
+
+  /** Adds a version that adds a field with a wrong migration, and then its repair. Returns both numbers. */
+  addMistake(mistake: Mistake): [wrong: number, repaired: number] {
+    const shape = this.changed(['added field']);
+    const added = { [shape.lengths.at(-1) as string]: PERIOD_MS };
+    const wrong: Record<Mistake, Migration> = {
+      'forgotten field': {},
+      'dropped field': { context: (old) => ({ ...without(old, [shape.customer]), ...added }) },
+      'partial context': { context: () => added },
+    };
+    const actors = { charge: { input: (old: Fields) => old } };
+    const from = this.all.length;
+    const repair: Migration = { recover: (old, dropped) => ({ ...added, ...dropped[from], ...old }), actors };
+    this.all.push({ shape, migration: { ...wrong[mistake], actors } }, { shape, migration: repair });
+    return [from + 1, from + 2];
+  }
+
+  #moveTimers(old: Shape, shape: Shape): Migration {
+    const [waits, states, delays] = [waitsOf(shape), {} as Record<string, string>, {} as Fields];
+    // A cancelled timer starts again, because its state has gained a delay.
+    const isCancelled = this.#random.chance(0.2);
+    for (const [at, { name, key }] of waitsOf(old).entries()) {
+      const next = waits[Math.min(at, waits.length - 1)] as (typeof waits)[number];
+      if (next.name !== name) states[name] = next.name;
+      if (next.key !== key) delays[key] = isCancelled ? null : next.key;
+    }
+    return { states, delays: delays as NonNullable<Migration['delays']> };
+  }
+
+  #moveFields(old: Shape, shape: Shape): Migration {
+    const added = shape.lengths.filter((name) => !old.lengths.includes(name));
+    const erased = old.hasCard && !shape.hasCard ? ['card'] : [];
+    const removed = [...old.lengths.filter((name) => !shape.lengths.includes(name)), ...erased];
+    const [rename, finish] = [this.#random.pick(RENAMES), this.#random.pick(RESULTS)];
+    const isRenamed = old.customer !== shape.customer;
+    if (added.length + removed.length === 0 && !isRenamed) return {};
+    const context = (fields: Fields) =>
+      finish({
+        ...without(isRenamed ? rename(fields, old.customer, shape.customer) : fields, removed),
+        ...Object.fromEntries(added.map((name) => [name, PERIOD_MS])),
+      });
+    // The input of a charge is the whole context. It needs no conversion for a new field.
+    if (!isRenamed && removed.length === 0) return { context };
+    const drops = this.#random.chance(0.5) ? erased : [...removed, ...(isRenamed ? [old.customer] : [])];
+    return { context, drops, actors: { charge: { input: context } } };
+  }
+}
