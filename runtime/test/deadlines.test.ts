@@ -11,7 +11,7 @@ const reminder = (due: unknown, entry?: () => unknown) =>
       context: () => ({ bookedAt: Date.now(), remindedAt: 0 }),
       initial: 'waiting',
       states: {
-        waiting: { entry, after: { due: 'reminded' }, on: { MOVE: { target: 'waiting', reenter: true } } },
+        waiting: { entry: entry ?? [], after: { due: 'reminded' }, on: { MOVE: { target: 'waiting', reenter: true } } },
         reminded: { entry: assign({ remindedAt: () => Date.now() }) },
       },
     },
