@@ -25,7 +25,6 @@ export class BillingFleet extends Fleet {
   /** The number of such calls that are running. */
   slowCalls = 0;
   readonly #random = this.world.random('provider');
-  #invoices = 0;
 
   constructor(world: SimulatedWorld, plan: SubscriptionPlan) {
     super(world, plan);
@@ -72,14 +71,14 @@ export class BillingFleet extends Fleet {
       if (random.chance(0.1)) throw new Error('simulated failure of the provider');
     };
     return {
-      newKey: () => `invoice ${++this.#invoices}`,
+      newKey: () => oracle.newInvoice(version),
       charge: async (input, signal) => {
         if (process.isDead) return new Promise(() => {});
         const { drill } = this;
         world.note(`${node} charges period ${input.paid + 1} of ${input.id} with ${input.invoice}`);
         if (plan.hasSchema) world.check('a context fits its schema', !input[customer] && JSON.stringify(input));
         if (!drill) await travel(world);
-        const receipt = oracle.charge(input, version, this.now);
+        const receipt = oracle.charge(input, this.now);
         if (!drill) return travel(process).then(() => receipt);
         this.slowCalls++;
         await world.sleep(random.between(12_000, 20_000));

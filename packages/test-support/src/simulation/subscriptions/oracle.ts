@@ -9,13 +9,14 @@ interface Account extends Terms {
   readonly invoices: string[];
   /** The keys of the webhooks that were acknowledged. */
   readonly credits: Set<string>;
-  /** The highest version that has charged it, and so has stored it. */
+  /** The highest version that has made a charged invoice, and so has stored the subscription. */
   version: number;
 }
 
 /** The books of the payment provider. */
 export class BillingOracle {
   readonly accounts = new Map<string, Account>();
+  readonly #versions = new Map<string, number>();
   readonly #world: SimulatedWorld;
   readonly #skewMs: number;
 
@@ -28,8 +29,15 @@ export class BillingOracle {
     this.accounts.set(terms.id, { ...terms, invoices: [], credits: new Set(), version: 0 });
   }
 
+  /** Returns a new idempotency key for a step of `version`. */
+  newInvoice(version: number): string {
+    const invoice = `invoice ${this.#versions.size + 1}`;
+    this.#versions.set(invoice, version);
+    return invoice;
+  }
+
   /** Books a charge that arrives at the true time `now`. Throws if the request is incomplete. */
-  charge({ id, paid, invoice }: Subscription, version: number, now: number): Receipt {
+  charge({ id, paid, invoice }: Subscription, now: number): Receipt {
     const [world, account] = [this.#world, this.accounts.get(id)];
     if (!account) throw new Error('simulated refusal of an incomplete charge');
     const { invoices, startsAt, periods } = account;
@@ -40,7 +48,7 @@ export class BillingOracle {
     world.check('periods are charged in order', !(paid <= invoices.length && paid < periods) && `${text} is not next`);
     world.count(invoices[paid] ? 'repeated charge' : 'charged period');
     invoices[paid] = invoice;
-    account.version = Math.max(account.version, version);
+    account.version = Math.max(account.version, this.#versions.get(invoice) ?? 0);
     return { paid: paid + 1, isLast: paid + 1 === periods };
   }
 

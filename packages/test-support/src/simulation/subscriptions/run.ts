@@ -201,25 +201,29 @@ async function cause(incident: Incident, stage: Stage): Promise<void> {
   }
 }
 
-function expectLog({ world, logged }: BillingFleet, code: string): Promise<void> {
-  return world.within(
-    SETTLE_MS,
-    'whatever waits or is dropped is logged',
-    () => !logged.has(code) && `no log has ${code}`,
-  );
+function expectLog({ world, logged }: BillingFleet, codes: readonly string[]): Promise<void> {
+  const problem = () => !codes.some((code) => logged.has(code)) && `no log has ${codes.join(' or ')}`;
+  return world.within(SETTLE_MS, 'whatever waits or is dropped is logged', problem);
 }
+
+/** The codes of which the log must have one after a mistake, unless a schema refuses it. */
+const SIGNS: Record<Mistake, readonly string[]> = {
+  'forgotten field': ['ENTITY_PARKED'],
+  'dropped field': ['CONTEXT_DROPPED'],
+  // The restore fails if it has to compute a changed delay from the remains.
+  'partial context': ['CONTEXT_DROPPED', 'ENTITY_PARKED'],
+};
 
 /** Deploys a wrong migration, and then its repair. Some subscriptions may sleep through it. */
 async function makeMistake(stage: Stage, mistake: Mistake): Promise<void> {
   const { fleet, random } = stage;
   const [wrong, repaired] = fleet.releases.addMistake(mistake);
-  const isForgotten = mistake === 'forgotten field';
   fleet.hasMistake = true;
   await deploy(stage, wrong);
   // A fixed delay does not read the forgotten field.
-  const isNoticed = fleet.plan.hasSchema || !isForgotten || fleet.releases.shapeOf().form !== 'fixed';
+  const isNoticed = fleet.plan.hasSchema || mistake !== 'forgotten field' || fleet.releases.shapeOf().form !== 'fixed';
   if (isNoticed && random.chance(0.7)) {
-    await expectLog(fleet, fleet.plan.hasSchema || isForgotten ? 'ENTITY_PARKED' : 'CONTEXT_DROPPED');
+    await expectLog(fleet, fleet.plan.hasSchema ? ['ENTITY_PARKED'] : SIGNS[mistake]);
     await fleet.world.sleep(random.between(0, PERIOD_MS));
   }
   await deploy(stage, repaired);
@@ -229,13 +233,14 @@ async function makeMistake(stage: Stage, mistake: Mistake): Promise<void> {
 async function rollBack(stage: Stage): Promise<void> {
   const { fleet, random, webhooks } = stage;
   const { oracle, version } = fleet;
-  const nodes = fleet.nodes.slice(0, random.pick([1, Infinity]));
-  await deploy(stage, develop(stage), nodes);
+  await deploy(stage, develop(stage), fleet.nodes.slice(0, random.pick([1, Infinity])));
   // The hosts must not need a request to notice.
   webhooks.isPaused = true;
-  await deploy(stage, version, nodes);
+  // A fault may have restarted further nodes with the newer version.
+  const newer = fleet.nodes.filter((node) => fleet.instances.get(node)?.version !== version);
+  await deploy(stage, version, newer);
   if ([...oracle.accounts.values()].some((each) => each.version > version && each.periods === Infinity))
-    await expectLog(fleet, 'ENTITY_STRANDED');
+    await expectLog(fleet, ['ENTITY_STRANDED']);
   webhooks.isPaused = false;
   await deploy(stage, random.chance(0.5) ? version + 1 : develop(stage));
 }
