@@ -30,7 +30,8 @@ export interface SubscriptionPlan extends EntityPlan {
 
 export function drawPlan(seed: number): SubscriptionPlan {
   const random = streamOf(seed, 'incidents');
-  const plan = drawEntityPlan(seed);
+  // The heartbeats of the replicated store make its seeds many times as slow, so they are rare.
+  const plan = drawEntityPlan(seed, seed % 3 === 0 ? undefined : 'database');
   const beside = () => (['storm', 'downtime'] as const).filter(() => random.chance(0.3));
   const round = () => (random.chance(0.2) ? [random.pick(DRILLS)] : [random.pick(DEPLOYMENTS), ...beside()]);
   return {

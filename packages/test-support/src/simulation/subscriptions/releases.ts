@@ -3,7 +3,7 @@ import type { Migration } from '@synod/runtime';
 
 export const PERIOD_MS = 60_000;
 
-/** A `fixed` delay is a number, and a `remaining` one subtracts `Date.now()` from the end of the period. */
+/** A delay is a number, the end of the period less `Date.now()`, or a `deadline`. */
 export const FORMS = ['fixed', 'remaining', 'deadline'] as const;
 export const CHANGES = [
   'renamed state',
