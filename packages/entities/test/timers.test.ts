@@ -135,6 +135,37 @@ describe('a deadline', () => {
     expect(await host.runs()).toHaveLength(1);
   });
 
+  const later = (old: Args['context']) => ({ ...old, periodEnd: END + 9 * DAY });
+
+  it.each([
+    ['keeps its time under a new name', 'asDate', { periodEnd: 'asDate' }, END, ['MACHINE_CHANGED']],
+    ['keeps its time with a converted context', 'periodEnd', {}, END, ['MACHINE_CHANGED']],
+    ['moves if its name is mapped to itself', 'periodEnd', { periodEnd: 'periodEnd' }, END + 9 * DAY, []],
+  ])('%s', async (_, key, delays, dueAt, codes) => {
+    const host = await startHost();
+    await (await host.deploy(renewing('periodEnd'))).create();
+    await host.advance(20 * DAY);
+    await host.deploy(renewing(key), { version: 2, migrate: { 1: { context: later, delays } } });
+    await host.advance(30 * DAY);
+    expect([await host.runs(), host.codes()]).toEqual([[dueAt], codes]);
+  });
+
+  it.each([
+    [0, ['DEADLINE_REPEATED']],
+    [DAY, []],
+  ])('that is overdue, and advances by %i ms, logs %j', async (ms, codes) => {
+    const host = await startHost();
+    const advance = assign({ periodEnd: ({ context }: Args) => context.periodEnd + ms });
+    const states = {
+      active: { after: { periodEnd: 'charging' } },
+      charging: { entry: advance, after: { 300: 'active' } },
+    };
+    await host.advance(50 * DAY);
+    await (await host.deploy(chart({ initial: 'active', states }, { delays }))).create();
+    await host.advance(30_000);
+    expect(host.codes()).toEqual(codes);
+  });
+
   it('serves raise and sendTo, also in enqueueActions', async () => {
     const [host, event] = [await startHost(), { type: 'DUE' }];
     const entry = [
@@ -172,6 +203,16 @@ describe('a schedule', () => {
     await host.deploy(job);
     await host.advance(DAY);
     expect(await times(host)).toEqual(['03-27T02:00', '03-28T01:00', '04-02T12:00', '04-03T01:00']);
+  });
+
+  it('that a migration moves waits for its next time', async () => {
+    const host = await startHost();
+    const monthly = (day: number) => job.provide({ delays: { nightly: cron(`0 0 ${day} * *`, { timeZone: 'UTC' }) } });
+    await (await host.deploy(monthly(1))).create();
+    await host.advance(20 * DAY);
+    await host.deploy(monthly(15), { version: 2, migrate: { 1: { delays: { nightly: 'nightly' } } } });
+    await host.advance(30 * DAY);
+    expect([await times(host), host.codes()]).toEqual([['04-15T00:00'], []]);
   });
 
   it('does not repeat a run on a host whose clock is behind', async () => {

@@ -1,7 +1,7 @@
 /** @module-tag slow */
 
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import { createActor, setup } from 'xstate';
+import { createActor, createMachine, SimulatedClock, setup } from 'xstate';
 import { cron } from '../src/cron.ts';
 import { deadline } from '../src/index.ts';
 
@@ -86,4 +86,49 @@ it('deadline and cron are ordinary delays under createActor', () => {
     ['ended', DAY],
     ['erased', DAY + 3 * HOUR],
   ]);
+});
+
+describe('under createActor', () => {
+  const waiting = (due: unknown) =>
+    createMachine(
+      { initial: 'a', states: { a: { after: { due: 'b' }, on: { LEAVE: 'c' } }, b: {}, c: {} } },
+      { delays: { due: due as never } },
+    );
+
+  it.each([
+    [deadline(() => 365 * DAY), 365 * DAY],
+    [cron('0 0 1 * *', { timeZone: 'UTC' }), 31 * DAY],
+  ])('a time beyond the 24.8 days of setTimeout is kept (%#)', (due, ms) => {
+    vi.useFakeTimers({ now: 0 });
+    const [own, clock] = [setTimeout, new SimulatedClock()];
+    const actors = [{}, { clock }].map((options) => createActor(waiting(due), options).start());
+    const valuesAfter = (step: number) => {
+      vi.advanceTimersByTime(step);
+      clock.increment(step);
+      return actors.map((actor) => actor.getSnapshot().value);
+    };
+    expect([valuesAfter(ms - 1), valuesAfter(20)]).toEqual([
+      ['a', 'a'],
+      ['b', 'b'],
+    ]);
+    expect([vi.getTimerCount(), setTimeout]).toEqual([0, own]);
+  });
+
+  it.each([365 * DAY, Infinity])('a deadline at %i ends with its state', (at) => {
+    vi.useFakeTimers({ now: 0 });
+    const actor = createActor(waiting(deadline(() => at))).start();
+    vi.advanceTimersByTime(100 * DAY);
+    actor.send({ type: 'LEAVE' });
+    expect([actor.getSnapshot().value, vi.getTimerCount()]).toEqual(['c', 0]);
+  });
+
+  it('a timer that is a millisecond early waits for its time', () => {
+    vi.useFakeTimers({ now: 1 });
+    const actor = createActor(waiting(deadline(() => DAY))).start();
+    vi.setSystemTime(0);
+    vi.advanceTimersByTime(DAY - 1);
+    expect(actor.getSnapshot().value).toBe('a');
+    vi.advanceTimersByTime(2);
+    expect(actor.getSnapshot().value).toBe('b');
+  });
 });

@@ -1,5 +1,6 @@
 import type { EventObject, MachineContext } from 'xstate';
 import { SynodError } from './errors.ts';
+import { correctTimers } from './plain-timers.ts';
 
 /** What a delay may read. */
 export interface DelayArguments<TContext, TEvent> {
@@ -10,17 +11,25 @@ export interface DelayArguments<TContext, TEvent> {
 /** Returns a time in milliseconds since 1970. A schedule returns its first time after `now`. */
 type DueAt<TArguments> = (args: TArguments, now: number) => number;
 
-/** The key of a deadline's `DueAt`. All copies of Synod share it. */
+// The keys of a deadline's parts. All copies of Synod share them.
 const DUE_AT = Symbol.for('synod.dueAt');
+const TIME_LEFT = Symbol.for('synod.timeLeft');
 
 /** Creates a delay that ends at a point in time. A host stores that time, and XState gets the time that is left. */
 export function delayUntil<TArguments>(dueAt: DueAt<TArguments>): (args: TArguments) => number {
-  const delay = (args: TArguments) => {
+  const timeLeft = (args: TArguments) => {
     const now = Date.now();
     return Math.max(0, dueAt(args, now) - now);
   };
-  return Object.assign(delay, { [DUE_AT]: dueAt });
+  const delay = (args: TArguments) => {
+    correctTimers(Object(args).system?.scheduler);
+    return timeLeft(args);
+  };
+  return Object.assign(delay, { [DUE_AT]: dueAt, [TIME_LEFT]: timeLeft });
 }
+
+/** Returns the part of a delay that computes its length, for code that analyses a machine. */
+export const pureDelayOf = (delay: unknown): unknown => Object(delay)[TIME_LEFT] ?? delay;
 
 /** Returns undefined for a delay that is no deadline. */
 export const dueAtOf = (delay: unknown): DueAt<unknown> | undefined => Object(delay)[DUE_AT];
@@ -32,7 +41,7 @@ export const kindOfNonNumber = (value: unknown): string =>
 /**
  * A delay that ends at a point in time: `delays: { periodEnd: deadline(({ context }) => context.periodEnd) }`.
  * `time` returns a `Date` or milliseconds since 1970. It runs when the timer starts. A past time is due at once.
- * An entity or a persisted actor stores the time, so no restart or migration moves it.
+ * An entity or a persisted actor stores the time, so no restart moves it, and no migration unless it says so.
  */
 export function deadline<TContext extends MachineContext, TEvent extends EventObject>(
   time: (args: DelayArguments<TContext, TEvent>) => Date | number,

@@ -155,8 +155,8 @@ export abstract class ActorCell extends Cell implements ActorHost {
     this.host.warn('EFFECT_FAILED', text, error);
   }
 
-  actionReturned(text: string): void {
-    this.host.warn('ACTION_RETURNED', text);
+  warn(code: string, text: string): void {
+    this.host.warn(code, text);
   }
 
   /** Stops gracefully: effects that wait for the disk still run, and queued messages are still handled. */

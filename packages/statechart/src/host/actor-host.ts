@@ -24,6 +24,4 @@ export interface ActorHost extends TimerHost {
   inspect(event: InspectionEvent): void;
   /** Receives an error that no machine can handle any more, such as that of a cleanup or an async action. */
   effectFailed?(error: unknown): void;
-  /** Receives the description of a custom action that has returned an action. */
-  actionReturned?(text: string): void;
 }

@@ -13,6 +13,8 @@ export interface Timing {
   readonly dueAt: number;
   /** Set if the timer follows the time of day. */
   readonly isDeadline?: true | undefined;
+  /** The time of a deadline that had passed when its timer started. It is not stored. */
+  readonly passedAt?: number | undefined;
 }
 
 /** The part of a host's scheduler that the actions use. */
@@ -38,7 +40,8 @@ export function timingOf(
 ): Timing {
   const given = implementationOf(machine, delay);
   const point = dueAtOf(given)?.(args[0], Math.max(now, firedAt));
-  if (point !== undefined) return { delayMs: Math.max(0, point - now), dueAt: Math.max(now, point), isDeadline: true };
+  if (point !== undefined && point <= now) return { delayMs: 0, dueAt: now, isDeadline: true, passedAt: point };
+  if (point !== undefined) return { delayMs: point - now, dueAt: point, isDeadline: true };
   const length: unknown = typeof given === 'function' ? given(...args) : given;
   if (typeof length === 'number' && !Number.isNaN(length))
     return { delayMs: Math.max(0, length), dueAt: now + Math.max(0, length) };
@@ -49,6 +52,12 @@ export function timingOf(
       : `is ${kindOfNonNumber(length)}; return milliseconds, or use deadline() for a date`;
   throw new SynodError('DELAY_INVALID', `${name} ${fault}.`);
 }
+
+/** The types of the events that a machine delays by a deadline or a schedule. */
+export const deadlineEventsOf = (machine: AnyStateMachine): readonly unknown[] =>
+  actionsAndInvokesOf(machine).flatMap((action) =>
+    dueAtOf(implementationOf(machine, Object(action).delay)) ? Object(action).event.type : [],
+  );
 
 /** The resolved parameters of `raise` and `sendTo`. */
 interface Sending {

@@ -16,10 +16,14 @@ import { AFTER_TIMER_PREFIX, type MachineStateNode, type TimerRecord } from './r
 
 export type DelayedTransition = MachineStateNode['after'][number];
 
-/** A stored timer. `delay` is set if its length has changed. */
+/** A stored timer. `delay` is set if it belongs to an `after`. */
 export interface MigratedTimer {
   readonly timer: TimerRecord;
   readonly delay?: DelayedTransition | undefined;
+  /** Whether its time must be computed again. */
+  readonly isChanged?: boolean;
+  /** Whether `delay` is a deadline or a schedule. */
+  readonly isDeadline?: boolean;
 }
 
 /**
@@ -51,7 +55,10 @@ export function migrateTimers(
     if (found) {
       const type = found.delay.eventType;
       present.push(found.delay);
-      kept.push({ timer: { ...timer, id: type, event: { type } }, delay: found.isChanged ? found.delay : undefined });
+      // A new name does not move a deadline. Only an entry such as `{ end: 'end' }` does.
+      const isDeadline = hasDeadline(fitting, found.delay);
+      const isChanged = isDeadline ? found.isRenewed || (found.isRenamed && !timer.isDeadline) : found.isRenamed;
+      kept.push({ timer: { ...timer, id: type, event: { type } }, delay: found.delay, isChanged, isDeadline });
     } else if (
       timer.replaced ||
       unmigratedMachineHasState(fitting, ({ transitions }) => transitions.has(timer.event.type))
@@ -72,11 +79,14 @@ export function migrateTimers(
  */
 function match(fitting: SnapshotToRestore, delays: readonly DelayedTransition[], id: string) {
   const same = !hasEntries(fitting.migrations) && delays.find(({ eventType }) => eventType === id);
-  if (same) return { delay: same, isChanged: false, isMoved: false };
+  if (same) return { delay: same, isRenamed: false, isRenewed: false, isMoved: false };
   const own = matchKey(fitting, id, (state) => delays.filter(({ source }) => source === state));
-  const deadlines = delays.filter(({ delay }) => dueAtOf(implementationOf(fitting.machine, delay)));
+  const deadlines = delays.filter((delay) => hasDeadline(fitting, delay));
   return own ?? matchKey(fitting, id, () => deadlines) ?? own;
 }
+
+const hasDeadline = ({ machine }: SnapshotToRestore, { delay }: DelayedTransition): boolean =>
+  !!dueAtOf(implementationOf(machine, delay));
 
 /** `delaysFor` returns the delays that may continue a timer of a state. */
 function matchKey(
@@ -99,7 +109,8 @@ function matchKey(
     for (const key of isTaken ? keys.toReversed() : keys) {
       if (key === null) return null;
       const delay = delaysFor(state).find((each) => String(each.delay) === key);
-      if (delay) return { delay, isChanged: key !== keys[0], isMoved: delay.source !== state };
+      const isRenewed = keys.some((each, at) => each === keys[at + 1]);
+      if (delay) return { delay, isRenamed: key !== keys[0], isRenewed, isMoved: delay.source !== state };
     }
   }
   return undefined;

@@ -232,7 +232,7 @@ export class HostedActor implements Interceptor, ActorTree {
   }
 
   onActionReturned(text: string): void {
-    this.#host.actionReturned?.(text);
+    this.#host.warn?.('ACTION_RETURNED', text);
   }
 
   onPromise(start: PromiseStart): PromiseLike<unknown> {

@@ -5,6 +5,7 @@ export { defineHidden } from '../sender.ts';
 export type { ActorHost } from './actor-host.ts';
 export { isHostedPromise, type PromiseStart } from './contained-logic.ts';
 export { StorageDecoder } from './decoder.ts';
+export { deadlineEventsOf } from './delays.ts';
 export { unexpired } from './dropped.ts';
 export { type EncoderOptions, StorageEncoder } from './encoder.ts';
 export { type EventReads, eventReadsOf } from './event-reads.ts';
@@ -33,7 +34,13 @@ export { type EventOutcome, outcomeOfEvent } from './outcome.ts';
 export { pureEngineFor } from './pure-engine.ts';
 export type { ActorRecord, DroppedFields } from './record.ts';
 export { type RestoreResult, restoreActor } from './restore.ts';
-export { describeRemaining, describeUnhandled, warnOfAdditions, warnOfRestore } from './restore-warnings.ts';
+export {
+  describeRemaining,
+  describeUnhandled,
+  describeUnmoved,
+  warnOfAdditions,
+  warnOfRestore,
+} from './restore-warnings.ts';
 export { type ActorTree, saveActor } from './save.ts';
 export type { HostedTimer } from './scheduler.ts';
 export { hasEscape, RESERVED } from './storable.ts';

@@ -1,4 +1,5 @@
 import type { EventObject } from 'xstate';
+import { unlessThrown } from '../errors.ts';
 import { StorageDecoder } from './decoder.ts';
 import type { DelayedTransition, MigratedTimer } from './fit-timers.ts';
 import { timingAfter } from './gained.ts';
@@ -7,6 +8,9 @@ import type { ActorIdPath, ActorRecord, TimerRecord } from './record.ts';
 import type { HostedTimer, UndoableScheduler } from './scheduler.ts';
 import { traitsByKey } from './traits.ts';
 
+/** A delay that reads `Date.now()` gives a slightly different time than the one that was stored. */
+const SAME_TIME_MS = 1_000;
+
 export interface DecodedTimer extends TimerRecord {
   readonly order: number;
   copyOfEvent(): EventObject;
@@ -14,14 +18,18 @@ export interface DecodedTimer extends TimerRecord {
 
 /** The timers of an actor that is being restored. */
 export class RestoredTimers {
+  /** The names of the deadlines that keep their stored time, although the new machine would give another. */
+  readonly unmoved: string[] = [];
   readonly #bySource = new Map<string, DecodedTimer[]>();
   readonly #timers: (HostedTimer & { order: number })[] = [];
   readonly #firedAt: number | undefined;
   readonly #now: number;
+  readonly #isMigrated: boolean;
 
-  constructor(record: ActorRecord, decoder: StorageDecoder, now: number) {
+  constructor(record: ActorRecord, decoder: StorageDecoder, now: number, isMigrated: boolean) {
     const traits = traitsByKey(traitsByKey(record.traits)?.get('timers'));
     this.#now = now;
+    this.#isMigrated = isMigrated;
     this.#firedAt = record.firedAt;
     record.timers.forEach((stored, order) => {
       const decode = (by: StorageDecoder) => by.value(stored, stored.source, traits?.get(order)) as TimerRecord;
@@ -41,11 +49,17 @@ export class RestoredTimers {
   }
 
   /** Keeps a stored timer. A changed delay is computed for the time at which the timer started. */
-  keep(source: InternalActor, target: InternalActor, event: EventObject, { timer, delay }: MigratedTimer): void {
-    const { id, replaced: isReplaced = false, order, delayMs, dueAt, isDeadline } = timer as DecodedTimer;
+  keep(source: InternalActor, target: InternalActor, event: EventObject, migrated: MigratedTimer): void {
+    const { delay, isChanged } = migrated;
+    const { id, replaced: isReplaced = false, order, delayMs, dueAt, isDeadline } = migrated.timer as DecodedTimer;
     const startedAt = Number.isFinite(dueAt) ? dueAt - delayMs : this.#now;
-    const timing = delay ? timingAfter(source, delay, startedAt, this.#firedAt) : { delayMs, dueAt, isDeadline };
+    // A changed schedule does not make up for its past times.
+    const after = Math.max(this.#firedAt ?? startedAt, Math.min(this.#now, dueAt - 1));
+    const compute = () => delay && timingAfter(source, delay, startedAt, after);
+    const timing = (isChanged && compute()) || { delayMs, dueAt, isDeadline };
     this.#timers.push({ source, target, event, id, isReplaced, order, ...timing });
+    const fresh = this.#isMigrated && !isChanged && migrated.isDeadline ? unlessThrown(compute) : undefined;
+    if (fresh && Math.abs(fresh.dueAt - dueAt) > SAME_TIME_MS) this.unmoved.push(`${delay?.delay}`);
   }
 
   /** Starts the timer of a delay that an active state has gained. */

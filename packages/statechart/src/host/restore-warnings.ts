@@ -10,6 +10,9 @@ export const describeUnhandled = (type: string): string =>
 export const describeRemaining = ({ actor, version, path }: ContextPath): string =>
   `migrate.${version} names "${path}" in "drops", but the context of ${actor} still has it; remove it in "context"`;
 
+export const describeUnmoved = (delay: string): string =>
+  `its timer "${delay}" keeps its stored time, although that delay now gives another; to move it, add delays: { ${delay}: '${delay}' } to a migration`;
+
 /** The keys within a field may be data, so this names only the field. */
 const describeDrop = ({ actor, version, path: [field = '', inner] }: ContextPath): string =>
   `migrate.${version} drops ${inner ? 'a part of ' : ''}"${field}" from the context of ${actor}. Each actor keeps that for ${KEEP_DROPPED_DAYS} days; get it back with "recover", or erase it with "drops"`;
@@ -24,7 +27,7 @@ const warnedBySystem = new WeakMap<object, WeakMap<object, Set<string>>>();
  * The findings that most of its actors would share are logged once for each machine in `system`.
  */
 export function warnOfRestore(name: string, restored: RestoreResult, log: OptionLog, system: object): void {
-  const { unhandled, notNumbers, unjudged, contexts, actor } = restored;
+  const { unhandled, notNumbers, unjudged, unmoved, contexts, actor } = restored;
   const warn = (code: string, text: string) => log.warn(code, `The stored actor "${name}" is restored, but ${text}.`);
   const once = (code: string, text: string) => {
     const machines = warnedBySystem.get(system) ?? new WeakMap<object, Set<string>>();
@@ -35,6 +38,7 @@ export function warnOfRestore(name: string, restored: RestoreResult, log: Option
   };
   for (const type of unhandled) warn('MACHINE_CHANGED', describeUnhandled(type));
   for (const path of notNumbers) warn('MIGRATION_INVALID', describeNaN(path));
+  for (const delay of unmoved) once('MACHINE_CHANGED', describeUnmoved(delay));
   for (const id of unjudged) once('MIGRATION_INVALID', describeInput(id));
   for (const each of contexts?.undeclared ?? []) once('CONTEXT_DROPPED', describeDrop(each));
   for (const each of contexts?.remaining ?? []) once('MIGRATION_INVALID', describeRemaining(each));

@@ -58,6 +58,8 @@ export interface RestoreResult {
   readonly notNumbers: readonly string[];
   /** The ids of the running children whose input may be outdated. */
   readonly unjudged: readonly string[];
+  /** The names of the deadlines that keep their stored time, although the new machine would give another. */
+  readonly unmoved: readonly string[];
   /** Set after a migration. Its `kept` fields replace the stored ones, in the write of the migrated record. */
   readonly contexts: ContextConverter | undefined;
   /** Finds an actor by its path in the record, even if a migration has renamed it. */
@@ -109,6 +111,7 @@ class Restoration implements RestoreResult {
   readonly unhandled: string[] = [];
   readonly notNumbers: string[] = [];
   readonly unjudged: string[] = [];
+  readonly unmoved: readonly string[];
   readonly contexts: ContextConverter | undefined;
   readonly #decoder = new StorageDecoder(true);
   readonly #actors = new Map<string, { readonly actor: InternalActor; readonly plan: RestorePlan }>();
@@ -134,7 +137,8 @@ class Restoration implements RestoreResult {
     this.#isMigrated = from < to;
     this.#from = from;
     if (from < to) this.contexts = new ContextConverter(dropped, from, host.wallTime());
-    this.#timers = new RestoredTimers(record, this.#decoder, host.wallTime());
+    this.#timers = new RestoredTimers(record, this.#decoder, host.wallTime(), from < to);
+    this.unmoved = this.#timers.unmoved;
     const traits = traitsByKey(record.traits);
     const snapshot = this.#decode(record.snapshot, [], traits?.get('snapshot'));
     const isOld = record.machineVersion === undefined;

@@ -32,6 +32,8 @@ export interface TimerHost {
   wallTime(): number;
   /** Passes the timer to `HostedActor.fire` after `ms` milliseconds, between two steps. */
   setTimer(timer: HostedTimer, ms: number): { cancel(): void };
+  /** Logs a likely mistake in the machine. */
+  warn?(code: string, text: string): void;
 }
 
 interface Armed {
@@ -39,6 +41,8 @@ interface Armed {
   readonly handle: { cancel(): void };
   readonly order: number;
 }
+
+const LOOP_COUNT = 3;
 
 const keyOf = (source: InternalActor, id: string): string => `${source.sessionId}.${id}`;
 
@@ -54,6 +58,7 @@ export class UndoableScheduler {
   readonly #host: TimerHost;
   readonly #armed = new Map<string | HostedTimer, Armed>();
   #count = 0;
+  #passed: Map<string, { readonly passedAt: number; readonly count: number }> | undefined;
   #sorted: readonly HostedTimer[] | undefined;
 
   constructor(host: TimerHost) {
@@ -93,7 +98,8 @@ export class UndoableScheduler {
   }
 
   set(source: InternalActor, target: InternalActor, event: EventObject, timing: Timing, id?: string): void {
-    const { delayMs, isDeadline } = timing;
+    const { delayMs, isDeadline, passedAt } = timing;
+    if (isDeadline) this.#noteDeadline(source, event, passedAt);
     // A length counts from the end of the step, in which a delay may have read the clock.
     const dueAt = isDeadline ? timing.dueAt : this.#host.wallTime() + delayMs;
     this.#replace(source, id);
@@ -139,6 +145,18 @@ export class UndoableScheduler {
     for (const { handle } of this.#armed.values()) handle.cancel();
     this.#armed.clear();
     this.#sorted = undefined;
+  }
+
+  /** Reports a deadline that starts again and again with the same past time, as when a period is not advanced. */
+  #noteDeadline(source: InternalActor, { type }: EventObject, passedAt: number | undefined): void {
+    if (passedAt === undefined) return void this.#passed?.delete(type);
+    this.#passed ??= new Map();
+    const last = this.#passed.get(type);
+    const count = last?.passedAt === passedAt ? last.count + 1 : 1;
+    this.#passed.set(type, { passedAt, count });
+    if (count !== LOOP_COUNT) return;
+    const text = `The deadline of "${type}" in "${source.id}" has started ${count} times with the same past time, and fires at once each time; advance that time before its state is entered again.`;
+    this.#host.warn?.('DEADLINE_REPEATED', text);
   }
 
   #put(armed: Armed): void {

@@ -1,4 +1,5 @@
 import type { AnyStateMachine } from 'xstate';
+import { pureDelayOf } from '../deadline.ts';
 
 /** A function in a machine that may read the event or the context. */
 export interface MachineFunction {
@@ -188,7 +189,8 @@ class Collector {
   }
 
   #delay(delay: unknown, params?: unknown): void {
-    this.#add('delay', typeof delay === 'string' ? this.#machine.implementations.delays[delay] : delay, params);
+    const given = typeof delay === 'string' ? this.#machine.implementations.delays[delay] : delay;
+    this.#add('delay', pureDelayOf(given), params);
   }
 
   #actions(actions: readonly unknown[]): void {
@@ -216,7 +218,7 @@ class Collector {
     for (const [name, part] of Object.entries(action)) {
       if (name === 'resolve' || name === 'retryResolve' || name === 'execute') continue;
       if (callable(part))
-        this.#add(name === 'delay' ? 'delay' : name === 'collect' ? 'action' : 'assign', part, params, {
+        this.#add(name === 'delay' ? 'delay' : name === 'collect' ? 'action' : 'assign', pureDelayOf(part), params, {
           ...own,
           isTarget: name === 'to',
         });

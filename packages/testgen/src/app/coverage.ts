@@ -1,4 +1,5 @@
 import {
+  type ActorTreeState,
   activeStates,
   type Decision,
   type DecisionCall,
@@ -8,13 +9,19 @@ import {
   type PureActorState,
   transitionRefs,
 } from '@synod/statechart/internal';
+import { deadlineEventsOf } from '@synod/statechart/internal/host';
 import type { AnyStateMachine, AnyStateNode } from 'xstate';
 import { isCallable } from '../code/source.ts';
 import { actionTitle } from '../influence/actions.ts';
 import { traceDecision } from '../payloads/decisions/trace.ts';
-import { entryOf } from '../values/memoize.ts';
+import { entryOf, memoizeWeak } from '../values/memoize.ts';
 import { type DecisionRecord, recordCondition } from './decisions.ts';
 import { type AppState, actorsIn, type MemberStep } from './state.ts';
+
+const deadlinesOf = memoizeWeak(deadlineEventsOf);
+
+const isDeadline = ({ source, event }: ActorTreeState['timers'][number]): boolean =>
+  deadlinesOf(source.logic as AnyStateMachine).includes(event.type);
 
 /** An action that creates its child's logic makes a new one in every step. */
 const MAX_LOGICS = 200;
@@ -26,6 +33,7 @@ export class AppCoverage {
   drawsRandom = false;
   isNondeterministic = false;
   hasTimers = false;
+  /** Without deadlines and schedules, which may be of any length. */
   longestDelayMs = 0;
   readonly skippedActions = new Set<string>();
   /** The properties and fakes that some run has put to use. */
@@ -94,7 +102,8 @@ export class AppCoverage {
       for (const { transition } of result.transitions) this.#taken.add(transition);
       for (const { type, hasRun } of result.actions) if (!hasRun) this.skippedActions.add(actionTitle(type));
       this.hasTimers ||= world.open.timers.length > 0;
-      for (const { dueMs } of world.open.timers) if (dueMs > this.longestDelayMs) this.longestDelayMs = dueMs;
+      for (const timer of world.open.timers)
+        if (timer.dueMs > this.longestDelayMs && !isDeadline(timer)) this.longestDelayMs = timer.dueMs;
       this.drawsRandom ||= world.open.drawn > 0;
       this.isNondeterministic ||= world.twin !== undefined;
       for (const actor of world.open.actors.values()) {

@@ -10,6 +10,7 @@ import {
   type DroppedFields,
   describeRemaining,
   describeUnhandled,
+  describeUnmoved,
   dropFinishedChildren,
   type Migration,
   migrationsFrom,
@@ -98,7 +99,11 @@ export function restorerOf(
     const { undeclared = [], remaining = [] } = restored.contexts ?? {};
     return {
       restored,
-      unconverted: [...unconvertedValues(restored), ...remaining.map(describeRemaining)],
+      unconverted: [
+        ...unconvertedValues(restored),
+        ...remaining.map(describeRemaining),
+        ...restored.unmoved.map(describeUnmoved),
+      ],
       dropped: undeclared.map(
         ({ actor, version, path }) => `migrate.${version} drops "${path.join('.')}" from the context of ${actor}`,
       ),

@@ -37,3 +37,9 @@ it('a deadline that is no time is a violation', async () => {
   const { failures } = await searchMachine(machine, { cases: { inputs: [null] }, waits: [] });
   expect(failures).toMatchObject([{ message: expect.stringContaining('A deadline is null') }]);
 });
+
+it('a deadline may be longer than setTimeout allows', async () => {
+  const result = await searchMachine(machine, { cases: { inputs: [new Date('2027-01-01')] }, waits: [] });
+  expect(result).toMatchObject({ verdict: 'holds', warnings: [] });
+  expect(result.bounds.join()).not.toMatch(/corrected|scheduler/);
+});
