@@ -90,6 +90,20 @@ describe('an entity that keepDoneMs has erased', () => {
     expect((await t.settle(entity.getOrCreate())).value).toBe('open');
   });
 
+  test('keeps its id if it has refused a late event with a key', async () => {
+    const { t, entity } = await start({}, { keepDoneMs: HOUR, keyTtlMs: 4 * HOUR, leaseMs: HOUR, shards: 1 });
+    const closed = await t.settle(entity.send({ type: 'CLOSE' }));
+    await t.clock.advance(HOUR / 2);
+    await expect(t.settle(entity.send(set({}), { key: 'late' }))).rejects.toMatchObject({ code: 'ENTITY_DONE' });
+    expect((await t.settle(entity.getSnapshot()))?.revision).toBe(closed.revision);
+    await t.clock.advance(HOUR / 2 + 10_000);
+    expect(await t.settle(entity.getSnapshot())).toBeUndefined();
+    await t.clock.advance(3.5 * HOUR - 20_000);
+    await expect(t.settle(entity.getOrCreate())).rejects.toMatchObject({ code: 'ENTITY_DONE' });
+    await t.clock.advance(20_000);
+    expect((await t.settle(entity.getOrCreate())).value).toBe('open');
+  });
+
   test('frees its id at once if it had no key', async () => {
     const { t, entity } = await expired({});
     expect((await t.settle(entity.getOrCreate())).value).toBe('open');

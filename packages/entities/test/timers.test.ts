@@ -307,6 +307,11 @@ it('Date follows the clock in steps and migrations, but not in promises and call
 
 it.each([
   ['sendToEntity', () => sendToEntity('invoice', '1', { type: 'CREDIT' }), ['ACTION_RETURNED']],
+  [
+    'sendToEntity from an async function',
+    async () => sendToEntity('invoice', '1', { type: 'CREDIT' }),
+    ['ACTION_RETURNED'],
+  ],
   ['a list', () => [assign({})], ['ACTION_RETURNED']],
   ['another function', () => () => {}, []],
 ])('a custom action that returns %s logs that if it is an action', async (_, credit, codes) => {

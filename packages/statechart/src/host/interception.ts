@@ -94,10 +94,14 @@ export function interceptActor(actor: InternalActor, defersActions: boolean): vo
   scope.actionExecutor = (action) => {
     const { exec, type, info, params } = action;
     if (!exec || type.startsWith('xstate.')) return actionExecutor(action);
+    const check = (result: unknown) => {
+      if (isReturnedAction(result)) of(actor).onActionReturned(describeReturnedAction(type, Object(actor.logic).id));
+    };
     const run = () => {
       const result: unknown = exec(info, params);
-      if (isReturnedAction(result)) of(actor).onActionReturned(describeReturnedAction(type, Object(actor.logic).id));
-      if (defersActions) catchRejection(result, (error) => of(actor).onStrayError(actor, error, false));
+      // A rejection passes on to the new promise. Without deferred actions it stays unhandled, as under `createActor`.
+      const checked = result instanceof Promise ? result.then(check) : check(result);
+      if (defersActions) catchRejection(checked, (error) => of(actor).onStrayError(actor, error, false));
     };
     actionExecutor({ ...action, exec: defersActions ? () => of(actor).onAction(actor, asOfNow(actor, run)) : run });
   };

@@ -7,6 +7,9 @@ import { classifyRequest, purposeOf } from './receipts.ts';
 
 // Judges a request whose idempotency key has a receipt.
 
+/** No deletion has this revision. */
+const NOT_DELETED = 0;
+
 /** Whether the app has repeated the key. An instance's further try of the call that first used it does not count. */
 export function isRepetition(state: EntityState, request: NumberedRequest, { use }: KeyReceipt, now: number): boolean {
   if (request.isFirst) return true;
@@ -42,8 +45,16 @@ export function warnOfEarlierEntity({ warn }: EntitySettings, label: string, { u
  */
 export function reservationOf({ keyTtlMs }: EntitySettings, state: EntityState): EntityState['reservation'] {
   const hasKeys = state.hasSpilled || state.receipts.some(({ key }) => key.startsWith('k'));
-  return hasKeys ? { deletedAt: state.revision + 1, until: (state.updatedAt ?? 0) + keyTtlMs } : undefined;
+  const refusedUntil = state.reservation?.deletedAt === NOT_DELETED ? state.reservation.until : 0;
+  const until = Math.max(hasKeys ? (state.updatedAt ?? 0) + keyTtlMs : 0, refusedUntil);
+  return until > 0 ? { deletedAt: state.revision + 1, until } : undefined;
 }
+
+/** The mark for a finished entity that refuses an event with a key. That event may be repeated too. */
+export const reservationForRefusal = ({ keyTtlMs }: EntitySettings, now: number): EntityState['reservation'] => ({
+  deletedAt: NOT_DELETED,
+  until: now + keyTtlMs,
+});
 
 /** A later deletion ends the reservation, also on a host that does not know it. */
 export const isReserved = ({ reservation, deletedAt }: EntityState, now: number): boolean =>

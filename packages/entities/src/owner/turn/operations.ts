@@ -14,7 +14,7 @@ import { migrateEntity, resumeEntity } from '../start/versions.ts';
 import { checkRoom } from '../step/limits.ts';
 import { classifyRequest, receiptExpiry, withKey } from '../step/receipts.ts';
 import type { StepCause } from '../step/step.ts';
-import { isReserved } from '../step/used-keys.ts';
+import { isReserved, reservationForRefusal } from '../step/used-keys.ts';
 import type { QueuedWork } from './queued-work.ts';
 
 /**
@@ -51,6 +51,7 @@ export function performRequest(entity: LoadedEntity, work: QueuedWork, request: 
       `The entity ${row.label} refused the request; the answer with its reason was lost.`,
     );
   if (kind === 'expired') throw entityTimeoutError(row.label, "it is too old; check the instances' clocks.", false);
+  if (type === 'send' && !sender) reserveIfDone(row, request);
   if (type === 'send') return (sender ? receive : sendRequest)(entity, request, isAlone);
   if (type === 'resume') return resumeEntity(entity, request.operation);
   if (type === 'delete') {
@@ -66,6 +67,13 @@ export function performRequest(entity: LoadedEntity, work: QueuedWork, request: 
       `The entity ${row.label} has finished, and keepDoneMs has erased it. Its id stays taken for keyTtlMs; to use it again now, call create or delete.`,
     );
   return entity.create(request).then((state) => withUnsent(storedSnapshotOf(state), row.outbox));
+}
+
+function reserveIfDone(row: CachedRow, { operation }: NumberedRequest): void {
+  const { context } = row.host;
+  const mayExpire = operation.key !== undefined && Number.isFinite(context.keepDoneMs) && row.state.actor;
+  if (mayExpire && entityStatusOf(row.state) === 'done')
+    row.note({ reservation: reservationForRefusal(context, row.now) });
 }
 
 /** The snapshot for an instance that repeats an applied request. */
