@@ -66,6 +66,18 @@ describe.each(STORES)('on the %s store, a host reports without a request', (kind
     await expectView();
   });
 
+  test('the sleeping entities that have gained a timer', async () => {
+    const { deploy, expectLog, expectView } = await site();
+    await (await deploy(cart)).get('1').create();
+    const timed = createMachine({ id: 'order', initial: 'bag', states: { bag: { after: { [HOUR]: {} } } } });
+    const orders = await deploy(timed, V2);
+    await orders.get('2').create();
+    await expectLog('1 in "bag"');
+    await expectView({ name: 'order', id: '1', status: 'active', stranded: 'asleep' });
+    await orders.migrateAll();
+    await expectView();
+  });
+
   test.each([
     ['a later version', {}],
     ['a missing entry', { version: 4, migrate: { 3: { events: { PAY: () => ({ type: 'PAY' }) } } } }],

@@ -1,3 +1,4 @@
+import { isMachine } from '@synod/statechart/internal';
 import {
   type ActorRecord,
   type Migration,
@@ -93,6 +94,18 @@ export class StateMap {
     for (const migration of Object.values(migrate).reverse())
       for (const path of [...paths].flatMap((each) => formerPaths(each, migration))) paths.add(path);
     return [...paths].reverse();
+  }
+
+  /** Whether a restore of a row can start a timer or an invoke, or take a transition. A child machine always can. */
+  mayHaveWork(row: Columns): boolean {
+    const { machine } = this.#settings;
+    const { states, doubt } = this.fateOf(row);
+    if (doubt) return doubt === 'open';
+    if (!row.details || Object.values(machine.implementations.actors).some(isMachine)) return true;
+    return ['', ...states].some((path) => {
+      const state = stateIndexOf(machine).byPath.get(path);
+      return !state || state.after.length > 0 || state.invoke.length > 0 || !!state.always?.length;
+    });
   }
 
   /** Whether a finished entity can be in `state`. */

@@ -6,6 +6,7 @@ import { withoutClients } from '../hosts/members.ts';
 import type { EntityHost, OwnerContext } from '../owner/context.ts';
 import type { KindRows } from './kind-rows.ts';
 import { totalOf } from './rows.ts';
+import { type Sleepers, waitingIn } from './sleepers.ts';
 import { findStranded, isAheadOfReceivers, nothingStranded, type Stranded } from './stranded.ts';
 
 /** The hosts' versions must stay the same for this many milliseconds, so that a restart raises no alarm. */
@@ -15,22 +16,34 @@ const SETTLE_MS = 30_000;
 const RECHECK_MS = 300_000;
 const PAUSE_FACTOR = 100;
 
+/** A line names this many states. */
+const MAX_STATES = 5;
+
+function commonestStatesOf({ byState }: Sleepers): string {
+  const states = [...byState].sort(([, a], [, b]) => b - a).map(([state, n]) => `${n} in ${JSON.stringify(state)}`);
+  return states.slice(0, MAX_STATES).join(', ') + (states.length > MAX_STATES ? ', and others' : '');
+}
+
 /** One line for each cause. */
-function complaintsOf(name: string, { newer, newestVersion, unfit, messages }: Stranded): string[] {
+function complaintsOf(name: string, { newer, newestVersion, unfit, sleepers, messages }: Stranded): string[] {
   const [example] = unfit;
   return [
     newer > 0 &&
       `No host can run ${newer} of the entities "${name}", because versions up to ${newestVersion} have stored them. Their requests fail, and their timers wait; deploy version ${newestVersion} or a later one.`,
     example &&
       `No host can run ${totalOf(unfit)} of the entities "${name}", because migrate lacks an entry or a state for them, as for version ${example.details?.version} in ${JSON.stringify(example.states.at(-1))}; correct the option migrate.`,
+    sleepers.failing > 0 &&
+      `No host can run ${sleepers.failing} of the entities "${name}", because their migration fails, as for the id ${JSON.stringify(sleepers.failingId)}. Its snapshot has the reason; correct the option migrate.`,
+    waitingIn(sleepers) > 0 &&
+      `${waitingIn(sleepers)} of the entities "${name}" sleep with an earlier version, so their new or earlier timers and their new invokes do not run: ${commonestStatesOf(sleepers)}. Call migrateAll() to start them; the earlier version cannot run them afterwards.`,
     messages > 0 &&
       `No host can deliver ${messages} of the messages that the entities "${name}" have sent, because they need a later version of their receiver, or their migration fails; deploy that version, or correct its option migrate.`,
   ].filter((text) => typeof text === 'string');
 }
 
 /**
- * Reports what no host can run. The owner of shard 0 does so for the whole kind. It looks after each change of the
- * hosts' versions, and repeats that only while anything is or may become stranded.
+ * Reports what no host can run, or what waits for `migrateAll`. The owner of shard 0 does so for the whole kind. It
+ * looks after each change of the hosts' versions, and repeats that only while anything is or may become stranded.
  */
 export class StrandedMonitor {
   readonly #host: EntityHost;
@@ -53,9 +66,13 @@ export class StrandedMonitor {
     this.#opened = opened;
   }
 
-  get counts(): { readonly stranded: number; readonly strandedMessages: number } {
-    const { newer, unfit, messages } = this.#found;
-    return { stranded: newer + totalOf(unfit), strandedMessages: messages };
+  get counts(): Readonly<Record<'stranded' | 'strandedMessages' | 'awaitingMigration', number>> {
+    const { newer, unfit, sleepers, messages } = this.#found;
+    return {
+      stranded: newer + totalOf(unfit) + sleepers.failing,
+      strandedMessages: messages,
+      awaitingMigration: waitingIn(sleepers),
+    };
   }
 
   /** Call it with each ownership table. */
@@ -93,7 +110,7 @@ export class StrandedMonitor {
     const { clock, name } = this.#context;
     const began = clock.now();
     try {
-      const found = this.#isReporter ? await findStranded(this.#context, this.#rows) : nothingStranded();
+      const found = this.#isReporter ? await findStranded(this.#context, this.#rows, isOutdated) : nothingStranded();
       if (isOutdated()) return;
       const isAny = this.#announce(found);
       if (isAny || this.#hasStored) await this.#store(isAny ? found : undefined);
@@ -119,7 +136,10 @@ export class StrandedMonitor {
 
   async #store(found: Stranded | undefined): Promise<void> {
     this.#hasStored = true;
-    await this.#opened.report?.(this.#context.instance, found && { unfit: found.unfit, senders: found.senders });
+    await this.#opened.report?.(
+      this.#context.instance,
+      found && { unfit: found.unfit, senders: found.senders, sleepers: found.sleepers.ids },
+    );
     this.#hasStored = found !== undefined;
   }
 }

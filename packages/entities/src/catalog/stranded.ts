@@ -8,6 +8,7 @@ import { type OutboxMessage, stateIfReadable, versionOf } from '../row/state.ts'
 import { loadOutbox } from '../row/waiting.ts';
 import type { KindRows } from './kind-rows.ts';
 import { LOAD_PAGE, pagesOfRows } from './rows.ts';
+import { findSleepers, noSleepers, type Sleepers } from './sleepers.ts';
 
 // Finds the entities and messages of a kind that no running host can handle. It wakes no entity.
 
@@ -20,11 +21,19 @@ export interface Stranded {
   newestVersion: number;
   /** The unfinished entities for which the migrations lack an entry or a state. */
   readonly unfit: RowGroup[];
+  sleepers: Sleepers;
   messages: number;
   readonly senders: string[];
 }
 
-export const nothingStranded = (): Stranded => ({ newer: 0, newestVersion: 0, unfit: [], messages: 0, senders: [] });
+export const nothingStranded = (): Stranded => ({
+  newer: 0,
+  newestVersion: 0,
+  unfit: [],
+  sleepers: noSleepers(),
+  messages: 0,
+  senders: [],
+});
 
 /** The highest version among the hosts, or `otherwise` if none is listed. */
 export function runningVersionOf(table: OwnershipTable, otherwise: number): number {
@@ -32,7 +41,13 @@ export function runningVersionOf(table: OwnershipTable, otherwise: number): numb
   return members.length > 0 ? Math.max(...members.map(({ version }) => version)) : otherwise;
 }
 
-async function findEntities(found: Stranded, context: OwnerContext, { census, map, stored }: KindRows): Promise<void> {
+async function findEntities(
+  found: Stranded,
+  context: OwnerContext,
+  rows: KindRows,
+  isOutdated: () => boolean,
+): Promise<void> {
+  const { census, map, stored } = rows;
   const { version, table } = context;
   const ownership = context.ownership();
   const running = runningVersionOf(ownership, version);
@@ -50,6 +65,7 @@ async function findEntities(found: Stranded, context: OwnerContext, { census, ma
     add(group.details?.version ?? 0, group.count);
     if (judgesFit && group.status !== 'done' && map.fateOf(group).doubt === 'unfit') found.unfit.push(group);
   }
+  if (judgesFit) found.sleepers = await findSleepers(context, rows, groups, isOutdated);
   if (!isRolledBack || groups.every(({ details }) => details)) return;
   // Only the data of a row without details tells its version.
   for await (const page of pagesOfRows(stored, { lacks: [] }, undefined, LOAD_PAGE))
@@ -93,9 +109,13 @@ export async function isAheadOfReceivers({ peers }: OwnerContext): Promise<boole
   return false;
 }
 
-export async function findStranded(context: OwnerContext, rows: KindRows): Promise<Stranded> {
+export async function findStranded(
+  context: OwnerContext,
+  rows: KindRows,
+  isOutdated: () => boolean,
+): Promise<Stranded> {
   const found = nothingStranded();
-  await findEntities(found, context, rows);
+  await findEntities(found, context, rows, isOutdated);
   await findMessages(found, context);
   return found;
 }

@@ -11,7 +11,7 @@ export interface EntitiesParts {
   /** Makes lists by these fields fast from now on, if the store can. It is cheap to repeat, and never throws. */
   indexFields(names: readonly string[]): void;
   /** The entities and messages that no host can run, if this instance is the one that reports them. */
-  strandedCounts(): { readonly stranded: number; readonly strandedMessages: number };
+  strandedCounts(): Readonly<Record<'stranded' | 'strandedMessages' | 'awaitingMigration', number>>;
   isObserved?: boolean;
   /** The metrics of the instance's observer. */
   metrics?: () => Promise<string>;

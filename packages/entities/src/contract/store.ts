@@ -149,6 +149,8 @@ export interface StrandedRows {
   readonly unfit: readonly RowGroup[];
   /** The ids of at most 1,000 rows with a message that needs another version or migration of its receiver. */
   readonly senders: readonly string[];
+  /** The ids of at most 1,000 sleeping rows whose new timers or invokes wait for their migration. */
+  readonly sleepers: readonly string[];
 }
 
 /** A part of a store's content. Rows and records belong to the table before them. */

@@ -72,6 +72,11 @@ const SCRAPED = [
     (each) => each.strandedMessages,
   ),
   single(
+    'awaiting_migration',
+    'Sleeping entities whose new timers or invokes wait for migrateAll. One host reports them.',
+    (each) => each.awaitingMigration,
+  ),
+  single(
     'undelivered_total',
     'Deliveries of messages that were rejected, or failed while overdue.',
     ({ undelivered }) => undelivered,

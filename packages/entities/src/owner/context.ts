@@ -46,6 +46,7 @@ export interface EntityHost {
   readonly detachedCalls: Set<{ readonly shard: number; abort(): void }>;
   serves(shard: number): boolean;
   readonly keptSweeper: { schedule(): void };
+  readonly unfit: { add(rowId: string, label: string): void };
   /** Whether new promises of a shard are left to its next owner. */
   isLeaving(shard: number): boolean;
   /** How long a new promise may wait for the next owner while its shard waits to move, or 0. */

@@ -238,6 +238,9 @@ export const versionOf = (actor: ActorRecord | null): number => (actor ? (actor.
 export const entityStatusOf = ({ actor, error }: EntityState): EntityStatus | null =>
   actor && (error !== null ? 'parked' : actor.snapshot.status === 'active' ? 'active' : 'done');
 
+/** Whether the entity was parked because it did not fit its machine. */
+export const isParkedAsUnfit = ({ error }: EntityState): boolean => !!error?.startsWith('SNAPSHOT_MISMATCH');
+
 export function storedSnapshotOf(state: EntityState, outcome?: StoredOutcome): StoredSnapshot | null {
   if (!state.actor) return null;
   const { value, context, output } = state.actor.snapshot as ActorRecord['snapshot'] & { output: unknown };
@@ -259,7 +262,9 @@ export function firstTimerOf({ actor }: EntityState): number {
 /** When a row with `unsent` messages has work, in the form of the column `wakeAt`. */
 export function wakeTimeOf(state: EntityState, unsent: number): number | null {
   const { actor, isBusy, expiresAt, error, parkedBy } = state;
-  const isActive = actor?.snapshot.status === 'active' && (error === null || parkedBy !== undefined);
+  // Another deployment may be able to run such a parked entity, so its row stays due.
+  const mayRun = error === null || parkedBy !== undefined || isParkedAsUnfit(state);
+  const isActive = actor?.snapshot.status === 'active' && mayRun;
   if ((isActive && isBusy) || unsent > 0) return 0;
   const time = isActive ? firstTimerOf(state) : actor ? Infinity : expiresAt;
   return time > Number.MAX_SAFE_INTEGER ? null : Math.max(1, Math.ceil(time));

@@ -4,6 +4,7 @@ import {
   type ActorRecord,
   type DroppedFields,
   inRealTime,
+  type RestoreResult,
   restoreActor,
   saveActor,
   warnOfRestore,
@@ -40,14 +41,13 @@ function isOutdated({ machine, version }: EntitySettings, actor: ActorRecord): b
   return typeof initial === 'object' && Object.keys(initial ?? {}).some((field) => !(field in actor.snapshot.context));
 }
 
-/** Whether the entity was parked because it did not fit its machine. */
-export const isParkedAsUnfit = ({ error }: EntityState): boolean => !!error?.startsWith('SNAPSHOT_MISMATCH');
-
-export function restoreView(
+/** Restores a record without a word in the log. `onRestored` gets the result if the record fits. */
+export function silentView(
   settings: EntitySettings,
   id: string,
   record: ActorRecord,
-  dropped?: EntityState['dropped'],
+  dropped: EntityState['dropped'],
+  onRestored?: (name: string, restored: RestoreResult) => void,
 ): EntityView {
   const host: ActorHost = {
     defersEffects: true,
@@ -65,13 +65,25 @@ export function restoreView(
     const { failure, effects, emitted, stopped, hasChanged } = restored.start();
     if (failure) throw failure.error;
     const actor = saveActor(name, restored.actor, settings.version, stopped);
-    // `migrateAll` stores this record without another restore.
-    warnOfRestore(name, restored, settings, settings.internals.host.tracer);
+    onRestored?.(name, restored);
     return { actor, dropped: restored.contexts?.kept, hasChanged, hasEffects: effects.length + emitted.length > 0 };
   } catch (error) {
-    settings.warn('SNAPSHOT_MISMATCH', describeError(error), error);
     return { actor: record, mismatch: error ?? new Error('its machine has thrown') };
   }
+}
+
+export function restoreView(
+  settings: EntitySettings,
+  id: string,
+  record: ActorRecord,
+  dropped?: EntityState['dropped'],
+): EntityView {
+  // `migrateAll` stores this record without another restore.
+  const view = silentView(settings, id, record, dropped, (name, restored) =>
+    warnOfRestore(name, restored, settings, settings.internals.host.tracer),
+  );
+  if (view.mismatch !== undefined) settings.warn('SNAPSHOT_MISMATCH', describeError(view.mismatch), view.mismatch);
+  return view;
 }
 
 export function viewOf(

@@ -15,6 +15,7 @@ import { KeptSweeper } from './kept-sweeper.ts';
 import { ShardMoves } from './moves.ts';
 import { StalledSenders } from './stalled-senders.ts';
 import { StoreFailures } from './store-failures.ts';
+import { UnfitTally } from './unfit-tally.ts';
 import { EntityWaker } from './waker.ts';
 
 /** How long the promises of an entity with overdue timers may hold back the rest of the backlog, in milliseconds. */
@@ -33,6 +34,7 @@ export class EntityServer implements ShardServer, EntityHost {
   readonly #active: ActiveEntities;
   readonly waker: EntityWaker;
   readonly keptSweeper: KeptSweeper;
+  readonly unfit: UnfitTally;
   readonly detachedCalls: EntityHost['detachedCalls'] = new Set();
   readonly #pending = { requests: 0, polls: 0, served: 0 };
   readonly #failures: StoreFailures;
@@ -52,6 +54,7 @@ export class EntityServer implements ShardServer, EntityHost {
     this.#failures = new StoreFailures(context.clock, (row) => this.wake(row) !== undefined);
     this.#stalled = new StalledSenders(context.clock, (row) => this.wake(row) ?? this.wakeBy(0));
     this.keptSweeper = new KeptSweeper(context, this.#tokens);
+    this.unfit = new UnfitTally(context);
     this.waker = new EntityWaker(context, this);
   }
 
@@ -165,6 +168,7 @@ export class EntityServer implements ShardServer, EntityHost {
     this.#active.close();
     this.waker.close();
     this.keptSweeper.cancel();
+    this.unfit.cancel();
     this.#failures.close();
     this.#stalled.clear();
   }

@@ -3,7 +3,8 @@ import type { EntityOperation } from '../../requests/requests.ts';
 import { isStale } from '../../row/details.ts';
 import { withDropped } from '../../row/dropped.ts';
 import { newSecretNames } from '../../row/recording.ts';
-import { type EntityView, isParkedAsUnfit, restoreView, viewOf } from '../../row/view.ts';
+import { isParkedAsUnfit } from '../../row/state.ts';
+import { type EntityView, restoreView, silentView, viewOf } from '../../row/view.ts';
 import { entityParkedError } from '../../shared/errors.ts';
 import { idOfRow } from '../../values/ids.ts';
 import { requestEntry } from '../step/entries.ts';
@@ -31,7 +32,7 @@ export async function resumeIfRepaired(entity: LoadedEntity): Promise<void> {
   const { host, id, state } = entity.row;
   if (entity.isFitChecked || !state.actor || !isParkedAsUnfit(state)) return;
   entity.isFitChecked = true;
-  if (restoreView(host.context, idOfRow(id), state.actor, state.dropped).mismatch === undefined) await unpark(entity);
+  if (silentView(host.context, idOfRow(id), state.actor, state.dropped).mismatch === undefined) await unpark(entity);
 }
 
 export async function resumeEntity(entity: LoadedEntity, operation: EntityOperation): Promise<undefined> {

@@ -2,7 +2,8 @@ import { isSynodError } from '@synod/protocol';
 import type { Timer } from '@synod/runtime';
 import { describeError } from '@synod/statechart/internal';
 import type { EntityOperation, EntityResult, NumberedRequest } from '../../requests/requests.ts';
-import { wakeTimeOf } from '../../row/state.ts';
+import { WAKE_AHEAD_MS } from '../../row/retention.ts';
+import { isParkedAsUnfit, wakeTimeOf } from '../../row/state.ts';
 import { CachedRow } from '../commit/cached-row.ts';
 import { mustSpillReceipts, spillReceipts } from '../commit/side-rows.ts';
 import type { EntityHost, RowLocation } from '../context.ts';
@@ -98,6 +99,8 @@ export class EntityQueue {
       await entity.driver.commit();
       if (revision > entity.driver.writer.revision) await entity.driver.confirm();
       if (row.state.error !== null) await resumeIfRepaired(entity);
+      if (isParkedAsUnfit(row.state) && (wakeTimeOf(row.state, 0) ?? Infinity) <= row.now + WAKE_AHEAD_MS)
+        this.#host.unfit.add(row.id, row.label);
       if (row.state.actor) await entity.startIfDue();
       else if (entity.driver.writer.revision > 0) await expireRow(row);
       await this.#cleanUp();

@@ -23,9 +23,11 @@ export const postgresReport =
     const isSet = set.conditionOf(set.stored);
     const sql = rows
       ? `INSERT INTO ${schema}.entity_reports
-        SELECT ${set.id}, ${sqlText(member)}, ${sqlText(unfitJson(rows))}::jsonb, ARRAY[${rows.senders.map(sqlText)}]::text[]
+        SELECT ${set.id}, ${sqlText(member)}, ${sqlText(unfitJson(rows))}::jsonb,
+          ARRAY[${rows.senders.map(sqlText)}]::text[], ARRAY[${rows.sleepers.map(sqlText)}]::text[]
         WHERE ${isSet}
-        ON CONFLICT (set_id) DO UPDATE SET member = excluded.member, unfit = excluded.unfit, senders = excluded.senders`
+        ON CONFLICT (set_id) DO UPDATE
+        SET member = excluded.member, unfit = excluded.unfit, senders = excluded.senders, sleepers = excluded.sleepers`
       : `DELETE FROM ${schema}.entity_reports WHERE set_id = ${set.id} AND member = ${sqlText(member)} AND ${isSet}`;
     await query(BEGIN_BRIEFLY + sql).catch((error: unknown) => {
       // The host has logged that the schema needs its migration.

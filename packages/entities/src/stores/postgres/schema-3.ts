@@ -8,7 +8,8 @@ CREATE TABLE ${schema}.entity_reports (
   set_id integer PRIMARY KEY,
   member text COLLATE "C" NOT NULL,
   unfit jsonb NOT NULL,
-  senders text[] NOT NULL
+  senders text[] NOT NULL,
+  sleepers text[] NOT NULL
 );
 
 CREATE OR REPLACE VIEW ${schema}.entities_view AS
@@ -21,7 +22,8 @@ CREATE OR REPLACE VIEW ${schema}.entities_view AS
     fields,
     CASE WHEN version > running THEN 'version'
       WHEN status <> 'done' AND r.unfit->version::text @> to_jsonb(array_to_string(states, ' ')) THEN 'migration'
-      WHEN e.id = ANY (r.senders) THEN 'message' END AS stranded
+      WHEN e.id = ANY (r.senders) THEN 'message'
+      WHEN version < running AND e.id = ANY (r.sleepers) THEN 'asleep' END AS stranded
   FROM ${schema}.entity_sets s
     LEFT JOIN (SELECT set_id, nullif(max((member->>'version')::bigint), 0) AS running
       FROM ${schema}.entity_members GROUP BY 1) hosts ON hosts.set_id = s.id
