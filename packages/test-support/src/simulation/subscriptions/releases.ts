@@ -125,10 +125,13 @@ export class Releases {
     const [waits, states, delays] = [waitsOf(shape), {} as Record<string, string>, {} as Fields];
     // A cancelled timer starts again, because its state has gained a delay.
     const isCancelled = this.#random.chance(0.2);
-    for (const [at, { name, key }] of waitsOf(old).entries()) {
+    // A stored deadline keeps its time under a new name, so it must be cancelled if that name means another time.
+    const mayBeDeadline = this.all.some((each) => each.shape.form === 'deadline');
+    for (const [at, { name, key, before }] of waitsOf(old).entries()) {
       const next = waits[Math.min(at, waits.length - 1)] as (typeof waits)[number];
       if (next.name !== name) states[name] = next.name;
-      if (next.key !== key) delays[key] = isCancelled ? null : next.key;
+      const mustCancel = mayBeDeadline && next.before !== before;
+      if (next.key !== key) delays[key] = isCancelled || mustCancel ? null : next.key;
     }
     return { states, delays: delays as NonNullable<Migration['delays']> };
   }
