@@ -48,6 +48,8 @@ describe('checkUpgrade', () => {
       isComplete: true,
       added: [],
       dropped: [],
+      missingTimers: [],
+      unmatched: [],
       unchecked: [],
     });
     expect(charge).not.toHaveBeenCalled();

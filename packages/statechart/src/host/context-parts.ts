@@ -71,6 +71,45 @@ export function missingParts(
   return isList(before) ? before : containerLike(before, lost);
 }
 
+/** Returns the parts of `some` that `whole` does not hold. A list may have further items between them. */
+export function partsNotIn(whole: unknown, some: unknown): Part[] {
+  const own = partsOf(whole) ?? [];
+  const byKey = new Map(own);
+  let at = 0;
+  return (partsOf(some) ?? []).filter(([key, part]) => {
+    if (!isList(some)) return !holds(byKey.get(key), part);
+    while (at < own.length) if (holds(own[at++]?.[1], part)) return false;
+    return true;
+  });
+}
+
+const holds = (whole: unknown, some: unknown): boolean =>
+  partsOf(whole) && partsOf(some) ? partsNotIn(whole, some).length === 0 : some === undefined || isSame(whole, some);
+
+/** Puts dropped parts back into a copy of `value`, wherever that replaces no data. Lists are not merged. */
+export function withDropped(value: unknown, dropped: unknown): unknown {
+  const [own, parts] = [partsOf(value), partsOf(dropped)];
+  if (holds(dropped, value) || (value === null && parts)) return dropped;
+  if (!own || !parts || isList(value) || isPlainObject(value) !== isPlainObject(dropped) || isList(dropped))
+    return value;
+  const all = new Map(own);
+  // An object as the key of a Map has been copied, so its entry cannot be found.
+  for (const [key, part] of parts) if (typeof key !== 'object') all.set(key, withDropped(all.get(key), part));
+  return containerLike(value, [...all]);
+}
+
+/** Gives a copy of `value` the fields that only `full` has. Returns `value` itself if there are none. */
+export function withDefaults(value: unknown, full: unknown): unknown {
+  const [own, parts] = [new Map(partsOf(value)), partsOf(full)];
+  if (value === undefined) return full;
+  const changed = (parts ?? []).flatMap(([key, part]): Part[] => {
+    const filled =
+      own.has(key) || (isPlainObject(value) && isPlainObject(full)) ? withDefaults(own.get(key), part) : undefined;
+    return Object.is(filled, own.get(key)) ? [] : [[key, filled]];
+  });
+  return changed.length > 0 ? containerLike(value, [...new Map([...own, ...changed])]) : value;
+}
+
 /** Adds to a copy of `value` the fields that `fresh` has gained over `old`, except where it has lost one. */
 export function withAdditions(value: unknown, old: unknown, fresh: unknown): unknown {
   const [parts, before, after] = [value, old, fresh].map((each) => {

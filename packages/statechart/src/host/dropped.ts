@@ -1,4 +1,4 @@
-import { isSame, mapLeaves, missingParts, without } from './context-parts.ts';
+import { isSame, mapLeaves, missingParts, partsNotIn, withDropped, without } from './context-parts.ts';
 import { resolveLinks, StorageDecoder } from './decoder.ts';
 import { StorageEncoder } from './encoder.ts';
 import { EndedActor } from './ended-actor.ts';
@@ -44,6 +44,10 @@ export class ContextConverter {
   readonly undeclared: ContextPath[] = [];
   /** The paths in `drops` that still have their old value. */
   readonly remaining: ContextPath[] = [];
+  /** The top-level fields that `recover` has not put back in full, with the version that dropped them. */
+  readonly unrecovered: ContextPath[] = [];
+  /** The paths in `drops` that match a part of a context or of its kept fields. */
+  readonly matched: ContextPath[] = [];
   /** The dropped fields of the actors so far. Those of a child that has gone are left out. */
   readonly kept: DroppedFields[] = [];
   /** The owners of `kept`. */
@@ -66,13 +70,20 @@ export class ContextConverter {
       if (!recover && !migration.context && drops.length === 0) return old;
       const version = this.#from + at;
       const before = without(old, []);
-      const recovered = (own: unknown) =>
-        recover?.(own, Object.fromEntries(kept.map((each) => [each.version, decode(each)]))) as object;
-      const result = migratedValue(old, 'context', [recover ? { context: recovered } : {}, migration]);
+      for (const path of drops) {
+        const found: unknown[] = [];
+        without([before, ...kept.map(decode)], [`*.${path}`], found);
+        if (found.length > 0) this.matched.push({ actor, version, path: [path] });
+      }
+      const repaired = recover ? recovered(old, recover, kept) : old;
+      kept = kept.flatMap((each) => withoutDeclared(each, drops));
+      for (const each of recover ? kept : [])
+        for (const [field] of partsNotIn(repaired, decode(each)))
+          this.unrecovered.push({ actor, version: each.version, path: [String(field)] });
+      const result = migratedValue(repaired, 'context', [migration]);
       // The next migration may change its argument in place, so a frozen result is copied.
       const after = resolveLinks(result, (link) => link);
       const fields = this.#compare(before, after, drops, { actor, version });
-      kept = kept.flatMap((each) => withoutDeclared(each, drops));
       const until = Math.ceil(this.#now) + KEEP_DROPPED_DAYS * 86_400_000;
       if (fields !== undefined) kept.push({ owner, version, until, fields: encode(fields) });
       return after;
@@ -105,6 +116,18 @@ export class ContextConverter {
       seen.add(String(path));
     });
   }
+}
+
+function recovered(context: unknown, recover: NonNullable<Migration['recover']>, kept: readonly DroppedFields[]) {
+  // The latest drop is undone first.
+  if (typeof recover !== 'function')
+    return kept.reduceRight(
+      (own, each) => (recover.includes(each.version) ? withDropped(own, decode(each)) : own),
+      context,
+    );
+  const dropped = Object.fromEntries(kept.map((each) => [each.version, decode(each)]));
+  const result = migratedValue(context, 'context', [{ context: (old) => recover(old, dropped) }]);
+  return resolveLinks(result, (link) => link);
 }
 
 function hasLink(context: unknown, { path }: ActorLink): boolean {

@@ -1,4 +1,5 @@
 import type { AnyMachineSnapshot } from 'xstate';
+import { isSame, withDefaults } from './context-parts.ts';
 import { addedNaN, numbersIn } from './fit-numbers.ts';
 import type { SnapshotToRestore } from './fit-states.ts';
 import { convertsContext, hasEntries } from './migration.ts';
@@ -28,22 +29,37 @@ export function fitContext(
 }
 
 interface SchemaResult {
+  readonly value?: unknown;
   readonly issues?: readonly { readonly path?: readonly (PropertyKey | { readonly key: PropertyKey })[] }[];
 }
 
 /**
- * Throws if a context does not fit the Standard Schema in `setup({ schemas: { context } })`.
- * The message has only paths, because the text of an issue may quote a secret.
+ * Gives a context the defaults of the Standard Schema in `setup({ schemas: { context } })`, and returns the top-level
+ * fields that got one. Throws if the context does not fit.
  */
-export function checkContextSchema({ machine, context }: AnyMachineSnapshot): void {
-  const result: SchemaResult | Promise<unknown> | undefined = Object(machine.schemas).context?.['~standard']?.validate(
-    context,
-  );
+export function fitSchema(snapshot: AnyMachineSnapshot): readonly string[] {
+  const { machine, context } = snapshot;
+  const validate = (value: unknown) => Object(machine.schemas).context?.['~standard']?.validate(value);
+  const output = outputOf(validate(context), machine);
+  const filled = Object(withDefaults(context, output));
+  const added = Object.keys(filled).filter((field) => !Object.is(filled[field], context[field]));
+  if (added.length === 0) return added;
+  // A default changes nothing in the output. Anything else that the context lacks has come from a transform.
+  const again: SchemaResult = validate(filled);
+  const transformed = added.find((field) => again.issues || !isSame(Object(again.value)[field], Object(output)[field]));
+  if (transformed)
+    throw new Error(`schemas.context of "${machine.id}" transforms what "${transformed}" lacks; add that in "context"`);
+  snapshot.context = filled;
+  return added;
+}
+
+/** The message has only paths, because the text of an issue may quote a secret. */
+function outputOf(result: SchemaResult | Promise<unknown> | undefined, machine: { readonly id: string }): unknown {
   if (result && 'then' in result) {
     result.then(undefined, () => {});
     throw new Error(`schemas.context of "${machine.id}" returns a promise; use a synchronous schema`);
   }
-  if (!result?.issues) return;
+  if (!result?.issues) return result?.value;
   const paths = result.issues.map(({ path = [] }) =>
     ['context', ...Array.from(path, (part) => String(typeof part === 'object' ? part.key : part))].join('.'),
   );

@@ -1,7 +1,7 @@
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
 import { unlessThrown } from '../errors.ts';
 import { receivedAt, senderOf, withSender } from '../sender.ts';
-import { isSame, withAdditions } from './context-parts.ts';
+import { isSame, missingParts, withAdditions, without } from './context-parts.ts';
 import type { MigratedChild } from './fit-children.ts';
 import type { InternalActor } from './internals.ts';
 import {
@@ -60,7 +60,8 @@ function anyEvent(type: string, onRead: () => void, depth = 0): unknown {
 /**
  * Throws if a migration of a parent's context has outdated the input of a running child, or the context of a child
  * machine. The input is not replaced by a new one, because it may hold an idempotency key. It only gets the fields that
- * were added to an object of the context that it holds. `contextAfter` applies migrations to the stored context.
+ * were added to an object of the context that it holds, and loses those in `drops`.
+ * `contextAfter` applies migrations to the stored context.
  * Returns false if the input cannot be judged, because its function throws without the real event.
  */
 export function fitInput(
@@ -76,6 +77,7 @@ export function fitInput(
   if (migrations.every((each, at) => !convertsContext(each) || own[at]?.[field])) return true;
   // The child matches the context that has had only the migrations which convert the child too.
   const before = unlessThrown(() => contextAfter(migrations.map((each, at) => (own[at]?.[field] ? each : {}))));
+  const drops = migrations.flatMap((each) => each.drops ?? []);
   let [readsEvent, isJudged] = [false, false];
   // The function may assert the type of its event, or branch on it.
   for (const type of ['xstate.init', ...machine.events]) {
@@ -85,7 +87,11 @@ export function fitInput(
     const inputOf = (each: unknown) => unlessThrown(() => [input({ context: each, event, self } as never)]);
     const results = [context, before, context].map(inputOf);
     const [fresh, old, again] = results.map((each) => each?.[0]);
-    if (field === 'input' && !isJudged) child.input = withAdditions(child.input, old, fresh);
+    if (field === 'input' && !isJudged) {
+      child.input = withAdditions(child.input, old, fresh);
+      const declared = drops.length > 0 && inputOf(without(before, drops));
+      if (declared && results[0]) child.input = withoutLost(child.input, old, declared[0], fresh);
+    }
     isJudged ||= !!results[0];
     if (
       isOutdated(field, child[field], fresh, withAdditions(old, old, fresh), again) ||
@@ -95,6 +101,18 @@ export function fitInput(
     if (!readsEvent) return true;
   }
   return isJudged || isSame(withAdditions(before, before, context), context);
+}
+
+/** Removes from a stored input what the `old` one has, and both `declared` and `fresh` lack. */
+function withoutLost(stored: unknown, old: unknown, declared: unknown, fresh: unknown): unknown {
+  const lostIn = (input: unknown) => {
+    const paths = new Set<string>();
+    missingParts(old, input, (path) => paths.add(path.join('.')));
+    return paths;
+  };
+  const gone = lostIn(fresh);
+  const paths = [...lostIn(declared)].filter((path) => gone.has(path));
+  return paths.length > 0 ? without(stored, paths) : stored;
 }
 
 export const describeInput = (id: string, field = 'input'): string =>

@@ -38,6 +38,7 @@ export {
   describeRemaining,
   describeUnhandled,
   describeUnmoved,
+  describeUnrecovered,
   warnOfAdditions,
   warnOfRestore,
 } from './restore-warnings.ts';

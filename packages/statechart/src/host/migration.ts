@@ -30,11 +30,12 @@ export interface Migration {
    */
   readonly drops?: readonly string[];
   /**
-   * Returns the context with fields that earlier migrations have dropped. It runs before `context`.
-   * `dropped[1]` has the shape of the context, and holds what `migrate[1]` has dropped. It may be undefined.
+   * Gets back what earlier migrations have dropped, before `context` runs. `[1]` puts back what `migrate[1]` has
+   * dropped, at any depth, and keeps newer values. A function returns the context instead. Its `dropped[1]` has the
+   * shape of the context, or is undefined.
    */
   // biome-ignore lint/suspicious/noExplicitAny: as for `Conversion`
-  readonly recover?: (old: any, dropped: Readonly<Record<number, any>>) => object;
+  readonly recover?: readonly number[] | ((old: any, dropped: Readonly<Record<number, any>>) => object);
   /** Returns the new input of a running promise, callback or observable, or of a message that creates an entity. */
   readonly input?: Conversion;
   /** Returns the new output of an actor that is done. */
@@ -102,6 +103,10 @@ function checkMigration(migration: Migration, place: string): void {
     if (field === 'drops') {
       if (Array.isArray(value) && value.every(isText)) continue;
       throw invalid(`${place}.drops must be a list of paths, such as ['address.zip']`);
+    }
+    if (field === 'recover' && typeof value !== 'function') {
+      if (Array.isArray(value) && value.every(Number.isInteger)) continue;
+      throw invalid(`${place}.recover must be a list of versions, such as [1], or a function`);
     }
     const isValid = MAPS.get(field);
     if (!isValid && !FUNCTIONS.includes(field))

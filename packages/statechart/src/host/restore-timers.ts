@@ -21,7 +21,8 @@ export class RestoredTimers {
   /** The names of the deadlines that keep their stored time, although the new machine would give another. */
   readonly unmoved: string[] = [];
   readonly #bySource = new Map<string, DecodedTimer[]>();
-  readonly #timers: (HostedTimer & { order: number })[] = [];
+  /** The `order` of a stored timer is its position in the record. */
+  readonly all: (HostedTimer & { order: number })[] = [];
   readonly #firedAt: number | undefined;
   readonly #now: number;
   readonly #isMigrated: boolean;
@@ -57,7 +58,7 @@ export class RestoredTimers {
     const after = Math.max(this.#firedAt ?? startedAt, Math.min(this.#now, dueAt - 1));
     const compute = () => delay && timingAfter(source, delay, startedAt, after);
     const timing = (isChanged && compute()) || { delayMs, dueAt, isDeadline };
-    this.#timers.push({ source, target, event, id, isReplaced, order, ...timing });
+    this.all.push({ source, target, event, id, isReplaced, order, ...timing });
     const fresh = this.#isMigrated && !isChanged && migrated.isDeadline ? unlessThrown(compute) : undefined;
     if (fresh && Math.abs(fresh.dueAt - dueAt) > SAME_TIME_MS) this.unmoved.push(`${delay?.delay}`);
   }
@@ -66,12 +67,12 @@ export class RestoredTimers {
   add(source: InternalActor, delay: DelayedTransition): void {
     const [id, order] = [delay.eventType, Number.MAX_SAFE_INTEGER];
     const timing = timingAfter(source, delay, this.#now, this.#firedAt);
-    this.#timers.push({ source, target: source, event: { type: id }, id, isReplaced: false, order, ...timing });
+    this.all.push({ source, target: source, event: { type: id }, id, isReplaced: false, order, ...timing });
   }
 
   arm(scheduler: UndoableScheduler): void {
     scheduler.firedAt = this.#firedAt;
-    for (const timer of this.#timers.sort((a, b) => a.dueAt - b.dueAt || a.order - b.order)) {
+    for (const timer of this.all.sort((a, b) => a.dueAt - b.dueAt || a.order - b.order)) {
       const leftMs = Math.max(0, timer.dueAt - this.#now);
       // If the clock was set back, a delay lasts no longer than its length.
       scheduler.arm(timer, timer.isDeadline ? leftMs : Math.min(timer.delayMs, leftMs));

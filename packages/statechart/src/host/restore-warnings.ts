@@ -13,6 +13,9 @@ export const describeRemaining = ({ actor, version, path }: ContextPath): string
 export const describeUnmoved = (delay: string): string =>
   `its timer "${delay}" keeps its stored time, although that delay now gives another; to move it, add delays: { ${delay}: '${delay}' } to a migration`;
 
+export const describeUnrecovered = ({ actor, version, path }: ContextPath): string =>
+  `"recover" has not put back all of "${path}", which migrate.${version} has dropped from the context of ${actor}; get it back with a function in "recover", or erase it with "drops"`;
+
 /** The keys within a field may be data, so this names only the field. */
 const describeDrop = ({ actor, version, path: [field = '', inner] }: ContextPath): string =>
   `migrate.${version} drops ${inner ? 'a part of ' : ''}"${field}" from the context of ${actor}. Each actor keeps that for ${KEEP_DROPPED_DAYS} days; get it back with "recover", or erase it with "drops"`;
@@ -41,6 +44,7 @@ export function warnOfRestore(name: string, restored: RestoreResult, log: Option
   for (const delay of unmoved) once('MACHINE_CHANGED', describeUnmoved(delay));
   for (const id of unjudged) once('MIGRATION_INVALID', describeInput(id));
   for (const each of contexts?.undeclared ?? []) once('CONTEXT_DROPPED', describeDrop(each));
+  for (const each of contexts?.unrecovered ?? []) once('CONTEXT_DROPPED', describeUnrecovered(each));
   for (const each of contexts?.remaining ?? []) once('MIGRATION_INVALID', describeRemaining(each));
 }
 

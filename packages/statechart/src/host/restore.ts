@@ -5,7 +5,7 @@ import type { ActorHost } from './actor-host.ts';
 import { StorageDecoder } from './decoder.ts';
 import { ContextConverter } from './dropped.ts';
 import { type ActiveInvoke, type MigratedChild, migrateChildren } from './fit-children.ts';
-import { checkContextSchema, fitContext } from './fit-context.ts';
+import { fitContext, fitSchema } from './fit-context.ts';
 import { migrateHistory, migrateStateValue, type SnapshotToRestore, stateLabelOf } from './fit-states.ts';
 import { type DelayedTransition, ignoresDelayedEvent, type MigratedTimer, migrateTimers } from './fit-timers.ts';
 import { fitInput, migratedTimerEvent, migrateValues } from './fit-values.ts';
@@ -60,6 +60,7 @@ export interface RestoreResult {
   readonly unjudged: readonly string[];
   /** The names of the deadlines that keep their stored time, although the new machine would give another. */
   readonly unmoved: readonly string[];
+  readonly timers: RestoredTimers['all'];
   /** Set after a migration. Its `kept` fields replace the stored ones, in the write of the migrated record. */
   readonly contexts: ContextConverter | undefined;
   /** Finds an actor by its path in the record, even if a migration has renamed it. */
@@ -113,6 +114,7 @@ class Restoration implements RestoreResult {
   readonly unjudged: string[] = [];
   readonly unmoved: readonly string[];
   readonly contexts: ContextConverter | undefined;
+  readonly timers: RestoredTimers['all'];
   readonly #decoder = new StorageDecoder(true);
   readonly #actors = new Map<string, { readonly actor: InternalActor; readonly plan: RestorePlan }>();
   readonly #timers: RestoredTimers;
@@ -139,6 +141,7 @@ class Restoration implements RestoreResult {
     if (from < to) this.contexts = new ContextConverter(dropped, from, host.wallTime());
     this.#timers = new RestoredTimers(record, this.#decoder, host.wallTime(), from < to);
     this.unmoved = this.#timers.unmoved;
+    this.timers = this.#timers.all;
     const traits = traitsByKey(record.traits);
     const snapshot = this.#decode(record.snapshot, [], traits?.get('snapshot'));
     const isOld = record.machineVersion === undefined;
@@ -150,7 +153,7 @@ class Restoration implements RestoreResult {
       for (const { actor } of this.#actors.values()) this.#links.linkSnapshot(actor);
     if (from < to)
       for (const { _snapshot: own, _parent } of [...this.#actors.values()].map(({ actor }) => actor))
-        if (isMachineSnapshot(own) && (own.status === 'active' || !_parent)) checkContextSchema(own);
+        if (isMachineSnapshot(own) && (own.status === 'active' || !_parent)) this.#addFields(fitSchema(own));
     for (const each of this.#actors.values()) this.#complete(each.actor, each.plan);
   }
 
@@ -166,6 +169,10 @@ class Restoration implements RestoreResult {
       // Sending `INIT` triggers only `always` transitions.
       for (const { actor } of this.#actors.values()) if (this.#hasNewAlways(actor)) actor.send(INIT);
     });
+  }
+
+  #addFields(fields: readonly string[]): void {
+    for (const field of fields) this.added.push(`the context field "${field}"`);
   }
 
   #hasNewAlways({ _snapshot: snapshot }: InternalActor): boolean {
@@ -213,7 +220,7 @@ class Restoration implements RestoreResult {
     const active = migrateStateValue(fitting);
     migrateHistory(fitting);
     const { added, notNumber } = fitContext(fitting, convert);
-    for (const field of added) this.added.push(`the context field "${field}"`);
+    this.#addFields(added);
     if (notNumber) this.notNumbers.push(notNumber);
     const { kept, missing: invokes } = migrateChildren(fitting, active);
     const { kept: timers, missing: delays } = migrateTimers(fitting, active, this.#timers.storedOf(path));

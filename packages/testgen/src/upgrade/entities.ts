@@ -18,6 +18,7 @@ import { asRecord } from '../values/as-record.ts';
 import { judgeStep } from './judge.ts';
 import { type Release, reasonOfFailure, restorerOf, started, upgradeFailed } from './restore.ts';
 import { STORED_ENTITIES, type StoredEntity, type StoredMessage, type StoredSender } from './stored.ts';
+import { UnmatchedNames } from './unmatched.ts';
 
 /** Options of `checkUpgrade` for stored entities. */
 export interface EntityUpgradeOptions extends Versions, Pick<PayloadOptions, 'inputs'> {
@@ -56,8 +57,12 @@ export interface EntityUpgradeReport {
   readonly unchecked: readonly UpgradeFinding[];
   /** The stored values that stay as they are, although a migration has `context`, `events` or `drops`. */
   readonly unconverted: readonly UpgradeFinding[];
-  /** The context fields that a migration drops without naming them in `drops`. */
+  /** The context fields that a migration drops without naming them in `drops`, or that `recover` does not put back. */
   readonly dropped: readonly UpgradeFinding[];
+  /** The timers that a migration cancels, and the delayed events that the entry of an active state has gained. */
+  readonly missingTimers: readonly UpgradeFinding[];
+  /** The names in `delays` and `drops` that match nothing. */
+  readonly unmatched: readonly string[];
   /** The timers, invokes and context fields that a restore adds. */
   readonly added: readonly string[];
 }
@@ -100,7 +105,9 @@ class EntityCheck {
     unchecked: new Findings(),
     unconverted: new Findings(),
     dropped: new Findings(),
+    missingTimers: new Findings(),
   };
+  readonly #unmatched = new UnmatchedNames();
   readonly #added = new Set<string>();
   /** The ids of the stored children, and the types of the incoming messages. */
   readonly #storedNames = new Set<string>();
@@ -125,10 +132,12 @@ class EntityCheck {
       record = entity.actor();
       if (!record) return;
       for (const id of childIdsOf(record.snapshot)) this.#storedNames.add(id);
-      const { restored, unconverted, dropped } = this.#restore(record, entity.dropped);
+      const { restored, unconverted, dropped, missingTimers } = this.#restore(record, entity.dropped);
+      this.#unmatched.note(restored);
       for (const each of started(restored).restored.added) this.#added.add(each);
       for (const each of unconverted) this.#found.unconverted.add(each, entity.id);
       for (const each of dropped) this.#found.dropped.add(redactValue(each), entity.id);
+      for (const each of missingTimers) this.#found.missingTimers.add(each, entity.id);
     } catch (error) {
       const cause = record ? this.#causeWithoutSecrets(error, record, entity) : 'its row is unreadable';
       this.#found[record?.snapshot.status === 'done' ? 'outdated' : 'unrestorable'].add(cause, entity.id);
@@ -207,7 +216,7 @@ class EntityCheck {
   }
 
   get report(): EntityUpgradeReport {
-    const { unrestorable, outdated, different, unchecked, unconverted, dropped } = this.#found;
+    const { unrestorable, outdated, different, unchecked, unconverted, dropped, missingTimers } = this.#found;
     return {
       entities: this.progress.entities,
       withHistory: this.#withHistory,
@@ -219,6 +228,8 @@ class EntityCheck {
       unchecked: unchecked.list,
       unconverted: unconverted.list,
       dropped: dropped.list,
+      missingTimers: missingTimers.list,
+      unmatched: this.#unmatched.list(...this.#releases),
       added: [...this.#added],
     };
   }

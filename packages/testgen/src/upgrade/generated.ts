@@ -47,8 +47,10 @@ function withoutField(value: unknown, field: string): unknown {
 
 /** The initial context of a machine, for given and generated inputs. */
 export interface InitialFields {
-  /** The fields that it has for every input, except those that are always undefined. */
+  /** The fields that have a value for every input, or for every given one. */
   readonly fields: readonly string[];
+  /** The other fields that it always has, except those that are always undefined. */
+  readonly optional: readonly string[];
   /** Whether it takes over any field of the input, as `{ ...input }` does. */
   readonly isOpen: boolean;
 }
@@ -57,17 +59,21 @@ export function initialFieldsOf(machine: AnyStateMachine, { inputs }: PayloadOpt
   const subject = tolerantSubjectOf(machine);
   const contextFor = (input: unknown) => unlessThrown(() => unlessRefused(() => subject.start(input))?.context);
   const generated = unlessThrown(() => createPayloads(machine).inputs) ?? [];
-  const tried = [...(Array.isArray(inputs) ? inputs : []), ...generated];
-  const contexts = tried.map(contextFor).filter(isObject);
-  const isAlwaysThere = (field: string) =>
-    [...contexts, ...tried.map((input) => contextFor(withoutField(input, field))).filter(isObject)].every(
-      (each) => field in each,
-    );
+  const given = Array.isArray(inputs) ? inputs : [];
+  const tried = [...given, ...generated];
+  const contextsFor = (some: readonly unknown[]) => some.map(contextFor).filter(isObject);
+  const [contexts, real] = [contextsFor(tried), contextsFor(given)];
+  const [fields, optional]: [string[], string[]] = [[], []];
+  for (const field of Object.keys(contexts[0] ?? {})) {
+    const hasValue = (context: (typeof contexts)[number]) => context[field] !== undefined;
+    const all = [...contexts, ...contextsFor([{}, ...tried.map((input) => withoutField(input, field))])];
+    if (!contexts.some(hasValue) || !all.every((each) => field in each)) continue;
+    ((real.length > 0 ? real : all).every(hasValue) ? fields : optional).push(field);
+  }
   const unknown = 'a field that no machine names';
   return {
-    fields: Object.keys(contexts[0] ?? {}).filter(
-      (field) => contexts.some((each) => each[field] !== undefined) && isAlwaysThere(field),
-    ),
+    fields,
+    optional,
     isOpen: tried.some((input) => unknown in Object(contextFor({ ...Object(input), [unknown]: 1 }))),
   };
 }

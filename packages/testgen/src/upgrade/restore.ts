@@ -11,6 +11,7 @@ import {
   describeRemaining,
   describeUnhandled,
   describeUnmoved,
+  describeUnrecovered,
   dropFinishedChildren,
   type Migration,
   migrationsFrom,
@@ -24,6 +25,7 @@ import type { AnyActorRef, AnyMachineSnapshot, AnyStateMachine } from 'xstate';
 import type { PayloadOptions } from '../payloads/options.ts';
 import { memoizeWeak } from '../values/memoize.ts';
 import { initialFieldsOf } from './generated.ts';
+import { missingTimersOf } from './missing-timers.ts';
 
 export type Restored = RestoreResult;
 
@@ -56,6 +58,7 @@ interface CheckedRestore {
   readonly restored: Restored;
   readonly unconverted: readonly string[];
   readonly dropped: readonly string[];
+  readonly missingTimers: readonly string[];
 }
 
 /**
@@ -67,14 +70,20 @@ export function restorerOf(
   machine: AnyStateMachine,
   options: Versions & PayloadOptions,
 ): (record: ActorRecord, dropped?: readonly DroppedFields[]) => CheckedRestore {
-  const fieldsOf = memoizeWeak((each: AnyStateMachine) => initialFieldsOf(each, options).fields);
-  /** Throws if a restored machine, or a child machine, lacks a field that a new one has. */
-  const checkFields = ({ machine: own, context, children }: AnyMachineSnapshot, what: string): void => {
-    if (!own) return;
-    const lacking = fieldsOf(own).filter((field) => !(field in context));
+  const fieldsOf = memoizeWeak((each: AnyStateMachine) => initialFieldsOf(each, options));
+  /** Throws if a restored machine or child machine lacks a field that a new one has. Describes the optional ones. */
+  const checkFields = ({ machine: own, context, children }: AnyMachineSnapshot, what: string): string[] => {
+    if (!own) return [];
+    const { fields, optional } = fieldsOf(own);
+    const isLacking = (field: string) => !(field in context);
+    const lacking = fields.filter(isLacking);
     if (lacking.length > 0) throw new LackingFieldError(`${what} lacks ${lacking.join(', ')}; add that in "context"`);
-    for (const child of Object.values<AnyActorRef>(children))
-      checkFields(child.getSnapshot(), `the context of its actor ${child.src}`);
+    return [
+      ...optional.filter(isLacking).map((field) => `${what} lacks ${field}, which a new one gets from its input`),
+      ...Object.values<AnyActorRef>(children).flatMap((child) =>
+        checkFields(child.getSnapshot(), `the context of its actor ${child.src}`),
+      ),
+    ];
   };
   const restoreInOld = (record: ActorRecord) =>
     unlessThrown(() => restoreActor(machine.id, old.machine, record, old, IDLE_HOST));
@@ -93,20 +102,25 @@ export function restorerOf(
   return (record, dropped) => {
     const restored = restoreActor(machine.id, machine, record, options, IDLE_HOST, dropped);
     saveActor(machine.id, restored.actor, options.version);
-    checkFields(restored.actor.snapshot, 'its context');
+    const optional = checkFields(restored.actor.snapshot, 'its context');
     checkValues(record, restored);
     checkEvents(record, restored);
-    const { undeclared = [], remaining = [] } = restored.contexts ?? {};
+    const { undeclared = [], remaining = [], unrecovered = [] } = restored.contexts ?? {};
     return {
       restored,
       unconverted: [
         ...unconvertedValues(restored),
+        ...optional,
         ...remaining.map(describeRemaining),
         ...restored.unmoved.map(describeUnmoved),
       ],
-      dropped: undeclared.map(
-        ({ actor, version, path }) => `migrate.${version} drops "${path.join('.')}" from the context of ${actor}`,
-      ),
+      dropped: [
+        ...undeclared.map(
+          ({ actor, version, path }) => `migrate.${version} drops "${path.join('.')}" from the context of ${actor}`,
+        ),
+        ...unrecovered.map(describeUnrecovered),
+      ],
+      missingTimers: missingTimersOf(record, restored, () => restoreInOld(record)),
     };
   };
 }

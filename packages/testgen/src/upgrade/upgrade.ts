@@ -33,6 +33,7 @@ import { checkEntityUpgrade, type EntityUpgradeOptions, type EntityUpgradeReport
 import { Failures } from './failures.ts';
 import { tolerantSubjectOf, unlessRefused } from './generated.ts';
 import { restorerOf, upgradeFailed } from './restore.ts';
+import { UnmatchedNames } from './unmatched.ts';
 
 /**
  * Options of `checkUpgrade`. `version` and `migrate` are as for `spawn`. The payload options supply values for
@@ -62,8 +63,12 @@ export interface UpgradeReport {
   readonly added: readonly string[];
   /** The stored values that stay as they are, although a migration has `context`, `events` or `drops`. */
   readonly unconverted: readonly string[];
-  /** The context fields that a migration drops without naming them in `drops`. */
+  /** The context fields that a migration drops without naming them in `drops`, or that `recover` does not put back. */
   readonly dropped: readonly string[];
+  /** The timers that a migration cancels, and the delayed events that the entry of an active state has gained. */
+  readonly missingTimers: readonly string[];
+  /** The names in `delays` and `drops` that match nothing. */
+  readonly unmatched: readonly string[];
   /** The restores that failed with generated values. To judge them, give lists of real values, as in `inputs`. */
   readonly unchecked: readonly string[];
 }
@@ -112,11 +117,15 @@ export function checkUpgrade(
 function checkReachable(before: AnyStateMachine, after: AnyStateMachine, options: UpgradeOptions): UpgradeReport {
   checkVersions(options);
   const { version = 1, from = Math.max(1, version - 1), maxSnapshots = 1_000, unreachable = [] } = options;
-  const [states, added] = [new Set<string>(), new Set<string>()];
+  const [states, added, missingTimers] = [new Set<string>(), new Set<string>(), new Set<string>()];
   const [childIds, unconverted, dropped] = [new Set<string>(), new Set<string>(), new Set<string>()];
-  const failures = new Failures(before, { ...options, machine: after });
+  const [old, next] = [
+    { machine: before, version: from },
+    { ...options, machine: after },
+  ];
+  const [failures, names] = [new Failures(before, next), new UnmatchedNames()];
   const machines = new Map([['', before]]);
-  const restore = restorerOf({ machine: before, version: from }, after, options);
+  const restore = restorerOf(old, after, options);
   let [snapshots, isComplete] = [0, true];
   for (const reached of reachable(before, options)) {
     isComplete = snapshots < maxSnapshots;
@@ -137,6 +146,8 @@ function checkReachable(before: AnyStateMachine, after: AnyStateMachine, options
       for (const each of result.restored.added) added.add(each);
       for (const each of result.unconverted) unconverted.add(each);
       for (const each of result.dropped) dropped.add(each);
+      for (const each of result.missingTimers) missingTimers.add(each);
+      names.note(result.restored);
       failures.hasRestored = true;
     } catch (error) {
       const way = () => (reached.step ? `After ${stepsTo(reached).map(describeStimulus).join(', ')}` : 'At the start');
@@ -157,7 +168,14 @@ function checkReachable(before: AnyStateMachine, after: AnyStateMachine, options
       { details: { unreached } },
     );
   const lists = { added: [...added], unconverted: [...unconverted], dropped: [...dropped], unchecked };
-  return { snapshots, states: [...states].sort(), isComplete, ...lists };
+  return {
+    snapshots,
+    states: [...states].sort(),
+    isComplete,
+    ...lists,
+    missingTimers: [...missingTimers],
+    unmatched: names.list(old, next),
+  };
 }
 
 /** Whether the options have a list of cases for the value of a step. */

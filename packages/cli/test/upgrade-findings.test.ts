@@ -1,0 +1,126 @@
+/** @module-tag slow */
+
+import { entities } from '@synod/entities';
+import { deadline } from '@synod/protocol';
+import { createMemoryStorage, createSystem, createVirtualClock, type Migration } from '@synod/runtime';
+import { checkUpgrade } from '@synod/testgen';
+import * as v from 'valibot';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { type AnyStateMachine, cancel, enqueueActions, raise, sendTo, setup } from 'xstate';
+
+const DAY = 86_400_000;
+const END = Date.parse('2100-01-01');
+
+const chart = (active: object, config: object = {}, options: object = {}): AnyStateMachine =>
+  setup({ delays: { end: deadline(() => END) }, ...options } as never).createMachine({
+    id: 'plan',
+    context: () => ({ ssn: 'forty' }),
+    initial: 'active',
+    states: { active, due: {} },
+    on: { DUE: '.due', REMIND: {} },
+    ...config,
+  } as never) as never;
+
+const by = (...all: Migration[]) => ({
+  version: all.length + 1,
+  migrate: Object.fromEntries(all.map((each, at) => [at + 1, each])),
+});
+
+async function open(machine: AnyStateMachine, versions = {}, options = {}) {
+  const system = await createSystem({ node: 'n', storage: createMemoryStorage(), log() {}, ...options });
+  onTestFinished(() => system.shutdown());
+  const kind = await entities({ system, name: 'plan', machine, shards: 1, ...versions });
+  await kind.get('ann').getOrCreate({});
+  return { kind, system };
+}
+
+/** Returns a list of the report, on which both kinds of check must agree. */
+async function listed(field: string, before: AnyStateMachine, after: AnyStateMachine, ...migrations: Migration[]) {
+  const options = { ...by(...migrations), from: 1 };
+  const stored = await checkUpgrade(before, after, { ...options, entities: (await open(before)).kind });
+  const causes: string[] = Object(stored)[field].map((each: unknown) => Object(each).cause ?? each);
+  expect(Object(checkUpgrade(before, after, options))[field]).toEqual(causes);
+  return causes;
+}
+
+describe('missingTimers', () => {
+  const due = raise({ type: 'DUE' }, { id: 'due', delay: 'end' } as never);
+  const lacks = (type: string) =>
+    expect.stringContaining(`the state "active" of "plan" sets the delayed event ${type}`);
+  const waiting = chart({ after: { end: 'due' } });
+
+  it('has a cancelled timer, and the delayed event that replaces it', async () => {
+    expect(await listed('missingTimers', waiting, chart({ entry: due }), { delays: { end: null } })).toEqual([
+      'a migration cancels the timer xstate.after.end.plan.active',
+      lacks('DUE'),
+    ]);
+  });
+
+  it.each<[string, unknown]>([
+    ['a raise', due],
+    ['a named action', { type: 'due' }],
+    ['a computed event', raise(() => ({ type: 'DUE' }), { delay: DAY })],
+    ['sendTo', sendTo(({ self }) => self, { type: 'DUE' }, { delay: DAY })],
+    ['enqueueActions', enqueueActions(({ enqueue }) => enqueue('due' as never))],
+  ])('has the delayed event of %s that a state gains, and not one that it had', async (_, entry) => {
+    const after = chart({ entry }, {}, { actions: { due } });
+    expect(await listed('missingTimers', chart({}), after, {})).toEqual([lacks('DUE')]);
+    expect(await listed('missingTimers', after, after, {})).toEqual([]);
+  });
+
+  it('has a second event of one type, and an event of a child machine', async () => {
+    const remind = (delay: number) => raise({ type: 'REMIND' }, { delay });
+    const [one, two] = [chart({ entry: remind(DAY) }), chart({ entry: [remind(DAY), remind(2 * DAY)] })];
+    const parent = (child: AnyStateMachine) => chart({}, { invoke: { src: 'child' } }, { actors: { child } });
+    const { kind } = await open(parent(one));
+    const { missingTimers } = await checkUpgrade(parent(one), parent(two), { entities: kind });
+    expect(missingTimers).toEqual([{ cause: lacks('REMIND'), count: 1, ids: ['ann'] }]);
+  });
+
+  it('lacks a timer that a migration moves', async () => {
+    expect(await listed('missingTimers', waiting, chart({ after: { 5: 'due' } }), { delays: { end: 5 } })).toEqual([]);
+  });
+
+  it('can be repaired with an event that sets the timer', async () => {
+    const options = { storage: createMemoryStorage(), clock: createVirtualClock(END - DAY) };
+    await (await open(waiting, {}, options)).system.shutdown();
+    const after = chart({ entry: due, on: { SET_TIMER: { actions: [cancel('due'), due] } } });
+    const { kind } = await open(after, by({ delays: { end: null } }), options);
+    await kind.get('ann').send({ type: 'SET_TIMER' });
+    await options.clock.advance(DAY + 1);
+    expect((await kind.get('ann').getSnapshot())?.value).toBe('due');
+  });
+});
+
+it('unmatched has the names in delays and drops that match nothing', async () => {
+  const [before, after] = [chart({ after: { end: 'due' } }), chart({ after: { end: 'due' } }, { context: {} })];
+  const wipe = { context: () => ({}) };
+  expect(
+    await listed('unmatched', before, after, { ...wipe, delays: { edn: 'end', end: 'ned' }, drops: ['ssnn'] }),
+  ).toEqual(
+    ['"edn" in "delays"', '"ned" in "delays"', '"ssnn" in "drops"'].map((each) => expect.stringContaining(each)),
+  );
+  expect(await listed('unmatched', before, after, { ...wipe, delays: { end: null }, drops: ['ssn'] })).toEqual([]);
+  expect(await listed('unmatched', before, after, wipe, { drops: ['ssn'] })).toEqual([]);
+});
+
+it('dropped has a field that a repair does not put back', async () => {
+  const [machine, typo] = [chart({}), { context: () => ({ ssn: undefined }) }];
+  expect(await listed('dropped', machine, machine, typo, { recover: (old) => old })).toContainEqual(
+    expect.stringContaining('"recover" has not put back all of "ssn"'),
+  );
+  expect(await listed('dropped', machine, machine, typo, { recover: [1] })).toHaveLength(1);
+});
+
+it('added has a default of the schema', async () => {
+  const after = chart({}, {}, { schemas: { context: v.object({ credit: v.optional(v.number(), 0) }) } });
+  expect(await listed('added', chart({}), after, {})).toEqual(['the context field "credit"']);
+});
+
+it('a new field that may be undefined is listed, and fails only if each given input sets it', async () => {
+  const context = ({ input }: { input?: { code?: string } }) => ({ ssn: 'forty', coupon: input?.code });
+  const [before, after] = [chart({}), chart({}, { context })];
+  expect(await listed('unconverted', before, after, {})).toEqual([expect.stringContaining('lacks coupon')]);
+  expect(() => checkUpgrade(before, after, { inputs: [{ code: 'a' }] })).toThrow('lacks coupon');
+  expect(checkUpgrade(before, after, { inputs: [{ code: 'a' }, {}] }).unchecked).toEqual([]);
+});
