@@ -8,7 +8,6 @@ import { range, TestInstances } from './instances.ts';
 interface Run {
   readonly id: string;
   readonly ms: number;
-  readonly deadlineMs?: number;
 }
 
 interface Call {
@@ -35,23 +34,21 @@ function open(node: string, options: Partial<EntitiesOptions> = {}): Promise<Ent
   const machine = setup({
     types: { context: {} as Run, input: {} as Run },
     actors: { ask },
-    delays: { limit: ({ context }) => context.deadlineMs ?? 1e9 },
   }).createMachine({
     id: 'run',
     context: ({ input }) => input,
     initial: 'asking',
     on: { PING: {} },
     states: {
-      asking: { invoke: { src: 'ask', input: ({ context }) => context, onDone: 'answered' }, after: { limit: 'late' } },
+      asking: { invoke: { src: 'ask', input: ({ context }) => context, onDone: 'answered' } },
       answered: {},
-      late: {},
     },
   });
   return test.open(node, machine, { shards: 4, ...options } as never) as never;
 }
 
-const start = (runs: Entities, prefix: string, count: number, ms: number, deadlineMs?: number) =>
-  test.settle(Promise.all(range(count).map((at) => runs.get(prefix + at).create({ id: prefix + at, ms, deadlineMs }))));
+const start = (runs: Entities, prefix: string, count: number, ms: number) =>
+  test.settle(Promise.all(range(count).map((at) => runs.get(prefix + at).create({ id: prefix + at, ms }))));
 const aborted = () => calls.filter(({ isAborted }) => isAborted);
 const repetitions = () => test.logs.filter(({ code }) => code === 'ENTITY_PROMISE_REPEATED');
 /** Each host has its own machine, which looks like a reload. */
@@ -83,20 +80,22 @@ it('moves an idle shard at once', async () => {
 });
 
 it.each([
-  ['no policy', {}],
-  ['a queue', { actors: { ask: { concurrency: 40 } } }],
-])('moves shards that are never idle, with %s, and calls each promise once', async (_, options) => {
+  ['no policy', 4_000, {}],
+  ['a queue', 4_000, { actors: { ask: { concurrency: 8 } } }],
+  ['long calls', 25_000, { handOverMs: 26_000 }],
+])('moves shards that are never idle, with %s, and calls each promise once', async (_, ms, rest) => {
+  const options = { rebalanceMs: 20_000, shards: 2, ...rest };
   const a = await open('a', options);
   let b: Entities | undefined;
-  for (const second of range(80)) {
+  for (const second of range(100)) {
     if (second === 20) b = await open('b', options);
-    await start(a, `${second}.`, 2, 25_000);
+    await start(a, `${second}.`, 3, ms);
     await test.clock.advance(1_000);
   }
   expect(shardsOf(b as Entities)).toBeGreaterThan(0);
   await test.clock.advance(60_000);
-  expect(await test.ids(a.list({ state: 'answered' }))).toHaveLength(160);
-  expect([calls.length, aborted(), logs()]).toEqual([160, [], []]);
+  expect(await test.ids(a.list({ state: 'answered' }))).toHaveLength(300);
+  expect([calls.length, aborted(), logs()]).toEqual([300, [], []]);
 });
 
 it('aborts only the promises that outlast `rebalanceMs`, and logs their repetitions', async () => {
@@ -105,9 +104,9 @@ it('aborts only the promises that outlast `rebalanceMs`, and logs their repetiti
   await start(a, 'endless', 20, 1e8);
   const b = await open('b', options);
   for (const second of range(115)) {
-    await start(a, `${second}.`, 1, 15_000);
+    await start(a, `${second}.`, 1, 4_000);
     // Nothing waits for a promise that may never end.
-    if (second < 75) expect(calls).toHaveLength(21 + second);
+    if (second < 100) expect(calls).toHaveLength(21 + second);
     if (second < 100) expect(shardsOf(b)).toBe(0);
     await test.clock.advance(1_000);
   }
@@ -117,56 +116,32 @@ it('aborts only the promises that outlast `rebalanceMs`, and logs their repetiti
 });
 
 /** Starts a move whose first promises have ended, while later ones keep all shards for 500 seconds. */
-async function holdingMove(options = {}, queued = 0) {
+async function waitingMove(options = {}) {
   const a = await open('a', options);
   await start(a, 'first', 20, 10_000);
   await open('b', options);
   await test.clock.advance(5_000);
   await start(a, 'long', 20, 500_000);
   calls = [];
-  await start(a, 'queued', queued, 1_000);
   await test.clock.advance(6_000);
   return a;
 }
 
 it.each([
-  [undefined, 120],
-  [80_000, 20],
-  [10_000, 0],
-])('holds a new promise with a deadline of %s ms for at most %i seconds', async (deadlineMs, seconds) => {
-  const a = await holdingMove();
-  const before = test.clock.now();
-  await start(a, 'new', 20, 1_000, deadlineMs);
-  await test.clock.advance(125_000);
-  expect(await test.ids(a.list({ state: 'late' }))).toEqual([]);
-  expect([calls.length, Math.floor((Math.max(...calls.map(({ at }) => at)) - before) / 1_000)]).toEqual([20, seconds]);
-});
-
-it('holds a call with a queue only once', async () => {
-  const a = await holdingMove({ actors: { ask: { concurrency: 41 } } });
+  ['no policy', {}],
+  ['a queue', { actors: { ask: { concurrency: 41 } } }],
+])('does not delay a new promise with %s behind the long calls of its shard', async (_, options) => {
+  const a = await waitingMove(options);
   await start(a, 'new', 100, 100);
-  await test.clock.advance(125_000);
+  await test.clock.advance(1_000);
   expect(calls).toHaveLength(100);
 });
 
-it('leaves the turns of held calls to the shards that stay', async () => {
-  await holdingMove({ actors: { ask: { concurrency: 41 } } }, 200);
-  await test.clock.advance(20_000);
-  const early = calls.length;
-  await test.clock.advance(80_000);
-  expect([early > 50 && early < 200, calls.length]).toEqual([true, early]);
-  await test.clock.advance(40_000);
-  expect(calls).toHaveLength(200);
-});
-
-it('starts held promises and aborts none once the joining host has gone', async () => {
-  const a = await holdingMove({ rebalanceMs: 200_000 });
+it('aborts no promise once the joining host has gone', async () => {
+  const a = await waitingMove({ rebalanceMs: 200_000 });
   await start(a, 'new', 20, 300_000);
-  expect(calls.length).toBeLessThan(20);
   await test.shutdown('b');
-  await test.clock.advance(3_000);
-  expect(calls).toHaveLength(20);
-  await test.clock.advance(500_000);
+  await test.clock.advance(503_000);
   expect([await test.ids(a.list({ state: 'asking' })), aborted(), logs(), shardsOf(a)]).toEqual([[], [], [], 4]);
 });
 
@@ -191,20 +166,23 @@ it('returns a shard to the newer version that has owned it, whose entities would
   expect(shardsOf(b)).toBe(4);
 });
 
-it.each([
-  [10_000, false],
-  [125_000, true],
-])('after a crash %i ms later, counts a held promise only if it had started', async (ms, hasStarted) => {
-  const a = await holdingMove();
+it.each([false, true])('after a crash, counts a held promise only if it had started (%s)', async (hasStarted) => {
+  const options = { rebalanceMs: 20_000, handOverMs: 10_000 };
+  const a = await open('a', options);
+  await start(a, 'first', 20, 400_000);
+  await open('b', options);
+  await test.clock.advance(25_000);
+  await start(a, 'second', 20, 400_000);
+  await test.clock.advance(10_000);
+  calls = [];
   await start(a, 'new', 20, 400_000);
-  await test.clock.advance(ms);
+  if (hasStarted) await test.settle(Promise.all(range(20).map((at) => a.get(`new${at}`).send({ type: 'PING' }))));
+  await test.clock.advance(100);
   const started = calls.length;
   await test.kill('a');
   await test.clock.advance(15_000);
   expect(started === 20).toBe(hasStarted);
-  expect(repetitions().filter(({ text }) => text.includes('"new'))).toHaveLength(
-    calls.filter(({ id }) => id.startsWith('new')).length - 20,
-  );
+  expect(repetitions().filter(({ text }) => text.includes('"new'))).toHaveLength(started);
 });
 
 it('does not delay a shutdown', async () => {

@@ -3,7 +3,7 @@ import type { Entities } from '../api/types.ts';
 import { partsOfEntities } from '../client/parts.ts';
 import { entityInvalidError } from '../shared/errors.ts';
 import { instrumentEntities } from './instrument.ts';
-import { createEntityMetrics, EntityCounts } from './metrics.ts';
+import { createEntityMetrics, EntityCounts, waitsOf } from './metrics.ts';
 
 /** The result of `observeEntities`. */
 export interface EntitiesObserver {
@@ -38,6 +38,7 @@ export function observeEntities(...all: readonly Pick<Entities, 'name' | 'status
         name: entities.name,
         ...entities.status(),
         ...(parts.newest?.() ?? parts).strandedCounts(),
+        waits: waitsOf(parts.newest?.() ?? parts),
         ...counts,
       })),
     );

@@ -40,6 +40,7 @@ export function instrumentEntities(
     replace(calls, 'request', observedRequest(observed)),
     replace(owner.table, 'call', observedStoreCall(observed)),
     replace(server, 'handle', spans ? (batch) => spans.handle(batch, handle) : handle),
+    replace(owner, 'onCallTimeout', () => void counts.timeouts++),
     replace(owner, 'warn', (code, text, error) => {
       if (code === 'ENTITY_PARKED') counts.parked++;
       if (code === 'ENTITY_UNDELIVERED') counts.undelivered++;

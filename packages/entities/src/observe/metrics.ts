@@ -6,6 +6,7 @@ import {
 } from '@synod/replicated/internal/observe';
 import type { EntitiesStatus } from '../api/types.ts';
 import type { EntitiesParts } from '../client/parts.ts';
+import { WAIT_REASONS } from '../owner/driver/waits.ts';
 import { ENTITY_OUTCOMES } from './outcomes.ts';
 
 /**
@@ -35,9 +36,25 @@ export class EntityCounts {
   undelivered = 0;
   repeated = 0;
   abandoned = 0;
+  timeouts = 0;
 }
 
-type Reading = EntityCounts & EntitiesStatus & ReturnType<EntitiesParts['strandedCounts']> & { readonly name: string };
+/** For each reason, the number of calls that wait, and the seconds for which the oldest has waited. */
+export function waitsOf({ server: { waits }, owner }: EntitiesParts) {
+  const now = owner.clock.now();
+  return WAIT_REASONS.map((reason) => {
+    const all = waits.filter((wait) => wait.reason === reason);
+    return {
+      reason,
+      count: all.length,
+      seconds: all.reduce((most, { since }) => Math.max(most, now - since), 0) / 1_000,
+    };
+  });
+}
+
+type Reading = EntityCounts &
+  EntitiesStatus &
+  ReturnType<EntitiesParts['strandedCounts']> & { readonly name: string; readonly waits: ReturnType<typeof waitsOf> };
 
 const PREFIX = 'synod_entities_';
 
@@ -54,6 +71,13 @@ const byOutcome = (name: string, help: string, field: 'requests' | 'storeCalls')
   labels: ['name', 'operation', 'outcome'],
   samples: (all) =>
     all.flatMap((each) => [...each[field]].map(([key, count]) => [count, each.name, ...key.split(' ')] as const)),
+});
+
+const byReason = (name: string, help: string, field: 'count' | 'seconds'): ScrapedMetric<Reading[]> => ({
+  name: PREFIX + name,
+  help,
+  labels: ['name', 'reason'],
+  samples: (all) => all.flatMap((each) => each.waits.map((wait) => [wait[field], each.name, wait.reason] as const)),
 });
 
 const SCRAPED = [
@@ -81,10 +105,13 @@ const SCRAPED = [
     'Deliveries of messages that were rejected, or failed while overdue.',
     ({ undelivered }) => undelivered,
   ),
+  byReason('promises_waiting', 'Calls of promises that wait.', 'count'),
+  byReason('promises_oldest_wait_seconds', 'Time for which the oldest of these calls has waited.', 'seconds'),
+  single('promises_timeouts_total', 'Calls of promises that reached their timeoutMs.', ({ timeouts }) => timeouts),
   single('promises_repeated_total', 'Promises that started again after an interruption.', ({ repeated }) => repeated),
   single(
     'promises_abandoned_total',
-    'Promises whose state was left in their queue, or soon after it.',
+    'Promises that lost their call or its result to a wait.',
     ({ abandoned }) => abandoned,
   ),
 ];

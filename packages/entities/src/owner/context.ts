@@ -35,6 +35,8 @@ export interface OwnerContext extends EntitySettings {
   readonly receivers: ReceiverVersions;
   ownership(): OwnershipTable;
   emit(id: string, event: EventObject): void;
+  /** Set while the metrics count the calls that reach their `timeoutMs`. */
+  onCallTimeout?: (() => void) | undefined;
 }
 
 export type RowLocation = Pick<EntityWrite, 'id' | 'shard' | 'token'>;
@@ -49,8 +51,6 @@ export interface EntityHost {
   readonly unfit: { add(rowId: string, label: string): void };
   /** Whether new promises of a shard are left to its next owner. */
   isLeaving(shard: number): boolean;
-  /** How long a new promise may wait for the next owner while its shard waits to move, or 0. */
-  holdMs(shard: number): number;
   /** Returns an id that no instance has used. */
   nextId(): string;
   /** Makes sure that the store is scanned for rows with this `wakeAt`. */

@@ -6,12 +6,20 @@ import type { RowView } from '../context.ts';
 import { pauseUnlessAborted } from '../outputs/pause.ts';
 import { Slots } from '../slots.ts';
 import type { PromiseCall } from './call.ts';
+import { reportAbandoned } from './waits.ts';
 
 /** A call that ignores its abort keeps its turn for this many milliseconds. It may never end. */
 const ABORTED_MS = 30_000;
 
 /** A call that waits for this many milliseconds is logged. */
 const LONG_WAIT_MS = 60_000;
+
+/** `holders` has the running calls, oldest first. `turns` counts all that have got a slot. */
+interface Concurrency {
+  readonly slots: Slots;
+  readonly holders: Set<{ readonly label: string }>;
+  turns: number;
+}
 
 /** Each slot of a rate serves one call in `perMs`. `freeAt` has the times from which the used ones serve the next. */
 interface Rate {
@@ -26,18 +34,16 @@ const limitsOn = attached('promiseLimits', (system: System) => {
   void system.closed.then(() => {
     for (const timer of timers) timer.cancel();
   });
-  const concurrencies = new Map<string, { readonly slots: Slots; readonly holders: Set<{ readonly label: string }> }>();
-  return { timers, concurrencies, rates: new Map<string, Rate>() };
+  return { timers, concurrencies: new Map<string, Concurrency>(), rates: new Map<string, Rate>() };
 });
 
 /** The place of one attempt under the limits `concurrency` and `rate`. */
 export class CallTurn {
-  /** The time that it has waited for the limits. Undefined if it has not had to wait. */
-  waitedMs: number | undefined;
+  isQueued = false;
   readonly #row: RowView;
   readonly #start: PromiseStart;
   readonly #policy: PromisePolicy;
-  #isQueued = false;
+  #waitedMs = 0;
   #calledAt: number | undefined;
   #timer: Timer | undefined;
   #releaseSlot: (() => void) | undefined;
@@ -49,13 +55,17 @@ export class CallTurn {
     this.#policy = policy;
   }
 
-  /** Resolves when the function may be called, or after an abort. It calls `onWait` if that is not at once. */
+  /**
+   * Resolves when the function may be called, or after an abort. It calls `onWait` if that is not at once.
+   * Unless `isQueued` is set when it returns, the caller has the turn already.
+   */
   async take(onWait: () => void): Promise<void> {
     const { concurrency, rate } = this.#policy;
     const { signal } = this.#start.args;
     if (signal.aborted || !(concurrency || rate)) return;
     signal.addEventListener('abort', this.#aborted);
-    if (concurrency) await this.#takeSlot(concurrency, onWait);
+    const slot = concurrency && this.#takeSlot(concurrency, onWait);
+    if (this.isQueued) await slot;
     if (rate && !signal.aborted) await this.#takeRate(rate, onWait);
     if (signal.aborted) this.giveBack();
   }
@@ -85,13 +95,18 @@ export class CallTurn {
     const { system, name } = this.#row.host.context;
     const { concurrencies } = limitsOn(system);
     const key = `${name} ${concurrency} ${this.#start.actor.src}`;
-    const limit = concurrencies.get(key) ?? { slots: new Slots(concurrency), holders: new Set() };
+    const limit = concurrencies.get(key) ?? { slots: new Slots(concurrency), holders: new Set(), turns: 0 };
     concurrencies.set(key, limit);
+    const { turns } = limit;
+    // Only a queue that stands still names an entity, so that the log counts an overload as one failure.
     const advice = () => {
       const [oldest] = limit.holders;
-      return `The oldest call is that of ${oldest?.label}; set timeoutMs, or raise the limits.`;
+      if (limit.turns > turns || this.#policy.timeoutMs) return 'They come faster than their concurrency allows.';
+      return `No call has ended meanwhile, and the oldest is that of ${oldest?.label}; set timeoutMs.`;
     };
-    await this.#wait(limit.slots.acquire(), onWait, advice);
+    const queue = limit.slots.acquire();
+    if (queue) await this.#wait(queue, onWait, advice);
+    limit.turns++;
     const holder = { label: this.#row.label };
     limit.holders.add(holder);
     this.#releaseSlot = () => {
@@ -107,7 +122,8 @@ export class CallTurn {
     const rate = rates.get(key) ?? { slots: new Slots(calls), freeAt: [], unused: calls };
     rates.set(key, rate);
     const advice = () => 'They come faster than their rate allows.';
-    await this.#wait(rate.slots.acquire(), onWait, advice);
+    const queue = rate.slots.acquire();
+    if (queue) await this.#wait(queue, onWait, advice);
     const freeAt = rate.unused-- > 0 ? -Infinity : (rate.freeAt.shift() as number);
     this.#releaseRate = (isUsed) => {
       if (isUsed) rate.freeAt.push(clock.now() + perMs);
@@ -119,43 +135,29 @@ export class CallTurn {
       await this.#wait(pauseUnlessAborted(clock, Math.ceil(freeAt - clock.now()), signal), onWait, advice);
   }
 
-  async #wait(until: Promise<void> | undefined, onWait: () => void, advice: () => string): Promise<void> {
-    if (!until) return;
+  async #wait(until: Promise<void>, onWait: () => void, advice: () => string): Promise<void> {
     const { context } = this.#row.host;
-    const [began, before] = [context.clock.now(), this.waitedMs ?? 0];
+    const [began, before] = [context.clock.now(), this.#waitedMs];
     const complain = () => {
-      const text = `Promises "${this.#start.actor.src}" have waited a minute for their turn. ${advice()}`;
+      const text = `Promises "${this.#start.actor.src}" of the entities "${context.name}" have waited a minute for their turn. ${advice()}`;
       context.warn('ENTITY_PROMISE_QUEUED', text);
     };
     if (before < LONG_WAIT_MS) this.#setTimer(complain, LONG_WAIT_MS - before);
-    this.#isQueued = true;
+    this.isQueued = true;
     onWait();
     await until;
-    this.#isQueued = false;
+    this.isQueued = false;
     this.#cancelTimer();
-    this.waitedMs = before + context.clock.now() - began;
+    this.#waitedMs = before + context.clock.now() - began;
   }
 
   readonly #aborted = (): void => {
-    if (!this.#start.hasMachineEnded()) this.#reportIfAbandoned();
+    const now = this.#row.host.context.clock.now();
+    if (this.isQueued || this.#waitedMs > now - (this.#calledAt ?? now))
+      reportAbandoned(this.#row, this.#start, this.#calledAt !== undefined);
     if (this.#calledAt === undefined) this.#release();
     else this.#expire();
   };
-
-  /** The texts name no entity, so that the log counts them together. */
-  #reportIfAbandoned(): void {
-    const { clock, name, warn } = this.#row.host.context;
-    const ranMs = clock.now() - (this.#calledAt ?? clock.now());
-    if (!this.#isQueued && (this.waitedMs ?? 0) <= ranMs) return;
-    const when =
-      this.#calledAt === undefined
-        ? 'while it waited for its turn, so it was not called'
-        : 'during a call that had waited longer than it ran, and that may have taken effect';
-    warn(
-      'ENTITY_PROMISE_ABANDONED',
-      `An entity "${name}" has left the state of its promise "${this.#start.actor.src}" ${when}. If a deadline did that, use timeoutMs instead, or raise the limits.`,
-    );
-  }
 
   /** Nobody waits for the call any more, but its function may still run. */
   #expire(): void {

@@ -104,6 +104,7 @@ export class PromiseCall {
         const text = `${promise} has not ended within ${timeoutMs} ms. It may still take effect.`;
         this.#timeout = new SynodError('ENTITY_PROMISE_TIMEOUT', text, { definite: false });
         this.failure = { error: this.#timeout };
+        context.onCallTimeout?.();
         reject(this.#timeout);
         this.abort();
       };

@@ -15,7 +15,7 @@ import type { HistoryEntry } from '../../history/format.ts';
 import { Redactor } from '../../history/redact.ts';
 import type { EntityOperation, NumberedRequest } from '../../requests/requests.ts';
 import { droppedOf, withDropped } from '../../row/dropped.ts';
-import { type EntityState, firstTimerOf, versionOf } from '../../row/state.ts';
+import { type EntityState, versionOf } from '../../row/state.ts';
 import { entityParkedError } from '../../shared/errors.ts';
 import { entityActorName, idOfRow } from '../../values/ids.ts';
 import { createPatch } from '../../values/patch.ts';
@@ -25,8 +25,9 @@ import { deletionOf } from '../step/deletion.ts';
 import { errorTextOf, requestEntry } from '../step/entries.ts';
 import { noteOfFailure } from '../step/failures.ts';
 import { addsWork, changeStep, machineStep, RowStep, type StepCause, type StepUndo, undoStep } from '../step/step.ts';
-import { EntityPromises, holdMsOf } from './promises.ts';
+import { EntityPromises } from './promises.ts';
 import { RunMemory } from './runs.ts';
+import { type CallWait, cancelledActors, isLeftToNextOwner } from './waits.ts';
 
 export interface MachineListener {
   /** Asks for a commit. */
@@ -54,8 +55,6 @@ export class EntityMachine implements CellDriver {
   /** Created for the first promise. */
   #runner: EntityPromises | undefined;
   #waiters: Set<() => void> | undefined;
-  /** Whether the step that it takes is a restore. The calls of the restored promises may still be running. */
-  #isRestoring = false;
   /** The event whose step is being undone. Its error may quote it. */
   #failedEvent: unknown;
 
@@ -77,15 +76,13 @@ export class EntityMachine implements CellDriver {
     return this.cell?.promises.filter((actor) => !this.#runner?.waiting.has(actor)) ?? [];
   }
 
-  /** Whether new promises are left to the next owner. One with a near deadline must start now. */
-  get isLeaving(): boolean {
-    const { host, location, state, now } = this.#row;
-    const mayWait = host.isLeaving(location.shard) || (this.holdMs > 0 && !this.#isRestoring);
-    return mayWait && firstTimerOf(state) > now + 3 * host.context.handOverMs;
+  get waits(): CallWait[] {
+    const actors = [...(this.cell?.promises ?? []), ...(this.cell?.unstarted ?? []).map(({ actor }) => actor)];
+    return actors.flatMap((actor) => this.#runner?.waiting.get(actor) ?? []);
   }
 
-  get holdMs(): number {
-    return holdMsOf(this.#row);
+  get isLeaving(): boolean {
+    return isLeftToNextOwner(this.#row);
   }
 
   get #promises(): EntityPromises {
@@ -149,9 +146,9 @@ export class EntityMachine implements CellDriver {
   take(effects: ActorStep | undefined, previous?: RowStep): void {
     const { cell } = this;
     if (!cell || !effects) return;
-    this.#isRestoring = effects.isRestore;
     const step = cell.prepare(effects, () => this.#stageTransition(effects));
     if (step && cell.unstarted) for (const { actor } of cell.unstarted) this.#promises.held(actor);
+    if (step && effects.receipt) for (const actor of effects.transaction.stopped) cancelledActors.add(actor);
     if (previous && !effects.undone) this.#finish(previous);
     if (step) return;
     if (effects.failure) return this.#fail(cell, effects, previous);

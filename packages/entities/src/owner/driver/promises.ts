@@ -1,7 +1,7 @@
 import type { DrivenCell, DrivenPromise, RestoredPromises } from '@synod/runtime/internal/hosting';
 import { idPathOf, resolvePromise } from '@synod/statechart/internal/host';
 import type { PromisePolicy } from '../../api/types.ts';
-import { type EntityState, firstTimerOf, type RunRecord } from '../../row/state.ts';
+import type { EntityState, RunRecord } from '../../row/state.ts';
 import type { CachedRow } from '../commit/cached-row.ts';
 import { pauseUnlessAborted } from '../outputs/pause.ts';
 import { noteOfRetry } from '../step/failures.ts';
@@ -10,6 +10,7 @@ import { CallTurn } from './call-turn.ts';
 import { copyData } from './copy.ts';
 import { mayRetry, pauseAfter, restOfPause } from './retry.ts';
 import { RunMemory } from './runs.ts';
+import { type CallWait, isLeftToNextOwner, nameOfPromise, reportAbandoned } from './waits.ts';
 
 /** How often a waiting promise checks whether its shard stays after all, or a kind has opened, in milliseconds. */
 const CHECK_MS = 250;
@@ -17,15 +18,11 @@ const CHECK_MS = 250;
 type DueTimers = DrivenCell['dueTimers'];
 type PromiseActor = DrivenPromise['actor'];
 
-/** How long a new promise may wait for the next owner while the shard waits to move. It leaves time for a deadline. */
-export const holdMsOf = ({ host, location, state, now }: CachedRow): number =>
-  host.holdMs(location.shard) && Math.min(host.holdMs(location.shard), (firstTimerOf(state) - now) / 4);
-
 /** Decides when the promises of one entity call their functions. */
 export class EntityPromises {
   readonly memory: RunMemory;
-  /** The actors that wait for their turn or for their next attempt. A hand-over does not wait for them. */
-  readonly waiting = new WeakSet<object>();
+  /** The actors whose next call waits. A hand-over does not wait for them. */
+  readonly waiting = new WeakMap<object, CallWait>();
   readonly #row: CachedRow;
   readonly #commit: () => Promise<void>;
   readonly #ids = new WeakMap<object, string>();
@@ -33,9 +30,6 @@ export class EntityPromises {
   readonly #resolved = new WeakSet<object>();
   /** The restored actors whose function may have been called without a stored result. */
   readonly #interrupted = new WeakSet<object>();
-  /** The actors whose next call has already waited for the next owner. */
-  readonly #held = new WeakSet<object>();
-
   /** The errors of last attempts, by the id of the run. A restart of the machine gets them again, without a call. */
   readonly #lastErrors = new Map<string, unknown>();
 
@@ -67,6 +61,7 @@ export class EntityPromises {
   run(start: DrivenPromise, dueTimers: DueTimers, isRestored: boolean): Promise<unknown> {
     const { actors, startUp, instance, ownership } = this.#row.host.context;
     const [id, policy] = [this.#idOf(start.actor), actors.get(start.actor.src)];
+    this.waiting.delete(start.actor);
     if (this.#resolved.delete(start.actor)) return new Promise(() => {});
     // On a lone instance, only the app itself can have created the entity.
     const mayBeEarly = isRestored || startUp.isOpening || ownership().members.length > 1;
@@ -75,20 +70,23 @@ export class EntityPromises {
     const missing = () => this.#missingKinds(start.args.signal);
     const app = mayBeEarly ? (startUp.ended(instance)?.then(missing) ?? missing()) : undefined;
     const obstacle = earlier ?? app ?? dueTimers();
-    if (!policy && !obstacle && !this.memory.successOf(id)) {
-      // The call cannot wait for this write, because the next event could stop it.
-      if (this.#recordOf(id)?.isWaiting) void Promise.resolve().then(() => this.#storeWaiting(start.actor, false));
-      return this.#call(id, start).result;
-    }
+    if (!obstacle && !this.memory.successOf(id))
+      return policy ? this.#attempt(id, start, policy, dueTimers, false) : this.#call(id, start).result;
+    const stored = this.#recordOf(id);
+    // The deadline of a call that waited at the last owner may have passed since.
+    const isDue = !!stored?.isWaiting && restOfPause(policy ?? {}, stored, this.#row.now) <= 0;
+    const report = () => reportAbandoned(this.#row, start, false);
+    if (isDue) start.args.signal.addEventListener('abort', report);
     return Promise.allSettled([obstacle]).then(() => {
+      start.args.signal.removeEventListener('abort', report);
       const success = this.memory.successOf(id);
-      return success ? copyData(success.output) : this.#attempt(id, start, policy ?? {}, dueTimers);
+      return success ? copyData(success.output) : this.#attempt(id, start, policy ?? {}, dueTimers, true);
     });
   }
 
   /** Call it when the machine leaves a promise to the next owner. */
   held(actor: object): void {
-    this.#held.add(actor);
+    this.#waitFor('owner', actor);
     void this.#storeWaiting(actor, true);
   }
 
@@ -114,7 +112,11 @@ export class EntityPromises {
     return startUp.awaits(kinds) ? wait() : undefined;
   }
 
-  async #attempt(id: string, start: DrivenPromise, policy: PromisePolicy, dueTimers: DueTimers): Promise<unknown> {
+  /**
+   * Unless `isLate` or a wait delays it, the first call begins within this one, like that of a promise without a policy.
+   * The machine has then decided that it is not left to the next owner.
+   */
+  async #attempt(id: string, start: DrivenPromise, policy: PromisePolicy, dueTimers: DueTimers, isLate: boolean) {
     const row = this.#row;
     const { attempts = 1, timeoutMs } = policy;
     const {
@@ -124,16 +126,23 @@ export class EntityPromises {
     const stored = this.#recordOf(id);
     let pauseMs = restOfPause(policy, stored, row.now);
     for (let failures = (stored?.failures ?? 0) + 1; ; failures++) {
-      this.waiting.add(actor);
-      await this.#pause(pauseMs, signal);
+      if (pauseMs > 0) {
+        isLate = true;
+        this.#waitFor('pause', actor);
+        await this.#pause(pauseMs, signal);
+      }
       const turn = new CallTurn(row, start, policy);
       try {
         const failure = policy.attempts ? this.memory.failureOf(id) : undefined;
         if (failure && this.#interrupted.delete(actor)) throw failure.error;
-        if (!this.memory.successOf(id)) await this.#takeTurn(start, turn, pauseMs > 0);
-        this.waiting.delete(actor);
-        if (!signal.aborted) await this.#storeWaiting(actor, false);
-        if (!signal.aborted) await dueTimers(true);
+        const taken = this.memory.successOf(id) ? undefined : this.#take(start, turn);
+        if (isLate || turn.isQueued) {
+          await taken;
+          if (taken) await this.#hold(start, turn);
+          this.waiting.delete(actor);
+          if (!signal.aborted) await this.#storeWaiting(actor, false);
+          if (!signal.aborted) await dueTimers(true);
+        }
         signal.throwIfAborted();
         const success = this.memory.successOf(id);
         if (success) return copyData(success.output);
@@ -151,40 +160,45 @@ export class EntityPromises {
       } finally {
         turn.giveBack();
       }
-      this.waiting.add(actor);
+      isLate = true;
+      this.#waitFor('pause', actor);
       await this.#commit();
     }
   }
 
+  #take({ actor, args: { signal } }: DrivenPromise, turn: CallTurn): Promise<void> {
+    return turn.take(() => {
+      this.#waitFor('turn', actor);
+      // The machine may be in the middle of a step.
+      void Promise.resolve().then(() => void (signal.aborted || this.#storeWaiting(actor, true)));
+    });
+  }
+
   /** A call that waits for the next owner gives its turn back, so that the calls of other shards go on. */
-  async #takeTurn({ actor, args: { signal } }: DrivenPromise, turn: CallTurn, hasPaused: boolean): Promise<void> {
-    const row = this.#row;
-    const { clock } = row.host.context;
-    const onWait = () => void (signal.aborted || this.#storeWaiting(actor, true));
-    let heldUntil = this.#held.delete(actor) ? -Infinity : undefined;
-    const isHeld = () => {
-      if (signal.aborted) return false;
-      if (row.host.isLeaving(row.location.shard)) return true;
-      // The machine has decided for a call that begins at once.
-      const holdMs = hasPaused || turn.waitedMs !== undefined ? holdMsOf(row) : 0;
-      if (holdMs > 0) heldUntil ??= clock.now() + holdMs;
-      return holdMs > 0 && clock.now() < (heldUntil as number);
-    };
-    await turn.take(onWait);
+  async #hold(start: DrivenPromise, turn: CallTurn): Promise<void> {
+    const { signal } = start.args;
+    const isHeld = () => !signal.aborted && isLeftToNextOwner(this.#row);
     while (isHeld()) {
       turn.giveBack();
-      onWait();
+      this.held(start.actor);
       while (isHeld()) await this.#pause(CHECK_MS, signal);
-      await turn.take(onWait);
+      await this.#take(start, turn);
     }
   }
 
+  #waitFor(reason: CallWait['reason'], actor: object): void {
+    if (this.waiting.get(actor)?.reason !== reason)
+      this.waiting.set(actor, { reason, since: this.#row.host.context.clock.now() });
+  }
+
   #call(id: string, start: DrivenPromise, timeoutMs?: number): PromiseCall {
-    const [{ host, label }, { src }] = [this.#row, start.actor];
+    const { host, label } = this.#row;
+    // A call that begins at once cannot wait for this write, because the next event could stop it.
+    if (this.#recordOf(id)?.isWaiting) void Promise.resolve().then(() => this.#storeWaiting(start.actor, false));
     if (this.#interrupted.delete(start.actor))
       host.context.warn(
         'ENTITY_PROMISE_REPEATED',
-        `The promise "${typeof src === 'string' ? src : start.actor.id}" of ${label} starts again, because no result of its last start was stored.`,
+        `The promise "${nameOfPromise(start)}" of ${label} starts again, because no result of its last start was stored.`,
       );
     return this.memory.call(id, start, timeoutMs);
   }

@@ -8,6 +8,7 @@ import type { SpaceRules } from '../../table/full-disk.ts';
 import { rowIdOf, shardOfRow } from '../../values/ids.ts';
 import type { EntityHost, OwnerContext } from '../context.ts';
 import type { Remains } from '../driver/driver.ts';
+import type { CallWait } from '../driver/waits.ts';
 import { EntityQueue } from '../turn/entity-queue.ts';
 import { ActiveEntities } from './active-entities.ts';
 import { finishPromises, unloadEntities } from './hand-over.ts';
@@ -64,6 +65,10 @@ export class EntityServer implements ShardServer, EntityHost {
 
   get active(): number {
     return this.#active.byRowId.size;
+  }
+
+  get waits(): CallWait[] {
+    return [...this.#active.byRowId.values()].flatMap(({ entity }) => entity.machine.waits);
   }
 
   tokenOf(shard: number): number | undefined {
@@ -143,11 +148,7 @@ export class EntityServer implements ShardServer, EntityHost {
   }
 
   isLeaving(shard: number): boolean {
-    return this.#leaving.has(shard) || this.moves.isEnding(shard);
-  }
-
-  holdMs(shard: number): number {
-    return this.moves.holdMs(shard);
+    return this.#leaving.has(shard);
   }
 
   async drain(shards: readonly number[]): Promise<void> {

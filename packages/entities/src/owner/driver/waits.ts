@@ -1,0 +1,37 @@
+import type { PromiseStart } from '@synod/statechart/internal/host';
+import { firstTimerOf } from '../../row/state.ts';
+import type { RowView } from '../context.ts';
+
+// Why the calls of promises wait, and what is reported if a wait costs a call.
+
+/** A call waits for its turn under `concurrency` or `rate`, in the pause after a failure, or for the next owner. */
+export const WAIT_REASONS = ['turn', 'pause', 'owner'] as const;
+
+export interface CallWait {
+  readonly reason: (typeof WAIT_REASONS)[number];
+  /** The clock time at which it began to wait for this reason. */
+  readonly since: number;
+}
+
+/** Whether an entity's next call is left to the next owner. One with a near deadline must begin now. */
+export function isLeftToNextOwner({ host, location, state }: RowView): boolean {
+  const { context } = host;
+  return host.isLeaving(location.shard) && firstTimerOf(state) > context.wallTime() + 3 * context.handOverMs;
+}
+
+/** The actors that an event from outside their entity has stopped. */
+export const cancelledActors = new WeakSet<object>();
+
+/** Call it when a wait has cost a promise its call or its result. The texts name no entity, so that they count together. */
+export function reportAbandoned({ host }: RowView, start: PromiseStart, hasBegun: boolean): void {
+  if (start.hasMachineEnded() || (!hasBegun && cancelledActors.has(start.actor))) return;
+  const when = hasBegun
+    ? 'during a call that had waited longer than it ran, and that may have taken effect'
+    : 'while it waited for its turn or for an owner, so it was not called';
+  host.context.warn(
+    'ENTITY_PROMISE_ABANDONED',
+    `An entity "${host.context.name}" has left the state of its promise "${nameOfPromise(start)}" ${when}. If a deadline did that, limit the call with timeoutMs alone, or raise the limits.`,
+  );
+}
+
+export const nameOfPromise = ({ actor: { src, id } }: PromiseStart): string => (typeof src === 'string' ? src : id);
