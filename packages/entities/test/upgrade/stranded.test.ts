@@ -13,6 +13,8 @@ const machineOf = ({ xstate }: Build) =>
     states: { open: { on: { NOTE: { actions: 'note' }, PAY: 'paid' } }, paid: {} },
   });
 
+const HOUR = 3_600_000;
+
 const loadLast = () => loadOldBuild(releasesFrom('0.5.0')[0]);
 
 describe.skipIf(lacksPostgres)('beside 0.5.0', needsBuildOf('0.5.0'), () => {
@@ -45,6 +47,21 @@ describe.skipIf(lacksPostgres)('beside 0.5.0', needsBuildOf('0.5.0'), () => {
     const third = await (await start('c', old)).open('order', machineOf(old), { version: 2 });
     expect((await third.get('1').send({ type: 'PAY' }, { key: 'new' })).value).toBe('open');
     expect((await third.get('1').send({ type: 'PAY' })).value).toBe('paid');
+  });
+
+  it('a host of 0.5.0 resumes an entity that a change without a version has parked, when its timer is due', async () => {
+    const old = await loadLast();
+    const { start } = await createDeployment('postgres', old);
+    const timed = ({ xstate }: Build, state: string) =>
+      xstate.createMachine({ initial: state, states: { [state]: { after: { [HOUR]: 'paid' } }, paid: {} } });
+    const first = await (await start('a', old)).open('order', timed(old, 'open'));
+    await first.get('1').create();
+    await first.close();
+    const wrong = await (await start('b', NEW_BUILD)).open('order', timed(NEW_BUILD, 'cart'));
+    await expect(wrong.get('1').send({ type: 'PAY' })).rejects.toMatchObject({ code: 'ENTITY_PARKED' });
+    await wrong.close();
+    const undone = await (await start('c', old, HOUR)).open('order', timed(old, 'open'));
+    await expect.poll(async () => (await undone.count({ state: 'paid' })).total, { timeout: 20_000 }).toBe(1);
   });
 
   it("a role that may not migrate gets a warning, and needs no new grant after the owner's migration", async () => {
