@@ -90,6 +90,12 @@ describe('a new version', () => {
   });
 });
 
+test('a timer that is gained without a new version is logged with the remedy', async () => {
+  const { t, deploy, logged } = await site(idle);
+  await t.settle((await deploy(timed)).get('0').send({ type: 'PAY' }));
+  expect(logged('MACHINE_CHANGED')).toEqual([expect.stringMatching(/raise its version.*migrateAll/)]);
+});
+
 describe('an entity that a change without a version has parked', () => {
   const renamed = subscription({}, 'live');
 

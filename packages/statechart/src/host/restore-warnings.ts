@@ -51,5 +51,9 @@ export function warnOfRestore(name: string, restored: RestoreResult, log: Option
 /** Logs what a restore without a new version has added. */
 export function warnOfAdditions(machine: string, { added }: RestoreResult, log: OptionLog): void {
   const text = `A stored actor of the machine "${machine}" got what it lacked: ${added.join(', ')}`;
-  if (added.length > 0) log.warn('MACHINE_CHANGED', `${text}. If that is intended, raise its version.`);
+  if (added.length > 0)
+    log.warn(
+      'MACHINE_CHANGED',
+      `${text}. If that is intended, raise its version; for entities, then call migrateAll().`,
+    );
 }
