@@ -138,7 +138,7 @@ describe('a deadline', () => {
   const later = (old: Args['context']) => ({ ...old, periodEnd: END + 9 * DAY });
 
   it.each([
-    ['keeps its time under a new name', 'asDate', { periodEnd: 'asDate' }, END, ['MACHINE_CHANGED']],
+    ['is replaced by another if it is mapped to null', 'asDate', { periodEnd: null }, END + 9 * DAY, []],
     ['keeps its time with a converted context', 'periodEnd', {}, END, ['MACHINE_CHANGED']],
     ['moves if its name is mapped to itself', 'periodEnd', { periodEnd: 'periodEnd' }, END + 9 * DAY, []],
   ])('%s', async (_, key, delays, dueAt, codes) => {
@@ -148,6 +148,20 @@ describe('a deadline', () => {
     await host.deploy(renewing(key), { version: 2, migrate: { 1: { context: later, delays } } });
     await host.advance(30 * DAY);
     expect([await host.runs(), host.codes()]).toEqual([[dueAt], codes]);
+  });
+
+  it.each([
+    ['keeps its time under a new name', (old: object) => old, 'renewed', [END]],
+    ['is not mapped to one with another time', later, 'active', []],
+  ])('%s', async (_, context, value, runs) => {
+    const host = await startHost();
+    await (await host.deploy(renewing('periodEnd'))).create();
+    const migrate = { 1: { context, delays: { periodEnd: 'asDate' } } };
+    const plan = await host.deploy(renewing('asDate'), { version: 2, migrate });
+    await host.advance(50 * DAY);
+    const error = runs.length > 0 ? undefined : expect.stringContaining('map it to null');
+    const snapshot = await plan.getSnapshot();
+    expect([snapshot?.value, snapshot?.context.runs, snapshot?.error ?? undefined]).toEqual([value, runs, error]);
   });
 
   it.each([

@@ -22,6 +22,8 @@ export interface MigratedTimer {
   readonly delay?: DelayedTransition | undefined;
   /** Whether its time must be computed again. */
   readonly isChanged?: boolean;
+  /** Its stored key, if a migration has renamed that. */
+  readonly oldKey?: string | undefined;
   /** Whether `delay` is a deadline or a schedule. */
   readonly isDeadline?: boolean;
 }
@@ -56,9 +58,15 @@ export function migrateTimers(
       const type = found.delay.eventType;
       present.push(found.delay);
       // A new name does not move a deadline. Only an entry such as `{ end: 'end' }` does.
-      const isDeadline = hasDeadline(fitting, found.delay);
-      const isChanged = isDeadline ? found.isRenewed || (found.isRenamed && !timer.isDeadline) : found.isRenamed;
-      kept.push({ timer: { ...timer, id: type, event: { type } }, delay: found.delay, isChanged, isDeadline });
+      const [isDeadline, isRenamed] = [hasDeadline(fitting, found.delay), found.oldKey !== undefined];
+      const isChanged = isDeadline ? found.isRenewed || (isRenamed && !timer.isDeadline) : isRenamed;
+      kept.push({
+        timer: { ...timer, id: type, event: { type } },
+        delay: found.delay,
+        isChanged,
+        isDeadline,
+        oldKey: found.oldKey,
+      });
     } else if (
       timer.replaced ||
       unmigratedMachineHasState(fitting, ({ transitions }) => transitions.has(timer.event.type))
@@ -79,7 +87,7 @@ export function migrateTimers(
  */
 function match(fitting: SnapshotToRestore, delays: readonly DelayedTransition[], id: string) {
   const same = !hasEntries(fitting.migrations) && delays.find(({ eventType }) => eventType === id);
-  if (same) return { delay: same, isRenamed: false, isRenewed: false, isMoved: false };
+  if (same) return { delay: same, oldKey: undefined, isRenewed: false, isMoved: false };
   const own = matchKey(fitting, id, (state) => delays.filter(({ source }) => source === state));
   const deadlines = delays.filter((delay) => hasDeadline(fitting, delay));
   return own ?? matchKey(fitting, id, () => deadlines) ?? own;
@@ -110,7 +118,8 @@ function matchKey(
       if (key === null) return null;
       const delay = delaysFor(state).find((each) => String(each.delay) === key);
       const isRenewed = keys.some((each, at) => each === keys[at + 1]);
-      if (delay) return { delay, isRenamed: key !== keys[0], isRenewed, isMoved: delay.source !== state };
+      const oldKey = key === keys[0] ? undefined : String(keys[0]);
+      if (delay) return { delay, oldKey, isRenewed, isMoved: delay.source !== state };
     }
   }
   return undefined;

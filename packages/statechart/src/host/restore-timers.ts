@@ -51,7 +51,7 @@ export class RestoredTimers {
 
   /** Keeps a stored timer. A changed delay is computed for the time at which the timer started. */
   keep(source: InternalActor, target: InternalActor, event: EventObject, migrated: MigratedTimer): void {
-    const { delay, isChanged } = migrated;
+    const { delay, isChanged, oldKey } = migrated;
     const { id, replaced: isReplaced = false, order, delayMs, dueAt, isDeadline } = migrated.timer as DecodedTimer;
     const startedAt = Number.isFinite(dueAt) ? dueAt - delayMs : this.#now;
     // A changed schedule does not make up for its past times.
@@ -60,7 +60,13 @@ export class RestoredTimers {
     const timing = (isChanged && compute()) || { delayMs, dueAt, isDeadline };
     this.all.push({ source, target, event, id, isReplaced, order, ...timing });
     const fresh = this.#isMigrated && !isChanged && migrated.isDeadline ? unlessThrown(compute) : undefined;
-    if (fresh && Math.abs(fresh.dueAt - dueAt) > SAME_TIME_MS) this.unmoved.push(`${delay?.delay}`);
+    if (!fresh || !(Math.abs(fresh.dueAt - dueAt) > SAME_TIME_MS)) return;
+    // The new key may be a new name, or another deadline. Only the user knows which time is right.
+    if (oldKey)
+      throw new Error(
+        `"delays" maps its deadline "${oldKey}" to "${delay?.delay}", which is due at another time; map it to null for the new time, or keep its name for the old one`,
+      );
+    this.unmoved.push(`${delay?.delay}`);
   }
 
   /** Starts the timer of a delay that an active state has gained. */
