@@ -134,10 +134,14 @@ describe('a deadline of a promise with a queue', () => {
     ]);
   });
 
-  it('is not reported for a call that was slow itself', async () => {
-    const invoices = await open(({ input }) => test.sleep(input ? 1e9 : 100), { concurrency: 1 }, 4_500);
+  it.each([
+    [1, ['ENTITY_PROMISE_ABANDONED']],
+    [2, []],
+  ])('is reported for a slow call only if it has waited (concurrency %i)', async (concurrency, codes) => {
+    const invoices = await open(({ input }) => test.sleep(input ? 1e9 : 100), { concurrency }, 4_500);
     await create(invoices, 2);
-    expect([(await after(10_000, invoices, '1'))?.value, test.logs]).toEqual(['expired', []]);
+    expect((await after(10_000, invoices, '1'))?.value).toBe('expired');
+    expect(test.logs.map(({ code }) => code)).toEqual(codes);
   });
 });
 

@@ -152,9 +152,7 @@ export class CallTurn {
   }
 
   readonly #aborted = (): void => {
-    const now = this.#row.host.context.clock.now();
-    if (this.isQueued || this.#waitedMs > now - (this.#calledAt ?? now))
-      reportAbandoned(this.#row, this.#start, this.#calledAt !== undefined);
+    if (this.isQueued || this.#waitedMs > 0) reportAbandoned(this.#row, this.#start, this.#calledAt !== undefined);
     if (this.#calledAt === undefined) this.#release();
     else this.#expire();
   };

@@ -22,11 +22,14 @@ export function isLeftToNextOwner({ host, location, state }: RowView): boolean {
 /** The actors that an event from outside their entity has stopped. */
 export const cancelledActors = new WeakSet<object>();
 
-/** Call it when a wait has cost a promise its call or its result. The texts name no entity, so that they count together. */
+/**
+ * Call it when a wait may have cost a promise its call or its result.
+ * The texts name no entity, so that they count together.
+ */
 export function reportAbandoned({ host }: RowView, start: PromiseStart, hasBegun: boolean): void {
-  if (start.hasMachineEnded() || (!hasBegun && cancelledActors.has(start.actor))) return;
+  if (start.hasMachineEnded() || cancelledActors.has(start.actor)) return;
   const when = hasBegun
-    ? 'during a call that had waited longer than it ran, and that may have taken effect'
+    ? 'during a call that had waited for its turn, and that may have taken effect'
     : 'while it waited for its turn or for an owner, so it was not called';
   host.context.warn(
     'ENTITY_PROMISE_ABANDONED',

@@ -8,9 +8,6 @@ import { PERIOD_MS, type Shape, waitsOf } from './releases.ts';
 /** The time that a charge may take, in milliseconds. The provider answers within 20 s, or never. */
 export const ATTEMPT_MS = 25_000;
 
-/** The log reports a call that a state's timer cuts short only if it has waited for longer than it ran. */
-const STATE_MS = 2 * ATTEMPT_MS;
-
 /** The input of a subscription. Each of its periods is charged at its end. */
 export interface Terms {
   readonly id: string;
@@ -96,7 +93,7 @@ export function subscriptionMachine(shape: Shape, plan: SubscriptionPlan, provid
           ],
           onError: 'retrying',
         },
-        after: plan.limit === 'state' ? { [STATE_MS]: 'retrying' } : {},
+        after: plan.limit === 'state' ? { [ATTEMPT_MS]: 'retrying' } : {},
       },
       retrying: { after: { 3000: 'charging' } },
       ended: { type: 'final' },
