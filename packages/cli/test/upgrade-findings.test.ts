@@ -86,7 +86,7 @@ describe('missingTimers', () => {
     await (await open(waiting, {}, options)).system.shutdown();
     const after = chart({ entry: due, on: { SET_TIMER: { actions: [cancel('due'), due] } } });
     const { kind } = await open(after, by({ delays: { end: null } }), options);
-    await kind.get('ann').send({ type: 'SET_TIMER' });
+    for await (const { id } of kind.list({ state: 'active' })) await kind.get(id).send({ type: 'SET_TIMER' });
     await options.clock.advance(DAY + 1);
     expect((await kind.get('ann').getSnapshot())?.value).toBe('due');
   });
