@@ -1,7 +1,6 @@
 import { activeStates, unlessThrown } from '@synod/statechart/internal';
-import type { ActorRecord } from '@synod/statechart/internal/host';
+import type { ActorRecord, RestoreResult } from '@synod/statechart/internal/host';
 import type { AnyActorRef, AnyMachineSnapshot } from 'xstate';
-import type { Restored } from './restore.ts';
 
 // A restore runs no entry actions, so a stored actor does not get the delayed events that they have gained.
 
@@ -48,12 +47,16 @@ const pathsOf = ({ children = {} }: ActorRecord['snapshot'], path: readonly stri
 ];
 
 /** Describes the timers that a restored actor has lost or would not get. `old` restores it in the old machine. */
-export function missingTimersOf(record: ActorRecord, restored: Restored, old: () => Restored | undefined): string[] {
+export function missingTimersOf(
+  record: ActorRecord,
+  restored: RestoreResult,
+  old: () => RestoreResult | undefined,
+): string[] {
   const kept = new Set(restored.timers.map(({ order }) => order));
   const missing = record.timers.flatMap(({ event }, at) =>
     kept.has(at) ? [] : `a migration cancels the timer ${event.type}`,
   );
-  let before: Restored | undefined;
+  let before: RestoreResult | undefined;
   for (const path of pathsOf(record.snapshot)) {
     const actor = restored.actorAt(path);
     const wanted = entryTimersOf(actor as AnyActorRef | undefined);
