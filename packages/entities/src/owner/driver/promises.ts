@@ -113,7 +113,7 @@ export class EntityPromises {
   }
 
   /**
-   * Unless `isLate` or a wait delays it, the first call begins within this one, like that of a promise without a policy.
+   * Unless `isLate` or a wait delays it, the first call begins at once, like that of a promise without a policy.
    * The machine has then decided that it is not left to the next owner.
    */
   async #attempt(id: string, start: DrivenPromise, policy: PromisePolicy, dueTimers: DueTimers, isLate: boolean) {
