@@ -25,11 +25,13 @@ function commonestStatesOf({ byState }: Sleepers): string {
 }
 
 /** One line for each cause. */
-function complaintsOf(name: string, { newer, newestVersion, unfit, sleepers, messages }: Stranded): string[] {
+function complaintsOf(name: string, found: Stranded): string[] {
+  const { newer, newestVersion, newerDone, unfit, sleepers, messages } = found;
+  const done = newerDone > 0 ? ` ${newerDone} of them have finished.` : '';
   const [example] = unfit;
   return [
     newer > 0 &&
-      `No host can run ${newer} of the entities "${name}", because versions up to ${newestVersion} have stored them. Their requests fail, and their timers wait; deploy version ${newestVersion} or a later one.`,
+      `No host can run ${newer} of the entities "${name}", because versions up to ${newestVersion} have stored them. Their requests fail, and their timers wait; deploy version ${newestVersion} or a later one.${done}`,
     example &&
       `No host can run ${totalOf(unfit)} of the entities "${name}", because migrate lacks an entry or a state for them, as for version ${example.details?.version} in ${JSON.stringify(example.states.at(-1))}; correct the option migrate.`,
     sleepers.failing > 0 &&

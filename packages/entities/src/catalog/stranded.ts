@@ -19,6 +19,8 @@ export interface Stranded {
   /** The entities that a later version than that of any host has stored, and the latest of these versions. */
   newer: number;
   newestVersion: number;
+  /** How many of them are known to have finished. */
+  newerDone: number;
   /** The unfinished entities for which the migrations lack an entry or a state. */
   readonly unfit: RowGroup[];
   sleepers: Sleepers;
@@ -29,6 +31,7 @@ export interface Stranded {
 export const nothingStranded = (): Stranded => ({
   newer: 0,
   newestVersion: 0,
+  newerDone: 0,
   unfit: [],
   sleepers: noSleepers(),
   messages: 0,
@@ -55,14 +58,15 @@ async function findEntities(
   // A newer host has other migrations.
   const judgesFit = version > 1 && version === running;
   if (!isRolledBack && !judgesFit) return;
-  const add = (storedBy: number, count: number) => {
+  const add = (storedBy: number, count: number, isDone = false) => {
     if (storedBy <= running) return;
     found.newer += count;
+    if (isDone) found.newerDone += count;
     found.newestVersion = Math.max(found.newestVersion, storedBy);
   };
   const groups = await census.take();
   for (const group of groups) {
-    add(group.details?.version ?? 0, group.count);
+    add(group.details?.version ?? 0, group.count, group.status === 'done');
     if (judgesFit && group.status !== 'done' && map.fateOf(group).doubt === 'unfit') found.unfit.push(group);
   }
   if (judgesFit) found.sleepers = await findSleepers(context, rows, groups, isOutdated);
