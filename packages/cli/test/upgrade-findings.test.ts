@@ -56,6 +56,16 @@ describe('missingTimers', () => {
     ]);
   });
 
+  it('has nothing for a renamed state whose timer has fired', async () => {
+    const reminding = { after: { 1000: { actions: 'remind' } } };
+    const renamed = chart({}, { initial: 'open', states: { open: reminding, due: {} } });
+    const clock = createVirtualClock();
+    const { kind } = await open(chart(reminding), {}, { clock });
+    await clock.advance(DAY);
+    const options = { ...by({ states: { active: 'open' } }), entities: kind };
+    expect(await checkUpgrade(chart(reminding), renamed, options)).toMatchObject({ entities: 1, missingTimers: [] });
+  });
+
   it.each<[string, unknown]>([
     ['a raise', due],
     ['a named action', { type: 'due' }],

@@ -11,7 +11,7 @@ const MIGRATED = {
   ActorRecord: 'machineVersion snapshot timers traits',
   SnapshotRecord: 'value context input output historyValue children ended',
   ChildRecord: 'snapshot src systemId syncSnapshot invoked',
-  TimerRecord: 'source target id event delayMs dueAt isDeadline',
+  TimerRecord: 'source target id event delayMs dueAt isDeadline time',
   EntityState: 'actor outbox page enteredAt kept runs dropped droppedFields',
   KeptRecord: 'message',
   DroppedRecord: 'fields',
@@ -23,6 +23,7 @@ const MIGRATED = {
 
 /** These fields describe the past. A kept answer goes only to the instance that has asked the earlier version. */
 const HISTORICAL = {
+  FiredTimes: 'deadlines schedule',
   SnapshotRecord: 'error',
   EntityState: 'error failures history',
   RowContent: 'answers',
@@ -33,7 +34,7 @@ const HISTORICAL = {
 
 /** These fields mean the same in all versions. */
 const BOOKKEEPING = {
-  ActorRecord: 'version unnamed firedAt',
+  ActorRecord: 'version unnamed fired',
   SnapshotRecord: 'status',
   DroppedRecord: 'owner version until row',
   DroppedFields: 'owner version until',

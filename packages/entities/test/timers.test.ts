@@ -135,6 +135,46 @@ describe('a deadline', () => {
     expect(await host.runs()).toHaveLength(1);
   });
 
+  it.each([
+    ['periodEnd', 1, []],
+    ['now', 2, ['MACHINE_CHANGED']],
+  ])('that has fired and moves to a parent is not repeated in silence: %s', async (key, count, codes) => {
+    const host = await startHost();
+    const after = (target: string) => ({ [key]: { target, actions: record } });
+    await (
+      await host.deploy(chart({ initial: 'out', states: { out: { after: after('late') }, late: {} } }, { delays }))
+    ).create();
+    await host.advance(35 * DAY);
+    const next = chart({ initial: 'out', after: after('.late'), states: { out: {}, late: {} } }, { delays });
+    await host.deploy(next, { version: 2 });
+    await host.advance(DAY);
+    expect([(await host.runs()).length, host.codes()]).toEqual([count, codes]);
+  });
+
+  it('that has fired does not fire again after it was removed and restored', async () => {
+    const host = await startHost();
+    await (await host.deploy(whole('periodEnd'))).create();
+    await host.advance(35 * DAY);
+    await host.deploy(chart({ initial: 'active', states: { active: {} } }), { version: 2 });
+    await host.deploy(whole('periodEnd'), { version: 3 });
+    await host.advance(DAY);
+    expect([await host.runs(), host.codes()]).toEqual([[END], []]);
+  });
+
+  it.each([
+    [{}, 1, 'has fired'],
+    [{ 1000: 2000 }, 1, undefined],
+    [{ 1000: null }, 2, undefined],
+  ])('or a delay that has fired gets a new key only by an entry: %j', async (delays, count, error) => {
+    const host = await startHost();
+    await (await host.deploy(whole('1000'))).create();
+    await host.advance(DAY);
+    const plan = await host.deploy(whole('2000'), { version: 2, migrate: { 1: { delays } } });
+    await host.advance(DAY);
+    const snapshot = await plan.getSnapshot();
+    expect([snapshot?.context.runs.length, snapshot?.error?.match(/has fired/)?.[0]]).toEqual([count, error]);
+  });
+
   const later = (old: Args['context']) => ({ ...old, periodEnd: END + 9 * DAY });
 
   it.each([
@@ -219,14 +259,31 @@ describe('a schedule', () => {
     expect(await times(host)).toEqual(['03-27T02:00', '03-28T01:00', '04-02T12:00', '04-03T01:00']);
   });
 
-  it('that a migration moves waits for its next time', async () => {
+  it.each([
+    ['to an earlier time', 25, 20, ['03-25T00:00']],
+    ['to a later time', 15, 20, ['04-01T00:00', '04-15T00:00']],
+    ['while its run is due', 15, 32, ['04-02T00:00', '04-15T00:00']],
+  ])('that a migration moves %s skips no run, and makes up for none', async (_, date, day, runs) => {
     const host = await startHost();
-    const monthly = (day: number) => job.provide({ delays: { nightly: cron(`0 0 ${day} * *`, { timeZone: 'UTC' }) } });
+    const monthly = (each: number) =>
+      job.provide({ delays: { nightly: cron(`0 0 ${each} * *`, { timeZone: 'UTC' }) } });
     await (await host.deploy(monthly(1))).create();
-    await host.advance(20 * DAY);
-    await host.deploy(monthly(15), { version: 2, migrate: { 1: { delays: { nightly: 'nightly' } } } });
-    await host.advance(30 * DAY);
-    expect([await times(host), host.codes()]).toEqual([['04-15T00:00'], []]);
+    await host.close();
+    await host.advance(day * DAY);
+    await host.deploy(monthly(date), { version: 2, migrate: { 1: { delays: { nightly: 'nightly' } } } });
+    await host.advance((50 - day) * DAY);
+    expect([await times(host), host.codes()]).toEqual([runs, []]);
+  });
+
+  it.each([
+    [false, ['SCHEDULE_ENDED']],
+    [true, []],
+  ])('whose transition has reenter: %s logs %j', async (reenter, codes) => {
+    const host = await startHost();
+    const states = { waiting: { after: { nightly: { target: 'waiting', reenter } } } };
+    await (await host.deploy(chart({ initial: 'waiting', states }, { delays }))).create();
+    await host.advance(2 * DAY);
+    expect(host.codes()).toEqual(codes);
   });
 
   it('does not repeat a run on a host whose clock is behind', async () => {

@@ -27,13 +27,13 @@ export function cron<TContext extends MachineContext, TEvent extends EventObject
     typeof timeZone === 'function' ? 'UTC' : timeZone,
     0,
   );
-  return delayUntil((args, now) =>
+  const dueAt = (args: DelayArguments<TContext, TEvent>, now: number) =>
     nextTime(
       typeof expression === 'function' ? expression(args) : expression,
       typeof timeZone === 'function' ? timeZone(args) : timeZone,
       now,
-    ),
-  );
+    );
+  return delayUntil(Object.assign(dueAt, { isSchedule: true as const }));
 }
 
 const invalid = (why: string, cause?: unknown) =>

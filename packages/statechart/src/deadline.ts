@@ -8,8 +8,11 @@ export interface DelayArguments<TContext, TEvent> {
   readonly event: TEvent;
 }
 
-/** Returns a time in milliseconds since 1970. A schedule returns its first time after `now`. */
-type DueAt<TArguments> = (args: TArguments, now: number) => number;
+interface DueAt<TArguments> {
+  /** Returns a time in milliseconds since 1970. A schedule returns its first time after `now`. */
+  (args: TArguments, now: number): number;
+  readonly isSchedule?: true;
+}
 
 // The keys of a deadline's parts. All copies of Synod share them.
 const DUE_AT = Symbol.for('synod.dueAt');

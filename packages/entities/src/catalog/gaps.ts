@@ -67,7 +67,7 @@ export class QueryGaps {
     if (doubts > 0)
       this.#settings.warn(
         'ENTITY_QUERY_INCOMPLETE',
-        `A query may misjudge ${doubts} of the entities "${this.#settings.name}", whose states or fields are known only after their migration; call migrateAll().`,
+        `A query may misjudge ${doubts} of the entities "${this.#settings.name}", whose states or fields are known only after their migration; call migrateAll(), on a version that can run them.`,
       );
     return doubts > 0;
   }

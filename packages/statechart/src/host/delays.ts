@@ -13,8 +13,8 @@ export interface Timing {
   readonly dueAt: number;
   /** Set if the timer follows the time of day. */
   readonly isDeadline?: true | undefined;
-  /** The time of a deadline that had passed when its timer started. It is not stored. */
-  readonly passedAt?: number | undefined;
+  /** The time that a `deadline` has returned, which may lie before `dueAt`. A schedule has none. */
+  readonly time?: number | undefined;
 }
 
 /** The part of a host's scheduler that the actions use. */
@@ -39,9 +39,12 @@ export function timingOf(
   firedAt = now,
 ): Timing {
   const given = implementationOf(machine, delay);
-  const point = dueAtOf(given)?.(args[0], Math.max(now, firedAt));
-  if (point !== undefined && point <= now) return { delayMs: 0, dueAt: now, isDeadline: true, passedAt: point };
-  if (point !== undefined) return { delayMs: point - now, dueAt: point, isDeadline: true };
+  const until = dueAtOf(given);
+  if (until) {
+    const time = until(args[0], Math.max(now, firedAt));
+    const dueAt = Math.max(now, time);
+    return { delayMs: dueAt - now, dueAt, isDeadline: true, time: until.isSchedule ? undefined : time };
+  }
   const length: unknown = typeof given === 'function' ? given(...args) : given;
   if (typeof length === 'number' && !Number.isNaN(length))
     return { delayMs: Math.max(0, length), dueAt: now + Math.max(0, length) };

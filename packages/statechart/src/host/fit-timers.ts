@@ -78,7 +78,18 @@ export function migrateTimers(
       );
   }
   const missing = delays.filter((delay) => !present.includes(delay) && !(fitting.isOld && mayHaveFired(delay)));
+  for (const id of fitting.snapshot.ended ?? []) if (matchOf(id) === undefined) checkFired(fitting, id, missing);
   return { kept, missing };
+}
+
+/** Throws if a state has lost a timer that has fired, and gained one. That may be the same timer under a new key. */
+function checkFired(fitting: SnapshotToRestore, id: string, gained: readonly DelayedTransition[]): void {
+  if (!id.startsWith(AFTER_TIMER_PREFIX)) return;
+  for (let dot = id.indexOf('.', AFTER_TIMER_PREFIX.length); dot > 0; dot = id.indexOf('.', dot + 1))
+    if (gained.some(({ source }) => source === migratedStateOf(fitting, id.slice(dot + 1))))
+      throw new Error(
+        `its timer "${id}" has fired, and its state now has another; give the new delay, or null, in "delays"`,
+      );
 }
 
 /**

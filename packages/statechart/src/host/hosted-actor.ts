@@ -66,8 +66,8 @@ export class HostedActor implements Interceptor, ActorTree {
     return this.scheduler.timers;
   }
 
-  get firedAt(): number | undefined {
-    return this.scheduler.firedAt;
+  get fired(): ActorTree['fired'] {
+    return this.scheduler.fired;
   }
 
   snapshotOf(actor: InternalActor): Snapshot<unknown> {
@@ -106,7 +106,11 @@ export class HostedActor implements Interceptor, ActorTree {
    */
   fire(timer: HostedTimer, eventOf: () => EventObject): StepTransaction {
     const { source, target } = timer;
-    return this.transact(() => this.scheduler.take(timer) && this.onRelay({ source, target, event: eventOf() }));
+    return this.transact((step) => {
+      if (!this.scheduler.take(timer)) return;
+      this.onRelay({ source, target, event: eventOf() });
+      if (!step.failure) this.scheduler.checkSchedule(timer);
+    });
   }
 
   /** Runs the deferred effects of a step. The events that they send synchronously make up the returned step. */

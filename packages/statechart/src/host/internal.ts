@@ -37,7 +37,6 @@ export { type RestoreResult, restoreActor } from './restore.ts';
 export {
   describeRemaining,
   describeUnhandled,
-  describeUnmoved,
   describeUnrecovered,
   warnOfAdditions,
   warnOfRestore,

@@ -93,11 +93,11 @@ export function checkVersions({ version = 1, migrate }: Versions): void {
   for (const [from, migration] of Object.entries(migrate)) {
     if (!/^[1-9]\d*$/.test(from) || Number(from) >= version)
       throw invalid(`migrate has the key ${from} and version is ${version}; a key is the earlier version`);
-    checkMigration(migration, `migrate.${from}`);
+    checkMigration(migration, `migrate.${from}`, Number(from));
   }
 }
 
-function checkMigration(migration: Migration, place: string): void {
+function checkMigration(migration: Migration, place: string, from: number): void {
   if (!isRecord(migration)) throw invalid(`${place} is no object; write { states, context }`);
   for (const [field, value] of Object.entries(migration)) {
     if (field === 'drops') {
@@ -105,8 +105,8 @@ function checkMigration(migration: Migration, place: string): void {
       throw invalid(`${place}.drops must be a list of paths, such as ['address.zip']`);
     }
     if (field === 'recover' && typeof value !== 'function') {
-      if (Array.isArray(value) && value.every(Number.isInteger)) continue;
-      throw invalid(`${place}.recover must be a list of versions, such as [1], or a function`);
+      if (Array.isArray(value) && value.every((each) => Number.isInteger(each) && each > 0 && each < from)) continue;
+      throw invalid(`${place}.recover must be a list of earlier versions, such as [1], or a function`);
     }
     const isValid = MAPS.get(field);
     if (!isValid && !FUNCTIONS.includes(field))
@@ -115,7 +115,8 @@ function checkMigration(migration: Migration, place: string): void {
     const entries = field === 'events' ? 'functions' : 'old and new names';
     throw invalid(`${place}.${field} must be ${isValid ? `an object of ${entries}` : 'a function'}`);
   }
-  for (const [name, child] of Object.entries(migration.actors ?? {})) checkMigration(child, `${place}.actors.${name}`);
+  for (const [name, child] of Object.entries(migration.actors ?? {}))
+    checkMigration(child, `${place}.actors.${name}`, from);
 }
 
 /** Stands for a version without an entry for a child, so that its migrations have the positions of its parent's. */

@@ -19,12 +19,20 @@ export interface ActorRecord {
   readonly machineVersion?: number;
   readonly snapshot: SnapshotRecord;
   readonly timers: readonly TimerRecord[];
-  /** The due time of the latest deadline that has fired. Releases up to 0.5.0 ignore this field. */
-  readonly firedAt?: number;
+  /** Releases up to 0.5.0 ignore this field. */
+  readonly fired?: FiredTimes;
   /** How many children without an id were spawned so far. */
   readonly unnamed: number;
   /** The traits of this record, such as its shared references. Releases up to 0.3.0 ignore them. */
   readonly traits?: ValueTraits;
+}
+
+/** The times at which the deadlines and schedules of an actor and its children have fired. */
+export interface FiredTimes {
+  /** The latest time of a schedule. It does not come again if the clock is set back. */
+  readonly schedule?: number;
+  /** The times of the latest deadlines. A new version does not fire them again. */
+  readonly deadlines?: readonly number[];
 }
 
 /** The snapshot of a machine. Other actors have no `children`. */
@@ -83,6 +91,8 @@ export interface TimerRecord {
   readonly replaced?: true;
   /** Set if the timer follows the time of day. Releases up to 0.5.0 ignore this field. */
   readonly isDeadline?: true;
+  /** The time that a `deadline` has returned. A schedule has none. */
+  readonly time?: number;
 }
 
 export type MachineStateNode = AnyStateMachine['root'];

@@ -1,6 +1,7 @@
 import type { EventObject } from 'xstate';
 import { unlessThrown } from '../errors.ts';
 import { StorageDecoder } from './decoder.ts';
+import type { Timing } from './delays.ts';
 import type { DelayedTransition, MigratedTimer } from './fit-timers.ts';
 import { timingAfter } from './gained.ts';
 import type { InternalActor } from './internals.ts';
@@ -18,12 +19,12 @@ export interface DecodedTimer extends TimerRecord {
 
 /** The timers of an actor that is being restored. */
 export class RestoredTimers {
-  /** The names of the deadlines that keep their stored time, although the new machine would give another. */
-  readonly unmoved: string[] = [];
+  /** Describes the timers whose time may not be what the user expects. */
+  readonly doubts: string[] = [];
   readonly #bySource = new Map<string, DecodedTimer[]>();
   /** The `order` of a stored timer is its position in the record. */
   readonly all: (HostedTimer & { order: number })[] = [];
-  readonly #firedAt: number | undefined;
+  readonly #fired: ActorRecord['fired'];
   readonly #now: number;
   readonly #isMigrated: boolean;
 
@@ -31,7 +32,7 @@ export class RestoredTimers {
     const traits = traitsByKey(traitsByKey(record.traits)?.get('timers'));
     this.#now = now;
     this.#isMigrated = isMigrated;
-    this.#firedAt = record.firedAt;
+    this.#fired = record.fired;
     record.timers.forEach((stored, order) => {
       const decode = (by: StorageDecoder) => by.value(stored, stored.source, traits?.get(order)) as TimerRecord;
       const timer = Object.assign(decode(decoder), {
@@ -52,36 +53,61 @@ export class RestoredTimers {
   /** Keeps a stored timer. A changed delay is computed for the time at which the timer started. */
   keep(source: InternalActor, target: InternalActor, event: EventObject, migrated: MigratedTimer): void {
     const { delay, isChanged, oldKey } = migrated;
-    const { id, replaced: isReplaced = false, order, delayMs, dueAt, isDeadline } = migrated.timer as DecodedTimer;
-    const startedAt = Number.isFinite(dueAt) ? dueAt - delayMs : this.#now;
-    // A changed schedule does not make up for its past times.
-    const after = Math.max(this.#firedAt ?? startedAt, Math.min(this.#now, dueAt - 1));
-    const compute = () => delay && timingAfter(source, delay, startedAt, after);
-    const timing = (isChanged && compute()) || { delayMs, dueAt, isDeadline };
-    this.all.push({ source, target, event, id, isReplaced, order, ...timing });
+    const {
+      id,
+      replaced: isReplaced = false,
+      order,
+      delayMs,
+      dueAt,
+      isDeadline,
+      time,
+    } = migrated.timer as DecodedTimer;
+    const stored: Timing = { delayMs, dueAt, isDeadline, time };
+    const compute = () => delay && this.#changed(source, delay, stored);
+    this.all.push({ source, target, event, id, isReplaced, order, ...((isChanged && compute()) || stored) });
     const fresh = this.#isMigrated && !isChanged && migrated.isDeadline ? unlessThrown(compute) : undefined;
     if (!fresh || !(Math.abs(fresh.dueAt - dueAt) > SAME_TIME_MS)) return;
+    const key = delay?.delay;
     // The new key may be a new name, or another deadline. Only the user knows which time is right.
     if (oldKey)
       throw new Error(
-        `"delays" maps its deadline "${oldKey}" to "${delay?.delay}", which is due at another time; map it to null for the new time, or keep its name for the old one`,
+        `"delays" maps its deadline "${oldKey}" to "${key}", which is due at another time; map it to null for the new time, or keep its name for the old one`,
       );
-    this.unmoved.push(`${delay?.delay}`);
+    this.doubts.push(
+      `its timer "${key}" keeps its stored time, although that delay now gives another; to move it, add delays: { ${key}: '${key}' } to a migration`,
+    );
   }
 
-  /** Starts the timer of a delay that an active state has gained. */
-  add(source: InternalActor, delay: DelayedTransition): void {
+  /** Starts the timer of a delay that an active state has gained. Returns false if its deadline has already fired. */
+  add(source: InternalActor, delay: DelayedTransition): boolean {
     const [id, order] = [delay.eventType, Number.MAX_SAFE_INTEGER];
-    const timing = timingAfter(source, delay, this.#now, this.#firedAt);
+    const timing = timingAfter(source, delay, this.#now, this.#fired?.schedule);
+    if (this.#fired?.deadlines?.includes(timing.time as number)) return false;
+    if (timing.delayMs === 0 && typeof delay.delay === 'string')
+      this.doubts.push(
+        `its new timer "${delay.delay}" is overdue and fires at once; check that its work was not done before`,
+      );
     this.all.push({ source, target: source, event: { type: id }, id, isReplaced: false, order, ...timing });
+    return true;
   }
 
   arm(scheduler: UndoableScheduler): void {
-    scheduler.firedAt = this.#firedAt;
+    scheduler.fired = this.#fired;
     for (const timer of this.all.sort((a, b) => a.dueAt - b.dueAt || a.order - b.order)) {
       const leftMs = Math.max(0, timer.dueAt - this.#now);
       // If the clock was set back, a delay lasts no longer than its length.
       scheduler.arm(timer, timer.isDeadline ? leftMs : Math.min(timer.delayMs, leftMs));
     }
+  }
+
+  #changed(source: InternalActor, delay: DelayedTransition, stored: Timing): Timing {
+    const { delayMs, dueAt, isDeadline, time } = stored;
+    const startedAt = Number.isFinite(dueAt) ? dueAt - delayMs : this.#now;
+    // A changed schedule does not make up for its past times.
+    const after = Math.max(this.#fired?.schedule ?? startedAt, Math.min(this.#now, dueAt - 1));
+    const fresh = timingAfter(source, delay, startedAt, after);
+    const areSchedules = isDeadline && fresh.isDeadline && time === undefined && fresh.time === undefined;
+    // A later time would skip the run for which the timer waits.
+    return areSchedules && fresh.dueAt > dueAt ? stored : fresh;
   }
 }

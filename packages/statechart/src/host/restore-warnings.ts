@@ -10,9 +10,6 @@ export const describeUnhandled = (type: string): string =>
 export const describeRemaining = ({ actor, version, path }: ContextPath): string =>
   `migrate.${version} names "${path}" in "drops", but the context of ${actor} still has it; remove it in "context"`;
 
-export const describeUnmoved = (delay: string): string =>
-  `its timer "${delay}" keeps its stored time, although that delay now gives another; to move it, add delays: { ${delay}: '${delay}' } to a migration`;
-
 export const describeUnrecovered = ({ actor, version, path }: ContextPath): string =>
   `"recover" has not put back all of "${path}", which migrate.${version} has dropped from the context of ${actor}; get it back with a function in "recover", or erase it with "drops"`;
 
@@ -30,7 +27,7 @@ const warnedBySystem = new WeakMap<object, WeakMap<object, Set<string>>>();
  * The findings that most of its actors would share are logged once for each machine in `system`.
  */
 export function warnOfRestore(name: string, restored: RestoreResult, log: OptionLog, system: object): void {
-  const { unhandled, notNumbers, unjudged, unmoved, contexts, actor } = restored;
+  const { unhandled, notNumbers, unjudged, timerDoubts, contexts, actor } = restored;
   const warn = (code: string, text: string) => log.warn(code, `The stored actor "${name}" is restored, but ${text}.`);
   const once = (code: string, text: string) => {
     const machines = warnedBySystem.get(system) ?? new WeakMap<object, Set<string>>();
@@ -41,7 +38,7 @@ export function warnOfRestore(name: string, restored: RestoreResult, log: Option
   };
   for (const type of unhandled) warn('MACHINE_CHANGED', describeUnhandled(type));
   for (const path of notNumbers) warn('MIGRATION_INVALID', describeNaN(path));
-  for (const delay of unmoved) once('MACHINE_CHANGED', describeUnmoved(delay));
+  for (const text of timerDoubts) once('MACHINE_CHANGED', text);
   for (const id of unjudged) once('MIGRATION_INVALID', describeInput(id));
   for (const each of contexts?.undeclared ?? []) once('CONTEXT_DROPPED', describeDrop(each));
   for (const each of contexts?.unrecovered ?? []) once('CONTEXT_DROPPED', describeUnrecovered(each));

@@ -58,8 +58,8 @@ export interface RestoreResult {
   readonly notNumbers: readonly string[];
   /** The ids of the running children whose input may be outdated. */
   readonly unjudged: readonly string[];
-  /** The names of the deadlines that keep their stored time, although the new machine would give another. */
-  readonly unmoved: readonly string[];
+  /** Describes the timers whose time may not be what the user expects. */
+  readonly timerDoubts: readonly string[];
   readonly timers: RestoredTimers['all'];
   /** Set after a migration. Its `kept` fields replace the stored ones, in the write of the migrated record. */
   readonly contexts: ContextConverter | undefined;
@@ -112,7 +112,7 @@ class Restoration implements RestoreResult {
   readonly unhandled: string[] = [];
   readonly notNumbers: string[] = [];
   readonly unjudged: string[] = [];
-  readonly unmoved: readonly string[];
+  readonly timerDoubts: readonly string[];
   readonly contexts: ContextConverter | undefined;
   readonly timers: RestoredTimers['all'];
   readonly #decoder = new StorageDecoder(true);
@@ -140,7 +140,7 @@ class Restoration implements RestoreResult {
     this.#from = from;
     if (from < to) this.contexts = new ContextConverter(dropped, from, host.wallTime());
     this.#timers = new RestoredTimers(record, this.#decoder, host.wallTime(), from < to);
-    this.unmoved = this.#timers.unmoved;
+    this.timerDoubts = this.#timers.doubts;
     this.timers = this.#timers.all;
     const traits = traitsByKey(record.traits);
     const snapshot = this.#decode(record.snapshot, [], traits?.get('snapshot'));
@@ -286,10 +286,8 @@ class Restoration implements RestoreResult {
       this.#timers.keep(source, target, event, migrated);
     }
     if (source._snapshot.status !== 'active') return;
-    for (const delay of delays) {
-      this.#timers.add(source, delay);
-      this.added.push(`the delay ${delay.delay} of ${stateLabelOf(delay.source)}`);
-    }
+    for (const delay of delays)
+      if (this.#timers.add(source, delay)) this.added.push(`the delay ${delay.delay} of ${stateLabelOf(delay.source)}`);
     for (const invoke of invokes) {
       const what = `the invoke "${invoke.definition.id}" of ${stateLabelOf(invoke.state)}`;
       explained(`${what} cannot start`, () => addChild(source, invoke));

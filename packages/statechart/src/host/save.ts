@@ -7,6 +7,7 @@ import {
   type ActorRecord,
   AFTER_TIMER_PREFIX,
   type ChildRecord,
+  type FiredTimes,
   RECORD_VERSION,
   type SnapshotRecord,
   type TimerRecord,
@@ -20,7 +21,7 @@ export interface ActorTree {
   readonly living: Iterable<InternalActor>;
   readonly timers: readonly HostedTimer[];
   readonly unnamed: number;
-  readonly firedAt?: number | undefined;
+  readonly fired?: FiredTimes | undefined;
   snapshotOf(actor: InternalActor): Snapshot<unknown>;
 }
 
@@ -78,12 +79,12 @@ class Saving {
   }
 
   record(machineVersion: number): ActorRecord {
-    const { root, unnamed, firedAt } = this.#tree;
+    const { root, unnamed, fired } = this.#tree;
     const timers = this.#tree.timers
       .filter(({ target }) => this.#places.has(target))
       .map((timer, at) => this.#timer(timer, at));
     const record = { version: RECORD_VERSION, machineVersion, unnamed, snapshot: this.#snapshot(root, ''), timers };
-    if (firedAt !== undefined) Object.assign(record, { firedAt });
+    if (fired) Object.assign(record, { fired });
     const traits = this.#encoder.traitsOf(record);
     return traits ? Object.assign(record, { traits }) : record;
   }
@@ -105,7 +106,7 @@ class Saving {
   }
 
   #timer(timer: HostedTimer, at: number): TimerRecord {
-    const { source, target, id, isReplaced } = timer;
+    const { source, target, id, isReplaced, time } = timer;
     const from = this.#places.get(source);
     from?.timerIds.push(id);
     if (timer.record && !isReplaced) return timer.record;
@@ -118,7 +119,7 @@ class Saving {
       delayMs: timer.delayMs,
       dueAt: timer.dueAt,
     };
-    if (timer.isDeadline) Object.assign(record, { isDeadline: true });
+    if (timer.isDeadline) Object.assign(record, { isDeadline: true }, time !== undefined && { time });
     if (isReplaced) return Object.assign(record, { replaced: true as const });
     if (source === this.#tree.root && id?.startsWith(AFTER_TIMER_PREFIX)) timer.record = record;
     return record;

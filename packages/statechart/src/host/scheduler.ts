@@ -1,8 +1,8 @@
 import type { AnyStateMachine, EventObject } from 'xstate';
 import { dueAtOf } from '../deadline.ts';
 import { implementationOf, type Timing, timingOf } from './delays.ts';
-import type { InternalActor } from './internals.ts';
-import type { TimerRecord } from './record.ts';
+import { type InternalActor, isMachineSnapshot } from './internals.ts';
+import type { FiredTimes, TimerRecord } from './record.ts';
 import type { StepTransaction } from './transaction.ts';
 
 /** An event on its way to an actor of a machine. */
@@ -42,7 +42,7 @@ interface Armed {
   readonly order: number;
 }
 
-const LOOP_COUNT = 3;
+const KEPT_DEADLINES = 16;
 
 const keyOf = (source: InternalActor, id: string): string => `${source.sessionId}.${id}`;
 
@@ -53,12 +53,10 @@ const placeOf = (timer: HostedTimer): string | HostedTimer =>
 export class UndoableScheduler {
   /** The step that is being taken. */
   transaction: StepTransaction | undefined;
-  /** The due time of the latest deadline that has fired. A schedule does not repeat it if the clock is set back. */
-  firedAt: number | undefined;
+  fired: FiredTimes | undefined;
   readonly #host: TimerHost;
   readonly #armed = new Map<string | HostedTimer, Armed>();
   #count = 0;
-  #passed: Map<string, { readonly passedAt: number; readonly count: number }> | undefined;
   #sorted: readonly HostedTimer[] | undefined;
 
   constructor(host: TimerHost) {
@@ -74,10 +72,12 @@ export class UndoableScheduler {
   /** The timers in the form of `system.getSnapshot()`. */
   getSnapshot(): object {
     const offset = Date.now() - this.#host.wallTime();
-    const entries = this.timers.map(({ delayMs: delay, dueAt, isReplaced, isDeadline, record: _, ...timer }, at) => [
-      keyOf(timer.source, timer.id === undefined || isReplaced ? `#${at}` : timer.id),
-      { ...timer, delay, startedAt: Number.isFinite(delay) ? dueAt - delay + offset : 0 },
-    ]);
+    const entries = this.timers.map(
+      ({ delayMs: delay, dueAt, isReplaced, isDeadline, time, record: _, ...timer }, at) => [
+        keyOf(timer.source, timer.id === undefined || isReplaced ? `#${at}` : timer.id),
+        { ...timer, delay, startedAt: Number.isFinite(delay) ? dueAt - delay + offset : 0 },
+      ],
+    );
     return { _scheduledEvents: Object.fromEntries(entries) };
   }
 
@@ -87,7 +87,7 @@ export class UndoableScheduler {
    */
   timingOf(machine: AnyStateMachine, delay: unknown, args: readonly unknown[]): Timing | undefined {
     if (!this.#host.defersEffects && !dueAtOf(implementationOf(machine, delay))) return undefined;
-    return timingOf(machine, delay, args, this.#host.wallTime(), this.firedAt);
+    return timingOf(machine, delay, args, this.#host.wallTime(), this.fired?.schedule);
   }
 
   /** XState calls this for the delays that it has computed. */
@@ -98,12 +98,15 @@ export class UndoableScheduler {
   }
 
   set(source: InternalActor, target: InternalActor, event: EventObject, timing: Timing, id?: string): void {
-    const { delayMs, isDeadline, passedAt } = timing;
-    if (isDeadline) this.#noteDeadline(source, event, passedAt);
+    const { delayMs, isDeadline, time } = timing;
+    if (time !== undefined && delayMs === 0) this.#checkDeadline(event, time);
     // A length counts from the end of the step, in which a delay may have read the clock.
     const dueAt = isDeadline ? timing.dueAt : this.#host.wallTime() + delayMs;
     this.#replace(source, id);
-    this.arm({ source, target, event, id, delayMs, dueAt, isDeadline, isReplaced: false, record: undefined }, delayMs);
+    this.arm(
+      { source, target, event, id, delayMs, dueAt, isDeadline, time, isReplaced: false, record: undefined },
+      delayMs,
+    );
     if (this.transaction) this.transaction.isDirty = true;
   }
 
@@ -133,11 +136,13 @@ export class UndoableScheduler {
     if (armed?.timer !== timer) return false;
     this.#remove(armed);
     this.#replace(timer.source, timer.id);
-    const { firedAt } = this;
-    if (timer.isDeadline) {
-      this.firedAt = Math.max(firedAt ?? timer.dueAt, timer.dueAt);
-      this.transaction?.onUndo(() => Object.assign(this, { firedAt }));
-    }
+    if (!timer.isDeadline) return true;
+    const [{ fired }, { time, dueAt }] = [this, timer];
+    this.fired =
+      time === undefined
+        ? { ...fired, schedule: Math.max(fired?.schedule ?? dueAt, dueAt) }
+        : { ...fired, deadlines: [...(fired?.deadlines ?? []), time].slice(-KEPT_DEADLINES) };
+    this.transaction?.onUndo(() => Object.assign(this, { fired }));
     return true;
   }
 
@@ -147,15 +152,23 @@ export class UndoableScheduler {
     this.#sorted = undefined;
   }
 
+  /** Reports a schedule that has fired, and whose state stays active without starting it again. */
+  checkSchedule({ source, id = '', isDeadline, time }: HostedTimer): void {
+    const snapshot = source._snapshot;
+    if (!isDeadline || time !== undefined || !isMachineSnapshot(snapshot) || this.#armed.has(keyOf(source, id))) return;
+    if (
+      snapshot.status !== 'active' ||
+      !snapshot._nodes.some(({ after }) => after.some(({ eventType }) => eventType === id))
+    )
+      return;
+    const text = `The schedule "${id}" has fired, and does not start again until its state is entered again; leave that state, or add reenter: true.`;
+    this.#host.warn?.('SCHEDULE_ENDED', text);
+  }
+
   /** Reports a deadline that starts again and again with the same past time, as when a period is not advanced. */
-  #noteDeadline(source: InternalActor, { type }: EventObject, passedAt: number | undefined): void {
-    if (passedAt === undefined) return void this.#passed?.delete(type);
-    this.#passed ??= new Map();
-    const last = this.#passed.get(type);
-    const count = last?.passedAt === passedAt ? last.count + 1 : 1;
-    this.#passed.set(type, { passedAt, count });
-    if (count !== LOOP_COUNT) return;
-    const text = `The deadline of "${type}" in "${source.id}" has started ${count} times with the same past time, and fires at once each time; advance that time before its state is entered again.`;
+  #checkDeadline({ type }: EventObject, time: number): void {
+    if ((this.fired?.deadlines ?? []).filter((each) => each === time).length < 2) return;
+    const text = `The deadline of "${type}" keeps starting with the same past time, and fires at once each time; advance that time before its state is entered again.`;
     this.#host.warn?.('DEADLINE_REPEATED', text);
   }
 

@@ -21,7 +21,8 @@ function timersOf(actions: readonly unknown[], self: AnyActorRef): Omit<EntryTim
     const named = typeof each === 'string' ? { type: each } : Object(each);
     const action = Object(typeof each === 'function' ? each : snapshot.machine.implementations.actions[named.type]);
     const { collect, delay, event } = action;
-    if (!action.resolve || (!collect && delay === undefined)) return [];
+    // XState lists the timers of `after` among the entry actions, and a restore sets those itself.
+    if (!action.resolve || (!collect && delay === undefined) || event?.type?.startsWith('xstate.after.')) return [];
     const found = unlessThrown(() => {
       const params = typeof named.params === 'function' ? named.params(args) : named.params;
       if (collect) return timersOf(action.resolve(args, snapshot, args, params, action)[2], self);

@@ -10,7 +10,6 @@ import {
   type DroppedFields,
   describeRemaining,
   describeUnhandled,
-  describeUnmoved,
   describeUnrecovered,
   dropFinishedChildren,
   type Migration,
@@ -112,7 +111,7 @@ export function restorerOf(
         ...unconvertedValues(restored),
         ...optional,
         ...remaining.map(describeRemaining),
-        ...restored.unmoved.map(describeUnmoved),
+        ...restored.timerDoubts,
       ],
       dropped: [
         ...undeclared.map(
