@@ -79,6 +79,28 @@ describe('a timer whose key a migration changes', () => {
   });
 });
 
+describe('a named delay', () => {
+  const after = { grace: { actions: record } };
+  const inState = (days: number) =>
+    chart({ initial: 'late', states: { late: { after } } }, { delays: { grace: days * DAY } });
+  const inParent = chart({ initial: 'late', after, states: { late: {} } }, { delays: { grace: 2 * DAY } });
+
+  it.each([
+    ['keeps its time if its value changes', 1, inState(5), {}, [2]],
+    ['gets its new value if it is mapped to itself', 1, inState(5), { grace: 'grace' }, [5]],
+    ['keeps its time in a parent', 1, inParent, {}, [2]],
+    ['does not fire again in a parent', 3, inParent, {}, [2]],
+    ['starts again in a parent if it is mapped to null', 1, inParent, { grace: null }, [3]],
+  ])('%s', async (_, day, machine, delays, days) => {
+    const host = await startHost();
+    await (await host.deploy(inState(2))).create();
+    await host.advance(day * DAY);
+    await host.deploy(machine, { version: 2, migrate: { 1: { delays } } });
+    await host.advance(10 * DAY);
+    expect([await host.runs(), host.codes()]).toEqual([days.map((each) => START + each * DAY), []]);
+  });
+});
+
 describe('a deadline', () => {
   it('is stored as its time, and fires at once if that has passed', async () => {
     const host = await startHost();
@@ -149,6 +171,16 @@ describe('a deadline', () => {
     await host.deploy(next, { version: 2 });
     await host.advance(DAY);
     expect([(await host.runs()).length, host.codes()]).toEqual([count, codes]);
+  });
+
+  it('that is new fires and is logged, although another has fired at its time', async () => {
+    const host = await startHost();
+    await (await host.deploy(renewing('periodEnd'))).create();
+    await host.advance(35 * DAY);
+    const machine = chart({ ...renewing('periodEnd').config, after: { asDate: { actions: record } } }, { delays });
+    await host.deploy(machine, { version: 2 });
+    await host.advance(DAY);
+    expect([(await host.runs()).length, host.codes()]).toEqual([2, ['MACHINE_CHANGED']]);
   });
 
   it('that has fired does not fire again after it was removed and restored', async () => {
@@ -260,17 +292,20 @@ describe('a schedule', () => {
   });
 
   it.each([
-    ['to an earlier time', 25, 20, ['03-25T00:00']],
-    ['to a later time', 15, 20, ['04-01T00:00', '04-15T00:00']],
-    ['while its run is due', 15, 32, ['04-02T00:00', '04-15T00:00']],
-  ])('that a migration moves %s skips no run, and makes up for none', async (_, date, day, runs) => {
+    ['to an earlier time', 25, 20, 'nightly', ['03-25T00:00']],
+    ['to an earlier time that has passed', 25, 27, 'nightly', ['03-28T00:00']],
+    ['to a later time', 15, 20, 'nightly', ['04-15T00:00']],
+    ['to a later time while its run is due', 5, 32, 'nightly', ['04-05T00:00']],
+    ['to the same time while its run is due', 1, 32, 'nightly', ['04-02T00:00']],
+    ['by null', 10, 5, null, ['03-10T00:00', '04-10T00:00']],
+  ])('that a migration moves %s skips no run, and repeats none', async (_, date, day, nightly, runs) => {
     const host = await startHost();
     const monthly = (each: number) =>
       job.provide({ delays: { nightly: cron(`0 0 ${each} * *`, { timeZone: 'UTC' }) } });
     await (await host.deploy(monthly(1))).create();
     await host.close();
     await host.advance(day * DAY);
-    await host.deploy(monthly(date), { version: 2, migrate: { 1: { delays: { nightly: 'nightly' } } } });
+    await host.deploy(monthly(date), { version: 2, migrate: { 1: { delays: { nightly } } } });
     await host.advance((50 - day) * DAY);
     expect([await times(host), host.codes()]).toEqual([runs, []]);
   });
@@ -284,6 +319,13 @@ describe('a schedule', () => {
     await (await host.deploy(chart({ initial: 'waiting', states }, { delays }))).create();
     await host.advance(2 * DAY);
     expect(host.codes()).toEqual(codes);
+  });
+
+  it('that a new version changes without an entry is logged', async () => {
+    const host = await startHost();
+    await (await host.deploy(job)).create();
+    await host.deploy(job.provide({ delays: { nightly: cron('0 3 * * *', { timeZone: 'UTC' }) } }), { version: 2 });
+    expect(host.codes()).toEqual(['MACHINE_CHANGED']);
   });
 
   it('does not repeat a run on a host whose clock is behind', async () => {
@@ -343,6 +385,17 @@ describe('an invalid delay', () => {
     await (await host.deploy(chart({ initial: 'active', states: { active: {} } }))).create();
     const plan = await host.deploy(renewing('misspelt'), { version: 2 });
     expect(await plan.getSnapshot()).toMatchObject({ value: 'active', error: expect.stringContaining('is unknown') });
+  });
+});
+
+it('a migration that turns a date into an invalid one is refused', async () => {
+  const [host, machine] = [await startHost(), chart({ context: () => ({ start: new Date(START) }) })];
+  await (await host.deploy(machine)).create();
+  const context = (old: { strat: Date }) => ({ start: new Date(old.strat) });
+  const snapshot = await (await host.deploy(machine, { version: 2, migrate: { 1: { context } } })).getSnapshot();
+  expect(snapshot).toMatchObject({
+    context: { start: new Date(START) },
+    error: expect.stringContaining('NaN for start'),
   });
 });
 

@@ -2,7 +2,7 @@
 
 type Numbers = ReadonlyMap<string, number>;
 
-/** The numbers at any depth of a context, by path. */
+/** The numbers and dates at any depth of a context, by path. */
 export function numbersIn(context: object): Numbers {
   const [numbers, seen] = [new Map<string, number>(), new Set<unknown>()];
   const visit = (owner: object, prefix: string): void => {
@@ -10,7 +10,7 @@ export function numbersIn(context: object): Numbers {
     seen.add(owner);
     for (const [key, value] of owner instanceof Map ? owner : Object.entries(owner)) {
       const path = prefix + (typeof key === 'string' || typeof key === 'number' ? key : '*');
-      if (typeof value === 'number') numbers.set(path, value);
+      if (typeof value === 'number' || value instanceof Date) numbers.set(path, +value);
       else if (value && typeof value === 'object') visit(value, `${path}.`);
     }
   };

@@ -44,7 +44,7 @@ export function migrateTimers(
     id?.startsWith(AFTER_TIMER_PREFIX) ? match(fitting, delays, id) : undefined;
   const present = (fitting.snapshot.ended ?? []).map((id) => matchOf(id)?.delay);
   const matches = stored.map(({ id }) => matchOf(id));
-  // A deadline cannot move to a state that has its own timer for it.
+  // A timer cannot move to a state that has its own timer for it.
   const own = matches.flatMap((found) => (found && !found.isMoved ? found.delay : []));
   const kept: MigratedTimer[] = [];
   for (const [at, timer] of stored.entries()) {
@@ -53,13 +53,14 @@ export function migrateTimers(
       continue;
     }
     const found = matches[at];
-    if (found?.isMoved && [...own, ...present].includes(found.delay)) continue;
-    if (found) {
+    const isTaken = found?.isMoved && [...own, ...present].includes(found.delay);
+    if (isTaken && hasDeadline(fitting, found.delay)) continue;
+    if (found && !isTaken) {
       const type = found.delay.eventType;
       present.push(found.delay);
       // A new name does not move a deadline. Only an entry such as `{ end: 'end' }` does.
       const [isDeadline, isRenamed] = [hasDeadline(fitting, found.delay), found.oldKey !== undefined];
-      const isChanged = isDeadline ? found.isRenewed || (isRenamed && !timer.isDeadline) : isRenamed;
+      const isChanged = found.isRenewed || (isRenamed && !(isDeadline && timer.isDeadline));
       kept.push({
         timer: { ...timer, id: type, event: { type } },
         delay: found.delay,
@@ -94,14 +95,21 @@ function checkFired(fitting: SnapshotToRestore, id: string, gained: readonly Del
 
 /**
  * Finds the delay for a stored timer id. Returns null if a migration cancels it.
- * A deadline that its state has lost goes on in another active state that has it.
+ * A deadline that its state has lost goes on in another active state that has it. Another delay goes on in a state
+ * above or below its own, if it has a name or an entry in `delays`.
  */
 function match(fitting: SnapshotToRestore, delays: readonly DelayedTransition[], id: string) {
   const same = !hasEntries(fitting.migrations) && delays.find(({ eventType }) => eventType === id);
-  if (same) return { delay: same, oldKey: undefined, isRenewed: false, isMoved: false };
+  if (same) return { delay: same, oldKey: undefined, isRenewed: false, isMoved: false, isDropped: false };
   const own = matchKey(fitting, id, (state) => delays.filter(({ source }) => source === state));
-  const deadlines = delays.filter((delay) => hasDeadline(fitting, delay));
-  return own ?? matchKey(fitting, id, () => deadlines) ?? own;
+  // A deadline that is mapped to null starts again, even if its state still has it.
+  if (own) return own.isDropped && hasDeadline(fitting, own.delay) ? null : own;
+  const deadline = matchKey(fitting, id, () => delays.filter((delay) => hasDeadline(fitting, delay)));
+  if (deadline || own === null) return deadline ?? null;
+  const moved = matchKey(fitting, id, (state) =>
+    delays.filter(({ source }) => state && (isSelfOrSubstateOf(state, source) || isSelfOrSubstateOf(source, state))),
+  );
+  return moved && (typeof moved.delay.delay === 'string' || moved.oldKey || moved.isRenewed) ? moved : undefined;
 }
 
 const hasDeadline = ({ machine }: SnapshotToRestore, { delay }: DelayedTransition): boolean =>
@@ -130,7 +138,7 @@ function matchKey(
       const delay = delaysFor(state).find((each) => String(each.delay) === key);
       const isRenewed = keys.some((each, at) => each === keys[at + 1]);
       const oldKey = key === keys[0] ? undefined : String(keys[0]);
-      if (delay) return { delay, oldKey, isRenewed, isMoved: delay.source !== state };
+      if (delay) return { delay, oldKey, isRenewed, isMoved: delay.source !== state, isDropped: keys.includes(null) };
     }
   }
   return undefined;

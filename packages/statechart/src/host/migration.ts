@@ -16,8 +16,8 @@ export interface Migration {
   readonly ids?: Readonly<Record<string, string>>;
   /**
    * Changed keys of `after`: `{ 1000: 2000 }`. The timer keeps its start time. `null` cancels it. States that still
-   * have the old key are unaffected. A deadline or a schedule keeps its time under a new name. To compute it again, map
-   * its name to itself: `{ end: 'end' }`.
+   * have the old key are unaffected. To compute the timer of a named delay again, map its name to itself:
+   * `{ grace: 'grace' }`.
    */
   readonly delays?: Readonly<Record<string, string | number | null>>;
   /** Changed ids of invoked and spawned actors. `null` drops the actor. */

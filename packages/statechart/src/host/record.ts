@@ -31,8 +31,8 @@ export interface ActorRecord {
 export interface FiredTimes {
   /** The latest time of a schedule. It does not come again if the clock is set back. */
   readonly schedule?: number;
-  /** The times of the latest deadlines. A new version does not fire them again. */
-  readonly deadlines?: readonly number[];
+  /** The event types and times of the latest deadlines. A new version does not fire them again. */
+  readonly deadlines?: readonly (readonly [type: string, time: number])[];
 }
 
 /** The snapshot of a machine. Other actors have no `children`. */

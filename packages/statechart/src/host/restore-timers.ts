@@ -5,7 +5,7 @@ import type { Timing } from './delays.ts';
 import type { DelayedTransition, MigratedTimer } from './fit-timers.ts';
 import { timingAfter } from './gained.ts';
 import type { InternalActor } from './internals.ts';
-import type { ActorIdPath, ActorRecord, TimerRecord } from './record.ts';
+import { type ActorIdPath, type ActorRecord, AFTER_TIMER_PREFIX, type TimerRecord } from './record.ts';
 import type { HostedTimer, UndoableScheduler } from './scheduler.ts';
 import { traitsByKey } from './traits.ts';
 
@@ -82,7 +82,8 @@ export class RestoredTimers {
   add(source: InternalActor, delay: DelayedTransition): boolean {
     const [id, order] = [delay.eventType, Number.MAX_SAFE_INTEGER];
     const timing = timingAfter(source, delay, this.#now, this.#fired?.schedule);
-    if (this.#fired?.deadlines?.includes(timing.time as number)) return false;
+    const prefix = `${AFTER_TIMER_PREFIX}${delay.delay}.`;
+    if (this.#fired?.deadlines?.some(([type, time]) => time === timing.time && type.startsWith(prefix))) return false;
     if (timing.delayMs === 0 && typeof delay.delay === 'string')
       this.doubts.push(
         `its new timer "${delay.delay}" is overdue and fires at once; check that its work was not done before`,
@@ -103,11 +104,12 @@ export class RestoredTimers {
   #changed(source: InternalActor, delay: DelayedTransition, stored: Timing): Timing {
     const { delayMs, dueAt, isDeadline, time } = stored;
     const startedAt = Number.isFinite(dueAt) ? dueAt - delayMs : this.#now;
-    // A changed schedule does not make up for its past times.
-    const after = Math.max(this.#fired?.schedule ?? startedAt, Math.min(this.#now, dueAt - 1));
-    const fresh = timingAfter(source, delay, startedAt, after);
-    const areSchedules = isDeadline && fresh.isDeadline && time === undefined && fresh.time === undefined;
-    // A later time would skip the run for which the timer waits.
-    return areSchedules && fresh.dueAt > dueAt ? stored : fresh;
+    const firstAfter = (at: number) => timingAfter(source, delay, startedAt, Math.max(this.#fired?.schedule ?? at, at));
+    // A delay that becomes a schedule does not make up for its past times.
+    const next = firstAfter(Math.min(this.#now, dueAt - 1));
+    if (!isDeadline || !next.isDeadline || time !== undefined || next.time !== undefined) return next;
+    // The waiting run of a schedule moves to a time near its old one, so that its period has one run.
+    const later = firstAfter(dueAt - 1);
+    return later.dueAt === dueAt ? later : firstAfter(2 * dueAt - later.dueAt - 1);
   }
 }

@@ -141,7 +141,10 @@ export class UndoableScheduler {
     this.fired =
       time === undefined
         ? { ...fired, schedule: Math.max(fired?.schedule ?? dueAt, dueAt) }
-        : { ...fired, deadlines: [...(fired?.deadlines ?? []), time].slice(-KEPT_DEADLINES) };
+        : {
+            ...fired,
+            deadlines: [...(fired?.deadlines ?? []), [timer.event.type, time] as const].slice(-KEPT_DEADLINES),
+          };
     this.transaction?.onUndo(() => Object.assign(this, { fired }));
     return true;
   }
@@ -167,7 +170,7 @@ export class UndoableScheduler {
 
   /** Reports a deadline that starts again and again with the same past time, as when a period is not advanced. */
   #checkDeadline({ type }: EventObject, time: number): void {
-    if ((this.fired?.deadlines ?? []).filter((each) => each === time).length < 2) return;
+    if ((this.fired?.deadlines ?? []).filter((each) => each[0] === type && each[1] === time).length < 2) return;
     const text = `The deadline of "${type}" keeps starting with the same past time, and fires at once each time; advance that time before its state is entered again.`;
     this.#host.warn?.('DEADLINE_REPEATED', text);
   }
