@@ -321,10 +321,11 @@ describe('a schedule', () => {
     expect(host.codes()).toEqual(codes);
   });
 
-  it('that a new version changes without an entry is logged', async () => {
+  it.each([1, 2])('that changes without an entry is logged (version %i)', async (version) => {
     const host = await startHost();
     await (await host.deploy(job)).create();
-    await host.deploy(job.provide({ delays: { nightly: cron('0 3 * * *', { timeZone: 'UTC' }) } }), { version: 2 });
+    await host.deploy(job.provide({ delays: { nightly: cron('0 3 * * *', { timeZone: 'UTC' }) } }), { version });
+    await host.advance(3 * HOUR);
     expect(host.codes()).toEqual(['MACHINE_CHANGED']);
   });
 

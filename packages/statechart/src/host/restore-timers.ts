@@ -65,7 +65,9 @@ export class RestoredTimers {
     const stored: Timing = { delayMs, dueAt, isDeadline, time };
     const compute = () => delay && this.#changed(source, delay, stored);
     this.all.push({ source, target, event, id, isReplaced, order, ...((isChanged && compute()) || stored) });
-    const fresh = this.#isMigrated && !isChanged && migrated.isDeadline ? unlessThrown(compute) : undefined;
+    // A schedule is often changed without a new version.
+    const mayDiffer = this.#isMigrated || (isDeadline && time === undefined);
+    const fresh = mayDiffer && !isChanged && migrated.isDeadline ? unlessThrown(compute) : undefined;
     if (!fresh || !(Math.abs(fresh.dueAt - dueAt) > SAME_TIME_MS)) return;
     const key = delay?.delay;
     // The new key may be a new name, or another deadline. Only the user knows which time is right.
