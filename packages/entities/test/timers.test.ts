@@ -183,6 +183,16 @@ describe('a deadline', () => {
     expect([(await host.runs()).length, host.codes()]).toEqual([2, ['MACHINE_CHANGED']]);
   });
 
+  it('that has fired leaves its state again if a migration has put the entity back there', async () => {
+    const host = await startHost();
+    await (await host.deploy(renewing('periodEnd'))).create();
+    await host.advance(35 * DAY);
+    const migrate = { 1: { states: { renewed: 'active' } } };
+    const plan = await host.deploy(renewing('periodEnd'), { version: 2, migrate });
+    await host.advance(DAY);
+    expect([(await plan.getSnapshot())?.value, host.codes()]).toEqual(['renewed', ['MACHINE_CHANGED']]);
+  });
+
   it('that has fired does not fire again after it was removed and restored', async () => {
     const host = await startHost();
     await (await host.deploy(whole('periodEnd'))).create();

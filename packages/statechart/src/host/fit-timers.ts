@@ -145,7 +145,7 @@ function matchKey(
 }
 
 /** Whether the state can still be active after this delay has ended. */
-function mayHaveFired({ source, eventType }: DelayedTransition): boolean {
+export function mayHaveFired({ source, eventType }: DelayedTransition): boolean {
   const transitions = source.after.filter((each) => each.eventType === eventType);
   const stays = ({ target, reenter }: DelayedTransition) =>
     !target || (!reenter && target.every((to) => isSelfOrSubstateOf(to, source)));

@@ -2,7 +2,7 @@ import type { EventObject } from 'xstate';
 import { unlessThrown } from '../errors.ts';
 import { StorageDecoder } from './decoder.ts';
 import type { Timing } from './delays.ts';
-import type { DelayedTransition, MigratedTimer } from './fit-timers.ts';
+import { type DelayedTransition, type MigratedTimer, mayHaveFired } from './fit-timers.ts';
 import { timingAfter } from './gained.ts';
 import type { InternalActor } from './internals.ts';
 import { type ActorIdPath, type ActorRecord, AFTER_TIMER_PREFIX, type TimerRecord } from './record.ts';
@@ -85,7 +85,9 @@ export class RestoredTimers {
     const [id, order] = [delay.eventType, Number.MAX_SAFE_INTEGER];
     const timing = timingAfter(source, delay, this.#now, this.#fired?.schedule);
     const prefix = `${AFTER_TIMER_PREFIX}${delay.delay}.`;
-    if (this.#fired?.deadlines?.some(([type, time]) => time === timing.time && type.startsWith(prefix))) return false;
+    const hasFired = this.#fired?.deadlines?.some(([type, time]) => time === timing.time && type.startsWith(prefix));
+    // A state that its deadline leaves would wait for ever without it.
+    if (hasFired && mayHaveFired(delay)) return false;
     if (timing.delayMs === 0 && typeof delay.delay === 'string')
       this.doubts.push(
         `its new timer "${delay.delay}" is overdue and fires at once; check that its work was not done before`,
