@@ -145,6 +145,17 @@ it('reports the queued calls whose deadline has passed during downtime', async (
   expect([calls, await metrics()]).toEqual([['0'], { abandoned_total: 9 }]);
 });
 
+it('reports a call that its deadline cuts short after it has waited at another owner', async () => {
+  const before = await open({ concurrency: 1 }, 30_000);
+  await create(before, 'first', 1e9);
+  await create(before, 'queued', 25_000);
+  await test.clock.advance(10_000);
+  await test.kill('a');
+  await cancel(await open({ concurrency: 2 }, 30_000), 'first');
+  await test.clock.advance(30_000);
+  expect(abandoned()).toMatchObject([{ text: expect.stringContaining('may have taken effect') }]);
+});
+
 it('does not report a queued call that an event cancels', async () => {
   const orders = await open({ concurrency: 1 });
   for (const id of ['running', 'queued']) await create(orders, id, 3_000);

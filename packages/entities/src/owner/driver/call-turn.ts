@@ -40,6 +40,8 @@ const limitsOn = attached('promiseLimits', (system: System) => {
 /** The place of one attempt under the limits `concurrency` and `rate`. */
 export class CallTurn {
   isQueued = false;
+  /** Whether the call has waited at an earlier owner. */
+  hasWaitedBefore = false;
   readonly #row: RowView;
   readonly #start: PromiseStart;
   readonly #policy: PromisePolicy;
@@ -152,7 +154,8 @@ export class CallTurn {
   }
 
   readonly #aborted = (): void => {
-    if (this.isQueued || this.#waitedMs > 0) reportAbandoned(this.#row, this.#start, this.#calledAt !== undefined);
+    if (this.isQueued || this.hasWaitedBefore || this.#waitedMs > 0)
+      reportAbandoned(this.#row, this.#start, this.#calledAt !== undefined);
     if (this.#calledAt === undefined) this.#release();
     else this.#expire();
   };

@@ -132,6 +132,7 @@ export class EntityPromises {
         await this.#pause(pauseMs, signal);
       }
       const turn = new CallTurn(row, start, policy);
+      turn.hasWaitedBefore = !!stored?.isWaiting;
       try {
         const failure = policy.attempts ? this.memory.failureOf(id) : undefined;
         if (failure && this.#interrupted.delete(actor)) throw failure.error;
