@@ -116,6 +116,7 @@ it('each export for browsers runs in a page, without the APIs of secure contexts
     snapshots: 1,
     tabs: 1,
     clocks: 3_600_000,
+    deadlines: ['waiting', 'fired'],
     traces: { first: 'spawn', showsPin: false },
     values: {
       sender: ['counter', 'a', 5],

@@ -170,6 +170,17 @@ const uses = {
     return virtual.now();
   },
 
+  async deadlines() {
+    const after = (ms) => {
+      const delays = { due: synod.deadline(() => Date.now() + ms) };
+      const config = { initial: 'waiting', states: { waiting: { after: { due: 'fired' } }, fired: {} } };
+      return createActor(createMachine(config, { delays })).start();
+    };
+    const [far, near] = [after(2 ** 32), after(20)];
+    await new Promise((resolve) => near.subscribe(resolve));
+    return [far, near].map((actor) => actor.getSnapshot().value);
+  },
+
   async traces() {
     const system = await runtime.createSystem({ node: 'a', storage: runtime.createMemoryStorage() });
     const records = [];
