@@ -102,6 +102,17 @@ describe('a named delay', () => {
 });
 
 describe('a deadline', () => {
+  it.each([
+    ['in seconds', END / 1_000, ['DELAY_INVALID']],
+    ['of last year', START - 365 * DAY, []],
+  ])('%s fires at once, and is logged if it lies decades back', async (_, periodEnd, codes) => {
+    const host = await startHost();
+    const machine = chart({ ...renewing('periodEnd').config, context: { periodEnd, runs: [] } }, { delays });
+    await (await host.deploy(machine)).create();
+    await host.advance(1);
+    expect([await host.runs(), host.codes()]).toEqual([[START], codes]);
+  });
+
   it('is stored as its time, and fires at once if that has passed', async () => {
     const host = await startHost();
     const plan = await host.deploy(renewing('periodEnd'));

@@ -44,6 +44,9 @@ interface Armed {
 
 const KEPT_DEADLINES = 16;
 
+/** A date in seconds, or `new Date(null)`, lies in 1970. That is overdue by more than these 30 years. */
+const LONG_AGO_MS = 30 * 365 * 86_400_000;
+
 const keyOf = (source: InternalActor, id: string): string => `${source.sessionId}.${id}`;
 
 const placeOf = (timer: HostedTimer): string | HostedTimer =>
@@ -168,8 +171,13 @@ export class UndoableScheduler {
     this.#host.warn?.('SCHEDULE_ENDED', text);
   }
 
-  /** Reports a deadline that starts again and again with the same past time, as when a period is not advanced. */
+  /** Reports an overdue deadline that lies decades back, or that keeps starting with the same time. */
   #checkDeadline({ type }: EventObject, time: number): void {
+    if (time < this.#host.wallTime() - LONG_AGO_MS)
+      this.#host.warn?.(
+        'DELAY_INVALID',
+        `The deadline of "${type}" lies over 30 years back, and fires at once; return milliseconds, not seconds.`,
+      );
     if ((this.fired?.deadlines ?? []).filter((each) => each[0] === type && each[1] === time).length < 2) return;
     const text = `The deadline of "${type}" keeps starting with the same past time, and fires at once each time; advance that time before its state is entered again.`;
     this.#host.warn?.('DEADLINE_REPEATED', text);
