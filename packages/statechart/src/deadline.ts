@@ -2,7 +2,7 @@ import type { EventObject, MachineContext } from 'xstate';
 import { SynodError } from './errors.ts';
 import { correctTimers } from './plain-timers.ts';
 
-/** What a delay may read. */
+/** The context and the event from which a delay is computed. */
 export interface DelayArguments<TContext, TEvent> {
   readonly context: TContext;
   readonly event: TEvent;

@@ -14,8 +14,8 @@ import type { EntitySettings } from '../settings/settings.ts';
 /** A row, or a group of rows. */
 type Columns = Pick<RowGroup, 'states' | 'details'> & { readonly status: RowGroup['status'] | null };
 
-/** What the migrations do to the states of a row. */
-export interface StateFate {
+/** The states of a row after its migrations, and whether they are certain. */
+interface StateFate {
   readonly states: readonly string[];
   /** For each of `states`, the position of the stored state that it continues, or -1. */
   readonly origins?: readonly number[];

@@ -19,7 +19,7 @@ export interface Stranded {
   /** The entities that a later version than that of any host has stored, and the latest of these versions. */
   newer: number;
   newestVersion: number;
-  /** How many of them are known to have finished. */
+  /** The number of finished entities in `newer`. */
   newerDone: number;
   /** The unfinished entities for which the migrations lack an entry or a state. */
   readonly unfit: RowGroup[];

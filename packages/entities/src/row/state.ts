@@ -64,7 +64,7 @@ export interface RunRecord {
   readonly retryAt?: number;
   /** The length of the pause that ends at `retryAt`. */
   readonly pauseMs?: number;
-  /** Whether its next call has not begun. Release 0.5.0 calls without clearing it. */
+  /** Whether the promise's next call has not begun. Release 0.5.0 calls without clearing it. */
   readonly isWaiting?: boolean;
 }
 
@@ -122,7 +122,7 @@ export interface CallerRecord {
 /** The last request of an instance, or the message with a key, whose failure is in the history. */
 export type FailedRequest = readonly [caller: string, sequence: number, at: number];
 
-/** What one migration has dropped from one context. It has either the `fields`, or the id of a `row` with them. */
+/** The fields that one migration has dropped from one context: either `fields`, or the id of a `row` with them. */
 export interface DroppedRecord {
   readonly owner: string;
   readonly version: number;

@@ -20,9 +20,9 @@ export type DelayedTransition = MachineStateNode['after'][number];
 export interface MigratedTimer {
   readonly timer: TimerRecord;
   readonly delay?: DelayedTransition | undefined;
-  /** Whether its time must be computed again. */
+  /** Whether the timer's time must be computed again. */
   readonly isChanged?: boolean;
-  /** Its stored key, if a migration has renamed that. */
+  /** The timer's stored key, if a migration has renamed it. */
   readonly oldKey?: string | undefined;
   /** Whether `delay` is a deadline or a schedule. */
   readonly isDeadline?: boolean;

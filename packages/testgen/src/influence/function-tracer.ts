@@ -37,7 +37,7 @@ const MAX_WITH_CLOSURES = 3 * MAX_EXPRESSIONS;
 const DESCRIBING =
   /^(from(Promise|Callback|(Event)?Observable|Transition)|createMachine|sendTo(Actor|Entity)|sendParent|forwardTo)$/;
 
-/** The code of those that return an action. */
+/** Matches the source of the functions in `DESCRIBING` that return an action. */
 const SENDING = /\breturn sendTo\(|entity\.message|sendToActor: /;
 
 /** The part of `ArgumentTracer` that enters closures and helpers. */

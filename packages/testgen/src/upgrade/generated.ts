@@ -46,7 +46,7 @@ function withoutField(value: unknown, field: string): unknown {
 }
 
 /** The initial context of a machine, for given and generated inputs. */
-export interface InitialFields {
+interface InitialFields {
   /** The fields that have a value for every input, or for every given one. */
   readonly fields: readonly string[];
   /** The other fields that it always has, except those that are always undefined. */

@@ -10,7 +10,7 @@ export interface StoredEntity {
   readonly id: string;
   /** Throws if the row is unreadable. Returns null if the entity was deleted meanwhile. */
   actor(): ActorRecord | null;
-  /** What earlier migrations have dropped. */
+  /** The fields that earlier migrations have dropped. */
   readonly dropped?: readonly DroppedFields[] | undefined;
   /** Hides the values that the history hides. */
   redact(actor: ActorRecord): ActorRecord;

@@ -32,7 +32,7 @@ export const repetitionHeaders = (isRepeated: boolean) => (isRepeated ? { 'idemp
 /** A definite error whose message and details are meant for the caller. */
 export class HttpRefusal extends Error {
   readonly problem: EntityProblem;
-  /** Whether it is the first outcome of a repeated key. */
+  /** Whether the request repeats a key, so that the outcome is the first request's. */
   isRepeated = false;
 
   constructor(status: number, code: string, message: string, details: EntityProblem['details'] = {}) {

@@ -10,7 +10,7 @@ export type Incident = (typeof DEPLOYMENTS | typeof DRILLS)[number] | 'storm' | 
 export interface SubscriptionPlan extends EntityPlan {
   /** The incidents of each round, which overlap. */
   readonly incidents: readonly (readonly Incident[])[];
-  /** What a new version may change. */
+  /** The kinds of change that a new version may make. */
   readonly changes: readonly Change[];
   /** How a version may write its delays. The first version uses the first form. */
   readonly forms: readonly Form[];

@@ -20,7 +20,7 @@ export type Mistake = (typeof MISTAKES)[number];
 
 const SPELLINGS = ['customer_id', 'customerId', 'customerID', 'customer', 'client'];
 
-/** What the versions of the machine differ in. */
+/** The names and delays of one version of the machine. */
 export interface Shape {
   /** The name of the state that waits for the end of a period. */
   readonly state: string;
