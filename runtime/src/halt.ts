@@ -16,14 +16,15 @@ const haltedError = (actor: Address, reason: unknown, cause?: unknown) =>
     cause,
   });
 
-const store = (storage: Storage, name: string, value: string | null) =>
+/** Stores why an actor must not start. Null lets it start again. */
+export const storeHalt = (storage: Storage, name: string, value: string | null) =>
   storage.write(name, [{ field: FIELD, kind: 'value', value }]);
 
 /** Stores the failure, and returns the error that reports it. */
 export function halt(storage: Storage, actor: Address, cause: unknown): SynodError {
   const reason = describeError(cause).toWellFormed();
   // The system reports a failed disk.
-  store(storage, actorOf(actor), reason).catch(() => {});
+  storeHalt(storage, actorOf(actor), reason).catch(() => {});
   return haltedError(actor, reason, cause);
 }
 
@@ -33,5 +34,5 @@ export function checkNotHalted(actor: Address, stored: DurableState | undefined)
 }
 
 export async function clearHalt(storage: Storage, name: string): Promise<void> {
-  if ((await storage.recover(name))?.[FIELD]) await store(storage, name, null);
+  if ((await storage.recover(name))?.[FIELD]) await storeHalt(storage, name, null);
 }

@@ -11,6 +11,7 @@ export type { JournalCause, JournalFailure, JournalReceipt } from './cells/journ
 export type { DrivenPromise } from './cells/sent-events.ts';
 export type { LeasedCellOptions } from './cells/types.ts';
 export { wallTime } from './clock.ts';
+export { storeHalt } from './halt.ts';
 export { logOf } from './log-of.ts';
 export { changePages, readPages, type SortedPages, sortableKey } from './storage/sorted-pages.ts';
 export { storageFullError } from './storage/storage-errors.ts';

@@ -49,6 +49,7 @@ const SMALL_BYTES = 16_384;
 class Faulty implements FaultyStorage {
   readonly condition$: Observable<StorageCondition>;
   readonly erasing$: Storage['erasing$'];
+  readonly rename: Storage['rename'];
   readonly scan: Storage['scan'];
   readonly table: Storage['table'];
   readonly tableNames: Storage['tableNames'];
@@ -66,6 +67,7 @@ class Faulty implements FaultyStorage {
   constructor(inner: Storage, { seed, clock = systemClock }: FaultyStorageOptions) {
     this.#inner = inner;
     this.erasing$ = inner.erasing$;
+    this.rename = inner.rename?.bind(inner);
     this.scan = inner.scan?.bind(inner);
     this.tableNames = inner.tableNames?.bind(inner);
     const table = inner.table?.bind(inner);

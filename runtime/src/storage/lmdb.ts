@@ -57,7 +57,7 @@ class OnDisk implements LmdbStorage {
   readonly condition$ = new BehaviorSubject<StorageCondition>({ state: 'ready' });
   readonly erasing$ = new Subject<string>();
   readonly #directory: string;
-  readonly #cluster: string;
+  #cluster: string;
   readonly #maxBytes: number;
   #opened: Opened | undefined;
   #opening: Promise<{ readonly incarnation: number }> | undefined;
@@ -146,6 +146,15 @@ class OnDisk implements LmdbStorage {
   }
 
   readonly tableNames = async () => readTableNames(this.#working());
+
+  async rename(cluster: string): Promise<void> {
+    const file = this.#working();
+    file.cluster = cluster;
+    // A checkpoint stores the name, but runs only after a commit.
+    await this.write('$storage', [{ field: 'formerCluster', kind: 'value', value: this.#cluster }]);
+    await file.settle();
+    this.#cluster = cluster;
+  }
 
   table(name: string): StorageTable {
     return {

@@ -16,6 +16,8 @@ const BATCH = 1_000;
  * the data file. Large commits, and all commits when space is low, go directly to the data file.
  */
 export class LoggedFile {
+  /** The cluster that the next identity record names. */
+  cluster: string;
   readonly #file: DataFileHandle;
   readonly #space: DiskSpaceReserve;
   readonly #onFailed: () => void;
@@ -33,6 +35,7 @@ export class LoggedFile {
 
   /** @param onFailed called when nothing can be written any more. */
   constructor(file: DataFileHandle, onFailed: () => void) {
+    this.cluster = file.identity.cluster;
     this.#file = file;
     this.#space = new DiskSpaceReserve(file);
     this.#onFailed = onFailed;
@@ -210,7 +213,8 @@ export class LoggedFile {
    * Builds the identity record, which names the data file's last complete commit and the log that has the later ones.
    */
   #identity(log: string | null = this.#file.log.id): RecordOperation {
-    const { cluster, node } = this.#file.identity;
+    const { cluster } = this;
+    const { node } = this.#file.identity;
     const [incarnation, number] = [this.#incarnation, this.#number];
     const identity: StorageIdentity = { format: STORAGE_FORMAT_VERSION, cluster, node, incarnation, number, log };
     return { key: IDENTITY_KEY, record: encodeRecord(identity) };

@@ -89,6 +89,8 @@ export interface Storage {
   readonly table?: ((name: string) => StorageTable) | undefined;
   /** The names of the tables, which may include empty ones. Exports and imports of entities need it. */
   readonly tableNames?: (() => Promise<readonly string[]>) | undefined;
+  /** Assigns the open storage to another cluster, atomically. The option `cluster` of `recoverGroups` needs it. */
+  readonly rename?: ((cluster: string) => Promise<void>) | undefined;
   /** Waits for pending writes, then closes the storage. Idempotent. */
   close(): Promise<void>;
 }
