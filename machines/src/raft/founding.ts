@@ -1,4 +1,4 @@
-import { assert, Sequence } from '@synod/protocol';
+import { type Address, assert, peerAddresses, Sequence } from '@synod/protocol';
 import { Map as immutableMap } from 'immutable';
 import {
   applyEntries,
@@ -9,9 +9,13 @@ import {
 } from '../_shared/replicated/index.ts';
 import type { RaftDurableState } from './context.ts';
 import { snapshotPlaceholder } from './log.ts';
+import { type RaftSettings, resolveRaftSettings } from './settings.ts';
 
 /** No server led in this term, and none was voted for. */
 const TERM = 1;
+
+/** An upper bound on a cluster's average append rate. */
+const ENTRIES_PER_MS = 10;
 
 /**
  * The initial durable state of a founding server.
@@ -37,20 +41,56 @@ export function foundingState<State>(stateMachine: StateMachine<State>, state: S
 }
 
 /**
- * The state after all entries on one server's disk, from which a cluster that has lost its majority can be founded
- * again. The server cannot know which entries were committed, so all of them count.
+ * A log index that no cluster has reached at a time of day, in milliseconds since 1970. A cluster that begins there
+ * reuses no session id or revision of its predecessors, even if they began with the same data.
  */
-export function survivingState<State>(
+export const unusedIndex = (time: number): number => ENTRIES_PER_MS * time;
+
+/**
+ * Applies all entries on one server's disk. The server cannot know which of them were committed, so all count.
+ * `unapplied` is the entry before which `stateMachine` had to stop, if any.
+ */
+export function replayLog<State>(
   stateMachine: StateMachine<State>,
   { log, snapshot, lastIncludedIndex = 0 }: Partial<RaftDurableState>,
-): State {
+  settings: Partial<RaftSettings> = {},
+) {
   const machine = stateMachine as StateMachine;
   const replicated = restoreReplicatedState(machine, snapshot ?? []);
-  const server = {
-    replicated,
-    waiting: immutableMap<number, never>(),
-    settings: { maxSessions: Number.POSITIVE_INFINITY },
-  };
+  const server = { replicated, waiting: immutableMap<number, never>(), settings: resolveRaftSettings(settings) };
   const { change } = applyEntries(machine, server, log?.slice(lastIncludedIndex) ?? [], lastIncludedIndex + 1);
-  return change.replicated.state as State;
+  return { state: change.replicated.state as State, unapplied: change.unapplied };
+}
+
+/** The state after all entries on one server's disk. */
+export const survivingState = <State>(stateMachine: StateMachine<State>, stored: Partial<RaftDurableState>): State =>
+  replayLog(stateMachine, stored).state;
+
+interface Succession {
+  readonly state: unknown;
+  readonly self: Address;
+  /** The nodes that begin as learners. */
+  readonly peers: readonly string[];
+  /** The lowest index at which the log may begin. */
+  readonly minIndex: number;
+  /** A random whole number. */
+  readonly nonce: number;
+}
+
+/** The durable state with which a server leaves the group of `before`, and becomes the only voter of a new one. */
+export function successorState(
+  stateMachine: StateMachine,
+  before: Partial<RaftDurableState>,
+  { state, self, peers, minIndex, nonce }: Succession,
+) {
+  // Another disk id gives the group a new identity, so that former members cannot join with their logs.
+  const id = ((before.identity?.id ?? 0) + 1 + (nonce % 2 ** 31)) % 2 ** 32;
+  // With `joined`, this server does not yield to those that know its former disk.
+  const identity = { id, starts: 1, nonce: id, joined: true } as const;
+  // A leader sends its snapshot only if its log starts after index 1.
+  const index = Math.max((before.log?.length ?? 0) + 2, minIndex);
+  const learners = Object.fromEntries(peerAddresses(peers, self).map((peer) => [peer, null]));
+  const version = before.configurations?.at(-1)?.version;
+  const configurations = [{ index, voters: { [self]: identity }, learners, ...(version && { version }) }];
+  return { ...foundingState(stateMachine, state, index), identity, configurations, rival: null };
 }

@@ -9,7 +9,14 @@ export {
   sizeOf,
 } from '../_shared/replicated/index.ts';
 export type { RaftDurableState } from './context.ts';
-export { type FoundingState, foundingState, survivingState } from './founding.ts';
+export {
+  type FoundingState,
+  foundingState,
+  replayLog,
+  successorState,
+  survivingState,
+  unusedIndex,
+} from './founding.ts';
 export {
   hasVote,
   isEmptyServer,

@@ -34,6 +34,7 @@ export const OVERVIEW = {
     stop: 'stop the running cluster, and keep its data',
     kv: 'use and operate the key-value store: put, get, watch, backup, node, doctor, ...',
     entities: "operate your app's entities: list, show, resume, migrate, export, import",
+    recover: "found a new cluster from one node's disk: a survivor, a backup or a copy",
     fault: 'inject a fault into the running cluster: kill, pause, partition, delay, ...',
     torture: 'test the store, elections or entities under random faults',
     history: 'check a history of reads and writes for linearizability and weaker consistency',
@@ -59,7 +60,7 @@ export function formatOverview(_program: Command, help: Help): string {
     [heading, ...Object.entries(commands).map(([name, about]) => help.formatItem(name, width, about, help))].join('\n'),
   );
   const usage = 'Usage: synod [--version] [--help] <command> [options]';
-  return `${[usage, PITCH, machines, EXAMPLES, ...others].join('\n\n')}\n${footer()}\n`;
+  return `${[usage, PITCH, `${machines}\n${EXAMPLES}`, ...others].join('\n\n')}\n${footer()}\n`;
 }
 
 /**

@@ -18,6 +18,7 @@ import { addMutantsCommand } from './commands/mutants.ts';
 import { addMutateCommand } from './commands/mutate.ts';
 import { addNewCommand } from './commands/new.ts';
 import { addPropertyCommand } from './commands/property.ts';
+import { addRecoverCommand } from './commands/recover.ts';
 import { addReplayCommand } from './commands/replay.ts';
 import { addRunCommand } from './commands/run.ts';
 import { addSimCommand } from './commands/sim.ts';
@@ -58,6 +59,7 @@ export function createProgram(): Command {
   addValidateCommand(program);
   addExperimentCommand(program);
   addEntitiesCommand(program);
+  addRecoverCommand(program);
   addExplainCommand(program);
   for (const command of program.commands)
     command.addHelpText('after', () => `\nManual: ${manualOfCommand(command.name())}`);

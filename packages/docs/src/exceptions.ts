@@ -35,6 +35,7 @@ export const BLOCKS_TESTED_ELSEWHERE: readonly SnippetRule[] = [
   [/^packages\/entities\/WEB/, /^tsx? (page|expenses?)\./, 'packages/entities/test/page/react.browser.test.ts'],
   [/^packages\/entities\/HTTP/, /^nginx/, 'packages/docs/test/shop-nginx.test.ts'],
   [/^packages\/transactions\/POSTGRES/, /^ts/, 'packages/transactions/test/postgres-host.test.ts'],
+  [/^packages\/replicated\/RESTORE/, ALL, 'packages/cli/test/recover.test.ts'],
   [/^packages\/kv\/API/, /^ts/, 'packages/kv/test/api/manual.test.ts'],
   [/^packages\/kv\/OBSERVE/, /^yaml prometheus/, 'packages/docs/test/clusters.test.ts'],
   [

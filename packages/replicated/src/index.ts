@@ -4,6 +4,7 @@ export type { Lock, LockOptions } from './coordination/locks.ts';
 export type { Singleton } from './coordination/singletons.ts';
 export * from './deprecated.ts';
 export type { MemberChange, Members } from './members.ts';
+export { type RecoverGroupsOptions, type RecoveryPlan, recoverGroups } from './recovery/recover-groups.ts';
 export type { CommandOptions, LeaderState, RequestOptions } from './replica.ts';
 export { type Applied, type Replicated, type ReplicateOptions, replicate } from './replicate.ts';
 export type { Session } from './requests.ts';

@@ -1,6 +1,10 @@
 import { SynodError } from '@synod/protocol';
 import type { GroupFinding } from './findings.ts';
 
+/** Ends each message that lost or restored disks can cause. */
+export const RECOVERY_HINT =
+  'If most disks are lost or come from backups, run "synod recover" on one node; see packages/replicated/RESTORE.md.';
+
 /** The errors and warnings of a replica that needs an operator. Their codes begin with `prefix`. */
 export const replicaErrors = (prefix: string) => ({
   groupMismatch: (name: string, self: string, finding: GroupFinding) =>
@@ -46,13 +50,13 @@ function describeFinding(name: string, self: string, { kind, nodes }: GroupFindi
   switch (kind) {
     case 'other group':
     case 'other data':
-      return `${self} and ${node} hold different Raft groups named "${name}", and both keep their data. Stop the nodes of the wrong group, start them with join: true and empty disks, and add them to the other one.`;
+      return `${self} and ${node} hold different Raft groups named "${name}", and both keep their data. Stop the nodes of the wrong group, start them with join: true and empty disks, and add them to the other one. ${RECOVERY_HINT}`;
     case 'other history':
-      return `${self} and ${node} hold different histories of "${name}", as after a majority has started from older copies of its disks. Keep a copy of the minority's data, which may have lost commands; then start those nodes with join: true and empty disks.`;
+      return `${self} and ${node} hold different histories of "${name}", as after a majority has started from older copies of its disks. Keep a copy of the minority's data, which may have lost commands; then start those nodes with join: true and empty disks. ${RECOVERY_HINT}`;
     case 'lost majority':
-      return `"${name}" has no majority without the former disks of ${nodes.join(', ')}; bring those disks back. If you have restored all members from copies of different ages, restore them again, start all with raft: { identities: false }, and replace the named nodes one at a time.`;
+      return `"${name}" has no majority without the former disks of ${nodes.join(', ')}; bring those disks back. ${RECOVERY_HINT}`;
     case 'not added':
-      return `${node} holds "${name}", but no leader sends it to ${self}. The option peers adds no node to an existing group; add ${self} with changeMembers on a member, or start the other members.`;
+      return `${node} holds "${name}", but no leader sends it to ${self}. The option peers adds no node to an existing group; add ${self} with changeMembers on a member, or start the other members. ${RECOVERY_HINT}`;
     case 'other founders':
       return `${self} and ${node} would found "${name}" with different members; correct the option peers.`;
   }

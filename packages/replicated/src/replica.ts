@@ -21,6 +21,7 @@ import { type RaftActor, watchLeader } from './detector.ts';
 import { createErrors, type RequestErrors } from './errors.ts';
 import { type MemberChange, type Members, trackMembers } from './members.ts';
 import { ReplicaMonitor } from './monitor.ts';
+import { finishRecovery, type RecoveryRules } from './recovery/found-group.ts';
 import type { Session } from './requests.ts';
 import { type ReplicaStatus, replicaStatusOf } from './status.ts';
 
@@ -53,7 +54,7 @@ const HAND_OVER_MS = 1_000;
  */
 export async function startReplica<State, Command, Response>(
   stateMachine: StateMachine<State, Command, Response>,
-  options: ReplicaOptions,
+  options: ReplicaOptions & { readonly recovery?: RecoveryRules<State> },
   safeguards: RaftInput['safeguards'] = {},
 ): Promise<Replica<State, Command, Response>> {
   const { system, peers, name = 'raft', spawn = {} } = options;
@@ -62,6 +63,9 @@ export async function startReplica<State, Command, Response>(
   if (join && options.join !== true)
     logOf(system)?.warn('OPTION_INVALID', 'The option join is no boolean, and counts as true; pass true or false.');
   const input = { writesInParallel: true, ...options.raft, peers, join, safeguards };
+  // An empty group would hide the node's other data.
+  if (!safeguards.hasOtherData)
+    await finishRecovery(stateMachine as StateMachine, { ...options, name, version: safeguards.version });
   const actor = await system.spawn(name, raft(stateMachine), { ...spawn, input });
   return new Replica(stateMachine, options, actor);
 }
@@ -250,6 +254,9 @@ export { type CommandOptions, RaftGroupClient, type RequestOptions } from './cli
 export { createErrors, type RequestErrors } from './errors.ts';
 export type { GroupFinding } from './findings.ts';
 export type { MemberChange, Members } from './members.ts';
+export { foundGroup, type RecoveryRules } from './recovery/found-group.ts';
+export { createOrder } from './recovery/orders.ts';
+export { RECOVERY_HINT } from './replica-errors.ts';
 export { askRequestHandler, requestHandlerProtocol, startRequestHandler } from './request-handler.ts';
 export type { Session } from './requests.ts';
 export { type BatchSchedulers, createBatchSchedulers } from './rounds.ts';

@@ -13,6 +13,7 @@ import type { MemberChange, Members } from './members.ts';
 import {
   type CommandOptions,
   type LeaderState,
+  type RecoveryRules,
   type Replica,
   type ReplicaOptions,
   type RequestOptions,
@@ -106,7 +107,7 @@ export async function replicate<State, Command, Answer>(
 
 /** Does the work of `replicate`, and returns the Raft actor too. */
 export async function startReplicated<State, Command, Answer>(
-  options: ReplicateOptions<State, Command, Answer>,
+  options: ReplicateOptions<State, Command, Answer> & { readonly recovery?: RecoveryRules<State> },
 ): Promise<{ replicated: ReplicatedStateMachine<State, Command, Answer>; actor: RaftActor }> {
   const { stateMachine, name = 'replicated', ...rest } = options;
   const machine = toRaftStateMachine(stateMachine);

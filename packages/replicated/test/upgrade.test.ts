@@ -8,7 +8,7 @@ import { emptyDirectory } from '@synod/test-support/command/synod';
 import { describeBuilds, importOld, OLD_RELEASES, type OldRelease } from '@synod/test-support/old-build';
 import { releasedData } from '@synod/test-support/released-data';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { coordinate, replicate, type StateMachine } from '../src/index.ts';
+import { coordinate, recoverGroups, replicate, type StateMachine } from '../src/index.ts';
 
 const NEW_BUILD = { ...runtime, coordinate, replicate };
 type Build = typeof NEW_BUILD;
@@ -75,6 +75,18 @@ describe.each(OLD_RELEASES)('groups that $version stored', (release) => {
     for (const { read } of nodes) expect(await read()).toEqual(NUMBERS);
     expect(await nodes[1].numbers.execute(-1, PATIENT)).toBe(NUMBERS.length + 1);
     expect((await nodes[2].locks.lock('account', PATIENT)).token).toBeGreaterThan(notes.token);
+  });
+
+  it('are recovered from one disk', async () => {
+    const { directory } = await stored();
+    for (const node of ['b', 'c']) await rm(join(directory, node), { recursive: true });
+    const storage = runtime.createLmdbStorage({ cluster: 'groups', directory: join(directory, 'a') });
+    const system = await runtime.createSystem({ node: 'a', storage });
+    await recoverGroups({ system, peers: ['b', 'c'], tokensAbove: 1_000, confirm: () => true });
+    await system.shutdown();
+    const [, emptied] = await startAll(NEW_BUILD, directory);
+    expect(await emptied.read()).toEqual(NUMBERS);
+    expect((await emptied.locks.lock('other', PATIENT)).token).toBeGreaterThan(1_000);
   });
 
   it('know the disks of their members, so a majority of empty disks founds no new group', async () => {

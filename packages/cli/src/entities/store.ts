@@ -3,9 +3,10 @@ import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { localAccess, postgresAccess, type StoreAccess } from '@synod/entities/internal/operator';
 import { isSynodError, SynodError } from '@synod/protocol';
-import { createLmdbStorage, createSystem, type LogEntry, type System } from '@synod/runtime';
+import { createSystem, type LogEntry, type System } from '@synod/runtime';
 import { usageError } from '@synod/terminal/options';
 import { loadPg } from '@synod/torture/entities/database';
+import { hasStorage, openAs, openAsOwner } from '../data-directory.ts';
 import { printWarning } from './text.ts';
 
 export interface StoreFlags {
@@ -27,24 +28,21 @@ const logOf = (flags: StoreFlags) => (entry: LogEntry) => {
 };
 
 async function openDirectory(directory: string, flags: StoreFlags, call: string): Promise<System> {
-  const open = (node = 'unknown', cluster = 'unknown') =>
-    createSystem({ node, storage: createLmdbStorage({ directory, cluster }), log: logOf(flags) });
-  const isNamed = flags.node !== undefined && flags.cluster !== undefined;
-  if (!isNamed && !existsSync(join(directory, 'data.mdb')))
+  const { node, cluster } = flags;
+  const isNamed = node !== undefined && cluster !== undefined;
+  if (!isNamed && !hasStorage(directory))
     throw usageError(
       call === 'importEntities'
         ? `${directory} holds no data yet; give the names with which the app will open it, with --node and --cluster.`
         : `${directory} holds no data; give the directory that the app passes to createLmdbStorage.`,
     );
-  return open(flags.node, flags.cluster).catch((cause: unknown) => {
+  const opening = isNamed ? openAs(directory, node, cluster, logOf(flags)) : openAsOwner(directory, logOf(flags));
+  return opening.catch((cause: unknown) => {
     if (isSynodError(cause, 'STORAGE_LOCKED'))
       throw new SynodError('STORAGE_LOCKED', `An app is using ${directory}; stop it, or call ${call}() in the app.`, {
         cause,
       });
-    if (isNamed || !isSynodError(cause, 'STORAGE_FOREIGN')) throw cause;
-    // A storage opens only for its own node, which its refusal names.
-    const [, node, cluster] = /^node (\S+) of cluster (\S+)$/.exec(String(cause.details?.found)) ?? [];
-    return open(node, cluster);
+    throw cause;
   });
 }
 

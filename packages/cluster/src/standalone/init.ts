@@ -1,4 +1,3 @@
-import { randomBytes } from 'node:crypto';
 import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { KvBackup } from '@synod/kv/internal';
@@ -8,7 +7,7 @@ import type { Output } from '@synod/terminal/output';
 import { readBackup, restoreNodes } from '../backup/restore.ts';
 import { startKv } from '../node/store.ts';
 import { identifyJoinAddresses, settleContacts } from './contact.ts';
-import { type NodeFile, openNodeStorage, writeNodeFile } from './node-file.ts';
+import { type NodeFile, newClusterId, openNodeStorage, writeNodeFile } from './node-file.ts';
 import { readSecretFiles } from './secrets.ts';
 import type { NodeSettings } from './settings.ts';
 
@@ -36,7 +35,7 @@ export async function initCluster(
   const [member] = (await settleContacts(identifyJoinAddresses(settings, readSecretFiles(settings).trust))).contacts;
   if (member) throw clusterExists(cluster, member.url);
   const backup = backupFile === undefined ? undefined : await readBackup(backupFile, output, signal);
-  const clusterId = randomBytes(8).toString('hex');
+  const clusterId = newClusterId();
   const founded = { node: name, cluster, clusterId, shards, isJoining: false, addresses: {} };
   try {
     await found(data, founded, backup);

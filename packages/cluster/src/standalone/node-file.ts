@@ -1,3 +1,4 @@
+import { randomBytes } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -41,7 +42,7 @@ export async function readNodeFile(settings: NodeSettings): Promise<NodeFile | u
   if (known.node !== name || known.cluster !== cluster)
     throw new SynodError(
       'STORAGE_FOREIGN',
-      `${data} belongs to ${known.node} of the cluster ${known.cluster}, not to ${name} of ${cluster}; correct --name or --cluster, or choose another directory with --data.`,
+      `${data} belongs to ${known.node} of the cluster ${known.cluster}, not to ${name} of ${cluster}; correct --name or --cluster, or choose another directory with --data. "synod recover" turns a copy into a cluster of its own.`,
     );
   checkShards(settings.shards, known.shards);
   return known;
@@ -55,8 +56,19 @@ export async function writeNodeFile(data: string, content: NodeFile): Promise<vo
   await replaceJson(join(data, FILE), { ...content, version: 1 });
 }
 
-/** Opens the storage under the cluster's id, so that the data of another cluster with the same name is refused. */
-export const openNodeStorage = (
-  data: string,
-  { cluster, clusterId }: Pick<NodeFile, 'cluster' | 'clusterId'>,
-): Storage => createLmdbStorage({ directory: data, cluster: `${cluster}.${clusterId}` });
+export const newClusterId = (): string => randomBytes(8).toString('hex');
+
+/** The node.json with which a recovered node begins a new cluster. Undefined if the directory has no such file. */
+export async function successorNodeFile(data: string, cluster: string | undefined): Promise<NodeFile | undefined> {
+  const known = await readJsonIfExists(join(data, FILE), schema);
+  if (!known) return undefined;
+  return { ...known, cluster: cluster ?? known.cluster, clusterId: newClusterId(), isJoining: false, addresses: {} };
+}
+
+type ClusterNames = Pick<NodeFile, 'cluster' | 'clusterId'>;
+
+/** A storage has the cluster's id in its name, so that the data of another cluster with the same name is refused. */
+export const storageClusterOf = ({ cluster, clusterId }: ClusterNames): string => `${cluster}.${clusterId}`;
+
+export const openNodeStorage = (data: string, names: ClusterNames): Storage =>
+  createLmdbStorage({ directory: data, cluster: storageClusterOf(names) });

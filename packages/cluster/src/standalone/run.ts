@@ -1,7 +1,7 @@
 import { setTimeout } from 'node:timers/promises';
 import type { KvLog } from '@synod/kv/internal';
 import { swim } from '@synod/machines/swim';
-import { isSynodError, type Membership } from '@synod/protocol';
+import { isSynodError, type Membership, SynodError } from '@synod/protocol';
 import { type ClusterSystem, createSystem, createWebSocketTransport, type Trust } from '@synod/runtime';
 import { isWildcard } from '@synod/runtime/internal/wire/node';
 import { untilAborted } from '@synod/terminal/interrupt';
@@ -44,6 +44,8 @@ export async function runNode(settings: NodeSettings, log: KvLog, signal: AbortS
     metadata: factsOf(settings, known, trust),
     log,
   }).catch((error: unknown) => {
+    if (isSynodError(error, 'STORAGE_FOREIGN'))
+      throw new SynodError('STORAGE_FOREIGN', `${error.message} If "synod recover" was interrupted, run it again.`);
     throw isSynodError(error, 'STORAGE_CORRUPT') ? storageCorruptError(error, REJOIN) : error;
   });
   try {

@@ -1,5 +1,6 @@
 /** @module-tag slow */
 
+import { recoverGroups } from '@synod/replicated';
 import { describe, expect, test } from 'vitest';
 import { recoverStore } from '../../src/stores/replicated/index.ts';
 import { warnOfHiddenEntities } from '../../src/stores/sorted/node-data.ts';
@@ -25,9 +26,9 @@ async function recoverOnA(nodes: VirtualNodes, others: string): Promise<void> {
 }
 
 /** Follows the manual, and expects that the other nodes then have all entities. */
-async function expectRecovery(nodes: VirtualNodes, all: string): Promise<void> {
+async function expectRecovery(nodes: VirtualNodes, all: string, recover = recoverOnA): Promise<void> {
   await nodes.wipe(all.slice(1));
-  await recoverOnA(nodes, all.slice(1));
+  await recover(nodes, all.slice(1));
   await nodes.start('a', all);
   await nodes.start(all.slice(1), all);
   await nodes.until(() => nodes.voters('a') === all);
@@ -57,10 +58,21 @@ describe.each([
     if (condition === 'down') await nodes.start(survivors, all);
     await nodes.clock.advance(8_000);
     for (const node of 'ac') {
-      expect(await nodes.read(node, 'last')).toContain('recoverStore');
+      expect(await nodes.read(node, 'last')).toContain('RESTORE.md');
       expect(nodes.log).toContain(`${node} ENTITY_STORE_MISMATCH`);
     }
     await expectRecovery(nodes, all);
+  });
+});
+
+test('recoverGroups recovers the store without its name', async () => {
+  await expectRecovery(await filledStore('abc'), 'abc', async (nodes, others) => {
+    await nodes.kill('a');
+    await nodes.clock.advance(60_000);
+    await nodes.boot('a');
+    const { system } = nodes.node('a');
+    await nodes.settle(recoverGroups({ system, peers: [...others], tokensAbove: 'clock', confirm: () => true }));
+    await nodes.kill('a');
   });
 });
 

@@ -1,13 +1,10 @@
-import { type FoundingState, foundingState } from '@synod/machines/internal/raft';
+import { type FoundingState, foundingState, unusedIndex } from '@synod/machines/internal/raft';
 import { SynodError } from '@synod/protocol';
 import { durableChanges } from '@synod/protocol/internal/host';
 import type { Storage } from '@synod/runtime';
 import { checkUnsharded } from '../shards/layout.ts';
 import { kvStore } from '../store.ts';
 import type { KvBackup } from './format.ts';
-
-/** An upper bound on a store's sustained append rate. Multiplied by the time since 1970, it bounds the log index. */
-const ENTRIES_PER_MS = 10;
 
 /** Snapshot parts per commit, a few megabytes in total. A commit needs twice its size in memory and on disk. */
 const PARTS = 32;
@@ -16,7 +13,7 @@ const PARTS = 32;
  * The first log index of the restored cluster. It exceeds every index that the old cluster has used since the backup,
  * so sessions, revisions and events of the two clusters never collide.
  */
-export const nextIndex = ({ revision }: KvBackup): number => Math.max(revision, ENTRIES_PER_MS * Date.now());
+export const nextIndex = ({ revision }: KvBackup): number => Math.max(revision, unusedIndex(Date.now()));
 
 /**
  * Creates a cluster from a backup: writes it to the empty storage of each node, one after the other. `createKvNode`

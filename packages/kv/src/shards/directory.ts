@@ -1,5 +1,6 @@
 import type { StateMachine } from '@synod/machines/raft';
 import { isName } from '@synod/protocol/internal/define';
+import type { RecoveryRules } from '@synod/replicated/internal/replica';
 import { OrderedMap } from 'immutable';
 import * as v from 'valibot';
 import { countSchema } from '../schemas.ts';
@@ -174,3 +175,13 @@ export const directoryMachine: StateMachine<ShardDirectory, DirectoryCommand, Di
     part: v.union([v.array(v.strictTuple([countSchema, session])), table]),
   },
 };
+
+/** After a recovery, all shards are on the node `self`, and move from there to its new peers. */
+export const directoryRecovery = (self: string): RecoveryRules<ShardDirectory> => ({
+  adapt({ table: before }, { peers }) {
+    const epoch = before.epoch + 1;
+    const shards = before.shards.map(() => ({ nodes: [self], leaving: null, founders: [], epoch }));
+    const alone = { ...before, epoch, nodes: [self], shards };
+    return { table: spreadAgain(alone, { type: 'spread', add: peers, remove: [] }) as Table, sessions: OrderedMap() };
+  },
+});

@@ -12,7 +12,7 @@ import { type Clock, systemClock, type Timer } from '@synod/runtime';
 import { distinctUntilChanged, filter, map, merge, type Observable, Subject, share, takeUntil } from 'rxjs';
 import type { KvOptions } from '../node.ts';
 import { requestErrors } from '../request-errors.ts';
-import { directoryMachine } from './directory.ts';
+import { directoryMachine, directoryRecovery } from './directory.ts';
 import { shardQuotaReached, shardsMismatch } from './errors.ts';
 import { checkShardCounts, openLayout, qualifiedName } from './layout.ts';
 import { LocalReplicas } from './local-replicas.ts';
@@ -53,7 +53,11 @@ export async function startGroups<State, Command, Response>(
   const maxStateBytes = quota === null ? null : Math.ceil(quota / shards);
   const raft: Partial<RaftSettings> = { alignsHeartbeats: true, gathersEntries: true, ...given.raft, maxStateBytes };
   const options = { detector: true, ...given, errors: { ...requestErrors, quotaReached: shardQuotaReached }, raft };
-  const directory = await startReplica(directoryMachine, { ...options, name: qualifiedName(given, 'directory') });
+  const directory = await startReplica(directoryMachine, {
+    ...options,
+    name: qualifiedName(given, 'directory'),
+    recovery: directoryRecovery(system.node),
+  });
   const [, intervalMs] = directory.context.settings.electionTimeoutMs;
   const routing = await ShardRouting.start({
     system,

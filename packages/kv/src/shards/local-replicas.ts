@@ -106,7 +106,7 @@ export class LocalReplicas<State, Command, Response> {
     const peers = withoutNodes(founders, [options.system.node]);
     const { system, end } = scopeSystem(options.system);
     const own = { system, name: qualifiedName(options, shard), peers, join: founders.length === 0 };
-    const replica = await startReplica(machineOf(shard), { ...options, ...own });
+    const replica = await startReplica(machineOf(shard), { ...options, ...own, recovery: { startsAlone: true } });
     if (this.#isClosed) return replica.close().then(end);
     this.#running.set(shard, { shard, replica, system, end });
     routing.announce(shard, null);

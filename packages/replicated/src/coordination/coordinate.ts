@@ -13,7 +13,7 @@ import { LeaseCoordinator } from './coordinator.ts';
 import type { ElectOptions, LeaderJob } from './elections.ts';
 import { LeaseExpiry } from './expiry.ts';
 import type { Lock, LockOptions } from './locks.ts';
-import { type LeaseAnswer, type LeaseCommand, type LeaseTable, leaseTableMachine } from './names.ts';
+import { type LeaseAnswer, type LeaseCommand, type LeaseTable, leaseTableGroup } from './names.ts';
 import { type Singleton, singleton } from './singletons.ts';
 
 /** The options of `coordinate`. */
@@ -74,7 +74,7 @@ export async function coordinate(options: CoordinateOptions): Promise<Coordinati
   const { name = 'coordination', leaseMs = 5_000, clockDriftBound = 1.1, ...rest } = options;
   const { system, clock = systemClock } = rest;
   const { node } = system;
-  const { replicated: log, actor: raft } = await startReplicated({ ...rest, name, stateMachine: leaseTableMachine });
+  const { replicated: log, actor: raft } = await startReplicated({ ...rest, name, ...leaseTableGroup });
   const expiry = new LeaseExpiry({ log, clock, leaseMs });
   const isRemoved$ = raft.snapshots$.pipe(
     map(({ context }) => isRemoved(context)),

@@ -1,5 +1,6 @@
 import { type Map as ImmutableMap, Map as immutableMap, OrderedMap } from 'immutable';
 import * as v from 'valibot';
+import type { RecoveryRules } from '../recovery/found-group.ts';
 import { MAX_NAME_LENGTH } from './limits.ts';
 
 // The replicated state behind elections and locks. It uses no clock: changes of `token` and `renewal` show contenders
@@ -160,3 +161,11 @@ export const leaseTableMachine = {
   isRemoval: ({ type }: LeaseCommand): boolean => type !== 'acquire',
   snapshots: { save, restore, part: savedPart },
 };
+
+/** Stored leases stay until they expire, because their holders may have run until a moment ago. */
+const recovery: RecoveryRules<LeaseTable> = {
+  adapt: (table, { tokensAbove }) => ({ ...table, count: Math.max(table.count, tokensAbove) }),
+};
+
+/** The options with which `coordinate` starts its Raft group. */
+export const leaseTableGroup = { stateMachine: leaseTableMachine, recovery };

@@ -2,7 +2,7 @@
 
 import type { RaftContext } from '@synod/machines/raft';
 import { type Address, nodeOf, SynodError } from '@synod/protocol';
-import { createErrors, type GroupFinding, type RequestErrors } from '@synod/replicated/internal/replica';
+import { createErrors, type GroupFinding, RECOVERY_HINT, type RequestErrors } from '@synod/replicated/internal/replica';
 import { localEntitiesError, storeMismatchError } from '../sorted/node-data.ts';
 
 /** The voters and learners of the latest configuration, sorted. */
@@ -15,13 +15,13 @@ function mismatchError(name: string, self: string, { kind, nodes }: GroupFinding
   const [node] = nodes;
   if (kind === 'other data') return localEntitiesError(name, node);
   const texts = {
-    'other group': `${self} and ${node} hold different stores of the entities "${name}"; empty the disks of one store, and call recoverStore if the other has no majority.`,
+    'other group': `${self} and ${node} hold different stores of the entities "${name}"; empty the disks of one store.`,
     'other history': `${self} and ${node} hold different histories of the entities "${name}", as after a majority has started from older copies of its disks; keep a copy of the minority's data, and empty its disks.`,
-    'lost majority': `The entities "${name}" have no majority without the former disks of ${nodes.join(', ')}; bring those back, or call recoverStore on ${self}.`,
-    'not added': `${node} holds the entities "${name}", but no leader sends them to ${self}; start the other members, add this node, or call recoverStore on ${node} if the majority is lost.`,
+    'lost majority': `The entities "${name}" have no majority without the former disks of ${nodes.join(', ')}; bring those back.`,
+    'not added': `${node} holds the entities "${name}", but no leader sends them to ${self}; start the other members, or add this node.`,
     'other founders': `${node} would found the entities "${name}" with other members; correct the option peers.`,
   };
-  return storeMismatchError(texts[kind]);
+  return storeMismatchError(kind === 'other founders' ? texts[kind] : `${texts[kind]} ${RECOVERY_HINT}`);
 }
 
 /** The errors of the replica of the entities `name`. */

@@ -26,6 +26,7 @@ import { replicaHealth } from './health.ts';
 import { nodesOf, replicaErrors } from './identity.ts';
 import { IndexFeed } from './index-feed.ts';
 import { openStoreMembers } from './members.ts';
+import { tableRecovery } from './recover.ts';
 import { RowTables, rowChunkSchema, rowKeySchema, sendableBytes } from './row-tables.ts';
 import { RowWriter } from './row-writer.ts';
 import { type EntityTableCommand, entityTableMachine, type TableReplica } from './state.ts';
@@ -117,6 +118,7 @@ async function openGroup(system: System, name: string, { peers, join = false, ra
       raft: { maxApplied: 32, snapshotBytes: SNAPSHOT_BYTES, alignsHeartbeats: true, ...raft },
       name: raftActorOf(name),
       errors: replicaErrors(name),
+      recovery: tableRecovery,
     },
     { hasOtherData: hasLocalEntities },
   );

@@ -1,17 +1,16 @@
-import { foundingState, survivingState } from '@synod/machines/internal/raft';
 import { address, peerAddresses } from '@synod/protocol';
-import { durableChanges } from '@synod/protocol/internal/host';
+import { createOrder, foundGroup, type RecoveryRules } from '@synod/replicated/internal/replica';
 import type { System } from '@synod/runtime';
-import { internalsOf, logOf } from '@synod/runtime/internal/hosting';
+import { logOf } from '@synod/runtime/internal/hosting';
 import { checkOptions } from '@synod/statechart/internal';
 import { entityInvalidError } from '../../shared/errors.ts';
 import { checkEntitiesName } from '../../values/ids.ts';
 import { FIRST_ROW_KEY, numberIn, successor } from '../sorted/keys.ts';
 import {
   checkClosed,
+  hasReplicatedLog,
   localShards,
   raftActorOf,
-  storedRaftState,
   storeMismatchError,
   VERSION_KEY,
 } from '../sorted/node-data.ts';
@@ -42,29 +41,31 @@ export async function recoverStore(options: RecoverStoreOptions): Promise<void> 
   await withNodeData(options.system, () => foundStore(options));
 }
 
+/** Raises the shards' tokens to the seconds since 1970. On average, no shard changes its owner each second. */
+export const tableRecovery: RecoveryRules<EntityTableState> = {
+  adapt(state, { at }) {
+    if (!state.ownership) return state;
+    const seconds = Math.floor(at / 1_000);
+    const shards = state.ownership.shards.map((shard) => ({ ...shard, token: Math.max(shard.token, seconds) }));
+    return { ...state, ownership: { ...state.ownership, shards } };
+  },
+};
+
 export async function foundStore({ system, name, peers }: RecoverStoreOptions): Promise<void> {
   checkEntitiesName(name);
   if (!Array.isArray(peers)) throw entityInvalidError('option peers', 'pass the names of the other nodes');
-  const { host } = internalsOf(system);
   const actor = raftActorOf(name);
-  const self = address(actor, system.node);
-  const learners = Object.fromEntries(peerAddresses(peers, self).map((peer) => [peer, null]));
+  peerAddresses(peers, address(actor, system.node));
   checkClosed(system, name);
-  const machine = entityTableMachine(new RowTables(system, name));
-  const before = await storedRaftState(system, name);
-  const entries = before.log?.length ?? 0;
-  const state = entries > 0 ? survivingState(machine, before) : await copyLocalRows(system, name);
-  // A new disk id gives the store a new identity, so that nodes of the former one cannot join with their logs.
-  const id = ((before.identity?.id ?? 0) + 1 + Math.floor(host.random() * 2 ** 31)) % 2 ** 32;
-  // With `joined`, this node does not yield to the nodes of the former store.
-  const identity = { id, starts: 1, nonce: id, joined: true };
-  // Raft sends its snapshot only if the log starts after index 1.
-  const index = entries + 2;
-  const configurations = [{ index, voters: { [self]: identity }, learners }];
-  const after = { ...foundingState(machine, state, index), identity, configurations, rival: null };
-  await host.storage.write(actor, durableChanges(Object.keys(after), before, after) ?? []);
-  await system.resume(actor);
-  if (entries === 0) await clearTable(system, name);
+  const hasLog = await hasReplicatedLog(system, name);
+  const initial = hasLog ? EMPTY_TABLE : await copyLocalRows(system, name);
+  const machine = { ...entityTableMachine(new RowTables(system, name)), initial };
+  await foundGroup(
+    machine,
+    { system, name: actor, recovery: hasLog ? tableRecovery : {} },
+    createOrder(system, peers, 'clock'),
+  );
+  if (!hasLog) await clearTable(system, name);
 }
 
 /** Copies the local table to the spare one of the replicated store, and returns the state that selects it. */

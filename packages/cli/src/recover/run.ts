@@ -1,0 +1,76 @@
+import { createInterface } from 'node:readline';
+import { storageClusterOf, successorNodeFile, writeNodeFile } from '@synod/cluster/standalone/node-file';
+import { type RecoveryPlan, recoverGroups } from '@synod/replicated';
+import type { System } from '@synod/runtime';
+import { usageError } from '@synod/terminal/options';
+import { formatTable, Output } from '@synod/terminal/output';
+import { whileWaiting } from '@synod/terminal/waiting';
+import { hasStorage, openAs, openAsOwner } from '../data-directory.ts';
+
+export interface RecoverFlags {
+  readonly data: string;
+  readonly peers?: readonly string[];
+  readonly cluster?: string;
+  readonly tokensAbove?: number | 'clock';
+  readonly empty?: readonly string[];
+  readonly node?: string;
+  readonly yes?: boolean;
+  readonly json?: boolean;
+}
+
+export async function runRecovery(flags: RecoverFlags): Promise<void> {
+  const { data, peers = [], empty } = flags;
+  const output = new Output(flags.json === true);
+  const system = await whileWaiting(output, `checking ${data}`, openSystem(flags));
+  const { node } = system;
+  try {
+    if ((flags.node ?? node) !== node) throw usageError(`${data} belongs to ${node}, and a node keeps its name.`);
+    const nodeFile = await successorNodeFile(data, flags.cluster);
+    const tokensAbove = flags.tokensAbove ?? (nodeFile && 'clock');
+    if (tokensAbove === undefined)
+      throw usageError(
+        'Give --tokens-above clock. If the app stores fencing tokens in 32 bits, give a number above all tokens so far instead.',
+      );
+    const confirm = async (plan: RecoveryPlan) => {
+      output.result(describePlan(plan), { plan });
+      if (!flags.yes && !(await askOperator(output))) return false;
+      // From here on, the node cannot start until the last step has renamed its storage to match this file.
+      if (nodeFile) await writeNodeFile(data, nodeFile);
+      return true;
+    };
+    const cluster = nodeFile ? storageClusterOf(nodeFile) : flags.cluster;
+    await recoverGroups({ system, peers, tokensAbove, cluster, empty, confirm });
+  } finally {
+    await system.shutdown();
+  }
+  const where = flags.cluster ? ` in the cluster ${flags.cluster}` : '';
+  output.result(`Recovered. Start ${node}${where}, then let the other nodes join with empty directories.`, {
+    recovered: node,
+  });
+}
+
+async function openSystem({ data, node, cluster, empty }: RecoverFlags): Promise<System> {
+  if (hasStorage(data)) return openAsOwner(data, false);
+  if (node && cluster && empty) return openAs(data, node, cluster, false);
+  throw usageError(
+    `${data} holds no data; give the data directory of one node. If all disks are lost, add --empty, --node and --cluster.`,
+  );
+}
+
+function describePlan({ groups, warnings }: RecoveryPlan): string {
+  const rows = groups.map((group) => [group.name, group.lastLogTerm, group.lastLogIndex, group.members].map(String));
+  const table = formatTable([['GROUP', 'TERM', 'INDEX', 'FORMER MEMBERS'], ...rows], () => undefined);
+  return [table, '', ...warnings, ''].join('\n');
+}
+
+async function askOperator(output: Output): Promise<boolean> {
+  if (output.isJson || !process.stdin.isTTY) {
+    output.remark('Add --yes to confirm.');
+    return false;
+  }
+  const terminal = createInterface({ input: process.stdin, output: process.stderr, prompt: 'Type "yes" to go on: ' });
+  terminal.prompt();
+  const answer = await terminal[Symbol.asyncIterator]().next();
+  terminal.close();
+  return answer.value?.trim() === 'yes';
+}
