@@ -14,6 +14,7 @@ import type {
   ReadIndex,
   ReadIndexReply,
   ReadRequest,
+  RequestSnapshot,
   RequestVote,
   RequestVoteReply,
   TimeoutNow,
@@ -58,11 +59,15 @@ export type RaftEvent =
       | TimeoutNow
       | InstallSnapshot
       | InstallSnapshotReply
+      | RequestSnapshot
       | RegisterClient
       | ClientRequest
       | ClientRequests
     >
   | DetectorSuspected
+  /** Input from the embedder: a follower asks for the leader's state. The embedder repeats it, or cancels it. */
+  | { readonly type: 'rebuild.request' }
+  | { readonly type: 'rebuild.cancel' }
   /** The random delay between suspecting the leader and starting an election has elapsed. */
   | { readonly type: 'election.due' }
   /** The other founders have had their time to answer. */

@@ -8,6 +8,7 @@ import {
   saveReplicatedState,
 } from '../_shared/replicated/index.ts';
 import type { RaftDurableState } from './context.ts';
+import { schemasAtStart } from './extensions/safeguard-state.ts';
 import { snapshotPlaceholder } from './log.ts';
 import { type RaftSettings, resolveRaftSettings } from './settings.ts';
 
@@ -52,12 +53,17 @@ export const unusedIndex = (time: number): number => ENTRIES_PER_MS * time;
  */
 export function replayLog<State>(
   stateMachine: StateMachine<State>,
-  { log, snapshot, lastIncludedIndex = 0 }: Partial<RaftDurableState>,
+  { log, snapshot, lastIncludedIndex = 0, schemas }: Partial<RaftDurableState>,
   settings: Partial<RaftSettings> = {},
 ) {
   const machine = stateMachine as StateMachine;
   const replicated = restoreReplicatedState(machine, snapshot ?? []);
-  const server = { replicated, waiting: immutableMap<number, never>(), settings: resolveRaftSettings(settings) };
+  const server = {
+    replicated,
+    waiting: immutableMap<number, never>(),
+    settings: resolveRaftSettings(settings),
+    schemas: schemasAtStart(machine, schemas),
+  };
   const { change } = applyEntries(machine, server, log?.slice(lastIncludedIndex) ?? [], lastIncludedIndex + 1);
   return { state: change.replicated.state as State, unapplied: change.unapplied };
 }

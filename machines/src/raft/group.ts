@@ -14,6 +14,9 @@ import { identityFieldOf, isVoter } from './recognition.ts';
  */
 export const PROFILE_TERM = Number.MAX_SAFE_INTEGER - 1;
 
+/** The `lastLogIndex` with which a question says that its sender knows the field `schemas` of a profile. */
+export const SCHEMAS_INDEX = Number.MAX_SAFE_INTEGER - 1;
+
 export const isEmptyServer = ({ log }: RaftContext): boolean => lastIndex(log) === 0;
 
 /**
@@ -49,7 +52,12 @@ export function profileOf(server: RaftContext): ServerProfile {
  */
 export function profileQuestion(server: RaftContext): PreVote {
   const last = isEmptyServer(server) ? 0 : Number.MAX_SAFE_INTEGER;
-  return { type: 'PreVote', nextTerm: PROFILE_TERM, lastLogIndex: last, lastLogTerm: last };
+  return {
+    type: 'PreVote',
+    nextTerm: PROFILE_TERM,
+    lastLogIndex: server.schemas ? SCHEMAS_INDEX : last,
+    lastLogTerm: last,
+  };
 }
 
 /** Whether the configuration records the disk that a profile shows, and the logs have not forked. */

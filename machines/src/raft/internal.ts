@@ -4,11 +4,14 @@ export {
   applyCommand,
   type ClientReplies,
   type ClientRequests,
+  type CommandCheck,
+  type CommandChecker,
   firstStatePart,
   type RegisterClient,
   sizeOf,
 } from '../_shared/replicated/index.ts';
 export type { RaftDurableState } from './context.ts';
+export { predatesChecks } from './extensions/checks.ts';
 export {
   type FoundingState,
   foundingState,

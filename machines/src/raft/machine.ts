@@ -13,6 +13,7 @@ import { memberExtension } from './extensions/members.ts';
 import { parallelWriteExtension } from './extensions/parallel-writes.ts';
 import { preVoteExtension } from './extensions/pre-vote.ts';
 import { readExtension } from './extensions/reads.ts';
+import { rebuildExtension } from './extensions/rebuilds.ts';
 import { rehearsalExtension } from './extensions/rehearsals.ts';
 import { retryExtension } from './extensions/retries.ts';
 import { slowLinkExtension } from './extensions/slow-links.ts';
@@ -43,6 +44,7 @@ const extensionsFor = (stateMachine: StateMachine) => [
   leaseExtension(stateMachine),
   readExtension(stateMachine),
   snapshotExtension(stateMachine),
+  rebuildExtension(stateMachine),
   fullDiskExtension(stateMachine),
   batchExtension(stateMachine),
   parallelWriteExtension(),

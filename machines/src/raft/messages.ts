@@ -3,6 +3,7 @@ import {
   type ClientReplies,
   type ClientReply,
   command,
+  commandCheck,
   countSchema,
   noop,
   type RegisterClientReply,
@@ -31,7 +32,7 @@ const shown = { identity: v.exactOptional(identity) };
 /** An entry of the replicated log, with the term in which the leader received it. */
 export const entry = v.variant('kind', [
   /** Commands come first: the kinds are tried in this order, and most entries are commands. */
-  v.strictObject({ kind, term: countSchema, ...fields, error, version }),
+  v.strictObject({ kind, term: countSchema, ...fields, error, version, check: v.exactOptional(commandCheck) }),
   /**
    * The first entry of a leader's term (§8 of the paper).
    * It commits entries of earlier terms and shows how far the log is committed.
@@ -201,6 +202,14 @@ export const installSnapshotReply = v.strictObject({
   ...shown,
 });
 
+/** RequestSnapshot: follower → leader (no paper). It asks for a new snapshot at `lastApplied` or later. */
+export const requestSnapshot = v.strictObject({
+  type: v.literal('RequestSnapshot'),
+  term: countSchema,
+  lastApplied: countSchema,
+  ...shown,
+});
+
 /**
  * IdentityRefused: any → a server whose disk is older (no paper).
  * The others remember the start that is `known`, and it does not.
@@ -256,6 +265,7 @@ export type ChangeMembers = v.InferOutput<typeof changeMembers>;
 export type ChangeMembersReply = v.InferOutput<typeof changeMembersReply>;
 export type InstallSnapshot = v.InferOutput<ReturnType<typeof installSnapshot>>;
 export type InstallSnapshotReply = v.InferOutput<typeof installSnapshotReply>;
+export type RequestSnapshot = v.InferOutput<typeof requestSnapshot>;
 export type RequestVote = v.InferOutput<typeof requestVote>;
 export type RequestVoteReply = v.InferOutput<typeof requestVoteReply>;
 export type TimeoutNow = v.InferOutput<typeof timeoutNow>;
@@ -274,6 +284,7 @@ export type RaftMessage =
   | AppendEntriesReply
   | InstallSnapshot
   | InstallSnapshotReply
+  | RequestSnapshot
   | LeaseGranted
   | ReadReply
   | ReadIndex

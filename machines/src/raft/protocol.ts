@@ -1,7 +1,8 @@
 import { defineProtocol } from '@synod/protocol';
 import { withWildcardFallback } from '@synod/statechart/internal';
 import * as v from 'valibot';
-import { clientRequest, clientRequests, registerClient, type StateMachine } from '../_shared/replicated/index.ts';
+import { clientRequest, registerClient, type StateMachine } from '../_shared/replicated/index.ts';
+import { requestSchemas } from './extensions/checks.ts';
 import { figure2Machine } from './figure2.ts';
 import { raftMachine } from './machine.ts';
 import * as messages from './messages.ts';
@@ -24,6 +25,7 @@ export const raft = <State, Command, Response>(stateMachine: StateMachine<State,
       AppendEntriesReply: messages.appendEntriesReply,
       InstallSnapshot: messages.installSnapshot(stateMachine.snapshots?.part ?? v.unknown()),
       InstallSnapshotReply: messages.installSnapshotReply,
+      RequestSnapshot: messages.requestSnapshot,
       LeaseGranted: messages.leaseGranted,
       ReadRequest: messages.readRequest,
       ReadIndex: messages.readIndex,
@@ -32,8 +34,7 @@ export const raft = <State, Command, Response>(stateMachine: StateMachine<State,
       Profile: messages.profile,
       ChangeMembers: messages.changeMembers,
       RegisterClient: registerClient,
-      ClientRequest: clientRequest(stateMachine.command),
-      ClientRequests: clientRequests(stateMachine.command),
+      ...requestSchemas<Command>(stateMachine),
     },
     durable: [
       'currentTerm',
@@ -45,6 +46,7 @@ export const raft = <State, Command, Response>(stateMachine: StateMachine<State,
       'identity',
       'promisedMs',
       'rival',
+      'schemas',
     ],
     properties: raftProperties,
     view: {

@@ -191,7 +191,8 @@ export const guards = {
   isStale: guard(({ currentTerm }, event) => 'term' in event && event.term < currentTerm),
   isCurrent: guard(isCurrentTerm),
   commitIndexIsAhead: guard(
-    (server) => server.commitIndex > server.lastApplied && !server.appliesLater && !cannotApply(server),
+    (server) =>
+      server.commitIndex > server.lastApplied && !server.appliesLater && !server.isRebuilding && !cannotApply(server),
   ),
 
   // Rules for followers.

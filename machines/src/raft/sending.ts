@@ -58,6 +58,7 @@ export function sendAppendEntries(stateMachine: StateMachine, server: RaftContex
     if (isReady) {
       const maxBytes = Math.min(settings.maxBytes, roomIn(flow, settings));
       entries = entriesFor(
+        stateMachine,
         server,
         peer,
         entriesFrom(log, prevLogIndex + 1, settings.maxEntries, maxBytes, commandBytes),

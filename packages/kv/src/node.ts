@@ -1,6 +1,7 @@
 import { RAFT_OPTIONS } from '@synod/machines/internal/_shared';
 import { nodeOf } from '@synod/protocol';
 import { checkNodeOptions } from '@synod/protocol/internal/host';
+import { type ReplicaComparer, startComparer } from '@synod/replicated/internal/compare';
 import {
   type LeaderState,
   type MemberChange,
@@ -18,7 +19,6 @@ import { map, type Observable, takeUntil } from 'rxjs';
 import type { KvApi, KvOptions } from './api.ts';
 import { backupSourceOf, writeBackup } from './backup/write.ts';
 import { changesOfCommand } from './changes.ts';
-import { type ReplicaComparer, startComparer } from './compare/comparer.ts';
 import type { KvComparison } from './compare/comparison.ts';
 import { itemsOfStore } from './compare/hash.ts';
 import { LocalCopy } from './copy.ts';

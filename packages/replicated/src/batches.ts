@@ -1,4 +1,4 @@
-import type { ClientReplies, ClientRequests } from '@synod/machines/internal/raft';
+import type { ClientReplies, ClientRequests, CommandCheck } from '@synod/machines/internal/raft';
 import type { LeaderClient } from './leader.ts';
 import type { BatchScheduler } from './rounds.ts';
 import { type ClientSession, EXPIRED, type RequestNumber } from './session.ts';
@@ -15,9 +15,16 @@ export interface BatchedResult {
   readonly response: unknown;
 }
 
+/** The record of the schema that has returned a command, and the schema's input. */
+export interface Checked {
+  readonly check: CommandCheck;
+  readonly input: unknown;
+}
+
 interface Member {
   readonly number: RequestNumber;
   readonly command: unknown;
+  readonly checked: Checked | undefined;
   readonly resolve: (tried: BatchedResult) => void;
 }
 
@@ -47,7 +54,13 @@ export class CommandBatcher {
   }
 
   /** Assigns `command` a sequence number in `session` and adds it to the current batch. */
-  send(session: ClientSession, command: unknown, deadline: number, signal?: AbortSignal): Promise<BatchedResult> {
+  send(
+    session: ClientSession,
+    command: unknown,
+    deadline: number,
+    signal?: AbortSignal,
+    checked?: Checked,
+  ): Promise<BatchedResult> {
     const bytes = this.#parts.bytes(command);
     let batch = this.#open;
     if (batch?.session !== session || batch.bytes + bytes > MAX_BYTES) {
@@ -61,7 +74,7 @@ export class CommandBatcher {
     if (signal) batch.signals.push(signal);
     batch.bytes += bytes;
     batch.deadline = Math.min(batch.deadline, deadline);
-    return new Promise((resolve) => members.push({ number: session.begin(), command, resolve }));
+    return new Promise((resolve) => members.push({ number: session.begin(), command, checked, resolve }));
   }
 
   async #exchange(batch: Batch): Promise<void> {
@@ -75,7 +88,11 @@ export class CommandBatcher {
       answeredBelow: session.answeredBelow,
       commands: members.map(({ command }) => command),
     };
-    const { reply, ...tried } = await this.#parts.leader.tryOnce<ClientReplies>(request, batch);
+    // A node checks all of its commands or none.
+    const checked = members[0]?.checked && members.map((member) => member.checked as Checked);
+    const message = checked ? { ...request, checks: checked.map(({ check }) => check) } : request;
+    const unchecked = checked && { ...request, commands: checked.map(({ input }) => input) };
+    const { reply, ...tried } = await this.#parts.leader.tryOnce<ClientReplies>(message, batch, unchecked);
     const sent = reply?.status === 'NOT_TAKEN' ? 0 : tried.sent;
     for (const [at, { number, resolve }] of members.entries())
       resolve({ number, sent, response: responseIn(reply, at) });

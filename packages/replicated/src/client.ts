@@ -44,7 +44,7 @@ export interface CommandOptions extends RequestOptions {
 }
 
 /** A node's view of a Raft group. */
-interface Group extends Pick<LeaderClientDeps, 'self' | 'known' | 'elected$'> {
+interface Group extends Pick<LeaderClientDeps, 'self' | 'known' | 'elected$' | 'predatesChecks'> {
   /** Returns the context of the local Raft server, or undefined if there is none that can serve reads. */
   readonly copy: () => RaftContext | undefined;
   /** Returns the error of all requests while this node must not serve. */
@@ -97,12 +97,15 @@ export class RaftGroupClient<State, Command, Response> {
    * Executes `command` and returns its answer. The local replica answers a read once it has applied all commands that
    * were acknowledged before the call. If there is no local replica, or it lags, the leader answers.
    */
-  async execute(command: Command, options: CommandOptions & Pick<RequestDeadline, 'signal'> = {}): Promise<Response> {
-    const { session, signal } = options;
+  async execute(
+    command: Command,
+    options: CommandOptions & Pick<RequestDeadline, 'signal' | 'checked'> = {},
+  ): Promise<Response> {
+    const { session, signal, checked } = options;
     const timeoutMs = millisecondsOf(options.timeoutMs, this.#timeoutMs);
     this.#check();
     if (session) checkSession(this.errors, session);
-    const limit: RequestDeadline = { timeoutMs, deadline: this.#clock.now() + timeoutMs, signal };
+    const limit: RequestDeadline = { timeoutMs, deadline: this.#clock.now() + timeoutMs, signal, checked };
     if (!this.#stateMachine.isRead?.(command)) {
       if (session?.owner !== undefined) await this.#checkOwner(session, timeoutMs);
       return (await this.#requests.execute(command, limit, session)) as Response;

@@ -1,15 +1,20 @@
 import { RAFT_OPTIONS } from '@synod/machines/internal/_shared';
 import { applyCommand } from '@synod/machines/internal/raft';
 import { isSynodError, SynodError } from '@synod/protocol';
-import { checkNodeOptions, describeIssues } from '@synod/protocol/internal/host';
+import { checkNodeOptions } from '@synod/protocol/internal/host';
 import { systemClock } from '@synod/runtime';
 import { checkSerialisable } from '@synod/runtime/internal';
 import { internalsOf, logOf } from '@synod/runtime/internal/hosting';
 import { checkOptions, type OptionLog } from '@synod/statechart/internal';
 import { distinctUntilChanged, map, mergeMap, type Observable, takeUntil } from 'rxjs';
 import { DEFAULT_TIMEOUT_MS, millisecondsOf } from './client.ts';
+import { type CommandOutcome, MAX_PAYLOAD_BYTES } from './commands/applier.ts';
+import { copyOf } from './commands/copy.ts';
+import { SchemaChecker } from './commands/schema.ts';
 import type { RaftActor } from './detector.ts';
+import { DifferenceWatch } from './differences.ts';
 import type { MemberChange, Members } from './members.ts';
+import { rebuildReplica } from './rebuild.ts';
 import {
   type CommandOptions,
   type LeaderState,
@@ -20,7 +25,7 @@ import {
   startReplica,
 } from './replica.ts';
 import type { RequestDeadline } from './requests.ts';
-import { type CommandOutcome, MAX_PAYLOAD_BYTES, type StateMachine, toRaftStateMachine } from './state-machine.ts';
+import { type AdaptedMachine, checkStateMachine, type StateMachine, toRaftStateMachine } from './state-machine.ts';
 import type { ReplicaStatus } from './status.ts';
 import { VersionGate, versionOf } from './versions.ts';
 
@@ -81,6 +86,12 @@ export interface Replicated<State, Command, Answer> {
    * cluster. After `REPLICATED_TIMEOUT`, repeat the change to wait for its end.
    */
   changeMembers(change: MemberChange, options?: RequestOptions): Promise<void>;
+  /**
+   * Replaces this follower's state with the leader's, after `status().difference`. It applies no command meanwhile.
+   * `timeoutMs` limits the time without progress.
+   * @throws SynodError `REPLICATED_REBUILD_FAILED`, also on the leader.
+   */
+  rebuild(options?: RequestOptions): Promise<void>;
   /** Transfers leadership if this node leads, then stops the replica. Its data is kept. */
   close(): Promise<void>;
 }
@@ -95,22 +106,30 @@ export async function replicate<State, Command, Answer>(
 ): Promise<Replicated<State, Command, Answer>> {
   const log = logOf(options.system);
   const names = 'system stateMachine peers join name raft spawn clock detector timeoutMs attemptTimeoutMs';
-  const parts = 'initial apply version since command isRead isRemoval bytes size snapshots';
+  const parts = 'initial apply version since command isRead isRemoval bytes size snapshots isImmutable';
   checkNodeOptions('replicate', options, names, {
     within: { raft: RAFT_OPTIONS },
     elsewhere: { stateMachine: parts },
     log,
   });
   checkOptions('stateMachine', options.stateMachine, parts, { log });
-  return (await startReplicated(options)).replicated;
+  checkStateMachine(options.stateMachine);
+  return (await startReplicated(options, true)).replicated;
 }
 
-/** Does the work of `replicate`, and returns the Raft actor too. */
+/**
+ * Does the work of `replicate`, and returns the Raft actor too. `isUsers`: the state machine is not Synod's own, so its
+ * schema may change commands, and its replicas are compared.
+ */
 export async function startReplicated<State, Command, Answer>(
   options: ReplicateOptions<State, Command, Answer> & { readonly recovery?: RecoveryRules<State> },
+  isUsers = false,
 ): Promise<{ replicated: ReplicatedStateMachine<State, Command, Answer>; actor: RaftActor }> {
   const { stateMachine, name = 'replicated', ...rest } = options;
-  const machine = toRaftStateMachine(stateMachine);
+  const checker = new SchemaChecker(stateMachine);
+  const machine = isUsers
+    ? toRaftStateMachine(stateMachine, checker)
+    : toRaftStateMachine({ ...stateMachine, isImmutable: true });
   const replica = await startReplica(machine, { ...rest, name }, { version: versionOf(stateMachine) });
   const { host } = internalsOf(rest.system);
   if ('crash' in host.storage)
@@ -119,7 +138,16 @@ export async function startReplicated<State, Command, Answer>(
       `"${name}" is stored in memory, so a restart can lose acknowledged commands or give a lock two holders; pass a storage on disk to createSystem.`,
     );
   rest.system.beforeShutdown(() => replica.handOver());
-  return { replicated: new ReplicatedStateMachine(options, machine, replica), actor: replica.actor };
+  const differences = isUsers ? new DifferenceWatch(options, machine, replica) : undefined;
+  const replicated = new ReplicatedStateMachine(options, { machine, checker, replica, differences });
+  return { replicated, actor: replica.actor };
+}
+
+interface ReplicatedParts<State, Command, Answer> {
+  readonly machine: AdaptedMachine<State, Command, Answer>;
+  readonly checker: SchemaChecker;
+  readonly replica: Replica<State, Command, CommandOutcome<Answer>>;
+  readonly differences: DifferenceWatch<State, Command, Answer> | undefined;
 }
 
 export class ReplicatedStateMachine<State, Command, Answer> implements Replicated<State, Command, Answer> {
@@ -128,7 +156,10 @@ export class ReplicatedStateMachine<State, Command, Answer> implements Replicate
   readonly applied$: Observable<Applied<Command, Answer>>;
   readonly leader$: Observable<LeaderState>;
   readonly members$: Observable<Members>;
-  readonly #machine: ReturnType<typeof toRaftStateMachine<State, Command, Answer>>;
+  readonly #machine: AdaptedMachine<State, Command, Answer>;
+  readonly #checker: SchemaChecker;
+  readonly #differences: DifferenceWatch<State, Command, Answer> | undefined;
+  readonly #rebuild: (timeoutMs: number) => Promise<void>;
   readonly #replica: Replica<State, Command, CommandOutcome<Answer>>;
   readonly #versions: VersionGate<Command>;
   readonly #timeoutMs: number;
@@ -141,14 +172,16 @@ export class ReplicatedStateMachine<State, Command, Answer> implements Replicate
       stateMachine,
       timeoutMs = DEFAULT_TIMEOUT_MS,
     }: ReplicateOptions<State, Command, Answer>,
-    machine: ReturnType<typeof toRaftStateMachine<State, Command, Answer>>,
-    replica: Replica<State, Command, CommandOutcome<Answer>>,
+    { machine, checker, replica, differences }: ReplicatedParts<State, Command, Answer>,
   ) {
     const { actor, leader$, members$ } = replica;
     this.node = replica.node;
     this.leader$ = leader$;
     this.members$ = members$;
     this.#machine = machine;
+    this.#checker = checker;
+    this.#differences = differences;
+    this.#rebuild = (ms) => rebuildReplica({ system, clock, replica }, ms);
     this.#replica = replica;
     this.#versions = new VersionGate(stateMachine, replica, clock);
     this.#timeoutMs = timeoutMs;
@@ -175,15 +208,13 @@ export class ReplicatedStateMachine<State, Command, Answer> implements Replicate
   }
 
   /** `execute` with a signal, which ends the request if it has not left this node. */
-  async executeAbortable(
-    command: Command,
-    options?: CommandOptions & Pick<RequestDeadline, 'signal'>,
-  ): Promise<Answer> {
-    const checked = this.#checked(command);
-    const version = this.#versions.awaitedBy(checked);
+  async executeAbortable(input: Command, given?: CommandOptions & Pick<RequestDeadline, 'signal'>): Promise<Answer> {
+    const { command, checked } = this.#check(input);
+    const options = { ...given, checked };
+    const version = this.#versions.awaitedBy(command);
     const outcome = await (version === undefined
-      ? this.#replica.execute(checked, options)
-      : this.#executeAt(version, checked, options)
+      ? this.#replica.execute(command, options)
+      : this.#executeAt(version, command, options)
     ).catch(explainRefusal);
     if ('error' in outcome) throw commandFailed(outcome.error);
     // Copy it: on the leader, the answer is also part of the replicated state.
@@ -207,23 +238,38 @@ export class ReplicatedStateMachine<State, Command, Answer> implements Replicate
   /**
    * Validates and copies the command. The leader keeps it in its log, where the caller must not be able to change it.
    */
-  #checked(command: Command): Command {
-    checkSerialisable(command, 'the command');
-    const result = this.#machine.command['~standard'].validate(command);
-    if (result instanceof Promise || result.issues)
-      throw commandInvalid(result instanceof Promise ? '' : describeIssues(result.issues));
+  #check(given: Command): { command: Command } & Pick<RequestDeadline, 'checked'> {
+    checkSerialisable(given, 'the command');
+    const input = copyOf(given);
+    const result = this.#checker.run(input);
+    if ('refusal' in result) throw commandInvalid(result.refusal);
+    const { check } = result;
+    const command = result.command as Command;
+    if (check?.changed) this.#checkOutput(command);
     if (this.#machine.bytes(command) > MAX_PAYLOAD_BYTES) throw commandTooLarge();
-    return structuredClone(result.value);
+    return { command, checked: check && this.#machine.checker && { check, input } };
+  }
+
+  /** An entry that cannot be sent would stop the group. Released programs with one node may have such commands. */
+  #checkOutput(command: Command): void {
+    try {
+      checkSerialisable(command, "the schema's output");
+    } catch (error) {
+      const { peers, self, leader } = this.#replica.context;
+      if (peers.length > 0 || (leader ?? self) !== self) throw error;
+      this.#handling.log?.warn('NOT_SERIALISABLE', `No second node can join: ${(error as Error).message}`);
+    }
   }
 
   async read<T>(select: (state: State) => T, options?: RequestOptions): Promise<T> {
     checkOptions('read', options, 'timeoutMs', this.#handling);
+    if (typeof select !== 'function') throw selectInvalid();
     await this.#replica.catchUp(options);
     return select(this.#replica.state);
   }
 
   status(): ReplicaStatus {
-    return this.#replica.status();
+    return { ...this.#replica.status(), ...this.#differences?.status };
   }
 
   openSession(options?: RequestOptions): Promise<number> {
@@ -236,10 +282,17 @@ export class ReplicatedStateMachine<State, Command, Answer> implements Replicate
     return this.#replica.changeMembers(change, options);
   }
 
-  close(): Promise<void> {
-    return this.#replica.close();
+  async rebuild(options?: RequestOptions): Promise<void> {
+    checkOptions('rebuild', options, 'timeoutMs', this.#handling);
+    await this.#rebuild(millisecondsOf(options?.timeoutMs, this.#timeoutMs));
+  }
+
+  async close(): Promise<void> {
+    await Promise.all([this.#replica.close(), this.#differences?.close()]);
   }
 }
+
+const selectInvalid = () => new SynodError('OPTION_INVALID', 'Invalid argument of read; pass a function of the state.');
 
 const commandInvalid = (issues: string) => new SynodError('REPLICATED_COMMAND_INVALID', `Invalid command: ${issues}.`);
 

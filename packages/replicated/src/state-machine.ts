@@ -1,12 +1,9 @@
 import type { StandardSchemaV1 } from '@standard-schema/spec';
 import { sizeOf } from '@synod/machines/internal/raft';
 import type { StateMachine as RaftStateMachine } from '@synod/machines/raft';
-import { assert } from '@synod/protocol';
-import { describeIssues } from '@synod/protocol/internal/host';
-import { checkSerialisable } from '@synod/runtime/internal';
-import * as v from 'valibot';
-import { StateFreezer } from './freezer.ts';
-import { packedSnapshots } from './snapshots.ts';
+import { SynodError } from '@synod/protocol';
+import { CommandApplier, type CommandOutcome } from './commands/applier.ts';
+import { type SchemaChecker, schemaOf } from './commands/schema.ts';
 
 /**
  * A deterministic state machine to replicate. All nodes apply the same commands in the same order, so `apply` must
@@ -19,7 +16,7 @@ export interface StateMachine<State, Command, Answer> {
   /**
    * Returns the next state and the answer, which is plain data. If it throws, the state stays as it was, and `execute`
    * fails with the error's message. `index` is the command's log index: it grows with each command, though not always
-   * by one.
+   * by one. It may run before the commit, more than once, and for commands that never commit, so it must have no effects.
    */
   apply(state: State, command: Command, index: number): readonly [State, Answer];
   /** The version of this code, a whole number from 1. Raise it when `apply` learns a new command. Default 1. */
@@ -31,7 +28,7 @@ export interface StateMachine<State, Command, Answer> {
   since?(command: Command): number;
   /**
    * Checks commands: a schema of valibot, zod or another library with the Standard Schema interface.
-   * Default: any plain data is valid.
+   * It runs before a command enters the log, and all replicas apply its output. Default: any plain data is valid.
    */
   readonly command?: StandardSchemaV1<unknown, Command>;
   /** Whether a command only reads. Reads need no log entry. Default: none does. */
@@ -47,54 +44,52 @@ export interface StateMachine<State, Command, Answer> {
    * Default: as a whole, which blocks the process for about 10 ms per MB.
    */
   readonly snapshots?: RaftStateMachine<State>['snapshots'];
+  /**
+   * Promises that `apply` changes nothing in place. A replica then needs no second copy of a state that it cannot
+   * freeze: one with `snapshots`, Dates or bytes. Default false.
+   */
+  readonly isImmutable?: boolean;
 }
 
-/** The result of a command: its answer, or the message of the error that `apply` threw. */
-export type CommandOutcome<Answer> = { readonly answer: Answer } | { readonly error: string };
+/** @throws SynodError `OPTION_INVALID` if a field has the wrong kind. */
+export function checkStateMachine<State, Command, Answer>(machine: StateMachine<State, Command, Answer>): void {
+  const need = (isValid: boolean, field: string, kind: string) => {
+    if (!isValid) throw new SynodError('OPTION_INVALID', `Invalid ${field} of a state machine; pass ${kind}.`);
+  };
+  need(typeof machine?.apply === 'function' && machine.apply !== Function.prototype.apply, 'apply', 'a function');
+  const { command, snapshots, isImmutable = false } = machine;
+  for (const field of ['isRead', 'isRemoval', 'bytes', 'size'] as const)
+    need(!machine[field] || typeof machine[field] === 'function', field, 'a function');
+  need(!command || typeof command['~standard']?.validate === 'function', 'command', 'a Standard Schema');
+  const isCodec = typeof snapshots?.save === 'function' && typeof snapshots.restore === 'function';
+  need(!snapshots || isCodec, 'snapshots', 'the functions save and restore');
+  need(typeof isImmutable === 'boolean', 'isImmutable', 'true or false');
+}
 
-/** Largest size of a command and of an answer, so that each fits into a message. */
-export const MAX_PAYLOAD_BYTES = 1_048_576;
+export interface AdaptedMachine<State, Command, Answer>
+  extends RaftStateMachine<State, Command, CommandOutcome<Answer>> {
+  readonly applier: CommandApplier<State, Command, Answer>;
+}
 
 /**
- * The number of rehearsed results that wait for their commit.
- * Each holds a state, so `apply` runs twice for further commands.
+ * Adapts a user's state machine for Raft: fills in defaults, and adds checks so that no command can crash a server.
+ * Without `checker`, the schema runs on every replica, so it must not change a command.
  */
-const MAX_REHEARSED = 64;
-
-/** Adapts a user's state machine for Raft: fills in defaults, and adds checks so that no command can crash a server. */
 export function toRaftStateMachine<State, Command, Answer>(
   machine: StateMachine<State, Command, Answer>,
-): RaftStateMachine<State, Command, CommandOutcome<Answer>> {
-  const freezer = new StateFreezer();
-  const freezeState = (state: State): State => (machine.snapshots ? state : freezer.freeze(state, 'state'));
+  checker?: SchemaChecker,
+): AdaptedMachine<State, Command, Answer> {
+  const applier = new CommandApplier(machine);
   const sizes = new WeakMap<object, number>();
-  const rehearsed = new Map<number, { state: State; command: Command; result: ReturnType<typeof apply> }>();
-
-  // Raft turns an exception into the outcome `{ error }`.
-  function apply(state: State, command: Command, index: number): readonly [State, CommandOutcome<Answer>] {
-    const result = machine.apply(state, freezer.freeze(ownCopyOf(command), 'command'), index);
-    assert(Array.isArray(result) && result.length === 2, 'apply must return [state, answer]');
-    const [next, answer] = result as readonly [State, Answer];
-    const isRead = machine.isRead?.(command) ?? false;
-    assert(next === state || !isRead, 'apply changed the state for a command that isRead calls a read');
-    checkSerialisable(answer, 'the answer');
-    assert(sizeOf(answer) <= MAX_PAYLOAD_BYTES, `the answer is larger than ${MAX_PAYLOAD_BYTES} bytes`);
-    return [freezeState(next), { answer: freezer.freeze(answer, 'answer') }];
-  }
-
   return {
-    initial: freezeState(machine.initial),
-    rehearse(state, command, index) {
-      const result = apply(state, command, index);
-      if (rehearsed.size < MAX_REHEARSED) rehearsed.set(index, { state, command, result });
-      return result;
+    applier,
+    ...(checker && { checker }),
+    get initial() {
+      return applier.initial();
     },
-    apply(state, command, index) {
-      const known = rehearsed.get(index);
-      if (known && known.state === state && known.command === command && rehearsed.delete(index)) return known.result;
-      if (rehearsed.size > 0) rehearsed.clear();
-      return apply(state, command, index);
-    },
+    rehearse: (state, command, index) => applier.rehearse(state, command, index),
+    endRehearsal: () => applier.endRehearsal(),
+    apply: (state, command, index) => applier.apply(state, command, index),
     since(command) {
       try {
         return Number(machine.since?.(command)) || 1;
@@ -114,38 +109,6 @@ export function toRaftStateMachine<State, Command, Answer>(
     isRead: (command) => machine.isRead?.(command) ?? false,
     isRemoval: (command) => machine.isRemoval?.(command) ?? false,
     ...(machine.size && { size: (state: State) => (machine.size as (state: State) => number)(state) }),
-    snapshots: machine.snapshots ?? packedSnapshots(freezeState),
+    snapshots: applier.snapshots,
   };
 }
-
-/**
- * Returns a command as every replica sees it. Bytes cannot be frozen, so `apply` gets a copy of them, and messages turn
- * -0 into 0. A value without either is returned as it is.
- */
-function ownCopyOf<T>(value: T): T {
-  if (value === 0) return 0 as T;
-  if (typeof value !== 'object' || value === null) return value;
-  if (value instanceof Uint8Array) return new Uint8Array(value) as T;
-  let copy: T | undefined;
-  for (const key of Object.keys(value) as (keyof T)[]) {
-    const item = ownCopyOf(value[key]);
-    if (Object.is(item, value[key])) continue;
-    copy ??= (Array.isArray(value) ? [...value] : { ...value }) as T;
-    copy[key] = item;
-  }
-  return copy ?? value;
-}
-
-/** Wraps a Standard Schema in a valibot schema, for use in Raft's message schemas. */
-const schemaOf = <Command>(schema: StandardSchemaV1<unknown, Command> | undefined): v.GenericSchema<unknown, Command> =>
-  v.pipe(
-    v.unknown(),
-    v.rawTransform(({ dataset, addIssue, NEVER }) => {
-      if (!schema) return dataset.value as Command;
-      const result = schema['~standard'].validate(dataset.value);
-      assert(!(result instanceof Promise), 'the schema of commands is not asynchronous');
-      if (!result.issues) return result.value;
-      addIssue({ message: describeIssues(result.issues) });
-      return NEVER;
-    }),
-  );

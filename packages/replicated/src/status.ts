@@ -2,6 +2,7 @@ import { hasVote } from '@synod/machines/internal/raft';
 import type { RaftContext } from '@synod/machines/raft';
 import { nodeOf } from '@synod/protocol';
 import type { StorageCondition } from '@synod/runtime/internal';
+import type { ReplicaComparison } from './compare/comparison.ts';
 import type { Members } from './members.ts';
 
 /** A node's view of itself and its cluster. */
@@ -26,6 +27,10 @@ export interface ReplicaStatus {
   readonly isCatchingUp?: true;
   /** Set while this node serves no requests until an operator acts: the error that they get. */
   readonly problem?: { readonly code: string; readonly message: string };
+  /** Only for `replicate`: the last comparison of the voters' states. */
+  readonly comparison?: Omit<ReplicaComparison, 'shard'>;
+  /** Set while that comparison shows a difference. The node keeps serving. */
+  readonly difference?: { readonly code: string; readonly message: string };
 }
 
 /** Builds a node's status from the snapshot of its Raft actor and the fields in `known`. */

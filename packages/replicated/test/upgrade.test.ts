@@ -7,6 +7,7 @@ import * as runtime from '@synod/runtime';
 import { emptyDirectory } from '@synod/test-support/command/synod';
 import { describeBuilds, importOld, OLD_RELEASES, type OldRelease } from '@synod/test-support/old-build';
 import { releasedData } from '@synod/test-support/released-data';
+import * as v from 'valibot';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { coordinate, recoverGroups, replicate, type StateMachine } from '../src/index.ts';
 
@@ -97,6 +98,38 @@ describe.each(OLD_RELEASES)('groups that $version stored', (release) => {
     expect(emptied.numbers.status().leader).toBeNull();
   });
 });
+
+describeBuilds(
+  'a schema that changes commands, beside $version',
+  OLD_RELEASES.filter(({ version }) => version === '0.5.0'),
+  (release) => {
+    const command = v.pipe(
+      v.number(),
+      v.transform((euros) => 100 * euros),
+    );
+
+    it.each(['old', 'new'])('runs once if the %s release leads', async (leading) => {
+      const old = await load(release);
+      const urls = new Map<string, string | undefined>();
+      async function start(node: string, build: Build, join: boolean) {
+        const transport = build.createWebSocketTransport({ cluster: 'till', peers: (peer) => urls.get(peer) });
+        const system = await build.createSystem({ node, transport, log: false });
+        onTestFinished(() => system.kill());
+        urls.set(node, transport.url);
+        // The follower must not take over, even on a busy computer.
+        const raft = { electionTimeoutMs: join ? [60_000, 90_000] : [500, 1_000] } as const;
+        return build.replicate({ system, peers: [], join, raft, stateMachine: { ...list, command }, ...PATIENT });
+      }
+      const leader = await start('a', leading === 'old' ? old : NEW_BUILD, false);
+      await leader.execute(1);
+      const follower = await start('b', leading === 'old' ? NEW_BUILD : old, true);
+      await leader.changeMembers({ add: ['b'] });
+      await follower.execute(2);
+      await leader.execute(3);
+      for (const node of [leader, follower]) expect(await node.read((all) => all)).toEqual([100, 200, 300]);
+    });
+  },
+);
 
 describeBuilds('groups of $version', OLD_RELEASES, (release) => {
   it('upgrade node by node, and keep each command and the order of tokens', async () => {

@@ -41,6 +41,7 @@ interface Server {
   /** By log index, the client that waits for the entry to be applied. */
   readonly waiting: ImmutableMap<number, Address>;
   readonly settings: { readonly maxSessions: number };
+  readonly schemas?: readonly string[];
 }
 
 /**
@@ -54,7 +55,7 @@ export function applyEntries<E extends Entry | InternalEntry>(
   first: number,
 ) {
   let { waiting } = server;
-  const application = new EntryApplier(machine, server.replicated, server.settings.maxSessions);
+  const application = new EntryApplier(machine, server.replicated, server.settings.maxSessions, server.schemas);
   const send: { to: Address; message: Reply }[] = [];
   const applied: AppliedEntry<E>[] = [];
   const outcomes: Applied[] = [];

@@ -6,11 +6,13 @@ export {
   type ClientReply,
   type ClientRequest,
   type ClientRequests,
+  type CommandCheck,
   clientReplies,
   clientReply,
   clientRequest,
   clientRequests,
   command,
+  commandCheck,
   countSchema,
   type Entry,
   entry,
@@ -33,4 +35,4 @@ export {
   saveReplicatedState,
   snapshotPart,
 } from './snapshots.ts';
-export { applyCommand, type SnapshotCodec, type StateMachine } from './state-machine.ts';
+export { applyCommand, type CommandChecker, type SnapshotCodec, type StateMachine } from './state-machine.ts';

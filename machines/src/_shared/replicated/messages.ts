@@ -30,6 +30,17 @@ export const command = v.strictObject({
   command: v.unknown(),
 });
 
+/** The record that a schema has accepted a command. */
+export const commandCheck = v.strictObject({
+  /** The schema's fingerprint. */
+  schema: v.string(),
+  /** The version of the schema's state machine. Default 1. */
+  version: v.exactOptional(countSchema),
+  /** The paths at which the schema's output differs from its input. Default: none. */
+  changed: v.exactOptional(v.array(v.array(v.string()))),
+});
+export type CommandCheck = v.InferOutput<typeof commandCheck>;
+
 /** A log entry without the fields that a protocol adds. */
 export const entry = v.variant('kind', [noop, session, command]);
 export type Entry = v.InferOutput<typeof entry>;
@@ -139,6 +150,8 @@ export interface ClientRequest<C = unknown> {
   readonly sequenceNum: number;
   readonly answeredBelow: number;
   readonly command: C;
+  /** One record, if the command is the output of a schema. */
+  readonly checks?: readonly CommandCheck[];
 }
 export interface ClientRequests<C = unknown> {
   readonly type: 'ClientRequests';
@@ -146,4 +159,6 @@ export interface ClientRequests<C = unknown> {
   readonly sequenceNum: number;
   readonly answeredBelow: number;
   readonly commands: readonly C[];
+  /** One record for each command, if they are the output of a schema. */
+  readonly checks?: readonly CommandCheck[];
 }

@@ -1,6 +1,6 @@
 import { type Map as ImmutableMap, Map as immutableMap, OrderedMap } from 'immutable';
 import * as v from 'valibot';
-import type { Entry, InternalEntry } from './messages.ts';
+import type { CommandCheck, Entry, InternalEntry } from './messages.ts';
 import { CommandFailure, type StateMachine, tryCommand } from './state-machine.ts';
 
 /** The responses that a client may still request again. */
@@ -59,12 +59,29 @@ interface Rehearsed {
   readonly error?: string | null;
   /** The version of the leader's state machine. Default 1. */
   readonly version?: number;
+  readonly check?: CommandCheck;
+}
+
+/** The schema runs again only if it may be older than the one that has accepted the command. */
+function schemaRefusalOf(machine: StateMachine, schemas: readonly string[], command: unknown, check?: CommandCheck) {
+  const { checker } = machine;
+  if (!check || !checker) return v.is(machine.command, command) ? undefined : 'its schema refuses the command';
+  if (checker.schema === null || checker.schema === check.schema) return undefined;
+  const at = schemas.indexOf(check.schema);
+  const isNewer = checker.version > (check.version ?? 1) || (at >= 0 && at < schemas.indexOf(checker.schema));
+  return isNewer ? undefined : checker.refusalOf(command, check);
 }
 
 /** Why this code cannot have the result that the leader had for a command, if it cannot. */
-function refusalOf(machine: StateMachine, command: unknown, { error, version = 1 }: Rehearsed): string | undefined {
+function refusalOf(
+  machine: StateMachine,
+  schemas: readonly string[],
+  entry: Rehearsed & { readonly command: unknown },
+) {
+  const { command, error, version = 1, check } = entry;
   if (typeof error === 'string') return undefined;
-  if (error === null && !v.is(machine.command, command)) return 'its schema refuses the command';
+  const refusal = error === null && schemaRefusalOf(machine, schemas, command, check);
+  if (refusal) return refusal;
   const since = machine.since?.(command) ?? 1;
   return since > version ? `since returns ${since}, but version ${version} has accepted the command` : undefined;
 }
@@ -77,11 +94,19 @@ function refusalOf(machine: StateMachine, command: unknown, { error, version = 1
 export class EntryApplier {
   readonly #machine: StateMachine;
   readonly #maxSessions: number;
+  readonly #schemas: readonly string[];
   #state: unknown;
   #sessions: ReplicatedState['sessions'];
   #active: Active | undefined;
 
-  constructor(machine: StateMachine, { state, sessions }: ReplicatedState, maxSessions: number) {
+  /** `schemas`: the fingerprints of the server's schemas, the oldest first. */
+  constructor(
+    machine: StateMachine,
+    { state, sessions }: ReplicatedState,
+    maxSessions: number,
+    schemas: readonly string[] = [],
+  ) {
+    this.#schemas = schemas;
     this.#machine = machine;
     this.#maxSessions = maxSessions;
     this.#state = state;
@@ -97,7 +122,7 @@ export class EntryApplier {
     if (!session || sequenceNum < session.answeredBelow) return { status: 'SESSION_EXPIRED' };
     const { responses } = session;
     if (responses.has(sequenceNum)) return { status: 'OK', response: responses.get(sequenceNum), repeated: true };
-    const refusal = refusalOf(this.#machine, command, entry);
+    const refusal = refusalOf(this.#machine, this.#schemas, entry);
     if (refusal) return { status: 'UNAPPLIED', error: refusal };
     const result =
       typeof entry.error === 'string'

@@ -1,5 +1,6 @@
 import { describeError } from '@synod/statechart/internal';
 import type * as v from 'valibot';
+import type { CommandCheck } from './messages.ts';
 
 /**
  * The deterministic state machine of a replicated log (Raft §2; *Paxos Made Simple* §3). Every server applies the same
@@ -17,10 +18,14 @@ export interface StateMachine<State = unknown, Command = unknown, Response = unk
    * entry.
    */
   rehearse?(state: State, command: Command, index: number): readonly [State, Response];
+  /** Only with `rehearse`: the leader has stepped down, so the host may drop what it keeps for rehearsals. */
+  endRehearsal?(): void;
   /** Only with `rehearse`: the version that introduced a command. Default 1. */
   since?(command: Command): number;
   /** Validates commands before they enter the log. */
   readonly command: v.GenericSchema<unknown, Command>;
+  /** Only with `rehearse`: runs the schema once for each command. `command` then serves only entries without a check. */
+  readonly checker?: CommandChecker;
   /** Approximate serialised size of a command in bytes, to limit the size of messages. */
   bytes(command: Command): number;
   /** Whether a command reads the state and never changes it, so that it needs no log entry. Default: none does. */
@@ -36,6 +41,18 @@ export interface StateMachine<State = unknown, Command = unknown, Response = unk
    * so that states and snapshots have only the recent changes.
    */
   readonly external?: ExternalState<State>;
+}
+
+/** A schema that may change the commands that it accepts. */
+export interface CommandChecker {
+  /** The schema's fingerprint, or null if this server has no schema. */
+  readonly schema: string | null;
+  /** The version of the state machine. */
+  readonly version: number;
+  /** Runs the schema. Without a schema, the result has no `check`. */
+  check(input: unknown): { readonly command: unknown; readonly check?: CommandCheck } | { readonly refusal: string };
+  /** Why this code does not know a command that another schema has accepted. Undefined if it does. */
+  refusalOf(command: unknown, check: CommandCheck): string | undefined;
 }
 
 /** The part of a state that the host stores and copies. `apply` may read it. If `apply` throws, the server fails. */

@@ -12,11 +12,13 @@ import {
   profileQuestion,
   profilesIn,
   rivalOf,
+  SCHEMAS_INDEX,
 } from '../group.ts';
 import { contradicts, marksOf } from '../marks.ts';
 import type { AppendEntries, InstallSnapshot, PreVote, PreVoteReply, Profile, RequestVote } from '../messages.ts';
 import { haveOtherFounders, type ServerProfile } from '../profile.ts';
 import { act, guard } from '../rules.ts';
+import { learnedSchemas } from './checks.ts';
 import type { GroupState } from './safeguard-state.ts';
 
 // A server takes part only in its own group (no paper). profile.ts explains the identity of a group.
@@ -86,8 +88,8 @@ export function isStranger(server: RaftContext, request: Request): boolean {
 
 function profileIn(server: RaftContext, answer: Received<Profile | PreVoteReply>): ServerProfile {
   if (answer.type === 'Profile') {
-    const { disk, holds, members, version } = answer;
-    const profile = { disk, holds, members, version };
+    const { disk, holds, members, version, schemas } = answer;
+    const profile = { disk, holds, members, version, ...(schemas && { schemas }) };
     const known = server.group?.profiles[answer.from];
     const isForked = contradicts(server, answer.marks) ?? (known?.isForked && known.disk === disk);
     return isForked && !isForeign(server, answer.from, profile) ? { ...profile, isForked } : profile;
@@ -108,6 +110,11 @@ function rivalChange(server: RaftContext): Pick<RaftContext, 'rival'> {
   const profile = rival && server.group?.profiles[rival];
   if (rival === server.rival?.server) return {};
   return { rival: rival && profile ? { server: rival, profile } : null };
+}
+
+function profileMessage(server: RaftContext, withSchemas: boolean): Profile {
+  const { schemas } = server;
+  return { type: 'Profile', ...profileOf(server), ...marksOf(server), ...(withSchemas && schemas && { schemas }) };
 }
 
 const groupGuards = {
@@ -134,8 +141,8 @@ const groupActions = {
   askSender: act(['PreVote', 'RequestVote', 'AppendEntries', 'InstallSnapshot'], (server) => ({
     reply: profileQuestion(server),
   })),
-  showProfile: act('PreVote', (server) => ({
-    reply: { type: 'Profile', ...profileOf(server), ...marksOf(server), asksBack: true },
+  showProfile: act('PreVote', (server, { lastLogIndex }) => ({
+    reply: { ...profileMessage(server, lastLogIndex === SCHEMAS_INDEX), asksBack: true },
   })),
   noteProfile: act(['Profile', 'PreVoteReply'], (server, answer) => {
     if (!server.group) return {};
@@ -143,8 +150,8 @@ const groupActions = {
     const profile = profileIn(server, answer);
     const group = withProfile(server, from, profile);
     return {
-      change: { group, ...rivalChange({ ...server, group }) },
-      ...('asksBack' in answer && { reply: { type: 'Profile', ...profileOf(server), ...marksOf(server) } }),
+      change: { group, ...rivalChange({ ...server, group }), ...learnedSchemas(server, profile) },
+      ...('asksBack' in answer && { reply: profileMessage(server, 'schemas' in answer) }),
       emit: isForeign(server, from, profile) ? { type: 'groupRefused', server: from } : [],
     };
   }),

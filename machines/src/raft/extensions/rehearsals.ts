@@ -1,6 +1,12 @@
-import type { Address } from '@synod/protocol';
+import type { Address, Received } from '@synod/protocol';
 import * as v from 'valibot';
-import { type ApplyResult, EntryApplier, type StateMachine } from '../../_shared/replicated/index.ts';
+import {
+  type ApplyResult,
+  type ClientRequest,
+  type ClientRequests,
+  EntryApplier,
+  type StateMachine,
+} from '../../_shared/replicated/index.ts';
 import type { RaftContext } from '../context.ts';
 import type { RaftExtension } from '../extend.ts';
 import { cannotApply, profileQuestion, requiredVersion } from '../group.ts';
@@ -8,6 +14,7 @@ import { lastIndex, termAt } from '../log.ts';
 import type { Entry } from '../messages.ts';
 import { act, guard } from '../rules.ts';
 import { maxAppliedOf } from '../settings.ts';
+import { checkedCommands, predatesChecks } from './checks.ts';
 import type { Rehearsal } from './safeguard-state.ts';
 
 // Raft assumes that all servers run the same state machine, which is not so during a deployment (no paper). The leader
@@ -47,13 +54,39 @@ const MAX_ERROR_CHARACTERS = 4_096;
 export const lacksRehearsal = (server: RaftContext): boolean =>
   server.rehearsal === null || server.rehearsal === 'failed' || cannotApply(server);
 
+type CommandEntry = Extract<Entry, { readonly kind: 'command' }>;
+
+/**
+ * An entry without the record of its check. A server compares such a command with its schema, if `error` is null.
+ * That is no test if the schema refuses its own output.
+ */
+function withoutCheck(stateMachine: StateMachine, { check, ...entry }: CommandEntry): CommandEntry {
+  const { error, ...untested } = entry;
+  const isUnchanged = check !== undefined && !check.changed;
+  return error !== null || isUnchanged || v.is(stateMachine.command, entry.command) ? entry : untested;
+}
+
 /** The entries as `peer` accepts them. Servers of earlier releases refuse unknown fields. */
-export function entriesFor({ group, rehearsal }: RaftContext, peer: Address, entries: Entry[]): Entry[] {
-  if (rehearsal === undefined || !group?.profiles[peer]?.isPartial) return entries;
+export function entriesFor(stateMachine: StateMachine, server: RaftContext, peer: Address, entries: Entry[]): Entry[] {
+  if (server.rehearsal === undefined) return entries;
+  const isPartial = server.group?.profiles[peer]?.isPartial;
+  if (!isPartial && !predatesChecks(server, peer)) return entries;
   return entries.map((entry) => {
     if (entry.kind !== 'command') return entry;
-    const { error: _, version: __, ...plain } = entry;
+    if (!isPartial) return entry.check ? withoutCheck(stateMachine, entry) : entry;
+    const { error: _, version: __, check: ___, ...plain } = entry;
     return plain;
+  });
+}
+
+/** Adds the checks of a request to its entries, which are the last of `entries`. */
+function withChecks(server: RaftContext, request: Received<ClientRequest | ClientRequests>, entries: Entry[]): Entry[] {
+  if (!request.checks) return entries;
+  const { commands, checks } = checkedCommands(server, request);
+  const first = entries.length - commands.length;
+  return entries.map((entry, at) => {
+    const check = checks?.[at - first];
+    return at < first ? entry : { ...entry, command: commands[at - first], ...(check && { check }) };
   });
 }
 
@@ -92,8 +125,8 @@ function rehearsalActions(stateMachine: StateMachine) {
   const ahead = { ...stateMachine, apply: stateMachine.rehearse ?? stateMachine.apply };
 
   /** Applies `entries` to the state at `index`, without an effect on the server. */
-  function run({ settings }: RaftContext, { index, replicated }: Rehearsal, entries: readonly Entry[]) {
-    const applier = new EntryApplier(ahead, replicated, settings.maxSessions);
+  function run({ settings, schemas }: RaftContext, { index, replicated }: Rehearsal, entries: readonly Entry[]) {
+    const applier = new EntryApplier(ahead, replicated, settings.maxSessions, schemas);
     const outcomes = entries.map((entry, at) => applier.apply(entry, index + 1 + at));
     return { outcomes, rehearsal: { index: index + entries.length, replicated: applier.finish() } };
   }
@@ -109,12 +142,12 @@ function rehearsalActions(stateMachine: StateMachine) {
     return { ...entry, error: `it needs version ${since}, which the node that has sent it does not have` };
   }
 
-  function withOutcome(entry: Entry, outcome: ApplyResult | undefined): Entry {
+  /** The log gets no checks while a member runs an earlier release, so that the others can still be rolled back. */
+  function withOutcome(server: RaftContext, entry: Entry, outcome: ApplyResult | undefined): Entry {
     if (entry.kind !== 'command') return entry;
-    const error = errorIn(outcome) ?? entry.error;
-    if (error !== undefined) return { ...entry, error };
-    // Servers compare the command with their schema too. That is no test if a schema refuses its own output.
-    return v.is(stateMachine.command, entry.command) ? { ...entry, error: null } : entry;
+    const rehearsed = { ...entry, error: errorIn(outcome) ?? entry.error ?? null };
+    const keepsCheck = entry.check && !server.peers.some((peer) => predatesChecks(server, peer));
+    return keepsCheck ? rehearsed : withoutCheck(stateMachine, rehearsed);
   }
 
   return {
@@ -124,16 +157,20 @@ function rehearsalActions(stateMachine: StateMachine) {
       const { outcomes, rehearsal } = run(server, { index, replicated }, log.slice(index));
       return { change: { rehearsal: outcomes.some(({ status }) => status === 'UNAPPLIED') ? 'failed' : rehearsal } };
     }),
-    rehearse: act((server) => {
+    rehearse: act(['ClientRequest', 'ClientRequests'], (server, request) => {
       const { rehearsal: before, lastApplied, replicated, log } = server;
       if (typeof before !== 'object' || before === null) return {};
       const start = before.index > lastApplied ? before : { index: lastApplied, replicated };
-      const entries = log.slice(start.index).map((entry) => checkVersion(server, entry));
+      const entries = withChecks(server, request, log.slice(start.index)).map((entry) => checkVersion(server, entry));
       const { outcomes, rehearsal } = run(server, start, entries);
-      const marked = entries.map((entry, at) => withOutcome(entry, outcomes[at]));
+      const marked = entries.map((entry, at) => withOutcome(server, entry, outcomes[at]));
       return { change: { rehearsal, log: log.take(start.index).append(marked) } };
     }),
-    endRehearsal: act(({ rehearsal }) => (rehearsal ? { change: { rehearsal: null } } : {})),
+    endRehearsal: act(({ rehearsal }) => {
+      if (!rehearsal) return {};
+      stateMachine.endRehearsal?.();
+      return { change: { rehearsal: null } };
+    }),
     /**
      * A follower that was rolled back to an earlier release drops the entries with outcomes,
      * and then refuses the next heartbeat.

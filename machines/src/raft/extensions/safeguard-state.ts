@@ -8,7 +8,9 @@ import type { ServerProfile } from '../profile.ts';
 export interface SafeguardStart {
   readonly safeguards: Safeguards | undefined;
   readonly machine: StateMachine;
-  readonly recovered: (Pick<GroupExtensionState, 'rival'> & { readonly log?: { readonly length: number } }) | undefined;
+  readonly recovered:
+    | (Pick<GroupExtensionState, 'rival' | 'schemas'> & { readonly log?: { readonly length: number } })
+    | undefined;
 }
 
 // --- groups.ts -------------------------------------------------------------------------------------------------------
@@ -29,6 +31,8 @@ export interface GroupState extends Required<Safeguards> {
   readonly profiles: Readonly<Record<Address, ServerProfile>>;
   /** Whether this server founds no group until all founders have answered. */
   readonly awaitsFounders: boolean;
+  /** The fingerprint of the schema of its commands, if it has one. */
+  readonly schema?: string;
 }
 
 export interface GroupExtensionState {
@@ -36,15 +40,28 @@ export interface GroupExtensionState {
   readonly group?: GroupState;
   /** The server of another group to which this server yields. It is absent until there has been one. */
   readonly rival?: { readonly server: Address; readonly profile: ServerProfile } | null;
+  /** Only with a `checker`: the fingerprints of the schemas that this server has had, in the order of first use. */
+  readonly schemas?: readonly string[];
 }
 
-export function groups({ safeguards, recovered }: SafeguardStart): GroupExtensionState {
+/** The number of earlier schemas that a server remembers. */
+const MAX_SCHEMAS = 128;
+
+/** The schemas of a server that starts with the state machine `machine`. */
+export function schemasAtStart({ checker }: StateMachine, stored: readonly string[] = []): readonly string[] {
+  const schema = checker?.schema;
+  return !schema || stored.includes(schema) ? stored : [...stored.slice(-MAX_SCHEMAS), schema];
+}
+
+export function groups({ safeguards, recovered, machine }: SafeguardStart): GroupExtensionState {
   if (!safeguards) return {};
   const { version = 1, hasOtherData = false } = safeguards;
   const rival = recovered?.rival;
   const profiles = rival ? { [rival.server]: rival.profile } : {};
+  const schema = machine.checker?.schema;
   return {
-    group: { version, hasOtherData, profiles, awaitsFounders: !recovered?.log?.length },
+    group: { version, hasOtherData, profiles, awaitsFounders: !recovered?.log?.length, ...(schema && { schema }) },
+    ...(machine.checker && { schemas: schemasAtStart(machine, recovered?.schemas) }),
     ...(rival && { rival }),
   };
 }
@@ -72,3 +89,10 @@ export interface RehearsalState {
 
 export const rehearsals = ({ safeguards, machine }: SafeguardStart): RehearsalState =>
   safeguards ? { unapplied: null, ...(machine.rehearse && { rehearsal: null }) } : {};
+
+// --- rebuilds.ts -----------------------------------------------------------------------------------------------------
+
+export interface RebuildState {
+  /** Whether this server waits for a snapshot that it has asked for. It is absent until the first request. */
+  readonly isRebuilding?: boolean;
+}

@@ -143,13 +143,14 @@ const install = (stateMachine: StateMachine, server: RaftContext, snapshot: Snap
       : Sequence.from([snapshotPlaceholder(lastIncludedTerm)], lastIncludedIndex - 1),
     snapshot: parts,
     lastIncludedIndex,
-    commitIndex: lastIncludedIndex,
+    commitIndex: Math.max(server.commitIndex, lastIncludedIndex),
     lastApplied: lastIncludedIndex,
     replicated: restoreReplicatedState(stateMachine, parts),
     sinceSnapshot: 0,
     garbage: 0,
     incoming: null,
     ...(server.unapplied && { unapplied: null }),
+    ...(server.isRebuilding && { isRebuilding: false }),
   };
 };
 
@@ -178,7 +179,8 @@ const snapshotActions = (stateMachine: StateMachine) => ({
       done: isDone,
       ...identityFieldOf(server),
     });
-    if (lastIncludedIndex <= server.commitIndex) return { reply: reply(offset, true) };
+    const isRequested = server.isRebuilding && lastIncludedIndex >= server.lastApplied;
+    if (lastIncludedIndex <= server.commitIndex && !isRequested) return { reply: reply(offset, true) };
     const { incoming } = server;
     const isSame = incoming?.lastIncludedIndex === lastIncludedIndex && incoming.lastIncludedTerm === lastIncludedTerm;
     const known = isSame ? incoming.parts : Sequence.empty<ReplicatedStatePart>();

@@ -10,6 +10,7 @@ import type { Snapshot, SnapshotTransfer } from '../snapshot.ts';
 import {
   type GroupExtensionState,
   groups,
+  type RebuildState,
   type RehearsalState,
   rehearsals,
   type SafeguardStart,
@@ -21,6 +22,7 @@ import {
 export interface ExtensionState
   extends GroupExtensionState,
     RehearsalState,
+    RebuildState,
     RetryState,
     TransferState,
     IdentityState,
@@ -38,7 +40,7 @@ export interface ExtensionState
 /** The fields of extensions that survive a crash. */
 export type DurableExtensionState = Pick<
   ExtensionState,
-  'lastIncludedIndex' | 'snapshot' | 'configurations' | 'identity' | 'promisedMs' | 'rival'
+  'lastIncludedIndex' | 'snapshot' | 'configurations' | 'identity' | 'promisedMs' | 'rival' | 'schemas'
 >;
 
 /** The inputs from which the extensions compute their initial state. */

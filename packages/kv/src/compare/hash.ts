@@ -1,9 +1,8 @@
-import { hash } from 'node:crypto';
 import type { ShardState } from '../commit/state.ts';
 import { type KvState, keyEntriesOf, leasesOf } from '../state.ts';
 
 // Nodes of different versions compare these hashes.
-// A change to the items or to the hash needs a new type of question in round.ts.
+// A change to the items or to the hash needs a new type of question in the comparer.
 
 /** Lists the content of a store as strings, in any order. */
 export function* itemsOfStore(state: KvState): Generator<string> {
@@ -25,22 +24,4 @@ function canonical(_: string, value: unknown): unknown {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) return value;
   const fields = Object.entries(value).filter(([, each]) => each !== undefined && each !== null);
   return Object.fromEntries(fields.sort(([a], [b]) => (a < b ? -1 : 1)));
-}
-
-/**
- * The sum of the SHA-256 hashes of items, cut to 128 bits.
- * A sum does not depend on the order of the items, so nothing has to be sorted.
- */
-export class HashSum {
-  readonly #words = new Uint32Array(4);
-
-  add(item: string): void {
-    const hex = hash('sha256', item);
-    for (let at = 0; at < 4; at++)
-      this.#words[at] = (this.#words[at] as number) + Number.parseInt(hex.slice(8 * at, 8 * at + 8), 16);
-  }
-
-  toString(): string {
-    return Array.from(this.#words, (word) => word.toString(16).padStart(8, '0')).join('');
-  }
 }

@@ -1,6 +1,7 @@
+import { ComparisonChanges } from '@synod/replicated/internal/comparison';
 import type { Clock } from '@synod/runtime';
 import type { StorageCondition } from '@synod/runtime/internal';
-import { describeComparison, type KvComparison, verdictOfComparison } from '../compare/comparison.ts';
+import { describeComparison, type KvComparison } from '../compare/comparison.ts';
 import type { KvQuota } from '../quota.ts';
 import type { ShardStatus } from '../shards/status.ts';
 import type { KvStatus } from '../status.ts';
@@ -38,8 +39,7 @@ export class StatusChangeTracker {
   readonly #clock: Clock;
   readonly #log: KvLog;
   readonly #shards = new Map<number, Remembered>();
-  /** By shard, the groups of the difference that was logged last. */
-  readonly #differences = new Map<number, string>();
+  readonly #comparisons = new ComparisonChanges();
   #disk: StorageCondition['state'] = 'ready';
 
   constructor(clock: Clock, log: KvLog) {
@@ -72,15 +72,10 @@ export class StatusChangeTracker {
     }));
   }
 
-  /** A difference is logged when it appears, when its groups change, and when it ends. */
   #seeComparison(comparison: KvComparison): KvLogEntry | undefined {
-    const { shard, groups } = comparison;
-    const verdict = verdictOfComparison(comparison);
-    if (verdict === 'equal' && this.#differences.delete(shard))
-      return { level: 'info', code: 'REPLICAS_EQUAL', text: `${describeComparison(comparison)}.` };
-    if (verdict !== 'different' || this.#differences.get(shard) === groups.join(' ')) return undefined;
-    this.#differences.set(shard, groups.join(' '));
-    return { level: 'error', code: 'REPLICAS_DIFFER', text: `${describeComparison(comparison)}. Run "synod doctor".` };
+    const code = this.#comparisons.see(comparison);
+    if (code === 'REPLICAS_EQUAL') return { level: 'info', code, text: `${describeComparison(comparison)}.` };
+    return code && { level: 'error', code, text: `${describeComparison(comparison)}. Run "synod doctor".` };
   }
 
   #seeShard(now: ShardStatus): KvLogEntry[] {

@@ -1,7 +1,6 @@
-import type { MetricSample, ScrapedMetric } from '@synod/replicated/internal/observe';
+import { comparisonMetrics, type MetricSample, type ScrapedMetric } from '@synod/replicated/internal/observe';
 import type { ReplicaStatus } from '@synod/replicated/internal/replica';
 import type { TransportStats } from '@synod/runtime/internal';
-import { type KvComparison, verdictOfComparison } from '../compare/comparison.ts';
 import type { ShardStatus } from '../shards/status.ts';
 import type { KvDiagnostics } from './diagnostics.ts';
 import { shardsOf } from './shards.ts';
@@ -89,21 +88,9 @@ const RAFT = [
   ofShards('synod_moving', '1 while the shard moves to other nodes.', ({ target }) => target !== null),
 ];
 
-/** A shard has no sample unless at least two of its replicas were compared. */
-const ofComparisons = (name: string, help: string, value: (comparison: KvComparison) => MetricSample[0]) =>
-  labelled(name, help, ['shard'], ({ status: { comparisons = [] } }) =>
-    comparisons.filter((it) => verdictOfComparison(it) !== 'unknown').map((it) => [value(it), it.shard]),
-  );
-
-const COMPARISONS = [
-  ofComparisons(
-    'synod_replicas_differ',
-    '1 if replicas have different states.',
-    (it) => verdictOfComparison(it) === 'different',
-  ),
-  ofComparisons('synod_replicas_compared', 'Replicas in the last comparison.', (it) => it.groups.flat().length),
-  ofComparisons('synod_replicas_compared_timestamp_seconds', 'When that comparison ended.', (it) => it.time / 1_000),
-];
+const COMPARISONS = comparisonMetrics<ScrapeData>('shard', ({ status: { comparisons = [] } }) =>
+  comparisons.map((it) => [it.shard, it]),
+);
 
 const PEERS = [
   ofNode('synod_peers_connected', 'Connections to other nodes.', ({ transport }) => transport?.connections),

@@ -20,7 +20,7 @@ export interface StoreLocation {
 /** The name of an actor, or of a record in the storage. */
 export const qualifiedName = (
   { name = 'raft' }: Pick<StoreLocation, 'name'>,
-  part: number | 'directory' | 'routes' | 'desk' | 'hashes' | 'layout',
+  part: number | 'directory' | 'routes' | 'desk' | 'layout',
 ) => `${name}.${part}`;
 
 const stored = async (location: StoreLocation) =>

@@ -1,4 +1,5 @@
 import { checkNodeOptions } from '@synod/protocol/internal/host';
+import { type ReplicaComparer, startComparer } from '@synod/replicated/internal/compare';
 import {
   type LeaderState,
   type MemberChange,
@@ -11,7 +12,6 @@ import { map, merge, type Observable, of, takeUntil } from 'rxjs';
 import type { KvOptions } from '../api.ts';
 import { writeBackup } from '../backup/write.ts';
 import { type ShardState, shardStore, TransactionDriver } from '../commit/index.ts';
-import { type ReplicaComparer, startComparer } from '../compare/comparer.ts';
 import { itemsOfShard } from '../compare/hash.ts';
 import { KV_NODE_OPTIONS, WITHIN_KV_NODE } from '../node.ts';
 import { createAskPeer, leaderFirst, peerRequest } from '../questions.ts';

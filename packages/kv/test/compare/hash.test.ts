@@ -1,6 +1,7 @@
+import { HashSum } from '@synod/replicated/internal/compare';
 import { describe, expect, it } from 'vitest';
 import { shardStateOf } from '../../src/commit/index.ts';
-import { HashSum, itemsOfShard, itemsOfStore } from '../../src/compare/hash.ts';
+import { itemsOfShard, itemsOfStore } from '../../src/compare/hash.ts';
 import { snapshots } from '../../src/snapshots.ts';
 import { type KvEntry, type KvState, withEntry, withLease } from '../../src/state.ts';
 import { kvStore } from '../../src/store.ts';

@@ -1,15 +1,25 @@
 import { type AppliedEntry, applyCommand } from '@synod/machines/internal/raft';
-import type { StateMachine } from '@synod/machines/raft';
-import type { Replica } from '@synod/replicated/internal/replica';
+import type { RaftContext, StateMachine } from '@synod/machines/raft';
 import type { Clock } from '@synod/runtime';
 import { type Subscription, takeWhile } from 'rxjs';
-import { HashSum } from './hash.ts';
+import type { RaftActor } from '../detector.ts';
+import type { AnswerHash } from './answers.ts';
+import { HashSum } from './hash-sum.ts';
 
 /** A replica on this node, and the means to hash its state. */
 export interface HashableReplica<State> {
-  readonly replica: Pick<Replica<State, never, unknown>, 'actor' | 'context' | 'state'>;
+  readonly replica: {
+    readonly actor: RaftActor;
+    readonly context: RaftContext;
+    readonly state: State;
+  };
   readonly machine: StateMachine<State>;
-  readonly itemsOf: (state: State) => Iterable<string>;
+  /** Lists the content of a state, in any order. An undefined item only gives the chance to pause. */
+  readonly itemsOf: (state: State) => Iterable<string | undefined>;
+  /** Keeps the present state, if `apply` may change it in place. Returns its index, and a function that gives it. */
+  readonly pin?: () => { readonly index: number; readonly state: () => State } | undefined;
+  /** The hashes of the recent answers, if they are compared too. */
+  readonly answers?: () => AnswerHash[];
 }
 
 /**
@@ -27,7 +37,6 @@ const REACH_MS = 3_000;
  * The state of a replica at one index, and the entries that it applies afterwards. Replicas apply entries in batches of
  * different sizes, so under load they may never stop at the same index. A checkpoint rebuilds the state at any later
  * index.
- * States are immutable, so it copies nothing.
  */
 export class Checkpoint<State> {
   readonly index: number;
@@ -35,7 +44,8 @@ export class Checkpoint<State> {
   slices = 0;
   readonly #source: HashableReplica<State>;
   readonly #clock: Clock;
-  readonly #state: State;
+  readonly #state: () => State;
+  readonly #isPinned: boolean;
   readonly #entries: AppliedEntry[] = [];
   readonly #following: Subscription;
   #units = 0;
@@ -45,8 +55,11 @@ export class Checkpoint<State> {
     const { replica } = source;
     this.#source = source;
     this.#clock = clock;
-    this.index = replica.context.lastApplied;
-    this.#state = replica.state;
+    const { state } = replica;
+    const pinned = source.pin?.();
+    this.index = Math.max(replica.context.lastApplied, pinned?.index ?? 0);
+    this.#state = pinned?.state ?? (() => state);
+    this.#isPinned = pinned !== undefined;
     // An installed snapshot skips entries, so the entries after it are of no use.
     const events$ = replica.actor.emitted$.pipe(takeWhile(({ type }) => type !== 'snapshotInstalled'));
     this.#following = events$.subscribe((event) => {
@@ -61,8 +74,8 @@ export class Checkpoint<State> {
     if (state === undefined) return undefined;
     const sum = new HashSum();
     for (const item of this.#source.itemsOf(state)) {
-      sum.add(item);
-      if (this.#isSliceOver(item.length) && !(await this.#pause())) return undefined;
+      if (item !== undefined) sum.add(item);
+      if (this.#isSliceOver(item?.length ?? 0) && !(await this.#pause())) return undefined;
     }
     return sum.toString();
   }
@@ -83,12 +96,13 @@ export class Checkpoint<State> {
     const isThere = () => replica.context.lastApplied === index;
     while (this.#reached < index && !isThere() && this.#clock.now() < deadline) if (!(await this.#pause())) break;
     this.#following.unsubscribe();
-    if (isThere()) return replica.state;
+    if (isThere() && !this.#isPinned) return replica.state;
     if (index < this.index || this.#reached < index) return undefined;
-    let state = this.#state;
+    let state = this.#state();
     for (const { index: at, entry } of this.#entries.splice(0)) {
       if (at > index) break;
-      if (entry.kind === 'command') [state] = applyCommand(machine, state, entry.command, at);
+      if (entry.kind === 'command' && typeof entry.error !== 'string')
+        [state] = applyCommand(machine, state, entry.command, at);
       if (this.#isSliceOver(0) && !(await this.#pause())) return undefined;
     }
     return state;

@@ -1,7 +1,12 @@
 import { isSynodError } from '@synod/protocol';
 import * as v from 'valibot';
-import { countSchema } from '../schemas.ts';
-import { comparisonSchema, type KvComparison, type NotComparedReason } from './comparison.ts';
+import { firstDifferentAnswer } from './answers.ts';
+import {
+  comparisonSchema,
+  count as countSchema,
+  type NotComparedReason,
+  type ReplicaComparison,
+} from './comparison.ts';
 
 // The coordinator's side of a replica comparison. Nothing enters the log, so nodes of earlier versions are not
 // affected.
@@ -17,8 +22,12 @@ export const comparisonRequest = v.variant('type', [
 ]);
 export type ComparisonRequest = v.InferOutput<typeof comparisonRequest>;
 
+const answerHash = v.pipe(v.tuple([countSchema, countSchema]), v.readonly());
+const hashed = v.object({ hash: v.string(), answers: v.exactOptional(v.array(answerHash)) });
+type Hashed = v.InferOutput<typeof hashed>;
+
 /** The answer is null if the node has no replica of the shard, or cannot get its state at the index. */
-const answer = v.nullable(v.union([countSchema, v.literal('working'), v.object({ hash: v.string() })]));
+const answer = v.nullable(v.union([countSchema, v.literal('working'), hashed]));
 export type ComparisonReply = v.InferOutput<typeof answer>;
 
 interface RoundParts {
@@ -41,14 +50,16 @@ export class ComparisonRound {
   }
 
   /** Compares the replicas at the highest index that one of them has applied, and sends them the result. */
-  async compare(shard: number, nodes: readonly string[]): Promise<KvComparison> {
+  async compare(shard: number, nodes: readonly string[]): Promise<ReplicaComparison> {
     const about = { coordinator: this.#parts.coordinator, shard };
     const indexes = await Promise.all(nodes.map((node) => this.#ask(node, { type: 'checkpoint', ...about })));
     const ready = nodes.filter((_, at) => typeof indexes[at] === 'number');
     const index = Math.max(0, ...indexes.filter((each) => typeof each === 'number'));
     const hashOf = (node: string) => this.#hashOf(node, { type: 'hash', ...about, index });
     // A single replica has nothing to be compared with.
-    const hashes = ready.length > 1 ? await Promise.all(ready.map(hashOf)) : ready.map(() => '');
+    const replies = ready.length > 1 ? await Promise.all(ready.map(hashOf)) : ready.map((): Hashed => ({ hash: '' }));
+    const firstDifference = firstDifferentAnswer(replies.map((reply) => reply?.answers ?? []));
+    const hashes = keysOfGroups(replies, firstDifference);
     const groups = [...new Set(hashes)]
       .filter((hash) => hash !== undefined)
       .map((hash) => ready.filter((_, at) => hashes[at] === hash))
@@ -56,15 +67,22 @@ export class ComparisonRound {
     const notCompared = nodes
       .filter((node) => !groups.flat().includes(node))
       .map((node) => ({ node, reason: this.#failed.get(node) ?? 'behind' }));
-    const result = { shard, index, time: this.#parts.now(), groups, notCompared };
+    const result = {
+      shard,
+      index,
+      time: this.#parts.now(),
+      groups,
+      notCompared,
+      ...(firstDifference && { firstDifference }),
+    };
     await Promise.all(nodes.map((node) => this.#ask(node, { type: 'result', ...about, result })));
     return result;
   }
 
-  async #hashOf(node: string, asked: ComparisonRequest): Promise<string | undefined> {
+  async #hashOf(node: string, asked: ComparisonRequest): Promise<Hashed | undefined> {
     for (;;) {
       const reply = await this.#ask(node, asked);
-      if (reply !== 'working') return typeof reply === 'object' ? reply?.hash : undefined;
+      if (reply !== 'working') return typeof reply === 'object' ? (reply ?? undefined) : undefined;
     }
   }
 
@@ -80,4 +98,11 @@ export class ComparisonRound {
     }
     return null;
   }
+}
+
+/** The states decide which replicas form a group. If all are equal, the answers at `index` do. */
+function keysOfGroups(replies: readonly (Hashed | undefined)[], index: number | undefined): (string | undefined)[] {
+  const hashes = replies.map((reply) => reply?.hash);
+  if (index === undefined || new Set(hashes.filter(Boolean)).size > 1) return hashes;
+  return replies.map((reply) => reply && String(reply.answers?.find(([at]) => at === index)));
 }

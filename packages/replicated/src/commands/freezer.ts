@@ -8,6 +8,8 @@ const MAX_DEPTH = 200;
  * would make replicas diverge silently. Objects shared with earlier states are visited only once.
  */
 export class StateFreezer {
+  /** Whether a value has had a Date or bytes, which cannot be frozen. */
+  hasLeftUnfrozen = false;
   readonly #frozen = new WeakSet<object>();
 
   /** Freezes `value`. Throws an `AssertionError` with the path of any part that a snapshot cannot store. */
@@ -23,8 +25,10 @@ export class StateFreezer {
   }
 
   #parts(value: object, place: string, depth: number): void {
-    // Byte arrays and Dates cannot be frozen.
-    if (value instanceof Uint8Array || value instanceof Date) return;
+    if (value instanceof Uint8Array || value instanceof Date) {
+      this.hasLeftUnfrozen = true;
+      return;
+    }
     if (value instanceof Map) {
       for (const [key, item] of value) {
         this.freeze(key, `a key of ${place}`, depth);

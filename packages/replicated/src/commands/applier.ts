@@ -1,0 +1,146 @@
+import { sizeOf } from '@synod/machines/internal/raft';
+import type { StateMachine as RaftStateMachine } from '@synod/machines/raft';
+import { assert } from '@synod/protocol';
+import { checkSerialisable } from '@synod/runtime/internal';
+import { copyOf } from './copy.ts';
+import { StateFreezer } from './freezer.ts';
+import { RehearsedResults } from './rehearsed-results.ts';
+import { packedSnapshots } from './snapshots.ts';
+import { SpareState } from './spare-state.ts';
+
+/** The result of a command: its answer, or the message of the error that `apply` threw. */
+export type CommandOutcome<Answer> = { readonly answer: Answer } | { readonly error: string };
+
+/** Largest size of a command and of an answer, so that each fits into a message. */
+export const MAX_PAYLOAD_BYTES = 1_048_576;
+
+/** The size up to which a state that is not frozen is copied again after each exception of `apply`. */
+const MAX_RENEWED_BYTES = 1_048_576;
+
+type Codec<State> = NonNullable<RaftStateMachine<State>['snapshots']>;
+
+interface AppliedMachine<State, Command, Answer>
+  extends Pick<RaftStateMachine<State, Command, Answer>, 'initial' | 'apply' | 'isRead'> {
+  readonly snapshots?: Codec<State> | undefined;
+  readonly isImmutable?: boolean;
+}
+
+/** Calls a user's `apply`, so that the state which a replica keeps gets each committed command once, and no other. */
+export class CommandApplier<State, Command, Answer> {
+  readonly snapshots: Codec<State>;
+  readonly #machine: AppliedMachine<State, Command, Answer>;
+  readonly #codec: Codec<State>;
+  readonly #freezer = new StateFreezer();
+  readonly #results: RehearsedResults<State, Command, CommandOutcome<Answer>>;
+  readonly #spare: SpareState<State, Command, CommandOutcome<Answer>>;
+  #bytes = 0;
+  /** The kept state after the last command. Undefined if none has followed the last restore. */
+  #latest: { readonly state: State; readonly index: number } | undefined;
+
+  constructor(machine: AppliedMachine<State, Command, Answer>) {
+    this.#machine = machine;
+    this.#codec = machine.snapshots ?? packedSnapshots((state) => this.#frozen(state));
+    this.#frozen(machine.initial);
+    this.#results = new RehearsedResults(this.run);
+    this.#spare = new SpareState({
+      apply: this.run,
+      copy: (state) => this.#pin(state)(),
+      bytes: () => this.#bytes,
+      maxRenewedBytes: machine.snapshots ? MAX_RENEWED_BYTES : 0,
+    });
+    this.snapshots = {
+      part: this.#codec.part,
+      save: (state, maxBytes) => {
+        this.#spare.renew();
+        return this.#ownParts(this.#codec.save(state, maxBytes));
+      },
+      restore: (parts) => this.#startAt(this.#restored(this.#ownParts(parts))),
+    };
+  }
+
+  /** The state of a server without a snapshot. A server that restarts within its process needs it again. */
+  initial(): State {
+    return this.#startAt(this.#pin(this.#machine.initial)());
+  }
+
+  /**
+   * Pins the kept state, unless it is immutable. A change in place also shows in the actor's last snapshot, which may
+   * be of an earlier step. So the result has the index of the last command.
+   */
+  pinKept(published: State): { readonly index: number; readonly state: () => State } | undefined {
+    if (!this.#mayChangeInPlace) return undefined;
+    const { state, index } = this.#latest ?? { state: published, index: 0 };
+    return { index, state: this.#pin(state) };
+  }
+
+  /** Returns a function, to be called once, that gives `state` as it is now. */
+  #pin(state: State): () => State {
+    if (!this.#mayChangeInPlace) return () => state;
+    const parts = this.#ownParts(this.#codec.save(state));
+    return () => this.#restored(parts);
+  }
+
+  /** Calls `apply` and checks its result. Raft turns an exception into the outcome `{ error }`. */
+  readonly run = (state: State, command: Command, index: number): readonly [State, CommandOutcome<Answer>] => {
+    const machine = this.#machine;
+    // The command and the answer may share objects with the state, which must not be frozen if the state is not.
+    const own = machine.snapshots ? copyOf(command) : this.#freezer.freeze(copyOf(command), 'command');
+    const result = machine.apply(state, own, index);
+    assert(Array.isArray(result) && result.length === 2, 'apply must return [state, answer]');
+    const [next, answer] = result as readonly [State, Answer];
+    assert(
+      next === state || !machine.isRead?.(command),
+      'apply changed the state for a command that isRead calls a read',
+    );
+    checkSerialisable(answer, 'the answer');
+    assert(sizeOf(answer) <= MAX_PAYLOAD_BYTES, `the answer is larger than ${MAX_PAYLOAD_BYTES} bytes`);
+    return [this.#frozen(next), { answer: this.#freezer.freeze(copyOf(answer), 'answer') }];
+  };
+
+  rehearse(state: State, command: Command, index: number): readonly [State, CommandOutcome<Answer>] {
+    return (this.#mayChangeInPlace ? this.#spare : this.#results).rehearse(state, command, index);
+  }
+
+  endRehearsal(): void {
+    this.#results.reset();
+    this.#spare.reset();
+  }
+
+  apply(state: State, command: Command, index: number): readonly [State, CommandOutcome<Answer>] {
+    if (this.#machine.isRead?.(command)) return this.run(state, command, index);
+    const needsSpare = this.#mayChangeInPlace && !this.#results.has(index);
+    const result = (needsSpare ? this.#spare : this.#results).apply(state, command, index);
+    this.#latest = { state: result[0], index };
+    return result;
+  }
+
+  get #mayChangeInPlace(): boolean {
+    const { isImmutable, snapshots } = this.#machine;
+    return isImmutable !== true && (!!snapshots || this.#freezer.hasLeftUnfrozen);
+  }
+
+  #frozen(state: State): State {
+    return this.#machine.snapshots ? state : this.#freezer.freeze(state, 'state');
+  }
+
+  #startAt(state: State): State {
+    this.#latest = undefined;
+    this.#results.reset();
+    if (this.#mayChangeInPlace) this.#spare.replace(state);
+    return state;
+  }
+
+  #restored(parts: readonly unknown[]): State {
+    const state = this.#codec.restore(parts);
+    return state === undefined ? this.#machine.initial : state;
+  }
+
+  /** Returns parts that share no object with a state that may change, and notes their size. */
+  #ownParts(parts: Iterable<unknown>): unknown[] {
+    const { isImmutable, snapshots } = this.#machine;
+    if (isImmutable === true) return [...parts];
+    const own = snapshots ? Array.from(parts, copyOf) : [...parts];
+    this.#bytes = sizeOf(own);
+    return own;
+  }
+}

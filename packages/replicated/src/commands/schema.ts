@@ -1,0 +1,110 @@
+import { isDeepStrictEqual } from 'node:util';
+import type { StandardSchemaV1 } from '@standard-schema/spec';
+import type { CommandCheck, CommandChecker } from '@synod/machines/internal/raft';
+import { describeIssues } from '@synod/protocol/internal/host';
+import { checkSerialisable } from '@synod/runtime/internal';
+import { describeError } from '@synod/statechart/internal';
+import * as v from 'valibot';
+import { copyOf } from './copy.ts';
+import { fingerprintOf } from './fingerprint.ts';
+
+type Path = readonly string[];
+
+/** An object with more changed paths than this counts as changed as a whole. */
+const MAX_PATHS = 32;
+
+/** Runs a schema on a copy, because a transformation may change its input. An exception becomes an issue. */
+function validate(schema: StandardSchemaV1, value: unknown): StandardSchemaV1.Result<unknown> {
+  try {
+    const result = schema['~standard'].validate(copyOf(value));
+    if (!(result instanceof Promise)) return result;
+    result.catch(() => {});
+    return { issues: [{ message: 'the schema has thrown, or is asynchronous' }] };
+  } catch (error) {
+    return { issues: [{ message: describeError(error) }] };
+  }
+}
+
+/** Wraps a Standard Schema in a valibot schema, for use in Raft's message schemas. */
+export const schemaOf = <Command>(schema: StandardSchemaV1 | undefined): v.GenericSchema<unknown, Command> =>
+  v.pipe(
+    v.unknown(),
+    v.rawTransform(({ dataset, addIssue, NEVER }) => {
+      if (!schema) return dataset.value as Command;
+      const result = validate(schema, dataset.value);
+      if (!result.issues) return result.value as Command;
+      addIssue({ message: describeIssues(result.issues) });
+      return NEVER;
+    }),
+  );
+
+const isRecord = (value: unknown): value is Record<string, unknown> =>
+  typeof value === 'object' && value !== null && Object.getPrototypeOf(value) === Object.prototype;
+
+/** The paths at which two values differ. An array counts as one value. */
+function changedPaths(input: unknown, output: unknown): string[][] {
+  if (!isRecord(input) || !isRecord(output)) return isDeepStrictEqual(input, output) ? [] : [[]];
+  const keys = Object.keys({ ...input, ...output });
+  const paths = keys.flatMap((key) => changedPaths(input[key], output[key]).map((path) => [key, ...path]));
+  return paths.length > MAX_PATHS ? [[]] : paths;
+}
+
+const startsWith = (path: Path, start: Path): boolean => start.every((key, at) => path[at] === key);
+
+const pathOf = ({ path = [] }: StandardSchemaV1.Issue): Path =>
+  Array.from(path, (part) => String(typeof part === 'object' ? part.key : part));
+
+interface CheckedMachine {
+  readonly command?: StandardSchemaV1;
+  readonly version?: number;
+  readonly apply: unknown;
+}
+
+/** Runs the schema of a state machine, and judges the commands that other schemas have accepted. */
+export class SchemaChecker implements CommandChecker {
+  readonly schema: string | null;
+  readonly version: number;
+  readonly #schema: StandardSchemaV1 | undefined;
+
+  constructor({ command, version = 1, apply }: CheckedMachine) {
+    this.schema = command ? fingerprintOf(command, apply) : null;
+    this.version = version;
+    this.#schema = command;
+  }
+
+  /** Runs the schema. Its output may be no plain data. */
+  run(input: unknown): ReturnType<CommandChecker['check']> {
+    const { schema, version } = this;
+    if (!this.#schema || schema === null) return { command: input };
+    const result = validate(this.#schema, input);
+    if (result.issues) return { refusal: describeIssues(result.issues) };
+    const command = copyOf(result.value);
+    const changed = changedPaths(input, command);
+    return { command, check: { schema, ...(version > 1 && { version }), ...(changed.length > 0 && { changed }) } };
+  }
+
+  check(input: unknown): ReturnType<CommandChecker['check']> {
+    try {
+      const result = this.run(input);
+      if ('check' in result) checkSerialisable(result.command, "the schema's output");
+      return result;
+    } catch (error) {
+      return { refusal: describeError(error) };
+    }
+  }
+
+  /**
+   * The log has only the other schema's output, because the input may hold what that schema has removed on purpose.
+   * So an issue within a changed part says nothing. An issue around one, as from a union, may have either cause: it
+   * counts unless versions tell the two codes apart.
+   */
+  refusalOf(command: unknown, { schema, version = 1, changed = [] }: CommandCheck): string | undefined {
+    if (!this.#schema || schema === this.schema) return undefined;
+    const { issues = [] } = validate(this.#schema, command);
+    const paths = issues.map(pathOf).filter((path) => !changed.some((part) => startsWith(path, part)));
+    const certain = paths.find((path) => !changed.some((part) => startsWith(part, path)));
+    if (certain) return `its schema refuses the command${certain.length > 0 ? ` at ${certain.join('.')}` : ''}`;
+    if (paths.length === 0 || version !== this.version) return undefined;
+    return 'its schema refuses the output of another schema; if both know the command, give the newer code a higher version';
+  }
+}

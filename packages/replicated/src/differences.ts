@@ -1,0 +1,97 @@
+import { isForeign } from '@synod/machines/internal/raft';
+import type { RaftContext, StateMachine as RaftStateMachine } from '@synod/machines/raft';
+import { type Address, actorOf, address, isSynodError } from '@synod/protocol';
+import { redactValue } from '@synod/protocol/internal/secrets';
+import { logOf } from '@synod/runtime/internal/hosting';
+import { describeError } from '@synod/statechart/internal';
+import { AnswerHistory } from './compare/answers.ts';
+import { ReplicaComparer } from './compare/comparer.ts';
+import {
+  ComparisonChanges,
+  describeComparison,
+  type ReplicaComparison,
+  verdictOfComparison,
+} from './compare/comparison.ts';
+import { itemsOfState } from './compare/items.ts';
+import type { Replica, ReplicaOptions } from './replica.ts';
+import type { AdaptedMachine, StateMachine } from './state-machine.ts';
+import type { ReplicaStatus } from './status.ts';
+
+/** The pause between comparisons, and the pause while equal replicas apply nothing. In milliseconds. */
+const INTERVALS = { intervalMs: 5_000, idleMs: 60_000 };
+
+/** The length at which a command is cut in a message, in characters. */
+const MAX_COMMAND_LENGTH = 200;
+
+interface WatchOptions<State> extends Pick<ReplicaOptions, 'system' | 'clock'> {
+  readonly stateMachine: Pick<StateMachine<State, never, unknown>, 'snapshots'>;
+}
+
+/** Compares the replicas of a user's state machine, and reports when they differ. */
+export class DifferenceWatch<State, Command, Answer> {
+  readonly #comparer: ReplicaComparer<State>;
+  readonly #started: Promise<void>;
+  /** The fields of the replica's status that are about comparisons. */
+  status: Pick<ReplicaStatus, 'comparison' | 'difference'> = {};
+
+  constructor(
+    options: WatchOptions<State>,
+    machine: AdaptedMachine<State, Command, Answer>,
+    replica: Replica<State, Command, unknown>,
+  ) {
+    const name = actorOf(replica.actor.address);
+    const { applier, command, bytes } = machine;
+    const answers = new AnswerHistory(replica.actor);
+    const source = {
+      replica,
+      machine: { initial: undefined, apply: applier.run, command, bytes } as RaftStateMachine<State>,
+      itemsOf: (state: State) => itemsOfState(state, options.stateMachine.snapshots),
+      pin: () => (voters().length > 1 ? applier.pinKept(replica.state) : undefined),
+      answers: () => answers.recent(),
+    };
+    const voters = () =>
+      replica.members$.value.voters.filter((node) => !holdsOtherGroup(replica.context, address(name, node)));
+    const changes = new ComparisonChanges();
+    const log = logOf(options.system);
+    const compared = (result: ReplicaComparison) => {
+      const { shard: _, ...comparison } = result;
+      const differs = verdictOfComparison(result) === 'different';
+      const message = `"${name}": ${describeComparison(result)}.${differs ? adviceFor(result, replica.context) : ''}`;
+      this.status = { comparison, ...(differs && { difference: { code: 'REPLICAS_DIFFER', message } }) };
+      const code = changes.see(result);
+      if (code) log?.warn(code, message);
+    };
+    const store = {
+      shards: 1,
+      members: voters,
+      nodesOf: voters,
+      local: () => (replica.problem ? undefined : source),
+      compared,
+    };
+    this.#comparer = new ReplicaComparer({ ...options, name, ...INTERVALS }, store);
+    // Nobody waits for the start, or the app would miss the commands that its replica applies first.
+    this.#started = this.#comparer.start().catch((error: unknown) => {
+      if (isSynodError(error, 'SYSTEM_STOPPED')) return;
+      log?.warn('REPLICAS_NOT_COMPARED', `"${name}" is not compared with other replicas: ${describeError(error)}`);
+    });
+  }
+
+  async close(): Promise<void> {
+    await this.#started;
+    await this.#comparer.close();
+  }
+}
+
+function holdsOtherGroup(context: RaftContext, server: Address): boolean {
+  const profile = context.group?.profiles[server];
+  return profile !== undefined && isForeign(context, server, profile);
+}
+
+function adviceFor({ firstDifference: index }: ReplicaComparison, { log }: RaftContext): string {
+  const advice =
+    ' Look for time, randomness or other code in apply, and call rebuild() on each follower that differs from the leader.';
+  if (index === undefined) return advice;
+  const entry = index > log.start && index <= log.length ? log.at(index - 1) : undefined;
+  const command = entry?.kind === 'command' ? `: ${JSON.stringify(redactValue(entry.command))}` : '';
+  return ` The first command known to differ is at index ${index}${command.slice(0, MAX_COMMAND_LENGTH)}.${advice}`;
+}

@@ -1,0 +1,2 @@
+export * from './deprecated.ts';
+export { observeReplicas } from './replicas.ts';

@@ -1,0 +1,123 @@
+/** @module-tag slow */
+
+import { Map as immutableMap } from 'immutable';
+import { describe, expect, it } from 'vitest';
+import { itemsOfState } from '../src/compare/items.ts';
+import type { StateMachine } from '../src/index.ts';
+import { observeReplicas } from '../src/observe/index.ts';
+import { type Name, ReplicatedTestCluster } from './cluster.ts';
+
+const NAMES = ['a', 'b', 'c'] as const;
+
+interface Order {
+  readonly random?: 'state' | 'answer' | 'both';
+  readonly password?: string;
+}
+
+async function start() {
+  let draws = 0;
+  const stateMachine: StateMachine<number[], Order, number> = {
+    initial: [],
+    apply(ids, { random }) {
+      const id = random ? ++draws : 0;
+      return [[...ids, random === 'answer' ? 0 : id], random === 'state' ? 0 : id];
+    },
+  };
+  const cluster = await ReplicatedTestCluster.start({ stateMachine });
+  const execute = (order: Order) => cluster.settle(cluster.node(cluster.leader as Name).execute(order));
+  const read = (name: Name) => cluster.settle(cluster.node(name).read((ids) => ids));
+  const differing = () => NAMES.filter((name) => cluster.node(name).status().difference).length;
+  return { cluster, execute, read, differing };
+}
+
+describe('replicas that differ', () => {
+  it.each(['state', 'answer', 'both'] as const)('say so until they are rebuilt: %s', async (random) => {
+    const { cluster, execute, read, differing } = await start();
+    const leader = cluster.node(cluster.leader as Name);
+    const { metrics } = observeReplicas({ shop: leader });
+    expect(await metrics()).not.toContain('synod_replicas_differ{');
+    await execute({});
+    await execute({ random, password: 'swordfish' });
+    const index = leader.status().lastApplied;
+    await execute({ random });
+    await cluster.until(() => differing() === 3);
+    const { comparison, difference } = leader.status();
+    expect(comparison?.firstDifference).toBe(random === 'state' ? undefined : index);
+    expect(difference?.message.includes(`index ${index}: {"random":"${random}"`)).toBe(random !== 'state');
+    expect(difference?.message).not.toContain('swordfish');
+    expect(await metrics()).toContain('synod_replicas_differ{name="shop"} 1');
+
+    const expected = await read(leader.node as Name);
+    for (const node of cluster.nodes.values()) if (node !== leader) await cluster.settle(node.rebuild());
+    await cluster.until(() => differing() === 0);
+    expect(await metrics()).toContain('synod_replicas_differ{name="shop"} 0');
+    expect(cluster.log.flatMap((line) => /^a (REPLICAS_\w+)/.exec(line)?.[1] ?? [])).toEqual([
+      'REPLICAS_DIFFER',
+      'REPLICAS_EQUAL',
+    ]);
+
+    for (const name of NAMES) await cluster.kill(name);
+    for (const name of NAMES) await cluster.start(name);
+    await cluster.start('d', { join: true });
+    await cluster.settle(cluster.node('a').changeMembers({ add: ['d'] }));
+    for (const name of cluster.nodes.keys()) expect(await read(name)).toEqual(expected);
+  });
+});
+
+describe('rebuild', () => {
+  it('loses no command under load, and its state never goes back', async () => {
+    const { cluster, execute, read } = await start();
+    cluster.delayMs = 10;
+    await execute({ random: 'both' });
+    const [follower, lengths] = [cluster.node(cluster.follower), [] as number[]];
+    follower.state$.subscribe(({ length }) => lengths.push(length));
+    const rebuilding = follower.rebuild();
+    for (let count = 0; count < 20; count++) await execute({});
+    await cluster.settle(rebuilding);
+    expect(await read(follower.node as Name)).toEqual([1, ...Array(20).fill(0)]);
+    expect(lengths).toEqual(lengths.toSorted((a, b) => a - b));
+  });
+
+  it('fails on the leader and without one, and the replica goes on', async () => {
+    const { cluster, execute, read } = await start();
+    const { leader, follower } = cluster;
+    await expect(cluster.settle(cluster.node(leader as Name).rebuild())).rejects.toThrow('it is the leader');
+    cluster.isCut = (from) => from === follower;
+    await expect(cluster.settle(cluster.node(follower).rebuild())).rejects.toMatchObject({
+      code: 'REPLICATED_REBUILD_FAILED',
+    });
+    cluster.isCut = () => false;
+    await execute({});
+    expect(await read(follower)).toEqual([0]);
+  });
+});
+
+describe('the items of a state', () => {
+  const itemsOf = (state: unknown) => [...itemsOfState(state, { save: (it) => [String(it)] })].filter(Boolean).sort();
+
+  it.each([
+    [
+      { a: 1, b: -0, c: undefined },
+      { b: 0, a: 1 },
+    ],
+    [immutableMap({ a: 1, b: 2 }), immutableMap({ b: 2, a: 1 })],
+    [Buffer.of(1), Uint8Array.of(1)],
+  ])('ignore what a snapshot may change: %o', (one, other) => expect(itemsOf(one)).toEqual(itemsOf(other)));
+
+  it.each([
+    [
+      [1, 2],
+      [2, 1],
+    ],
+    [
+      { a: 1, b: 2 },
+      { a: 2, b: 1 },
+    ],
+    [{ a: 1 }, { a: '1' }],
+    [{ a: [] }, { a: {} }],
+    [new Set([{ id: 1 }]), new Set([{ id: 2 }])],
+    [new Date(1), new Date(2)],
+    [Uint8Array.of(1), Uint8Array.of(2)],
+    [new URLSearchParams('a=1'), new URLSearchParams('a=2')],
+  ])('tell %o from %o', (one, other) => expect(itemsOf(one)).not.toEqual(itemsOf(other)));
+});

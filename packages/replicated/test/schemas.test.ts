@@ -1,0 +1,141 @@
+/** @module-tag slow */
+
+import * as v from 'valibot';
+import { describe, expect, it } from 'vitest';
+import { z } from 'zod';
+import { fingerprintOf } from '../src/commands/fingerprint.ts';
+import type { StateMachine } from '../src/index.ts';
+import { type Name, ReplicatedTestCluster } from './cluster.ts';
+
+type Journal = StateMachine<unknown[], unknown, unknown>;
+
+const NAMES = ['a', 'b', 'c'] as const;
+const [INVALID, OUTDATED] = ['REPLICATED_COMMAND_INVALID', 'REPLICATED_CODE_OUTDATED'];
+
+/** It takes any command, so only the schema can refuse one. */
+const journal: Journal = { initial: [], apply: (all, one) => [[...all, one], one] };
+
+async function start(code: Partial<Journal>) {
+  const cluster = await ReplicatedTestCluster.start({ stateMachine: { ...journal, ...code } });
+  const outcome = (request: Promise<unknown>) => cluster.settle(request.catch(({ code }) => code));
+  const execute = (name: Name, one: unknown) => outcome(cluster.node(name).execute(one));
+  const read = (name: Name) => outcome(cluster.node(name).read((all) => all));
+  async function deploy(next: Partial<Journal>, ...names: readonly Name[]) {
+    for (const name of names) await cluster.kill(name);
+    for (const name of names) await cluster.start(name, { stateMachine: { ...journal, ...next } });
+    await cluster.clock.advance(2_000);
+  }
+  return { cluster, execute, read, deploy };
+}
+
+const cents = v.pipe(
+  v.string(),
+  v.transform((euros) => 100 * Number(euros)),
+);
+
+describe('the schema of commands', () => {
+  it('runs once for a command, whichever node is called, and not after a restart', async () => {
+    let runs = 0;
+    const command = v.pipe(
+      v.unknown(),
+      v.transform((euros) => ({ cents: 100 * Number(euros), id: ++runs })),
+    );
+    const { cluster, execute, read, deploy } = await start({ command });
+    for (const name of NAMES) await execute(name, 1);
+    const node = cluster.node(cluster.follower);
+    const clientId = await cluster.settle(node.openSession());
+    await cluster.settle(node.execute(1, { session: { clientId, sequenceNum: 0, answeredBelow: 0 } }));
+    await deploy({ command }, ...NAMES);
+    for (const name of NAMES) expect(await read(name)).toEqual([1, 2, 3, 4].map((id) => ({ cents: 100, id })));
+    expect(runs).toBe(4);
+  });
+
+  it('runs on the leader for a node that has none', async () => {
+    const { cluster, execute, deploy } = await start({ command: cents });
+    const name = cluster.follower;
+    await deploy({}, name);
+    expect([await execute(name, '1'), await execute(name, 1)]).toEqual([100, INVALID]);
+  });
+
+  it('keeps what it removes out of the log', async () => {
+    const { cluster, execute } = await start({ command: v.object({ user: v.string() }) });
+    await execute(cluster.follower, { user: 'ann', pin: 'swordfish' });
+    const stored = await cluster.system(cluster.leader as Name).storage.recover('replicated');
+    expect(JSON.stringify([...(stored?.log as Iterable<unknown>)])).toMatch(/^(?!.*swordfish).*"ann"/);
+  });
+
+  it.each([
+    ['throws', () => expect.unreachable(), INVALID],
+    ['returns a Date', () => new Date(0), 'NOT_SERIALISABLE'],
+    ['returns too much', () => 'x'.repeat(2_000_000), 'REPLICATED_COMMAND_TOO_LARGE'],
+  ])('fails the command if it %s', async (_, transform: () => unknown, code) => {
+    const { execute, read } = await start({ command: v.pipe(v.unknown(), v.transform(transform)) });
+    for (const name of NAMES) expect([await execute(name, 1), await read(name)]).toEqual([code, []]);
+  });
+
+  it('may become stricter, also for a node with an empty disk', async () => {
+    const { cluster, execute, read, deploy } = await start({ command: v.number() });
+    await execute('a', 500);
+    const strict = { command: v.pipe(v.number(), v.maxValue(100)) };
+    await deploy(strict, ...NAMES);
+    await cluster.wipe('c');
+    await cluster.start('c', { join: true, stateMachine: { ...journal, ...strict } });
+    for (const name of NAMES) expect([await read(name), await execute(name, 500)]).toEqual([[500], INVALID]);
+  });
+});
+
+const ofValibot = (type: string) => v.object({ type: v.literal(type), amount: cents });
+const ofZod = (type: string) =>
+  z.object({
+    type: z.literal(type),
+    amount: z.string().transform((euros) => 100 * Number(euros)),
+    id: z.number().default(Math.random),
+  });
+
+describe.each([
+  ['valibot', (...types: string[]) => v.variant('type', types.map(ofValibot))],
+  ['zod', (...types: string[]) => z.discriminatedUnion('type', types.map(ofZod) as never)],
+])('a schema of %s that refuses its own output', (_, schemaOf) => {
+  it('has the same fingerprint before and after its use', () => {
+    const used = schemaOf('pay');
+    used['~standard'].validate({ type: 'pay', amount: '1' });
+    expect(fingerprintOf(used, null)).toBe(fingerprintOf(schemaOf('pay'), null));
+  });
+
+  it('lets old code apply known commands of new code, and stops it before an unknown one', async () => {
+    const [old, next] = [{ command: schemaOf('pay') }, { command: schemaOf('pay', 'refund') }];
+    const { cluster, execute, read, deploy } = await start(old);
+    const first = cluster.follower;
+    await deploy(next, first);
+    expect(await execute(first, { type: 'pay', amount: '1' })).toMatchObject({ amount: 100 });
+    expect(await execute(first, { type: 'refund', amount: '1' })).toBe(INVALID);
+    await deploy(next, ...NAMES);
+    const [leader, rolledBack] = [cluster.leader as Name, cluster.follower];
+    await deploy(old, rolledBack);
+    expect(await read(rolledBack)).toHaveLength(1);
+    await execute(leader, { type: 'refund', amount: '1' });
+    expect(await read(rolledBack)).toBe(OUTDATED);
+    await deploy(next, rolledBack);
+    expect(await read(rolledBack)).toMatchObject([{ amount: 100 }, { amount: 100 }]);
+  });
+});
+
+it('a union that refuses the output of another schema needs a version, and says so', async () => {
+  const unionOf = (...types: string[]) => v.union(types.map(ofValibot));
+  const { cluster, execute, deploy } = await start({ command: unionOf('pay', 'tip') });
+  const [name, command, pay] = [cluster.follower, unionOf('pay', 'tip', 'refund'), { type: 'pay', amount: '1' }];
+  await deploy({ command }, name);
+  await expect(cluster.settle(cluster.node(name).execute(pay))).rejects.toThrow('a higher version');
+  await deploy({ command, version: 2, since: () => 1 }, name);
+  expect(await execute(name, pay)).toEqual({ type: 'pay', amount: 100 });
+});
+
+it.each([
+  ['apply', undefined],
+  ['command', () => true],
+  ['isRead', true],
+  ['snapshots', true],
+  ['isImmutable', 'false'],
+])('a state machine whose %s has the wrong kind is refused', async (field, value) => {
+  await expect(start({ [field]: value })).rejects.toThrow(`Invalid ${field} of a state machine`);
+});
