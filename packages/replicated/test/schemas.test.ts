@@ -61,7 +61,7 @@ describe('the schema of commands', () => {
     const { cluster, execute } = await start({ command: v.object({ user: v.string() }) });
     await execute(cluster.follower, { user: 'ann', pin: 'swordfish' });
     const stored = await cluster.system(cluster.leader as Name).storage.recover('replicated');
-    expect(JSON.stringify([...(stored?.log as Iterable<unknown>)])).toMatch(/^(?!.*swordfish).*"ann"/);
+    expect(JSON.stringify(Array.from(stored?.log as Iterable<unknown>))).toMatch(/^(?!.*swordfish).*"ann"/);
   });
 
   it.each([

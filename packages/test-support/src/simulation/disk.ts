@@ -1,3 +1,4 @@
+import { durableChanges } from '@synod/protocol/internal/host';
 import type { FaultyStorage } from '@synod/runtime';
 import { createFaultyStorage, createMemoryStorage, type Storage, type StorageTable } from '@synod/runtime';
 import { storageFailedError } from '../../../../runtime/src/storage/storage-errors.ts';
@@ -28,6 +29,19 @@ export class SimulatedDisk {
     this.setFull(this.#isFull);
     const table = storage.table as (name: string) => StorageTable;
     return Object.assign(storage, { table: (name: string) => this.#watched(name, table(name)) });
+  }
+
+  /** Copies the Raft groups of a stopped node to a new disk. */
+  async copy(node: string): Promise<SimulatedDisk> {
+    const copy = new SimulatedDisk();
+    const [source, target] = [this.#data, copy.#data];
+    await Promise.all([source.open(node), target.open(node)]);
+    for await (const [actor] of source.scan?.('currentTerm', '') ?? []) {
+      const fields = (await source.recover(actor)) ?? {};
+      await target.write(actor, durableChanges(Object.keys(fields), {}, fields) ?? []);
+    }
+    await Promise.all([source.close(), target.close()]);
+    return copy;
   }
 
   /** The keys in all tables. The node must be running. */
@@ -87,6 +101,7 @@ export class SimulatedDisk {
 
   #sync(done: () => void): void {
     if (this.#isHung) this.#hungSync = done;
-    else this.#mounted?.process.clock.setTimer(done, this.syncMs);
+    else if (this.#mounted) this.#mounted.process.clock.setTimer(done, this.syncMs);
+    else queueMicrotask(done);
   }
 }

@@ -133,10 +133,10 @@ export class SimulatedWorld {
     this.disk(node).crash();
   }
 
-  /** Gives a stopped node an empty disk. Returns a function that gives the former disk back to the stopped node. */
-  erase(node: string): () => void {
+  /** Gives a stopped node another disk, by default an empty one. Returns a function that gives the former one back. */
+  erase(node: string, next = new SimulatedDisk()): () => void {
     const former = this.disk(node);
-    this.#disks.delete(node);
+    this.#disks.set(node, next);
     return () => void this.#disks.set(node, former);
   }
 

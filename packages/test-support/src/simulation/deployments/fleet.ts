@@ -1,17 +1,12 @@
 import type { RandomStream } from '@synod/protocol/internal/values';
-import { type Replicated, replicate, type StateMachine } from '@synod/replicated';
+import { type Coordination, coordinate, type Replicated, replicate } from '@synod/replicated';
 import type { LogEntry } from '@synod/runtime';
 import { type Incarnation, type SimulatedWorld, STOPS } from '../world.ts';
 import { JournalHistory } from './history.ts';
+import { type Booking, type Command, journalOf, ONE_EURO } from './journal.ts';
 import type { Plan } from './plan.ts';
 
-/** Appends `id` to the journal. Each release of the app adds a kind of command. */
-interface Command {
-  readonly id: string;
-  readonly kind: number;
-}
-
-export type Journal = Replicated<readonly string[], Command, null>;
+export type Journal = Replicated<Booking[], Command, null>;
 
 /** The configuration that an operator gives to a node. */
 export interface Setup {
@@ -24,19 +19,7 @@ export interface Setup {
 interface Running {
   readonly incarnation: Incarnation;
   readonly journal: Journal;
-}
-
-function stateMachineOf(release: number, hasVersions: boolean): StateMachine<readonly string[], Command, null> {
-  return {
-    initial: [],
-    ...(hasVersions && { version: release, since: ({ kind }: Command) => kind }),
-    apply(journal, { id, kind }) {
-      if (id.endsWith('7')) throw new Error('the app refuses this command');
-      if (kind <= release) return [[...journal, id], null];
-      if (hasVersions) return [journal, null];
-      throw new Error(`unknown command ${kind}`);
-    },
-  };
+  readonly locks: Coordination | undefined;
 }
 
 /** The processes of the journal, each with a client that writes and reads. */
@@ -49,15 +32,32 @@ export class Fleet {
   readonly logged = new Set<string>();
   /** The nodes whose clients are not judged, because these nodes cannot know that the journal exists. */
   readonly unaware = new Set<string>();
-  readonly #history: JournalHistory;
+  /** Whether `apply` has drawn random numbers, and the replicas are not rebuilt yet. */
+  mayDiffer = false;
+  /** The highest fencing token that the app's database has seen. */
+  highestToken = 0;
+  readonly #cluster: 'synod' | 'staging';
+  /** By command: the release of its caller, and whether that release's schema has seen it. */
+  readonly #checks = new Map<string, { readonly release: number; isChecked: boolean }>();
+  #history: JournalHistory;
   readonly #random: RandomStream;
   #commands = 0;
 
-  constructor(world: SimulatedWorld, plan: Plan) {
+  constructor(world: SimulatedWorld, plan: Plan, cluster: 'synod' | 'staging' = 'synod') {
+    this.#cluster = cluster;
     this.world = world;
     this.plan = plan;
     this.#history = new JournalHistory(world);
     this.#random = world.random('fleet');
+  }
+
+  machineOf(node: string): string {
+    return this.#cluster === 'staging' ? `staging-${node}` : node;
+  }
+
+  /** From now on, only the bookings of `journal` count as acknowledged. */
+  goBackTo(journal: readonly Booking[]): void {
+    this.#history = new JournalHistory(this.world, journal);
   }
 
   /** Starts a node, perhaps at a new address. It keeps the parts of its last setup that `changes` does not have. */
@@ -65,20 +65,25 @@ export class Fleet {
     const { world, plan } = this;
     const setup = { ...this.setups.get(node), ...changes } as Setup;
     this.setups.set(node, setup);
-    if (moves) world.network.move(node);
-    world.note(`${node} starts with ${JSON.stringify(setup)}`);
+    if (moves) world.network.move(this.machineOf(node));
+    world.note(`${this.machineOf(node)} starts with ${JSON.stringify(setup)}`);
     const log = ({ level, code, text }: LogEntry) => {
       this.logged.add(code);
+      if (code === 'REPLICAS_DIFFER' && !this.mayDiffer) world.fail('replicas agree', `${node} logs ${text}`);
       if (level === 'error') world.fail('no unexpected error', `${node} logs ${code}: ${text}`);
     };
-    const incarnation = await world.start(node, { log, wire: { peers: (peer) => world.network.addressOf(peer) } });
+    // Staging dials production's address of each peer that it does not have yet.
+    const peers = (peer: string) => world.network.addressOf(this.machineOf(peer)) ?? world.network.addressOf(peer);
+    const incarnation = await world.start(this.machineOf(node), { node, log, wire: { cluster: this.#cluster, peers } });
     const { system, process } = incarnation;
-    const journal = await replicate({
+    const group = {
       ...{ system, clock: process.clock, raft: plan.raft, join: setup.join },
       peers: setup.nodes.filter((peer) => peer !== node),
-      stateMachine: stateMachineOf(setup.release, plan.hasVersions),
-    });
-    const running = { incarnation, journal };
+    };
+    const around = { draw: () => this.#random.integer(1, 2 ** 31), checked: (id: string) => this.#checked(id, setup) };
+    const journal = await replicate({ ...group, stateMachine: journalOf(setup.release, plan, around) });
+    const locks = plan.hasLocks ? await coordinate(group) : undefined;
+    const running = { incarnation, journal, locks };
     this.running.set(node, running);
     world.background(async () => {
       for (;;) {
@@ -105,20 +110,48 @@ export class Fleet {
   }
 
   /** Executes a command that the node's release knows. Returns the code of its error, if any. */
-  async write(node: string, kind?: number): Promise<string | undefined> {
+  async write(node: string, kind?: number, draws = false): Promise<string | undefined> {
     const { release } = this.setups.get(node) as Setup;
-    const command = { id: `${node}:${++this.#commands}`, kind: kind ?? this.#random.pick([1, release]) };
+    const id = `${this.machineOf(node)}:${++this.#commands}`;
+    const command = { id, kind: kind ?? this.#random.pick([1, release]), amount: ONE_EURO[this.plan.schema], draws };
+    this.#checks.set(id, { release, isChecked: false });
+    const history = this.#history;
     const isJudged = !this.unaware.has(node);
     const error = await this.#outcome(this.journal(node).execute(command, { timeoutMs: 3_000 }));
-    if (isJudged && !error) this.#history.acknowledged(command.id);
-    if (error?.definite) this.#history.refused(command.id, error.code);
+    if (isJudged && !error) history.acknowledged(id);
+    if (error?.definite) history.refused(id, error.code);
     return error?.code;
   }
 
   /** Returns the code of the read's error, if any. */
-  async read(node: string): Promise<string | undefined> {
+  async read(node: string, see?: (journal: readonly Booking[]) => void): Promise<string | undefined> {
     const check = this.unaware.has(node) ? () => {} : this.#history.reading(node);
-    return (await this.#outcome(this.journal(node).read(check, { timeoutMs: 3_000 })))?.code;
+    const select = (journal: readonly Booking[]) => {
+      const foreign = this.#cluster !== 'staging' && journal.find(({ id }) => !this.#checks.has(id));
+      this.world.check('staging stays out of production', foreign && `${node} reads ${foreign.id}`);
+      check(journal);
+      see?.(journal);
+    };
+    return (await this.#outcome(this.journal(node).read(select, { timeoutMs: 3_000 })))?.code;
+  }
+
+  /** Takes a lock, and writes its token to the database. Returns the code of its error, if any. */
+  async lock(node: string): Promise<string | undefined> {
+    const { locks } = this.running.get(node) as Running;
+    const held = (locks as Coordination).lock('report').then((lock) => {
+      this.world.check('tokens rise', lock.token <= this.highestToken && `${lock.token} follows ${this.highestToken}`);
+      this.highestToken = lock.token;
+      return lock.release();
+    });
+    return (await this.#outcome(held))?.code;
+  }
+
+  /** The schema of another release may look at a command too. */
+  #checked(id: string, { release }: Setup): void {
+    const check = this.#checks.get(id);
+    if (check?.release !== release) return;
+    this.world.check('a schema runs once', check.isChecked && `it runs again for ${id}`);
+    check.isChecked = true;
   }
 
   async #outcome(request: Promise<unknown>): Promise<{ code: string; definite: boolean } | undefined> {

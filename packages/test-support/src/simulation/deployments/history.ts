@@ -1,15 +1,19 @@
 import type { SimulatedWorld } from '../world.ts';
+import type { Booking } from './journal.ts';
 
-/** Judges what the clients of a journal see. A journal is the list of the ids of its commands. */
+/** Judges what the clients of a journal see. */
 export class JournalHistory {
   readonly #world: SimulatedWorld;
-  readonly #acknowledged: string[] = [];
+  readonly #acknowledged: string[];
   /** The commands whose error was definite, with its code. */
   readonly #refused = new Map<string, string>();
   /** The longest journal that a read has returned. */
-  #longest: readonly string[] = [];
+  #longest: readonly string[];
 
-  constructor(world: SimulatedWorld) {
+  /** `restored`: the bookings with which the journal must begin. */
+  constructor(world: SimulatedWorld, restored: readonly Booking[] = []) {
+    this.#longest = restored.map(({ id }) => id);
+    this.#acknowledged = [...this.#longest];
     this.#world = world;
   }
 
@@ -23,9 +27,12 @@ export class JournalHistory {
   }
 
   /** Call this before a read, and the returned function with its result. */
-  reading(node: string): (journal: readonly string[]) => void {
+  reading(node: string): (bookings: readonly Booking[]) => void {
     const expected = [...this.#acknowledged];
-    return (journal) => {
+    return (bookings) => {
+      const wrong = bookings.find(({ amount }) => amount !== 100);
+      this.#world.check('a euro is 100 cents', wrong && `${node} reads ${wrong.amount} for ${wrong.id}`);
+      const journal = bookings.map(({ id }) => id);
       const [world, ids] = [this.#world, new Set(journal)];
       const lost = expected.find((id) => !ids.has(id));
       world.check('acknowledged commands stay', lost && `${node} reads a journal without ${lost}`);

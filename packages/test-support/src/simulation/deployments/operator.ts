@@ -3,11 +3,11 @@ import type { RandomStream } from '@synod/protocol/internal/values';
 import type { MemberChange } from '@synod/replicated';
 import { injectNodeFault } from '../faults.ts';
 import type { SimulatedWorld } from '../world.ts';
+import { repairRandomApply } from './differences.ts';
 import type { Fleet } from './fleet.ts';
 import type { Change } from './plan.ts';
-
-/** The time within which a correctly configured group must serve, in milliseconds. */
-const SERVICE_MS = 60_000;
+import { Restores } from './restores.ts';
+import { checkService, succeeds } from './service.ts';
 
 /** How long a mistake lasts before the operator reads the logs, in milliseconds. */
 const MISTAKE_MS = 16_000;
@@ -36,6 +36,7 @@ export class Operator {
   async make(change: Change): Promise<void> {
     this.#world.note(`change: ${change}`);
     this.#fleet.logged.clear();
+    const restores = new Restores(this.#fleet, this.#members, this.#random);
     const changes: Record<Change, () => Promise<unknown>> = {
       deployment: () => this.#roll(this.#members, ++this.#release),
       rollback: () => this.#rollBack(),
@@ -47,6 +48,11 @@ export class Operator {
       'shrinking by peers': () => this.#shrinkByPeers(),
       'empty disk': () => this.#emptyDisk(),
       'empty disks of a majority': () => this.#emptyMajority(),
+      'random apply': () => repairRandomApply(this.#fleet, this.#members, this.#random),
+      burst: () => Promise.all(upTo(200).map(() => this.#fleet.write(this.#random.pick(this.#members)))),
+      'restore from one disk': () => restores.afterLostDisks(),
+      'restore from a backup': () => restores.fromBackup(),
+      'copy to staging': () => restores.toStaging(),
     };
     // A change returns false if the group has the wrong size for it.
     if ((await changes[change]()) !== false) this.#world.count(change);
@@ -82,7 +88,7 @@ export class Operator {
 
   async #add(nodes: readonly string[]): Promise<void> {
     for (const node of nodes) await this.#startNew(node, [], true);
-    await this.#succeeds('a change of members succeeds', () => this.#change({ add: nodes }));
+    await succeeds(this.#world, 'a change of members succeeds', () => this.#change({ add: nodes }));
     this.#members.push(...nodes);
   }
 
@@ -91,9 +97,9 @@ export class Operator {
     const [caller, dead, removed] = this.#members as [string, string, string];
     await this.#fleet.stop(dead);
     await this.#change({ remove: [removed] }, caller);
-    await this.#succeeds('no single call ends the quorum', () => this.#fleet.write(caller, 1));
+    await succeeds(this.#world, 'no single call ends the quorum', () => this.#fleet.write(caller, 1));
     await this.#fleet.start(dead);
-    await this.#succeeds('a change of members succeeds', () => this.#change({ remove: [removed] }, caller));
+    await succeeds(this.#world, 'a change of members succeeds', () => this.#change({ remove: [removed] }, caller));
     this.#members = this.#members.filter((node) => node !== removed);
     return this.#fleet.stop(removed);
   }
@@ -165,25 +171,5 @@ export class Operator {
     this.#world.check('a mistake is logged', !this.#fleet.logged.has(code) && `no node has logged ${code}`);
   }
 
-  async #checkService(): Promise<void> {
-    const [fleet, members] = [this.#fleet, this.#members.toSorted()];
-    const votersProblem = async (node: string) => {
-      const { voters } = fleet.journal(node).status().members;
-      return `${voters}` === `${members}` ? undefined : `${node} has the voters ${voters}`;
-    };
-    for (const node of members) {
-      await this.#succeeds('a command succeeds', () => fleet.write(node, this.#release));
-      await this.#succeeds('each replica catches up', () => fleet.read(node));
-      await this.#succeeds('all members vote', () => votersProblem(node));
-    }
-  }
-
-  /** Repeats `attempt` until it returns no problem. */
-  async #succeeds(property: string, attempt: () => Promise<string | undefined>): Promise<void> {
-    const world = this.#world;
-    const end = world.time.now() + SERVICE_MS;
-    let problem = await attempt();
-    for (; problem && world.time.now() < end; problem = await attempt()) await world.sleep(200);
-    world.check(property, problem);
-  }
+  #checkService = (): Promise<void> => checkService(this.#fleet, this.#members);
 }

@@ -2,6 +2,8 @@ import type { RaftSettings } from '@synod/machines/raft';
 import { streamOf } from '@synod/protocol';
 import type { LinkQuality } from '../link.ts';
 
+const RESTORES = ['restore from one disk', 'restore from a backup', 'copy to staging'] as const;
+
 /** The actions of an operator on a group of replicas. */
 export const CHANGES = [
   'deployment',
@@ -14,6 +16,9 @@ export const CHANGES = [
   'shrinking by peers',
   'empty disk',
   'empty disks of a majority',
+  'random apply',
+  'burst',
+  ...RESTORES,
 ] as const;
 export type Change = (typeof CHANGES)[number];
 
@@ -23,8 +28,14 @@ export interface Plan {
   readonly app: 'journal' | 'singleton' | 'members';
   /** The number of founders. */
   readonly size: number;
-  /** Whether the journal's state machine has versions. Its old code then ignores a new command; otherwise it throws. */
+  /** Whether the journal's state machine has versions. */
   readonly hasVersions: boolean;
+  /** The type of the euros that the schema turns into cents. A schema of text refuses its own output. */
+  readonly schema: 'none' | 'number' | 'text';
+  /** Whether the state machine has `snapshots`, and `apply` changes its state in place. */
+  readonly changesInPlace: boolean;
+  /** Whether the nodes also run `coordinate`. No change may then add or remove a member. */
+  readonly hasLocks: boolean;
   readonly changes: readonly Change[];
   /** Whether links are cut and processes pause during changes. */
   readonly hasFaults: boolean;
@@ -38,6 +49,9 @@ export const REQUIRED = [
   'only a member admits a joiner',
   'acknowledged commands stay',
   'a mistake is logged',
+  'a difference is reported',
+  'a schema runs once',
+  'tokens rise',
   'refused: REPLICATED_CODE_OUTDATED',
   'refused: REPLICATED_GROUP_MISMATCH',
   'refused: REPLICATED_VERSION_PENDING',
@@ -47,12 +61,18 @@ export function drawPlan(seed: number): Plan {
   const random = streamOf(seed, 'plan');
   const app = seed % 8 === 0 ? 'singleton' : seed % 8 === 4 ? 'members' : 'journal';
   const slow = { electionTimeoutMs: [1_000, 2_000], heartbeatIntervalMs: 200 } as const;
+  const code = streamOf(seed, 'code');
+  const hasLocks = seed % 8 === 6 || seed % 16 === 7;
+  const choices = ['deployment', ...(hasLocks ? RESTORES : CHANGES)] as const;
   return {
     seed,
+    schema: code.pick(['none', 'number', 'text'] as const),
+    changesInPlace: code.chance(0.4),
+    hasLocks,
     app,
     size: app === 'singleton' ? 3 : random.pick([1, 1, 2, 3, 3, 3, 5]),
     hasVersions: random.chance(0.5),
-    changes: Array.from({ length: random.integer(2, 4) }, () => random.pick(['deployment', ...CHANGES] as const)),
+    changes: Array.from({ length: random.integer(2, 4) }, () => random.pick(choices)),
     hasFaults: random.chance(0.5),
     links: { megabits: random.pick([8, 1_000]), roundTripMs: random.pick([1, 1, 20, 80]) },
     raft: {

@@ -1,0 +1,48 @@
+import type { RandomStream } from '@synod/protocol/internal/values';
+import { injectNodeFault } from '../faults.ts';
+import type { Fleet } from './fleet.ts';
+import { succeeds } from './service.ts';
+
+/** Executes a command for which `apply` draws a random number, and repairs the replicas as the manual says. */
+export async function repairRandomApply(
+  fleet: Fleet,
+  members: readonly string[],
+  random: RandomStream,
+): Promise<unknown> {
+  const { world } = fleet;
+  if (members.length < 2) return false;
+  const statusOf = (node: string) => fleet.journal(node).status();
+  /** The different lists of random numbers that the replicas have. */
+  async function draws(): Promise<Set<string>> {
+    const seen = new Set<string>();
+    for (const node of members)
+      await succeeds(world, 'each replica catches up', () =>
+        fleet.read(node, (journal) => seen.add(journal.flatMap(({ drawn }) => drawn || []).join())),
+      );
+    return seen;
+  }
+
+  fleet.mayDiffer = true;
+  // Followers that get a snapshot instead of the command do not differ.
+  do await succeeds(world, 'a command succeeds', () => fleet.write(random.pick(members), 1, true));
+  while ((await draws()).size < 2);
+  await world.within(30_000, 'a difference is reported', () => {
+    const silent = members.find((node) => !statusOf(node).difference);
+    return silent ? `${silent} shows none` : !fleet.logged.has('REPLICAS_DIFFER') && 'no node has logged it';
+  });
+
+  const target = { node: random.pick(members), other: random.pick(members), forMs: random.between(0, 3_000) };
+  const repair = fleet.plan.hasFaults && injectNodeFault(world, random, 'cut link', { ...target, process: undefined });
+  if (repair) world.time.setTimer(repair, target.forMs);
+  await succeeds(world, 'rebuilt replicas are equal', async () => {
+    for (const node of members) if (statusOf(node).role !== 'leader') await fleet.journal(node).rebuild().catch(String);
+    await world.sleep(10_000);
+    return members.map((node) => statusOf(node).difference?.message).find(Boolean);
+  });
+  fleet.mayDiffer = false;
+
+  const before = await draws();
+  for (const node of members) await fleet.restart(node);
+  const { size } = new Set([...before, ...(await draws())]);
+  return world.check('rebuilt replicas are equal', size > 1 && `they have ${size} states before and after a restart`);
+}

@@ -1,0 +1,63 @@
+import type { StateMachine } from '@synod/replicated';
+import * as v from 'valibot';
+import type { Plan } from './plan.ts';
+
+/** Appends a booking to the journal. Each release of the app adds a kind of command. */
+export interface Command {
+  readonly id: string;
+  readonly kind: number;
+  /** Euros before the schema, and cents after it. */
+  readonly amount: number | string;
+  /** Whether `apply` makes the mistake of drawing a random number. */
+  readonly draws: boolean;
+}
+
+export interface Booking extends Pick<Command, 'id' | 'amount'> {
+  readonly drawn: number;
+}
+
+/** The amount with which a client books 100 cents. */
+export const ONE_EURO = { none: 100, number: 1, text: '1' } as const;
+
+interface Surroundings {
+  readonly draw: () => number;
+  /** Called for each run of the schema. */
+  readonly checked: (id: string) => void;
+}
+
+function schemaOf(release: number, { schema }: Plan, { checked }: Surroundings) {
+  const note = (id: string) => {
+    checked(id);
+    return true;
+  };
+  return v.object({
+    id: v.pipe(v.string(), v.check(note)),
+    kind: v.pipe(v.number(), v.maxValue(release)),
+    amount: v.pipe(
+      schema === 'text' ? v.string() : v.number(),
+      v.transform((euros) => 100 * Number(euros)),
+    ),
+    draws: v.boolean(),
+  });
+}
+
+/** Old code throws at a new command only if neither versions nor a schema keep that command away. */
+export function journalOf(release: number, plan: Plan, around: Surroundings): StateMachine<Booking[], Command, null> {
+  const { hasVersions, changesInPlace } = plan;
+  const hasSchema = plan.schema !== 'none';
+  const snapshots = { save: (all: Booking[]) => [all], restore: ([all]: readonly unknown[]) => all as Booking[] };
+  return {
+    initial: [],
+    ...(hasVersions && { version: release, since: ({ kind }: Command) => kind }),
+    ...(hasSchema && { command: schemaOf(release, plan, around) }),
+    ...(changesInPlace && { snapshots: { ...snapshots, part: v.unknown() } }),
+    apply(journal, { id, kind, amount, draws }) {
+      if (kind > release && (hasVersions || hasSchema)) return [journal, null];
+      if (kind > release) throw new Error(`unknown command ${kind}`);
+      const next = changesInPlace ? journal : [...journal];
+      next.push({ id, amount, drawn: draws ? around.draw() : 0 });
+      if (id.endsWith('7')) throw new Error('the app refuses this command');
+      return [next, null];
+    },
+  };
+}
