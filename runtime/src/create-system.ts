@@ -10,6 +10,7 @@ import { ResumedSnapshot } from './snapshot/resumed.ts';
 import { createMemoryStorage } from './storage/memory.ts';
 import type { ClusterSystem, ClusterSystemOptions, System, SystemOptions } from './system.ts';
 import { nameInvalidError } from './system-errors.ts';
+import { OWNER } from './transport/owner.ts';
 
 const OPTIONS = `node storage transport rules log clock traceClock seed snapshots from reuse membership cluster metadata
   splitBrain`;
@@ -19,7 +20,7 @@ const WITHIN = { splitBrain: 'strategy stableAfterMs quorumSize role downIfAlone
  * Opens storage and transport and returns the system. With `membership`, it also starts to join the cluster.
  * `shutdown` releases everything.
  * @throws SynodError `NAME_INVALID`, `OPTION_INVALID`, `OPTION_MISPLACED`, `CLUSTER_INVALID`, `METADATA_INVALID`,
- * `RULES_INVALID`, `SNAPSHOT_INVALID`, or an error of storage or transport.
+ * `RULES_INVALID`, `SNAPSHOT_INVALID`, `NODE_COPY_REFUSED`, or an error of storage or transport.
  */
 export function createSystem(options: ClusterSystemOptions): Promise<ClusterSystem>;
 export function createSystem(options: SystemOptions): Promise<System>;
@@ -38,9 +39,10 @@ async function startSystem(options: SystemOptions | ClusterSystemOptions): Promi
   const storage = options.storage ?? createMemoryStorage();
   const { incarnation } = await storage.open(options.node);
   const system = new NodeSystem(options, storage, incarnation, incarnation === 1 ? resumed : undefined);
+  const events = { ...system.post.events, [OWNER]: { host: system.internals.host, incarnation } };
   try {
     if (options.snapshots) await system.record(options.snapshots);
-    await options.transport?.start(options.node, system.post.events);
+    await options.transport?.start(options.node, events);
     if ('membership' in options) await system.enter(options);
   } catch (error) {
     await system.kill();

@@ -24,4 +24,5 @@ export { type ConnectOptions, readSettings, type TransportSettings } from './tra
 export type { Socket, SocketEvents } from './transport/socket.ts';
 export type { SocketProvider } from './transport/socket-provider.ts';
 export { SocketTransport } from './transport/socket-transport.ts';
+export { StorageStanding } from './transport/standing.ts';
 export { printable } from './transport/text.ts';

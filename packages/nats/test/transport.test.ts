@@ -1,7 +1,7 @@
 /** @module-tag slow */
 /** @module-tag clusters */
 
-import { createSystem } from '@synod/runtime';
+import { createMemoryStorage, createSystem } from '@synod/runtime';
 import { startNatsServer } from '@synod/test-support/nats-server';
 import { testTransportContract } from '@synod/test-support/transport/contract';
 import { describe, expect, it } from 'vitest';
@@ -99,6 +99,22 @@ describe('two nodes with one name', () => {
     const { url } = await startNatsServer(context);
     const results = await Promise.allSettled([natsNode('n1', url), natsNode('n1', url)]);
     expect(results.filter(({ status }) => status === 'rejected')).toMatchObject([{ reason: { code: 'NODE_TAKEN' } }]);
+  });
+
+  it('a copy of a storage stays out when the name is free again, but an empty storage does not', async (context) => {
+    const { url } = await startNatsServer(context);
+    const [copy, empty] = [createMemoryStorage(), createMemoryStorage()];
+    const start = (storage = createMemoryStorage()) =>
+      createSystem({ node: 'n1', storage, transport: createNatsTransport({ cluster: 'test', servers: url }) });
+    await (await start(copy)).shutdown();
+    const original = await start();
+    context.onTestFinished(() => original.shutdown());
+    await expect(start(copy)).rejects.toMatchObject({ code: 'NODE_COPY_REFUSED' });
+    await expect(start(empty)).rejects.toMatchObject({ code: 'NODE_TAKEN' });
+    await expect(start(empty)).rejects.toMatchObject({ code: 'NODE_TAKEN' });
+    await original.shutdown();
+    await expect(start(copy)).rejects.toMatchObject({ code: 'NODE_COPY_REFUSED' });
+    await (await start(empty)).shutdown();
   });
 
   it('the reconnecting one stops with NODE_TAKEN if the other took its name during an outage', {

@@ -79,6 +79,7 @@ class Faulty implements FaultyTransport {
     // Each node has its own random generator.
     this.#random = createSeededRandom(seedFrom(`${this.#seed}/${node}`));
     await this.#inner.start(node, {
+      ...events,
       receive: (envelope) => this.#receive(envelope, events),
       drop: (reason, envelope, detail) => events.drop(reason, envelope, detail),
       note: (text, code) => events.note(text, code),

@@ -2,12 +2,15 @@ import { SynodError } from '@synod/protocol';
 import type { AdmissionPolicy } from './admission.ts';
 import type { Hello } from './codec.ts';
 import type { Connection } from './connection.ts';
+import { CopyDetector, withProcessId } from './copies.ts';
 import { type ConnectionEnd, renewedError, surplusConnectionError, tokenInUseError } from './endings.ts';
 import { certificateNameError } from './mutual-tls.ts';
 import { NameOwners } from './name-owners.ts';
+import { OWNER, type OwnedEvents, type TransportOwner } from './owner.ts';
 import type { TransportSettings } from './settings.ts';
 import type { SocketProvider } from './socket-provider.ts';
 import { SocketTransport } from './socket-transport.ts';
+import { StorageStanding } from './standing.ts';
 import { Successors, withIncarnation } from './successors.ts';
 import { TokenLookups } from './token-lookups.ts';
 
@@ -44,7 +47,11 @@ export class GuardedTransport extends SocketTransport {
   readonly #visitors = new WeakSet<Connection>();
   /** The URLs of outgoing connections. */
   readonly #urls = new WeakMap<Connection, string>();
+  readonly #copies: CopyDetector;
+  #standing: StorageStanding | undefined;
+  #owner: TransportOwner | undefined;
   #hasWarned = false;
+  #isStopped = false;
 
   constructor(settings: GuardedSettings, provider: SocketProvider) {
     super(settings, provider);
@@ -57,6 +64,18 @@ export class GuardedTransport extends SocketTransport {
       connectionTo: (node) => this.connectionTo(node),
       dial: (node, url) => this.#ask(node, url),
     });
+    this.#copies = new CopyDetector({
+      settings,
+      dial: (node, url, ticket) => this.#dial(node, url, ticket),
+      warn: ({ code, message }) => this.#owner?.host.warn(code, message),
+    });
+  }
+
+  override async start(node: string, events: OwnedEvents): Promise<void> {
+    this.#owner ??= events[OWNER];
+    this.#standing ??= StorageStanding.of(events, node, this.settings.cluster);
+    if (this.#standing) await this.#standing.check();
+    return super.start(node, events);
   }
 
   override learn(node: string, url: string, incarnation?: number): void {
@@ -79,6 +98,7 @@ export class GuardedTransport extends SocketTransport {
   }
 
   override stop(): Promise<void> {
+    this.#isStopped = true;
     this.#successors.stop();
     return super.stop();
   }
@@ -99,6 +119,7 @@ export class GuardedTransport extends SocketTransport {
     const { origin, proof } = connection.socket;
     const { node, token } = hello;
     const { nodeOf, hasTrust } = this.#policy;
+    if (this.#copies.takeAnswer(connection, hello)) return;
     const outgoing = connection.dialled === undefined ? this.#answeredBy(connection, node) : connection;
     if (outgoing) return this.#reached(connection, hello, outgoing);
     if (proof?.name !== undefined && proof.name !== node)
@@ -107,6 +128,7 @@ export class GuardedTransport extends SocketTransport {
     if (nodeOf && token !== undefined)
       return this.#lookups.add(connection, () => this.#checkToken(connection, hello, token));
     if (origin !== undefined || (hasTrust && !proof)) return connection.close(noTokenError(node));
+    if (this.#copies.intercept(connection, hello, this.#standing?.id)) return;
     // `identifyNode` gets an answer, but no connection.
     if (this.#callsBack && hello.cluster !== this.settings.clusterName) return this.#callBack(connection, hello);
     this.#admit(connection, hello);
@@ -114,6 +136,7 @@ export class GuardedTransport extends SocketTransport {
 
   override confirmed(connection: Connection): void {
     super.confirmed(connection);
+    this.#standing?.accepted();
     this.#successors.answered(connection.peer ?? '');
     if (this.#waiting.size === 0) return;
     this.#refuseWaiting(connection, this.#visitors.has(connection) ? tokenInUseError : surplusConnectionError);
@@ -123,10 +146,24 @@ export class GuardedTransport extends SocketTransport {
     this.#tickets.delete(connection);
     this.#waiting.delete(connection);
     this.#lookups.closed(connection);
+    this.#copies.closed(connection);
     super.closed(connection, ending);
     this.#successors.closed(connection, ending);
     const wasReached = ending.wasOpen || ending.code === 'HANDSHAKE_DUPLICATE';
     this.#refuseWaiting(connection, wasReached ? surplusConnectionError : (node) => callBackError(node, ending.code));
+    if (!ending.wasOpen && !this.#isStopped) this.#handshakeFailed(connection, ending);
+  }
+
+  #handshakeFailed(connection: Connection, { code, byPeer }: ConnectionEnd): void {
+    const isOutgoing = connection.dialled !== undefined;
+    if (!isOutgoing && !byPeer && code === 'HANDSHAKE_DUPLICATE') this.#copies.suspect(connection);
+    // Only a node that this one has chosen to dial can keep it out.
+    if (!isOutgoing || !byPeer) return;
+    if (code === 'HANDSHAKE_DUPLICATE') this.#standing?.waits();
+    if (code !== 'NODE_COPY_REFUSED' || !this.#standing?.mayBeCopy) return;
+    this.#standing.expel();
+    // The system stops its transport last, and the name may become free before that.
+    void this.stop();
   }
 
   /** Gives up the attempts at a node's earlier URL, and checks whether a connection to it is still alive. */
@@ -145,9 +182,10 @@ export class GuardedTransport extends SocketTransport {
 
   #ask(node: string, url: string): Connection {
     const incarnation = this.#successors.incarnationOf(this.self);
-    if (!this.#callsBack && incarnation <= 1) return this.#dial(node, url);
+    const id = this.#standing?.mayBeCopy ? this.#standing.id : undefined;
+    if (!this.#callsBack && incarnation <= 1 && !id) return this.#dial(node, url);
     // The option `random` is predictable. The value of a ticket does not affect a simulated run.
-    const secret = withIncarnation(this.#callsBack ? crypto.randomUUID() : '-', incarnation);
+    const secret = withIncarnation(withProcessId(this.#callsBack ? newSecret() : '-', id), incarnation);
     const connection = this.#dial(node, url, ASK + secret);
     if (this.#callsBack) this.#tickets.set(connection, ANSWER + secret);
     return connection;
@@ -185,6 +223,7 @@ export class GuardedTransport extends SocketTransport {
     const name = await this.#nameOf(token);
     if (connection.phase !== 'checking') return;
     if (name !== hello.node) return connection.close(noTokenError(hello.node));
+    if (this.#copies.intercept(connection, hello, this.#standing?.id)) return;
     this.#admitVisitor(connection, hello);
     if (['checking', 'waiting'].includes(connection.phase)) this.limitHandshakes(connection);
   }
@@ -233,6 +272,9 @@ export class GuardedTransport extends SocketTransport {
       if (other === awaited) connection.close(errorFor(connection.peer ?? ''));
   }
 }
+
+/** Without hyphens, because a ticket has at most 64 characters. */
+const newSecret = (): string => crypto.randomUUID().replaceAll('-', '');
 
 const noTokenError = (node: string) =>
   new SynodError(

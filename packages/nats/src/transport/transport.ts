@@ -1,6 +1,6 @@
-import type { Envelope, SynodError } from '@synod/protocol';
+import { type Envelope, isSynodError, type SynodError } from '@synod/protocol';
 import { checkNodeOptions } from '@synod/protocol/internal/host';
-import type { Transport } from '@synod/runtime';
+import type { Transport, TransportEvents } from '@synod/runtime';
 import type { TransportStats } from '@synod/runtime/internal';
 import {
   ANYBODY,
@@ -8,6 +8,7 @@ import {
   readSettings,
   SOCKET_OPTIONS,
   SocketTransport,
+  StorageStanding,
   WITHIN_SOCKET,
 } from '@synod/runtime/internal/wire';
 import { type NatsOptions, serverUrlsOf } from '../options.ts';
@@ -60,6 +61,19 @@ class OverNats extends SocketTransport implements NatsTransport {
         },
       }),
     );
+  }
+
+  override async start(node: string, events: TransportEvents): Promise<void> {
+    const standing = StorageStanding.of(events, node, this.settings.cluster);
+    if (standing) await standing.check();
+    await super.start(node, events).catch((error: unknown) => {
+      if (!isSynodError(error, 'NODE_TAKEN')) throw error;
+      // A running process has answered to this name.
+      if (standing?.mayBeCopy) throw standing.refuse();
+      standing?.waits();
+      throw error;
+    });
+    standing?.accepted();
   }
 
   override send(envelope: Envelope): void {

@@ -1,0 +1,104 @@
+import { isSynodError, SynodError } from '@synod/protocol';
+import type { Hello } from './codec.ts';
+import type { Connection } from './connection.ts';
+import { renewedError } from './endings.ts';
+import type { TransportSettings } from './settings.ts';
+
+/*
+ * HANDSHAKE_DUPLICATE does not prove a second process: both sides may have dialled at once, or the connection of a dead
+ * predecessor may still be open. So the node that refuses asks the process at the known address of that name:
+ *
+ *   copy of n3                           n1                               n3
+ *      | -- ticket "ask … as 7f3…" ----> |                                |
+ *      | <------- HANDSHAKE_DUPLICATE -- | -- ticket "other than 7f3…" -> |
+ *      |                                 | <---------------------- hello -|    unless its own id is 7f3…
+ *      | -- ticket "ask … as 7f3…" ----> |
+ *      | <--------- NODE_COPY_REFUSED -- |
+ *
+ * The proof depends on no timeout, and never turns against the process at the known address. Only a process that has
+ * started with data sends an id (standing.ts). A node of 0.5.0 sends none, and takes the question for an ordinary dial.
+ * Both sides end a question with CONNECTION_RENEWED, which no release reports as a refusal.
+ */
+const QUESTION = 'other than ';
+
+/** A copy stops when it is told, so few need to be remembered. */
+const MAX_COPIES = 256;
+
+interface CopiesHost {
+  readonly settings: TransportSettings;
+  dial(node: string, url: string, ticket: string): Connection;
+  warn(error: SynodError): void;
+}
+
+/** Finds out whether a refused process runs beside the node whose name it has. */
+export class CopyDetector {
+  readonly #host: CopiesHost;
+  /** The open question about each node. */
+  readonly #questions = new Map<string, { readonly connection: Connection; readonly id: string }>();
+  /** The node and the id of each copy, oldest first. */
+  readonly #copies = new Set<string>();
+
+  constructor(host: CopiesHost) {
+    this.#host = host;
+  }
+
+  /** Call when this node has refused a connection with `HANDSHAKE_DUPLICATE`. */
+  suspect({ peer, socket }: Connection): void {
+    const id = processIdIn(socket.ticket);
+    if (peer === undefined || id === undefined || this.#questions.has(peer)) return;
+    const url = this.#urlOf(peer);
+    if (url !== undefined) this.#questions.set(peer, { connection: this.#host.dial(peer, url, QUESTION + id), id });
+  }
+
+  /** Ends the connection if `hello` answers a question of this node. Returns whether it does. */
+  takeAnswer(connection: Connection, { node, cluster }: Hello): boolean {
+    const question = this.#questions.get(connection.dialled ?? '');
+    if (question?.connection !== connection) return false;
+    if (node === connection.dialled && cluster === this.#host.settings.cluster)
+      this.#copies.add(`${node} ${question.id}`);
+    if (this.#copies.size > MAX_COPIES) this.#copies.delete(this.#copies.values().next().value as string);
+    connection.close(renewedError());
+    return true;
+  }
+
+  /** Answers an incoming question, or refuses a known copy. Returns false for any other connection. */
+  intercept(connection: Connection, { node, cluster }: Hello, ownId: string | undefined): boolean {
+    const { ticket, address } = connection.socket;
+    if (cluster !== this.#host.settings.cluster) return false;
+    if (ticket?.startsWith(QUESTION)) {
+      if (ticket !== QUESTION + ownId) connection.accept(false);
+      connection.close(renewedError());
+      return true;
+    }
+    if (!this.#copies.has(`${node} ${processIdIn(ticket)}`)) return false;
+    const error = copyError(node, address);
+    this.#host.warn(error);
+    connection.close(error);
+    return true;
+  }
+
+  closed(connection: Connection): void {
+    const { dialled = '' } = connection;
+    if (this.#questions.get(dialled)?.connection === connection) this.#questions.delete(dialled);
+  }
+
+  #urlOf(node: string): string | undefined {
+    try {
+      return this.#host.settings.directory.urlOf(node);
+    } catch (error) {
+      // An invalid URL is reported when a message needs it.
+      if (isSynodError(error)) return undefined;
+      throw error;
+    }
+  }
+}
+
+export const withProcessId = (ticket: string, id: string | undefined): string => (id ? `${ticket} as ${id}` : ticket);
+
+const processIdIn = (ticket = ''): string | undefined => /^ask \S+ as (\w{8}) /.exec(ticket)?.[1];
+
+const copyError = (node: string, address = 'an unknown address') =>
+  new SynodError(
+    'NODE_COPY_REFUSED',
+    `A second process runs as ${node} at ${address}, probably on a copy of its disk, and was told to stay out; remove it, or found a new cluster from its data.`,
+  );

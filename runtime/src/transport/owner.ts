@@ -1,0 +1,14 @@
+import type { CellHost } from '../host.ts';
+import type { TransportEvents } from './transport.ts';
+
+/** The system that starts a transport. */
+export interface TransportOwner {
+  readonly host: Pick<CellHost, 'storage' | 'warn' | 'crashed' | 'escalate'>;
+  /** How often its storage has been opened. */
+  readonly incarnation: number;
+}
+
+export const OWNER: unique symbol = Symbol.for('synod.owner');
+
+/** The events of a system. A transport that wraps another one passes the owner on by spreading them. */
+export type OwnedEvents = TransportEvents & { readonly [OWNER]?: TransportOwner };

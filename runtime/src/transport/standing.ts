@@ -1,0 +1,105 @@
+import { address, SynodError } from '@synod/protocol';
+import type { SYSTEM_ACTOR } from '../watches.ts';
+import { OWNER, type OwnedEvents, type TransportOwner } from './owner.ts';
+
+/** No actor can have this name. */
+const RECORD: typeof SYSTEM_ACTOR = 'system';
+
+interface Refusal {
+  readonly cluster: string;
+  /** The value of `SYNOD_READMIT` that lifts this refusal, and no later one. */
+  readonly id: string;
+}
+
+interface Stored {
+  readonly refusal?: Refusal | null;
+  /** Set while a storage that began empty waits for the node's name. A restart does not make it a copy. */
+  readonly isWaiting?: boolean;
+}
+
+/**
+ * Whether a node's storage may join its cluster. A storage is locked while its node runs. So if a node with data runs
+ * twice, its storage was copied. The refusal of the copy is stored, because a supervisor would restart the process
+ * until the original is down.
+ */
+export class StorageStanding {
+  /** Identifies this process. Its value does not affect a simulated run. */
+  readonly id = crypto.randomUUID().slice(0, 8);
+  readonly #owner: TransportOwner;
+  readonly #node: string;
+  readonly #cluster: string;
+  #state: 'empty' | 'waiting' | 'used' = 'empty';
+  #mayBeCopy = false;
+
+  private constructor(owner: TransportOwner, node: string, cluster: string) {
+    this.#owner = owner;
+    this.#node = node;
+    this.#cluster = cluster;
+  }
+
+  /** Undefined for a transport without a system. */
+  static of(events: OwnedEvents, node: string, cluster: string): StorageStanding | undefined {
+    return events[OWNER] && new StorageStanding(events[OWNER], node, cluster);
+  }
+
+  /** Whether this process has started with the data of an earlier one. */
+  get mayBeCopy(): boolean {
+    return this.#mayBeCopy;
+  }
+
+  /** Call before the transport starts. @throws SynodError `NODE_COPY_REFUSED`, or an error of the storage. */
+  async check(): Promise<void> {
+    const { host, incarnation } = this.#owner;
+    if (incarnation === 1) return;
+    const { refusal, isWaiting } = ((await host.storage.recover(RECORD)) ?? {}) as Stored;
+    this.#state = isWaiting ? 'waiting' : 'used';
+    this.#mayBeCopy = !isWaiting;
+    if (refusal?.cluster !== this.#cluster) return;
+    if (globalThis.process?.env.SYNOD_READMIT !== refusal.id) throw copyRefusedError(this.#node, refusal.id);
+    await this.#write('refusal', null);
+  }
+
+  /** Call when the node's name seems to be in use. */
+  waits(): void {
+    if (this.#state !== 'empty') return;
+    this.#state = 'waiting';
+    this.#writeOrWarn('isWaiting', true);
+  }
+
+  /** Call when the node was accepted under its name. */
+  accepted(): void {
+    if (this.#state === 'waiting') this.#writeOrWarn('isWaiting', false);
+    this.#state = 'used';
+  }
+
+  /** Stores that this storage is a copy, and returns the error that says so. */
+  refuse(): SynodError {
+    this.#mayBeCopy = false;
+    this.#writeOrWarn('refusal', { cluster: this.#cluster, id: this.id });
+    return copyRefusedError(this.#node, this.id);
+  }
+
+  /** Stores the refusal, and stops the running system. Its storage finishes the write before it closes. */
+  expel(): void {
+    const error = this.refuse();
+    this.#owner.host.crashed(address(RECORD, this.#node), error, 'escalate');
+    this.#owner.host.escalate(error);
+  }
+
+  async #write<Field extends keyof Stored>(field: Field, value: Stored[Field]): Promise<void> {
+    await this.#owner.host.storage.write(RECORD, [{ field, kind: 'value', value }]);
+  }
+
+  #writeOrWarn<Field extends keyof Stored>(field: Field, value: Stored[Field]): void {
+    this.#write(field, value).catch((error: unknown) => {
+      const text = `${this.#node} cannot store whether it is a second process. Before you restart it, check its disk, and that no other process has its name.`;
+      this.#owner.host.warn('HANDSHAKE_DUPLICATE', text, error);
+    });
+  }
+}
+
+const copyRefusedError = (node: string, id: string) =>
+  new SynodError(
+    'NODE_COPY_REFUSED',
+    `This storage was started while another process ran as ${node}, so it counts as a copy and stays out of the cluster. To use it elsewhere, found a new cluster from it. To make it ${node} again, stop the other process for good, and start this one with the environment variable SYNOD_READMIT=${id}.`,
+  );
