@@ -15,6 +15,7 @@ export { storeHalt } from './halt.ts';
 export { logOf } from './log-of.ts';
 export { changePages, readPages, type SortedPages, sortableKey } from './storage/sorted-pages.ts';
 export { storageFullError } from './storage/storage-errors.ts';
+export { checkSpawnOptions } from './system-options.ts';
 
 /** The cell host, the cells and the transport of a system. */
 export function internalsOf(system: System): NodeSystem['internals'] {

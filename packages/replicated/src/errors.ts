@@ -47,6 +47,12 @@ export function createErrors({ prefix, command, nothing, check, remove }: ErrorW
         { cause },
       ),
 
+    waitsForMajority: (name: string, node: string, voters: readonly string[]) =>
+      new SynodError(
+        `${prefix}_NO_LEADER`,
+        `"${name}" has no leader, so ${node} waits for a majority: ${Math.floor(voters.length / 2) + 1} of ${voters.join(', ')}. Check that they are running, and can reach each other.`,
+      ),
+
     timedOut: (timeoutMs: number, definite: boolean, cause: unknown) =>
       new SynodError(
         `${prefix}_TIMEOUT`,

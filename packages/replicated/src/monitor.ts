@@ -7,6 +7,7 @@ import { EMPTY, type Observable } from 'rxjs';
 import type { RaftActor } from './detector.ts';
 import type { RequestErrors } from './errors.ts';
 import { findingOf, foreignFinding, JOINING_MS } from './findings.ts';
+import { isRemoved } from './members.ts';
 
 interface MonitorParts {
   readonly system: System;
@@ -29,6 +30,8 @@ export class ReplicaMonitor {
   #before: RaftContext | undefined;
   #problem: SynodError | undefined;
   #leaderlessSince: number | undefined;
+  /** Whether the current time without a leader was logged. */
+  #hasLoggedWait = false;
 
   constructor(parts: MonitorParts) {
     const { system, actor, errors } = parts;
@@ -72,6 +75,7 @@ export class ReplicaMonitor {
     if (isSame && leader !== null) return;
     const now = this.#parts.clock.now();
     this.#leaderlessSince = leader === null ? (this.#leaderlessSince ?? now) : undefined;
+    if (leader !== null) this.#hasLoggedWait = false;
     const leaderlessMs = now - (this.#leaderlessSince ?? now);
     const hadProblem = this.#problem !== undefined;
     this.#problem = this.#problemOf(context, leaderlessMs);
@@ -97,12 +101,18 @@ export class ReplicaMonitor {
     if (absent.length > 0) this.#warn(this.#parts.errors.foundedWithout(this.#name, absent));
   }
 
-  #warnOfNoLeader({ configurations }: RaftContext): void {
+  #warnOfNoLeader(context: RaftContext): void {
+    const { configurations } = context;
     const { system, errors, peers } = this.#parts;
     const voters = (Object.keys(configurations.at(-1)?.voters ?? {}) as Address[]).map(nodeOf);
     if (voters.length === 0) this.#warn(errors.notAdded(this.#name, system.node));
     else if (peers && voters.some((node) => node !== system.node && !peers.includes(node)))
       this.#warn(errors.peersIgnored(this.#name, voters));
+    else if (!this.#hasLoggedWait && !isRemoved(context)) {
+      const { code, message } = errors.waitsForMajority(this.#name, system.node, voters.toSorted());
+      this.#hasLoggedWait = true;
+      this.#internals.host.warn(code, message);
+    }
   }
 
   #warn({ code, message }: SynodError): void {

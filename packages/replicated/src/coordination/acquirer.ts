@@ -1,4 +1,6 @@
+import type { SynodError } from '@synod/protocol';
 import type { Subscription } from 'rxjs';
+import { waitingWarning } from './errors.ts';
 import { HolderTracker } from './holder-tracker.ts';
 import { Lease } from './lease.ts';
 import type { JobRun, LeaseCommand } from './names.ts';
@@ -37,6 +39,9 @@ interface WaitQueue {
  * later, so without this pause a node that keeps requesting the name would starve them.
  */
 const FAIRNESS_PAUSE_MS = 150;
+
+/** A call logs that it waits after this many milliseconds without a usable answer. */
+const UNANSWERED_MS = 5_000;
 
 function markHeld(queue: WaitQueue, isHeld: () => boolean): void {
   queue.isHeld = isHeld;
@@ -141,21 +146,34 @@ export class LeaseAcquirer {
   }
 
   async #contend({ name, since, signal, onHeld }: AcquireRequest): Promise<AcquireResult> {
-    const { log, clock, node, leaseMs } = this.#parts;
+    const { log, clock, node, leaseMs, warn } = this.#parts;
     const queue = this.#queues.get(name) as WaitQueue;
     const { tracker } = queue;
     const holder = newHolderId(leaseMs);
+    let warnsAt = clock.now() + UNANSWERED_MS;
+    const unanswered = (failure?: SynodError) => {
+      if (clock.now() < warnsAt || signal.aborted) return;
+      warnsAt = Number.POSITIVE_INFINITY;
+      warn(waitingWarning(name, failure));
+    };
+    const failed = (error: unknown): undefined => {
+      ignoreRetryable(error);
+      unanswered(error as SynodError);
+    };
     for (;;) {
       signal.throwIfAborted();
       const requestedAt = clock.now();
       const command: LeaseCommand = { type: 'acquire', name, holder, node, over: tracker.over, since };
-      const answer = await log.execute(command, { timeoutMs: leaseMs, signal }).catch(ignoreRetryable);
+      const answer = await log.execute(command, { timeoutMs: leaseMs, signal }).catch(failed);
       if (!answer) await interruptibleSleep(clock, RETRY_MS, { signal });
       else if (answer.type === 'done') return answer.run;
       else if (answer.type === 'granted') {
         const lease = new Lease(this.#parts, { name, token: answer.token, requestedAt });
         // The lease may have expired while the answer was in flight.
-        if (lease.isOver) continue;
+        if (lease.isOver) {
+          unanswered();
+          continue;
+        }
         tracker.see(answer);
         if (onHeld) queue.onHeld.delete(onHeld);
         if (!signal.aborted) markHeld(queue, () => !lease.isOver);
@@ -164,6 +182,7 @@ export class LeaseAcquirer {
         tracker.see(answer);
         markHeld(queue, () => tracker.isHeld && !signal.aborted);
         await tracker.change(signal);
+        warnsAt = clock.now() + UNANSWERED_MS;
       }
     }
   }

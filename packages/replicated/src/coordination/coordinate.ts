@@ -9,6 +9,7 @@ import { BehaviorSubject, distinctUntilChanged, map, shareReplay } from 'rxjs';
 import type { AnyStateMachine } from 'xstate';
 import { isRemoved } from '../members.ts';
 import { type Replicated, type ReplicateOptions, startReplicated } from '../replicate.ts';
+import { readCoordinateArguments } from './arguments.ts';
 import { LeaseCoordinator } from './coordinator.ts';
 import type { ElectOptions, LeaderJob } from './elections.ts';
 import { LeaseExpiry } from './expiry.ts';
@@ -40,19 +41,20 @@ export interface Coordination
   /**
    * Runs `job` on one of the nodes that call this, and waits until it is done. Returns the job's result if it ran on
    * this node, otherwise undefined. If the job's node dies or is cut off, the job restarts on another node.
-   * @throws the job's error if it ran on this node; the reason of `signal`; SynodError `COORDINATION_NAME_INVALID`.
+   * @throws the job's error if it ran on this node; the reason of `signal`; SynodError `JOB_OUTLASTS_LEASE`,
+   * `COORDINATION_NAME_INVALID`, `OPTION_INVALID`.
    */
   elect<T>(name: string, job: LeaderJob<T>, options?: ElectOptions): Promise<T | undefined>;
   /**
    * Acquires a cluster-wide exclusive lock.
-   * @throws SynodError `LOCK_TIMEOUT`, `COORDINATION_NOT_MEMBER`, `COORDINATION_NAME_INVALID`, `SYSTEM_STOPPED`; the
-   * reason of `signal`.
+   * @throws SynodError `LOCK_TIMEOUT`, `COORDINATION_NOT_MEMBER`, `COORDINATION_NAME_INVALID`, `OPTION_INVALID`,
+   * `SYSTEM_STOPPED`; the reason of `signal`.
    */
   lock(name: string, options?: LockOptions): Promise<Lock>;
   /**
    * Runs an actor on one of the nodes that call this. When that node dies, the actor restarts on another one.
    * Resolves when it runs somewhere.
-   * @throws SynodError `NAME_INVALID`, and what `spawn` throws if the actor was to run here.
+   * @throws SynodError `NAME_INVALID`, `OPTION_INVALID`, and what `spawn` throws if the actor was to run here.
    */
   singleton<TMachine extends AnyStateMachine>(
     name: string,
@@ -65,13 +67,14 @@ export interface Coordination
 
 /**
  * Joins the elections, locks and singletons of a cluster.
- * @throws SynodError what `replicate` throws.
+ * @throws SynodError `OPTION_INVALID`, and what `replicate` throws.
  */
 export async function coordinate(options: CoordinateOptions): Promise<Coordination> {
-  const handling = { log: logOf(options.system) };
+  const handling = { log: logOf(options?.system) };
   const names = 'system peers join name raft clock leaseMs clockDriftBound';
   checkNodeOptions('coordinate', options, names, { ...handling, within: { raft: RAFT_OPTIONS } });
-  const { name = 'coordination', leaseMs = 5_000, clockDriftBound = 1.1, ...rest } = options;
+  const { leaseMs, clockDriftBound } = readCoordinateArguments(options);
+  const { name = 'coordination', leaseMs: _lease, clockDriftBound: _bound, ...rest } = options;
   const { system, clock = systemClock } = rest;
   const { node } = system;
   const { replicated: log, actor: raft } = await startReplicated({ ...rest, name, ...leaseTableGroup });
@@ -87,6 +90,7 @@ export async function coordinate(options: CoordinateOptions): Promise<Coordinati
     node,
     leaseMs,
     clockDriftBound,
+    warn: ({ code, message }) => handling.log?.warn(code, message),
     seenAt: expiry.seenAt,
     isRemoved$,
   });
@@ -107,9 +111,9 @@ export async function coordinate(options: CoordinateOptions): Promise<Coordinati
       checkOptions('elect', given, 'once signal togetherMs', handling);
       return coordinator.elect(election, job, given);
     },
-    lock(lock, given) {
-      checkOptions('lock', given, 'signal timeoutMs', handling);
-      return coordinator.lock(lock, given);
+    lock(lock, ...given) {
+      checkOptions('lock', given[0], 'signal timeoutMs', handling);
+      return coordinator.lock(lock, ...given);
     },
     singleton: (actor, logic, ...[spawn = {}]) =>
       singleton(

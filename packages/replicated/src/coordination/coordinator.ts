@@ -1,5 +1,5 @@
-import { assert } from '@synod/protocol';
 import { LeaseAcquirer } from './acquirer.ts';
+import { readElectArguments, readLockArguments } from './arguments.ts';
 import { Elections, type ElectOptions, type LeaderJob } from './elections.ts';
 import { coordinationStoppedError } from './errors.ts';
 import { checkLeaseName } from './limits.ts';
@@ -18,19 +18,19 @@ export class LeaseCoordinator {
   #closing: Promise<void> | undefined;
 
   constructor(parts: CoordinationDeps) {
-    const { clock, leaseMs, clockDriftBound } = parts;
-    assert(leaseMs > 0 && clockDriftBound >= 1, 'leaseMs must be positive, and clockDriftBound at least 1');
     this.#parts = parts;
     this.#acquirer = new LeaseAcquirer(parts);
-    this.elections = new Elections({ acquirer: this.#acquirer, clock, stop: this.#stop.signal });
+    this.elections = new Elections({ ...parts, acquirer: this.#acquirer, stop: this.#stop.signal });
   }
 
   async elect<T>(name: string, job: LeaderJob<T>, options?: ElectOptions): Promise<T | undefined> {
     checkLeaseName(name);
-    return this.elections.elect(`job/${name}`, job, options);
+    return this.elections.elect(`job/${name}`, job, readElectArguments(job, options));
   }
 
-  lock(name: string, options?: LockOptions): Promise<Lock> {
+  async lock(name: string, ...given: [options?: LockOptions | undefined]): Promise<Lock> {
+    checkLeaseName(name);
+    const options = readLockArguments(given);
     return acquireLock({ ...this.#parts, acquirer: this.#acquirer, stop: this.#stop.signal }, name, options);
   }
 

@@ -1,10 +1,14 @@
 import { isSynodError } from '@synod/protocol';
-import type { Clock } from '@synod/runtime';
 import type { LeaseAcquirer } from './acquirer.ts';
+import { jobAbortedWarning, jobOverrunError, resultDroppedWarning } from './errors.ts';
 import type { Lease } from './lease.ts';
 import { type JobRun, MAX_RUNS } from './names.ts';
+import type { CoordinationDeps } from './parts.ts';
+import { comesFrom, countOverrun, isResult, type LeaderJob, type Returned, runJob } from './runs.ts';
 import { earliestServingRun, wallTimeOf } from './times.ts';
 import { anySignal, interruptibleSleep } from './waiting.ts';
+
+export type { LeaderJob, Leadership } from './runs.ts';
 
 /** The options of `elect`. */
 export interface ElectOptions {
@@ -20,29 +24,30 @@ export interface ElectOptions {
   readonly togetherMs?: number;
 }
 
-/** The argument passed to a job. */
-export interface Leadership {
-  /** Fencing token, above that of every earlier run. A resource that the job writes to can reject lower tokens. */
-  readonly token: number;
-  /** Aborted when the job must end: another node may soon lead, or this one stops. */
-  readonly signal: AbortSignal;
-}
-
-/** The work that a node does while it leads. */
-export type LeaderJob<T> = (leadership: Leadership) => T | Promise<T>;
-
 /** Returns how many milliseconds a node waits before it runs a failed job again. Throws if the node gives up. */
 export type RetryPause = (error: unknown) => number;
 
-interface ElectionParts {
+interface ElectionParts extends Pick<CoordinationDeps, 'clock' | 'log' | 'leaseMs' | 'warn'> {
   readonly acquirer: LeaseAcquirer;
-  readonly clock: Clock;
   /** Aborted when the node stops. */
   readonly stop: AbortSignal;
 }
 
-/** A job's result; undefined if the job was interrupted and must run again. */
-type Outcome<T> = { readonly value: T } | undefined;
+interface Call {
+  readonly name: string;
+  /** The runs that serve this call. Null without `once`. */
+  readonly since: JobRun | null;
+  /** Aborted by the caller, and when the node stops. */
+  readonly signal: AbortSignal;
+  readonly callerSignal: AbortSignal | undefined;
+  readonly retry: RetryPause | undefined;
+}
+
+/** The result of a call; undefined if the job was interrupted and must run again. */
+type Outcome<T> = { readonly value: T | undefined } | undefined;
+
+/** A call fails when its job has outlasted this many leases. */
+const MAX_OVERRUNS = 3;
 
 /** Runs jobs on one node at a time. */
 export class Elections {
@@ -57,30 +62,35 @@ export class Elections {
     this.#parts = parts;
   }
 
-  /** With `retry`, a job that throws is not done: another node runs it at once, and this one after a pause. */
+  /**
+   * With `retry`, a job that throws is not done: another node runs it at once, and this one after a pause.
+   * Such a job may also lose any number of leases.
+   */
   async elect<T>(
-    key: string,
+    name: string,
     job: LeaderJob<T>,
-    options: ElectOptions = {},
+    options: { readonly signal: AbortSignal | undefined; readonly once: boolean; readonly togetherMs: number },
     retry?: RetryPause,
   ): Promise<T | undefined> {
-    const { once = true, togetherMs = 10_000 } = options;
-    const { acquirer, clock, stop } = this.#parts;
-    const since = once ? earliestServingRun(this.#answered.get(key), wallTimeOf(clock), togetherMs) : null;
+    const { once, togetherMs } = options;
+    const { clock, stop, leaseMs, warn } = this.#parts;
+    const since = once ? earliestServingRun(this.#answered.get(name), wallTimeOf(clock), togetherMs) : null;
     const { signal, done } = anySignal([stop, options.signal]);
+    const call = { name, since, signal, callerSignal: options.signal, retry };
     try {
-      for (;;) {
-        const acquisition = await acquirer.enter({ name: key, since, signal });
-        if (typeof acquisition === 'number') {
-          this.#remember(key, { number: acquisition, at: 0 });
-          return undefined;
-        }
-        const outcome = await this.#run(acquisition, job, { signal, once, retry }).catch((error: unknown) => {
+      for (let overruns = 0; overruns < MAX_OVERRUNS; ) {
+        const lease = await this.#acquire(call);
+        if (!lease) return undefined;
+        const outcome = await this.#run(lease, job, call).catch((error: unknown) => {
           if (!retry || signal.aborted || isSynodError(error, 'SYSTEM_STOPPED')) throw error;
           return interruptibleSleep(clock, retry(error), { signal });
         });
         if (outcome) return outcome.value;
+        if (!retry && !signal.aborted) overruns = countOverrun(overruns, lease, once);
       }
+      const error = jobOverrunError(name, MAX_OVERRUNS, leaseMs);
+      warn(error);
+      throw error;
     } catch (error) {
       // Not an error: this node is stopping, and another one will run the job.
       if (isSynodError(error, 'SYSTEM_STOPPED') || (stop.aborted && comesFrom(error, signal))) return undefined;
@@ -90,6 +100,14 @@ export class Elections {
     }
   }
 
+  /** Waits for the lease. Undefined if a run has served the call meanwhile. */
+  async #acquire(call: Call): Promise<Lease | undefined> {
+    const acquisition = await this.#parts.acquirer.enter(call);
+    if (typeof acquisition !== 'number') return acquisition;
+    this.#remember(call.name, { number: acquisition, at: 0 });
+    return undefined;
+  }
+
   /** Keeps as many runs as the lease table does. A run that the table has forgotten serves no call. */
   #remember(key: string, run: JobRun): void {
     this.#answered.delete(key);
@@ -97,43 +115,75 @@ export class Elections {
     if (this.#answered.size > MAX_RUNS) this.#answered.delete(this.#answered.keys().next().value as string);
   }
 
-  async #run<T>(
-    lease: Lease,
-    job: LeaderJob<T>,
-    { signal, once, retry }: { signal: AbortSignal; once: boolean; retry: RetryPause | undefined },
-  ): Promise<Outcome<T>> {
-    const quit = () => lease.quit(signal.reason);
-    signal.addEventListener('abort', quit, { once: true });
-    if (signal.aborted) quit();
+  async #run<T>(lease: Lease, job: LeaderJob<T>, call: Call): Promise<Outcome<T>> {
+    const { since, signal, retry } = call;
+    let returned: Returned<T>;
     try {
-      const value = await job({ token: lease.token, signal: lease.signal });
-      if (lease.isOver) return undefined;
-      await this.#end(lease, once && !signal.aborted);
-      return { value };
+      returned = await runJob(job, lease, signal);
     } catch (error) {
       if (lease.isOver && comesFrom(error, lease.signal)) return undefined;
       // Without `retry`, a failed job counts as done: it may have had effects, and its caller gets the error.
-      await this.#end(lease, once && !retry && !signal.aborted);
+      await this.#release(lease, since && !retry && !signal.aborted ? wallTimeOf(this.#parts.clock) : null);
+      throw error;
+    }
+    return this.#finish(lease, returned, call);
+  }
+
+  async #finish<T>(lease: Lease, { value, wasTold }: Returned<T>, call: Call): Promise<Outcome<T>> {
+    const { name, since, callerSignal, retry } = call;
+    const { clock, warn } = this.#parts;
+    if (lease.isOver && (wasTold || retry)) return undefined;
+    if (!since) {
+      await lease.release();
+      return { value };
+    }
+    // The job may have listened to its caller's signal instead of its own.
+    const isDone = isResult(value) || !(wasTold || callerSignal?.aborted);
+    if (wasTold && !retry && !callerSignal?.aborted) warn(jobAbortedWarning(name, isDone));
+    if (isDone && !retry) return { value: (await this.#record(lease, call)) ? value : undefined };
+    await this.#release(lease, isDone ? wallTimeOf(clock) : null);
+    return { value: undefined };
+  }
+
+  /**
+   * Records that the job is done, with a new lease if the first is over. Returns false if another run was recorded.
+   * @throws the reason of the call's signal; SynodError `SYSTEM_STOPPED`.
+   */
+  async #record(first: Lease, call: Call): Promise<boolean> {
+    const { clock, log, leaseMs, warn } = this.#parts;
+    const endedAt = wallTimeOf(clock);
+    // If the answer to a release is lost, the local replica shows whether it took effect.
+    const released = new Set<number>();
+    const recorded = new AbortController();
+    const following = log.applied$.subscribe(({ command, answer }) => {
+      if (answer.type === 'released' && command.type === 'release' && released.has(command.token)) recorded.abort();
+    });
+    const { signal, done } = anySignal([call.signal, recorded.signal]);
+    try {
+      for (let lease: Lease | undefined = first; lease; lease = await this.#acquire({ ...call, signal })) {
+        if (!lease.isOver) released.add(lease.token);
+        if (await this.#release(lease, endedAt)) return true;
+      }
+      // The replica may lag behind the answer that the job is done.
+      if (released.size > 0 && !signal.aborted) await interruptibleSleep(clock, leaseMs, { signal });
+      if (!recorded.signal.aborted) warn(resultDroppedWarning(call.name, true));
+      return recorded.signal.aborted;
+    } catch (error) {
+      if (recorded.signal.aborted) return true;
+      warn(resultDroppedWarning(call.name, false));
       throw error;
     } finally {
-      signal.removeEventListener('abort', quit);
+      following.unsubscribe();
+      done();
     }
   }
 
-  async #end(lease: Lease, isDone: boolean): Promise<void> {
-    const endedAt = wallTimeOf(this.#parts.clock);
-    const number = await lease.release(isDone ? endedAt : null);
+  /** `endedAt` is null if the job is not done. Returns whether the cluster has confirmed that it is done. */
+  async #release(lease: Lease, endedAt: number | null): Promise<boolean> {
+    const number = await lease.release(endedAt);
     if (number !== null) this.#remember(lease.name, { number, at: 0 });
     // A release without an answer may still take effect.
-    else if (isDone) this.#remember(lease.name, { number: 0, at: endedAt + 1 });
+    else if (endedAt !== null) this.#remember(lease.name, { number: 0, at: endedAt + 1 });
+    return number !== null;
   }
-}
-
-/** Whether work has failed because `signal` was aborted. */
-function comesFrom(error: unknown, signal: AbortSignal): boolean {
-  if (!signal.aborted) return false;
-  return (
-    error === signal.reason ||
-    (error instanceof Error && (error.name === 'AbortError' || error.cause === signal.reason))
-  );
 }

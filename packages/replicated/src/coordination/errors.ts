@@ -7,6 +7,47 @@ export const leaseLostError = (name: string) =>
     `This node no longer holds "${brief(name)}": it was stopped or cut off for longer than its lease. End the work; another node may have begun it.`,
   );
 
+export const leaseLostWarning = (key: string, leaseMs: number, wasBlocked: boolean) =>
+  new SynodError(
+    'LEASE_LOST',
+    wasBlocked
+      ? `The ${subjectOf(key)} has outlasted its lease of ${leaseMs} ms, because this process was blocked or paused. Another node may take over; avoid synchronous work, or raise leaseMs.`
+      : `The ${subjectOf(key)} has lost its lease of ${leaseMs} ms, because no majority renewed it in time. Another node may take over; check the other nodes and the network, or raise leaseMs.`,
+  );
+
+export const jobOverrunError = (key: string, runs: number, leaseMs: number) =>
+  new SynodError(
+    'JOB_OUTLASTS_LEASE',
+    `The ${subjectOf(key)} has outlasted its lease of ${leaseMs} ms ${runs} times, so this call does not repeat it; check what these runs have done, and avoid synchronous work or raise leaseMs.`,
+    { definite: false },
+  );
+
+export const jobAbortedWarning = (key: string, isDone: boolean) =>
+  new SynodError(
+    'JOB_ABORTED',
+    isDone
+      ? `The ${subjectOf(key)} returned a result while its node was stopping, so it counts as done. A job that stops early must throw the reason of its signal.`
+      : `The ${subjectOf(key)} returned nothing while its node was stopping, so another node may run it again. A job that has finished must return a result; a lasting leader needs once: false.`,
+  );
+
+/** `isDone`: whether the cluster has recorded a run. */
+export const resultDroppedWarning = (key: string, isDone: boolean) =>
+  new SynodError(
+    'JOB_RESULT_DROPPED',
+    isDone
+      ? `The ${subjectOf(key)} is done, but its run on this node was not confirmed in time, so elect does not return that result; check whether it has run twice.`
+      : `The ${subjectOf(key)} has finished on this node, but the node or the call was stopped before a majority confirmed that. Another node may run it again; check whether it has run twice.`,
+  );
+
+/** `failure`: the error of the last request, or undefined if its lease had expired on arrival. */
+export const waitingWarning = (key: string, failure: SynodError | undefined) =>
+  new SynodError(
+    'COORDINATION_WAITING',
+    failure
+      ? `The ${subjectOf(key)} waits for a majority (${failure.code}); check that a majority of the nodes is running and has disk space, that this node is a member, and that leaseMs is long enough for a commit.`
+      : `The ${subjectOf(key)} waits, because its leases expire before they arrive; raise leaseMs.`,
+  );
+
 /** The abort reason of a lock or job that ended normally. */
 export const releasedReason = (name: string) =>
   new SynodError('LEASE_RELEASED', `"${brief(name)}" was released; do what needs it before its release.`);
@@ -29,5 +70,11 @@ export const notMemberError = (node: string) =>
 
 export const coordinationStoppedError = () =>
   new SynodError('SYSTEM_STOPPED', 'The node has stopped; its locks and elections are for other nodes.');
+
+/** Describes a key of the lease table, such as `job/nightly`. */
+function subjectOf(key: string): string {
+  const kind = key.slice(0, key.indexOf('/'));
+  return `${kind === 'actor' ? 'singleton' : kind} "${brief(key.slice(kind.length + 1))}"`;
+}
 
 const brief = (name: string): string => truncateText(name, 100);

@@ -1,11 +1,14 @@
 import type { Timer } from '@synod/runtime';
-import { leaseLostError, releasedReason } from './errors.ts';
+import { leaseLostError, leaseLostWarning, releasedReason } from './errors.ts';
 import { type CoordinationDeps, ignoreRetryable, RETRY_MS } from './parts.ts';
 import { leaseEndOf } from './times.ts';
 import { interruptibleSleep } from './waiting.ts';
 
 /** Renewals per lease duration; enough to tolerate the loss of one. */
 const RENEWALS = 3;
+
+/** A process counts as blocked if a timer is late by this part of the lease. */
+const BLOCKED_PART = 0.1;
 
 interface Grant {
   readonly name: string;
@@ -28,6 +31,10 @@ export class Lease {
   readonly #controller = new AbortController();
   #end = () => {};
   #isOver = false;
+  #wasBlocked = false;
+  #wasRenewed = false;
+  /** When the timer of the next renewal is due. Infinite while a renewal waits for its answer. */
+  #renewsAt = Number.POSITIVE_INFINITY;
   #endsAt: number;
   #expiry: Timer;
   #renewal: Timer;
@@ -42,6 +49,8 @@ export class Lease {
     this.#endsAt = leaseEndOf(parts, requestedAt);
     this.#expiry = this.#watch();
     this.#renewal = this.#renewLater(requestedAt);
+    // Nothing has begun under a lease that expires before it arrives, so that is no loss to log.
+    if (this.#remainingMs <= 0) this.#stop(leaseLostError(name));
     checkBeforeRead(this.#controller.signal, () => this.#check());
   }
 
@@ -54,6 +63,20 @@ export class Lease {
   get isOver(): boolean {
     this.#check();
     return this.#isOver;
+  }
+
+  /** Whether the signal was aborted already. Unlike `signal.aborted`, this does not read the clock. */
+  get hasSignalled(): boolean {
+    return this.signal.reason !== undefined;
+  }
+
+  /** Whether the process was blocked or paused since the last renewal. */
+  get wasBlocked(): boolean {
+    return this.#wasBlocked;
+  }
+
+  get wasRenewed(): boolean {
+    return this.#wasRenewed;
   }
 
   /** Aborts the signal, but keeps the name until `release`. */
@@ -92,9 +115,16 @@ export class Lease {
 
   /** Expires the lease if its time is up. After a process pause, the signal may be read before the timer fires. */
   #check(): void {
-    if (this.#isOver || this.#remainingMs > 0) return;
+    if (this.#isOver) return;
+    const { clock, leaseMs } = this.#parts;
+    this.#wasBlocked ||= clock.now() - Math.min(this.#renewsAt, this.#endsAt) > leaseMs * BLOCKED_PART;
+    if (this.#remainingMs <= 0) this.#lose();
+  }
+
+  #lose(): void {
     this.#stop(leaseLostError(this.name));
     this.#end();
+    this.#parts.warn(leaseLostWarning(this.name, this.#parts.leaseMs, this.#wasBlocked));
   }
 
   #stop(reason: unknown): void {
@@ -118,6 +148,7 @@ export class Lease {
   }
 
   #renewIn(ms: number): Timer {
+    this.#renewsAt = this.#parts.clock.now() + ms;
     // When the system has stopped, the lease ends by itself.
     return this.#parts.clock.setTimer(() => void this.#renew().catch(() => {}), ms);
   }
@@ -127,6 +158,7 @@ export class Lease {
     const { log, clock } = this.#parts;
     const { name, token } = this;
     const requestedAt = clock.now();
+    this.#renewsAt = Number.POSITIVE_INFINITY;
     const answer = await log
       .execute({ type: 'renew', name, token }, { timeoutMs: this.#remainingMs })
       .catch(ignoreRetryable);
@@ -136,10 +168,9 @@ export class Lease {
       // Safe even after the old expiry time: had another node acquired the name, the renewal would have failed.
       this.#endsAt = leaseEndOf(this.#parts, requestedAt);
       this.#renewal = this.#renewLater(requestedAt);
-    } else {
-      this.#stop(leaseLostError(name));
-      this.#end();
-    }
+      this.#wasRenewed = true;
+      this.#wasBlocked = false;
+    } else if (!this.isOver) this.#lose();
   }
 }
 

@@ -2,7 +2,6 @@ import { assert } from '@synod/protocol';
 import type { LeaseAcquirer } from './acquirer.ts';
 import { lockTimeoutError, notMemberError } from './errors.ts';
 import { Lease } from './lease.ts';
-import { checkLeaseName } from './limits.ts';
 import type { CoordinationDeps } from './parts.ts';
 import { anySignal, onAbort } from './waiting.ts';
 
@@ -38,10 +37,13 @@ interface LockParts extends Pick<CoordinationDeps, 'clock' | 'node' | 'isRemoved
 const ANSWER_MS = 5_000;
 
 /** Waits for a lock. */
-export async function acquireLock(parts: LockParts, name: string, options: LockOptions = {}): Promise<Lock> {
-  checkLeaseName(name);
+export async function acquireLock(
+  parts: LockParts,
+  name: string,
+  options: { readonly timeoutMs: number; readonly signal: AbortSignal | undefined },
+): Promise<Lock> {
   const { acquirer, clock, stop, node, isRemoved$ } = parts;
-  const { timeoutMs = 30_000 } = options;
+  const { timeoutMs } = options;
   const key = `lock/${name}`;
   const late = new AbortController();
   const giveUp = (afterMs: number) => late.abort(lockTimeoutError(name, afterMs, acquirer.holderOf(key)));

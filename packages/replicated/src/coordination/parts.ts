@@ -1,4 +1,4 @@
-import { isSynodError } from '@synod/protocol';
+import { isSynodError, type SynodError } from '@synod/protocol';
 import type { Clock } from '@synod/runtime';
 import type { Observable } from 'rxjs';
 import type { LeaseAnswer, LeaseCommand, LeaseRecord } from './names.ts';
@@ -31,6 +31,7 @@ export interface CoordinationDeps {
   readonly leaseMs: number;
   /** How much faster another clock may run than this node's. */
   readonly clockDriftBound: number;
+  readonly warn: (warning: SynodError) => void;
   /** When this node first saw a renewal of a lease, if that is known. */
   readonly seenAt?: (lease: LeaseRecord) => number | undefined;
   /** Emits whether this node was removed from the cluster, then each change. */

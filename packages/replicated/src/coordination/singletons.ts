@@ -11,14 +11,16 @@ import {
 import { isActorName, isProtocol } from '@synod/protocol/internal/define';
 import type { AskOptions, Clock, SpawnOptions, System } from '@synod/runtime';
 import type { EventOf } from '@synod/runtime/internal';
-import { internalsOf, type LeasedCellOptions, logOf } from '@synod/runtime/internal/hosting';
+import { checkSpawnOptions, internalsOf, type LeasedCellOptions, logOf } from '@synod/runtime/internal/hosting';
 import { RequestDelivery, type TrackedAskOptions } from '@synod/runtime/internal/wire';
 import { checkOptions, checkSupported, describeError } from '@synod/statechart/internal';
 import { BehaviorSubject, filter, firstValueFrom, type Observable } from 'rxjs';
 import type { AnyStateMachine } from 'xstate';
+import { checkSingletonArguments } from './arguments.ts';
 import type { Elections, Leadership } from './elections.ts';
 import type { LeaseTable } from './names.ts';
 import { RETRY_MS } from './parts.ts';
+import { TOGETHER_MS } from './times.ts';
 import { interruptibleSleep, raceWithAbort } from './waiting.ts';
 
 /** A handle on an actor that runs on one node of the cluster. */
@@ -71,12 +73,14 @@ const HEALTHY_MS = 300_000;
 
 /**
  * Offers to run an actor. Resolves when a node runs it.
- * @throws SynodError `NAME_INVALID`; what `spawn` throws on this node.
+ * @throws SynodError `NAME_INVALID`, `OPTION_INVALID`; what `spawn` throws on this node.
  */
 export async function singleton(parts: SingletonDeps, definition: SingletonDefinition): Promise<Singleton> {
   const { system, clock, elections, state$, local$ } = parts;
   const { name, logic, options } = definition;
-  if (!isActorName(name)) throw nameInvalid(String(name));
+  if (typeof name !== 'string' || !isActorName(name)) throw nameInvalid(String(name));
+  checkSingletonArguments(logic, options);
+  checkSpawnOptions(options, internalsOf(system).host);
   // Another node may win the election, so `spawn` would check the machine too late.
   checkSupported(isProtocol(logic) ? logic.machine : logic);
   const isKept = options.persist || (isProtocol(logic) && logic.durable.length > 0);
@@ -115,11 +119,13 @@ export async function singleton(parts: SingletonDeps, definition: SingletonDefin
     logRetry(system, name, error, pauseMs);
     return pauseMs;
   };
-  const running = elections.elect(key, job, { signal: leaving.signal }, retry).finally(() => {
-    following.unsubscribe();
-    address$.next(null);
-    address$.complete();
-  });
+  const running = elections
+    .elect(key, job, { signal: leaving.signal, once: true, togetherMs: TOGETHER_MS }, retry)
+    .finally(() => {
+      following.unsubscribe();
+      address$.next(null);
+      address$.complete();
+    });
   // Once the actor has started somewhere, the call has returned, so report errors to the system.
   running.catch((error: unknown) => {
     if (hasBegun && error !== WITHDRAWN) system.failed(`The singleton ${name} on ${system.node}`, error);

@@ -29,6 +29,9 @@ export function leaseMsOf(holder: string, ownMs: number): number {
 /** Milliseconds since 1970. */
 export const wallTimeOf = (clock: Clock): number => clock.wall?.() ?? Date.now();
 
+/** The default of `togetherMs`. */
+export const TOGETHER_MS = 10_000;
+
 /** The lower bound for runs that serve a call made at `now`: they ended recently, and after this node's last run. */
 export const earliestServingRun = (last: JobRun | undefined, now: number, togetherMs: number): JobRun => ({
   number: last?.number ?? 0,

@@ -48,6 +48,74 @@ async function cluster(log: Log | false = false) {
 const forever = ({ signal }: { signal: AbortSignal }) =>
   new Promise<void>((resolve) => signal.addEventListener('abort', () => resolve()));
 
+it('a node that waits for a majority says so once, and names what waits', async () => {
+  const logged: LogEntry[] = [];
+  const { a, b, c, clock } = await cluster((entry) => logged.push(entry));
+  await clock.advance(1_000);
+  await Promise.all([b.system.kill(), c.system.kill()]);
+  void Promise.allSettled([a.elect('x', () => {}), a.lock('y'), a.singleton('z', createMachine({}))]);
+  await clock.advance(20_000);
+  expect(logged.flatMap(({ text }) => text.match(/^.* waits for a majority(: [^.]*)?/)?.[0] ?? []).sort()).toEqual([
+    '"coordination" has no leader, so a waits for a majority: 2 of a, b, c',
+    'The job "x" waits for a majority',
+    'The lock "y" waits for a majority',
+    'The singleton "z" waits for a majority',
+  ]);
+});
+
+describe('arguments', () => {
+  it('of the wrong kind are refused at once', async () => {
+    const { a } = await cluster();
+    const { system, elect, lock, singleton } = a;
+    const [job, machine, controller] = [() => {}, createMachine({}), new AbortController()];
+    const valid = { system, peers: [], name: 'other' };
+    const calls: [cause: string, call: (...given: never[]) => Promise<unknown>, ...given: unknown[]][] = [
+      ['system', coordinate],
+      ['system', coordinate, { ...valid, system: Promise.resolve(system) }],
+      ['leaseMs', coordinate, { ...valid, leaseMs: '5s' }],
+      ['leaseMs', coordinate, { ...valid, leaseMs: 0 }],
+      ['clockDriftBound', coordinate, { ...valid, clockDriftBound: Infinity }],
+      ['clock', coordinate, { ...valid, clock: Date }],
+      ['raft', coordinate, { ...valid, raft: 'fast' }],
+      ['peers', coordinate, { ...valid, peers: 'b,c' }],
+      ['peers', coordinate, { ...valid, peers: undefined }],
+      ['name', coordinate, { ...valid, name: 7 }],
+      ['name', elect, job],
+      ['job', elect, 'x', Promise.resolve()],
+      ['job', elect, 'x', {}, job],
+      ['options', elect, 'x', job, 5_000],
+      ['options', elect, 'x', job, controller.signal],
+      ['togetherMs', elect, 'x', job, { togetherMs: NaN }],
+      ['togetherMs', elect, 'x', job, { togetherMs: -Infinity }],
+      ['once', elect, 'x', job, { once: 'false' }],
+      ['signal', elect, 'x', job, { signal: controller }],
+      ['callback', lock, 'x', job],
+      ['callback', lock, 'x', {}, job],
+      ['options', lock, 'x', 5_000],
+      ['timeoutMs', lock, 'x', { timeoutMs: new Date() }],
+      ['name', singleton, 7, machine],
+      ['machine', singleton, 'x'],
+      ['machine', singleton, 'x', { initial: 'idle' }],
+      ['options', singleton, 'x', machine, null],
+      ['supervision', singleton, 'x', machine, { supervision: 'stop' }],
+      ['maxRestarts', singleton, 'x', machine, { supervision: { maxRestarts: NaN } }],
+    ];
+    for (const [cause, call, ...given] of calls) {
+      const error = await call(...(given as never[])).catch((thrown: unknown) => thrown);
+      expect.soft(`${Object(error).code} ${error}`).toMatch(new RegExp(`_INVALID .*${cause}`));
+    }
+  });
+
+  it('may be numbers as text, as from the environment', async () => {
+    const { a, clock, settle } = await cluster();
+    const texts = { leaseMs: '3000', clockDriftBound: '1.2' } as object;
+    const alone = await settle(coordinate({ system: a.system, clock, peers: [], name: 'other', ...texts }));
+    expect(await settle(alone.elect('x', () => 1, { togetherMs: '100' as never }))).toBe(1);
+    await settle(alone.lock('x', { timeoutMs: '1000' as never }));
+    await expect(settle(alone.lock('x', { timeoutMs: '0' as never }))).rejects.toMatchObject({ code: 'LOCK_TIMEOUT' });
+  });
+});
+
 describe('three nodes', () => {
   it('run a job once', async () => {
     const { a, b, c, settle } = await cluster();

@@ -1,5 +1,6 @@
-import { getEventListeners } from 'node:events';
+import { getEventListeners, once } from 'node:events';
 import { describe, expect, it } from 'vitest';
+import type { Leadership } from '../../src/coordination/elections.ts';
 import { LEASE_MS, LeaseTestCluster } from './world.ts';
 
 /** A job that ends when it is told to. */
@@ -152,6 +153,98 @@ describe('an election', () => {
     expect(await calls[0]).toBeUndefined();
     expect(runs).toHaveLength(2);
   });
+});
+
+describe('a job whose node stops', () => {
+  type Job = (leadership: Leadership, work: Promise<void>) => unknown;
+  it.each<[string, Job, number, unknown[]]>([
+    ['is done if it returns a result', ({ signal: _ }, work) => work.then(() => 'a'), 500, ['a', undefined]],
+    ['is done if it never took its signal', (_, work) => work, 500, [undefined, undefined]],
+    ['moves if it took its signal, and returns nothing', ({ signal: _ }, work) => work, 500, [undefined, 'b']],
+    ['moves if it returns the abort event', ({ signal }) => once(signal, 'abort'), 500, [undefined, 'b']],
+    ['returns no result that was not recorded', (_, work) => work.then(() => 'a'), 2_200, [undefined, 'b']],
+  ])('%s', async (_, run, workMs, results) => {
+    const world = new LeaseTestCluster();
+    let isClosed = false;
+    const a = world.node('a', { delay: () => (isClosed ? undefined : 1) }).coordinator;
+    const work = new Promise<void>((resolve) => world.clock.setTimer(resolve, workMs));
+    const calls = [a.elect('x', (given) => run(given, work)), world.node('b').coordinator.elect('x', () => 'b')];
+    await world.clock.advance(100);
+    void a.close().then(() => (isClosed = true));
+    await world.clock.advance(5 * LEASE_MS);
+    expect(await Promise.all(calls)).toEqual(results);
+    if (results[1]) expect(world.logged).toEqual([expect.stringMatching(/^a JOB_.*"x".* run it again/)]);
+  });
+});
+
+describe('a job that outlasts its lease', () => {
+  async function runOnThree(options: { once: boolean }, after: (signal: AbortSignal) => void) {
+    const world = new LeaseTestCluster();
+    const [ran, results]: [string[], unknown[]] = [[], []];
+    for (const name of ['a', 'b', 'c']) {
+      const { coordinator, block } = world.node(name);
+      const run = async ({ signal }: Leadership) => {
+        ran.push(name);
+        await block(1.2 * LEASE_MS);
+        after(signal);
+        return 'done';
+      };
+      void coordinator
+        .elect('backup', run, options)
+        .catch(({ code }) => code)
+        .then((result) => results.push(result));
+    }
+    await world.clock.advance(30 * LEASE_MS);
+    expect(world.logged.filter((line) => /LEASE_LOST: The job "backup".*blocked/.test(line))).toHaveLength(ran.length);
+    return { ran, results: results.sort() };
+  }
+
+  it.each([true, false])('is not repeated by a node on which it has finished (once: %s)', async (once) => {
+    const { ran, results } = await runOnThree({ once }, () => {});
+    expect(ran).toEqual([...new Set(ran)]);
+    expect(results).toEqual(once ? ['done', undefined, undefined] : ['done', 'done', 'done']);
+  });
+
+  it.each([true, false])('fails each call after three runs that were aborted (once: %s)', async (once) => {
+    const { ran, results } = await runOnThree({ once }, (signal) => signal.throwIfAborted());
+    expect(ran).toHaveLength(9);
+    expect(results).toEqual(Array(3).fill('JOB_OUTLASTS_LEASE'));
+  });
+
+  it.each([
+    { fault: 'partition', options: { once: false } },
+    { fault: 'pause', options: { once: false } },
+    { fault: 'partition', options: {} },
+  ])('leads again after each $fault, with $options', async ({ fault, options }) => {
+    const world = new LeaseTestCluster();
+    let [cutUntil, runs] = [0, 0];
+    const { coordinator, block } = world.node('a', { delay: () => (world.clock.now() < cutUntil ? undefined : 1) });
+    void coordinator.elect('leader', ({ signal }) => ++runs && once(signal, 'abort'), options);
+    for (let round = 1; round <= 6; round++) {
+      await world.clock.advance(6 * LEASE_MS);
+      expect(runs).toBe(round);
+      if (fault === 'pause') void block(2 * LEASE_MS);
+      else cutUntil = world.clock.now() + 2 * LEASE_MS;
+    }
+  });
+});
+
+it.each([
+  { lost: 'its release', passing: 0 },
+  { lost: 'the answer to its release', passing: 1 },
+])('a job returns its result, and is done, although $lost is lost', async ({ passing }) => {
+  const world = new LeaseTestCluster();
+  let left = Infinity;
+  const { run, runs } = job();
+  const call = world.node('a', { delay: () => (left-- > 0 ? 1 : undefined) }).coordinator.elect('x', run);
+  await world.clock.advance(100);
+  left = passing;
+  runs[0]?.end('done');
+  await world.clock.advance(2 * LEASE_MS);
+  left = Infinity;
+  await world.clock.advance(3 * LEASE_MS);
+  expect(await call).toBe('done');
+  expect([runs.length, world.state.runs.has('job/x')]).toEqual([1, true]);
 });
 
 async function soon<T>(world: LeaseTestCluster, promise: Promise<T>): Promise<T> {

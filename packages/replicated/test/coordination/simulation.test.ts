@@ -23,6 +23,8 @@ const COVERED = [
     'lease lost',
     'call failed',
     'time-out',
+    'job blocked',
+    'long outage',
   ],
   ...['served after healing', 'served without a minority'],
 ];

@@ -20,11 +20,20 @@ export type Delay = () => number | undefined;
 interface Node {
   readonly coordinator: LeaseCoordinator;
   readonly clock: SkewedClock;
+  block(ms: number): Promise<void>;
+}
+
+/** Stands for synchronous work: the caller continues after `ms`, before the callbacks that have become due. */
+export function blockFor(process: VirtualProcess, ms: number): Promise<void> {
+  process.pause(ms);
+  return new Promise((resolve) => process.run(resolve));
 }
 
 /** Nodes that share one lease table, which applies each command on arrival. Time is virtual. */
 export class LeaseTestCluster {
   readonly clock: VirtualClock = createVirtualClock();
+  /** The warnings of all nodes. */
+  readonly logged: string[] = [];
   readonly #applied$ = new Subject<AppliedCommand>();
   #state: LeaseTable = leaseTableMachine.initial;
 
@@ -56,8 +65,9 @@ export class LeaseTestCluster {
           }, ms);
         }),
     };
-    const given = { log, clock, node, leaseMs: LEASE_MS, clockDriftBound: 1.1, ...options };
-    return { coordinator: new LeaseCoordinator(given), clock };
+    const warn = ({ code, message }: SynodError) => this.logged.push(`${node} ${code}: ${message}`);
+    const given = { log, clock, node, warn, leaseMs: LEASE_MS, clockDriftBound: 1.1, ...options };
+    return { coordinator: new LeaseCoordinator(given), clock, block: (ms) => blockFor(process, ms) };
   }
 
   apply(command: LeaseCommand): LeaseAnswer {

@@ -5,8 +5,9 @@ import { describeError } from '@synod/statechart/internal';
 import { createMachine } from 'xstate';
 import type { Coordination } from '../../../src/coordination/coordinate.ts';
 import type { Leadership } from '../../../src/coordination/elections.ts';
+import { blockFor } from '../world.ts';
 import type { CoordinationOracle, NodeIncarnation } from './oracle.ts';
-import { type CoordinationScenario, FAULTS_MS } from './plan.ts';
+import { BLOCK_MS, type CoordinationScenario, FAULTS_MS } from './plan.ts';
 
 export interface RandomCallersParts {
   readonly plan: CoordinationScenario;
@@ -74,21 +75,36 @@ export class RandomCallers {
   }
 
   async elect(name: string): Promise<void> {
-    const { coordination, stream, oracle, incarnation, time } = this.#parts;
+    const { coordination, stream, oracle, incarnation, time, plan } = this.#parts;
     const [key, once] = [`job ${name}`, stream.chance(0.7)];
     const togetherMs = stream.pick([0, 300, 10_000, 10_000, Number.POSITIVE_INFINITY]);
     const since = Math.max(time.now() - togetherMs, this.#ownRuns.get(name) ?? 0);
+    const calledAt = time.now();
+    const blocks = plan.blocking > 0 && !this.#isHealed && stream.chance(plan.blocking);
+    const isStubborn = plan.hasStubbornJobs && stream.chance(0.5);
+    let runs = 0;
     const job = async ({ token, signal }: Leadership) => {
       oracle.granted(key, { incarnation, token, holds: () => !signal.aborted });
-      await this.#work(signal);
-      signal.throwIfAborted();
+      if (++runs > 1) oracle.expectLog(incarnation, new RegExp(`job "${name}".* its lease`));
+      if (blocks && runs > 3) oracle.fail('repeats end', `${incarnation.node} starts run ${runs} of ${key}`);
+      if (blocks) oracle.count('job blocked');
+      await (blocks ? blockFor(incarnation.process, BLOCK_MS) : this.#work(signal));
+      if (!isStubborn) signal.throwIfAborted();
       if (once) oracle.ran(key);
       if (stream.chance(0.1)) throw JOB_FAILED;
       return time.now();
     };
-    const endedAt = await coordination.elect(name, job, { once, togetherMs, signal: this.#signal() });
-    if (endedAt === undefined) oracle.skipped(key, incarnation, once ? since : Number.POSITIVE_INFINITY);
-    else if (once) this.#ownRuns.set(name, endedAt + 1e-6);
+    const endedAt = await coordination
+      .elect(name, job, { once, togetherMs, signal: this.#signal() })
+      .catch((error: unknown) => {
+        // No fault of the network may end a lasting leader.
+        const mayGiveUp = runs >= 3 && (once || plan.blocking > 0 || plan.faults.includes('pause'));
+        throw mayGiveUp && isSynodError(error, 'JOB_OUTLASTS_LEASE') ? JOB_FAILED : error;
+      });
+    if (endedAt === undefined) return oracle.skipped(key, incarnation, once ? since : Number.POSITIVE_INFINITY);
+    if (!once) return;
+    this.#ownRuns.set(name, Math.max(endedAt + 1e-6, this.#ownRuns.get(name) ?? 0));
+    oracle.returned({ name: key, calledAt, endedAt });
   }
 
   /**

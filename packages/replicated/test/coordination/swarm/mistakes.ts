@@ -1,7 +1,10 @@
 import { BehaviorSubject } from 'rxjs';
 import { type MockInstance, vi } from 'vitest';
 import { Elections } from '../../../src/coordination/elections.ts';
+import * as errors from '../../../src/coordination/errors.ts';
+import { Lease } from '../../../src/coordination/lease.ts';
 import { leaseTableMachine } from '../../../src/coordination/names.ts';
+import * as runs from '../../../src/coordination/runs.ts';
 import * as singletons from '../../../src/coordination/singletons.ts';
 import * as times from '../../../src/coordination/times.ts';
 import type { CoordinationProperty } from './oracle.ts';
@@ -18,6 +21,7 @@ interface Mistake {
 const { leaseEndOf, earliestServingRun } = times;
 const { singleton } = singletons;
 const { apply } = leaseTableMachine;
+const { release } = Lease.prototype;
 const { elect } = Elections.prototype;
 
 export const mistakes: readonly Mistake[] = [
@@ -90,5 +94,24 @@ export const mistakes: readonly Mistake[] = [
         const call = elect.call(this, key, ...rest);
         return key.startsWith('actor/') ? call.catch((cause) => Promise.reject(new Error('aborted', { cause }))) : call;
       }),
+  },
+  {
+    mistake: 'an aborted job returns its result, but does not count as done',
+    violates: 'a returned run is done',
+    inject: () =>
+      vi.spyOn(Lease.prototype, 'release').mockImplementation(function (this: Lease, done) {
+        const isAborted = done && !this.isOver && this.signal.aborted;
+        return isAborted ? release.call(this, null).then(() => this.token) : release.call(this, done);
+      }),
+  },
+  {
+    mistake: 'a job that blocks its process is repeated for ever',
+    violates: 'repeats end',
+    inject: () => vi.spyOn(runs, 'countOverrun').mockReturnValue(0),
+  },
+  {
+    mistake: 'the log does not name the job that has lost its lease',
+    violates: 'nothing fails in silence',
+    inject: () => vi.spyOn(errors, 'leaseLostWarning').mockReturnValue(errors.leaseLostError('')),
   },
 ];

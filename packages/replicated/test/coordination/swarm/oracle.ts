@@ -7,6 +7,8 @@ export interface NodeIncarnation {
   readonly process: VirtualProcess;
   /** Whether the node was told to stop, or was killed. */
   isStopping: boolean;
+  /** The texts of its warnings. */
+  readonly logged: readonly string[];
 }
 
 export interface Holder {
@@ -16,10 +18,19 @@ export interface Holder {
   holds(): boolean;
 }
 
+interface ReturnedRun {
+  readonly name: string;
+  readonly calledAt: number;
+  readonly endedAt: number;
+}
+
 export type CoordinationProperty =
   | 'one holder'
   | 'tokens rise'
   | 'no job is skipped'
+  | 'a returned run is done'
+  | 'repeats end'
+  | 'nothing fails in silence'
   | 'no unexpected error'
   | 'every waiter is served';
 
@@ -31,6 +42,7 @@ export class CoordinationOracle {
   readonly #holders = new Map<string, Holder[]>();
   readonly #tokens = new Map<string, number>();
   readonly #lastRuns = new Map<string, number>();
+  readonly #results: ReturnedRun[] = [];
   readonly #waiters = new Set<{ readonly incarnation: NodeIncarnation; readonly what: string }>();
 
   constructor(time: Clock) {
@@ -78,6 +90,19 @@ export class CoordinationOracle {
     this.count('answered by another run');
     const last = this.#lastRuns.get(name);
     if (last === undefined || last < since) this.fail('no job is skipped', `${incarnation.node} has skipped ${name}`);
+  }
+
+  /** Records that a call with `once` has returned its result. A run serves all calls made before its end. */
+  returned(run: ReturnedRun): void {
+    const overlaps = ({ name, calledAt, endedAt }: ReturnedRun) =>
+      name === run.name && Math.max(calledAt, run.calledAt) + 1 < Math.min(endedAt, run.endedAt);
+    if (this.#results.some(overlaps)) this.fail('a returned run is done', `two calls have a result of ${run.name}`);
+    this.#results.push(run);
+  }
+
+  expectLog({ node, logged }: NodeIncarnation, pattern: RegExp): void {
+    if (!logged.some((text) => pattern.test(text)))
+      this.fail('nothing fails in silence', `${node} has not logged ${pattern}`);
   }
 
   /** Notes that a caller waits until `call` is settled. */

@@ -22,6 +22,8 @@ export const FAULTS_MS = 10_000;
 
 const LEASES_MS = [400, 800, 1_500];
 
+export const BLOCK_MS = 1_700;
+
 /** Returns a random subset that is not empty. */
 const someOf = <T>(stream: RandomStream, all: readonly T[]): T[] =>
   stream.shuffle(all).filter((_, index) => index === 0 || stream.chance(0.6));
@@ -50,6 +52,12 @@ export function drawPlan(seed: number) {
     impatience: stream.pick([0, 0.1, 0.4]),
     /** These nodes stay cut off when all other faults have healed. */
     minority: stream.chance(0.4) ? stream.shuffle(nodes).slice(0, Math.floor((nodes.length - 1) / 2)) : [],
+    /** The probability that a job blocks its process for longer than any lease, in each of its runs. */
+    blocking: stream.pick([0, 0, 0, 0.15]),
+    /** Whether some jobs finish their work although their signal is aborted. */
+    hasStubbornJobs: stream.chance(0.5),
+    /** Whether the run continues until the minority must have logged that it waits. */
+    isOutageLong: stream.chance(0.2),
   };
 }
 

@@ -18,6 +18,9 @@ import { type CoordinationScenario, drawOptions, drawPlan, FAULTS_MS, type Fault
 /** The time in which all waiters must be served after the healing. */
 const HEALED_MS = 30_000;
 
+/** The time in which a node that is cut off must have restarted, and logged that it waits. */
+const OUTAGE_MS = 20_000;
+
 /** The longest duration of a fault, and of a delay that it causes. */
 const LONGEST_MS = 3_000;
 
@@ -67,6 +70,12 @@ class Run {
       if (this.#time.now() > FAULTS_MS + HEALED_MS) oracle.fail('every waiter is served', unserved().join(', '));
       await this.#time.advance(100);
     }
+    if (plan.minority.length > 0 && plan.isOutageLong && !oracle.violation) {
+      await this.#time.advance(OUTAGE_MS);
+      oracle.count('long outage');
+      for (const node of plan.minority)
+        oracle.expectLog(this.#incarnations.get(node) as Running, /has no leader|changeMembers/);
+    }
     oracle.count(plan.minority.length > 0 ? 'served without a minority' : 'served after healing');
     for (const incarnation of this.#incarnations.values()) await this.#kill(incarnation);
   }
@@ -79,14 +88,16 @@ class Run {
     const process = new VirtualProcess(time);
     const { clock } = process;
     clock.skew({ rate: stream.pick([1, plan.drift]), jumpMs: stream.between(0, 100_000) });
+    const logged: string[] = [];
     const log = ({ level, text }: LogEntry) => {
+      logged.push(text);
       if (level === 'error' && !process.isDead) oracle.fail('no unexpected error', `${node} logs "${text}"`);
     };
     const [transport, seed] = [this.#network.transport(), stream.integer(1, 1e9)];
     const system = await createSystem({ node, transport, storage, clock, seed, log });
     const peers = plan.nodes.filter((peer) => peer !== node);
     const coordination = await coordinate({ system, peers, clock, ...drawOptions(stream, plan) });
-    const incarnation = { node, process, system, coordination, isStopping: false };
+    const incarnation = { node, process, system, coordination, logged, isStopping: false };
     this.#incarnations.set(node, incarnation);
     new RandomCallers({ plan, oracle, time, stream, incarnation, system, coordination });
   }
