@@ -66,6 +66,7 @@ catalog:
   croner: ^11.2.1
   dependency-cruiser: ^17.4.3
   diff: ^8.0.4
+  drizzle-orm: ^0.45.4
   echarts: ^6.1.0
   elkjs: 0.12.1
   # Version 4 needs Node 22.
@@ -82,6 +83,8 @@ catalog:
   immutable: ^5.2.1
   jiti: ^2.7.0
   jsonc-parser: ^3.3.1
+  # Version 0.29 needs Node 22.
+  kysely: ^0.28.8
   # Exact, because `runtime/src/storage` reads the pages of its data file.
   lmdb: 3.5.6
   magic-bytes.js: ^1.13.1
