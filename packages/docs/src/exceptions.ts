@@ -34,6 +34,7 @@ export const BLOCKS_TESTED_ELSEWHERE: readonly SnippetRule[] = [
   [/^packages\/entities\/POSTGRES/, /^sql/, 'packages/entities/test/stores/postgres-data.test.ts'],
   [/^packages\/entities\/WEB/, /^tsx? (page|expenses?)\./, 'packages/entities/test/page/react.browser.test.ts'],
   [/^packages\/entities\/HTTP/, /^nginx/, 'packages/docs/test/shop-nginx.test.ts'],
+  [/^packages\/transactions\/POSTGRES/, /drizzle|kysely/, 'packages/transactions/test/postgres-orm.test.ts'],
   [/^packages\/transactions\/POSTGRES/, /^ts/, 'packages/transactions/test/postgres-host.test.ts'],
   [/^packages\/replicated\/RESTORE/, ALL, 'packages/cli/test/recover.test.ts'],
   [/^packages\/kv\/API/, /^ts/, 'packages/kv/test/api/manual.test.ts'],

@@ -42,8 +42,8 @@ export function postgresPool(url: string, config: pg.PoolConfig = {}): pg.Pool {
   return pool;
 }
 
-/** Starts PgBouncer in transaction mode until the end of the test, and returns its URL. */
-export async function startPgbouncer(server: PostgresServer): Promise<string> {
+/** Starts PgBouncer with `size` server connections until the end of the test, and returns its URL. */
+export async function startPgbouncer(server: PostgresServer, { size = 3, mode = 'transaction' } = {}): Promise<string> {
   const url = new URL(server.url);
   url.port = String(await freeLoopbackPort());
   const users = temporaryFile(`"postgres" "${url.password}"\n`);
@@ -55,8 +55,8 @@ listen_port = ${url.port}
 unix_socket_dir =
 auth_type = plain
 auth_file = ${users}
-pool_mode = transaction
-default_pool_size = 3
+pool_mode = ${mode}
+default_pool_size = ${size}
 server_round_robin = 1
 `);
   const user = unprivilegedUser();

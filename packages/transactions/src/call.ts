@@ -16,6 +16,8 @@ export interface CallDetails {
   /** The resources of this node that prepare after this one. */
   readonly later?: readonly Resource[];
   warn(code: string, text: string): void;
+  /** `prepare` may set this function. It returns the cause of a late vote, if it knows one. */
+  explainDelay?(): string | undefined;
   /** `prepared` adds the transactions of other owners to this list. */
   readonly others?: Prepared[];
 }

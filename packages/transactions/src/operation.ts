@@ -1,5 +1,5 @@
 import { type Address, actorOf, isSynodError, nodeOf } from '@synod/protocol';
-import { Call, type CallDetails } from './call.ts';
+import { Call, type CallDetails, detailsOf } from './call.ts';
 import { unpackOperation } from './codec.ts';
 import { describeFailure, describeRefusal, notAppliedError } from './errors.ts';
 import type { NodeContext } from './node.ts';
@@ -57,6 +57,11 @@ export class Operation {
     return refusal;
   }
 
+  /** Returns why `prepare` is late, if the resource knows. */
+  explainDelay(): string | undefined {
+    return this.#call && detailsOf(this.#call)?.explainDelay?.();
+  }
+
   /** Interrupts `prepare`, and repeats the decision until it succeeds. Resolves with false if the host has stopped. */
   async apply(decision: Decision): Promise<boolean> {
     const { scheduler, runtime, node } = this.#host;
@@ -106,6 +111,12 @@ export class Operation {
       await scheduler.nextTurn();
     }
   }
+}
+
+/** Describes a vote that has timed out. The text follows the names of the resources in the reason for the abort. */
+export function describeSilence(timeoutMs: number, operations: readonly (Operation | undefined)[]): string {
+  const causes = new Set(operations.flatMap((each) => each?.explainDelay() ?? []));
+  return [`did not vote within ${timeoutMs} ms.`, ...causes].join(' ');
 }
 
 /**

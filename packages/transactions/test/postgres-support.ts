@@ -15,7 +15,8 @@ export function resourceOn(pool: pg.Pool, owner = 'bank') {
   const resource = postgresResource(pool, (client, work: Work) => work(client));
   const call = { owner, signal: new AbortController().signal };
   return {
-    prepare: async (id: string, work = add, signal = call.signal) => resource.prepare(id, work, { owner, signal }),
+    prepare: async (id: string, work = add, signal = new AbortController().signal) =>
+      resource.prepare(id, work, { owner, signal }),
     commit: async (id: string) => resource.commit(id, add, call),
     abort: async (id: string) => resource.abort(id, add, call),
     prepared: async () => resource.prepared(call),

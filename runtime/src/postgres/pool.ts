@@ -69,6 +69,9 @@ export class PostgresConnections {
   readonly #spares = new Map<Purpose, DriverPool>();
   readonly #users = new Set<object>();
   #queued = 0;
+  /** The driver's `connect`, or the function that observes it. */
+  #plainConnect: unknown;
+  #isOwnRequest = false;
   /** The real pool, also behind a wrapper. */
   #driver: DriverPool | undefined;
   /** The time limits of Synod's requests in the driver's queue. */
@@ -80,6 +83,7 @@ export class PostgresConnections {
   constructor(pool: PostgresPool) {
     this.#pool = pool as unknown as DriverPool;
     this.#Pool = driverClassOf(pool);
+    this.#plainConnect = this.#Pool?.prototype.connect;
     pool.on('error', ignore);
     // An error can arrive before the promise of `connect` resolves.
     this.#pool.on('acquire', ignoreErrors);
@@ -99,6 +103,25 @@ export class PostgresConnections {
     driver.newClient = (request) => withTimeout(driver.options, this.#timeouts.get(request), () => open(request));
   }
 
+  /**
+   * Calls `listener` within each request of the app for a connection, which includes `pool.query`.
+   * The pool's events cannot serve for this, because they may fire within another caller's `release`.
+   * An app's wrapper of a pool is not observed.
+   */
+  observeRequests(listener: () => void): void {
+    const pool = this.#pool;
+    if (!this.#Pool) return;
+    const own = Object.hasOwn(pool, 'connect') ? pool.connect : undefined;
+    const isPlain = pool.connect === this.#plainConnect;
+    const connect = (...args: unknown[]) => {
+      if (!this.#isOwnRequest) listener();
+      // A tracer may patch the prototype later.
+      return Reflect.apply(own ?? Object.getPrototypeOf(pool).connect, pool, args) as Promise<PostgresClient>;
+    };
+    pool.connect = connect;
+    if (isPlain) this.#plainConnect = connect;
+  }
+
   /** Allows spare connections until the returned function is called. */
   retain(): () => void {
     const release = () => {
@@ -114,8 +137,7 @@ export class PostgresConnections {
   connect(purpose: Purpose, timeoutMs: number): Promise<PostgresClient> {
     const pool = this.#pool;
     // The driver hands an idle connection over before any timer could fire.
-    if (pool.connect === this.#Pool?.prototype.connect && pool.idleCount > pool.waitingCount)
-      return this.fromPool(timeoutMs);
+    if (pool.connect === this.#plainConnect && pool.idleCount > pool.waitingCount) return this.fromPool(timeoutMs);
     return new Promise((resolve, reject) => {
       let isOver = false;
       let patience: NodeJS.Timeout | undefined;
@@ -153,9 +175,18 @@ export class PostgresConnections {
   fromPool(timeoutMs: number): Promise<PostgresClient> {
     const { options = {}, _pendingQueue: queue = [] } = this.#driver ?? this.#pool;
     const place = queue.length;
-    const connecting = withTimeout(options, timeoutMs, () => this.#pool.connect());
+    const connecting = withTimeout(options, timeoutMs, () => this.#request());
     if (queue[place]) this.#timeouts.set(queue[place], timeoutMs);
     return connecting;
+  }
+
+  #request(): Promise<PostgresClient> {
+    this.#isOwnRequest = true;
+    try {
+      return this.#pool.connect();
+    } finally {
+      this.#isOwnRequest = false;
+    }
   }
 
   #spare(purpose: Purpose, timeoutMs: number): DriverPool | undefined {
@@ -176,7 +207,7 @@ export class PostgresConnections {
   }
 }
 
-const shared = processWide('postgresPools', () => new WeakMap<PostgresPool, PostgresConnections>());
+const shared = processWide('postgresConnections', () => new WeakMap<PostgresPool, PostgresConnections>());
 
 /** All users of a pool share its listeners and spare connections. */
 export function connectionsOf(pool: PostgresPool): PostgresConnections {

@@ -38,11 +38,12 @@ interface Defaults {
   readonly statementMs?: number;
   readonly hasTransactionTimeout?: boolean;
   readonly hidesWarnings?: boolean;
+  readonly pid?: number;
 }
 
 /** This transaction precedes the app's, which could not choose its isolation level after a SELECT. */
 const READ_DEFAULTS = `BEGIN; SELECT json_build_object('hidesWarnings', ${HIDES_WARNINGS},
-  'hasTransactionTimeout', ${HAS_TRANSACTION_TIMEOUT},
+  'hasTransactionTimeout', ${HAS_TRANSACTION_TIMEOUT}, 'pid', pg_backend_pid(),
   'statementMs', round(1000 * extract(epoch FROM current_setting('statement_timeout')::interval))); COMMIT;`;
 
 const defaultsOf = new WeakMap<PostgresClient, Defaults>();
@@ -54,11 +55,12 @@ const appLimitsSql = (limitMs: number, { statementMs, hasTransactionTimeout }: D
 /**
  * Begins a transaction of the app's statements, which keep the role's `lock_timeout` and a shorter `statement_timeout`.
  * The server frees its locks when a statement or a pause exceeds `limitMs`.
+ * The statements `first` run in the same query, and so on the same server connection of a pooler.
  */
-export async function beginForApp(client: PostgresClient, name: string, limitMs: number) {
+export async function beginForApp(client: PostgresClient, name: string, limitMs: number, first = '') {
   let defaults = defaultsOf.get(client);
   const limits = appLimitsSql(limitMs, defaults);
-  const text = `${defaults ? '' : READ_DEFAULTS}BEGIN; SET LOCAL application_name = '${name}'; ${limits} SHOW role`;
+  const text = `${first}${defaults ? '' : READ_DEFAULTS}BEGIN; SET LOCAL application_name = '${name}'; ${limits} SHOW role`;
   const values = (await queryDurably(client, text, [])).map(String);
   if (!defaults) {
     defaults = JSON.parse(values[0] as string) as Defaults;
@@ -66,5 +68,8 @@ export async function beginForApp(client: PostgresClient, name: string, limitMs:
     const corrected = appLimitsSql(limitMs, defaults);
     if (corrected !== limits) await queryDurably(client, corrected, []);
   }
-  return { role: values.at(-1) as string, hidesWarnings: defaults.hidesWarnings === true };
+  // A pooler tells its clients a process id of its own.
+  const { processID } = client as { processID?: unknown };
+  const hasPooler = typeof processID === 'number' && processID !== defaults.pid;
+  return { role: values.at(-1) as string, hidesWarnings: defaults.hidesWarnings === true, hasPooler };
 }

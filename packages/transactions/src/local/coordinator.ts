@@ -2,7 +2,9 @@ import { type Address, type Message, nodeOf } from '@synod/protocol';
 import type { HostStep } from '@synod/protocol/internal/host';
 import type { EventObject } from 'xstate';
 import type { ChartItem } from '../messages.ts';
+import { describeSilence } from '../operation.ts';
 import { Part } from './part.ts';
+import { nameOf } from './store.ts';
 
 /** The part that collects the votes of a transaction. */
 export class Coordinator extends Part {
@@ -66,8 +68,12 @@ export class Coordinator extends Part {
   }
 
   protected override timedOut(event: EventObject): void {
-    if (this.#isVoting)
-      this.explain(`${this.awaited().join(', ')} did not vote within ${this.row.header.prepareTimeoutMs} ms.`);
+    if (this.#isVoting) {
+      const { id, header } = this.row;
+      const local = this.awaited().filter((each) => nodeOf(each) === this.host.node);
+      const operations = local.map((self) => this.owner.open.get(nameOf({ id, self }))?.operation);
+      this.explain(`${this.awaited().join(', ')} ${describeSilence(header.prepareTimeoutMs, operations)}`);
+    }
     if (this.isUncertain) this.block();
     super.timedOut(event);
   }

@@ -1,7 +1,7 @@
 import { type Address, actorOf, type Message, nodeOf } from '@synod/protocol';
 import { type ChartItem, processesOf } from '../messages.ts';
 import { MAX_OPEN } from '../node.ts';
-import { Operation } from '../operation.ts';
+import { describeSilence, Operation } from '../operation.ts';
 import type { Decision } from '../types.ts';
 import { Part } from './part.ts';
 import { provenDecision } from './store.ts';
@@ -98,7 +98,7 @@ export class Participant extends Part {
     const { prepareTimeoutMs } = this.row.header;
     // The coordinator times out first, unless it has failed.
     const timer = this.host.scheduler.after(1.1 * prepareTimeoutMs, () =>
-      this.#refuse(`did not vote within ${prepareTimeoutMs} ms.`),
+      this.#refuse(describeSilence(prepareTimeoutMs, [this.operation])),
     );
     const refusal = await this.operation?.prepare(this.row.header);
     timer.cancel();

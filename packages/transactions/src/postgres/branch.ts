@@ -11,6 +11,7 @@ import {
 import type { Database } from './database.ts';
 import { cannotPrepareError, endedWorkError, invalidWorkError, preparedLostError } from './errors.ts';
 import { runWork } from './work.ts';
+import type { WorkReport } from './work-report.ts';
 import { WorkSession } from './work-session.ts';
 
 const UNDEFINED_OBJECT = '42704';
@@ -77,6 +78,7 @@ class Interruption {
 export class Branch {
   readonly #database: Database;
   readonly #gid: string;
+  readonly #report: WorkReport | undefined;
   /**
    * The `application_name` of the session until it has prepared.
    * Unlike an advisory lock, it lets `work` choose the isolation level.
@@ -89,9 +91,10 @@ export class Branch {
   /** Set while the transaction must commit, and the server lacks it. */
   #isLost = false;
 
-  constructor(database: Database, gid: string) {
+  constructor(database: Database, gid: string, report?: WorkReport) {
     this.#database = database;
     this.#gid = gid;
+    this.#report = report;
     // PostgreSQL cuts the name at 63 bytes.
     this.#mark = `synod:${hash('sha256', gid).slice(0, 32)}`;
   }
@@ -126,7 +129,7 @@ export class Branch {
         isReusable = (await run('ROLLBACK; SHOW transaction_read_only')) === 'off';
         this.#holdsNothing = true;
       };
-      const vote = await interruption.wait(runWork(session, work)).catch(async (error) => {
+      const vote = await interruption.wait(runWork(session, work, this.#report)).catch(async (error) => {
         if (!signal.aborted) await rollBack().catch(() => {});
         throw error;
       });
@@ -139,6 +142,8 @@ export class Branch {
         current_setting(CASE current_setting('application_name') WHEN '${this.#mark}' THEN 'role' ELSE '${ENDED}' END), ${REPLICATED};
         PREPARE TRANSACTION ${sqlText(this.#gid)}`);
       isReusable = true;
+      // An ORM sends a query that is not awaited only after `work` has returned. The commit would lack it.
+      if (session.misuse) throw session.misuse;
       return true;
     } finally {
       interruption.end();

@@ -9,7 +9,10 @@ import {
   postgresFailedError,
   REPLICATED,
 } from '@synod/runtime/internal/postgres';
+import { withAdvice } from './errors.ts';
 import { LockWaits } from './lock-waits.ts';
+import { Pooler } from './pooler.ts';
+import { WorkReport } from './work-report.ts';
 
 /** Outside `prepare`, a query waits this many milliseconds for its response, and at least as long for a connection. */
 const TIMEOUT_MS = 5_000;
@@ -20,6 +23,7 @@ const MAX_CONNECT_MS = 60_000;
 /** The access of all resources to one pool of the app. */
 export interface Database {
   readonly lockWaits: LockWaits;
+  readonly pooler: Pooler;
   /** Runs a statement even while the pool is full. */
   readonly query: PostgresQuery;
   /** Waits in the pool's queue. */
@@ -39,19 +43,25 @@ function createDatabase(pool: PostgresPool): Database {
   const connections = connectionsOf(pool);
   // Spare connections close when idle, and do not keep the process alive.
   connections.retain();
+  connections.observeRequests(WorkReport.poolUsed);
   let connectMs = TIMEOUT_MS;
-  const queryFor = (purpose: 'decision' | 'sessions') =>
-    createPostgresQuery(connections, purpose, connectMs, TIMEOUT_MS);
+  const send = <Row>(purpose: 'decision' | 'sessions', text: string, values: unknown[] = []): Promise<Row[]> => {
+    const sentAt = performance.now();
+    const answer = createPostgresQuery(connections, purpose, connectMs, TIMEOUT_MS)<Row>(text, ...values);
+    return pooler.watch(answer).catch((error) => Promise.reject(withAdvice(error, pooler.explainDelay(sentAt))));
+  };
+  const pooler = new Pooler((text) => send('sessions', text));
   // A repeated decision would find its transaction busy until the earlier session has ended.
   const query: PostgresQuery = <Row>(text: string, ...values: unknown[]) =>
-    queryFor('decision')<Row>(text, ...values).catch(async (error) => {
+    send<Row>('decision', text, values).catch(async (error) => {
       await connections.abandoned.ending;
       throw error;
     });
   // Decisions that wait for a standby can occupy all other connections.
-  const control: PostgresQuery = (text) => queryFor('sessions')(ownLimitsSql(TIMEOUT_MS) + text);
+  const control: PostgresQuery = (text) => send('sessions', ownLimitsSql(TIMEOUT_MS) + text);
   return {
-    lockWaits: new LockWaits(pool, control),
+    lockWaits: new LockWaits(pool, control, pooler.admission),
+    pooler,
     query,
     connect: (timeoutMs) => connections.fromPool(Math.max(timeoutMs, connectMs)),
     allowConnecting(timeoutMs) {

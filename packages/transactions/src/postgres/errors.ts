@@ -27,3 +27,10 @@ export const resultChangedError = (query: number, cause: unknown) =>
     `The transaction gave up its connection while it waited for a lock, and its query ${query} then had another result; let this error pass, and work is called again.`,
     { cause },
   );
+
+/** Adds advice to the error of a query that got no answer. An answer of the server has a code. */
+export function withAdvice(error: SynodError, advice: string | undefined): SynodError {
+  const { code, message, cause, definite } = error;
+  if (!advice || definite || (cause as { code?: string } | undefined)?.code) return error;
+  return new SynodError(code, `${message} ${advice}`, { cause, definite });
+}

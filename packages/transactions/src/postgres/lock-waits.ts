@@ -1,5 +1,6 @@
 import { setTimeout } from 'node:timers/promises';
 import type { PostgresPool, PostgresQuery } from '@synod/runtime/internal/postgres';
+import type { Admission } from './admission.ts';
 
 /** The milliseconds between two looks at the locks. After a displacement, the next waiters arrive sooner. */
 const LOOK_MS = 50;
@@ -55,6 +56,7 @@ export interface RunningStatement extends WorkCall {
 export class LockWaits {
   readonly #pool: { readonly waitingCount?: number; readonly options?: { max?: number } };
   readonly #query: PostgresQuery;
+  readonly #admission: Admission;
   readonly #running = new Set<RunningStatement>();
   /** The function that resumes each displaced transaction, and the claim that it waits for. */
   readonly #displaced = new Map<() => void, { readonly claim: string; readonly beganAt: number }>();
@@ -62,9 +64,10 @@ export class LockWaits {
   #seenAt = new Map<string, number>();
   #isWatching = false;
 
-  constructor(pool: PostgresPool, query: PostgresQuery) {
+  constructor(pool: PostgresPool, query: PostgresQuery, admission: Admission) {
     this.#pool = pool as object;
     this.#query = query;
+    this.#admission = admission;
   }
 
   add(statement: RunningStatement): void {
@@ -105,7 +108,11 @@ export class LockWaits {
   }
 
   get #places(): number {
-    return Math.floor((this.#pool.options?.max ?? 0) / 2);
+    return Math.floor(Math.min(this.#pool.options?.max ?? 0, this.#admission.limit) / 2);
+  }
+
+  get #isFull(): boolean {
+    return Boolean(this.#pool.waitingCount || this.#admission.waitingCount);
   }
 
   /** Gives the places in slow queues to the oldest transactions. Returns the statements that may make room. */
@@ -122,7 +129,7 @@ export class LockWaits {
   async #look(): Promise<boolean> {
     const now = performance.now();
     const [running, displaced] = [[...this.#running], [...this.#displaced]];
-    const isSlow = this.#pool.waitingCount && running.some(({ startedAt }) => now - startedAt >= LOOK_MS);
+    const isSlow = this.#isFull && running.some(({ startedAt }) => now - startedAt >= LOOK_MS);
     if (!isSlow && displaced.length === 0) return false;
     const [[claims, held] = [{}, []]] = await this.#query<[Record<string, string>, string[]]>(
       locksSql([...new Set(displaced.map(([, { claim }]) => claim))]),
@@ -146,7 +153,7 @@ export class LockWaits {
     const queued = this.#takeTurns(moving.filter(({ mark }) => slow.has(claims[mark])));
     for (const { mark } of queued) claims[mark] = TURN;
     const surplus = [...stuck, ...queued];
-    if (surplus.length === 0 || !this.#pool.waitingCount) return false;
+    if (surplus.length === 0 || !this.#isFull) return false;
     const cancelled = this.#query(`SET LOCAL ROLE NONE; SELECT to_json(pg_cancel_backend(pid)) FROM pg_stat_activity
       WHERE wait_event_type = 'Lock' AND application_name IN (${surplus.map(({ mark }) => `'${mark}'`)})`);
     for (const each of surplus) each.displacement = cancelled.catch(() => {}).then(() => claims[each.mark] as string);

@@ -1,11 +1,12 @@
 import { SynodError } from '@synod/protocol';
 import type { PostgresPool } from '@synod/runtime/internal/postgres';
-import { detailsOf, type Prepared } from '../call.ts';
+import { type CallDetails, detailsOf, type Prepared } from '../call.ts';
 import { packOperation, unpackOperation } from '../codec.ts';
 import type { Resource, ResourceCall } from '../types.ts';
 import { Branch } from './branch.ts';
-import { openDatabase } from './database.ts';
+import { type Database, openDatabase } from './database.ts';
 import { Keys } from './keys.ts';
+import { WorkReport } from './work-report.ts';
 
 /** The client's type where it is not inferred from the pool. Apps without PostgreSQL lack the types of `pg`. */
 interface QueryClient {
@@ -40,6 +41,12 @@ function unchanged<Operation>(operation: Operation): () => Operation {
   }
 }
 
+/** Logs a recent stall, because the reason for an abort may come from a node that does not know of it. */
+function warnOfPooler({ pooler }: Database, { resource, prepareTimeoutMs, warn }: CallDetails): void {
+  const text = pooler.explainDelay(performance.now() - prepareTimeoutMs);
+  if (text) warn('POSTGRES_POOLER_FULL', `A transaction on ${resource} has aborted. ${text}`);
+}
+
 const keysOf = new WeakMap<object, Keys>();
 
 const NOTHING_HELD = { async commit() {}, async abort() {} };
@@ -69,7 +76,8 @@ export function postgresResource<Operation = unknown, Client = QueryClient>(
   };
   const finish = async (decision: 'commit' | 'abort', id: string, call: ResourceCall) => {
     const gid = prefixOf(call) + id;
-    enter(call);
+    const details = enter(call);
+    if (details && decision === 'abort') warnOfPooler(database, details);
     await (branches.get(gid) ?? new Branch(database, gid))[decision]();
     branches.delete(gid);
   };
@@ -77,6 +85,8 @@ export function postgresResource<Operation = unknown, Client = QueryClient>(
     async prepare(id, operation, call) {
       const gid = prefixOf(call) + id;
       const details = enter(call);
+      const beganAt = performance.now();
+      if (details) details.explainDelay = () => database.pooler.explainDelay(beganAt);
       // Until the key is bound, the database holds nothing that `abort` must undo.
       branches.set(gid, NOTHING_HELD);
       if (details?.key !== undefined) {
@@ -84,10 +94,14 @@ export function postgresResource<Operation = unknown, Client = QueryClient>(
         // The later resources would otherwise bind the key while this one holds its locks.
         for (const each of details.later ?? []) keysOf.get(each)?.claimEarly(id, details.key, details.keyTtlMs);
       }
-      const branch = new Branch(database, gid);
+      const report = new WorkReport(resource, details);
+      const branch = new Branch(database, gid, report);
       branches.set(gid, branch);
       const next = unchanged(operation);
-      return branch.prepare(call.signal, (client) => work(client as Client, next(), id), details?.prepareTimeoutMs);
+      const run = (client: unknown) =>
+        // A lazy query starts when it is awaited, so that must happen within `follow`.
+        report.follow(async () => await work(client as Client, next(), id));
+      return branch.prepare(call.signal, run, details?.prepareTimeoutMs).finally(() => report.end());
     },
     commit: (id, _operation, call) => finish('commit', id, call),
     abort: (id, _operation, call) => finish('abort', id, call),

@@ -40,6 +40,8 @@ export class WorkSession {
   client!: PostgresClient & { connection?: EventEmitter; getTransactionStatus?(): unknown };
   isRepeatable = true;
   hasStaleResults = false;
+  /** The rule that `work` has broken. It can be set after `work` has returned. */
+  misuse: Error | undefined;
   #isDisplaced = false;
 
   constructor(database: Database, mark: string, limitMs: number, signal: AbortSignal, call: WorkCall) {
@@ -58,14 +60,42 @@ export class WorkSession {
     return !this.#isDisplaced && this.client.getTransactionStatus?.() === 'I';
   }
 
+  /** Behind a pooler, it resolves once `Admission` has let the transaction in. */
   async begin(): ReturnType<typeof beginForApp> {
+    const { pooler } = this.#database;
+    const { admission } = pooler;
+    for (;;) {
+      this.#signal.throwIfAborted();
+      const turn = admission.join(this, this.#call.beganAt, this.#signal);
+      if (turn) await pooler.watch(turn);
+      await this.#connect().catch((error: unknown) => {
+        admission.release(this);
+        throw error;
+      });
+      const sentAt = performance.now();
+      const begun = await pooler.watch(beginForApp(this.#usableClient(), this.#mark, this.#limitMs));
+      pooler.exists = begun.hasPooler;
+      if (!begun.hasPooler) return begun;
+      const waitedMs = performance.now() - sentAt;
+      const verdict = await pooler.watch(admission.judge(this, () => this.#usableClient(), waitedMs));
+      if (verdict === 'enter') return begun;
+      if (verdict === 'restart') return beginForApp(this.#usableClient(), this.#mark, this.#limitMs, 'ROLLBACK;');
+      await this.#rollBack();
+    }
+  }
+
+  async #connect(): Promise<void> {
     this.#signal.throwIfAborted();
     this.client = await this.#database.connect(this.#limitMs);
     this.#isConnected = true;
     if (this.#failure) this.#release(true);
     // `pg.native` does not show the server's answers.
     if (!this.client.connection) this.isRepeatable = false;
-    return beginForApp(this.#usableClient(), this.#mark, this.#limitMs);
+  }
+
+  async #rollBack(): Promise<void> {
+    await queryDurably(this.#usableClient(), 'ROLLBACK', []);
+    this.#release(true);
   }
 
   /** Calls `use` after all earlier queries. */
@@ -95,6 +125,7 @@ export class WorkSession {
   #release(isReusable: boolean): void {
     if (this.#isConnected) this.client.release(!isReusable);
     this.#isConnected = false;
+    this.#database.pooler.admission.release(this);
   }
 
   #usableClient(): WorkSession['client'] {
@@ -161,8 +192,7 @@ export class WorkSession {
     this.#isDisplaced = true;
     this.#answerCount = 0;
     try {
-      await queryDurably(this.#usableClient(), 'ROLLBACK', []);
-      this.#release(true);
+      await this.#rollBack();
       if (!this.#signal.aborted) await this.#database.lockWaits.untilFree(claim, this.#call.beganAt, this.#signal);
       await this.begin();
     } catch (error) {

@@ -1,4 +1,5 @@
 import { endedWorkError, invalidWorkError } from './errors.ts';
+import type { WorkReport } from './work-report.ts';
 import type { WorkSession } from './work-session.ts';
 
 const GAP = String.raw`(?:[\s;]|--[^\r\n]*[\r\n]|/\*(?:[^*]|\*(?!/))*\*/)`;
@@ -28,10 +29,17 @@ const viewOf = (session: WorkSession, own: object): object =>
     set: (_, name, value) => Reflect.set(own, name, value),
   });
 
+/** Recognises a query of Kysely, which `await` does not run. */
+const isQueryBuilder = (value: unknown): boolean => 'toOperationNode' in Object(value) && 'execute' in Object(value);
+
 /** Runs `work` with a view of the client that cannot end the transaction, or reach the connection's next user. */
-export async function runWork(session: WorkSession, work: (client: unknown) => unknown): Promise<unknown> {
-  let misuse: Error | undefined;
+export async function runWork(
+  session: WorkSession,
+  work: (client: unknown) => unknown,
+  report?: WorkReport,
+): Promise<unknown> {
   let isOver = false;
+  let isUsed = false;
   let running = 0;
   const track = (result: Promise<unknown>) => {
     const done = () => running--;
@@ -43,30 +51,35 @@ export async function runWork(session: WorkSession, work: (client: unknown) => u
     const config = typeof args[0] === 'string' ? { text: args[0] } : args[0];
     const text = String(config?.text ?? '');
     const control = CONTROL.exec(text.slice(0, SEARCHED_LENGTH))?.[1];
-    if (isOver) misuse = invalidWorkError('used its client after it returned; await every query');
-    else if (control) misuse ??= invalidWorkError(`ran ${control} inside the resource's transaction; use a savepoint`);
-    else if (session.hasEnded) misuse ??= endedWorkError();
+    isUsed = true;
+    if (isOver) report?.clientUsedLate();
+    if (isOver) session.misuse = invalidWorkError('used its client after it returned; await every query');
+    else if (control)
+      session.misuse ??= invalidWorkError(`ran ${control} inside the resource's transaction; use a savepoint`);
+    else if (session.hasEnded) session.misuse ??= endedWorkError();
     const isOpaque = config.submit || config.callback;
     if (isOpaque || LASTING.test(text)) session.isRepeatable = false;
     if (isOpaque) {
       // The caller of a cursor or a stream would not see a rejection.
-      if (misuse) throw misuse;
+      if (session.misuse) throw session.misuse;
       session.inTurn((client) => void Reflect.apply(client.query, client, args)).catch(() => {});
       return config;
     }
     const callback = typeof args.at(-1) === 'function' && (args.pop() as (error: unknown, result?: unknown) => void);
-    const result = misuse ? Promise.reject(misuse) : session.query(args[0], args[1]);
+    const result = session.misuse ? Promise.reject(session.misuse) : session.query(args[0], args[1]);
     return callback ? void result.then((value) => callback(null, value), callback) : track(result);
   };
   try {
     const result = await work(viewOf(session, { query, release() {} }));
-    if (misuse || session.hasEnded) throw misuse ?? endedWorkError();
+    if (session.misuse || session.hasEnded) throw session.misuse ?? endedWorkError();
     // The caller of that query may have further statements, which would be missing from the commit.
     if (running > 0 && result !== false) throw invalidWorkError('returned during a query; await every query');
+    if (isQueryBuilder(result)) throw invalidWorkError('returned a query instead of its result; call its execute()');
+    if (!isUsed && result !== false) report?.clientUnused();
     return result;
   } catch (error) {
     // An ORM may have wrapped the error that names the cause.
-    throw misuse ?? error;
+    throw session.misuse ?? error;
   } finally {
     isOver = true;
   }

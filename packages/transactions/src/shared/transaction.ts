@@ -7,7 +7,7 @@ import type { AnyMachineSnapshot, EventObject } from 'xstate';
 import { CHARTS, pathOf, RESOURCE } from '../charts.ts';
 import type { RecordChange, StoredRecord } from '../decisions.ts';
 import { COORDINATOR, toReason } from '../messages.ts';
-import { Operation } from '../operation.ts';
+import { describeSilence, Operation } from '../operation.ts';
 import { backOffMs, type Timer } from '../scheduler.ts';
 import type { Decision, TransactionInDoubt } from '../types.ts';
 import { leaseMsOf, type SharedContext, withStore } from './context.ts';
@@ -158,7 +158,9 @@ export class SharedTransaction {
       this.#voteTimer?.cancel();
       if (timer.kind !== 'setTimer' || value !== charts.voting) continue;
       this.#voteTimer = scheduler.after(timer.delayMs, () => {
-        this.reason = toReason(`${this.#awaited().map(actorOf).join(', ')} did not vote within ${timer.delayMs} ms.`);
+        const awaited = this.#awaited();
+        const operations = awaited.map((each) => this.pending.get(each));
+        this.reason = toReason(`${awaited.map(actorOf).join(', ')} ${describeSilence(timer.delayMs, operations)}`);
         this.#take(this.#input.coordinator, toTimedEvent(timer.event, runtime.clock.now()));
       });
     }
