@@ -21,6 +21,7 @@ describe('figure 2: persistent state is updated on stable storage before respond
       'identity',
       'promisedMs',
       'rival',
+      'schemas',
     ]);
   });
 
