@@ -58,6 +58,7 @@ export class PauseGate {
   async #start(node: string, events: TransportEvents): Promise<void> {
     this.#events = events;
     await this.#inner.transport.start(node, {
+      ...events,
       receive: (envelope) => this.#orHold(envelope, () => events.receive(envelope)),
       drop: (reason, envelope, detail) => events.drop(reason, envelope, detail),
       note: (text, code) => events.note(text, code),
