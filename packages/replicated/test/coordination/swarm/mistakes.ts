@@ -27,7 +27,7 @@ const { elect } = Elections.prototype;
 export const mistakes: readonly Mistake[] = [
   {
     mistake: 'a contender waits for the length of its own lease, and not for that of the holder',
-    firstSeed: 33,
+    firstSeed: 36,
     violates: 'one holder',
     inject: () => vi.spyOn(times, 'leaseMsOf').mockImplementation((_, ownMs) => ownMs),
   },
@@ -39,7 +39,7 @@ export const mistakes: readonly Mistake[] = [
   },
   {
     mistake: 'a holder ignores the drift of clocks',
-    firstSeed: 82,
+    firstSeed: 93,
     violates: 'one holder',
     inject: () => vi.spyOn(times, 'leaseEndOf').mockImplementation(({ leaseMs }, requestedAt) => requestedAt + leaseMs),
   },
@@ -54,7 +54,7 @@ export const mistakes: readonly Mistake[] = [
   },
   {
     mistake: 'a node forgets its own run if the release gets no answer',
-    firstSeed: 115,
+    firstSeed: 131,
     violates: 'no job is skipped',
     inject: () =>
       vi
@@ -97,6 +97,7 @@ export const mistakes: readonly Mistake[] = [
   },
   {
     mistake: 'an aborted job returns its result, but does not count as done',
+    firstSeed: 4,
     violates: 'a returned run is done',
     inject: () =>
       vi.spyOn(Lease.prototype, 'release').mockImplementation(function (this: Lease, done) {
@@ -106,11 +107,13 @@ export const mistakes: readonly Mistake[] = [
   },
   {
     mistake: 'a job that blocks its process is repeated for ever',
+    firstSeed: 19,
     violates: 'repeats end',
     inject: () => vi.spyOn(runs, 'countOverrun').mockReturnValue(0),
   },
   {
     mistake: 'the log does not name the job that has lost its lease',
+    firstSeed: 3,
     violates: 'nothing fails in silence',
     inject: () => vi.spyOn(errors, 'leaseLostWarning').mockReturnValue(errors.leaseLostError('')),
   },
