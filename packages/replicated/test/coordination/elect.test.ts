@@ -219,7 +219,11 @@ describe('a job that outlasts its lease', () => {
     const world = new LeaseTestCluster();
     let [cutUntil, runs] = [0, 0];
     const { coordinator, block } = world.node('a', { delay: () => (world.clock.now() < cutUntil ? undefined : 1) });
-    void coordinator.elect('leader', ({ signal }) => ++runs && once(signal, 'abort'), options);
+    const lead = ({ signal }: Leadership) => {
+      runs++;
+      return once(signal, 'abort');
+    };
+    void coordinator.elect('leader', lead, options);
     for (let round = 1; round <= 6; round++) {
       await world.clock.advance(6 * LEASE_MS);
       expect(runs).toBe(round);
