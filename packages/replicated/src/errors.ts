@@ -1,6 +1,6 @@
 import { isSynodError, SynodError } from '@synod/protocol';
 import { memberErrors } from './member-errors.ts';
-import { replicaErrors } from './replica-errors.ts';
+import { RECOVERY_HINT, replicaErrors } from './replica-errors.ts';
 
 /** The phrases of error messages that depend on the replicated service. */
 export interface ErrorWording {
@@ -50,7 +50,7 @@ export function createErrors({ prefix, command, nothing, check, remove }: ErrorW
     waitsForMajority: (name: string, node: string, voters: readonly string[]) =>
       new SynodError(
         `${prefix}_NO_LEADER`,
-        `"${name}" has no leader, so ${node} waits for a majority: ${Math.floor(voters.length / 2) + 1} of ${voters.join(', ')}. Check that they are running, and can reach each other.`,
+        `"${name}" has no leader, so ${node} waits for a majority: ${Math.floor(voters.length / 2) + 1} of ${voters.join(', ')}. Check that they are running, and can reach each other. ${RECOVERY_HINT}`,
       ),
 
     timedOut: (timeoutMs: number, definite: boolean, cause: unknown) =>

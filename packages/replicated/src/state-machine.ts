@@ -16,7 +16,8 @@ export interface StateMachine<State, Command, Answer> {
   /**
    * Returns the next state and the answer, which is plain data. If it throws, the state stays as it was, and `execute`
    * fails with the error's message. `index` is the command's log index: it grows with each command, though not always
-   * by one. It may run before the commit, more than once, and for commands that never commit, so it must have no effects.
+   * by one. It may run before the commit, more than once, and for commands that never commit.
+   * So it must have no effects.
    */
   apply(state: State, command: Command, index: number): readonly [State, Answer];
   /** The version of this code, a whole number from 1. Raise it when `apply` learns a new command. Default 1. */

@@ -23,7 +23,7 @@ function counter<S>(initial: S, add: (state: S, step: number) => number, codec?:
   const apply = (state: S, step: number) => {
     const sum = add(state, step);
     if (sum < 0) throw new Error('overdrawn');
-    return [state, sum];
+    return [state, sum] as const;
   };
   const snapshots = codec && { snapshots: { part: v.unknown(), ...codec } };
   return { initial, apply, isRead: (step) => step === 0, ...snapshots } as StateMachine<unknown, number, number>;

@@ -117,7 +117,7 @@ describeBuilds(
         onTestFinished(() => system.kill());
         urls.set(node, transport.url);
         // The follower must not take over, even on a busy computer.
-        const raft = { electionTimeoutMs: join ? [60_000, 90_000] : [500, 1_000] } as const;
+        const raft = { electionTimeoutMs: [join ? 60_000 : 500, join ? 90_000 : 1_000] } as const;
         return build.replicate({ system, peers: [], join, raft, stateMachine: { ...list, command }, ...PATIENT });
       }
       const leader = await start('a', leading === 'old' ? old : NEW_BUILD, false);

@@ -79,7 +79,7 @@ export function checkedCommands(server: RaftContext, request: Request & { readon
   return { commands: commandsOf(request), checks };
 }
 
-/** A server with a new disk learns from its peers which schemas came before its own, and tries a refused entry again. */
+/** A server with a new disk learns from its peers which schemas came before its own, and retries a refused entry. */
 export function learnedSchemas({ schemas, group }: RaftContext, profile: ServerProfile): Partial<RaftContext> {
   if (!schemas || !profile.schemas || !group?.schema) return {};
   const earlier = profile.schemas.slice(0, Math.max(0, profile.schemas.indexOf(group.schema)));

@@ -20,8 +20,8 @@ const LARGE_BYTES = 2 * 1_048_576;
 const AHEAD = Object.freeze({});
 
 /**
- * A second copy of a state that `apply` can change in place. The leader rehearses commands on it. So the kept state gets
- * each command once, and only after its commit.
+ * A second copy of a state that `apply` can change in place. The leader rehearses commands on it. So the kept state
+ * gets each command once, and only after its commit.
  */
 export class SpareState<State, Command, Outcome> {
   readonly #parts: SpareParts<State, Command, Outcome>;
