@@ -202,11 +202,12 @@ export const installSnapshotReply = v.strictObject({
   ...shown,
 });
 
-/** RequestSnapshot: follower → leader (no paper). It asks for a new snapshot at `lastApplied` or later. */
+/** RequestSnapshot: follower → leader (no paper). It asks for a snapshot of `source`, at `index` or later. */
 export const requestSnapshot = v.strictObject({
   type: v.literal('RequestSnapshot'),
   term: countSchema,
-  lastApplied: countSchema,
+  source: address,
+  index: countSchema,
   ...shown,
 });
 

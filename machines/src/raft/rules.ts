@@ -192,7 +192,7 @@ export const guards = {
   isCurrent: guard(isCurrentTerm),
   commitIndexIsAhead: guard(
     (server) =>
-      server.commitIndex > server.lastApplied && !server.appliesLater && !server.isRebuilding && !cannotApply(server),
+      server.commitIndex > server.lastApplied && !server.appliesLater && !server.rebuildsFrom && !cannotApply(server),
   ),
 
   // Rules for followers.

@@ -1,6 +1,6 @@
 import { isForeign } from '@synod/machines/internal/raft';
 import type { RaftContext, StateMachine as RaftStateMachine } from '@synod/machines/raft';
-import { type Address, actorOf, address, isSynodError } from '@synod/protocol';
+import { type Address, actorOf, address, isSynodError, nodeOf } from '@synod/protocol';
 import { redactValue } from '@synod/protocol/internal/secrets';
 import { logOf } from '@synod/runtime/internal/hosting';
 import { describeError } from '@synod/statechart/internal';
@@ -42,17 +42,25 @@ export class DifferenceWatch<State, Command, Answer> {
     const name = actorOf(replica.actor.address);
     const { applier, command, bytes } = machine;
     const answers = new AnswerHistory(replica.actor);
+    const log = logOf(options.system);
+    const hasStopped = () => replica.context.unapplied?.index === applier.lastTried;
+    let isKnownAsLarge = false;
     const source = {
       replica,
       machine: { initial: undefined, apply: applier.run, command, bytes } as RaftStateMachine<State>,
       itemsOf: (state: State) => itemsOfState(state, options.stateMachine.snapshots),
-      pin: () => (voters().length > 1 ? applier.pinKept(replica.state) : undefined),
+      pin() {
+        const pinned = voters().length > 1 ? applier.pinKept(replica.state) : undefined;
+        if (pinned?.isUnchanged && !isKnownAsLarge) log?.warn('REPLICAS_NOT_COMPARED', tooLargeToCopy(name));
+        isKnownAsLarge ||= pinned?.isUnchanged !== undefined;
+        return pinned;
+      },
+      hasStopped,
       answers: () => answers.recent(),
     };
     const voters = () =>
       replica.members$.value.voters.filter((node) => !holdsOtherGroup(replica.context, address(name, node)));
     const changes = new ComparisonChanges();
-    const log = logOf(options.system);
     const compared = (result: ReplicaComparison) => {
       const { shard: _, ...comparison } = result;
       const differs = verdictOfComparison(result) === 'different';
@@ -60,12 +68,16 @@ export class DifferenceWatch<State, Command, Answer> {
       this.status = { comparison, ...(differs && { difference: { code: 'REPLICAS_DIFFER', message } }) };
       const code = changes.see(result);
       if (code) log?.warn(code, message);
+      if (!differs) return;
+      applier.suspectSpare();
+      // A snapshot every few seconds would block a large replica.
+      if (code || !isKnownAsLarge) replica.actor.send({ type: 'snapshot.take' });
     };
     const store = {
       shards: 1,
       members: voters,
       nodesOf: voters,
-      local: () => (replica.problem ? undefined : source),
+      local: () => (replica.problem && !hasStopped() ? undefined : source),
       compared,
     };
     this.#comparer = new ReplicaComparer({ ...options, name, ...INTERVALS }, store);
@@ -82,14 +94,16 @@ export class DifferenceWatch<State, Command, Answer> {
   }
 }
 
+const tooLargeToCopy = (name: string) =>
+  `The state of "${name}" is too large to copy, so it is compared only while no command arrives. Answers are always compared. Set isImmutable if apply changes nothing in place.`;
+
 function holdsOtherGroup(context: RaftContext, server: Address): boolean {
   const profile = context.group?.profiles[server];
   return profile !== undefined && isForeign(context, server, profile);
 }
 
-function adviceFor({ firstDifference: index }: ReplicaComparison, { log }: RaftContext): string {
-  const advice =
-    ' Look for time, randomness or other code in apply, and call rebuild() on each follower that differs from the leader.';
+function adviceFor({ firstDifference: index }: ReplicaComparison, { log, leader }: RaftContext): string {
+  const advice = ` The leader is ${leader ? nodeOf(leader) : 'unknown'}. Look for time, randomness or outdated code in apply; packages/replicated/DIFFERENCES.md says how to rebuild a replica.`;
   if (index === undefined) return advice;
   const entry = index > log.start && index <= log.length ? log.at(index - 1) : undefined;
   const command = entry?.kind === 'command' ? `: ${JSON.stringify(redactValue(entry.command))}` : '';

@@ -1,4 +1,4 @@
-import { actorOf, nodeOf, SynodError } from '@synod/protocol';
+import { actorOf, address, nodeOf, SynodError } from '@synod/protocol';
 import type { Clock, System } from '@synod/runtime';
 import type { Replica } from './replica.ts';
 
@@ -8,20 +8,38 @@ const ASK_MS = 250;
 interface RebuildParts {
   readonly system: Pick<System, 'closed'>;
   readonly clock: Clock;
-  readonly replica: Pick<Replica<unknown, never, unknown>, 'actor' | 'context' | 'errors'>;
+  readonly replica: Pick<Replica<unknown, never, unknown>, 'actor' | 'context' | 'errors' | 'members$'>;
 }
 
 /**
- * Replaces a follower's state with a new snapshot of the leader. It fails after `timeoutMs` without progress.
+ * Replaces a replica's state with that of the node `from`, by default the present leader.
+ * It fails after `timeoutMs` without progress.
  * @throws SynodError `REPLICATED_REBUILD_FAILED`, `SYSTEM_STOPPED`.
  */
-export function rebuildReplica({ system, clock, replica }: RebuildParts, timeoutMs: number): Promise<void> {
+export function rebuildReplica(
+  { system, clock, replica }: RebuildParts,
+  timeoutMs: number,
+  from?: string,
+): Promise<void> {
   const { actor, errors } = replica;
+  const [name, node] = [actorOf(actor.address), nodeOf(actor.address)];
+  const failed = (reason: string) =>
+    new SynodError('REPLICATED_REBUILD_FAILED', `${node} has not rebuilt "${name}", because ${reason}.`);
+  const others = replica.members$.value.voters.filter((voter) => voter !== node);
+  const { leader } = replica.context;
+  const source = from ?? (leader && nodeOf(leader));
+  if (!source || !others.includes(source))
+    throw failed(`it needs another voter as its source; pass one of ${JSON.stringify(others)} as the option from`);
+  const request = { type: 'rebuild.request', source: address(name, source) } as const;
+  // The snapshot must cover the log as it is at the call, unless a leader truncates that.
+  const { length } = replica.context.log;
   return new Promise((resolve, reject) => {
     let timer = clock.setTimer(ask, 0);
     let { incoming } = replica.context;
     let progressAt = clock.now();
-    const events = actor.emitted$.subscribe(({ type }) => type === 'snapshotInstalled' && end());
+    const events = actor.emitted$.subscribe(({ type }) => {
+      if (type === 'snapshotInstalled' && replica.context.leader === request.source) end();
+    });
     void system.closed.then(() => {
       timer.cancel();
       reject(errors.stopped(false));
@@ -30,9 +48,8 @@ export function rebuildReplica({ system, clock, replica }: RebuildParts, timeout
     function ask(): void {
       const { context } = replica;
       if (context.incoming !== incoming) [incoming, progressAt] = [context.incoming, clock.now()];
-      if (context.leader === context.self) return end(IS_LEADER);
-      if (clock.now() - progressAt >= timeoutMs) return end(noSnapshot(timeoutMs));
-      actor.send({ type: 'rebuild.request' });
+      if (clock.now() - progressAt >= timeoutMs) return end(noSnapshot(nodeOf(request.source), timeoutMs));
+      actor.send({ ...request, index: Math.min(length, context.log.length) });
       timer = clock.setTimer(ask, ASK_MS);
     }
 
@@ -40,15 +57,11 @@ export function rebuildReplica({ system, clock, replica }: RebuildParts, timeout
       timer.cancel();
       events.unsubscribe();
       actor.send({ type: 'rebuild.cancel' });
-      if (reason === undefined) return resolve();
-      const text = `${nodeOf(actor.address)} has not rebuilt "${actorOf(actor.address)}", because ${reason}.`;
-      reject(new SynodError('REPLICATED_REBUILD_FAILED', text));
+      if (reason === undefined) resolve();
+      else reject(failed(reason));
     }
   });
 }
 
-const IS_LEADER =
-  'it is the leader. Rebuild the followers; if they have the right state, restart this node and call rebuild again';
-
-const noSnapshot = (timeoutMs: number) =>
-  `no snapshot came within ${timeoutMs} ms. It needs a leader that is newer than Synod 0.5.0, and whose disk is not full`;
+const noSnapshot = (source: string, timeoutMs: number) =>
+  `no snapshot of ${source} came within ${timeoutMs} ms. That node must be able to lead and have disk space, and the leader must be newer than Synod 0.5.0`;

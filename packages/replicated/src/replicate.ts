@@ -87,11 +87,11 @@ export interface Replicated<State, Command, Answer> {
    */
   changeMembers(change: MemberChange, options?: RequestOptions): Promise<void>;
   /**
-   * Replaces this follower's state with the leader's, after `status().difference`. It applies no command meanwhile.
-   * `timeoutMs` limits the time without progress.
-   * @throws SynodError `REPLICATED_REBUILD_FAILED`, also on the leader.
+   * Replaces this replica's state with that of the voter `from`, which becomes the leader. Default: the present leader.
+   * The replica applies no command meanwhile. `timeoutMs` limits the time without progress.
+   * @throws SynodError `REPLICATED_REBUILD_FAILED`.
    */
-  rebuild(options?: RequestOptions): Promise<void>;
+  rebuild(options?: RequestOptions & { readonly from?: string }): Promise<void>;
   /** Transfers leadership if this node leads, then stops the replica. Its data is kept. */
   close(): Promise<void>;
 }
@@ -159,7 +159,7 @@ export class ReplicatedStateMachine<State, Command, Answer> implements Replicate
   readonly #machine: AdaptedMachine<State, Command, Answer>;
   readonly #checker: SchemaChecker;
   readonly #differences: DifferenceWatch<State, Command, Answer> | undefined;
-  readonly #rebuild: (timeoutMs: number) => Promise<void>;
+  readonly #rebuild: (timeoutMs: number, from?: string) => Promise<void>;
   readonly #replica: Replica<State, Command, CommandOutcome<Answer>>;
   readonly #versions: VersionGate<Command>;
   readonly #timeoutMs: number;
@@ -181,7 +181,7 @@ export class ReplicatedStateMachine<State, Command, Answer> implements Replicate
     this.#machine = machine;
     this.#checker = checker;
     this.#differences = differences;
-    this.#rebuild = (ms) => rebuildReplica({ system, clock, replica }, ms);
+    this.#rebuild = (ms, from) => rebuildReplica({ system, clock, replica }, ms, from);
     this.#replica = replica;
     this.#versions = new VersionGate(stateMachine, replica, clock);
     this.#timeoutMs = timeoutMs;
@@ -282,9 +282,9 @@ export class ReplicatedStateMachine<State, Command, Answer> implements Replicate
     return this.#replica.changeMembers(change, options);
   }
 
-  async rebuild(options?: RequestOptions): Promise<void> {
-    checkOptions('rebuild', options, 'timeoutMs', this.#handling);
-    await this.#rebuild(millisecondsOf(options?.timeoutMs, this.#timeoutMs));
+  async rebuild(options?: RequestOptions & { readonly from?: string }): Promise<void> {
+    checkOptions('rebuild', options, 'from timeoutMs', this.#handling);
+    await this.#rebuild(millisecondsOf(options?.timeoutMs, this.#timeoutMs), options?.from);
   }
 
   async close(): Promise<void> {

@@ -1,6 +1,7 @@
 /** @module-tag slow */
 
 import { Map as immutableMap } from 'immutable';
+import * as v from 'valibot';
 import { describe, expect, it } from 'vitest';
 import { itemsOfState } from '../src/compare/items.ts';
 import type { StateMachine } from '../src/index.ts';
@@ -64,6 +65,48 @@ describe('replicas that differ', () => {
   });
 });
 
+describe('an id that apply draws', () => {
+  /** The command 0 creates an id. Any other is refused unless that id exists. */
+  async function startShop(more = {}) {
+    let draws = 0;
+    function apply(ids: unknown[], id: number) {
+      if (id > 0 && !ids.includes(id)) throw new Error('no such order');
+      return [id > 0 ? ids : [...ids, ++draws], null] as const;
+    }
+    const cluster = await ReplicatedTestCluster.start({ stateMachine: { initial: [], apply, ...more } });
+    const from = cluster.leader as Name;
+    const execute = (id: number) => cluster.settle(cluster.node(from).execute(id));
+    await execute(0);
+    const id = (await cluster.settle(cluster.node(from).read((ids) => ids.at(-1)))) as number;
+    const reported = () => cluster.until(() => NAMES.every((name) => cluster.node(name).status().difference));
+    async function rebuild() {
+      for (const name of NAMES) if (name !== from) await cluster.settle(cluster.node(name).rebuild({ from }));
+    }
+    return { cluster, from, id, execute, reported, rebuild };
+  }
+
+  it('is reported if followers stop at its use, and survives a restart of the leader', async () => {
+    const { cluster, from, id, execute, reported, rebuild } = await startShop();
+    await execute(id);
+    await reported();
+    expect(cluster.node(cluster.follower).status().problem?.message).toContain('DIFFERENCES.md');
+    await cluster.clock.advance(100);
+    await cluster.kill(from);
+    await cluster.start(from);
+    await rebuild();
+    for (const node of cluster.nodes.values()) expect(await cluster.settle(node.read(String))).toBe(String(id));
+  });
+
+  it.each([0, 2_200_000])('can be used after a rebuild, with snapshots of %i bytes', async (bytes) => {
+    const snapshots = { save: (ids: unknown[]) => ids, restore: (ids: unknown[]) => ids, part: v.unknown() };
+    const { cluster, id, execute, reported, rebuild } = await startShop({ initial: ['x'.repeat(bytes)], snapshots });
+    await reported();
+    await rebuild();
+    expect(await execute(id)).toBeNull();
+    expect(cluster.log.some((line) => line.includes('too large to copy'))).toBe(bytes > 0);
+  });
+});
+
 describe('rebuild', () => {
   it('loses no command under load, and its state never goes back', async () => {
     const { cluster, execute, read } = await start();
@@ -78,10 +121,20 @@ describe('rebuild', () => {
     expect(lengths).toEqual(lengths.toSorted((a, b) => a - b));
   });
 
+  it('takes the state of a named follower, also on the leader', async () => {
+    const { cluster, execute, read } = await start();
+    await execute({ random: 'both' });
+    const from = cluster.follower;
+    const expected = await read(from);
+    const others = NAMES.filter((name) => name !== from);
+    await cluster.settle(Promise.all(others.map((name) => cluster.node(name).rebuild({ from }))));
+    for (const name of NAMES) expect(await read(name)).toEqual(expected);
+  });
+
   it('fails on the leader and without one, and the replica goes on', async () => {
     const { cluster, execute, read } = await start();
     const { leader, follower } = cluster;
-    await expect(cluster.settle(cluster.node(leader as Name).rebuild())).rejects.toThrow('it is the leader');
+    await expect(cluster.settle(cluster.node(leader as Name).rebuild())).rejects.toThrow('as the option from');
     cluster.isCut = (from) => from === follower;
     await expect(cluster.settle(cluster.node(follower).rebuild())).rejects.toMatchObject({
       code: 'REPLICATED_REBUILD_FAILED',

@@ -60,7 +60,9 @@ describe.each([
     await cluster.settle(Promise.all(Array.from({ length: 108 }, () => add(1))));
     let count = 108;
     while (!cluster.node('a').status().comparison) expect(await cluster.settle(add(1))).toBe(++count);
-    expect(cluster.node('a').status().comparison?.groups).toEqual([NAMES]);
+    // A large state is compared only once the commands have ended.
+    await cluster.until(() => cluster.node('a').status().comparison?.groups[0]?.length === 3);
+    expect(cluster.log.filter((line) => line.includes('REPLICAS_DIFFER'))).toEqual([]);
     expect(await sums()).toEqual([count, count, count]);
     for (const name of NAMES) await cluster.kill(name);
     for (const name of NAMES) await cluster.start(name);

@@ -76,7 +76,7 @@ describe('the schema of commands', () => {
   it('may become stricter, also for a node with an empty disk', async () => {
     const { cluster, execute, read, deploy } = await start({ command: v.number() });
     await execute('a', 500);
-    const strict = { command: v.pipe(v.number(), v.maxValue(100)) };
+    const strict = { command: v.picklist([100]) };
     await deploy(strict, ...NAMES);
     await cluster.wipe('c');
     await cluster.start('c', { join: true, stateMachine: { ...journal, ...strict } });
@@ -118,6 +118,29 @@ describe.each([
     await deploy(next, rolledBack);
     expect(await read(rolledBack)).toMatchObject([{ amount: 100 }, { amount: 100 }]);
   });
+});
+
+it.each([
+  [
+    'valibot',
+    (isDue: () => boolean, more: boolean) =>
+      v.strictObject({ at: v.pipe(v.number(), v.check(isDue)), ...(more && { note: v.optional(v.string(), '') }) }),
+  ],
+  [
+    'zod',
+    (isDue: () => boolean, more: boolean) =>
+      z.strictObject({ at: z.number().refine(isDue), ...(more && { note: z.string().default('') }) }),
+  ],
+])('neither a new default nor a rule about the time stops old code with %s', async (_, schemaOf) => {
+  let isFuture = true;
+  const [old, next] = [false, true].map((more) => ({ command: schemaOf(() => isFuture, more) }));
+  const { cluster, execute, read, deploy } = await start({ ...old });
+  const canary = cluster.follower;
+  await deploy({ ...next }, canary);
+  await execute(canary, { at: 1 });
+  isFuture = false;
+  await deploy({ ...old }, ...NAMES);
+  for (const name of NAMES) expect(await read(name)).toEqual([{ at: 1, note: '' }]);
 });
 
 it('a union that refuses the output of another schema needs a version, and says so', async () => {

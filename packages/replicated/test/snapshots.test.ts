@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 
 // Runs in a separate process, because msgpackr chooses its decoder when it is loaded.
 const PROGRAM = `
-import { packedSnapshots } from '${new URL('../dist/snapshots.js', import.meta.url).href}';
+import { packedSnapshots } from '${new URL('../dist/commands/snapshots.js', import.meta.url).href}';
 const text = '\\ufeffname;price\\r\\n' + 'apple;1\\r\\n'.repeat(8);
 const { save, restore } = packedSnapshots((state) => state);
 console.log(restore(save(new Map([['prices', text]]))).get('prices') === text);

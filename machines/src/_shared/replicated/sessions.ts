@@ -63,9 +63,9 @@ interface Rehearsed {
 }
 
 /** The schema runs again only if it may be older than the one that has accepted the command. */
-function schemaRefusalOf(machine: StateMachine, schemas: readonly string[], command: unknown, check?: CommandCheck) {
+function schemaRefusalOf(machine: StateMachine, schemas: readonly string[], command: unknown, check: CommandCheck) {
   const { checker } = machine;
-  if (!check || !checker) return v.is(machine.command, command) ? undefined : 'its schema refuses the command';
+  if (!checker) return v.is(machine.command, command) ? undefined : 'its schema refuses the command';
   if (checker.schema === null || checker.schema === check.schema) return undefined;
   const at = schemas.indexOf(check.schema);
   const isNewer = checker.version > (check.version ?? 1) || (at >= 0 && at < schemas.indexOf(checker.schema));
@@ -78,7 +78,7 @@ function refusalOf(
   schemas: readonly string[],
   entry: Rehearsed & { readonly command: unknown },
 ) {
-  const { command, error, version = 1, check } = entry;
+  const { command, error, version = 1, check = { schema: '', version } } = entry;
   if (typeof error === 'string') return undefined;
   const refusal = error === null && schemaRefusalOf(machine, schemas, command, check);
   if (refusal) return refusal;

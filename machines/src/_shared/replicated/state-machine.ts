@@ -24,7 +24,7 @@ export interface StateMachine<State = unknown, Command = unknown, Response = unk
   since?(command: Command): number;
   /** Validates commands before they enter the log. */
   readonly command: v.GenericSchema<unknown, Command>;
-  /** Only with `rehearse`: runs the schema once for each command. `command` then tests entries without a check. */
+  /** Only with `rehearse`: runs the schema once for each command. It replaces `command` in requests. */
   readonly checker?: CommandChecker;
   /** Approximate serialised size of a command in bytes, to limit the size of messages. */
   bytes(command: Command): number;

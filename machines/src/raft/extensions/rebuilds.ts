@@ -1,4 +1,5 @@
 import type { StateMachine } from '../../_shared/replicated/index.ts';
+import type { RaftContext } from '../context.ts';
 import type { RaftExtension } from '../extend.ts';
 import { configurationsForSnapshot } from '../log.ts';
 import { identityFieldOf, isSenderDiskRecognised } from '../recognition.ts';
@@ -7,9 +8,11 @@ import { compactLog } from './compaction.ts';
 import { hasFullDisk } from './full-disks.ts';
 import { sendSnapshotPart } from './snapshots.ts';
 
-// A follower whose state differs replaces it with the leader's (no paper). The log cannot repair it, because the same
-// entries have led to different states. The follower applies no entry until the snapshot is installed, so its state
-// never goes back. It keeps its log and its vote.
+// A follower whose state differs replaces it with that of a source, which first becomes the leader (no paper). The log
+// cannot repair it, because the same entries have led to different states. The follower applies no entry until the
+// snapshot is installed, so its state never goes back. It keeps its log and its vote.
+
+const handOver = { guard: 'mayHandOverToSource', actions: 'chooseSuccessor' } as const;
 
 export const rebuildExtension = (stateMachine: StateMachine) =>
   ({
@@ -21,11 +24,16 @@ export const rebuildExtension = (stateMachine: StateMachine) =>
         follower: { on: { 'rebuild.request': { actions: 'requestSnapshot' } } },
         leader: {
           on: {
-            RequestSnapshot: {
-              guard: 'maySendSnapshot',
-              actions: 'sendNewSnapshot',
-              description: "A follower wants to replace its state with the leader's",
-            },
+            'snapshot.take': { guard: 'hasUnsavedState', actions: 'takeSnapshot' },
+            'rebuild.request': handOver,
+            RequestSnapshot: [
+              handOver,
+              {
+                guard: 'maySendSnapshot',
+                actions: 'sendNewSnapshot',
+                description: "A follower wants to replace its state with the leader's",
+              },
+            ],
           },
         },
       },
@@ -33,30 +41,41 @@ export const rebuildExtension = (stateMachine: StateMachine) =>
     append: { states: { leader: { entry: 'cancelRebuild' } } },
   }) as const satisfies RaftExtension;
 
-const rebuildGuards = ({ snapshots, external }: StateMachine) => ({
+const canSave = ({ snapshots, external }: StateMachine, server: RaftContext): boolean =>
+  snapshots !== undefined && !external && !hasFullDisk(server);
+
+const rebuildGuards = (stateMachine: StateMachine) => ({
+  hasUnsavedState: guard((server) => canSave(stateMachine, server) && server.lastApplied > server.lastIncludedIndex),
+  mayHandOverToSource: guard(['rebuild.request', 'RequestSnapshot'], (server, request) => {
+    const isCurrent = request.type === 'rebuild.request' || isCurrentTerm(server, request);
+    // Only with pre-votes does a leader know who answers.
+    const reachable = server.settings.preVote ? server.heardFrom : server.peers;
+    return isCurrent && server.successor === null && reachable.includes(request.source);
+  }),
   maySendSnapshot: guard('RequestSnapshot', (server, request) => {
-    const { from, lastApplied } = request;
+    const { from, source, index } = request;
     const isFollower = isCurrentTerm(server, request) && from in server.matchIndex;
-    const canSave = snapshots !== undefined && !external && !hasFullDisk(server);
-    const isAhead = server.lastApplied >= Math.max(1, lastApplied);
-    return isFollower && isSenderDiskRecognised(server, request) && canSave && isAhead && !server.installing[from];
+    const hasState =
+      source === server.self && server.lastApplied >= Math.max(1, index) && canSave(stateMachine, server);
+    return isFollower && isSenderDiskRecognised(server, request) && hasState && !server.installing[from];
   }),
 });
 
 const rebuildActions = (stateMachine: StateMachine) => ({
-  requestSnapshot: act((server) => {
+  requestSnapshot: act('rebuild.request', (server, request) => {
     const { leader, currentTerm: term, lastApplied } = server;
     if (leader === null) return {};
-    const message = { type: 'RequestSnapshot', term, lastApplied, ...identityFieldOf(server) } as const;
-    return { change: { isRebuilding: true }, send: { to: leader, message } };
+    const [source, index] = [request.source, Math.max(request.index, lastApplied)];
+    const message = { type: 'RequestSnapshot', term, source, index, ...identityFieldOf(server) } as const;
+    return { change: { rebuildsFrom: source }, send: { to: leader, message } };
   }),
-  cancelRebuild: act(({ isRebuilding }) => (isRebuilding ? { change: { isRebuilding: false } } : {})),
-  /** The leader keeps no applied entry, so that neither its restart nor a new server applies one again. */
-  sendNewSnapshot: act('RequestSnapshot', (server, { from, at }) => {
+  cancelRebuild: act(({ rebuildsFrom }) => (rebuildsFrom ? { change: { rebuildsFrom: null } } : {})),
+  /** The leader keeps no entry of the snapshot, so that no new server applies one again. */
+  sendNewSnapshot: act('RequestSnapshot', (server, { from, index, at }) => {
+    const isSaved = server.lastIncludedIndex >= Math.max(1, index);
     const compacted = {
-      ...compactLog(stateMachine, server),
-      log: server.log.drop(server.lastApplied - 1),
-      configurations: configurationsForSnapshot(server),
+      ...(!isSaved && { ...compactLog(stateMachine, server), configurations: configurationsForSnapshot(server) }),
+      log: server.log.drop((isSaved ? server.lastIncludedIndex : server.lastApplied) - 1),
     };
     const { change, send } = sendSnapshotPart({ ...server, ...compacted }, from, 0, at);
     return { change: { ...compacted, ...change }, send };

@@ -93,6 +93,6 @@ export const rehearsals = ({ safeguards, machine }: SafeguardStart): RehearsalSt
 // --- rebuilds.ts -----------------------------------------------------------------------------------------------------
 
 export interface RebuildState {
-  /** Whether this server waits for a snapshot that it has asked for. It is absent until the first request. */
-  readonly isRebuilding?: boolean;
+  /** The server for whose snapshot this one waits, if any. It is absent until the first request. */
+  readonly rebuildsFrom?: Address | null;
 }

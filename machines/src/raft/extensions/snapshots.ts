@@ -150,7 +150,7 @@ const install = (stateMachine: StateMachine, server: RaftContext, snapshot: Snap
     garbage: 0,
     incoming: null,
     ...(server.unapplied && { unapplied: null }),
-    ...(server.isRebuilding && { isRebuilding: false }),
+    ...(server.rebuildsFrom && { rebuildsFrom: null }),
   };
 };
 
@@ -179,7 +179,7 @@ const snapshotActions = (stateMachine: StateMachine) => ({
       done: isDone,
       ...identityFieldOf(server),
     });
-    const isRequested = server.isRebuilding && lastIncludedIndex >= server.lastApplied;
+    const isRequested = server.rebuildsFrom === event.from && lastIncludedIndex >= server.lastApplied;
     if (lastIncludedIndex <= server.commitIndex && !isRequested) return { reply: reply(offset, true) };
     const { incoming } = server;
     const isSame = incoming?.lastIncludedIndex === lastIncludedIndex && incoming.lastIncludedTerm === lastIncludedTerm;

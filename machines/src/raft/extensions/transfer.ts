@@ -83,7 +83,8 @@ const transferGuards = {
 
 const transferActions = {
   /** Step 1: the leader stops accepting requests. Step 2, catching the successor up, is ordinary replication. */
-  chooseSuccessor: act('leadership.transfer', (server, { to }) => {
+  chooseSuccessor: act(['leadership.transfer', 'rebuild.request', 'RequestSnapshot'], (server, event) => {
+    const to = event.type === 'leadership.transfer' ? event.to : event.source;
     const successor = to !== undefined && isOtherVoter(server, to) ? to : mostUpToDate(server);
     if (successor === undefined) return {};
     const set = {

@@ -23,9 +23,12 @@ export async function runRecovery(flags: RecoverFlags): Promise<void> {
   const output = new Output(flags.json === true);
   const system = await whileWaiting(output, `checking ${data}`, openSystem(flags));
   const { node } = system;
+  let needsChange = peers.length === 0;
   try {
     if ((flags.node ?? node) !== node) throw usageError(`${data} belongs to ${node}, and a node keeps its name.`);
     const nodeFile = await successorNodeFile(data, flags.cluster);
+    // The store adds the nodes that join.
+    if (nodeFile) needsChange = false;
     const tokensAbove = flags.tokensAbove ?? (nodeFile && 'clock');
     if (tokensAbove === undefined)
       throw usageError(
@@ -44,7 +47,8 @@ export async function runRecovery(flags: RecoverFlags): Promise<void> {
     await system.shutdown();
   }
   const where = flags.cluster ? ` in the cluster ${flags.cluster}` : '';
-  output.result(`Recovered. Start ${node}${where}, then let the other nodes join with empty directories.`, {
+  const more = needsChange ? ' Add them with changeMembers, because --peers names none.' : '';
+  output.result(`Recovered. Start ${node}${where}, then let the other nodes join with empty directories.${more}`, {
     recovered: node,
   });
 }

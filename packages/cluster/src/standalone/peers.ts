@@ -127,4 +127,4 @@ const peerOf = ({ node, status, metadata }: MemberView): KvPeer => ({
 });
 
 const foreign = (node: string, url: string): string =>
-  `${node} at ${url} belongs to another cluster of the same name, so "synod init" was run twice. Stop the nodes of the wrong cluster, and let them join with an empty directory.`;
+  `${node} at ${url} belongs to another cluster of the same name, so "synod init" was run twice, or "synod recover" has founded a new one. Stop the nodes of the wrong cluster, and let them join with an empty directory.`;

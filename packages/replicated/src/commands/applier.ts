@@ -6,7 +6,7 @@ import { copyOf } from './copy.ts';
 import { StateFreezer } from './freezer.ts';
 import { RehearsedResults } from './rehearsed-results.ts';
 import { packedSnapshots } from './snapshots.ts';
-import { SpareState } from './spare-state.ts';
+import { LARGE_BYTES, SpareState } from './spare-state.ts';
 
 /** The result of a command: its answer, or the message of the error that `apply` threw. */
 export type CommandOutcome<Answer> = { readonly answer: Answer } | { readonly error: string };
@@ -28,6 +28,8 @@ interface AppliedMachine<State, Command, Answer>
 /** Calls a user's `apply`, so that the state which a replica keeps gets each committed command once, and no other. */
 export class CommandApplier<State, Command, Answer> {
   readonly snapshots: Codec<State>;
+  /** The index of the last committed command that was passed to `apply`, even if that threw. */
+  lastTried = 0;
   readonly #machine: AppliedMachine<State, Command, Answer>;
   readonly #codec: Codec<State>;
   readonly #freezer = new StateFreezer();
@@ -66,11 +68,19 @@ export class CommandApplier<State, Command, Answer> {
   /**
    * Pins the kept state, unless it is immutable. A change in place also shows in the actor's last snapshot, which may
    * be of an earlier step. So the result has the index of the last command.
+   * Copying a large state would block the process, so it stays valid only until the next command.
    */
-  pinKept(published: State): { readonly index: number; readonly state: () => State } | undefined {
+  pinKept(published: State) {
     if (!this.#mayChangeInPlace) return undefined;
-    const { state, index } = this.#latest ?? { state: published, index: 0 };
-    return { index, state: this.#pin(state) };
+    const latest = this.#latest;
+    const { state, index } = latest ?? { state: published, index: 0 };
+    if (this.#bytes <= LARGE_BYTES) return { index, state: this.#pin(state) };
+    return { index, state: () => state, isUnchanged: () => this.#latest === latest };
+  }
+
+  /** Call when replicas differ, because the spare then may differ too. The next snapshot replaces it. */
+  suspectSpare(): void {
+    this.#spare.suspect();
   }
 
   /** Returns a function, to be called once, that gives `state` as it is now. */
@@ -108,6 +118,7 @@ export class CommandApplier<State, Command, Answer> {
 
   apply(state: State, command: Command, index: number): readonly [State, CommandOutcome<Answer>] {
     if (this.#machine.isRead?.(command)) return this.run(state, command, index);
+    this.lastTried = index;
     const needsSpare = this.#mayChangeInPlace && !this.#results.has(index);
     const result = (needsSpare ? this.#spare : this.#results).apply(state, command, index);
     this.#latest = { state: result[0], index };
@@ -140,7 +151,8 @@ export class CommandApplier<State, Command, Answer> {
     const { isImmutable, snapshots } = this.#machine;
     if (isImmutable === true) return [...parts];
     const own = snapshots ? Array.from(parts, copyOf) : [...parts];
-    this.#bytes = sizeOf(own);
+    // Beyond the largest limit, the size does not matter.
+    this.#bytes = own.reduce((sum: number, part) => (sum > LARGE_BYTES ? sum : sum + sizeOf(part)), 0);
     return own;
   }
 }

@@ -7,8 +7,7 @@ import { describeError } from '@synod/statechart/internal';
 import * as v from 'valibot';
 import { copyOf } from './copy.ts';
 import { fingerprintOf } from './fingerprint.ts';
-
-type Path = readonly string[];
+import { isAboutValue, type Path, pathsOf } from './issues.ts';
 
 /** An object with more changed paths than this counts as changed as a whole. */
 const MAX_PATHS = 32;
@@ -50,9 +49,6 @@ function changedPaths(input: unknown, output: unknown): string[][] {
 }
 
 const startsWith = (path: Path, start: Path): boolean => start.every((key, at) => path[at] === key);
-
-const pathOf = ({ path = [] }: StandardSchemaV1.Issue): Path =>
-  Array.from(path, (part) => String(typeof part === 'object' ? part.key : part));
 
 interface CheckedMachine {
   readonly command?: StandardSchemaV1;
@@ -101,7 +97,11 @@ export class SchemaChecker implements CommandChecker {
   refusalOf(command: unknown, { schema, version = 1, changed = [] }: CommandCheck): string | undefined {
     if (!this.#schema || schema === this.schema) return undefined;
     const { issues = [] } = validate(this.#schema, command);
-    const paths = issues.map(pathOf).filter((path) => !changed.some((part) => startsWith(path, part)));
+    const { vendor } = this.#schema['~standard'];
+    const paths = issues
+      .filter((issue) => !isAboutValue(vendor, issue))
+      .flatMap((issue) => pathsOf(vendor, issue))
+      .filter((path) => !changed.some((part) => startsWith(path, part)));
     const certain = paths.find((path) => !changed.some((part) => startsWith(part, path)));
     if (certain) return `its schema refuses the command${certain.length > 0 ? ` at ${certain.join('.')}` : ''}`;
     if (paths.length === 0 || version !== this.version) return undefined;

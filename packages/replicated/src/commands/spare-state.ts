@@ -14,7 +14,7 @@ interface SpareParts<State, Command, Outcome> {
 }
 
 /** Copying a larger state could cost a new leader its election, so followers keep their spare up to date too. */
-const LARGE_BYTES = 2 * 1_048_576;
+export const LARGE_BYTES = 2 * 1_048_576;
 
 /** Stands for the spare in Raft's context. */
 const AHEAD = Object.freeze({});
@@ -28,8 +28,8 @@ export class SpareState<State, Command, Outcome> {
   /** By index, the commands that are rehearsed and not applied yet. */
   readonly #pending = new Map<number, Command>();
   #kept: { readonly state: State } | undefined;
-  /** Invariant: the kept state after the pending commands, unless `apply` has changed it and then thrown. */
-  #spare: { state: State; hasThrown?: true } | undefined;
+  /** Invariant: the kept state after the pending commands, unless it is suspect. */
+  #spare: { state: State; isSuspect?: true } | undefined;
 
   constructor(parts: SpareParts<State, Command, Outcome>) {
     this.#parts = parts;
@@ -69,9 +69,14 @@ export class SpareState<State, Command, Outcome> {
     this.#prepare();
   }
 
-  /** Drops a spare on which `apply` has thrown. */
+  /** Notes that the spare may differ from the kept state. */
+  suspect(): void {
+    if (this.#spare) this.#spare.isSuspect = true;
+  }
+
+  /** Drops a suspect spare. */
   renew(): void {
-    if (this.#spare?.hasThrown) this.#spare = undefined;
+    if (this.#spare?.isSuspect) this.#spare = undefined;
   }
 
   get #isLarge(): boolean {
@@ -102,7 +107,8 @@ export class SpareState<State, Command, Outcome> {
       spare.state = next;
       return outcome;
     } catch (error) {
-      spare.hasThrown = true;
+      // `apply` may have changed the spare first.
+      this.suspect();
       if (this.#parts.bytes() <= this.#parts.maxRenewedBytes) this.renew();
       throw error;
     }

@@ -208,7 +208,7 @@ export class ReplicaComparer<State> {
       work.hash
         .then((hash) => {
           if (hash !== undefined) this.#slices.set(held.shard, held.checkpoint.slices);
-          resolve(hash === undefined ? null : { hash, ...(answers && { answers }) });
+          resolve(hash || answers ? { ...(hash && { hash }), ...(answers && { answers }) } : null);
         }, reject)
         .finally(() => timer.cancel());
     });

@@ -23,7 +23,8 @@ export const comparisonRequest = v.variant('type', [
 export type ComparisonRequest = v.InferOutput<typeof comparisonRequest>;
 
 const answerHash = v.pipe(v.tuple([countSchema, countSchema]), v.readonly());
-const hashed = v.object({ hash: v.string(), answers: v.exactOptional(v.array(answerHash)) });
+/** A replica that cannot get its state at the index still has its answers. */
+const hashed = v.object({ hash: v.exactOptional(v.string()), answers: v.exactOptional(v.array(answerHash)) });
 type Hashed = v.InferOutput<typeof hashed>;
 
 /** The answer is null if the node has no replica of the shard, or cannot get its state at the index. */
@@ -100,9 +101,9 @@ export class ComparisonRound {
   }
 }
 
-/** The states decide which replicas form a group. If all are equal, the answers at `index` do. */
+/** The states decide which replicas form a group. If none is known to differ, the answers at `index` do. */
 function keysOfGroups(replies: readonly (Hashed | undefined)[], index: number | undefined): (string | undefined)[] {
   const hashes = replies.map((reply) => reply?.hash);
   if (index === undefined || new Set(hashes.filter(Boolean)).size > 1) return hashes;
-  return replies.map((reply) => reply && String(reply.answers?.find(([at]) => at === index)));
+  return replies.map((reply) => reply?.answers?.find(([at]) => at === index)?.join());
 }

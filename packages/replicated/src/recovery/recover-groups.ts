@@ -1,8 +1,8 @@
 import { address, peerAddresses, SynodError } from '@synod/protocol';
 import { isName } from '@synod/protocol/internal/define';
-import { checkNodeOptions } from '@synod/protocol/internal/host';
 import type { System } from '@synod/runtime';
-import { internalsOf, logOf, storeHalt } from '@synod/runtime/internal/hosting';
+import { internalsOf, storeHalt } from '@synod/runtime/internal/hosting';
+import { checkOptions } from '@synod/statechart/internal';
 import { checkStopped } from './found-group.ts';
 import { createOrder, type RecoveryOrder, writeOrders } from './orders.ts';
 import { checkAllShards, recoveryRefused, type StoredGroup, storedGroups } from './stored-groups.ts';
@@ -69,7 +69,11 @@ export async function recoverGroups(options: RecoverGroupsOptions): Promise<Reco
 
 function checkRecoveryOptions(options: RecoverGroupsOptions): void {
   const { system, peers, tokensAbove, confirm, cluster, empty = [] } = options;
-  checkNodeOptions('recoverGroups', options, 'system peers tokensAbove confirm cluster empty', { log: logOf(system) });
+  // With a misspelt `cluster`, a copy would keep the name of production.
+  const refuse = ({ text }: { readonly text: string }) => {
+    throw new SynodError('OPTION_INVALID', text);
+  };
+  checkOptions('recoverGroups', options, 'system peers tokensAbove confirm cluster empty', { refuse });
   const invalid = (option: string, wanted: string) =>
     new SynodError('OPTION_INVALID', `Invalid option ${option} of a recovery; pass ${wanted}.`);
   const areNames = (list: unknown) => Array.isArray(list) && list.every(isName);

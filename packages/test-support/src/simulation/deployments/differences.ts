@@ -13,9 +13,9 @@ export async function repairRandomApply(
   if (members.length < 2) return false;
   const statusOf = (node: string) => fleet.journal(node).status();
   /** The different lists of random numbers that the replicas have. */
-  async function draws(): Promise<Set<string>> {
+  async function draws(nodes = members): Promise<Set<string>> {
     const seen = new Set<string>();
-    for (const node of members)
+    for (const node of nodes)
       await succeeds(world, 'each replica catches up', () =>
         fleet.read(node, (journal) => seen.add(journal.flatMap(({ drawn }) => drawn || []).join())),
       );
@@ -34,14 +34,15 @@ export async function repairRandomApply(
   const target = { node: random.pick(members), other: random.pick(members), forMs: random.between(0, 3_000) };
   const repair = fleet.plan.hasFaults && injectNodeFault(world, random, 'cut link', { ...target, process: undefined });
   if (repair) world.time.setTimer(repair, target.forMs);
+  const from = random.pick(members);
+  const before = await draws([from]);
   await succeeds(world, 'rebuilt replicas are equal', async () => {
-    for (const node of members) if (statusOf(node).role !== 'leader') await fleet.journal(node).rebuild().catch(String);
+    for (const node of members) if (node !== from) await fleet.journal(node).rebuild({ from }).catch(String);
     await world.sleep(10_000);
     return members.map((node) => statusOf(node).difference?.message).find(Boolean);
   });
   fleet.mayDiffer = false;
 
-  const before = await draws();
   for (const node of members) await fleet.restart(node);
   const { size } = new Set([...before, ...(await draws())]);
   return world.check('rebuilt replicas are equal', size > 1 && `they have ${size} states before and after a restart`);

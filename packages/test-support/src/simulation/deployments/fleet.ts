@@ -16,6 +16,9 @@ export interface Setup {
   readonly join: boolean;
 }
 
+/** A replica at which old code has thrown differs until its next deployment, which comes within this time. */
+const THROW_REPORTED_MS = 120_000;
+
 interface Running {
   readonly incarnation: Incarnation;
   readonly journal: Journal;
@@ -42,6 +45,8 @@ export class Fleet {
   #history: JournalHistory;
   readonly #random: RandomStream;
   #commands = 0;
+  /** When old code last threw at a committed command. */
+  #thrownAt = Number.NEGATIVE_INFINITY;
 
   constructor(world: SimulatedWorld, plan: Plan, cluster: 'synod' | 'staging' = 'synod') {
     this.#cluster = cluster;
@@ -69,7 +74,9 @@ export class Fleet {
     world.note(`${this.machineOf(node)} starts with ${JSON.stringify(setup)}`);
     const log = ({ level, code, text }: LogEntry) => {
       this.logged.add(code);
-      if (code === 'REPLICAS_DIFFER' && !this.mayDiffer) world.fail('replicas agree', `${node} logs ${text}`);
+      if (text.includes('unknown command')) this.#thrownAt = world.time.now();
+      const hasCause = this.mayDiffer || world.time.now() - this.#thrownAt < THROW_REPORTED_MS;
+      if (code === 'REPLICAS_DIFFER' && !hasCause) world.fail('replicas agree', `${node} logs ${text}`);
       if (level === 'error') world.fail('no unexpected error', `${node} logs ${code}: ${text}`);
     };
     // Staging dials production's address of each peer that it does not have yet.
@@ -147,11 +154,12 @@ export class Fleet {
   }
 
   /** The schema of another release may look at a command too. */
-  #checked(id: string, { release }: Setup): void {
+  #checked(id: string, { release }: Setup): boolean {
     const check = this.#checks.get(id);
-    if (check?.release !== release) return;
+    if (check?.release !== release) return false;
     this.world.check('a schema runs once', check.isChecked && `it runs again for ${id}`);
     check.isChecked = true;
+    return true;
   }
 
   async #outcome(request: Promise<unknown>): Promise<{ code: string; definite: boolean } | undefined> {

@@ -1,3 +1,4 @@
+import { upTo } from '@synod/protocol';
 import type { StateMachine } from '@synod/replicated';
 import * as v from 'valibot';
 import type { Plan } from './plan.ts';
@@ -21,18 +22,14 @@ export const ONE_EURO = { none: 100, number: 1, text: '1' } as const;
 
 interface Surroundings {
   readonly draw: () => number;
-  /** Called for each run of the schema. */
-  readonly checked: (id: string) => void;
+  /** Called for each run of the schema. Like a test of a deadline, it accepts a command only at first. */
+  readonly checked: (id: string) => boolean;
 }
 
 function schemaOf(release: number, { schema }: Plan, { checked }: Surroundings) {
-  const note = (id: string) => {
-    checked(id);
-    return true;
-  };
   return v.object({
-    id: v.pipe(v.string(), v.check(note)),
-    kind: v.pipe(v.number(), v.maxValue(release)),
+    id: v.pipe(v.string(), v.check(checked)),
+    kind: v.picklist(upTo(release + 1)),
     amount: v.pipe(
       schema === 'text' ? v.string() : v.number(),
       v.transform((euros) => 100 * Number(euros)),
