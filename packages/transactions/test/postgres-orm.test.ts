@@ -31,12 +31,12 @@ describe.skipIf(lacksPostgres)('work and its client', { tags: ['exhaustive'], ti
   const db = sharedDatabase();
   beforeAll(async () => void (await db.sql("ALTER TABLE accounts ADD id text DEFAULT 'ann'")));
 
-  async function host(ledger: Resource) {
+  async function host(ledger: Resource, prepareTimeoutMs = 20_000) {
     const [nodes, logged] = [new MemoryNodes({}), [] as string[]];
     onTestFinished(() => nodes.shutdown());
     const system = await nodes.start('a', { log: ({ code }) => void logged.push(code) });
     const vote = { prepare: (_: string, agrees: boolean) => agrees, commit() {}, abort() {} };
-    const tx = await transactions({ system, resources: { ledger, vote }, prepareTimeoutMs: 20_000 });
+    const tx = await transactions({ system, resources: { ledger, vote }, prepareTimeoutMs });
     // The start warns of the storage in memory.
     logged.length = 0;
     return { logged, run: (change = {}, agrees = true) => tx.run({ 'ledger@a': change, 'vote@a': agrees }) };
@@ -67,7 +67,8 @@ describe.skipIf(lacksPostgres)('work and its client', { tags: ['exhaustive'], ti
     ],
     ['uses its client, then the pool', (client, pool) => client.query('SELECT').then(() => pool.query(ADD)), [OUTSIDE]],
     ['uses the pool, and refuses', (_, pool) => pool.query(ADD).then(() => false), [OUTSIDE]],
-    ['uses an unknown pool', () => db.sql(ADD), [UNUSED]],
+    ['uses an unknown pool', () => db.sql(ADD), [OUTSIDE, UNUSED]],
+    ['uses its client, then an unknown pool', (client) => client.query('SELECT').then(() => db.sql(ADD)), [OUTSIDE]],
     ['drops a lazy query', (client) => void drizzleUpdate(client), [UNUSED]],
     ['returns a lazy query that runs when it is awaited', (client) => drizzleUpdate(client), []],
     ['refuses without a query', () => false, []],
@@ -83,6 +84,24 @@ describe.skipIf(lacksPostgres)('work and its client', { tags: ['exhaustive'], ti
     const { run, logged } = await start((client) => Promise.all([add(client), other.query('SELECT')]));
     await run();
     expect(logged).toEqual([OUTSIDE]);
+  });
+
+  it('names work that exhausts the pool, also to the transactions that wait for it', async () => {
+    const pool = postgresPool(db.server.url, { max: 1 });
+    const { run } = await host(
+      postgresResource(pool, () => pool.query('SELECT')),
+      1_000,
+    );
+    for (const { reason } of await Promise.all([run(), run()])) expect(reason).toMatch(/did not vote.*full pool/);
+  });
+
+  it('commits work whose result has a cycle and a settled promise', async () => {
+    const { run } = await start(async (client) => {
+      const result = [add(client)];
+      result.push(await result[0], result, null);
+      return result;
+    });
+    expect(await run()).toMatchObject({ decision: 'commit' });
   });
 
   it('commits work that has nothing to do, and logs it once', async () => {
@@ -113,6 +132,9 @@ describe.skipIf(lacksPostgres)('work and its client', { tags: ['exhaustive'], ti
       'ran begin',
     ],
     ['a returned query that never ran', (client) => kyselyUpdate(kyselyOn(client)), 'call its execute()'],
+    ['an array of Drizzle queries', (client) => [drizzleUpdate(client)], 'call its execute()'],
+    ['Promise.all of Kysely queries', (client) => Promise.all([kyselyUpdate(kyselyOn(client))]), 'call its execute()'],
+    ['a query deep in the result', (client) => ({ all: new Set([[drizzleUpdate(client)]]) }), 'call its execute()'],
     ['a Drizzle query that is not awaited', (client) => void drizzleUpdate(client).catch(() => {}), 'await every'],
     [
       'a Kysely query that is not awaited',

@@ -57,6 +57,29 @@ describe.skipIf(lacksPostgres || lacksPgbouncer)('behind a pooler', { tags: ['ex
     expect(await db.cents()).toBe(7);
   });
 
+  it("lets the holder of a lock commit after the app's own queries have filled the pooler", async () => {
+    const url = await startPgbouncer(db.server, { size: 3 });
+    const [holder, app] = [resourceOn(postgresPool(url), 'holder'), postgresPool(url)];
+    const { run, logged } = await start(postgresPool(url), add);
+    const waiting = () => db.sql("SELECT pid FROM pg_stat_activity WHERE wait_event_type = 'Lock'");
+    await holder.prepare('0');
+    const waiters: Promise<unknown>[] = [run(), run()];
+    await expect.poll(waiting, { timeout: 10_000 }).toHaveLength(2);
+    waiters.push(app.query(ADD), app.query(ADD));
+    await expect.poll(async () => (await waiting()).length, { timeout: 10_000 }).toBeGreaterThan(2);
+    await holder.commit('0').finally(() => db.open({}, 'holder').abort('0'));
+    await Promise.all(waiters);
+    expect([await db.cents(), logged.filter((code) => code.startsWith('POSTGRES'))]).toEqual([5, []]);
+  });
+
+  it('lets a slow statement finish in a full pooler', async () => {
+    const { run } = await start(postgresPool(await startPgbouncer(db.server, { size: 1 })), async (client) => {
+      await client.query(`${ADD} RETURNING now()`);
+      await client.query('SELECT pg_sleep(1.2)');
+    });
+    expect([(await run()).decision, await db.cents()]).toEqual(['commit', 1]);
+  });
+
   it.each([
     ['transaction', 'shared decisions'],
     ['session', 'its own storage'],

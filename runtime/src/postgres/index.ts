@@ -1,7 +1,7 @@
 // Access to an app's `pg.Pool`, for entities and transactions. This entry is not published.
 
 export { endSessions } from './abandoned.ts';
-export { connectionsOf, createPostgresQuery, type PostgresConnections } from './pool.ts';
+export { connectionsOf, createPostgresQuery, observeRequests, type PostgresConnections } from './pool.ts';
 export { isLockTimeout, type PostgresQuery, postgresFailedError, queryDurably, sqlStateOf, sqlText } from './query.ts';
 export { BEGIN_BRIEFLY, beginForApp, DURABLE, HIDES_WARNINGS, ownLimitsSql, REPLICATED } from './session.ts';
 export type { PostgresClient, PostgresPool } from './types.ts';

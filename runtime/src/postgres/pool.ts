@@ -62,6 +62,37 @@ function withTimeout<T>(options: PoolOptions, timeoutMs: number | undefined, cal
   }
 }
 
+const requests = processWide('postgresRequests', () => ({ isOwn: false }));
+
+/** Asks for a connection, unseen by `observeRequests`. */
+function connectUnobserved(pool: DriverPool): Promise<PostgresClient> {
+  requests.isOwn = true;
+  try {
+    return pool.connect();
+  } finally {
+    requests.isOwn = false;
+  }
+}
+
+const observed = new WeakSet<PoolClass>();
+
+/**
+ * Calls `listener` within each request of the app for a connection, on all pools with the driver of `sample`.
+ * That includes `pool.query`. A driver keeps its first listener.
+ * A pool's events cannot serve for this, because they may fire within another caller's `release`.
+ */
+export function observeRequests(sample: PostgresPool, listener: (pool: object, isFull: boolean) => void): void {
+  const Pool = driverClassOf(sample);
+  if (!Pool || observed.has(Pool)) return;
+  observed.add(Pool);
+  const { connect } = Pool.prototype;
+  Pool.prototype.connect = function (this: DriverPool, ...args: unknown[]) {
+    if (!requests.isOwn)
+      listener(this, this.totalCount - this.idleCount + this.waitingCount >= Number(this.options.max));
+    return Reflect.apply(connect, this, args);
+  };
+}
+
 /** Gets connections from the app's pool, or from spare pools with the same settings while the app's is full. */
 export class PostgresConnections {
   readonly #pool: DriverPool;
@@ -69,21 +100,15 @@ export class PostgresConnections {
   readonly #spares = new Map<Purpose, DriverPool>();
   readonly #users = new Set<object>();
   #queued = 0;
-  /** The driver's `connect`, or the function that observes it. */
-  #plainConnect: unknown;
-  #isOwnRequest = false;
   /** The real pool, also behind a wrapper. */
   #driver: DriverPool | undefined;
   /** The time limits of Synod's requests in the driver's queue. */
   readonly #timeouts = new WeakMap<object, number>();
-  readonly abandoned = new AbandonedSessions(
-    (ms) => this.#spare('sessions', ms)?.connect() ?? this.connect('sessions', ms),
-  );
+  readonly abandoned = new AbandonedSessions((ms) => this.#fromSpare('sessions', ms) ?? this.connect('sessions', ms));
 
   constructor(pool: PostgresPool) {
     this.#pool = pool as unknown as DriverPool;
     this.#Pool = driverClassOf(pool);
-    this.#plainConnect = this.#Pool?.prototype.connect;
     pool.on('error', ignore);
     // An error can arrive before the promise of `connect` resolves.
     this.#pool.on('acquire', ignoreErrors);
@@ -103,25 +128,6 @@ export class PostgresConnections {
     driver.newClient = (request) => withTimeout(driver.options, this.#timeouts.get(request), () => open(request));
   }
 
-  /**
-   * Calls `listener` within each request of the app for a connection, which includes `pool.query`.
-   * The pool's events cannot serve for this, because they may fire within another caller's `release`.
-   * An app's wrapper of a pool is not observed.
-   */
-  observeRequests(listener: () => void): void {
-    const pool = this.#pool;
-    if (!this.#Pool) return;
-    const own = Object.hasOwn(pool, 'connect') ? pool.connect : undefined;
-    const isPlain = pool.connect === this.#plainConnect;
-    const connect = (...args: unknown[]) => {
-      if (!this.#isOwnRequest) listener();
-      // A tracer may patch the prototype later.
-      return Reflect.apply(own ?? Object.getPrototypeOf(pool).connect, pool, args) as Promise<PostgresClient>;
-    };
-    pool.connect = connect;
-    if (isPlain) this.#plainConnect = connect;
-  }
-
   /** Allows spare connections until the returned function is called. */
   retain(): () => void {
     const release = () => {
@@ -137,7 +143,8 @@ export class PostgresConnections {
   connect(purpose: Purpose, timeoutMs: number): Promise<PostgresClient> {
     const pool = this.#pool;
     // The driver hands an idle connection over before any timer could fire.
-    if (pool.connect === this.#plainConnect && pool.idleCount > pool.waitingCount) return this.fromPool(timeoutMs);
+    if (pool.connect === this.#Pool?.prototype.connect && pool.idleCount > pool.waitingCount)
+      return this.fromPool(timeoutMs);
     return new Promise((resolve, reject) => {
       let isOver = false;
       let patience: NodeJS.Timeout | undefined;
@@ -165,7 +172,7 @@ export class PostgresConnections {
       const deadline = setTimeout(() => fail(new Error(`no free connection within ${timeoutMs} ms`)), timeoutMs);
       const isFull = () => pool.waitingCount > pool.idleCount;
       // If the server refuses a spare connection, the call keeps waiting for the app's pool.
-      const askSpare = () => isFull() && this.#spare(purpose, timeoutMs)?.connect().then(take, ignore);
+      const askSpare = () => isFull() && this.#fromSpare(purpose, timeoutMs)?.then(take, ignore);
       if (isFull() && this.#spares.get(purpose)?.idleCount) askSpare();
       else patience = setTimeout(askSpare, PATIENCE_MS);
     });
@@ -175,21 +182,12 @@ export class PostgresConnections {
   fromPool(timeoutMs: number): Promise<PostgresClient> {
     const { options = {}, _pendingQueue: queue = [] } = this.#driver ?? this.#pool;
     const place = queue.length;
-    const connecting = withTimeout(options, timeoutMs, () => this.#request());
+    const connecting = withTimeout(options, timeoutMs, () => connectUnobserved(this.#pool));
     if (queue[place]) this.#timeouts.set(queue[place], timeoutMs);
     return connecting;
   }
 
-  #request(): Promise<PostgresClient> {
-    this.#isOwnRequest = true;
-    try {
-      return this.#pool.connect();
-    } finally {
-      this.#isOwnRequest = false;
-    }
-  }
-
-  #spare(purpose: Purpose, timeoutMs: number): DriverPool | undefined {
+  #fromSpare(purpose: Purpose, timeoutMs: number): Promise<PostgresClient> | undefined {
     const pool = this.#pool;
     if (!this.#Pool || pool.ending || this.#users.size === 0) return undefined;
     const options = { ...copyOf(pool.options), ...SPARE, Client: pool.Client, connectionTimeoutMillis: timeoutMs };
@@ -203,7 +201,7 @@ export class PostgresConnections {
     this.#spares.set(purpose, spare);
     // The app may have changed its password since.
     Object.assign(spare.options, options);
-    return spare;
+    return connectUnobserved(spare);
   }
 }
 

@@ -75,12 +75,16 @@ export class Admission {
   async judge(candidate: object, client: () => PostgresClient, waitedMs: number): Promise<Verdict> {
     if (this.#admitted.size >= this.limit) return 'leave';
     const verdict = await this.#verdictOn(client);
-    if (verdict === 'leave') {
-      this.limit = Math.floor(this.#admitted.size / 2);
-      // The more instances compete, the longer BEGIN takes, and the less often each may try.
-      this.#growAfter(Math.min(GROWTH_MS + 4 * waitedMs, MAX_PAUSE_MS));
-    } else if (this.#active.has(candidate)) this.#admitted.add(candidate);
+    if (verdict === 'leave') this.shrink(waitedMs);
+    else if (this.#active.has(candidate)) this.#admitted.add(candidate);
     return verdict;
+  }
+
+  /** Lowers the limit, because the pooler is full. */
+  shrink(waitedMs = 0): void {
+    this.limit = Math.floor(this.#admitted.size / 2);
+    // The more instances compete, the longer BEGIN takes, and the less often each may try.
+    this.#growAfter(Math.min(GROWTH_MS + 4 * waitedMs, MAX_PAUSE_MS));
   }
 
   /** Passes the place of a transaction that has returned its connection to the next one. */

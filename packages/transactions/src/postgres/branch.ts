@@ -103,13 +103,16 @@ export class Branch {
     this.#database.allowConnecting(timeoutMs);
     const limitMs = Math.min(Math.ceil(GRACE * timeoutMs), 2 ** 31 - 1);
     const beganAt = performance.now();
+    let isSlow = false;
     for (let isFirst = true; ; isFirst = false) {
       const session = new WorkSession(this.#database, this.#mark, limitMs, signal, { beganAt, isFirst });
+      session.isSlow = isSlow;
       try {
         return await this.#prepareIn(session, signal, work);
       } catch (error) {
         // The session gave way to others, and what `work` had read changed meanwhile.
         if (!session.hasStaleResults || signal.aborted) throw error;
+        isSlow = session.isSlow;
       }
     }
   }

@@ -2,6 +2,7 @@ import {
   connectionsOf,
   createPostgresQuery,
   endSessions,
+  observeRequests,
   ownLimitsSql,
   type PostgresClient,
   type PostgresPool,
@@ -43,7 +44,7 @@ function createDatabase(pool: PostgresPool): Database {
   const connections = connectionsOf(pool);
   // Spare connections close when idle, and do not keep the process alive.
   connections.retain();
-  connections.observeRequests(WorkReport.poolUsed);
+  observeRequests(pool, WorkReport.poolUsed);
   let connectMs = TIMEOUT_MS;
   const send = <Row>(purpose: 'decision' | 'sessions', text: string, values: unknown[] = []): Promise<Row[]> => {
     const sentAt = performance.now();
@@ -60,7 +61,7 @@ function createDatabase(pool: PostgresPool): Database {
   // Decisions that wait for a standby can occupy all other connections.
   const control: PostgresQuery = (text) => send('sessions', ownLimitsSql(TIMEOUT_MS) + text);
   return {
-    lockWaits: new LockWaits(pool, control, pooler.admission),
+    lockWaits: new LockWaits(pool, control, pooler),
     pooler,
     query,
     connect: (timeoutMs) => connections.fromPool(Math.max(timeoutMs, connectMs)),

@@ -1,6 +1,6 @@
 import { setTimeout } from 'node:timers/promises';
 import type { PostgresPool, PostgresQuery } from '@synod/runtime/internal/postgres';
-import type { Admission } from './admission.ts';
+import { type Pooler, STALL_MS } from './pooler.ts';
 
 /** The milliseconds between two looks at the locks. After a displacement, the next waiters arrive sooner. */
 const LOOK_MS = 50;
@@ -48,6 +48,8 @@ export interface RunningStatement extends WorkCall {
   readonly startedAt: number;
   readonly isRepeatable: boolean;
   readonly followsRows: boolean;
+  /** Closes its connection. Missing if it must keep that. */
+  readonly disconnect: (() => void) | undefined;
   /** Set while the statement is being cancelled. Resolves with the claim that blocks it. */
   displacement?: Promise<string>;
 }
@@ -56,7 +58,7 @@ export interface RunningStatement extends WorkCall {
 export class LockWaits {
   readonly #pool: { readonly waitingCount?: number; readonly options?: { max?: number } };
   readonly #query: PostgresQuery;
-  readonly #admission: Admission;
+  readonly #pooler: Pooler;
   readonly #running = new Set<RunningStatement>();
   /** The function that resumes each displaced transaction, and the claim that it waits for. */
   readonly #displaced = new Map<() => void, { readonly claim: string; readonly beganAt: number }>();
@@ -64,10 +66,10 @@ export class LockWaits {
   #seenAt = new Map<string, number>();
   #isWatching = false;
 
-  constructor(pool: PostgresPool, query: PostgresQuery, admission: Admission) {
+  constructor(pool: PostgresPool, query: PostgresQuery, pooler: Pooler) {
     this.#pool = pool as object;
     this.#query = query;
-    this.#admission = admission;
+    this.#pooler = pooler;
   }
 
   add(statement: RunningStatement): void {
@@ -93,26 +95,46 @@ export class LockWaits {
     });
   }
 
+  /** Resolves with whether a session runs a statement that waits for no lock. */
+  async isWorking(mark: string): Promise<boolean> {
+    const sessions = await this.#query(`SET LOCAL ROLE NONE; SELECT to_json(pid) FROM pg_stat_activity
+      WHERE application_name = '${mark}' AND state = 'active' AND wait_event_type IS DISTINCT FROM 'Lock'`);
+    return sessions.length > 0;
+  }
+
   async #watch(): Promise<void> {
     this.#isWatching = true;
     let hasDisplaced = false;
     while (this.#running.size + this.#displaced.size > 0) {
       await setTimeout(hasDisplaced ? NEXT_LOOK_MS : LOOK_MS);
+      const stall = this.#pooler.exists ? setInterval(() => this.#leavePooler(), STALL_MS) : undefined;
       hasDisplaced = await this.#look().catch(() => {
         // Without news of the locks, the displaced transactions must wait on the server.
         for (const resume of this.#displaced.keys()) resume();
         return false;
       });
+      clearInterval(stall);
     }
     this.#isWatching = false;
   }
 
+  /**
+   * Frees server connections of a pooler that is too full to answer a look, and so also a commit.
+   * No query can find or cancel the waiters then, but a pooler replaces the server connection of a client that leaves.
+   */
+  #leavePooler(): void {
+    const now = performance.now();
+    const stalled = [...this.#running].filter((each) => each.disconnect && now - each.startedAt >= STALL_MS);
+    if (stalled.length > 0) this.#pooler.admission.shrink();
+    for (const each of stalled) each.disconnect?.();
+  }
+
   get #places(): number {
-    return Math.floor(Math.min(this.#pool.options?.max ?? 0, this.#admission.limit) / 2);
+    return Math.floor(Math.min(this.#pool.options?.max ?? 0, this.#pooler.admission.limit) / 2);
   }
 
   get #isFull(): boolean {
-    return Boolean(this.#pool.waitingCount || this.#admission.waitingCount);
+    return Boolean(this.#pool.waitingCount || this.#pooler.admission.waitingCount);
   }
 
   /** Gives the places in slow queues to the oldest transactions. Returns the statements that may make room. */
@@ -130,7 +152,11 @@ export class LockWaits {
     const now = performance.now();
     const [running, displaced] = [[...this.#running], [...this.#displaced]];
     const isSlow = this.#isFull && running.some(({ startedAt }) => now - startedAt >= LOOK_MS);
-    if (!isSlow && displaced.length === 0) return false;
+    if (!isSlow && displaced.length === 0) {
+      // Only a query shows whether the pooler is full.
+      if (this.#pooler.exists && running.some(({ startedAt }) => now - startedAt >= PATIENCE_MS)) await this.#query('');
+      return false;
+    }
     const [[claims, held] = [{}, []]] = await this.#query<[Record<string, string>, string[]]>(
       locksSql([...new Set(displaced.map(([, { claim }]) => claim))]),
     );

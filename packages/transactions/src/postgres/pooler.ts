@@ -2,7 +2,7 @@ import type { PostgresQuery } from '@synod/runtime/internal/postgres';
 import { Admission } from './admission.ts';
 
 /** A short statement that takes this many milliseconds has stalled. */
-const STALL_MS = 500;
+export const STALL_MS = 500;
 
 const ADVICE = 'use its transaction mode, and raise its pool size (default_pool_size in PgBouncer).';
 

@@ -6,7 +6,7 @@ import type { Resource, ResourceCall } from '../types.ts';
 import { Branch } from './branch.ts';
 import { type Database, openDatabase } from './database.ts';
 import { Keys } from './keys.ts';
-import { WorkReport } from './work-report.ts';
+import { explainExhaustion, WorkReport } from './work-report.ts';
 
 /** The client's type where it is not inferred from the pool. Apps without PostgreSQL lack the types of `pg`. */
 interface QueryClient {
@@ -86,7 +86,9 @@ export function postgresResource<Operation = unknown, Client = QueryClient>(
       const gid = prefixOf(call) + id;
       const details = enter(call);
       const beganAt = performance.now();
-      if (details) details.explainDelay = () => database.pooler.explainDelay(beganAt);
+      if (details)
+        details.explainDelay = () =>
+          database.pooler.explainDelay(beganAt) ?? explainExhaustion(pool, beganAt - details.prepareTimeoutMs);
       // Until the key is bound, the database holds nothing that `abort` must undo.
       branches.set(gid, NOTHING_HELD);
       if (details?.key !== undefined) {

@@ -7,6 +7,9 @@ import type { RunningStatement, WorkCall } from './lock-waits.ts';
 
 const QUERY_CANCELED = '57014';
 
+/** Stands for the unknown claim of a query whose connection was closed to make room in a pooler. */
+const DISCONNECTED = 'disconnected';
+
 /** A transaction with more rows and statements than this is not kept in memory, and so is not repeated. */
 const MAX_ANSWERS = 10_000;
 
@@ -40,6 +43,8 @@ export class WorkSession {
   client!: PostgresClient & { connection?: EventEmitter; getTransactionStatus?(): unknown };
   isRepeatable = true;
   hasStaleResults = false;
+  /** Set once a query was disconnected although it waited for no lock. If that recurred, it might never finish. */
+  isSlow = false;
   /** The rule that `work` has broken. It can be set after `work` has returned. */
   misuse: Error | undefined;
   #isDisplaced = false;
@@ -164,6 +169,13 @@ export class WorkSession {
       if (++this.#answerCount > MAX_ANSWERS) this.isRepeatable = false;
       else outcome.answers.push(fields ?? text);
     };
+    let isDisconnected = false;
+    const disconnect = () => {
+      // The query may have returned too many rows since it began.
+      if (!this.isRepeatable) return;
+      isDisconnected = true;
+      this.#release(false);
+    };
     const running: RunningStatement = {
       mark: this.#mark,
       beganAt: this.#call.beganAt,
@@ -171,6 +183,7 @@ export class WorkSession {
       startedAt: performance.now(),
       isRepeatable,
       followsRows: this.#hasRows,
+      disconnect: isRepeatable && !this.isSlow ? disconnect : undefined,
     };
     this.#database.lockWaits.add(running);
     client.connection?.on('dataRow', record).on('commandComplete', record);
@@ -184,7 +197,19 @@ export class WorkSession {
     this.#database.lockWaits.delete(running);
     // A late cancellation must not hit the next query.
     const claim = running.displacement && (await running.displacement);
+    if (isDisconnected) return DISCONNECTED;
     return claim && outcome.error?.code === QUERY_CANCELED ? claim : outcome;
+  }
+
+  async #giveWay(claim: string): Promise<void> {
+    const { lockWaits } = this.#database;
+    if (claim === DISCONNECTED) {
+      this.isSlow = await lockWaits.isWorking(this.#mark);
+      // The session outlives its connection, and keeps its locks.
+      return this.#database.endSessions(`application_name = '${this.#mark}'`);
+    }
+    await this.#rollBack();
+    if (!this.#signal.aborted) await lockWaits.untilFree(claim, this.#call.beganAt, this.#signal);
   }
 
   /** Waits without a connection, and repeats the earlier queries. Returns a claim if one of them is displaced. */
@@ -192,8 +217,7 @@ export class WorkSession {
     this.#isDisplaced = true;
     this.#answerCount = 0;
     try {
-      await this.#rollBack();
-      if (!this.#signal.aborted) await this.#database.lockWaits.untilFree(claim, this.#call.beganAt, this.#signal);
+      await this.#giveWay(claim);
       await this.begin();
     } catch (error) {
       this.#failure ??= postgresFailedError(error, false);

@@ -1,5 +1,5 @@
 import { endedWorkError, invalidWorkError } from './errors.ts';
-import type { WorkReport } from './work-report.ts';
+import { outsideWork, type WorkReport } from './work-report.ts';
 import type { WorkSession } from './work-session.ts';
 
 const GAP = String.raw`(?:[\s;]|--[^\r\n]*[\r\n]|/\*(?:[^*]|\*(?!/))*\*/)`;
@@ -29,8 +29,23 @@ const viewOf = (session: WorkSession, own: object): object =>
     set: (_, name, value) => Reflect.set(own, name, value),
   });
 
-/** Recognises a query of Kysely, which `await` does not run. */
-const isQueryBuilder = (value: unknown): boolean => 'toOperationNode' in Object(value) && 'execute' in Object(value);
+/** A query of Kysely runs only in `execute`. One of Drizzle or Knex runs in `then`. */
+const isLazyQuery = (value: object): boolean =>
+  ('execute' in value || 'toSQL' in value) && ('toOperationNode' in value || 'then' in value);
+
+/** Searches a result, and the collections and plain objects in it. */
+function holdsLazyQuery(result: unknown): boolean {
+  const values = new Set([result]);
+  for (const value of values) {
+    if (typeof value !== 'object' || value === null) continue;
+    if (isLazyQuery(value)) return true;
+    if (Array.isArray(value) || value instanceof Set || value instanceof Map)
+      for (const each of value.values()) values.add(each);
+    else if (Object.getPrototypeOf(value) === Object.prototype)
+      for (const each of Object.values(value)) values.add(each);
+  }
+  return false;
+}
 
 /** Runs `work` with a view of the client that cannot end the transaction, or reach the connection's next user. */
 export async function runWork(
@@ -66,7 +81,7 @@ export async function runWork(
       return config;
     }
     const callback = typeof args.at(-1) === 'function' && (args.pop() as (error: unknown, result?: unknown) => void);
-    const result = session.misuse ? Promise.reject(session.misuse) : session.query(args[0], args[1]);
+    const result = session.misuse ? Promise.reject(session.misuse) : outsideWork(() => session.query(args[0], args[1]));
     return callback ? void result.then((value) => callback(null, value), callback) : track(result);
   };
   try {
@@ -74,7 +89,8 @@ export async function runWork(
     if (session.misuse || session.hasEnded) throw session.misuse ?? endedWorkError();
     // The caller of that query may have further statements, which would be missing from the commit.
     if (running > 0 && result !== false) throw invalidWorkError('returned during a query; await every query');
-    if (isQueryBuilder(result)) throw invalidWorkError('returned a query instead of its result; call its execute()');
+    if (holdsLazyQuery(result))
+      throw invalidWorkError('returned a query instead of its result; call its execute(), and await that');
     if (!isUsed && result !== false) report?.clientUnused();
     return result;
   } catch (error) {
