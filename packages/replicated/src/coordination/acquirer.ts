@@ -83,13 +83,14 @@ export class LeaseAcquirer {
     }
   }
 
-  /** Resolves when all names are released, or after `ms` milliseconds. */
-  async close(ms: number): Promise<void> {
+  /** Resolves when all names are released, or after `ms` milliseconds with the leases that are still held. */
+  async close(ms: number): Promise<Lease[]> {
     const { clock } = this.#parts;
     await interruptibleSleep(clock, ms, {
       wake: (end) => void Promise.all([...this.#leases].map(({ ended }) => ended)).then(end),
     });
     this.#applied.unsubscribe();
+    return [...this.#leases].filter(({ isOver }) => !isOver);
   }
 
   #onApplied(applied: AppliedCommand): void {

@@ -20,8 +20,8 @@ function numberOf(value: unknown): number {
 
 /** A negative duration is valid, because it may be the time until a deadline that has passed. */
 function durationOf(what: string, value: unknown): number {
-  // Releases up to 0.5.0 took these for 0.
-  const ms = value === null || value === '' ? 0 : numberOf(value);
+  // Releases up to 0.5.0 took null for 0.
+  const ms = value === null ? 0 : numberOf(value);
   if (Number.isNaN(ms)) throw invalid(what, 'pass a number of milliseconds');
   return ms;
 }
@@ -54,7 +54,7 @@ export function readCoordinateArguments(options: unknown) {
 }
 
 /** The values of `once` that mean what they say. The text `false` would count as true. */
-const FLAGS: readonly unknown[] = [true, 1, '1', 'true', false, 0, '', null];
+const FLAGS: readonly unknown[] = [true, 1, '1', 'true', false, 0, null];
 
 /** @throws SynodError `OPTION_INVALID`. */
 export function readElectArguments(job: unknown, options: unknown) {

@@ -61,7 +61,7 @@ export interface Coordination
     logic: TMachine | Protocol<TMachine>,
     ...options: SpawnArguments<TMachine>
   ): Promise<Singleton<TMachine>>;
-  /** Aborts this node's jobs and releases its leases. `system.shutdown()` calls this automatically. */
+  /** Aborts this node's jobs and locks, and waits up to 2 seconds for them. `system.shutdown()` calls this. */
   close(): Promise<void>;
 }
 

@@ -1,12 +1,12 @@
 import { LeaseAcquirer } from './acquirer.ts';
 import { readElectArguments, readLockArguments } from './arguments.ts';
 import { Elections, type ElectOptions, type LeaderJob } from './elections.ts';
-import { coordinationStoppedError } from './errors.ts';
+import { abandonedWarning, coordinationStoppedError } from './errors.ts';
 import { checkLeaseName } from './limits.ts';
 import { acquireLock, type Lock, type LockOptions } from './locks.ts';
 import type { CoordinationDeps } from './parts.ts';
 
-/** How long a node that stops waits until its jobs have ended and their names are released, in milliseconds. */
+/** How long a node that stops waits until its jobs have ended and its locks are released, in milliseconds. */
 const CLOSE_MS = 2_000;
 
 /** Runs one node's elections and locks on the replicated lease table. */
@@ -34,11 +34,16 @@ export class LeaseCoordinator {
     return acquireLock({ ...this.#parts, acquirer: this.#acquirer, stop: this.#stop.signal }, name, options);
   }
 
-  /** Cancels waiting calls, aborts jobs and releases all names. */
+  /** Cancels waiting calls, aborts the signals of jobs and locks, and waits for their names to be released. */
   close(): Promise<void> {
     this.#closing ??= (async () => {
       this.#stop.abort(coordinationStoppedError());
-      await this.#acquirer.close(CLOSE_MS);
+      const held = await this.#acquirer.close(CLOSE_MS);
+      const { running } = this.elections;
+      const keys = new Set([...held, ...running].map(({ name }) => name));
+      // One entry names them all, because the log limits the entries of a code.
+      if (keys.size > 0) this.#parts.warn(abandonedWarning([...keys]));
+      for (const lease of held) if (!running.has(lease)) lease.abandon();
     })();
     return this.#closing;
   }

@@ -3,8 +3,9 @@ import type { LeaseAcquirer } from './acquirer.ts';
 import { jobAbortedWarning, jobOverrunError, resultDroppedWarning } from './errors.ts';
 import type { Lease } from './lease.ts';
 import { type JobRun, MAX_RUNS } from './names.ts';
+import { Overruns } from './overruns.ts';
 import type { CoordinationDeps } from './parts.ts';
-import { comesFrom, countOverrun, isResult, type LeaderJob, type Returned, runJob } from './runs.ts';
+import { comesFrom, isResult, type LeaderJob, type Returned, runJob } from './runs.ts';
 import { earliestServingRun, wallTimeOf } from './times.ts';
 import { anySignal, interruptibleSleep } from './waiting.ts';
 
@@ -43,11 +44,8 @@ interface Call {
   readonly retry: RetryPause | undefined;
 }
 
-/** The result of a call; undefined if the job was interrupted and must run again. */
-type Outcome<T> = { readonly value: T | undefined } | undefined;
-
-/** A call fails when its job has outlasted this many leases. */
-const MAX_OVERRUNS = 3;
+/** The result of a call, or a run that has lost its lease. */
+type Outcome<T> = { readonly value: T | undefined } | { readonly hasResult: boolean };
 
 /** Runs jobs on one node at a time. */
 export class Elections {
@@ -57,9 +55,15 @@ export class Elections {
    * If the run's number is unknown, `at` is a time after its end.
    */
   readonly #answered = new Map<string, JobRun>();
+  readonly #running = new Set<Lease>();
 
   constructor(parts: ElectionParts) {
     this.#parts = parts;
+  }
+
+  /** The leases of the jobs that have not returned yet, including lost ones. */
+  get running(): ReadonlySet<Lease> {
+    return this.#running;
   }
 
   /**
@@ -77,18 +81,20 @@ export class Elections {
     const since = once ? earliestServingRun(this.#answered.get(name), wallTimeOf(clock), togetherMs) : null;
     const { signal, done } = anySignal([stop, options.signal]);
     const call = { name, since, signal, callerSignal: options.signal, retry };
+    const overruns = new Overruns(once);
+    let runs = 0;
     try {
-      for (let overruns = 0; overruns < MAX_OVERRUNS; ) {
+      for (; overruns.allowsRepeat; runs++) {
         const lease = await this.#acquire(call);
         if (!lease) return undefined;
         const outcome = await this.#run(lease, job, call).catch((error: unknown) => {
           if (!retry || signal.aborted || isSynodError(error, 'SYSTEM_STOPPED')) throw error;
           return interruptibleSleep(clock, retry(error), { signal });
         });
-        if (outcome) return outcome.value;
-        if (!retry && !signal.aborted) overruns = countOverrun(overruns, lease, once);
+        if (outcome && 'value' in outcome) return outcome.value;
+        if (outcome && !retry && !signal.aborted) overruns.add(lease, outcome.hasResult);
       }
-      const error = jobOverrunError(name, MAX_OVERRUNS, leaseMs);
+      const error = jobOverrunError(name, runs, leaseMs);
       warn(error);
       throw error;
     } catch (error) {
@@ -118,10 +124,11 @@ export class Elections {
   async #run<T>(lease: Lease, job: LeaderJob<T>, call: Call): Promise<Outcome<T>> {
     const { since, signal, retry } = call;
     let returned: Returned<T>;
+    this.#running.add(lease);
     try {
-      returned = await runJob(job, lease, signal);
+      returned = await runJob(job, lease, signal).finally(() => this.#running.delete(lease));
     } catch (error) {
-      if (lease.isOver && comesFrom(error, lease.signal)) return undefined;
+      if (lease.isOver && comesFrom(error, lease.signal)) return { hasResult: false };
       // Without `retry`, a failed job counts as done: it may have had effects, and its caller gets the error.
       await this.#release(lease, since && !retry && !signal.aborted ? wallTimeOf(this.#parts.clock) : null);
       throw error;
@@ -132,7 +139,7 @@ export class Elections {
   async #finish<T>(lease: Lease, { value, wasTold }: Returned<T>, call: Call): Promise<Outcome<T>> {
     const { name, since, callerSignal, retry } = call;
     const { clock, warn } = this.#parts;
-    if (lease.isOver && (wasTold || retry)) return undefined;
+    if (lease.isOver && (wasTold || retry)) return { hasResult: isResult(value) };
     if (!since) {
       await lease.release();
       return { value };

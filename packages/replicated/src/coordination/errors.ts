@@ -15,6 +15,12 @@ export const leaseLostWarning = (key: string, leaseMs: number, wasBlocked: boole
       : `The ${subjectOf(key)} has lost its lease of ${leaseMs} ms, because no majority renewed it in time. Another node may take over; check the other nodes and the network, or raise leaseMs.`,
   );
 
+export const abandonedWarning = (keys: readonly string[]) =>
+  new SynodError(
+    'LEASE_ABANDONED',
+    `This node stops with unfinished work: ${keys.map(subjectOf).join(', ')}. Another node may take over when the lease expires; await jobs and release locks before the shutdown, or end them when their signal is aborted.`,
+  );
+
 export const jobOverrunError = (key: string, runs: number, leaseMs: number) =>
   new SynodError(
     'JOB_OUTLASTS_LEASE',

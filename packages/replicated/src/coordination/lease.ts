@@ -32,7 +32,8 @@ export class Lease {
   #end = () => {};
   #isOver = false;
   #wasBlocked = false;
-  #wasRenewed = false;
+  readonly #requestedAt: number;
+  #renewedForMs = 0;
   /** When the timer of the next renewal is due. Infinite while a renewal waits for its answer. */
   #renewsAt = Number.POSITIVE_INFINITY;
   #endsAt: number;
@@ -43,6 +44,7 @@ export class Lease {
     this.#parts = parts;
     this.name = name;
     this.token = token;
+    this.#requestedAt = requestedAt;
     this.ended = new Promise((resolve) => {
       this.#end = resolve;
     });
@@ -75,8 +77,15 @@ export class Lease {
     return this.#wasBlocked;
   }
 
-  get wasRenewed(): boolean {
-    return this.#wasRenewed;
+  /** The time from the request of the lease to that of its last renewal. 0 if it was never renewed. */
+  get renewedForMs(): number {
+    return this.#renewedForMs;
+  }
+
+  /** Ends the renewals without a release, so that the other nodes wait for the lease to expire. */
+  abandon(): void {
+    this.#stop(leaseLostError(this.name));
+    this.#end();
   }
 
   /** Aborts the signal, but keeps the name until `release`. */
@@ -122,8 +131,7 @@ export class Lease {
   }
 
   #lose(): void {
-    this.#stop(leaseLostError(this.name));
-    this.#end();
+    this.abandon();
     this.#parts.warn(leaseLostWarning(this.name, this.#parts.leaseMs, this.#wasBlocked));
   }
 
@@ -168,7 +176,7 @@ export class Lease {
       // Safe even after the old expiry time: had another node acquired the name, the renewal would have failed.
       this.#endsAt = leaseEndOf(this.#parts, requestedAt);
       this.#renewal = this.#renewLater(requestedAt);
-      this.#wasRenewed = true;
+      this.#renewedForMs = requestedAt - this.#requestedAt;
       this.#wasBlocked = false;
     } else if (!this.isOver) this.#lose();
   }

@@ -21,7 +21,7 @@ export interface Lock extends AsyncDisposable {
   readonly name: string;
   /** Fencing token, higher than that of every earlier holder. The protected resource can reject lower tokens. */
   readonly token: number;
-  /** Aborted when the lock is lost or released. */
+  /** Aborted when the lock is lost or released, and when its node begins to stop. */
   readonly signal: AbortSignal;
   /** Releases the lock. Does nothing if it is already lost or released. */
   release(): Promise<void>;
@@ -64,11 +64,8 @@ export async function acquireLock(
 
 function held(lease: Lease, name: string, stop: AbortSignal): Lock {
   const release = async () => void (await lease.release());
-  // Unlike a job, a lock has no promise to wait for, so a stopping node releases it immediately.
-  const quit = () => {
-    lease.quit(stop.reason);
-    void release();
-  };
+  const quit = () => lease.quit(stop.reason);
+  if (stop.aborted) quit();
   void lease.ended.then(onAbort(stop, quit));
   return { name, token: lease.token, signal: lease.signal, release, [Symbol.asyncDispose]: release };
 }

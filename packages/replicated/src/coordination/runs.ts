@@ -52,12 +52,3 @@ export function comesFrom(error: unknown, signal: AbortSignal): boolean {
     (error instanceof Error && (error.name === 'AbortError' || error.cause === signal.reason))
   );
 }
-
-/**
- * Counts the lost leases of a call that a repeat would probably lose again. A partition heals, so it does not count.
- * Without `once`, the job may be a lasting leader, which must also survive any number of pauses.
- */
-export function countOverrun(before: number, { wasBlocked, wasRenewed }: Lease, once: boolean): number {
-  if (once) return wasBlocked || !wasRenewed ? before + 1 : before;
-  return wasBlocked && !wasRenewed ? before + 1 : 0;
-}

@@ -87,6 +87,9 @@ describe('arguments', () => {
       ['options', elect, 'x', job, controller.signal],
       ['togetherMs', elect, 'x', job, { togetherMs: NaN }],
       ['togetherMs', elect, 'x', job, { togetherMs: -Infinity }],
+      ['togetherMs', elect, 'x', job, { togetherMs: '' }],
+      ['timeoutMs', lock, 'x', { timeoutMs: '' }],
+      ['once', elect, 'x', job, { once: '' }],
       ['once', elect, 'x', job, { once: 'false' }],
       ['signal', elect, 'x', job, { signal: controller }],
       ['callback', lock, 'x', job],
@@ -141,7 +144,7 @@ describe('three nodes', () => {
     expect(ran).toHaveLength(2);
   });
 
-  it('take over the lock and job of a node immediately when it shuts down', async () => {
+  it('take over the released lock and the job of a node immediately when it shuts down', async () => {
     const { clock, settle, a, b, c } = await cluster();
     const lock = await settle(a.lock('x'));
     const next = b.lock('x');
@@ -158,6 +161,7 @@ describe('three nodes', () => {
     const ending = a.system.shutdown();
     expect(lock.signal.aborted).toBe(true);
     const began = clock.now();
+    void lock.release();
     await settle(next);
     await settle(ending);
     expect(clock.now() - began).toBeLessThan(2_000);

@@ -173,6 +173,7 @@ describe('a job whose node stops', () => {
     void a.close().then(() => (isClosed = true));
     await world.clock.advance(5 * LEASE_MS);
     expect(await Promise.all(calls)).toEqual(results);
+    if (workMs > 2_000) expect(world.logged.shift()).toMatch(/^a LEASE_ABANDONED.*"x"/);
     if (results[1]) expect(world.logged).toEqual([expect.stringMatching(/^a JOB_.*"x".* run it again/)]);
   });
 });
@@ -209,6 +210,30 @@ describe('a job that outlasts its lease', () => {
     const { ran, results } = await runOnThree({ once }, (signal) => signal.throwIfAborted());
     expect(ran).toHaveLength(9);
     expect(results).toEqual(Array(3).fill('JOB_OUTLASTS_LEASE'));
+  });
+
+  it.each([true, false])('fails each call after two aborted runs with a result (once: %s)', async (once) => {
+    const { ran, results } = await runOnThree({ once }, (signal) => signal.aborted);
+    expect(ran).toHaveLength(6);
+    expect(results).toEqual(Array(3).fill('JOB_OUTLASTS_LEASE'));
+  });
+
+  it.each([
+    { minutes: 1, outcome: ['JOB_OUTLASTS_LEASE', 10] },
+    { minutes: 11, outcome: ['still leads', 12] },
+  ])('without once, and blocked after $minutes minutes of each run: $outcome', async ({ minutes, outcome }) => {
+    const world = new LeaseTestCluster();
+    const { coordinator, clock, block } = world.node('a', { leaseMs: 60_000 });
+    let runs = 0;
+    const run = async ({ signal }: Leadership) => {
+      if (++runs === 12) return 'still leads';
+      await new Promise<void>((resolve) => clock.setTimer(resolve, minutes * 60_000));
+      await block(15 * 60_000);
+      return signal.throwIfAborted();
+    };
+    const call = coordinator.elect('x', run, { once: false }).catch(({ code }) => code);
+    await world.clock.advance(6 * 3_600_000);
+    expect([await call, runs]).toEqual(outcome);
   });
 
   it.each([

@@ -4,7 +4,7 @@ import { Elections } from '../../../src/coordination/elections.ts';
 import * as errors from '../../../src/coordination/errors.ts';
 import { Lease } from '../../../src/coordination/lease.ts';
 import { leaseTableMachine } from '../../../src/coordination/names.ts';
-import * as runs from '../../../src/coordination/runs.ts';
+import { Overruns } from '../../../src/coordination/overruns.ts';
 import * as singletons from '../../../src/coordination/singletons.ts';
 import * as times from '../../../src/coordination/times.ts';
 import type { CoordinationProperty } from './oracle.ts';
@@ -109,7 +109,7 @@ export const mistakes: readonly Mistake[] = [
     mistake: 'a job that blocks its process is repeated for ever',
     firstSeed: 19,
     violates: 'repeats end',
-    inject: () => vi.spyOn(runs, 'countOverrun').mockReturnValue(0),
+    inject: () => vi.spyOn(Overruns.prototype, 'add').mockReturnValue(),
   },
   {
     mistake: 'the log does not name the job that has lost its lease',
