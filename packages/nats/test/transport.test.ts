@@ -101,20 +101,26 @@ describe('two nodes with one name', () => {
     expect(results.filter(({ status }) => status === 'rejected')).toMatchObject([{ reason: { code: 'NODE_TAKEN' } }]);
   });
 
-  it('a copy of a storage stays out when the name is free again, but an empty storage does not', async (context) => {
+  it('a copy of a storage stays out when the name is free again, but another storage does not', async (context) => {
     const { url } = await startNatsServer(context);
-    const [copy, empty] = [createMemoryStorage(), createMemoryStorage()];
+    const [disk, copy, empty] = [createMemoryStorage(), createMemoryStorage(), createMemoryStorage()];
     const start = (storage = createMemoryStorage()) =>
       createSystem({ node: 'n1', storage, transport: createNatsTransport({ cluster: 'test', servers: url }) });
-    await (await start(copy)).shutdown();
-    const original = await start();
+    const original = await start(disk);
     context.onTestFinished(() => original.shutdown());
+    await copy.open('n1');
+    await copy.write('system', [{ field: 'lineage', kind: 'value', value: (await disk.recover('system'))?.lineage }]);
+    await copy.close();
     await expect(start(copy)).rejects.toMatchObject({ code: 'NODE_COPY_REFUSED' });
     await expect(start(empty)).rejects.toMatchObject({ code: 'NODE_TAKEN' });
     await expect(start(empty)).rejects.toMatchObject({ code: 'NODE_TAKEN' });
     await original.shutdown();
     await expect(start(copy)).rejects.toMatchObject({ code: 'NODE_COPY_REFUSED' });
-    await (await start(empty)).shutdown();
+    const successor = await start(empty);
+    context.onTestFinished(() => successor.shutdown());
+    await expect(start(disk)).rejects.toMatchObject({ code: 'NODE_TAKEN' });
+    await successor.shutdown();
+    await (await start(disk)).shutdown();
   });
 
   it('the reconnecting one stops with NODE_TAKEN if the other took its name during an outage', {

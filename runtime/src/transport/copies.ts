@@ -1,8 +1,9 @@
 import { isSynodError, SynodError } from '@synod/protocol';
 import type { Hello } from './codec.ts';
 import type { Connection } from './connection.ts';
-import { renewedError } from './endings.ts';
+import { type ConnectionEnd, renewedError } from './endings.ts';
 import type { TransportSettings } from './settings.ts';
+import type { StorageStanding } from './standing.ts';
 
 /*
  * HANDSHAKE_DUPLICATE does not prove a second process: both sides may have dialled at once, or the connection of a dead
@@ -11,13 +12,14 @@ import type { TransportSettings } from './settings.ts';
  *   copy of n3                           n1                               n3
  *      | -- ticket "ask … as 7f3…" ----> |                                |
  *      | <------- HANDSHAKE_DUPLICATE -- | -- ticket "other than 7f3…" -> |
- *      |                                 | <---------------------- hello -|    unless its own id is 7f3…
+ *      |                                 | <-------- NODE_COPY_REFUSED -- |    same lineage, other process
  *      | -- ticket "ask … as 7f3…" ----> |
  *      | <--------- NODE_COPY_REFUSED -- |
  *
  * The proof depends on no timeout, and never turns against the process at the known address. Only a process that has
- * started with data sends an id (standing.ts). A node of 0.5.0 sends none, and takes the question for an ordinary dial.
- * Both sides end a question with CONNECTION_RENEWED, which no release reports as a refusal.
+ * started with data sends an id, which begins with the lineage of its storage (standing.ts). Any other end of the
+ * question proves nothing. A node of 0.5.0 sends no id, and takes the question for an ordinary dial. That dial ends with
+ * CONNECTION_RENEWED, which no release reports as a refusal.
  */
 const QUESTION = 'other than ';
 
@@ -50,24 +52,18 @@ export class CopyDetector {
     if (url !== undefined) this.#questions.set(peer, { connection: this.#host.dial(peer, url, QUESTION + id), id });
   }
 
-  /** Ends the connection if `hello` answers a question of this node. Returns whether it does. */
-  takeAnswer(connection: Connection, { node, cluster }: Hello): boolean {
-    const question = this.#questions.get(connection.dialled ?? '');
-    if (question?.connection !== connection) return false;
-    if (node === connection.dialled && cluster === this.#host.settings.cluster)
-      this.#copies.add(`${node} ${question.id}`);
-    if (this.#copies.size > MAX_COPIES) this.#copies.delete(this.#copies.values().next().value as string);
-    connection.close(renewedError());
-    return true;
+  /** Whether the connection is an open question of this node. */
+  isQuestion(connection: Connection): boolean {
+    return this.#questions.get(connection.dialled ?? '')?.connection === connection;
   }
 
   /** Answers an incoming question, or refuses a known copy. Returns false for any other connection. */
-  intercept(connection: Connection, { node, cluster }: Hello, ownId: string | undefined): boolean {
+  intercept(connection: Connection, { node, cluster }: Hello, own: StorageStanding | undefined): boolean {
     const { ticket, address } = connection.socket;
     if (cluster !== this.#host.settings.cluster) return false;
     if (ticket?.startsWith(QUESTION)) {
-      if (ticket !== QUESTION + ownId) connection.accept(false);
-      connection.close(renewedError());
+      const isCopied = own && ticket.startsWith(QUESTION + own.lineage) && ticket !== QUESTION + processIdOf(own);
+      connection.close(isCopied ? copiedError(node) : renewedError());
       return true;
     }
     if (!this.#copies.has(`${node} ${processIdIn(ticket)}`)) return false;
@@ -77,9 +73,14 @@ export class CopyDetector {
     return true;
   }
 
-  closed(connection: Connection): void {
+  /** Takes the answer if the connection was a question of this node. Returns whether it was. */
+  takeAnswer(connection: Connection, { code, byPeer }: ConnectionEnd): boolean {
+    if (!this.isQuestion(connection)) return false;
     const { dialled = '' } = connection;
-    if (this.#questions.get(dialled)?.connection === connection) this.#questions.delete(dialled);
+    if (byPeer && code === 'NODE_COPY_REFUSED') this.#copies.add(`${dialled} ${this.#questions.get(dialled)?.id}`);
+    if (this.#copies.size > MAX_COPIES) this.#copies.delete(this.#copies.values().next().value as string);
+    this.#questions.delete(dialled);
+    return true;
   }
 
   #urlOf(node: string): string | undefined {
@@ -93,9 +94,14 @@ export class CopyDetector {
   }
 }
 
+export const processIdOf = ({ lineage, id }: StorageStanding): string => lineage + id;
+
 export const withProcessId = (ticket: string, id: string | undefined): string => (id ? `${ticket} as ${id}` : ticket);
 
-const processIdIn = (ticket = ''): string | undefined => /^ask \S+ as (\w{8}) /.exec(ticket)?.[1];
+const processIdIn = (ticket = ''): string | undefined => /^ask \S+ as (\w{16}) /.exec(ticket)?.[1];
+
+const copiedError = (peer: string) =>
+  new SynodError('NODE_COPY_REFUSED', `${peer} has met a process on a copy of this node's disk; remove that process.`);
 
 const copyError = (node: string, address = 'an unknown address') =>
   new SynodError(

@@ -2,7 +2,7 @@ import { SynodError } from '@synod/protocol';
 import type { AdmissionPolicy } from './admission.ts';
 import type { Hello } from './codec.ts';
 import type { Connection } from './connection.ts';
-import { CopyDetector, withProcessId } from './copies.ts';
+import { CopyDetector, processIdOf, withProcessId } from './copies.ts';
 import { type ConnectionEnd, renewedError, surplusConnectionError, tokenInUseError } from './endings.ts';
 import { certificateNameError } from './mutual-tls.ts';
 import { NameOwners } from './name-owners.ts';
@@ -119,7 +119,7 @@ export class GuardedTransport extends SocketTransport {
     const { origin, proof } = connection.socket;
     const { node, token } = hello;
     const { nodeOf, hasTrust } = this.#policy;
-    if (this.#copies.takeAnswer(connection, hello)) return;
+    if (this.#copies.isQuestion(connection)) return connection.close(renewedError());
     const outgoing = connection.dialled === undefined ? this.#answeredBy(connection, node) : connection;
     if (outgoing) return this.#reached(connection, hello, outgoing);
     if (proof?.name !== undefined && proof.name !== node)
@@ -128,7 +128,7 @@ export class GuardedTransport extends SocketTransport {
     if (nodeOf && token !== undefined)
       return this.#lookups.add(connection, () => this.#checkToken(connection, hello, token));
     if (origin !== undefined || (hasTrust && !proof)) return connection.close(noTokenError(node));
-    if (this.#copies.intercept(connection, hello, this.#standing?.id)) return;
+    if (this.#copies.intercept(connection, hello, this.#standing)) return;
     // `identifyNode` gets an answer, but no connection.
     if (this.#callsBack && hello.cluster !== this.settings.clusterName) return this.#callBack(connection, hello);
     this.#admit(connection, hello);
@@ -136,7 +136,6 @@ export class GuardedTransport extends SocketTransport {
 
   override confirmed(connection: Connection): void {
     super.confirmed(connection);
-    this.#standing?.accepted();
     this.#successors.answered(connection.peer ?? '');
     if (this.#waiting.size === 0) return;
     this.#refuseWaiting(connection, this.#visitors.has(connection) ? tokenInUseError : surplusConnectionError);
@@ -146,12 +145,12 @@ export class GuardedTransport extends SocketTransport {
     this.#tickets.delete(connection);
     this.#waiting.delete(connection);
     this.#lookups.closed(connection);
-    this.#copies.closed(connection);
+    const wasQuestion = this.#copies.takeAnswer(connection, ending);
     super.closed(connection, ending);
     this.#successors.closed(connection, ending);
     const wasReached = ending.wasOpen || ending.code === 'HANDSHAKE_DUPLICATE';
     this.#refuseWaiting(connection, wasReached ? surplusConnectionError : (node) => callBackError(node, ending.code));
-    if (!ending.wasOpen && !this.#isStopped) this.#handshakeFailed(connection, ending);
+    if (!ending.wasOpen && !wasQuestion && !this.#isStopped) this.#handshakeFailed(connection, ending);
   }
 
   #handshakeFailed(connection: Connection, { code, byPeer }: ConnectionEnd): void {
@@ -159,7 +158,6 @@ export class GuardedTransport extends SocketTransport {
     if (!isOutgoing && !byPeer && code === 'HANDSHAKE_DUPLICATE') this.#copies.suspect(connection);
     // Only a node that this one has chosen to dial can keep it out.
     if (!isOutgoing || !byPeer) return;
-    if (code === 'HANDSHAKE_DUPLICATE') this.#standing?.waits();
     if (code !== 'NODE_COPY_REFUSED' || !this.#standing?.mayBeCopy) return;
     this.#standing.expel();
     // The system stops its transport last, and the name may become free before that.
@@ -182,7 +180,7 @@ export class GuardedTransport extends SocketTransport {
 
   #ask(node: string, url: string): Connection {
     const incarnation = this.#successors.incarnationOf(this.self);
-    const id = this.#standing?.mayBeCopy ? this.#standing.id : undefined;
+    const id = this.#standing?.mayBeCopy ? processIdOf(this.#standing) : undefined;
     if (!this.#callsBack && incarnation <= 1 && !id) return this.#dial(node, url);
     // The option `random` is predictable. The value of a ticket does not affect a simulated run.
     const secret = withIncarnation(withProcessId(this.#callsBack ? newSecret() : '-', id), incarnation);
@@ -223,7 +221,7 @@ export class GuardedTransport extends SocketTransport {
     const name = await this.#nameOf(token);
     if (connection.phase !== 'checking') return;
     if (name !== hello.node) return connection.close(noTokenError(hello.node));
-    if (this.#copies.intercept(connection, hello, this.#standing?.id)) return;
+    if (this.#copies.intercept(connection, hello, this.#standing)) return;
     this.#admitVisitor(connection, hello);
     if (['checking', 'waiting'].includes(connection.phase)) this.limitHandshakes(connection);
   }
@@ -273,8 +271,8 @@ export class GuardedTransport extends SocketTransport {
   }
 }
 
-/** Without hyphens, because a ticket has at most 64 characters. */
-const newSecret = (): string => crypto.randomUUID().replaceAll('-', '');
+/** In base 36, because a ticket has at most 64 characters. */
+const newSecret = (): string => BigInt(`0x${crypto.randomUUID().replaceAll('-', '')}`).toString(36);
 
 const noTokenError = (node: string) =>
   new SynodError(

@@ -22,7 +22,7 @@ import type { Connection } from './connection.ts';
  *    newcomer's next attempt succeeds.
  * 3. A member's name is reserved even while it is not connected. A node that uses this name but listens at another URL
  *    is also refused with HANDSHAKE_DUPLICATE, unless it is the member's successor (successors.ts).
- * 4. A newcomer with data that is proven to run beside the node of its name stops, and stays out (copies.ts).
+ * 4. A newcomer that is proven to run on a copy of a running node's storage stops, and stays out (copies.ts).
  */
 
 /** Whether `self` is the one of the pair that decides which connection stays: the one that sorts first. */

@@ -1,4 +1,5 @@
 import { address, SynodError } from '@synod/protocol';
+import { seedFrom } from '@synod/statechart/internal';
 import type { SYSTEM_ACTOR } from '../watches.ts';
 import { OWNER, type OwnedEvents, type TransportOwner } from './owner.ts';
 
@@ -13,14 +14,13 @@ interface Refusal {
 
 interface Stored {
   readonly refusal?: Refusal | null;
-  /** Set while a storage that began empty waits for the node's name. A restart does not make it a copy. */
-  readonly isWaiting?: boolean;
+  readonly lineage?: string;
 }
 
 /**
- * Whether a node's storage may join its cluster. A storage is locked while its node runs. So if a node with data runs
- * twice, its storage was copied. The refusal of the copy is stored, because a supervisor would restart the process
- * until the original is down.
+ * Whether a node's storage may join its cluster. An empty storage gets a random id, its lineage. A storage is locked
+ * while its node runs, so two processes with one lineage prove a copy. The refusal of the copy is stored, because a
+ * supervisor would restart the process until the original is down.
  */
 export class StorageStanding {
   /** Identifies this process. Its value does not affect a simulated run. */
@@ -28,13 +28,14 @@ export class StorageStanding {
   readonly #owner: TransportOwner;
   readonly #node: string;
   readonly #cluster: string;
-  #state: 'empty' | 'waiting' | 'used' = 'empty';
+  #lineage: string;
   #mayBeCopy = false;
 
   private constructor(owner: TransportOwner, node: string, cluster: string) {
     this.#owner = owner;
     this.#node = node;
     this.#cluster = cluster;
+    this.#lineage = defaultLineage(node);
   }
 
   /** Undefined for a transport without a system. */
@@ -47,29 +48,29 @@ export class StorageStanding {
     return this.#mayBeCopy;
   }
 
+  get lineage(): string {
+    return this.#lineage;
+  }
+
+  /** Whether another process of this node has the same lineage. A process of 0.5.0 reports none. */
+  hasLineage(lineage = defaultLineage(this.#node)): boolean {
+    return lineage === this.#lineage;
+  }
+
   /** Call before the transport starts. @throws SynodError `NODE_COPY_REFUSED`, or an error of the storage. */
   async check(): Promise<void> {
     const { host, incarnation } = this.#owner;
-    if (incarnation === 1) return;
-    const { refusal, isWaiting } = ((await host.storage.recover(RECORD)) ?? {}) as Stored;
-    this.#state = isWaiting ? 'waiting' : 'used';
-    this.#mayBeCopy = !isWaiting;
+    if (incarnation === 1) {
+      this.#lineage = this.id;
+      // Writes keep their order, so the start need not wait for this one.
+      return this.#writeOrWarn('lineage', this.#lineage);
+    }
+    const { refusal, lineage } = ((await host.storage.recover(RECORD)) ?? {}) as Stored;
+    if (lineage) this.#lineage = lineage;
+    this.#mayBeCopy = true;
     if (refusal?.cluster !== this.#cluster) return;
     if (globalThis.process?.env.SYNOD_READMIT !== refusal.id) throw copyRefusedError(this.#node, refusal.id);
     await this.#write('refusal', null);
-  }
-
-  /** Call when the node's name seems to be in use. */
-  waits(): void {
-    if (this.#state !== 'empty') return;
-    this.#state = 'waiting';
-    this.#writeOrWarn('isWaiting', true);
-  }
-
-  /** Call when the node was accepted under its name. */
-  accepted(): void {
-    if (this.#state === 'waiting') this.#writeOrWarn('isWaiting', false);
-    this.#state = 'used';
   }
 
   /** Stores that this storage is a copy, and returns the error that says so. */
@@ -97,6 +98,9 @@ export class StorageStanding {
     });
   }
 }
+
+/** For a used storage without a lineage, such as one of 0.5.0. A random id would differ from that of an earlier copy. */
+const defaultLineage = (node: string): string => seedFrom(node).toString(16).padStart(8, '0');
 
 const copyRefusedError = (node: string, id: string) =>
   new SynodError(

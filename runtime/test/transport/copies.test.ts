@@ -9,10 +9,11 @@ import { createMemoryStorage, createSystem, createVirtualClock, type LogEntry } 
 
 const REFUSED = { code: 'NODE_COPY_REFUSED' };
 
-/** A storage on which a node has run before. */
-async function usedStorage(node: string) {
+/** A storage on which a node has run before. Without `lineage`, it is one of 0.5.0. */
+async function usedStorage(node: string, lineage?: unknown) {
   const storage = createMemoryStorage();
   await storage.open(node);
+  if (lineage) await storage.write('system', [{ field: 'lineage', kind: 'value', value: lineage }]);
   await storage.close();
   return storage;
 }
@@ -23,7 +24,7 @@ describe.each([
   { setup: 'membership', hasMembers: true, wire: {} },
 ])('with $setup,', ({ hasMembers, wire }) => {
   /** n1 on the machine a, and n2 on the machine b. */
-  async function deploy() {
+  async function deploy(disk = 'old') {
     const time = createVirtualClock();
     const network = new SimulatedNetwork(time, { megabits: 100, roundTripMs: 20 });
     const urls = new Map<string, string>();
@@ -55,16 +56,16 @@ describe.each([
     }
 
     const n1 = await start('n1', 'a', await usedStorage('n1'));
-    const n2 = await start('n2', 'b', await usedStorage('n2'));
+    const n2 = await start('n2', 'b', disk === 'old' ? await usedStorage('n2') : undefined);
     await time.advance(3_000);
     const refusals = () => logged.filter(({ code }) => code === REFUSED.code);
     return { time, urls, start, n1, n2, refusals };
   }
 
-  it('a copy stops, and stays out until an operator readmits it', async () => {
+  it.each(['old', 'new'])('a copy of the %s disk stops, and stays out until an operator readmits it', async (disk) => {
     onTestFinished(() => void vi.unstubAllEnvs());
-    const { time, urls, start, n2, refusals } = await deploy();
-    const copy = await start('n2', 'c', await usedStorage('n2'));
+    const { time, urls, start, n2, refusals } = await deploy(disk);
+    const copy = await start('n2', 'c', await usedStorage('n2', (await n2.storage.recover('system'))?.lineage));
     await time.advance(3_000);
     expect(refusals().map(({ node, level }) => `${node} ${level}`)).toEqual(['n1 warning', 'n2 error']);
     expect(await copy.system.closed).toMatchObject(REFUSED);
@@ -108,6 +109,22 @@ describe.each([
     await time.advance(30_000);
     expect(refusals()).toEqual([]);
     expect(next.isIn()).toBe(true);
-    expect(await next.storage.recover('system')).toEqual({ isWaiting: false });
+  });
+
+  it.each(['old', 'new'])('a node on its %s disk waits for a successor that began with an empty one', async (disk) => {
+    const { time, urls, start, n2, refusals } = await deploy(disk);
+    n2.losePower();
+    const successor = await start('n2', 'c');
+    urls.set('n2', successor.url);
+    await time.advance(30_000);
+    expect(successor.isIn()).toBe(true);
+    const original = await start('n2', 'b', n2.storage);
+    await time.advance(5_000);
+    expect(original.isIn()).toBe(false);
+    successor.losePower();
+    urls.set('n2', original.url);
+    await time.advance(30_000);
+    expect(refusals()).toEqual([]);
+    expect(original.isIn()).toBe(true);
   });
 });

@@ -6,6 +6,7 @@ import {
   packValue,
   type Socket,
   type SocketProvider,
+  type StorageStanding,
   type TransportSettings,
 } from '@synod/runtime/internal/wire';
 import { connectToNats, flushAndClose, maxPartBytes, natsError } from '../connect.ts';
@@ -27,6 +28,8 @@ const CLAIM_MS = 2_000;
 const NO_RESPONDERS = 503;
 
 interface NatsLineEvents {
+  /** Undefined for a transport without a system. */
+  standing(): StorageStanding | undefined;
   /** A node, this one or another, can be reached again. */
   reachable(): void;
   /** Another process has this node's name. */
@@ -43,8 +46,11 @@ export class NatsSocketProvider implements SocketProvider {
   readonly #options: NatsOptions;
   readonly #settings: TransportSettings;
   readonly #events: NatsLineEvents;
-  /** This incarnation's id. It starts with the time, so that the older of two claimants of a name sorts first. */
-  readonly #incarnation = `${Date.now().toString(36)}-${randomBytes(8).toString('hex')}`;
+  /**
+   * This incarnation's id. It starts with the time, so that the older of two claimants of a name sorts first.
+   * `start` appends the lineage of the storage, because payloads of older nodes have no field for that.
+   */
+  #incarnation = `${Date.now().toString(36)}-${randomBytes(8).toString('hex')}`;
   readonly #sockets = new Map<string, NatsSocket>();
   #connection: NatsConnection | undefined;
   #state: 'away' | 'claiming' | 'here' | 'closed' = 'away';
@@ -67,6 +73,7 @@ export class NatsSocketProvider implements SocketProvider {
     const { cluster } = this.#settings;
     this.#node = node;
     this.#accept = accept;
+    this.#incarnation += `-${this.#events.standing()?.lineage ?? ''}`;
     // With `noEcho`, the claim of a free node name has no subscriber, so the server replies "no responders" at once.
     const connection = await connectToNats(this.#options, { name: `synod ${cluster} ${node}`, noEcho: true });
     if (this.#state === 'closed') return connection.close();
@@ -160,11 +167,14 @@ export class NatsSocketProvider implements SocketProvider {
     this.#events.reachable();
   }
 
-  #yieldName(): void {
+  /** `life` is the incarnation id of the process that has the name. */
+  #yieldName(life: string): void {
     const text = `Another process on this NATS server is the node ${this.#node} of the cluster ${this.#settings.cluster}; stop it, or give this node another name.`;
     const error = new SynodError('NODE_TAKEN', text);
     this.#cancelClaim?.();
-    if (this.#started) this.#started(error);
+    const standing = this.#events.standing();
+    const isCopy = standing?.mayBeCopy && standing.hasLineage(life.split('-')[2]);
+    if (this.#started) this.#started(isCopy ? standing.refuse() : error);
     else this.#events.taken(error);
   }
 
@@ -185,9 +195,9 @@ export class NatsSocketProvider implements SocketProvider {
   }
 
   #fromNamesake(post: NatsPayload): void {
-    if (post.kind === 'taken' && post.to === this.#incarnation) this.#yieldName();
+    if (post.kind === 'taken' && post.to === this.#incarnation) this.#yieldName(post.life);
     if (post.kind !== 'claim') return;
-    if (this.#state === 'claiming' && post.life < this.#incarnation) this.#yieldName();
+    if (this.#state === 'claiming' && post.life < this.#incarnation) this.#yieldName(post.life);
     else this.#post(this.#node, { kind: 'taken', to: post.life });
   }
 

@@ -1,4 +1,4 @@
-import { type Envelope, isSynodError, type SynodError } from '@synod/protocol';
+import type { Envelope, SynodError } from '@synod/protocol';
 import { checkNodeOptions } from '@synod/protocol/internal/host';
 import type { Transport, TransportEvents } from '@synod/runtime';
 import type { TransportStats } from '@synod/runtime/internal';
@@ -40,6 +40,7 @@ export const createNatsTransport = (options: NatsTransportOptions): NatsTranspor
 
 class OverNats extends SocketTransport implements NatsTransport {
   #taken: SynodError | undefined;
+  #standing: StorageStanding | undefined;
 
   constructor(options: NatsTransportOptions) {
     serverUrlsOf(options);
@@ -49,6 +50,7 @@ class OverNats extends SocketTransport implements NatsTransport {
     super(
       settings,
       new NatsSocketProvider(options, settings, {
+        standing: () => this.#standing,
         reachable: () => this.retry(),
         note: (text, code) => this.note(text, code),
         unreadable: ({ code, message }, from) =>
@@ -64,16 +66,9 @@ class OverNats extends SocketTransport implements NatsTransport {
   }
 
   override async start(node: string, events: TransportEvents): Promise<void> {
-    const standing = StorageStanding.of(events, node, this.settings.cluster);
-    if (standing) await standing.check();
-    await super.start(node, events).catch((error: unknown) => {
-      if (!isSynodError(error, 'NODE_TAKEN')) throw error;
-      // A running process has answered to this name.
-      if (standing?.mayBeCopy) throw standing.refuse();
-      standing?.waits();
-      throw error;
-    });
-    standing?.accepted();
+    this.#standing ??= StorageStanding.of(events, node, this.settings.cluster);
+    if (this.#standing) await this.#standing.check();
+    return super.start(node, events);
   }
 
   override send(envelope: Envelope): void {
