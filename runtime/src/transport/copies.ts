@@ -18,7 +18,7 @@ import type { StorageStanding } from './standing.ts';
  *
  * The proof depends on no timeout, and never turns against the process at the known address. Only a process that has
  * started with data sends an id, which begins with the lineage of its storage (standing.ts). Any other end of the
- * question proves nothing. A node of 0.5.0 sends no id, and takes the question for an ordinary dial. That dial ends with
+ * question proves nothing. A node of 0.5.0 sends no id, and takes the question for an ordinary dial. That ends with
  * CONNECTION_RENEWED, which no release reports as a refusal.
  */
 const QUESTION = 'other than ';

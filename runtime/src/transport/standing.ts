@@ -99,7 +99,7 @@ export class StorageStanding {
   }
 }
 
-/** For a used storage without a lineage, such as one of 0.5.0. A random id would differ from that of an earlier copy. */
+/** For a used storage without a lineage, such as one of 0.5.0. A random id would differ from an earlier copy's. */
 const defaultLineage = (node: string): string => seedFrom(node).toString(16).padStart(8, '0');
 
 const copyRefusedError = (node: string, id: string) =>

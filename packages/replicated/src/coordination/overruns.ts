@@ -2,10 +2,10 @@ import type { Lease } from './lease.ts';
 
 const MAX_OVERRUNS = 3;
 
-/** A result of an aborted run may be partial, so the job is not done. It may be complete, so it is repeated only once. */
+/** An aborted run's result may be partial, so the job is not done. It may be complete, so it is repeated only once. */
 const MAX_RESULTS = 2;
 
-/** A job without `once` counts as a lasting leader if one of this many runs in a row keeps its lease for `LASTING_MS`. */
+/** A job without `once` is a lasting leader if one of this many runs in a row keeps its lease for `LASTING_MS`. */
 const MAX_SHORT_RUNS = 10;
 const LASTING_MS = 600_000;
 

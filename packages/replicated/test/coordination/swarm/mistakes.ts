@@ -97,7 +97,7 @@ export const mistakes: readonly Mistake[] = [
   },
   {
     mistake: 'an aborted job returns its result, but does not count as done',
-    firstSeed: 4,
+    firstSeed: 116,
     violates: 'a returned run is done',
     inject: () =>
       vi.spyOn(Lease.prototype, 'release').mockImplementation(function (this: Lease, done) {
