@@ -26,7 +26,11 @@ function counter<S>(initial: S, add: (state: S, step: number) => number, codec?:
     return [state, sum] as const;
   };
   const snapshots = codec && { snapshots: { part: v.unknown(), ...codec } };
-  return { initial, apply, isRead: (step) => step === 0, ...snapshots } as StateMachine<unknown, number, number>;
+  return { initial, apply, isRead: (step: number) => step === 0, ...snapshots } as unknown as StateMachine<
+    unknown,
+    number,
+    number
+  >;
 }
 
 const inObject = (padding: string) =>

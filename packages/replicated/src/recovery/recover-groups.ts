@@ -63,7 +63,7 @@ export async function recoverGroups(options: RecoverGroupsOptions): Promise<Reco
   await Promise.all(names.map((name) => storeHalt(storage, name, HALT_REASON)));
   if (cluster !== undefined) await storage.rename?.(cluster);
   // The runtime notes there that it was refused as a second copy of its node.
-  await storage.erase('system');
+  await storage.write('system', [{ field: 'refusal', kind: 'value', value: null }]);
   return plan;
 }
 
