@@ -68,8 +68,6 @@ export type RaftEvent =
   /** Input from the embedder: asks for the state of `source` at `index` or later. The embedder repeats it. */
   | { readonly type: 'rebuild.request'; readonly source: Address; readonly index: number }
   | { readonly type: 'rebuild.cancel' }
-  /** Input from the embedder: a leader saves its state, because its log might lead to another one after a restart. */
-  | { readonly type: 'snapshot.take' }
   /** The random delay between suspecting the leader and starting an election has elapsed. */
   | { readonly type: 'election.due' }
   /** The other founders have had their time to answer. */

@@ -11,7 +11,7 @@ export {
   sizeOf,
 } from '../_shared/replicated/index.ts';
 export type { RaftDurableState } from './context.ts';
-export { predatesChecks } from './extensions/checks.ts';
+export { hasMixedSchemas, predatesChecks } from './extensions/checks.ts';
 export {
   type FoundingState,
   foundingState,

@@ -20,7 +20,7 @@ export const profileFields = {
   members: v.record(address, v.nullable(countSchema)),
   /** Its state machine's version; 0 if its code cannot apply an entry, which keeps the version from being raised. */
   version: countSchema,
-  /** The fingerprints of its schemas, the oldest first. Only for a server that knows this field. */
+  /** The fingerprints of its schemas, from the oldest to the present one. Only for a server that knows this field. */
   schemas: v.exactOptional(v.pipe(v.array(v.string()), v.readonly())),
 };
 

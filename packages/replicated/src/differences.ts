@@ -68,10 +68,7 @@ export class DifferenceWatch<State, Command, Answer> {
       this.status = { comparison, ...(differs && { difference: { code: 'REPLICAS_DIFFER', message } }) };
       const code = changes.see(result);
       if (code) log?.warn(code, message);
-      if (!differs) return;
-      applier.suspectSpare();
-      // A snapshot every few seconds would block a large replica.
-      if (code || !isKnownAsLarge) replica.actor.send({ type: 'snapshot.take' });
+      if (differs) applier.suspectSpare();
     };
     const store = {
       shards: 1,

@@ -2,6 +2,9 @@ import { actorOf, address, nodeOf, SynodError } from '@synod/protocol';
 import type { Clock, System } from '@synod/runtime';
 import type { Replica } from './replica.ts';
 
+/** The default time without progress after which a rebuild fails. Saving a large state may cause elections. */
+export const REBUILD_TIMEOUT_MS = 60_000;
+
 /** How often a rebuild asks the leader, in milliseconds. */
 const ASK_MS = 250;
 
@@ -64,4 +67,4 @@ export function rebuildReplica(
 }
 
 const noSnapshot = (source: string, timeoutMs: number) =>
-  `no snapshot of ${source} came within ${timeoutMs} ms. That node must be able to lead and have disk space, and the leader must be newer than Synod 0.5.0`;
+  `no snapshot of ${source} came within ${timeoutMs} ms. Raise timeoutMs for a large state. The source must be able to lead and have disk space, and the leader must be newer than Synod 0.5.0`;

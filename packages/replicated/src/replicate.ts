@@ -1,5 +1,5 @@
 import { RAFT_OPTIONS } from '@synod/machines/internal/_shared';
-import { applyCommand } from '@synod/machines/internal/raft';
+import { applyCommand, hasMixedSchemas } from '@synod/machines/internal/raft';
 import { isSynodError, SynodError } from '@synod/protocol';
 import { checkNodeOptions } from '@synod/protocol/internal/host';
 import { systemClock } from '@synod/runtime';
@@ -14,7 +14,7 @@ import { SchemaChecker } from './commands/schema.ts';
 import type { RaftActor } from './detector.ts';
 import { DifferenceWatch } from './differences.ts';
 import type { MemberChange, Members } from './members.ts';
-import { rebuildReplica } from './rebuild.ts';
+import { REBUILD_TIMEOUT_MS, rebuildReplica } from './rebuild.ts';
 import {
   type CommandOptions,
   type LeaderState,
@@ -88,7 +88,7 @@ export interface Replicated<State, Command, Answer> {
   changeMembers(change: MemberChange, options?: RequestOptions): Promise<void>;
   /**
    * Replaces this replica's state with that of the voter `from`, which becomes the leader. Default: the present leader.
-   * The replica applies no command meanwhile. `timeoutMs` limits the time without progress.
+   * The replica applies no command meanwhile. `timeoutMs` limits the time without progress; default 60,000.
    * @throws SynodError `REPLICATED_REBUILD_FAILED`.
    */
   rebuild(options?: RequestOptions & { readonly from?: string }): Promise<void>;
@@ -241,7 +241,7 @@ export class ReplicatedStateMachine<State, Command, Answer> implements Replicate
   #check(given: Command): { command: Command } & Pick<RequestDeadline, 'checked'> {
     checkSerialisable(given, 'the command');
     const input = copyOf(given);
-    const result = this.#checker.run(input);
+    const result = this.#checker.run(input, hasMixedSchemas(this.#replica.context));
     if ('refusal' in result) throw commandInvalid(result.refusal);
     const { check } = result;
     const command = result.command as Command;
@@ -284,7 +284,7 @@ export class ReplicatedStateMachine<State, Command, Answer> implements Replicate
 
   async rebuild(options?: RequestOptions & { readonly from?: string }): Promise<void> {
     checkOptions('rebuild', options, 'from timeoutMs', this.#handling);
-    await this.#rebuild(millisecondsOf(options?.timeoutMs, this.#timeoutMs), options?.from);
+    await this.#rebuild(millisecondsOf(options?.timeoutMs, REBUILD_TIMEOUT_MS), options?.from);
   }
 
   async close(): Promise<void> {

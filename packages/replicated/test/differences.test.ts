@@ -65,6 +65,22 @@ describe('replicas that differ', () => {
   });
 });
 
+it('a rollback ends a difference that wrong code has caused', async () => {
+  const { cluster, execute, read, differing } = await start();
+  await execute({});
+  const wrong = NAMES.filter((name) => name !== cluster.follower);
+  async function deploy(options = {}) {
+    for (const name of wrong) await cluster.kill(name);
+    for (const name of wrong) await cluster.start(name, options);
+  }
+  const raft = { electionTimeoutMs: [60, 90] };
+  await deploy({ raft, stateMachine: { initial: [], apply: () => [[7], 0] } });
+  await cluster.until(() => differing() === 3);
+  await cluster.clock.advance(1_000);
+  await deploy();
+  for (const name of NAMES) expect(await read(name)).toEqual([0]);
+});
+
 describe('an id that apply draws', () => {
   /** The command 0 creates an id. Any other is refused unless that id exists. */
   async function startShop(more = {}) {
@@ -82,17 +98,14 @@ describe('an id that apply draws', () => {
     async function rebuild() {
       for (const name of NAMES) if (name !== from) await cluster.settle(cluster.node(name).rebuild({ from }));
     }
-    return { cluster, from, id, execute, reported, rebuild };
+    return { cluster, id, execute, reported, rebuild };
   }
 
-  it('is reported if followers stop at its use, and survives a restart of the leader', async () => {
-    const { cluster, from, id, execute, reported, rebuild } = await startShop();
+  it('is reported if followers stop at its use, and a rebuild lets them go on', async () => {
+    const { cluster, id, execute, reported, rebuild } = await startShop();
     await execute(id);
     await reported();
     expect(cluster.node(cluster.follower).status().problem?.message).toContain('DIFFERENCES.md');
-    await cluster.clock.advance(100);
-    await cluster.kill(from);
-    await cluster.start(from);
     await rebuild();
     for (const node of cluster.nodes.values()) expect(await cluster.settle(node.read(String))).toBe(String(id));
   });
@@ -136,7 +149,7 @@ describe('rebuild', () => {
     const { leader, follower } = cluster;
     await expect(cluster.settle(cluster.node(leader as Name).rebuild())).rejects.toThrow('as the option from');
     cluster.isCut = (from) => from === follower;
-    await expect(cluster.settle(cluster.node(follower).rebuild())).rejects.toMatchObject({
+    await expect(cluster.settle(cluster.node(follower).rebuild({ timeoutMs: 2_000 }))).rejects.toMatchObject({
       code: 'REPLICATED_REBUILD_FAILED',
     });
     cluster.isCut = () => false;

@@ -105,3 +105,8 @@ it('a state with isImmutable is not copied, and each replica calls apply once', 
   expect(await cluster.until(() => cluster.node('a').status().comparison)).toMatchObject({ groups: [NAMES] });
   expect(calls).toBe(3);
 });
+
+it('a state may have a Map that a library has frozen', async () => {
+  const { cluster, add } = await start({ initial: 0, apply: (_, step) => [Object.freeze(new Map()), step] });
+  expect(await cluster.settle(add(1))).toBe(1);
+});

@@ -131,26 +131,40 @@ it.each([
     (isDue: () => boolean, more: boolean) =>
       z.strictObject({ at: z.number().refine(isDue), ...(more && { note: z.string().default('') }) }),
   ],
-])('neither a new default nor a rule about the time stops old code with %s', async (_, schemaOf) => {
+])('neither a new default nor a rule about the time stops a rollback with %s', async (_, schemaOf) => {
   let isFuture = true;
   const [old, next] = [false, true].map((more) => ({ command: schemaOf(() => isFuture, more) }));
   const { cluster, execute, read, deploy } = await start({ ...old });
-  const canary = cluster.follower;
-  await deploy({ ...next }, canary);
-  await execute(canary, { at: 1 });
+  await deploy({ ...next }, ...NAMES);
+  await execute(cluster.follower, { at: 1 });
   isFuture = false;
   await deploy({ ...old }, ...NAMES);
   for (const name of NAMES) expect(await read(name)).toEqual([{ at: 1, note: '' }]);
 });
 
-it('a union that refuses the output of another schema needs a version, and says so', async () => {
-  const unionOf = (...types: string[]) => v.union(types.map(ofValibot));
-  const { cluster, execute, deploy } = await start({ command: unionOf('pay', 'tip') });
-  const [name, command, pay] = [cluster.follower, unionOf('pay', 'tip', 'refund'), { type: 'pay', amount: '1' }];
-  await deploy({ command }, name);
-  await expect(cluster.settle(cluster.node(name).execute(pay))).rejects.toThrow('a higher version');
-  await deploy({ command, version: 2, since: () => 1 }, name);
-  expect(await execute(name, pay)).toEqual({ type: 'pay', amount: 100 });
+it('a union that refuses its own output can gain a command, and lose it in a rollback', async () => {
+  const unionOf = (...types: string[]) => ({ command: v.union(types.map(ofValibot)) });
+  const { cluster, execute, read, deploy } = await start(unionOf('pay', 'tip'));
+  const name = cluster.follower;
+  for (const names of [[name], NAMES]) {
+    await deploy(unionOf('pay', 'tip', 'refund'), ...names);
+    await execute(name, { type: 'pay', amount: '1' });
+  }
+  await deploy(unionOf('pay', 'tip'), ...NAMES);
+  expect(await read(name)).toMatchObject([{ amount: 100 }, { amount: 100 }]);
+});
+
+const currencyOf = (...codes: string[]) => z.string().toLowerCase().pipe(z.enum(codes));
+
+it.each([
+  ['a new value that it has converted', { currency: currencyOf('eur', 'usd') }, { currency: 'USD' }],
+  ['a new default', { currency: z.string().default('usd') }, {}],
+  ['no longer a needed field', {}, { currency: 'eur' }],
+])('an old leader refuses the output of a new schema that has %s', async (_, fields, command) => {
+  const { cluster, execute, deploy } = await start({ command: z.object({ currency: currencyOf('eur') }) });
+  const name = cluster.follower;
+  await deploy({ command: z.object(fields) }, name);
+  expect(await execute(name, command)).toBe(INVALID);
 });
 
 it.each([

@@ -36,8 +36,10 @@ export const commandCheck = v.strictObject({
   schema: v.string(),
   /** The version of the schema's state machine. Default 1. */
   version: v.exactOptional(countSchema),
-  /** The paths at which the schema's output differs from its input. Default: none. */
+  /** Set if the output differs from the input: the paths at which the schema may refuse its own output. */
   changed: v.exactOptional(v.array(v.array(v.string()))),
+  /** Set if the schema may also refuse the objects around those paths. */
+  isReshaped: v.exactOptional(v.literal(true)),
 });
 export type CommandCheck = v.InferOutput<typeof commandCheck>;
 

@@ -70,6 +70,10 @@ export function predatesChecks({ group, schemas }: RaftContext, peer: Address): 
   return schemas !== undefined && profile !== undefined && profile.schemas === undefined;
 }
 
+/** Whether a member was last seen with another schema than this server has. */
+export const hasMixedSchemas = ({ group, peers }: RaftContext): boolean =>
+  peers.some((peer) => (group?.profiles[peer]?.schemas?.at(-1) ?? group?.schema) !== group?.schema);
+
 /** The commands of a request, after one run of the schema. A node of an earlier release has run it without a record. */
 export function checkedCommands(server: RaftContext, request: Request & { readonly from: Address }) {
   const { inputs, checks, from } = request;

@@ -113,7 +113,7 @@ function rivalChange(server: RaftContext): Pick<RaftContext, 'rival'> {
 }
 
 function profileMessage(server: RaftContext, withSchemas: boolean): Profile {
-  const { schemas } = server;
+  const schemas = server.schemas?.slice(0, server.schemas.indexOf(server.group?.schema ?? '') + 1);
   return { type: 'Profile', ...profileOf(server), ...marksOf(server), ...(withSchemas && schemas && { schemas }) };
 }
 

@@ -24,7 +24,6 @@ export const rebuildExtension = (stateMachine: StateMachine) =>
         follower: { on: { 'rebuild.request': { actions: 'requestSnapshot' } } },
         leader: {
           on: {
-            'snapshot.take': { guard: 'hasUnsavedState', actions: 'takeSnapshot' },
             'rebuild.request': handOver,
             RequestSnapshot: [
               handOver,
@@ -45,7 +44,6 @@ const canSave = ({ snapshots, external }: StateMachine, server: RaftContext): bo
   snapshots !== undefined && !external && !hasFullDisk(server);
 
 const rebuildGuards = (stateMachine: StateMachine) => ({
-  hasUnsavedState: guard((server) => canSave(stateMachine, server) && server.lastApplied > server.lastIncludedIndex),
   mayHandOverToSource: guard(['rebuild.request', 'RequestSnapshot'], (server, request) => {
     const isCurrent = request.type === 'rebuild.request' || isCurrentTerm(server, request);
     // Only with pre-votes does a leader know who answers.

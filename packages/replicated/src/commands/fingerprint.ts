@@ -2,7 +2,7 @@ import { createHash, type Hash } from 'node:crypto';
 import type { StandardSchemaV1 } from '@standard-schema/spec';
 
 interface JsonSchemaSource {
-  readonly jsonSchema?: { input(options: object): unknown };
+  readonly jsonSchema?: { input(options: object): unknown; output(options: object): unknown };
 }
 
 /**
@@ -20,7 +20,8 @@ export function fingerprintOf(schema: StandardSchemaV1, apply: unknown): string 
 function jsonSchemaOf(schema: StandardSchemaV1): string | undefined {
   const options = { target: 'draft-2020-12', libraryOptions: { unrepresentable: 'any' } };
   try {
-    const described = (schema['~standard'] as JsonSchemaSource).jsonSchema?.input(options);
+    const { jsonSchema } = schema['~standard'] as JsonSchemaSource;
+    const described = jsonSchema && [jsonSchema.input(options), jsonSchema.output(options)];
     return JSON.stringify(described, (key, value) => (key === 'default' ? undefined : value));
   } catch {
     // JSON Schema cannot express this schema.

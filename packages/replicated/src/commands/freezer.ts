@@ -63,9 +63,9 @@ function refuseChange(): never {
   throw new TypeError('a state cannot be changed; return a changed copy, for example new Map(state).set(…)');
 }
 
-/** `Object.freeze` does not keep Maps and Sets from changing. */
+/** `Object.freeze` does not keep Maps and Sets from changing. A library such as Immer may seal them too. */
 function seal(value: object): void {
-  const changed = { value: refuseChange };
+  const changed = { value: refuseChange, writable: true, configurable: true };
   for (const method of ['set', 'add', 'delete', 'clear'])
-    if (method in value) Object.defineProperty(value, method, changed);
+    if (method in value) Reflect.defineProperty(value, method, changed);
 }

@@ -1,6 +1,6 @@
 import type { StandardSchemaV1 } from '@standard-schema/spec';
 
-export type Path = readonly string[];
+export type Path = string[];
 
 /** An issue with the documented fields of valibot and zod. */
 interface Issue extends StandardSchemaV1.Issue {

@@ -48,6 +48,16 @@ function changedPaths(input: unknown, output: unknown): string[][] {
   return paths.length > MAX_PATHS ? [[]] : paths;
 }
 
+const typeAt = (value: unknown, path: Path): string =>
+  typeof path.reduce((part, key) => (part as Record<string, unknown>)[key], value);
+
+/** The paths at which a schema refuses the shape of a value. */
+function refusedPaths(schema: StandardSchemaV1, value: unknown): Path[] {
+  const { vendor } = schema['~standard'];
+  const { issues = [] } = validate(schema, value);
+  return issues.filter((issue) => !isAboutValue(vendor, issue)).flatMap((issue) => pathsOf(vendor, issue));
+}
+
 const startsWith = (path: Path, start: Path): boolean => start.every((key, at) => path[at] === key);
 
 interface CheckedMachine {
@@ -68,15 +78,22 @@ export class SchemaChecker implements CommandChecker {
     this.#schema = command;
   }
 
-  /** Runs the schema. Its output may be no plain data. */
-  run(input: unknown): ReturnType<CommandChecker['check']> {
+  /**
+   * Runs the schema. Its output may be no plain data.
+   * `isMixed`: another schema will test the output, so this one finds out exactly which parts it refuses itself.
+   */
+  run(input: unknown, isMixed = false): ReturnType<CommandChecker['check']> {
     const { schema, version } = this;
     if (!this.#schema || schema === null) return { command: input };
     const result = validate(this.#schema, input);
     if (result.issues) return { refusal: describeIssues(result.issues) };
     const command = copyOf(result.value);
     const changed = changedPaths(input, command);
-    return { command, check: { schema, ...(version > 1 && { version }), ...(changed.length > 0 && { changed }) } };
+    const check = { schema, ...(version > 1 && { version }) };
+    if (changed.length === 0) return { command, check };
+    if (isMixed) return { command, check: { ...check, changed: refusedPaths(this.#schema, command) } };
+    const isReshaped = changed.some((path) => !['undefined', typeAt(command, path)].includes(typeAt(input, path)));
+    return { command, check: { ...check, changed, ...(isReshaped && { isReshaped }) } };
   }
 
   check(input: unknown): ReturnType<CommandChecker['check']> {
@@ -92,19 +109,14 @@ export class SchemaChecker implements CommandChecker {
   /**
    * The log has only the other schema's output, because the input may hold what that schema has removed on purpose.
    * So an issue within a changed part says nothing. An issue around one, as from a union, may have either cause: it
-   * counts unless versions tell the two codes apart.
+   * counts unless the shape has changed, or versions tell the two codes apart.
    */
-  refusalOf(command: unknown, { schema, version = 1, changed = [] }: CommandCheck): string | undefined {
+  refusalOf(command: unknown, { schema, version = 1, changed = [], isReshaped }: CommandCheck): string | undefined {
     if (!this.#schema || schema === this.schema) return undefined;
-    const { issues = [] } = validate(this.#schema, command);
-    const { vendor } = this.#schema['~standard'];
-    const paths = issues
-      .filter((issue) => !isAboutValue(vendor, issue))
-      .flatMap((issue) => pathsOf(vendor, issue))
-      .filter((path) => !changed.some((part) => startsWith(path, part)));
+    const paths = refusedPaths(this.#schema, command).filter((path) => !changed.some((part) => startsWith(path, part)));
     const certain = paths.find((path) => !changed.some((part) => startsWith(part, path)));
     if (certain) return `its schema refuses the command${certain.length > 0 ? ` at ${certain.join('.')}` : ''}`;
-    if (paths.length === 0 || version !== this.version) return undefined;
+    if (paths.length === 0 || isReshaped || version !== this.version) return undefined;
     return 'its schema refuses the output of another schema; if both know the command, give the newer code a higher version';
   }
 }

@@ -40,11 +40,13 @@ export class Fleet {
   /** The highest fencing token that the app's database has seen. */
   highestToken = 0;
   readonly #cluster: 'synod' | 'staging';
-  /** By command: the release of its caller, and whether that release's schema has seen it. */
-  readonly #checks = new Map<string, { readonly release: number; isChecked: boolean }>();
+  /** By command: the release of its caller, and how often that release's schema has seen it. */
+  readonly #checks = new Map<string, { readonly release: number; runs: number }>();
   #history: JournalHistory;
   readonly #random: RandomStream;
   #commands = 0;
+  /** Beside another release, a schema also tests its own output. */
+  #maxRuns = 1;
   /** When old code last threw at a committed command. */
   #thrownAt = Number.NEGATIVE_INFINITY;
 
@@ -70,6 +72,7 @@ export class Fleet {
     const { world, plan } = this;
     const setup = { ...this.setups.get(node), ...changes } as Setup;
     this.setups.set(node, setup);
+    if (setup.release > 1) this.#maxRuns = 2;
     if (moves) world.network.move(this.machineOf(node));
     world.note(`${this.machineOf(node)} starts with ${JSON.stringify(setup)}`);
     const log = ({ level, code, text }: LogEntry) => {
@@ -121,7 +124,7 @@ export class Fleet {
     const { release } = this.setups.get(node) as Setup;
     const id = `${this.machineOf(node)}:${++this.#commands}`;
     const command = { id, kind: kind ?? this.#random.pick([1, release]), amount: ONE_EURO[this.plan.schema], draws };
-    this.#checks.set(id, { release, isChecked: false });
+    this.#checks.set(id, { release, runs: 0 });
     const history = this.#history;
     const isJudged = !this.unaware.has(node);
     const error = await this.#outcome(this.journal(node).execute(command, { timeoutMs: 3_000 }));
@@ -157,9 +160,8 @@ export class Fleet {
   #checked(id: string, { release }: Setup): boolean {
     const check = this.#checks.get(id);
     if (check?.release !== release) return false;
-    this.world.check('a schema runs once', check.isChecked && `it runs again for ${id}`);
-    check.isChecked = true;
-    return true;
+    this.world.check('a schema runs once', ++check.runs > this.#maxRuns && `it runs again for ${id}`);
+    return check.runs === 1;
   }
 
   async #outcome(request: Promise<unknown>): Promise<{ code: string; definite: boolean } | undefined> {
