@@ -61,7 +61,7 @@ export class Elections {
     this.#parts = parts;
   }
 
-  /** The leases of the jobs that have not returned yet, including lost ones. */
+  /** The leases of the jobs that have not returned or are not recorded yet, including lost ones. */
   get running(): ReadonlySet<Lease> {
     return this.#running;
   }
@@ -166,6 +166,7 @@ export class Elections {
       if (answer.type === 'released' && command.type === 'release' && released.has(command.token)) recorded.abort();
     });
     const { signal, done } = anySignal([call.signal, recorded.signal]);
+    this.#running.add(first);
     try {
       for (let lease: Lease | undefined = first; lease; lease = await this.#acquire({ ...call, signal })) {
         if (!lease.isOver) released.add(lease.token);
@@ -180,6 +181,7 @@ export class Elections {
       warn(resultDroppedWarning(call.name, false));
       throw error;
     } finally {
+      this.#running.delete(first);
       following.unsubscribe();
       done();
     }

@@ -280,3 +280,18 @@ async function soon<T>(world: LeaseTestCluster, promise: Promise<T>): Promise<T>
   await world.clock.advance(20);
   return promise;
 }
+
+it.each([true, false])('a shutdown names a returned job only if its run is not recorded: %s', async (isLost) => {
+  const cluster = new LeaseTestCluster();
+  let isCut = false;
+  const { coordinator } = cluster.node('a', { leaseMs: 10_000, delay: () => (isCut ? undefined : 1) });
+  void coordinator.elect(
+    'report',
+    ({ signal }) => new Promise((resolve) => signal.addEventListener('abort', () => resolve(1))),
+  );
+  await cluster.clock.advance(100);
+  isCut = isLost;
+  const logged = coordinator.close().then(() => [...cluster.logged]);
+  await cluster.clock.advance(3_000);
+  expect((await logged).some((line) => /LEASE_ABANDONED: .*job "report"/.test(line))).toBe(isLost);
+});

@@ -72,7 +72,8 @@ export class WorkSession {
     for (;;) {
       this.#signal.throwIfAborted();
       const turn = admission.join(this, this.#call.beganAt, this.#signal);
-      if (turn) await pooler.watch(turn);
+      // This wait is no sign of a full pooler: the admitted transactions may queue for one lock.
+      if (turn) await turn;
       await this.#connect().catch((error: unknown) => {
         admission.release(this);
         throw error;
