@@ -44,15 +44,16 @@ export class DifferenceWatch<State, Command, Answer> {
     const answers = new AnswerHistory(replica.actor);
     const log = logOf(options.system);
     const hasStopped = () => replica.context.unapplied?.index === applier.lastTried;
-    let isKnownAsLarge = false;
+    let hasWarned = applier.reusesObjects;
+    if (hasWarned) log?.warn('REPLICATED_STATE_SHARED', cannotCopy(name));
     const source = {
       replica,
       machine: { initial: undefined, apply: applier.run, command, bytes } as RaftStateMachine<State>,
       itemsOf: (state: State) => itemsOfState(state, options.stateMachine.snapshots),
       pin() {
         const pinned = voters().length > 1 ? applier.pinKept(replica.state) : undefined;
-        if (pinned?.isUnchanged && !isKnownAsLarge) log?.warn('REPLICAS_NOT_COMPARED', tooLargeToCopy(name));
-        isKnownAsLarge ||= pinned?.isUnchanged !== undefined;
+        if (pinned?.isUnchanged && !hasWarned) log?.warn('REPLICAS_NOT_COMPARED', tooLargeToCopy(name));
+        hasWarned ||= pinned?.isUnchanged !== undefined;
         return pinned;
       },
       hasStopped,
@@ -90,6 +91,9 @@ export class DifferenceWatch<State, Command, Answer> {
     await this.#comparer.close();
   }
 }
+
+const cannotCopy = (name: string) =>
+  `snapshots.restore of "${name}" returns the same objects again, so a change in place can count twice, or without its commit. Let it build a new state, or set isImmutable if apply changes nothing in place.`;
 
 const tooLargeToCopy = (name: string) =>
   `The state of "${name}" is too large to copy, so it is compared only while no command arrives. Answers are always compared. Set isImmutable if apply changes nothing in place.`;

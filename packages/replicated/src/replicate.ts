@@ -13,6 +13,7 @@ import { copyOf } from './commands/copy.ts';
 import { SchemaChecker } from './commands/schema.ts';
 import type { RaftActor } from './detector.ts';
 import { DifferenceWatch } from './differences.ts';
+import { refuseOption } from './errors.ts';
 import type { MemberChange, Members } from './members.ts';
 import { REBUILD_TIMEOUT_MS, rebuildReplica } from './rebuild.ts';
 import {
@@ -283,7 +284,10 @@ export class ReplicatedStateMachine<State, Command, Answer> implements Replicate
   }
 
   async rebuild(options?: RequestOptions & { readonly from?: string }): Promise<void> {
-    checkOptions('rebuild', options, 'from timeoutMs', this.#handling);
+    // A mistake must not select the default source.
+    if (typeof (options ?? {}) !== 'object')
+      refuseOption({ text: "Invalid argument of rebuild; pass options, such as { from: 'a' }." });
+    checkOptions('rebuild', options, 'from timeoutMs', { refuse: refuseOption });
     await this.#rebuild(millisecondsOf(options?.timeoutMs, REBUILD_TIMEOUT_MS), options?.from);
   }
 

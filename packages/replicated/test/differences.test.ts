@@ -144,6 +144,13 @@ describe('rebuild', () => {
     for (const name of NAMES) expect(await read(name)).toEqual(expected);
   });
 
+  it.each(['b', { form: 'b' }])('refuses the argument %o', async (options) => {
+    const { cluster } = await start();
+    await expect(cluster.node(cluster.follower).rebuild(options as never)).rejects.toMatchObject({
+      code: 'OPTION_INVALID',
+    });
+  });
+
   it('fails on the leader and without one, and the replica goes on', async () => {
     const { cluster, execute, read } = await start();
     const { leader, follower } = cluster;

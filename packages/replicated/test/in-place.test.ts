@@ -110,3 +110,23 @@ it('a state may have a Map that a library has frozen', async () => {
   const { cluster, add } = await start({ initial: 0, apply: (_, step) => [Object.freeze(new Map()), step] });
   expect(await cluster.settle(add(1))).toBe(1);
 });
+
+it('a restore that uses its objects again is logged, and makes no spare', async () => {
+  const shared = new Tally(0);
+  const codec = { save: () => [], restore: () => ({ shared }) };
+  const stateMachine = counter({ shared }, (state, step) => state.shared.add(step), codec);
+  const cluster = await ReplicatedTestCluster.start({ stateMachine }, ['a']);
+  for (const sum of [1, 2, 3]) expect(await cluster.settle(cluster.node('a').execute(1))).toBe(sum);
+  expect(cluster.log).toContainEqual(expect.stringContaining('REPLICATED_STATE_SHARED'));
+});
+
+it("the schema of a snapshot's parts removes no field", async () => {
+  const machine = inObject('');
+  const { cluster, add, sums } = await start({
+    ...machine,
+    snapshots: { ...machine.snapshots, part: v.object({}) } as never,
+  });
+  await cluster.settle(add(1));
+  await cluster.settle(cluster.node(cluster.follower).rebuild());
+  expect(await sums()).toEqual([1, 1, 1]);
+});

@@ -154,6 +154,15 @@ it('a union that refuses its own output can gain a command, and lose it in a rol
   expect(await read(name)).toMatchObject([{ amount: 100 }, { amount: 100 }]);
 });
 
+it('a transformation that throws for its own output stops no rollback', async () => {
+  const host = z.string().transform((url) => new URL(url).host);
+  const { execute, read, deploy } = await start({ command: z.object({ host }) });
+  await deploy({ command: z.object({ host, note: z.string().optional() }) }, ...NAMES);
+  await execute('a', { host: 'http://localhost/' });
+  await deploy({ command: z.object({ host }) }, ...NAMES);
+  expect(await read('a')).toEqual([{ host: 'localhost' }]);
+});
+
 const currencyOf = (...codes: string[]) => z.string().toLowerCase().pipe(z.enum(codes));
 
 it.each([

@@ -2,7 +2,8 @@ import { sizeOf } from '@synod/machines/internal/raft';
 import type { StateMachine as RaftStateMachine } from '@synod/machines/raft';
 import { assert } from '@synod/protocol';
 import { checkSerialisable } from '@synod/runtime/internal';
-import { copyOf } from './copy.ts';
+import * as v from 'valibot';
+import { copyOf, shareObjects } from './copy.ts';
 import { StateFreezer } from './freezer.ts';
 import { RehearsedResults } from './rehearsed-results.ts';
 import { packedSnapshots } from './snapshots.ts';
@@ -30,6 +31,8 @@ export class CommandApplier<State, Command, Answer> {
   readonly snapshots: Codec<State>;
   /** The index of the last committed command that was passed to `apply`, even if that threw. */
   lastTried = 0;
+  /** Whether `restore` uses its objects again, so that it cannot make a second copy of a state. */
+  readonly reusesObjects: boolean = false;
   readonly #machine: AppliedMachine<State, Command, Answer>;
   readonly #codec: Codec<State>;
   readonly #freezer = new StateFreezer();
@@ -43,6 +46,8 @@ export class CommandApplier<State, Command, Answer> {
     this.#machine = machine;
     this.#codec = machine.snapshots ?? packedSnapshots((state) => this.#frozen(state));
     this.#frozen(machine.initial);
+    const copy = () => this.#pin(machine.initial)();
+    if (machine.snapshots && this.#mayChangeInPlace) this.reusesObjects = shareObjects(copy(), copy());
     this.#results = new RehearsedResults(this.run);
     this.#spare = new SpareState({
       apply: this.run,
@@ -50,8 +55,10 @@ export class CommandApplier<State, Command, Answer> {
       bytes: () => this.#bytes,
       maxRenewedBytes: machine.snapshots ? MAX_RENEWED_BYTES : 0,
     });
+    const { part = v.unknown() } = this.#codec;
     this.snapshots = {
-      part: this.#codec.part,
+      // The schema's output could lack fields that `save` has written.
+      part: v.custom((value) => v.is(part, value), 'does not fit snapshots.part'),
       save: (state, maxBytes) => {
         this.#spare.renew();
         return this.#ownParts(this.#codec.save(state, maxBytes));
@@ -74,7 +81,7 @@ export class CommandApplier<State, Command, Answer> {
     if (!this.#mayChangeInPlace) return undefined;
     const latest = this.#latest;
     const { state, index } = latest ?? { state: published, index: 0 };
-    if (this.#bytes <= LARGE_BYTES) return { index, state: this.#pin(state) };
+    if (this.#copies && this.#bytes <= LARGE_BYTES) return { index, state: this.#pin(state) };
     return { index, state: () => state, isUnchanged: () => this.#latest === latest };
   }
 
@@ -85,7 +92,7 @@ export class CommandApplier<State, Command, Answer> {
 
   /** Returns a function, to be called once, that gives `state` as it is now. */
   #pin(state: State): () => State {
-    if (!this.#mayChangeInPlace) return () => state;
+    if (!this.#copies) return () => state;
     const parts = this.#ownParts(this.#codec.save(state));
     return () => this.#restored(parts);
   }
@@ -108,7 +115,7 @@ export class CommandApplier<State, Command, Answer> {
   };
 
   rehearse(state: State, command: Command, index: number): readonly [State, CommandOutcome<Answer>] {
-    return (this.#mayChangeInPlace ? this.#spare : this.#results).rehearse(state, command, index);
+    return (this.#copies ? this.#spare : this.#results).rehearse(state, command, index);
   }
 
   endRehearsal(): void {
@@ -119,7 +126,7 @@ export class CommandApplier<State, Command, Answer> {
   apply(state: State, command: Command, index: number): readonly [State, CommandOutcome<Answer>] {
     if (this.#machine.isRead?.(command)) return this.run(state, command, index);
     this.lastTried = index;
-    const needsSpare = this.#mayChangeInPlace && !this.#results.has(index);
+    const needsSpare = this.#copies && !this.#results.has(index);
     const result = (needsSpare ? this.#spare : this.#results).apply(state, command, index);
     this.#latest = { state: result[0], index };
     return result;
@@ -130,6 +137,10 @@ export class CommandApplier<State, Command, Answer> {
     return isImmutable !== true && (!!snapshots || this.#freezer.hasLeftUnfrozen);
   }
 
+  get #copies(): boolean {
+    return this.#mayChangeInPlace && !this.reusesObjects;
+  }
+
   #frozen(state: State): State {
     return this.#machine.snapshots ? state : this.#freezer.freeze(state, 'state');
   }
@@ -137,7 +148,7 @@ export class CommandApplier<State, Command, Answer> {
   #startAt(state: State): State {
     this.#latest = undefined;
     this.#results.reset();
-    if (this.#mayChangeInPlace) this.#spare.replace(state);
+    if (this.#copies) this.#spare.replace(state);
     return state;
   }
 

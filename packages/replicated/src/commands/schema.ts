@@ -48,8 +48,8 @@ function changedPaths(input: unknown, output: unknown): string[][] {
   return paths.length > MAX_PATHS ? [[]] : paths;
 }
 
-const typeAt = (value: unknown, path: Path): string =>
-  typeof path.reduce((part, key) => (part as Record<string, unknown>)[key], value);
+const valueAt = (value: unknown, path: Path): unknown =>
+  path.reduce((part, key) => (part as Record<string, unknown>)[key], value);
 
 /** The paths at which a schema refuses the shape of a value. */
 function refusedPaths(schema: StandardSchemaV1, value: unknown): Path[] {
@@ -92,7 +92,7 @@ export class SchemaChecker implements CommandChecker {
     const check = { schema, ...(version > 1 && { version }) };
     if (changed.length === 0) return { command, check };
     if (isMixed) return { command, check: { ...check, changed: refusedPaths(this.#schema, command) } };
-    const isReshaped = changed.some((path) => !['undefined', typeAt(command, path)].includes(typeAt(input, path)));
+    const isReshaped = changed.some((path) => valueAt(input, path) !== undefined);
     return { command, check: { ...check, changed, ...(isReshaped && { isReshaped }) } };
   }
 
@@ -109,7 +109,7 @@ export class SchemaChecker implements CommandChecker {
   /**
    * The log has only the other schema's output, because the input may hold what that schema has removed on purpose.
    * So an issue within a changed part says nothing. An issue around one, as from a union, may have either cause: it
-   * counts unless the shape has changed, or versions tell the two codes apart.
+   * counts only if fields were merely added, and no version tells the two codes apart.
    */
   refusalOf(command: unknown, { schema, version = 1, changed = [], isReshaped }: CommandCheck): string | undefined {
     if (!this.#schema || schema === this.schema) return undefined;
