@@ -29,7 +29,7 @@ interface Surroundings {
 function schemaOf(release: number, { schema }: Plan, { checked }: Surroundings) {
   return v.object({
     id: v.pipe(v.string(), v.check(checked)),
-    kind: v.picklist(upTo(release + 1)),
+    kind: v.picklist(upTo(release)),
     amount: v.pipe(
       schema === 'text' ? v.string() : v.number(),
       v.transform((euros) => 100 * Number(euros)),
