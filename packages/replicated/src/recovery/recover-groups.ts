@@ -27,7 +27,7 @@ export interface RecoverGroupsOptions {
   readonly empty?: readonly string[] | undefined;
 }
 
-/** What a recovery finds on a node's disk, and what it may lose. */
+/** The groups that a recovery finds on a node's disk, and its warnings about losses. */
 export interface RecoveryPlan {
   readonly node: string;
   readonly groups: readonly StoredGroup[];

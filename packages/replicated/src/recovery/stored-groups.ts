@@ -8,7 +8,7 @@ import { checkStopped } from './found-group.ts';
 /** A node's replica of a Raft group, as its disk has it. */
 export interface StoredGroup {
   readonly name: string;
-  /** Of two replicas, the one with the higher term is newer. With equal terms, the index decides. */
+  /** The replica with the higher term is newer. With equal terms, the index decides. */
   readonly lastLogTerm: number;
   /** 0 if the replica has no data. */
   readonly lastLogIndex: number;
