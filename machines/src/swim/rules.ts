@@ -40,6 +40,16 @@ function heardIn(event: Received<SwimMessage>): MembershipEvent[] {
   return event.type === 'Ack' && !event.onBehalf ? [{ type, node: event.node, isAnswer: true }] : [];
 }
 
+/**
+ * Whether a node that this member does not list is probing it. The news of its join has then missed this member, and
+ * the next table from a live member can be minutes away. The ping of a node that leaves is no probe.
+ */
+function isProbeOfStranger({ members }: SwimContext, event: Received<SwimMessage>): boolean {
+  if (event.type !== 'Ping' || event.onBehalf) return false;
+  const sender = nodeOf(event.from);
+  return !members.has(sender) && !event.updates.some(({ node }) => node === sender);
+}
+
 export const guards = {
   isForeign: guard(({ cluster }, event) => 'cluster' in event && event.cluster !== cluster),
   /** A table's first update must be about its sender, whose address the host has verified. */
@@ -76,7 +86,8 @@ export const actions = {
 
   learn: act(PIGGYBACK_MESSAGES, (context, event) => {
     const outcome = processClaims(context, event.updates, nodeOf(event.from), event.at);
-    return event.sequence === CALL ? { ...outcome, emit: [...outcome.emit, ...heardIn(event)] } : outcome;
+    const isHeard = event.sequence === CALL || isProbeOfStranger(context, event);
+    return isHeard ? { ...outcome, emit: [...outcome.emit, ...heardIn(event)] } : outcome;
   }),
   learnTable: act(PUSH_PULL_MESSAGES, (context, { members, from, at }) =>
     processClaims(context, members, nodeOf(from), at),

@@ -257,3 +257,15 @@ describe('SWIM reports or refuses', () => {
     for (const node of nodes) expect(names(node)).toEqual(all(3));
   });
 });
+
+it('a member that has missed a join learns of it when the new member probes it', async () => {
+  const slow = { pushPullMs: 3_600_000, suspicionMinMs: 600_000, suspicionMaxMs: 600_000 };
+  const { clock, start, part, heal, n3 } = await cluster(3, { membership: swim({ seeds: ['n1', 'n2'], ...slow }) });
+  part(['n3']);
+  await start('n4');
+  await clock.advance(60_000);
+  expect(names(n3)).toEqual(all(3));
+  heal();
+  await clock.advance(30_000);
+  expect(names(n3)).toEqual(all(4));
+});

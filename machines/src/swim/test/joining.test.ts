@@ -83,6 +83,23 @@ describe('joining through seeds', () => {
   });
 });
 
+describe('a member that has missed the news of a join', () => {
+  const heard = (one: Member) => one.told.filter(({ type }) => type === 'memberHeard');
+
+  it('reports the probe of the unknown node to its host', () => {
+    expect(heard(member().receive('n9', ping()))).toEqual([{ type: 'memberHeard', node: 'n9', isAnswer: false }]);
+  });
+
+  it.each([
+    { what: 'a member', from: 'n2', message: ping() },
+    { what: 'a node that brings its own news', from: 'n9', message: ping([claim('alive', 'n9')]) },
+    { what: 'a node that leaves', from: 'n9', message: ping([claim('left', 'n9')]) },
+    { what: 'a relay', from: 'n9', message: ping([], { onBehalf: { of: 'n8', sequence: 1 } }) },
+  ])('does not report the ping of $what', ({ from, message }) => {
+    expect(heard(member().receive(from, message))).toEqual([]);
+  });
+});
+
 describe('a rejected message has no effect', () => {
   const join = (metadata: object = {}, node = 'n2') => ({
     ...{ type: 'PushPull', cluster: 'c', joining: true },

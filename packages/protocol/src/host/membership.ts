@@ -52,7 +52,7 @@ export interface MembershipRefused extends EventObject {
   readonly text: string;
 }
 
-/** Emitted when a node has answered a `member.call` of this node, or has called this node. */
+/** Emitted when a node has answered a `member.call`, has called this node, or has probed it without being known. */
 export interface MemberHeard extends EventObject {
   readonly type: 'memberHeard';
   readonly node: string;
