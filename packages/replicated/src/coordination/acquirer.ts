@@ -43,6 +43,9 @@ const FAIRNESS_PAUSE_MS = 150;
 /** A call logs that it waits after this many milliseconds without a usable answer. */
 const UNANSWERED_MS = 5_000;
 
+/** A grant is late if this part of its lease has passed on arrival. */
+const LATE_PART = 0.5;
+
 function markHeld(queue: WaitQueue, isHeld: () => boolean): void {
   queue.isHeld = isHeld;
   if (isHeld()) for (const onHeld of queue.onHeld) onHeld();
@@ -152,6 +155,7 @@ export class LeaseAcquirer {
     const { tracker } = queue;
     const holder = newHolderId(leaseMs);
     let warnsAt = clock.now() + UNANSWERED_MS;
+    let mayRefresh = true;
     const unanswered = (failure?: SynodError) => {
       if (clock.now() < warnsAt || signal.aborted) return;
       warnsAt = Number.POSITIVE_INFINITY;
@@ -166,9 +170,15 @@ export class LeaseAcquirer {
       const requestedAt = clock.now();
       const command: LeaseCommand = { type: 'acquire', name, holder, node, over: tracker.over, since };
       const answer = await log.execute(command, { timeoutMs: leaseMs, signal }).catch(failed);
+      if (answer?.type !== 'granted') mayRefresh = true;
       if (!answer) await interruptibleSleep(clock, RETRY_MS, { signal });
       else if (answer.type === 'done') return answer.run;
       else if (answer.type === 'granted') {
+        // A request that has waited for a majority gets little of its lease. Its repetition renews the lease.
+        if (mayRefresh && clock.now() - requestedAt > leaseMs * LATE_PART && !signal.aborted) {
+          mayRefresh = false;
+          continue;
+        }
         const lease = new Lease(this.#parts, { name, token: answer.token, requestedAt });
         // The lease may have expired while the answer was in flight.
         if (lease.isOver) {

@@ -1,6 +1,6 @@
 import { isSynodError } from '@synod/protocol';
 import type { LeaseAcquirer } from './acquirer.ts';
-import { jobAbortedWarning, jobOverrunError, resultDroppedWarning } from './errors.ts';
+import { jobAbortedWarning, jobOverrunError, jobSkippedWarning, resultDroppedWarning } from './errors.ts';
 import type { Lease } from './lease.ts';
 import { type JobRun, MAX_RUNS } from './names.ts';
 import { Overruns } from './overruns.ts';
@@ -78,6 +78,8 @@ export class Elections {
   ): Promise<T | undefined> {
     const { once, togetherMs } = options;
     const { clock, stop, leaseMs, warn } = this.#parts;
+    // A job that calls `elect` would otherwise take the missing result for a run on another node.
+    if (stop.aborted && !retry && this.#running.size > 0) warn(jobSkippedWarning(name));
     const since = once ? earliestServingRun(this.#answered.get(name), wallTimeOf(clock), togetherMs) : null;
     const { signal, done } = anySignal([stop, options.signal]);
     const call = { name, since, signal, callerSignal: options.signal, retry };

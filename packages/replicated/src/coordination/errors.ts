@@ -36,6 +36,12 @@ export const jobAbortedWarning = (key: string, isDone: boolean) =>
       : `The ${subjectOf(key)} returned nothing while its node was stopping, so another node may run it again. A job that has finished must return a result; a lasting leader needs once: false.`,
   );
 
+export const jobSkippedWarning = (key: string) =>
+  new SynodError(
+    'JOB_SKIPPED',
+    `The ${subjectOf(key)} did not run here, because elect was called while this node was stopping. Check whether another node has run it.`,
+  );
+
 /** `isDone`: whether the cluster has recorded a run. */
 export const resultDroppedWarning = (key: string, isDone: boolean) =>
   new SynodError(

@@ -295,3 +295,27 @@ it.each([true, false])('a shutdown names a returned job only if its run is not r
   await cluster.clock.advance(3_000);
   expect((await logged).some((line) => /LEASE_ABANDONED: .*job "report"/.test(line))).toBe(isLost);
 });
+
+it('a job that has waited for a majority gets a whole lease', async () => {
+  const cluster = new LeaseTestCluster();
+  const delays = [0.85 * LEASE_MS];
+  const { coordinator } = cluster.node('a', { delay: () => delays.shift() ?? 40 });
+  const { run, runs } = job();
+  void coordinator.elect('report', run);
+  await cluster.clock.advance(5 * LEASE_MS);
+  expect([runs.map(({ signal }) => signal.aborted), cluster.logged]).toEqual([[false], []]);
+});
+
+it('a shutdown logs an election that a running job begins', async () => {
+  const cluster = new LeaseTestCluster();
+  const { coordinator } = cluster.node('a');
+  const inner = job();
+  void coordinator.elect('outer', ({ signal }) =>
+    once(signal, 'abort').then(() => coordinator.elect('inner', inner.run)),
+  );
+  await cluster.clock.advance(100);
+  void coordinator.close();
+  await cluster.clock.advance(3_000);
+  expect(inner.runs).toEqual([]);
+  expect(cluster.logged).toContainEqual(expect.stringMatching(/JOB_SKIPPED: The job "inner"/));
+});
