@@ -67,6 +67,7 @@ const REFUSALS: ReadonlySet<string> = new Set([
   'HANDSHAKE_ANONYMOUS',
   'HANDSHAKE_BUSY',
   'HANDSHAKE_CERTIFICATE',
+  'HANDSHAKE_CLUSTER',
   'HANDSHAKE_KEY',
   'HANDSHAKE_NAME',
   'HANDSHAKE_RATE',
@@ -84,8 +85,8 @@ const REFUSALS: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Whether a code means failed or weak authentication, an exceeded limit, or a failure of the NATS server.
- * These are logged.
+ * Whether a code means failed or weak authentication, another cluster, an exceeded limit, or a failure of the NATS
+ * server. These are logged.
  */
 export const isRefusal = (code: string): boolean => REFUSALS.has(code);
 

@@ -76,8 +76,7 @@ export const duplicateHandshakeError = (node: string): SynodError =>
 /**
  * Tells the cluster id to a node that knows only the cluster name. Replies with a hello, then closes the connection.
  */
-export function replyWithClusterId(connection: Connection, hello: Hello, takenAt: string | undefined): void {
-  if (isElsewhere(hello, takenAt)) return connection.close(duplicateHandshakeError(hello.node));
+export function replyWithClusterId(connection: Connection, hello: Hello): void {
   connection.accept(false);
   connection.close(new SynodError('HANDSHAKE_CLUSTER', `${hello.node} does not have the id of the cluster yet.`));
 }

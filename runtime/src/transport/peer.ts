@@ -16,7 +16,7 @@ import {
   surplusConnectionError,
   TOKEN_IN_USE_CODE,
 } from './endings.ts';
-import { choosesConnection, isPermanentRefusal } from './handshake.ts';
+import { choosesConnection, isPermanentRefusal, isWrongNode } from './handshake.ts';
 import { PeerQueue } from './peer-queue.ts';
 import type { OutgoingEnvelope } from './send-queue.ts';
 import type { TransportSettings } from './settings.ts';
@@ -62,6 +62,8 @@ export class Peer {
   #stopped = false;
   /** The code of the last reported failure, so that a long outage is reported only once. */
   #noted: string | undefined;
+  /** The URL of the last attempt. */
+  #dialledUrl: string | undefined;
   #connectionCount = 0;
   #wasIdle = false;
 
@@ -128,7 +130,7 @@ export class Peer {
   /** Starts connecting, unless a connection or an attempt exists. */
   connect(): void {
     // The other tab may have closed, and a request should not wait for the back-off to learn that it has not.
-    if (this.#retry && this.#noted === TOKEN_IN_USE_CODE) {
+    if (this.#retry && (this.#noted === TOKEN_IN_USE_CODE || this.#hasLeftWrongUrl())) {
       this.#retry.cancel();
       this.#retry = undefined;
       this.#dial();
@@ -138,6 +140,12 @@ export class Peer {
     // dialled at once, because the peer may have nothing to send.
     if (this.#first || !this.#kept) this.#dial();
     else this.#dialLater(2 * this.#backoff.next());
+  }
+
+  /** Whether another node has answered at the last URL, and the app's function `peers` now gives a new one. */
+  #hasLeftWrongUrl(): boolean {
+    const code = this.#noted ?? '';
+    return isWrongNode(code) && this.#isPermanent(code) && this.#url() !== this.#dialledUrl;
   }
 
   /** Skips the back-off, because the peer has a new URL or may be reachable again. */
@@ -215,6 +223,7 @@ export class Peer {
 
   #dial(): void {
     const url = this.#url();
+    this.#dialledUrl = url;
     if (url !== undefined) this.#dialling = this.#host.dial(this.node, url);
     if (url === undefined || !this.#kept) this.#forgetLater();
   }

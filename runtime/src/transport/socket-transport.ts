@@ -7,7 +7,14 @@ import { BATCH_OVERHEAD, encodeEnvelope, type Hello } from './codec.ts';
 import { Connection, type ConnectionEvents } from './connection.ts';
 import { deliveryOf } from './delivery.ts';
 import { type ConnectionEnd, isRefusal, nodeStoppedError, RENEWED_CODE, tooFastError } from './endings.ts';
-import { choosesConnection, isFrameFault, refuseHello, replyWithClusterId } from './handshake.ts';
+import {
+  choosesConnection,
+  duplicateHandshakeError,
+  isElsewhere,
+  isFrameFault,
+  refuseHello,
+  replyWithClusterId,
+} from './handshake.ts';
 import { Peer, type PeerHost } from './peer.ts';
 import { PeerTable } from './peer-table.ts';
 import { RateCounter } from './rate.ts';
@@ -28,6 +35,8 @@ export class SocketTransport implements Transport, PeerHost, ConnectionEvents, S
   protected readonly handshaking = new Set<Connection>();
   readonly #provider: SocketProvider;
   readonly #messages: RateCounter;
+  /** The connections that have only asked for the id of the cluster. Their end is no refusal. */
+  readonly #toldClusterId = new WeakSet<Connection>();
   #self: string | undefined;
   #sink: TransportEvents | undefined;
   #stopping: Promise<void> | undefined;
@@ -208,7 +217,7 @@ export class SocketTransport implements Transport, PeerHost, ConnectionEvents, S
       countRefusal(this.counters, code);
       this.drop('invalid-frame', undefined, `${code}: ${text} It came from ${who ?? 'a stranger'}.`);
     } else if (!wasOpen && !byPeer && connection.dialled === undefined && code !== RENEWED_CODE) {
-      this.refused({ code, message: text }, connection.socket.address);
+      if (!this.#toldClusterId.has(connection)) this.refused({ code, message: text }, connection.socket.address);
     } else if (!byPeer && isRefusal(code)) countRefusal(this.counters, code);
     if (who !== undefined) this.#peers.get(connection.dialled ?? who)?.ended(connection, ending);
     if (wasOpen) this.changed();
@@ -218,8 +227,11 @@ export class SocketTransport implements Transport, PeerHost, ConnectionEvents, S
   #greeted(connection: Connection, hello: Hello): void {
     const { cluster, clusterName, maxPeers, directory } = this.settings;
     const takenAt = directory.takenAt(hello.node);
-    if (connection.dialled === undefined && hello.cluster === clusterName)
-      return replyWithClusterId(connection, hello, takenAt);
+    if (connection.dialled === undefined && hello.cluster === clusterName) {
+      if (isElsewhere(hello, takenAt)) return connection.close(duplicateHandshakeError(hello.node));
+      this.#toldClusterId.add(connection);
+      return replyWithClusterId(connection, hello);
+    }
     const refusal = refuseHello(hello, { self: this.self, cluster, dialled: connection.dialled, takenAt });
     if (refusal) return connection.close(refusal);
     if (this.#isTaken(connection, hello.node)) return;

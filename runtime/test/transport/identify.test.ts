@@ -1,6 +1,7 @@
 import { createAuthority } from '@synod/test-support/transport/authority';
 import { eventually, numberedEnvelope, startNode, untilReceived } from '@synod/test-support/transport/support';
 import { describe, expect, it } from 'vitest';
+import { isRefusal } from '../../src/transport/endings.ts';
 import { identifyNode } from '../../src/transport/identify.ts';
 
 const KEY = 'a key of more than thirty-two characters';
@@ -48,4 +49,12 @@ it('two clusters of one name with different ids exchange nothing', async () => {
   n1.transport.send(numberedEnvelope('n1', 'n2', 1));
   await eventually(() => expect(n1.noted('HANDSHAKE_CLUSTER')).not.toEqual([]));
   expect(n2.received).toEqual([]);
+});
+
+it('a question for the id of a cluster is no refusal, but a node of another cluster is one', async () => {
+  const n1 = await startNode('n1', { clusterId: 'first' });
+  await identifyNode(n1.transport.url, asker);
+  await identifyNode(n1.transport.url, { node: 'n3', cluster: 'shop' }).catch(() => {});
+  await eventually(() => expect(n1.noted('HANDSHAKE_CLUSTER').at(-1)?.text).toMatch(/n3 belongs to the cluster shop/));
+  expect([n1.noted('HANDSHAKE_CLUSTER').length, isRefusal('HANDSHAKE_CLUSTER')]).toEqual([1, true]);
 });

@@ -163,6 +163,17 @@ describe('attempts to connect', () => {
     await stopped;
   });
 
+  it('that find another cluster go on at once when the peer gets a new URL', async () => {
+    const [production, staging] = [await startNode('n2', { cluster: 'other' }), await startNode('n2')];
+    let url = production.transport.url;
+    const n1 = await startNode('n1', { peers: () => url, backoff: { refusedMs: 3_600_000 } });
+    n1.transport.send(numberedEnvelope('n1', 'n2', 1));
+    await eventually(() => expect(n1.noted('HANDSHAKE_CLUSTER')).toHaveLength(1));
+    url = staging.transport.url;
+    n1.transport.send(numberedEnvelope('n1', 'n2', 2));
+    await eventually(() => expect(receivedNumbers(staging)).toEqual([1, 2]));
+  });
+
   it('that find no listener back off, and are reported once', async () => {
     const clock = createVirtualClock();
     const n1 = await startNode('n1', {
