@@ -6,7 +6,7 @@ const READERS = {
   code: 'bind called captured event-types literal-fields source term',
   conformance: 'instrument',
   'in-place': 'direct',
-  influence: 'expressions facts interpreter scope send-order send-trace syntax tracer used',
+  interpreter: 'expressions facts interpreter scope syntax',
   load: 'arguments chart-source module-syntax',
   'load/project': 'find holder',
   mutation: 'formula',
@@ -14,6 +14,7 @@ const READERS = {
   'payloads/infer': 'branches calls event-types flow resolve solve walk',
   previous: 'file values',
   properties: 'compared-names',
+  summary: 'send-order send-trace tracer used',
   upgrade: 'secrets',
   write: 'finish',
 };

@@ -1,11 +1,11 @@
 import { checkSupported, fitsDescriptor, machineAndDescendants } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import { hiddenPartsOf } from '../code/captured.ts';
-import { constantsComparedIn } from '../influence/used.ts';
 import { predicatesOf } from '../payloads/callers/analyse.ts';
 import { createCheckPayloads } from '../payloads/create.ts';
 import { validateProperties } from '../properties/monitor.ts';
 import type { AppStep } from '../steps/app-step.ts';
+import { constantsComparedIn } from '../summary/used.ts';
 import { ValueInterner } from '../values/interner.ts';
 import { memoizeWeak } from '../values/memoize.ts';
 import { ValueKeys } from '../values/value-keys.ts';

@@ -7,7 +7,7 @@ import {
 } from '@synod/statechart/internal';
 import { distance } from 'fastest-levenshtein';
 import type { AnyStateMachine } from 'xstate';
-import { actionTitle } from '../influence/actions.ts';
+import { actionTitle } from '../summary/actions.ts';
 import { actorTitle } from '../targets/titles.ts';
 import { asRecord } from '../values/as-record.ts';
 import type { App } from './app.ts';

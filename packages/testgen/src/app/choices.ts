@@ -10,10 +10,10 @@ import {
 import type { EventObject } from 'xstate';
 import { type Callable, parseFunction } from '../code/source.ts';
 import { stimulusOf } from '../explore/stimuli.ts';
-import { canReachActor } from '../influence/actions.ts';
 import { eventTypesOf } from '../payloads/sent-events.ts';
 import type { AppStep } from '../steps/app-step.ts';
 import { sendStepsOf } from '../steps/step.ts';
+import { canReachActor } from '../summary/actions.ts';
 import { asRecord } from '../values/as-record.ts';
 import { memoizeWeak } from '../values/memoize.ts';
 import { withActorPaths } from '../values/refs.ts';

@@ -12,8 +12,8 @@ import {
 import { deadlineEventsOf } from '@synod/statechart/internal/host';
 import type { AnyStateMachine, AnyStateNode } from 'xstate';
 import { isCallable } from '../code/source.ts';
-import { actionTitle } from '../influence/actions.ts';
 import { traceDecision } from '../payloads/decisions/trace.ts';
+import { actionTitle } from '../summary/actions.ts';
 import { entryOf, memoizeWeak } from '../values/memoize.ts';
 import { type DecisionRecord, recordCondition } from './decisions.ts';
 import { type AppState, actorsIn, type MemberStep } from './state.ts';

@@ -1,9 +1,9 @@
 import type { PureActorState } from '@synod/statechart/internal';
 import { functionsOf, machineAndDescendants, unlessThrown } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
-import { membersUsedBy } from '../influence/used.ts';
 import { atStart } from '../payloads/contexts.ts';
 import { leavesOf } from '../payloads/vary.ts';
+import { membersUsedBy } from '../summary/used.ts';
 import { memoizeWeak } from '../values/memoize.ts';
 import type { App } from './app.ts';
 import { DELAYS, originsOf } from './origins.ts';

@@ -1,7 +1,7 @@
 import type { AnyStateMachine } from 'xstate';
 import type { Callable } from '../code/source.ts';
-import { functionsByUse } from '../influence/outer-state.ts';
-import { outsideCallsOf } from '../influence/summary.ts';
+import { functionsByUse } from '../summary/outer-state.ts';
+import { outsideCallsOf } from '../summary/summary.ts';
 import type { App } from './app.ts';
 import type { AppWarning } from './result.ts';
 

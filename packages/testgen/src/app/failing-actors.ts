@@ -1,7 +1,7 @@
 import { activeStates, fitsDescriptor, type PureActorState } from '@synod/statechart/internal';
 import { isCallable } from '../code/source.ts';
 import { tryReadProperty } from '../code/term.ts';
-import { canReject } from '../influence/summary.ts';
+import { canReject } from '../summary/summary.ts';
 import type { LazySubjectState } from '../world/world.ts';
 import { parentIn } from './member.ts';
 

@@ -1,14 +1,14 @@
 import { isSynodError } from '@synod/protocol';
 import { canonical, isPlain } from '@synod/protocol/internal/values';
 import { describeError, machineAndDescendants } from '@synod/statechart/internal';
-import { partsOf, type Reference } from '../influence/reference.ts';
-import { outerReadsOf, outsideCallsOf } from '../influence/summary.ts';
-import { membersUsedByFunction } from '../influence/used.ts';
 import { schemasOf } from '../payloads/options.ts';
 import { callbackEventTypesOf } from '../payloads/sent-events.ts';
 import { matchesType } from '../payloads/types/fits.ts';
 import { constrainsValues, isUnknownAt, type TypeShape } from '../payloads/types/shape.ts';
 import { type AppStep, causeOf, type StepCause, withoutTime } from '../steps/app-step.ts';
+import { partsOf, type Reference } from '../summary/reference.ts';
+import { outerReadsOf, outsideCallsOf } from '../summary/summary.ts';
+import { membersUsedByFunction } from '../summary/used.ts';
 import { deepCopy } from '../values/deep-copy.ts';
 import type { App } from './app.ts';
 import { allChoices } from './choices.ts';

@@ -2,10 +2,10 @@ import { fitsDescriptor, functionsOf, functionsOn, machineAndDescendants } from 
 import type { AnyStateMachine } from 'xstate';
 import { stateNodesOf } from '../code/machine-parts.ts';
 import { ANY_FIELD, type Callable, nodesIn, parseFunction } from '../code/source.ts';
-import { MachineFlow, partOfUpdate, type UsedFunction } from '../influence/machine-flow.ts';
-import { EVERYTHING, Place, WHOLE } from '../influence/place.ts';
-import { Shape } from '../influence/shape.ts';
-import { deep, either, FORMS, isOnly, NOTHING, untilStable, type Value } from '../influence/value.ts';
+import { EVERYTHING, Place, WHOLE } from '../interpreter/place.ts';
+import { Shape } from '../interpreter/shape.ts';
+import { deep, either, FORMS, isOnly, NOTHING, untilStable, type Value } from '../interpreter/value.ts';
+import { MachineFlow, partOfUpdate, type UsedFunction } from '../relevance/machine-flow.ts';
 import { memoizeWeak } from '../values/memoize.ts';
 import type { App } from './app.ts';
 

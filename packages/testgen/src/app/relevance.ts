@@ -1,14 +1,11 @@
 import { isMachine, machineAndDescendants, type PureActorRef, parentOf } from '@synod/statechart/internal';
 import type { AnyStateMachine, EventObject } from 'xstate';
 import { ANY_FIELD } from '../code/source.ts';
-import { outlineOf } from '../influence/constant.ts';
-import { Created } from '../influence/created.ts';
-import { listOf } from '../influence/effects.ts';
-import { FunctionFlow } from '../influence/function-flow.ts';
-import { addWithOrigins, MachineFlow, type ReceivedEvents, type UsedFunction } from '../influence/machine-flow.ts';
-import { CLOCK, EACH, EVERYTHING, EventPlace, INPUTS, type Place, RANDOM } from '../influence/place.ts';
-import { Projection } from '../influence/projection.ts';
-import { BuiltIn, Site } from '../influence/scope.ts';
+import { outlineOf } from '../interpreter/constant.ts';
+import { Created } from '../interpreter/created.ts';
+import { listOf } from '../interpreter/effects.ts';
+import { CLOCK, EACH, EVERYTHING, EventPlace, INPUTS, type Place, RANDOM } from '../interpreter/place.ts';
+import { BuiltIn, Site } from '../interpreter/scope.ts';
 import {
   Cell,
   deep,
@@ -21,8 +18,11 @@ import {
   untilStable,
   type Value,
   valueOfForm,
-} from '../influence/value.ts';
+} from '../interpreter/value.ts';
 import { predicatesOf } from '../payloads/callers/analyse.ts';
+import { FunctionFlow } from '../relevance/function-flow.ts';
+import { addWithOrigins, MachineFlow, type ReceivedEvents, type UsedFunction } from '../relevance/machine-flow.ts';
+import { Projection } from '../relevance/projection.ts';
 import { asRecord } from '../values/as-record.ts';
 import { orderedKey } from '../values/identity.ts';
 import { entryOf, memoizeWeak } from '../values/memoize.ts';

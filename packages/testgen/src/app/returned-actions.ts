@@ -1,7 +1,7 @@
 import { describeReturnedAction, functionsOf, machineAndDescendants } from '@synod/statechart/internal';
 import type { Callable } from '../code/source.ts';
-import { actionTitle } from '../influence/actions.ts';
-import { mayReturnAction } from '../influence/summary.ts';
+import { actionTitle } from '../summary/actions.ts';
+import { mayReturnAction } from '../summary/summary.ts';
 import type { App } from './app.ts';
 import type { AppWarning } from './result.ts';
 

@@ -4,15 +4,15 @@ import type { AnyStateMachine } from 'xstate';
 import { unbound } from '../code/captured.ts';
 import { type Callable, isCallable, isNative } from '../code/source.ts';
 import { tryReadProperty } from '../code/term.ts';
-import { actionTitle } from '../influence/actions.ts';
-import { functionsByUse } from '../influence/outer-state.ts';
-import { isActorOrSystem, objectsWithin, partsOf, type Reference } from '../influence/reference.ts';
-import { outerReadsOf, summaryOf } from '../influence/summary.ts';
-import { referencesIn } from '../influence/trace.ts';
-import { titleOf } from '../influence/tracer.ts';
-import { isErrorClass } from '../influence/used.ts';
-import { ownOf } from '../influence/value.ts';
+import { ownOf } from '../interpreter/value.ts';
 import { predicatesOf } from '../payloads/callers/analyse.ts';
+import { actionTitle } from '../summary/actions.ts';
+import { functionsByUse } from '../summary/outer-state.ts';
+import { isActorOrSystem, objectsWithin, partsOf, type Reference } from '../summary/reference.ts';
+import { outerReadsOf, summaryOf } from '../summary/summary.ts';
+import { referencesIn } from '../summary/trace.ts';
+import { titleOf } from '../summary/tracer.ts';
+import { isErrorClass } from '../summary/used.ts';
 import type { App } from './app.ts';
 
 /** Records the gaps and assumptions that come from code and state outside the search. */

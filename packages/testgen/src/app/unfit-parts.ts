@@ -1,11 +1,11 @@
 import { isSynodError } from '@synod/protocol';
 import { isPlainObject } from '@synod/protocol/internal/values';
 import { functionsOn, machineAndDescendants } from '@synod/statechart/internal';
-import { Reference } from '../influence/reference.ts';
-import { summaryOf } from '../influence/summary.ts';
 import { ID_PATH } from '../payloads/names.ts';
 import { type TypeShape, UNKNOWN_SHAPE } from '../payloads/types/shape.ts';
 import { namedPartsOf } from '../payloads/vary.ts';
+import { Reference } from '../summary/reference.ts';
+import { summaryOf } from '../summary/summary.ts';
 import { mapFields } from '../values/map-fields.ts';
 import type { App } from './app.ts';
 import { type AppState, actorsIn } from './state.ts';

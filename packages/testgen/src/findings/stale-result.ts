@@ -3,8 +3,8 @@ import { unlessThrown } from '@synod/statechart/internal';
 import { lastOf, stepsOf, type TakenRun } from '../app/confirm.ts';
 import { differingFields, isSameValue } from '../app/describe.ts';
 import { isCallable } from '../code/source.ts';
-import { summaryOf } from '../influence/summary.ts';
 import { atStart } from '../payloads/contexts.ts';
+import { summaryOf } from '../summary/summary.ts';
 import { asRecord } from '../values/as-record.ts';
 import { type PromiseProbe, type Suspicion, transitionsOf } from './probe.ts';
 

@@ -3,7 +3,7 @@ import type { AnyStateMachine } from 'xstate';
 import * as xstate from 'xstate';
 import { firstVariablesOf } from '../code/captured.ts';
 import { type Callable, isCallable } from '../code/source.ts';
-import { mayMutate, onlyMutatesContext } from '../influence/summary.ts';
+import { mayMutate, onlyMutatesContext } from '../summary/summary.ts';
 import { entryOf, memoizeWeak } from '../values/memoize.ts';
 import { ScopedValue } from '../values/scoped.ts';
 import { ContextCheckpoint } from './checkpoint.ts';

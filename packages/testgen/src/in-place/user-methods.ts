@@ -1,10 +1,10 @@
 import { isObject } from '@synod/protocol/internal/values';
 import { type Callable, isCallable, isNative } from '../code/source.ts';
 import { tryReadProperty } from '../code/term.ts';
-import { isActorOrSystem, partsOf, type Reference } from '../influence/reference.ts';
-import { methodSummaryOf, staysInProgram, summaryOf } from '../influence/summary.ts';
-import type { TracedCall } from '../influence/trace.ts';
-import { isErrorClass } from '../influence/used.ts';
+import { isActorOrSystem, partsOf, type Reference } from '../summary/reference.ts';
+import { methodSummaryOf, staysInProgram, summaryOf } from '../summary/summary.ts';
+import type { TracedCall } from '../summary/trace.ts';
+import { isErrorClass } from '../summary/used.ts';
 import { isStub } from '../values/returns.ts';
 
 const isUserCode = (value: unknown): value is Callable => isCallable(value) && !isNative(value) && !isStub(value);

@@ -1,10 +1,10 @@
 import type { AnyNode } from 'acorn';
 import { nodesIn, parseFunction, propertyKeyName } from '../code/source.ts';
-import { membersUsedByFunction } from '../influence/used.ts';
 import { defaultFieldValues } from '../payloads/defaults.ts';
 import { loadParameterTypes } from '../payloads/types/machine.ts';
 import { fillUnknownParts, samplesOfType } from '../payloads/types/samples.ts';
 import { withoutOptionalFields } from '../payloads/types/shape.ts';
+import { membersUsedByFunction } from '../summary/used.ts';
 import { returns } from '../values/returns.ts';
 import { dottedNameOf } from './module-syntax.ts';
 import type { MachineFactory } from './to-machine.ts';

@@ -1,6 +1,6 @@
 import { assignmentOf } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
-import { type ContextFieldSet, fieldsAssignedBy, withDerivedFields } from '../influence/fields.ts';
+import { type ContextFieldSet, fieldsAssignedBy, withDerivedFields } from '../relevance/fields.ts';
 
 /**
  * Returns the context fields that dropping an action can affect: the fields that it assigns,

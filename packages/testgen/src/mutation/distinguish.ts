@@ -2,7 +2,7 @@ import { canonical } from '@synod/protocol/internal/values';
 import { type DirectChildEvents, NO_CHILD_EVENTS } from '../explore/direct.ts';
 import { type RunNode, StateSearch, stepsTo } from '../explore/search.ts';
 import { directStimuliOf, possibleInputs, possibleStimuli, stimulusKey } from '../explore/stimuli.ts';
-import type { ContextFieldSet } from '../influence/fields.ts';
+import type { ContextFieldSet } from '../relevance/fields.ts';
 import { RelevantContext } from '../search/deciding.ts';
 import type { Payloads, SubjectState, TestSubject } from '../steps/subject.ts';
 import type { Stimulus } from '../steps/test-case.ts';

@@ -1,7 +1,7 @@
 import { checkSupported } from '@synod/statechart/internal';
 import type { AnyStateMachine, EventObject } from 'xstate';
-import { membersUsedBy, membersUsedByFunction } from '../influence/used.ts';
 import type { Payloads } from '../steps/subject.ts';
+import { membersUsedBy, membersUsedByFunction } from '../summary/used.ts';
 import { entryOf, memoizeWeak } from '../values/memoize.ts';
 import { type Predicates, predicatesOf } from './callers/analyse.ts';
 import { createCallers } from './callers/callers.ts';

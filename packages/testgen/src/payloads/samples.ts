@@ -1,6 +1,6 @@
 import { isObject } from '@synod/protocol/internal/values';
 import type { ContextLookup } from '../code/lens.ts';
-import { errorOfClass } from '../influence/error-classes.ts';
+import { errorOfClass } from '../summary/error-classes.ts';
 import { distinctByValue, structuralKey } from '../values/identity.ts';
 import { entryOf, memoizeWeak } from '../values/memoize.ts';
 import { type Ranking, rankPayloads } from './choose.ts';

@@ -1,8 +1,8 @@
 import type { AnyStateMachine } from 'xstate';
 import type { Callable } from '../code/source.ts';
-import { withErrorClasses } from '../influence/error-classes.ts';
-import { errorClassesUsedBy } from '../influence/used.ts';
 import type { ActorView } from '../steps/subject.ts';
+import { withErrorClasses } from '../summary/error-classes.ts';
+import { errorClassesUsedBy } from '../summary/used.ts';
 import { deepCopy } from '../values/deep-copy.ts';
 import { structuralKey } from '../values/identity.ts';
 import { ValueInterner } from '../values/interner.ts';

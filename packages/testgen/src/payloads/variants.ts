@@ -1,6 +1,6 @@
 import type { AnyStateMachine } from 'xstate';
-import { bytesComparedBy, membersUsedBy } from '../influence/used.ts';
 import type { PayloadVariants } from '../steps/subject.ts';
+import { bytesComparedBy, membersUsedBy } from '../summary/used.ts';
 import { withoutType } from './events.ts';
 import type { TypeShape } from './types/shape.ts';
 import { type VariantHints, valueVariants } from './types/variants.ts';

@@ -36,9 +36,9 @@ import {
   type Snapshot,
 } from 'xstate';
 import { mutationsAsAssigns } from '../in-place/as-assign.ts';
-import { withErrorClasses } from '../influence/error-classes.ts';
 import type { Adapter, Implementation } from '../steps/implementation.ts';
 import type { ActorPath, AnyEvent, Expectation, GuardResults } from '../steps/test-case.ts';
+import { withErrorClasses } from '../summary/error-classes.ts';
 import { withActorPaths } from '../values/refs.ts';
 import { withGuardResults, withGuardStubs } from '../world/guard-stubs.ts';
 import { ChildSteps } from './child-steps.ts';

@@ -1,6 +1,6 @@
 import { isObject } from '@synod/protocol/internal/values';
 import type { AnyStateMachine } from 'xstate';
-import { type ContextFieldSet, type RelevantFieldOptions, relevantContextFields } from '../influence/fields.ts';
+import { type ContextFieldSet, type RelevantFieldOptions, relevantContextFields } from '../relevance/fields.ts';
 import type { SubjectState, TestSubject } from '../steps/subject.ts';
 import { entryOf } from '../values/memoize.ts';
 import type { StateKeys } from '../world/key.ts';

@@ -11,7 +11,7 @@ import {
 import type { AnyNode } from 'acorn';
 import type { AnyStateMachine, AnyStateNode } from 'xstate';
 import { astChildren, type Callable, isFunctionNode, parseFunction, propertyKeyName } from '../code/source.ts';
-import { withHelpers } from '../influence/used.ts';
+import { withHelpers } from '../summary/used.ts';
 import { asRecord } from '../values/as-record.ts';
 import { mapTexts } from '../values/map-fields.ts';
 import { memoizeWeak } from '../values/memoize.ts';

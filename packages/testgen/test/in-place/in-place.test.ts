@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { assign, createMachine, setup } from 'xstate';
 import { generateTests, machineAdapter, play } from '../../src/index.ts';
-import { onlyMutatesContext } from '../../src/influence/summary.ts';
+import { onlyMutatesContext } from '../../src/summary/summary.ts';
 
 interface Context {
   ms: number;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { type AnyStateMachine, and, assign, createMachine, enqueueActions, fromPromise, raise, setup } from 'xstate';
-import { relevantContextFields } from '../../src/influence/fields.ts';
+import { relevantContextFields } from '../../src/relevance/fields.ts';
 
 const fieldsOf = (machine: AnyStateMachine) => {
   const fields = relevantContextFields(machine).get(machine);

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { constantsComparedIn } from '../../src/influence/used.ts';
+import { constantsComparedIn } from '../../src/summary/used.ts';
 
 it('a local variable is not mistaken for an outer one of the same name, as in minified code', () => {
   // As text, because a compiler may rename the variables.

@@ -1,13 +1,13 @@
 import { CALLER_TERM } from '../../code/caller.ts';
 import { type Callable, isCallable } from '../../code/source.ts';
 import { constantTerm, encodeFieldPath, type FieldTerm, fieldTerm, type SymbolicTerm } from '../../code/term.ts';
-import { Created } from '../../influence/created.ts';
-import { EACH, WHOLE } from '../../influence/place.ts';
-import { Reference } from '../../influence/reference.ts';
-import { OTHER_NAME } from '../../influence/shape.ts';
-import { summaryOf } from '../../influence/summary.ts';
-import { referencesIn } from '../../influence/trace.ts';
-import { isOnly, NOTHING, NULLISH, ownOf, type Value, valueOfForm, without } from '../../influence/value.ts';
+import { Created } from '../../interpreter/created.ts';
+import { EACH, WHOLE } from '../../interpreter/place.ts';
+import { OTHER_NAME } from '../../interpreter/shape.ts';
+import { isOnly, NOTHING, NULLISH, ownOf, type Value, valueOfForm, without } from '../../interpreter/value.ts';
+import { Reference } from '../../summary/reference.ts';
+import { summaryOf } from '../../summary/summary.ts';
+import { referencesIn } from '../../summary/trace.ts';
 import { pathStartsWith } from '../infer/facts.ts';
 
 type Path = readonly string[];

@@ -3,8 +3,8 @@ import { type Decision, type DecisionCall, mapGuardConditions, unlessThrown } fr
 import { ANY_FIELD } from '../../code/source.ts';
 import { writtenCallbacks } from '../../in-place/as-assign.ts';
 import { ContextCheckpoint } from '../../in-place/checkpoint.ts';
-import { mayMutate } from '../../influence/summary.ts';
-import { membersUsedByFunction } from '../../influence/used.ts';
+import { mayMutate } from '../../summary/summary.ts';
+import { membersUsedByFunction } from '../../summary/used.ts';
 import { asRecord } from '../../values/as-record.ts';
 import { memoizeWeak } from '../../values/memoize.ts';
 import { atStart } from '../contexts.ts';

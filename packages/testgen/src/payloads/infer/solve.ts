@@ -3,8 +3,8 @@ import { withBindings } from '../../code/bind.ts';
 import { followCall, type ResolvedCallee } from '../../code/called.ts';
 import type { ContextLookup } from '../../code/lens.ts';
 import { constantTerm, type FieldTerm, type SymbolicTerm, type VariableBindings } from '../../code/term.ts';
-import { errorOfClass } from '../../influence/error-classes.ts';
-import { isErrorClass } from '../../influence/used.ts';
+import { errorOfClass } from '../../summary/error-classes.ts';
+import { isErrorClass } from '../../summary/used.ts';
 import { returns } from '../../values/returns.ts';
 import { solveCall, solveHasKey } from './calls.ts';
 import {

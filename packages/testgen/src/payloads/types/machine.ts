@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { referenceOf, referenceText } from '@synod/files/internal/modules';
 import { checkSupported, describeError, xstate6Error } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
-import { membersUsedBy } from '../../influence/used.ts';
+import { membersUsedBy } from '../../summary/used.ts';
 import { readExportTypes, type TypeAnswer, type TypeRequest } from './exports.ts';
 import { remoteTypes } from './process.ts';
 import { TypeScriptPrograms } from './project.ts';

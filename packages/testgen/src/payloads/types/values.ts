@@ -1,6 +1,6 @@
 import { isObject, isPlainObject } from '@synod/protocol/internal/values';
 import type { AnyStateMachine } from 'xstate';
-import { membersUsedBy } from '../../influence/used.ts';
+import { membersUsedBy } from '../../summary/used.ts';
 import { distinctByValue, structuralKey } from '../../values/identity.ts';
 import { entryOf } from '../../values/memoize.ts';
 import { BoundedMap } from '../cache.ts';

@@ -1,12 +1,12 @@
 import { isReturnedAction } from '@synod/statechart/internal';
 import { ANY_FIELD, type Callable, isCallable, parseFunction } from '../code/source.ts';
 import { tryReadProperty } from '../code/term.ts';
+import { either, itemsOf, NOTHING, untilStableAlone, type Value, valueOfForm } from '../interpreter/value.ts';
 import { memoizeWeak } from '../values/memoize.ts';
 import { isActorOrSystem, Reference } from './reference.ts';
 import { isOuter, NEW_ACTION, Trace, type TracedCall } from './trace.ts';
 import { mayReject, PURE_GLOBALS } from './traced-calls.ts';
 import { ArgumentTracer } from './tracer.ts';
-import { either, itemsOf, NOTHING, untilStableAlone, type Value, valueOfForm } from './value.ts';
 
 /** The possible effects of a function and its helpers. Code that was not followed is a `foreign` call. */
 type FunctionSummary = ReturnType<typeof summarize>;

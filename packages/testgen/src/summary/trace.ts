@@ -1,9 +1,7 @@
 import type { Callable } from '../code/source.ts';
-import { entryOf } from '../values/memoize.ts';
-import { Created } from './created.ts';
-import { FunctionEffects, NEW_INSTANCE } from './effects.ts';
-import { EACH, type Key } from './place.ts';
-import { Reference } from './reference.ts';
+import { Created } from '../interpreter/created.ts';
+import { FunctionEffects, NEW_INSTANCE } from '../interpreter/effects.ts';
+import { EACH, type Key } from '../interpreter/place.ts';
 import {
   Cell,
   Container,
@@ -18,7 +16,9 @@ import {
   type Value,
   valueOfForm,
   without,
-} from './value.ts';
+} from '../interpreter/value.ts';
+import { entryOf } from '../values/memoize.ts';
+import { Reference } from './reference.ts';
 
 /** Where something happens within a function and its helpers. */
 export interface Position {

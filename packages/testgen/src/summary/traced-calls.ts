@@ -1,11 +1,8 @@
-import { entryOf } from '../values/memoize.ts';
-import { callBuiltIn } from './built-ins.ts';
-import type { Call } from './effects.ts';
-import { METHODS } from './methods.ts';
-import { EACH } from './place.ts';
-import { Reference } from './reference.ts';
-import { BuiltIn, Closure } from './scope.ts';
-import { Collection, formsWithin, isOuter, referencesIn, type Trace } from './trace.ts';
+import { callBuiltIn } from '../interpreter/built-ins.ts';
+import type { Call } from '../interpreter/effects.ts';
+import { METHODS } from '../interpreter/methods.ts';
+import { EACH } from '../interpreter/place.ts';
+import { BuiltIn, Closure } from '../interpreter/scope.ts';
 import {
   either,
   FORMS,
@@ -18,7 +15,10 @@ import {
   type Value,
   valueOfForm,
   without,
-} from './value.ts';
+} from '../interpreter/value.ts';
+import { entryOf } from '../values/memoize.ts';
+import { Reference } from './reference.ts';
+import { Collection, formsWithin, isOuter, referencesIn, type Trace } from './trace.ts';
 
 /** The globals that cannot affect the rest of an app. */
 export const PURE_GLOBALS =

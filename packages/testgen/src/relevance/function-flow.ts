@@ -1,9 +1,9 @@
-import { valueOfConstant } from './constant.ts';
-import { Created } from './created.ts';
-import { FunctionEffects } from './effects.ts';
-import { Interpreter } from './interpreter.ts';
-import { BuiltIn, Site } from './scope.ts';
-import { FORMS, type Value, valueOfForm } from './value.ts';
+import { valueOfConstant } from '../interpreter/constant.ts';
+import { Created } from '../interpreter/created.ts';
+import { FunctionEffects } from '../interpreter/effects.ts';
+import { Interpreter } from '../interpreter/interpreter.ts';
+import { BuiltIn, Site } from '../interpreter/scope.ts';
+import { FORMS, type Value, valueOfForm } from '../interpreter/value.ts';
 
 /** The fields of a function's first argument that are the same in each call. */
 const TOOLS = {

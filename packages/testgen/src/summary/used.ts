@@ -5,11 +5,11 @@ import { isCallerOf } from '../code/caller.ts';
 import { firstVariablesOf, unbound } from '../code/captured.ts';
 import { type Callable, isCallable, nodesIn, parseFunction, propertyKeyName } from '../code/source.ts';
 import { tryReadProperty } from '../code/term.ts';
+import { isOnly, PRIMITIVE } from '../interpreter/value.ts';
 import { memoizeWeak } from '../values/memoize.ts';
 import { functionsByUse } from './outer-state.ts';
 import { summaryOf } from './summary.ts';
 import { referencesIn } from './trace.ts';
-import { isOnly, PRIMITIVE } from './value.ts';
 
 /** Maximum helper functions to analyse, breadth-first. */
 const MAX_HELPERS = 150;

@@ -9,7 +9,7 @@ import {
   mayMutate,
   onlyMutatesContext,
   outsideCallsOf,
-} from '../../src/influence/summary.ts';
+} from '../../src/summary/summary.ts';
 
 const FORM = object({ name: string() });
 const OUTER = {

@@ -1,11 +1,11 @@
 import { machineAndDescendants } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
+import { Created } from '../interpreter/created.ts';
+import { EVERYTHING, type Place, WHOLE } from '../interpreter/place.ts';
+import { OTHER_NAME } from '../interpreter/shape.ts';
+import { deep, dependingOn, derived, FORMS, NOTHING, untilStable, type Value } from '../interpreter/value.ts';
 import { memoizeWeak } from '../values/memoize.ts';
-import { Created } from './created.ts';
 import { addWithOrigins, MachineFlow, partOfUpdate, type UsedFunction } from './machine-flow.ts';
-import { EVERYTHING, type Place, WHOLE } from './place.ts';
-import { OTHER_NAME } from './shape.ts';
-import { deep, dependingOn, derived, FORMS, NOTHING, untilStable, type Value } from './value.ts';
 
 /** A set of context fields, or `all` if the analysis cannot narrow them down. */
 export type ContextFieldSet = ReadonlySet<string> | 'all';

@@ -3,11 +3,11 @@ import { parentOf, unlessThrown } from '@synod/statechart/internal';
 import type { AnyActorRef } from 'xstate';
 import { hiddenPartsOf } from '../code/captured.ts';
 import { tryReadProperty } from '../code/term.ts';
+import { Created } from '../interpreter/created.ts';
+import { EACH, type Key, WHOLE } from '../interpreter/place.ts';
+import { Container, either, type Value, valueOfForm } from '../interpreter/value.ts';
 import { entryOf, memoizeWeak } from '../values/memoize.ts';
 import { isActorRef } from '../values/refs.ts';
-import { Created } from './created.ts';
-import { EACH, type Key, WHOLE } from './place.ts';
-import { Container, either, type Value, valueOfForm } from './value.ts';
 
 /** In a longer path, or one that repeats a name as in a linked list, `WHOLE` stands for any number of keys. */
 const MAX_PATH = 9;

@@ -1,10 +1,10 @@
 import type { AnyNode } from 'acorn';
+import type { Exit } from '../interpreter/effects.ts';
+import type { Key } from '../interpreter/place.ts';
+import type { Value } from '../interpreter/value.ts';
 import { entryOf } from '../values/memoize.ts';
-import type { Exit } from './effects.ts';
-import type { Key } from './place.ts';
 import type { Reference } from './reference.ts';
 import { Trace } from './trace.ts';
-import type { Value } from './value.ts';
 
 /** When a callback may send one event type. */
 export class SendOrder {

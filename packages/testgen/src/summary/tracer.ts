@@ -3,19 +3,29 @@ import type { AnyNode } from 'acorn';
 import { firstVariablesOf, pathOf, variablesOf } from '../code/captured.ts';
 import { isCallable, isNative, nodesIn } from '../code/source.ts';
 import { tryReadProperty } from '../code/term.ts';
-import { valueOfConstant } from './constant.ts';
-import { Created } from './created.ts';
-import type { Call } from './effects.ts';
-import type { NodeOf } from './expressions.ts';
-import type { Fact } from './facts.ts';
+import { valueOfConstant } from '../interpreter/constant.ts';
+import { Created } from '../interpreter/created.ts';
+import type { Call } from '../interpreter/effects.ts';
+import type { NodeOf } from '../interpreter/expressions.ts';
+import type { Fact } from '../interpreter/facts.ts';
+import { EACH, type Key } from '../interpreter/place.ts';
+import { Closure, type Scope } from '../interpreter/scope.ts';
+import { discardedIn } from '../interpreter/syntax.ts';
+import {
+  either,
+  FORMS,
+  type Form,
+  mayBe,
+  NOTHING,
+  NULLISH,
+  type Value,
+  valueOfForm,
+  without,
+} from '../interpreter/value.ts';
 import { FunctionTracer } from './function-tracer.ts';
-import { EACH, type Key } from './place.ts';
 import { Reference } from './reference.ts';
-import { Closure, type Scope } from './scope.ts';
-import { discardedIn } from './syntax.ts';
 import { Collection, referencesIn } from './trace.ts';
 import { callByName, callForeign, callOnPromise, isMethodName, mayReject, noteSend, REJECT } from './traced-calls.ts';
-import { either, FORMS, type Form, mayBe, NOTHING, NULLISH, type Value, valueOfForm, without } from './value.ts';
 
 /** Joins the parts of a name, without the variable that a compiler has made for an imported module. */
 export const titleOf = (path: readonly string[]): string =>

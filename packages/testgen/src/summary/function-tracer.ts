@@ -1,15 +1,10 @@
 import { isCallerOf } from '../code/caller.ts';
 import { isMock } from '../code/captured.ts';
 import { type Callable, type FunctionNode, isCallable, isNative, parseFunction } from '../code/source.ts';
-import { entryOf } from '../values/memoize.ts';
-import { internFunction } from '../values/refs.ts';
-import { builtInNameOf } from './built-ins.ts';
-import type { Call } from './effects.ts';
-import { ID_GENERATORS, Interpreter } from './interpreter.ts';
-import { isActorOrSystem, Reference } from './reference.ts';
-import { BuiltIn, Closure, type Scope, Site } from './scope.ts';
-import { formsWithin, NEW_ACTION, type Trace } from './trace.ts';
-import { callByName, callEach, callForeign, callGlobal, isMethodName, mayReject } from './traced-calls.ts';
+import { builtInNameOf } from '../interpreter/built-ins.ts';
+import type { Call } from '../interpreter/effects.ts';
+import { ID_GENERATORS, Interpreter } from '../interpreter/interpreter.ts';
+import { BuiltIn, Closure, type Scope, Site } from '../interpreter/scope.ts';
 import {
   Cell,
   either,
@@ -23,7 +18,12 @@ import {
   type Value,
   valueOfForm,
   without,
-} from './value.ts';
+} from '../interpreter/value.ts';
+import { entryOf } from '../values/memoize.ts';
+import { internFunction } from '../values/refs.ts';
+import { isActorOrSystem, Reference } from './reference.ts';
+import { formsWithin, NEW_ACTION, type Trace } from './trace.ts';
+import { callByName, callEach, callForeign, callGlobal, isMethodName, mayReject } from './traced-calls.ts';
 
 /** Limits on the helpers behind one call of the traced function. Those beyond them are mostly library code. */
 const MAX_HELPERS = 16;

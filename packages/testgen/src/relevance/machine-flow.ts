@@ -9,14 +9,9 @@ import {
 } from '@synod/statechart/internal';
 import type { AnyStateMachine, AnyStateNode, EventObject } from 'xstate';
 import { ANY_FIELD } from '../code/source.ts';
-import { asRecord } from '../values/as-record.ts';
-import { entryOf } from '../values/memoize.ts';
-import { mayRun } from './actions.ts';
-import { outlineOf, valueOfConstant } from './constant.ts';
-import { ANY_PARAMS, FunctionFlow } from './function-flow.ts';
-import { EACH, EventPlace, KEYS, Place, WHOLE } from './place.ts';
-import { Shape } from './shape.ts';
-import { fieldsChangedBy, onlyMutatesContext } from './summary.ts';
+import { outlineOf, valueOfConstant } from '../interpreter/constant.ts';
+import { EACH, EventPlace, KEYS, Place, WHOLE } from '../interpreter/place.ts';
+import { Shape } from '../interpreter/shape.ts';
 import {
   Cell,
   Container,
@@ -31,7 +26,12 @@ import {
   PRIMITIVE,
   type Value,
   without,
-} from './value.ts';
+} from '../interpreter/value.ts';
+import { mayRun } from '../summary/actions.ts';
+import { fieldsChangedBy, onlyMutatesContext } from '../summary/summary.ts';
+import { asRecord } from '../values/as-record.ts';
+import { entryOf } from '../values/memoize.ts';
+import { ANY_PARAMS, FunctionFlow } from './function-flow.ts';
 
 /**
  * Where the result of a function goes.

@@ -1,7 +1,7 @@
 import { isPlainObject } from '@synod/protocol/internal/values';
+import { EACH, KEYS, type Place, type PlaceKey, WHOLE } from '../interpreter/place.ts';
+import { OTHER_NAME, type Shape } from '../interpreter/shape.ts';
 import { entryOf } from '../values/memoize.ts';
-import { EACH, KEYS, type Place, type PlaceKey, WHOLE } from './place.ts';
-import { OTHER_NAME, type Shape } from './shape.ts';
 
 /** Selects the kept parts of the values at one position of a context. */
 export class Projection {

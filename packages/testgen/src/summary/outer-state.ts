@@ -3,8 +3,8 @@ import { contextFactoryOf, functionsOf, machineAndDescendants } from '@synod/sta
 import type { AnyStateMachine } from 'xstate';
 import { actorCodeOf } from '../code/machine-parts.ts';
 import { type Callable, isCallable } from '../code/source.ts';
+import { EACH } from '../interpreter/place.ts';
 import { memoizeWeak } from '../values/memoize.ts';
-import { EACH } from './place.ts';
 import type { Reference } from './reference.ts';
 import { onlyMutatesContext, outerReadsOf, summaryOf } from './summary.ts';
 

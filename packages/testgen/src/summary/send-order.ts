@@ -1,17 +1,26 @@
 import type { AnyNode } from 'acorn';
 import { type Callable, type FunctionNode, isCallable, parseFunction, propertyKeyName } from '../code/source.ts';
 import { tryReadProperty } from '../code/term.ts';
+import type { Call } from '../interpreter/effects.ts';
+import type { Key } from '../interpreter/place.ts';
+import { Closure, type Scope, type Site } from '../interpreter/scope.ts';
+import {
+  either,
+  FORMS,
+  type Form,
+  NOTHING,
+  ownOf,
+  untilStableAlone,
+  type Value,
+  valueOfForm,
+} from '../interpreter/value.ts';
 import { memoizeWeak } from '../values/memoize.ts';
 import { ScopedValue } from '../values/scoped.ts';
-import type { Call } from './effects.ts';
-import type { Key } from './place.ts';
 import { Reference } from './reference.ts';
-import { Closure, type Scope, type Site } from './scope.ts';
 import { type SendOrder, SendTrace } from './send-trace.ts';
 import { formsWithin } from './trace.ts';
 import { textsOf } from './traced-calls.ts';
 import { ArgumentTracer } from './tracer.ts';
-import { either, FORMS, type Form, NOTHING, ownOf, untilStableAlone, type Value, valueOfForm } from './value.ts';
 
 /** The parts of a callback's argument through which it can send. */
 const SENDER = /^0($|\.(sendBack|self|system|\*))/;
