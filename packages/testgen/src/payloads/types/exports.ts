@@ -1,8 +1,16 @@
-import type { Checker, Type } from 'typescript/sync';
+import type { Checker, Program, Type } from 'typescript/sync';
 import { inlineInvocationsIn } from './invocations.ts';
 import type { TypeScriptPrograms } from './project.ts';
 import { TypeReader } from './read.ts';
-import { constrainsValues, type MachineTypes, type TypeShape, unionShape, withoutUndefined } from './shape.ts';
+import {
+  constrainsValues,
+  type MachineTypes,
+  type TypeShape,
+  type UnresolvedType,
+  unionShape,
+  withoutUndefined,
+} from './shape.ts';
+import { UnresolvedNames, unresolvedPartsOf } from './unresolved.ts';
 
 type Compiler = typeof import('typescript/sync');
 
@@ -23,17 +31,21 @@ export interface TypeAnswer {
 }
 
 /** Reads the types of an export. The request and the answer can be sent between processes. */
-export async function readExportTypes(
-  programs: TypeScriptPrograms,
-  { of, file, name, used }: TypeRequest,
-): Promise<TypeAnswer> {
+export async function readExportTypes(programs: TypeScriptPrograms, request: TypeRequest): Promise<TypeAnswer> {
+  const answer = await readFrom(programs.of(request.file), request);
+  // A whole project can take seconds to read.
+  return answer.types.unresolved ? readFrom(programs.ofProject(request.file), request) : answer;
+}
+
+async function readFrom(program: Program, { of, file, name, used }: TypeRequest): Promise<TypeAnswer> {
   const types: FoundTypes = { events: new Map(), actors: new Map(), notes: [] };
   try {
     // The compiler is large, so it is loaded on demand.
     const compiler = await import('typescript/sync');
-    const program = programs.of(compiler, file);
+    const syntax = await import('typescript/ast');
     const { checker } = program.getProject();
-    const shapes = new TypeReader(compiler, checker, used);
+    const unresolved = new UnresolvedNames(compiler, syntax, checker);
+    const shapes = new TypeReader(compiler, checker, unresolved, used);
     const named = namedTypes(compiler, checker, file, name);
     if (of === 'parameters') {
       const all = named.flatMap(signaturesOf)[0]?.getParameters();
@@ -44,8 +56,10 @@ export async function readExportTypes(
     if (type && isOfXState6(checker, type)) return { types, isXState6: true };
     if (type) readMachine(type);
     const source = program.getSourceFile(file);
-    for (const { id, logic } of source ? inlineInvocationsIn(await import('typescript/ast'), source) : [])
-      readActor(id, checker.getTypeAtLocation(logic));
+    if (!source) return { types };
+    for (const { id, logic } of inlineInvocationsIn(syntax, source)) readActor(id, checker.getTypeAtLocation(logic));
+    if (types.events.size === 0) nameUnresolved(types, 'events', unresolved.ofSetup(source, 'events'));
+    if (!types.input) nameUnresolved(types, 'input', unresolved.ofSetup(source, 'input'));
     return { types };
   } catch (error) {
     return { types, error };
@@ -55,8 +69,23 @@ export async function readExportTypes(
 /** The types that have been read so far. */
 interface FoundTypes extends MachineTypes {
   input?: TypeShape;
+  unresolved?: readonly UnresolvedType[];
   readonly events: Map<string, TypeShape>;
   readonly actors: Map<string, { readonly done?: TypeShape; readonly next?: TypeShape }>;
+}
+
+function addUnresolved(found: FoundTypes, shape: TypeShape, of: UnresolvedType['of'], key?: string): void {
+  for (const { name, path } of unresolvedPartsOf(shape)) {
+    const title = name || `the type of ${[key ?? of, ...path].join('.')}`;
+    found.unresolved = [...(found.unresolved ?? []), { name: title, of, key, path }];
+  }
+}
+
+/** Records the names because of which the input, or all events, have no type. */
+function nameUnresolved(found: FoundTypes, of: 'events' | 'input', names: readonly string[]): void {
+  if (names.length === 0) return;
+  found.unresolved = found.unresolved?.filter((each) => each.of !== of) ?? [];
+  addUnresolved(found, { kind: 'unknown', unresolved: names }, of);
 }
 
 /** Returns the types of all exports, or that of one export, top-level variable or field. */
@@ -106,8 +135,9 @@ const isOfXState6 = (checker: Checker, type: Type): boolean =>
 function readersInto(found: FoundTypes, checker: Checker, shapes: TypeReader) {
   const seen = new Set<number>();
   const property = (type: Type | undefined, key: string) => type && checker.getTypeOfPropertyOfType(type, key);
-  const usefulShapeOf = (type: Type | undefined): TypeShape | undefined => {
+  const usefulShapeOf = (type: Type | undefined, of: UnresolvedType['of'], key?: string): TypeShape | undefined => {
     const shape = type && shapes.shapeOf(type);
+    if (shape) addUnresolved(found, shape, of, key);
     return shape && constrainsValues(shape) ? shape : undefined;
   };
 
@@ -117,7 +147,7 @@ function readersInto(found: FoundTypes, checker: Checker, shapes: TypeReader) {
     seen.add(type.id);
     const [values, parameters] = [checker.getTypeArguments(type), type.getTarget().getTypeParameters()];
     const of = (name: string) => values[parameters.findIndex((each) => each.getSymbol()?.name === name)];
-    const input = !isChild && usefulShapeOf(of('TInput'));
+    const input = !isChild && usefulShapeOf(of('TInput'), 'input');
     if (input) found.input = input;
     for (const event of membersOf(of('TEvent'))) readEvent(event);
     for (const actor of membersOf(of('TActor'))) {
@@ -127,21 +157,24 @@ function readersInto(found: FoundTypes, checker: Checker, shapes: TypeReader) {
   }
 
   function readEvent(type: Type): void {
+    if (type.isErrorType()) addUnresolved(found, shapes.shapeOf(type), 'events');
     const names = membersOf(property(type, 'type')).flatMap((each) => textOf(each) ?? []);
     const shape = names.length > 0 ? shapes.shapeOf(type) : undefined;
     if (shape?.kind !== 'object') return;
     const payload = { ...shape, fields: new Map([...shape.fields].filter(([key]) => key !== 'type')) };
-    for (const name of names.filter((each) => !each.startsWith('xstate.')))
+    for (const name of names.filter((each) => !each.startsWith('xstate.'))) {
+      addUnresolved(found, payload, 'events', name);
       found.events.set(name, unionShape([found.events.get(name) ?? [], payload].flat()));
+    }
   }
 
   function readActor(name: string, logic: Type): void {
     if (isMachine(logic)) return readMachine(logic, true);
     const snapshot = property(logic, 'transition')?.getCallSignatures()[0]?.getReturnType();
     const ended = membersOf(snapshot).find((each) => textOf(property(each, 'status')) === 'done');
-    const done = usefulShapeOf(property(ended, 'output'));
+    const done = usefulShapeOf(property(ended, 'output'), 'actors', name);
     // An observable has no value yet when it starts.
-    const next = withoutUndefined(usefulShapeOf(property(snapshot, 'context')));
+    const next = withoutUndefined(usefulShapeOf(property(snapshot, 'context'), 'actors', name));
     if (done || next) found.actors.set(name, { ...(done && { done }), ...(next && { next }) });
   }
 

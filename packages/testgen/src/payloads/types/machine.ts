@@ -23,7 +23,9 @@ export async function loadTypes(from: string | URL, machine?: AnyStateMachine): 
   const { file, name } = referenceOf(referenceText(from));
   const { types, isXState6, error } = await answerTo({ of: 'machine', file, name }, machine);
   if (isXState6) throw xstate6Error(`The machine of ${file}`);
-  if (!error) return types;
+  const names = [...new Set(types.unresolved?.map((each) => each.name))].join(', ');
+  const guessed = `These types cannot be resolved, so their values are guesses: ${names}.`;
+  if (!error) return names ? { ...types, notes: [guessed] } : types;
   const isNode = !process.versions.bun && !process.versions.deno;
   const why = isNode ? describeError(error).split('\n')[0] : "TypeScript's API needs Node, not Bun or Deno";
   const note = `The types of ${file} could not be read (${why}); values are inferred from the machine's functions.`;
@@ -36,14 +38,17 @@ export const loadParameterTypes = async (file: string, name: string, used: Reado
 
 async function answerTo(wanted: TypeRequest, machine?: AnyStateMachine): Promise<TypeAnswer> {
   const types: MachineTypes = { events: new Map(), actors: new Map(), notes: [] };
-  const programs = new TypeScriptPrograms();
+  let programs: TypeScriptPrograms | undefined;
   try {
     if (!TYPESCRIPT.test(wanted.file) && !JSDOC.test(await readFile(wanted.file, 'utf8'))) return { types };
     const request = { used: machine && membersUsedBy(machine), ...wanted };
-    return (await remoteTypes.read?.(request)) ?? (await readExportTypes(programs, request));
+    const answer = await remoteTypes.read?.(request);
+    if (answer) return answer;
+    programs = new TypeScriptPrograms(await import('typescript/sync'));
+    return await readExportTypes(programs, request);
   } catch (error) {
     return { types, error };
   } finally {
-    programs.close();
+    programs?.close();
   }
 }

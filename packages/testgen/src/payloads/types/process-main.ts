@@ -1,12 +1,14 @@
 // The process that `TypeProcess` starts.
 import module from 'node:module';
+import * as compiler from 'typescript/sync';
 import { readExportTypes, type TypeRequest } from './exports.ts';
 import { TypeScriptPrograms } from './project.ts';
 
-const programs = new TypeScriptPrograms();
+let programs: TypeScriptPrograms | undefined;
 let last = Promise.resolve();
-process.on('message', (request: TypeRequest) => {
+process.on('message', ({ request, expected }: { request: TypeRequest; expected: readonly string[] }) => {
   last = last.then(async () => {
+    programs ??= new TypeScriptPrograms(compiler, expected);
     const answer = await readExportTypes(programs, request);
     // An error may have damaged the compiler, which later modules must not notice.
     if (answer.error) process.exit(1);

@@ -10,6 +10,12 @@ export const remoteTypes: { read?: TypeProcess['read'] } = {};
 export class TypeProcess {
   #child: ChildProcess | undefined;
   readonly #waiting: ((answer?: TypeAnswer) => void)[] = [];
+  readonly #expected: readonly string[];
+
+  /** `expected` has the absolute paths of the modules that will be read. Those of one project share a program. */
+  constructor(expected: readonly string[] = []) {
+    this.#expected = expected;
+  }
 
   get isBusy(): boolean {
     return this.#waiting.length > 0;
@@ -20,7 +26,7 @@ export class TypeProcess {
     if (process.versions.bun || process.versions.deno) return undefined;
     this.#child ??= this.#start();
     this.#child.ref();
-    this.#child.send(request);
+    this.#child.send({ request, expected: this.#expected });
     return new Promise((resolve) => this.#waiting.push(resolve));
   }
 

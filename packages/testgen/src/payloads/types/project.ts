@@ -1,89 +1,84 @@
-import { existsSync } from 'node:fs';
-import { dirname, join, resolve } from 'node:path';
+import { readFileSync } from 'node:fs';
 import { unlessThrown } from '@synod/statechart/internal';
 import type { API, ParsedCommandLine, Program } from 'typescript/sync';
+import { Configs, optionsFor } from './config.ts';
 
 type Compiler = typeof import('typescript/sync');
-type Options = ParsedCommandLine['options'];
 
 /** The compiler parses a file once, as long as a program has it. Each open program costs memory. */
 const MAX_PROGRAMS = 4;
 
-/** The programs of one compiler. Each module has its own, so that it sees no global types that others import. */
-export class TypeScriptPrograms {
-  #api: API | undefined;
-  readonly #open: { readonly file: string; readonly program: Program }[] = [];
+/** Syntax by which a module changes the types of files that do not import it. */
+const AUGMENTATION = /\bdeclare\s+(global|module)\b|\bexport\s+as\s+namespace\b/;
 
-  of(compiler: Compiler, file: string): Program {
-    if (this.#open[0]?.file === file) return this.#open[0].program;
-    this.#api ??= new compiler.API({ cwd: process.cwd() });
-    const program = typeScriptProgramOf(compiler, this.#api, file);
-    if (this.#open.unshift({ file, program }) > MAX_PROGRAMS) this.#open.pop()?.program.dispose();
-    return program;
+/** The programs of one compiler. It does not notice changes to files. */
+export class TypeScriptPrograms {
+  readonly #compiler: Compiler;
+  readonly #api: API;
+  readonly #configs: Configs;
+  readonly #expected: readonly string[];
+  /** The open programs by their files and options. The last one was used last. */
+  readonly #open = new Map<string, Program>();
+  readonly #global = new Map<string, boolean>();
+
+  /** The `expected` modules of a project share a program, which resolves XState's types once. */
+  constructor(compiler: Compiler, expected: readonly string[] = []) {
+    this.#compiler = compiler;
+    this.#api = new compiler.API({ cwd: process.cwd() });
+    this.#configs = new Configs(this.#api);
+    this.#expected = expected;
+  }
+
+  /** Returns a program with a module, its imports, and those files of its project that declare global types. */
+  of(file: string): Program {
+    const config = this.#configs.of(file);
+    const options = optionsFor(this.#compiler, file, config?.options);
+    const ambient = (config?.fileNames ?? []).filter(
+      (name) => /\.d\.[cm]?ts$/.test(name) || (/\.[cm]?tsx?$/.test(name) && this.#mayDeclareGlobals(name)),
+    );
+    const own = this.#program([...ambient, file], options);
+    const group = this.#expected.filter((each) => this.#configs.of(each) === config);
+    if (!group.includes(file)) return own;
+    const shared = this.#program([...ambient, ...group], options);
+    return this.#canReplace(shared, own) ? shared : own;
+  }
+
+  /** Returns a program with all files of a module's project. Any of them may import a package with global types. */
+  ofProject(file: string): Program {
+    const config = this.#configs.of(file);
+    const options = optionsFor(this.#compiler, file, config?.options);
+    return this.#program([...(config?.fileNames ?? []), file], { types: ['*'], ...options });
   }
 
   close(): void {
-    this.#api?.close();
+    this.#api.close();
   }
-}
 
-/**
- * Creates a TypeScript program of one module and its imports, using its tsconfig.json.
- * The rest of the project is not read.
- */
-function typeScriptProgramOf({ ModuleKind, ModuleResolutionKind }: Compiler, api: API, file: string): Program {
-  const config = configOf(api, file);
-  // Include the declaration files, which no module imports. They declare `import.meta.env`, for example.
-  const ambient = config?.fileNames.filter((name) => /\.d\.[cm]?ts$/.test(name)) ?? [];
-  const own = config?.options ?? {};
-  return api.createProgram([file, ...ambient], {
-    ...own,
-    ...pathsOf(own),
-    // Bundler resolution finds every module that the other modes find, and more.
-    module: ModuleKind.Preserve,
-    moduleResolution: ModuleResolutionKind.Bundler,
-    allowImportingTsExtensions: true,
-    allowJs: true,
-    noEmit: true,
-    // Without this option, `'a' | null` collapses to `'a'`.
-    strictNullChecks: true,
-  });
-}
+  /** Whether a larger program gives the same types. The order of files decides the order of a union's members. */
+  #canReplace(shared: Program, own: Program): boolean {
+    const names = new Set(own.getSourceFileNames());
+    const seen = shared.getSourceFileNames().filter((name) => names.has(name) || this.#mayDeclareGlobals(name));
+    return seen.join('\n') === [...names].join('\n');
+  }
 
-/** Converts `baseUrl`, which TypeScript 7 no longer supports, to `paths`. */
-function pathsOf(own: Options): Pick<Options, 'paths'> {
-  const { baseUrl, paths = {} } = own as Options & { readonly baseUrl?: string };
-  if (baseUrl === undefined) return {};
-  const whole = Object.entries({ '*': ['*'], ...paths }).map(([name, targets]) => [
-    name,
-    targets.map((target) => resolve(baseUrl, target)),
-  ]);
-  return { paths: Object.fromEntries(whole) };
-}
+  #mayDeclareGlobals(file: string): boolean {
+    if (!this.#global.has(file) && !file.endsWith('.json')) {
+      const text = unlessThrown(() => readFileSync(file, 'utf8')) ?? '';
+      this.#global.set(file, AUGMENTATION.test(text) || !/^(import|export)\s/m.test(text));
+    }
+    return this.#global.get(file) === true;
+  }
 
-/**
- * Finds the tsconfig that includes the file.
- * It follows references, because the root tsconfig of Vite's templates has nothing else.
- */
-function configOf(api: API, file: string): ParsedCommandLine | undefined {
-  const path = nearest(dirname(file));
-  if (path === undefined) return undefined;
-  const whole = read(api, path);
-  const has = (config: ParsedCommandLine | undefined): boolean =>
-    config?.fileNames.some((name) => resolve(name) === file) === true;
-  if (!whole || has(whole)) return whole;
-  const others = (whole.projectReferences ?? []).map((other) => {
-    const at = other.path.endsWith('.json') ? other.path : join(other.path, 'tsconfig.json');
-    return read(api, at);
-  });
-  return others.find(has) ?? whole;
-}
-
-/** Returns undefined if the tsconfig is unreadable or extends a missing package. */
-const read = (api: API, path: string): ParsedCommandLine | undefined => unlessThrown(() => api.parseConfigFile(path));
-
-function nearest(folder: string): string | undefined {
-  const found = ['tsconfig.json', 'jsconfig.json'].map((name) => join(folder, name)).find((path) => existsSync(path));
-  if (found !== undefined) return found;
-  return dirname(folder) === folder ? undefined : nearest(dirname(folder));
+  #program(files: readonly string[], options: ParsedCommandLine['options']): Program {
+    const roots = [...new Set(files)];
+    const key = JSON.stringify([roots, options]);
+    const program = this.#open.get(key) ?? this.#api.createProgram(roots, options);
+    this.#open.delete(key);
+    this.#open.set(key, program);
+    for (const [oldKey, old] of [...this.#open].slice(0, -MAX_PROGRAMS)) {
+      this.#open.delete(oldKey);
+      old.dispose();
+    }
+    return program;
+  }
 }

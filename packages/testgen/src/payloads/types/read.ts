@@ -1,5 +1,6 @@
 import type { Checker, Symbol as Member, TupleTypeReference, Type } from 'typescript/sync';
 import { BUILT_IN_SAMPLES, type BuiltInClassName, type TypeShape, UNKNOWN_SHAPE, unionShape } from './shape.ts';
+import { type UnresolvedNames, withUnresolved } from './unresolved.ts';
 
 type Compiler = typeof import('typescript/sync');
 
@@ -24,6 +25,7 @@ const literal = (value: unknown): TypeShape => ({ kind: 'literal', value });
 export class TypeReader {
   readonly #compiler: Compiler;
   readonly #checker: Checker;
+  readonly #unresolved: UnresolvedNames;
   readonly #known = new Map<string, TypeShape>();
   readonly #used: ReadonlySet<string> | undefined;
   /** The current nesting depth inside a service object. */
@@ -34,7 +36,8 @@ export class TypeReader {
   #read = 0;
 
   /** For service objects, only the members named in `used` are read. */
-  constructor(compiler: Compiler, checker: Checker, used?: ReadonlySet<string>) {
+  constructor(compiler: Compiler, checker: Checker, unresolved: UnresolvedNames, used?: ReadonlySet<string>) {
+    this.#unresolved = unresolved;
     this.#used = used;
     this.#compiler = compiler;
     this.#checker = checker;
@@ -52,7 +55,7 @@ export class TypeReader {
     if (++this.#read > MAX_TYPES) return UNKNOWN_SHAPE;
     const before = this.#cuts;
     this.#within.push(type.id);
-    const shape = this.#plain(type) ?? this.#composed(type);
+    const shape = withUnresolved(this.#plain(type) ?? this.#composed(type), this.#unresolved.ofType(type));
     this.#within.pop();
     // Do not cache a truncated nested type: it may be complete elsewhere.
     if (this.#cuts === before || this.#within.length === 0) this.#known.set(key, shape);
@@ -147,9 +150,10 @@ export class TypeReader {
     return type.getCallSignatures().length > 0 ? { kind: 'function' } : UNKNOWN_SHAPE;
   }
 
-  #field({ name, flags }: Member, type: Type) {
-    const optional = (flags & this.#compiler.SymbolFlags.Optional) !== 0;
-    return { shape: this.#used?.has(name) ? this.shapeOfUsed(type) : this.shapeOf(type), optional };
+  #field(member: Member, type: Type) {
+    const optional = (member.flags & this.#compiler.SymbolFlags.Optional) !== 0;
+    const shape = this.#used?.has(member.name) ? this.shapeOfUsed(type) : this.shapeOf(type);
+    return { shape: withUnresolved(shape, this.#unresolved.ofSymbol(member)), optional };
   }
 
   /** Like `shapeOf`, but also reads the result of a function. */

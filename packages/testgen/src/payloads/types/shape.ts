@@ -1,5 +1,10 @@
 /** A TypeScript type as plain data. */
-export type TypeShape =
+export type TypeShape = ShapeByKind & {
+  /** The names of the unresolved types that this type is built from. */
+  readonly unresolved?: readonly string[];
+};
+
+type ShapeByKind =
   /** `any`, `unknown`, or an object with methods whose usage is not known. */
   | { readonly kind: 'unknown' }
   /** The point where a recursive type is truncated. It generates no value and accepts any. */
@@ -50,6 +55,17 @@ export interface MachineTypes {
   readonly actors: ReadonlyMap<string, { readonly done?: TypeShape; readonly next?: TypeShape }>;
   /** Explanations for types that could not be read. */
   readonly notes: readonly string[];
+  readonly unresolved?: readonly UnresolvedType[];
+}
+
+/** A type that the compiler cannot resolve, and the values that have it. */
+export interface UnresolvedType {
+  readonly name: string;
+  readonly of: 'input' | 'events' | 'actors';
+  /** The event's type or the actor's name. Without it, all are affected. */
+  readonly key: string | undefined;
+  /** The fields that lead to the part with this type. */
+  readonly path: readonly string[];
 }
 
 export const UNKNOWN_SHAPE: TypeShape = { kind: 'unknown' };
