@@ -19,7 +19,7 @@ export { inspectRun, replayRun } from './app/replay.ts';
 export type { AppFailure, AppRun } from './app/result.ts';
 export { type AppState, type AppTransition, actorsIn } from './app/state.ts';
 export { PAYLOAD_FIELDS, titleOfActor } from './app/step-payload.ts';
-export { propertyNamesOf } from './app/summary.ts';
+export { propertyNamesOf, strictFailureOf } from './app/summary.ts';
 export { startApp, takeAppStep } from './app/transition.ts';
 export type { ClusterStart, ClusterStep } from './cluster/case.ts';
 export { clusterOf } from './cluster/cluster.ts';

@@ -108,7 +108,7 @@ export interface MachineFinding {
 }
 
 export interface MachineCheck {
-  readonly verdict: 'holds' | 'violated' | 'unknown';
+  readonly verdict: 'holds' | 'passed' | 'violated' | 'unknown';
   readonly states: number;
   readonly rules: readonly string[];
   readonly assumptions: readonly string[];

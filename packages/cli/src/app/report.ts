@@ -46,7 +46,8 @@ export const describeAppReport = (report: AppReport, options: AppOptions, flags:
   [
     ...describeAssumptions(report).map(dim),
     ...forTerminal(report.properties).flatMap(
-      ({ name, verdict }) => ({ holds: successLine(name), unknown: `? ${name}`, violated: [] })[verdict],
+      ({ name, verdict }) =>
+        ({ holds: successLine(name), passed: successLine(name), unknown: `? ${name}`, violated: [] })[verdict],
     ),
     ...(report.hasRules ? [] : NO_RULE),
     ...describeGaps(report),

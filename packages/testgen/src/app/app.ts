@@ -93,6 +93,12 @@ export class App {
       throw appOptionsError(`"outside" lists the event "${unknown}", which no machine handles`);
   }
 
+  /** The machines of the app and their children, each once. The checked machine is first. */
+  get machines(): readonly AnyStateMachine[] {
+    const all = [...this.members.values()].flatMap(({ machine }) => machineAndDescendants(machine));
+    return all.filter((each, at) => all.findIndex(({ config }) => config === each.config) === at);
+  }
+
   handles(type: string): boolean {
     return this.#descriptors.some((each) => fitsDescriptor(type, each));
   }

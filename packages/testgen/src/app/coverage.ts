@@ -7,15 +7,15 @@ import {
   isMachine,
   machineAndDescendants,
   type PureActorState,
-  transitionRefs,
 } from '@synod/statechart/internal';
 import { deadlineEventsOf } from '@synod/statechart/internal/host';
-import type { AnyStateMachine, AnyStateNode } from 'xstate';
+import type { AnyStateMachine } from 'xstate';
 import { isCallable } from '../code/source.ts';
 import { traceDecision } from '../payloads/decisions/trace.ts';
 import { actionTitle } from '../summary/actions.ts';
 import { entryOf, memoizeWeak } from '../values/memoize.ts';
 import { type DecisionRecord, recordCondition } from './decisions.ts';
+import { ChartReach } from './reach.ts';
 import { type AppState, actorsIn, type MemberStep } from './state.ts';
 
 const deadlinesOf = memoizeWeak(deadlineEventsOf);
@@ -35,6 +35,7 @@ export class AppCoverage {
   hasTimers = false;
   /** Without deadlines and schedules, which may be of any length. */
   longestDelayMs = 0;
+  readonly chart = new ChartReach();
   readonly skippedActions = new Set<string>();
   /** The properties and fakes that some run has put to use. */
   readonly used = new Set<unknown>();
@@ -50,9 +51,6 @@ export class AppCoverage {
   /** One actor for each logic that has run. */
   readonly #actors = new Map<unknown, PureActorState>();
   readonly #marked = new Set<unknown>();
-  readonly #entered = new Set<string>();
-  readonly #taken = new Set<string>();
-  readonly #counted = new WeakSet<object>();
   #state: AppState | undefined;
 
   get sampleActors(): readonly PureActorState[] {
@@ -94,25 +92,20 @@ export class AppCoverage {
     }
   }
 
-  add(members: readonly MemberStep[], isStep: boolean, readsClock: boolean): void {
+  add(before: AppState, members: readonly MemberStep[], isStep: boolean, readsClock: boolean): void {
+    this.chart.add(before, members);
     if (isStep) this.steps++;
     this.readsClock ||= readsClock;
     for (const { world, result } of members) {
       if (!world || !result) continue;
-      for (const { transition } of result.transitions) this.#taken.add(transition);
       for (const { type, hasRun } of result.actions) if (!hasRun) this.skippedActions.add(actionTitle(type));
       this.hasTimers ||= world.open.timers.length > 0;
       for (const timer of world.open.timers)
         if (timer.dueMs > this.longestDelayMs && !isDeadline(timer)) this.longestDelayMs = timer.dueMs;
       this.drawsRandom ||= world.open.drawn > 0;
       this.isNondeterministic ||= world.twin !== undefined;
-      for (const actor of world.open.actors.values()) {
+      for (const actor of world.open.actors.values())
         if (this.#actors.size < MAX_LOGICS) this.#actors.set(actor.ref.logic, actor);
-        const states = activeStates(actor.snapshot);
-        if (this.#counted.has(states)) continue;
-        for (const { id } of states) this.#entered.add(id);
-        this.#counted.add(states);
-      }
     }
   }
 
@@ -127,20 +120,5 @@ export class AppCoverage {
       return [...handlers.filter(isCallable), ...reducers];
     };
     return { machines, reducers, readersOf };
-  }
-
-  /** Returns the outermost states that were never active. States that can be left within a step are not listed. */
-  unreached(machine: AnyStateMachine, isChild: boolean): readonly string[] {
-    const { root } = machine;
-    const refOf = transitionRefs(machine);
-    const wasLeft = ({ transitions }: AnyStateNode) =>
-      [...transitions.values()].flat().some((each) => this.#taken.has(refOf(each)));
-    const visit = (node: AnyStateNode): readonly string[] => {
-      if (this.#entered.has(node.id)) return Object.values(node.states).flatMap(visit);
-      const isBrief =
-        node.always || node.type === 'history' || (node.type === 'final' && (isChild || node.parent !== root));
-      return isBrief || wasLeft(node) ? [] : [node.id];
-    };
-    return visit(root);
   }
 }

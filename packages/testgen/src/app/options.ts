@@ -87,6 +87,15 @@ export interface AppOptions<TContext = unknown, TShared = unknown> {
   readonly maxStates?: number;
   /** Replaces the default limit on work, so the verdict may depend on the computer. */
   readonly maxSeconds?: number;
+  /**
+   * Whether the search must cover all runs, without bounds of its own. The verdict is then never `passed`.
+   * `maxEvents`, `maxDepth`, `maxStates` and `maxSeconds` each imply this.
+   */
+  readonly complete?: boolean;
+  /** Whether `checkMachine` accepts the verdict `passed`. */
+  readonly allowPassed?: boolean;
+  /** Whether `checkMachine` and the command fail on warnings and unreached states. */
+  readonly strict?: boolean;
   /** Whether to stop at the first violation. */
   readonly first?: boolean;
   /** Takes one random run for each of these seeds, instead of all runs. */
@@ -137,6 +146,9 @@ const schema = v.partial(
     maxDepth: from(1),
     maxStates: from(1),
     maxSeconds: v.pipe(v.number(), v.minValue(0)),
+    complete: v.boolean(),
+    allowPassed: v.boolean(),
+    strict: v.boolean(),
     first: v.boolean(),
     seeds: v.object({ from: from(0), to: from(0) }),
     signal: v.unknown(),
@@ -148,7 +160,7 @@ export const appOptionsError = (problem: string): SynodError =>
   new SynodError('CHECK_OPTIONS', `The options of the check are invalid: ${problem}.`);
 
 export const APP_OPTIONS = `properties cases outside shared fakes deploy crashes drops reorder ignore first lateMs waits draws seeds
-  maxDepth maxEvents maxSeconds maxStates maxValues onProgress signal`;
+  maxDepth maxEvents maxSeconds maxStates maxValues complete allowPassed strict onProgress signal`;
 
 const refuse = ({ key, advice }: UnknownOption) => {
   throw appOptionsError(`there is no option "${key}"; ${advice}`);

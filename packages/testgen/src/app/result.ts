@@ -40,22 +40,29 @@ export interface AppWarning extends Pick<AppFailure, 'message' | 'input' | 'step
 
 /** The verdict of the check of an app, with its failing runs and its coverage. */
 export interface AppResult {
-  /** `holds` applies under `assumptions`, and with `seeds` only to the runs taken. */
-  readonly verdict: 'holds' | 'violated' | 'unknown';
+  /**
+   * `holds` applies under `assumptions`, and with `seeds` only to the runs taken.
+   * `passed` means that no complete search was possible, and that the runs taken have no violation.
+   */
+  readonly verdict: 'holds' | 'passed' | 'violated' | 'unknown';
   readonly failures: readonly AppFailure[];
   readonly warnings: readonly AppWarning[];
   readonly properties: readonly { readonly name: string; readonly verdict: AppResult['verdict'] }[];
   readonly states: number;
   readonly steps: number;
-  /** The number of random runs, with `seeds`. */
+  /** The number of random runs, with `seeds` or without a complete search. */
   readonly runs?: number;
   /** For a search that was cut off: it took all runs of up to this many steps. */
   readonly depth?: number;
   readonly assumptions: readonly AppAssumption[];
   /** The assumptions as sentences, and remarks on the search. */
   readonly bounds: readonly string[];
-  /** What the search could not cover, with advice. Any entry prevents the verdict `holds`. */
+  /** What the search could not cover, with advice. Any entry prevents the verdicts `holds` and `passed`. */
   readonly gaps: readonly string[];
   /** The ids of the outermost states that no run entered. */
   readonly unreached: readonly string[];
+  /** The transitions of entered states that no run took, in words. */
+  readonly untaken: readonly string[];
+  /** How many states and transitions the charts have, and how many of them the runs reached. */
+  readonly reached: Readonly<Record<'states' | 'transitions', { readonly reached: number; readonly total: number }>>;
 }

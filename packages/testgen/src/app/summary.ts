@@ -1,12 +1,12 @@
 import { userPlaceOf } from '@synod/files/internal/modules';
 import { isSynodError } from '@synod/protocol';
-import { describeError, machineAndDescendants } from '@synod/statechart/internal';
+import { describeError } from '@synod/statechart/internal';
 import { NO_ERRORS } from '../properties/errors.ts';
 import { distinctByValue } from '../values/identity.ts';
 import type { App } from './app.ts';
 import { noteAssumptions } from './assumed.ts';
 import { confirmSuspect, followSteps, lastOf, reportOf, withTimes } from './confirm.ts';
-import { CHANCE_GAP, CLOCK_GAP, describeAssumption } from './describe.ts';
+import { CHANCE_GAP, CLOCK_GAP, counted, describeAssumption } from './describe.ts';
 import { NO_STOPPED_RECEIVERS } from './draft.ts';
 import { warningsOfEffects } from './effects.ts';
 import { NO_DEADLOCK, NO_LOOPS } from './goals.ts';
@@ -42,9 +42,6 @@ export function summarise(app: App, { suspects, states, runs, depth }: SearchOut
   const assumptions = app.assumptions.list();
   const general = [...app.gaps, ...gapsOf(app)];
   const gaps = [...general, ...undecided.values()];
-  const unreached = [...app.members.values()].flatMap(({ machine }) =>
-    machineAndDescendants(machine).flatMap((each) => app.coverage.unreached(each, each !== machine)),
-  );
   return {
     verdict: failures.length > 0 ? 'violated' : gaps.length > 0 ? 'unknown' : 'holds',
     failures,
@@ -63,8 +60,17 @@ export function summarise(app: App, { suspects, states, runs, depth }: SearchOut
       ...(isViolated(NO_ERRORS) ? app.main.payloads.notes : []),
     ],
     gaps,
-    unreached: [...new Set(unreached)],
+    ...app.coverage.chart.summary(app.machines),
   };
+}
+
+/** Says why a result fails the option `strict`. Undefined if it does not. */
+export function strictFailureOf({ warnings, reached: { states } }: AppResult): string | undefined {
+  const causes = [
+    warnings.length > 0 && counted(warnings.length, 'warning'),
+    states.reached < states.total && counted(states.total - states.reached, 'unreached state'),
+  ].filter(Boolean);
+  return causes.length > 0 ? `The strict check fails on ${causes.join(' and ')}.` : undefined;
 }
 
 /** Keeps one of the errors that the same code throws in several transitions. A run without a guess is preferred. */

@@ -76,7 +76,7 @@ function finish(
   }
   const readsClock = VirtualEnvironment.clockReads > draft.clockReads;
   const draws = members.some(({ member, world }) => world?.open.drawn !== (before.worlds.get(member)?.open.drawn ?? 0));
-  app.coverage.add(members, step !== undefined, readsClock);
+  app.coverage.add(before, members, step !== undefined, readsClock);
   app.relevance.noteStep(members, readsClock, draws);
   return { step, timing, state, members, violations, isFatal };
 }
