@@ -86,6 +86,7 @@ export { displayValue, displayValueOnOneLine, literal } from './values/literal.t
 export { memoizeWeak } from './values/memoize.ts';
 export { realTime } from './values/real-time.ts';
 export { withActorPaths } from './values/refs.ts';
+export { workObserver } from './world/work.ts';
 export type { WrittenFile } from './write/file.ts';
 export { credentialsOfSuite } from './write/file.ts';
 export type { ExportedOptions, MachineImport } from './write/options.ts';

@@ -4,8 +4,8 @@ import { countWithNoun, formatCount, formatTable, paint } from '@synod/terminal/
 import type { FoundMachine, ProjectMachines } from '@synod/testgen/internal';
 import { describeReach } from '@synod/testgen/internal';
 import type { AppCommandOptions, AppReport } from '@synod/workbench/check/app';
-import type { MachineOutcome } from '@synod/workbench/check/child';
-import { INTERRUPTED } from '@synod/workbench/check/isolate';
+import type { MachineOutcome } from '@synod/workbench/check/process';
+import { INTERRUPTED } from '@synod/workbench/process/task-process';
 import { describeFindings, describeGaps, RULE_EXAMPLE } from '../app/report.ts';
 import { verdictLine } from '../verdict.ts';
 

@@ -1,24 +1,28 @@
 import { availableParallelism } from 'node:os';
 import { join, parse } from 'node:path';
+import { compileForOthers, remoteCompiler } from '@synod/files/internal/modules';
+import { forTerminal } from '@synod/terminal/escape';
 import { interruptible } from '@synod/terminal/interrupt';
 import { countWithNoun, type Output } from '@synod/terminal/output';
 import { createProgressBar } from '@synod/terminal/progress';
 import { type FoundMachine, findMachines } from '@synod/testgen/internal';
 import { TypeProcess } from '@synod/testgen/internal/types';
 import type { AppCommandOptions } from '@synod/workbench/check/app';
-import type { MachineOutcome } from '@synod/workbench/check/child';
-import { checkInOwnProcess, INTERRUPTED } from '@synod/workbench/check/isolate';
+import { CheckProcess, type MachineOutcome } from '@synod/workbench/check/process';
+import { INTERRUPTED } from '@synod/workbench/process/task-process';
 import { VERDICT_EXIT } from '../verdict.ts';
 import { describeProject, type MachineRow, type ProjectReport } from './report.ts';
 
 /** Each search can take a gigabyte of memory. */
 const MAX_PROCESSES = 4;
-const PATIENCE_SECONDS = 30;
 
 /** Runs `synod check` on the machines below a folder. Returns the exit code. */
 export async function runProjectCheck(folder: string, flags: AppCommandOptions, output: Output): Promise<number> {
+  // The first process starts while this one finds the machines. What is compiled for that serves their checks too.
+  const first = new CheckProcess();
+  remoteCompiler.compile = compileForOthers;
   const { machines: found, files, excluded } = findMachines(folder);
-  const machines = await interruptible((signal) => checkAll(found, flags, signal, output));
+  const machines = await interruptible((signal) => checkAll(found, first, flags, signal, output));
   const verdicts = machines.map(({ verdict }) => verdict);
   const holds = verdicts.length > 0 && verdicts.every((each) => each === 'holds');
   const verdict = verdicts.includes('violated') ? 'violated' : holds ? 'holds' : 'unknown';
@@ -29,37 +33,40 @@ export async function runProjectCheck(folder: string, flags: AppCommandOptions, 
 
 async function checkAll(
   machines: readonly FoundMachine[],
+  first: CheckProcess,
   flags: AppCommandOptions,
   signal: AbortSignal,
   output: Output,
 ): Promise<readonly MachineRow[]> {
   const bar = createProgressBar(output, machines.length, 'machines');
-  const patienceSeconds = Math.max(PATIENCE_SECONDS, flags.maxSeconds ?? 0);
+  const types = new TypeProcess();
   const files = runFilesOf(machines, typeof flags.save === 'string' ? flags.save : 'synod-check.json');
   const rows: MachineRow[] = [];
   let done = 0;
-  const check = async (machine: FoundMachine, save: string | false, types: TypeProcess): Promise<MachineOutcome> => {
+  const check = async (machine: FoundMachine, save: string | false, checker: CheckProcess): Promise<MachineOutcome> => {
     const { file, name, reason } = machine;
     if (reason !== undefined || signal.aborted) return { verdict: 'unchecked', reason: reason ?? INTERRUPTED };
     const module = name === undefined ? file : `${file}#${name}`;
-    const onProgress = (states: number) => bar.update(done, `${name ?? file}, ${countWithNoun(states, 'state')}`);
     bar.update(done, `loading ${file}`);
-    const onWarning = (text: string) => output.remark(`${file}: ${text}`);
-    const supervision = { types, signal, patienceSeconds, onProgress, onWarning };
-    return checkInOwnProcess({ module, flags: { ...flags, save } }, supervision);
+    return checker.check({ module, flags: { ...flags, save } }, types, ({ states, warning }) => {
+      if (states !== undefined) bar.update(done, `${name ?? file}, ${countWithNoun(states, 'state')}`);
+      if (warning !== undefined) output.remark(forTerminal(`${file}: ${warning}`));
+    });
   };
   const waiting = machines.entries();
-  const work = async (): Promise<void> => {
-    const types = new TypeProcess();
+  const work = async (checker: CheckProcess): Promise<void> => {
+    signal.addEventListener('abort', () => checker.stop());
     for (const [index, machine] of waiting) {
-      rows[index] = { ...machine, ...(await check(machine, flags.save !== false && (files[index] as string), types)) };
-      // The next machine must not wait for types that took too long.
-      if (types.isBusy) types.stop();
+      const save = flags.save !== false && (files[index] as string);
+      rows[index] = { ...machine, ...(await check(machine, save, checker)) };
       done++;
     }
-    types.stop();
+    checker.stop();
   };
-  await Promise.all(Array.from({ length: Math.min(availableParallelism(), MAX_PROCESSES) }, work)).finally(bar.stop);
+  const count = Math.min(availableParallelism(), MAX_PROCESSES, machines.length);
+  const others = Array.from({ length: count - 1 }, () => new CheckProcess());
+  await Promise.all([first, ...others].map(work)).finally(bar.stop);
+  types.stop();
   return rows;
 }
 

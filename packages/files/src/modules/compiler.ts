@@ -22,6 +22,10 @@ const empty = new Set<string>();
 const tsconfigs = new Set<string>();
 export const bundlerFeatures: BundlerFeatures = { empty, tsconfigs };
 
+export function forgetAssets(): void {
+  for (const name of Object.keys(assets)) delete assets[name];
+}
+
 export type CompileRequest = Omit<TransformOptions, 'babel'>;
 
 /** Compiled code, with the targets of its imports and its `import.meta.env`, which can differ between processes. */

@@ -11,6 +11,7 @@ export {
 } from './compiler.ts';
 export { installDom, installDomFor, isDomInstalled, missingGlobalAdvice, withDomIfNeeded } from './dom.ts';
 export { describeUserCause, isLibrary, userPlaceOf, withUserCause } from './failure.ts';
+export { forgetModules } from './forget.ts';
 export { exportOf, loadExport, loadModule, loadWithVariable, type ModuleExports } from './module.ts';
 export { type ExportReference, referenceOf, referenceText } from './reference.ts';
 export { type FileSyntax, syntaxOfFile } from './syntax.ts';

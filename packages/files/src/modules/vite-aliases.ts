@@ -14,6 +14,8 @@ const CONFIG_NAMES = ['vitest', 'vite'].flatMap((tool) =>
 /** The aliases that have been read, by the folder of their configuration. */
 const aliasesByFolder = new Map<string, readonly Alias[]>();
 
+export const forgetViteAliases = (): void => aliasesByFolder.clear();
+
 /** Runs the nearest configurations of Vitest and Vite in a file's package, once. Returns whether that added aliases. */
 export async function readViteAliases(file: string, load: (file: string) => Promise<object>): Promise<boolean> {
   const folder = dirname(file);

@@ -21,7 +21,11 @@ export const WORK = {
 /** The budget of the search that is running. */
 let current: Budget | undefined;
 
+/** Hears of each step of any search, so that a watchdog can tell a long search from a step that never ends. */
+export const workObserver: { onWork: (() => void) | undefined } = { onWork: undefined };
+
 export function addWork(units: number): void {
+  workObserver.onWork?.();
   if (current) current.spent += units;
 }
 

@@ -1,56 +1,55 @@
-// The process that loads and checks one machine of a folder.
+// The process that checks the machines of a folder, one after another.
 import nodeModule from 'node:module';
+import { forgetModules } from '@synod/files/internal/modules';
 import { Output, toJson } from '@synod/terminal/output';
 import { loadAppSource } from '../load/app-source.ts';
 import { defineGlobals } from '../load/globals.ts';
+import { watchForLeftovers } from '../process/leftovers.ts';
+import { serveTasks, tellParent, withSignsOfLife } from '../process/serve.ts';
 import { type AppCommandOptions, type AppReport, checkAppSource, shownReport } from './app.ts';
-import { describeLoadFailure } from './failure.ts';
-import { connectToParent } from './requests.ts';
+
+export type CheckTasks = typeof TASKS;
 
 export interface MachineTask {
   readonly module: string;
   readonly flags: AppCommandOptions;
 }
 
-/** A machine's report, or why there is none. */
-export type MachineOutcome =
-  | AppReport
-  | { readonly verdict: 'unchecked'; readonly reason: string; readonly code?: string };
+/** Node never frees an ES module, and the next search may need all of the heap. */
+const MAX_HEAP_BYTES = 300e6;
+/** Other runtimes lack the hooks that find leftovers and load modules again. */
+const IS_NODE = !process.versions.bun && !process.versions.deno;
 
-/** `states` is first sent when the machine is loaded. */
-export type ChildMessage =
-  | { readonly states: number }
-  | { readonly warning: string }
-  | { readonly outcome: MachineOutcome };
+let hasLeftovers: (() => Promise<boolean>) | undefined;
+/** A process gives each warning only once. */
+let hasWarned = false;
 
-const PROGRESS_INTERVAL_MS = 250;
-
-const send = connectToParent<ChildMessage>();
 // The output of this process is discarded, but a mistake in the exports must be seen.
 console.warn = (warning: unknown) => {
-  if (typeof warning === 'string' && warning.startsWith('synod: OPTION_UNKNOWN')) send({ warning });
+  if (typeof warning !== 'string' || !warning.startsWith('synod: OPTION_UNKNOWN')) return;
+  hasWarned = true;
+  tellParent({ warning });
 };
-// Node can then end if a module waits for something that never happens.
-process.channel?.unref();
 
-try {
-  const { module, flags } = JSON.parse(process.argv.pop() as string) as MachineTask;
-  await defineGlobals(flags);
-  const source = await loadAppSource(module, flags);
-  let states = 0;
-  let sentAt = -Infinity;
-  const onProgress = (count = states) => {
-    states = count;
-    if (performance.now() - sentAt < PROGRESS_INTERVAL_MS) return;
-    sentAt = performance.now();
-    send({ states });
-  };
-  onProgress();
-  setInterval(onProgress, PROGRESS_INTERVAL_MS);
-  const outcome = await checkAppSource(module, source, flags, { onProgress }, new Output(true));
-  // Node would write its cache at the exit, but the parent kills this process.
-  Reflect.get(nodeModule, 'flushCompileCache')?.();
-  send({ outcome: JSON.parse(toJson(shownReport(outcome, source, flags))) });
-} catch (thrown) {
-  send({ outcome: { verdict: 'unchecked', ...describeLoadFailure(thrown) } });
-}
+const TASKS = {
+  async check({ module, flags }: MachineTask): Promise<AppReport> {
+    // The loader gives this default after a setup module has run. It is no leftover.
+    if (flags.setup === undefined) process.env.NODE_ENV ??= 'test';
+    if (IS_NODE) hasLeftovers = watchForLeftovers();
+    await defineGlobals(flags);
+    const source = await loadAppSource(module, flags);
+    const report = await withSignsOfLife(async (onProgress) =>
+      shownReport(await checkAppSource(module, source, flags, { onProgress }, new Output(true)), source, flags),
+    );
+    // Node would write its cache at the exit, but the parent kills this process.
+    Reflect.get(nodeModule, 'flushCompileCache')?.();
+    return JSON.parse(toJson(report));
+  },
+  /** Prepares for the next machine. Returns false if that machine could tell this process from a new one. */
+  async reset(): Promise<boolean> {
+    if (!hasLeftovers || hasWarned || process.memoryUsage().heapUsed > MAX_HEAP_BYTES) return false;
+    return !(await hasLeftovers()) && forgetModules();
+  },
+};
+
+await serveTasks(TASKS);

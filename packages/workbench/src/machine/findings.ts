@@ -27,7 +27,11 @@ import { isUnhandled, leavesOf, machinesIn, shownChartOf } from './words.ts';
 const SHOWN_PLACES = 6;
 
 /** Runs `synod check` on a machine, and places each finding on its chart. */
-export async function checkForPage(module: string, source: AppSource, onProgress: () => void): Promise<MachineCheck> {
+export async function checkForPage(
+  module: string,
+  source: AppSource,
+  onProgress: (states: number) => void,
+): Promise<MachineCheck> {
   const report = await checkAppSource(module, source, { save: false }, { onProgress }, new Output(true));
   const app = new App(source.subject.machine, source.options);
   const [shown, values] = [shownReport(report, source, {}), new PageValues(source.options)];

@@ -19,6 +19,8 @@ import { TypeCache } from './types.ts';
 const MAX_STEPS = 1_000;
 /** New processes wait this long after a load, so that the page can lay out its chart first. */
 const REDRAW_MS = 400;
+/** A person waits for a view. */
+const VIEW = { work: 'The run', patienceSeconds: 10 };
 
 export const problemOf = (error: unknown): string => describeError(error).replaceAll(process.cwd() + sep, '');
 
@@ -65,7 +67,7 @@ export class MachinePlayer {
         return this.#ask((player) => player.ask('test', { run: this.run, ...this.#globals }));
       const run = this.#runAfter(request);
       if (this.#player?.hasEnded && request.type !== 'take') return void this.#replaceRun(run, request.type === 'undo');
-      const view = await this.#ask((player) => player.ask('view', run));
+      const view = await this.#ask((player) => player.ask('view', run, VIEW));
       if (request.type === 'take' && view.taken < run.steps.length)
         throw new SynodError('USAGE', `The step was not taken. ${view.steps[view.taken]?.summary}`);
       const ownRun = this.#replaced ?? (this.run.steps.length > 0 ? this.run : undefined);
@@ -159,11 +161,11 @@ export class MachinePlayer {
   }
 
   async #repeat(player: MachineProcess, isSave: boolean): Promise<void> {
-    const view = await player.ask('view', this.run).catch((error) => {
+    const view = await player.ask('view', this.run, VIEW).catch((error) => {
       // The chosen sample of the input may be gone.
       if (!isSynodError(error, 'USAGE')) throw error;
       this.run = { steps: this.run.steps };
-      return player.ask('view', this.run);
+      return player.ask('view', this.run, VIEW);
     });
     const before = this.state.view?.steps;
     const steps = view.steps.map((step, at) =>

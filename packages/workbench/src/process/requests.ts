@@ -16,7 +16,7 @@ const decode = <T>(line: string): T => deserialize(Buffer.from(line, 'base64'));
 /** Only Node is known to give a child a pipe that blocks. */
 export const HAS_PIPE = !process.versions.bun && !process.versions.deno;
 
-export function answerRequests(child: ChildProcess, types: Pick<TypeProcess, 'read'>): void {
+export function answerRequests(child: ChildProcess, types: Pick<TypeProcess, 'read'>, onAnswer: () => void): void {
   // The child may end at any time.
   const pipe = (child.stdio[PIPE_FD] as Duplex).on('error', () => {});
   const lines = createInterface(pipe).on('error', () => {});
@@ -24,7 +24,10 @@ export function answerRequests(child: ChildProcess, types: Pick<TypeProcess, 're
     const request = decode<Request>(line);
     return 'source' in request ? compileForOthers(request) : types.read(request);
   };
-  lines.on('line', async (line) => pipe.write(encode(await answerTo(line).catch(() => undefined))));
+  lines.on('line', async (line) => {
+    pipe.write(encode(await answerTo(line).catch(() => undefined)));
+    onAnswer();
+  });
 }
 
 /** Prepares this process for a user's module. Returns the function that sends a message to the parent. */
