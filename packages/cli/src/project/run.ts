@@ -1,5 +1,5 @@
 import { availableParallelism } from 'node:os';
-import { join, parse } from 'node:path';
+import { join, parse, resolve } from 'node:path';
 import { compileForOthers, remoteCompiler } from '@synod/files/internal/modules';
 import { forTerminal } from '@synod/terminal/escape';
 import { interruptible } from '@synod/terminal/interrupt';
@@ -39,7 +39,7 @@ async function checkAll(
   output: Output,
 ): Promise<readonly MachineRow[]> {
   const bar = createProgressBar(output, machines.length, 'machines');
-  const types = new TypeProcess();
+  const types = new TypeProcess(machines.flatMap(({ file, reason }) => (reason === undefined ? resolve(file) : [])));
   const files = runFilesOf(machines, typeof flags.save === 'string' ? flags.save : 'synod-check.json');
   const rows: MachineRow[] = [];
   let done = 0;
