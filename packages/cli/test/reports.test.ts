@@ -24,11 +24,12 @@ it.each([
   },
 );
 
-describe('line feeds and colours in names', () => {
-  const TERMINAL = 'data:text/javascript,process.stdout.isTTY=process.stderr.isTTY=true;process.env.FORCE_COLOR=1';
-
+describe.each([
+  ['at a terminal', 'process.stdout.isTTY=process.stderr.isTTY=true;process.env.FORCE_COLOR=1'],
+  ['in a pipe', ''],
+])('line feeds and colours in names, %s,', (_, prelude) => {
   async function expectEscaped(...args: string[]): Promise<void> {
-    const command = ['--import', TERMINAL, MAIN, ...args];
+    const command = ['--import', `data:text/javascript,${prelude}`, MAIN, ...args];
     const { out, err } = await startCommandWith(process.execPath, command, undefined, await emptyDirectory()).ended;
     expect(out + err).toContain('a\\nFORGED\\u001b[31mRED');
     expect(out + err).not.toContain('\nFORGED');
@@ -38,19 +39,15 @@ describe('line feeds and colours in names', () => {
   it.each([
     ['check', '--first'],
     ['sim', '--seed', '1', '--story'],
-  ])('are escaped at a terminal by %s and the replay of its run', async (command, ...flags) => {
+  ])('are escaped by %s and the replay of its run', async (command, ...flags) => {
     const file = join(await emptyDirectory(), 'run.json');
     await expectEscaped(command, NAMES, ...flags, '--save', file);
     await expectEscaped('replay', file, '--module', NAMES);
   });
 
-  it.each(['generate', 'mutate', 'property'])('are escaped at a terminal by %s', (command) =>
+  it.each(['generate', 'mutate', 'property'])('are escaped by %s', (command) =>
     expectEscaped(command, `${NAMES}#machine`),
   );
 
-  it('are escaped at a terminal in errors', () => expectEscaped('check', NAMES, '--property', 'unknown'));
-
-  it('reach a pipe unchanged', async () => {
-    expect((await synod('check', NAMES, '--first')).out).toContain('a\nFORGED\x1b[31mRED');
-  });
+  it('are escaped in errors', () => expectEscaped('check', NAMES, '--property', 'unknown'));
 });

@@ -1,13 +1,13 @@
 import { styleText } from 'node:util';
-import { escapeLine, escapeText, isPlainObject } from '@synod/protocol/internal/values';
+import { escapeCommands, escapeLine, escapeText, isPlainObject } from '@synod/protocol/internal/values';
 
 /** The colours and weights that reports use. None of them can hide or move text. */
 // biome-ignore lint/suspicious/noControlCharactersInRegex: these sequences start with ESC
 const STYLES = /(\x1b\[(?:1|2|22|3[1-69])m)/;
 
-/** Escapes control characters if `stream` is a terminal. Colour codes are kept if the stream supports colour. */
-export function escapeFor(stream: NodeJS.WriteStream, text: string): string {
-  if (!stream.isTTY) return text;
+/** Escapes control characters and workflow commands. Colour codes are kept if the stream supports colour. */
+export function escapeFor(stream: NodeJS.WriteStream, given: string): string {
+  const text = escapeCommands(given);
   if (styleText('red', '.', { stream }) === '.') return escapeText(text);
   return text
     .split(STYLES)
@@ -16,12 +16,11 @@ export function escapeFor(stream: NodeJS.WriteStream, text: string): string {
 }
 
 /**
- * If `stream` is a terminal, escapes all strings and keys in plain data.
+ * Escapes all strings and keys in plain data, also for a pipe, which may end at a terminal or in the log of a build.
  * Apply it to the user's names before they go into a report:
  * `escapeFor` cannot distinguish their line feeds and colours from those of the report.
  */
-export const forTerminal = <T>(data: T, stream: NodeJS.WriteStream = process.stdout): T =>
-  stream.isTTY ? (escapeStrings(data) as T) : data;
+export const forTerminal = <T>(data: T): T => escapeStrings(data) as T;
 
 function escapeStrings(data: unknown): unknown {
   if (typeof data === 'string') return escapeLine(data);

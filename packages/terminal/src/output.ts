@@ -2,7 +2,7 @@ import { styleText } from 'node:util';
 import { isSynodError, SynodError } from '@synod/protocol';
 import { describeError } from '@synod/statechart/internal';
 import { forTerminal } from './escape.ts';
-import { writeErr, writeOut } from './stdout.ts';
+import { writeErr, writeResult } from './stdout.ts';
 
 /** Exit codes. Scripts rely on them. */
 export const EXIT = {
@@ -172,7 +172,7 @@ export class Output {
 
   /** Writes a command's result to stdout: `json` with `--json`, otherwise `text`. */
   result(text: string, json: unknown): void {
-    writeOut(`${this.isJson ? toJson(json) : text}\n`);
+    writeResult(`${this.isJson ? toJson(json) : text}\n`);
   }
 
   /**
@@ -180,7 +180,7 @@ export class Output {
    * are escaped, so that one key cannot look like two.
    */
   lines(lines: readonly string[], json: unknown): void {
-    this.result(forTerminal(lines).join('\n'), json);
+    this.result((process.stdout.isTTY ? forTerminal(lines) : lines).join('\n'), json);
   }
 
   /** Writes progress and remarks to stderr; nothing with `--json`. */
@@ -197,7 +197,7 @@ export class Output {
     // hint: they point to --help.
     const more =
       code === 'USAGE' ? '' : `${process.stderr.isTTY ? '\n' : ' '}${paint('dim', `More: synod explain ${code}`)}`;
-    const text = `${paint('red', 'error')} ${code}: ${forTerminal(message, process.stderr)}${more}`;
+    const text = `${paint('red', 'error')} ${code}: ${forTerminal(message)}${more}`;
     const json = { error: { code, message, definite, docs } };
     writeErr(`${this.isJson ? toJson(json) : text}\n`);
   }
@@ -243,6 +243,6 @@ export const withSlashes = (path: string): string => (process.platform === 'win3
 
 /** Quotes a path or a name for a command that people copy into a shell. */
 export function shellQuote(text: string): string {
-  const word = withSlashes(text);
+  const word = forTerminal(withSlashes(text));
   return /^[\w./#,:@=-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
 }

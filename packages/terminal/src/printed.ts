@@ -1,3 +1,5 @@
+import { forTerminal } from './escape.ts';
+
 /** The maximum number of distinct lines to show, and the maximum length of each. */
 const MOST_KINDS = 20;
 const MOST_CHARACTERS = 1_000;
@@ -23,7 +25,7 @@ export class CapturedOutput {
   toString(): string {
     if (this.#kinds.size === 0) return '';
     const shown = [...this.#kinds.values()].map(({ first, count }) => {
-      const text = first.trimEnd();
+      const text = forTerminal(first.trimEnd());
       const short = text.length > MOST_CHARACTERS ? `${text.slice(0, MOST_CHARACTERS)}…` : text;
       return count === 1 ? short : `${short} (${count} lines like this)`;
     });

@@ -37,7 +37,7 @@ export function createProgressBar(output: Output, of: number, what: string): Pro
     update: (done, about) => {
       if (performance.now() < next) return;
       next = performance.now() + LINE_MS;
-      output.remark(`${done} of ${of} ${what} · ${about}`);
+      output.remark(`${done} of ${of} ${what} · ${escapeLine(about)}`);
     },
     stop: () => {},
   };
@@ -56,7 +56,7 @@ export function createStatusLine(output: Output): StatusLine {
       update: (text) => {
         if (performance.now() < next) return;
         next = performance.now() + LINE_MS;
-        output.remark(paint('dim', text));
+        output.remark(paint('dim', escapeLine(text)));
       },
       stop: () => {},
     };

@@ -53,14 +53,21 @@ export function endOnClosedPipe(): void {
  */
 export function writeOut(text: string | Uint8Array, done: Done = () => {}): void {
   const write: (text: string | Uint8Array, done: Done) => boolean = real ?? process.stdout.write;
-  write.call(process.stdout, typeof text === 'string' ? escapeFor(process.stdout, text) : text, done);
+  write.call(
+    process.stdout,
+    typeof text === 'string' && process.stdout.isTTY ? escapeFor(process.stdout, text) : text,
+    done,
+  );
 }
+
+/** Writes a result. A report on the user's modules is escaped in a pipe too. Stored values reach a pipe unchanged. */
+export const writeResult = (text: string): void => writeOut(real ? escapeFor(process.stdout, text) : text);
 
 /** `writeOut` as a stream. */
 export const outStream = (): Writable =>
   new Writable({ decodeStrings: false, write: (chunk, _, done) => writeOut(chunk, done) });
 
-/** Writes to standard error. At a terminal, control characters are escaped. */
+/** Writes to standard error, with control characters escaped. */
 export const writeErr = (text: string): void => void process.stderr.write(escapeFor(process.stderr, text));
 
 function writePrinted(): void {

@@ -30,7 +30,7 @@ export async function runAppCheck(
   const simulator = command === 'sim' && (await import('@synod/simulator/internal'));
   const random = simulator && { seeds: simulator.parseSeeds(String(flags.seeds ?? flags.seed ?? DEFAULT_SEEDS)) };
   const source = await loadAppSource(module, flags);
-  for (const note of loadingNotesOf(source)) output.remark(forTerminal(note, process.stderr));
+  for (const note of loadingNotesOf(source)) output.remark(forTerminal(note));
   const { save: wanted = true } = flags;
   const save = wanted === true ? `synod-${command}-${fileNameOf(source)}.json` : wanted;
   const begun = performance.now();

@@ -48,7 +48,6 @@ export async function runCheck(protocol: string, options: CheckCommandOptions, o
     output.remark(
       forTerminal(
         `${specification.title}, model ${model.name}, ${modelNodeCount(model, options.nodes)} nodes: ${model.about}`,
-        process.stderr,
       ),
     );
   const tell = async (model: Model, result: CheckResult) =>
@@ -172,7 +171,9 @@ export function saveRun(
   if (!file) return output.remark('Nothing was saved: no run shows a violation or the requested property.');
   writeText(path, encodeCounterexample(file));
   const shown = relative('', path) || path;
-  output.remark(`Saved ${shown}. To show it, run: synod replay ${shown} (add --inspect to open the inspector)`);
+  output.remark(
+    forTerminal(`Saved ${shown}. To show it, run: synod replay ${shown} (add --inspect to open the inspector)`),
+  );
 }
 
 const worstOf = (verdicts: readonly Verdict[], isComplete: boolean): Verdict =>

@@ -17,12 +17,7 @@ export const fieldsText = (fields: object): string =>
     .map(([name, value]) => `${name}=${formatCompact(value)}`)
     .join(' ');
 
-/** Escapes the cells in a pipe too, because the app's users choose ids and events. */
-export const tableText = (rows: readonly (readonly string[])[]): string =>
-  formatTable(
-    rows.map((row) => row.map((cell) => escapeLine(cell))),
-    () => undefined,
-  );
+export const tableText = (rows: readonly (readonly string[])[]): string => formatTable(rows, () => undefined);
 
 /** Warns of the doubtful values of `--redact`. */
 export function printRedactWarnings(flags: { readonly json?: boolean; readonly redact?: readonly string[] }): void {

@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { type Chart, chartOf } from '@synod/protocol';
 import { escapeText } from '@synod/protocol/internal/values';
+import { forTerminal } from '@synod/terminal/escape';
 import { usageError } from '@synod/terminal/options';
 import { formatCount, type Output } from '@synod/terminal/output';
 import { createStatusLine } from '@synod/terminal/progress';
@@ -31,7 +32,7 @@ export async function exportTo(source: string | undefined, options: ExportOption
   if (options.out === undefined) return;
   const told = records === undefined ? '' : ` with ${formatCount(records)} records`;
   const about = { file: options.out, format: options.export, ...(records !== undefined && { records }) };
-  output.result(`Wrote ${options.out}${told}`, about);
+  output.result(`Wrote ${forTerminal(options.out)}${told}`, about);
 }
 
 /** Rejects options that the format does not support, before any file is read. */

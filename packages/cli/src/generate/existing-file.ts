@@ -49,7 +49,7 @@ export function keepCopy(file: string, output: Output): void {
       const message = `Cannot keep a copy of ${file} as ${copy} (${code}); move the file, or choose another path.`;
       throw new SynodError('FILE_UNWRITABLE', message, { cause });
     }
-    output.remark(forTerminal(`Kept a copy of the previous ${file} as ${copy}.`, process.stderr));
+    output.remark(forTerminal(`Kept a copy of the previous ${file} as ${copy}.`));
     return;
   }
 }

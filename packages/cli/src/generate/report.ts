@@ -131,7 +131,9 @@ function oncePerPlace(unreached: readonly UncoveredTarget[]) {
 export function describeFileChange(file: string | undefined, changed: boolean, check: boolean): readonly string[] {
   if (file === undefined) return [];
   if (!changed) return [`${file} is up to date.`];
-  return [check ? `${file} is out of date; run the command without --check to update it.` : `Wrote ${file}.`];
+  return forTerminal([
+    check ? `${file} is out of date; run the command without --check to update it.` : `Wrote ${file}.`,
+  ]);
 }
 
 const isWhole = (fraction: string): boolean => {

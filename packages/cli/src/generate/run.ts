@@ -81,7 +81,7 @@ export async function runGenerate(machine: string, given: GenerateCommandOptions
   };
   printGenerated(written, options, output, formatGenerateReport(report, options), generateReportToJson(report));
   for (const note of [...source.notes, ...metaTests, ...missingIn(generated), ...report.remarks])
-    output.remark(forTerminal(note, process.stderr));
+    output.remark(forTerminal(note));
   if (generated.ended === 'aborted') return EXIT.unknown;
   if (failing.length > 0 || (options.check === true && changed)) return EXIT.failed;
   if (generated.thrown.length > 0 && !source.isProtocol) return EXIT.failed;
@@ -168,8 +168,7 @@ const generate = (source: MachineSource, options: SearchOptions, output: Output)
       onProgress: ({ worlds, covered, targets }) =>
         status.update(`${formatCount(worlds)} worlds · ${covered} of ${targets} targets`),
     }).finally(status.stop);
-    for (const note of startNotes(start.from, source.subject, source.payloads))
-      output.remark(forTerminal(note, process.stderr));
+    for (const note of startNotes(start.from, source.subject, source.payloads)) output.remark(forTerminal(note));
     return suite;
   });
 

@@ -14,7 +14,7 @@ import { isScored, mutationJson, mutationSummary } from './report.ts';
 export async function runMutate(machine: string, options: MutateCommandOptions, output: Output): Promise<number> {
   const source = await loadMachineSource(machine, options);
   warnOfEffects(source, output);
-  for (const note of source.notes) output.remark(forTerminal(note, process.stderr));
+  for (const note of source.notes) output.remark(forTerminal(note));
   if (judgesEachKind(options))
     output.remark('Mutants that add a transition, or remove or shift a guard, are left out; --together includes them.');
   const report = await scored(source, options, output);

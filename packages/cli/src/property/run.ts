@@ -35,9 +35,7 @@ export async function runProperty(machine: string, options: PropertyCommandOptio
   warnOfEffects(source, output);
   const { length, real = false, errors, path, adapter, deadline } = options;
   const runs = options.runs ?? (adapter === undefined ? 100 : defaultAdapterRuns(source.subject, options.clients));
-  output.remark(
-    `${forTerminal(source.subject.machine.id, process.stderr)}: ${runs} runs of at most ${length} steps, seed ${seed}`,
-  );
+  output.remark(`${forTerminal(source.subject.machine.id)}: ${runs} runs of at most ${length} steps, seed ${seed}`);
   const begun = realTime.now();
   // Skip the checks of errors and persistence for a model of another system, which is never deployed, and for
   // protocols: their assertions reject events that no host would deliver, and hosts persist their durable fields
@@ -143,7 +141,7 @@ function save(
     const flags = Object.entries({ setup, deadline }).map(([flag, value]) =>
       value === undefined ? '' : ` --${flag} ${shellQuote(String(value))}`,
     );
-    output.remark(`Saved ${shown}. To replay it, run: synod replay ${shellQuote(shown)}${flags.join('')}`);
+    output.remark(forTerminal(`Saved ${shown}. To replay it, run: synod replay ${shellQuote(shown)}${flags.join('')}`));
     return path;
   });
 }

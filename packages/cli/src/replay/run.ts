@@ -166,5 +166,5 @@ function writeTest(test: string, file: string | undefined, output: Output): void
     if (existing !== '' && plainText(existing) !== test) keepCopy(file, output);
     writeText(file, encodedLike(existing, test));
   }
-  output.result(file === undefined ? test.trimEnd() : `Wrote ${file}`, { file, test });
+  output.result(file === undefined ? test.trimEnd() : `Wrote ${forTerminal(file)}`, { file, test });
 }

@@ -86,7 +86,7 @@ export async function runSwarm(plan: SimPlan, output: Output): Promise<number> {
         ? undefined
         : await simulateAndShrink(plan, first, output, signal);
     const cause = outcome?.result?.violations[0]?.cause;
-    if (cause) output.remark(`Cause in seed ${first}: ${forTerminal(cause, process.stderr)}`);
+    if (cause) output.remark(`Cause in seed ${first}: ${forTerminal(cause)}`);
     const replay = first === undefined || !outcome ? undefined : save(plan, first, outcome, output);
     const violations = result.failing.flatMap(({ seed, violations }) => violations.map((each) => ({ seed, ...each })));
     const about = { protocol: plan.specification.name, ...options, seed: seeds.from, seeds };
@@ -138,10 +138,7 @@ function headline({ specification, options }: SimPlan): string {
   const { simulation, nodes, clients, seconds, mutant } = options;
   const mistake = mutant === undefined ? '' : `, mutant ${mutant}`;
   const size = `${nodes ?? 'a random number of'} nodes${clients === undefined ? '' : `, ${clients} clients`}`;
-  return forTerminal(
-    `${specification.title}, simulation ${simulation}${mistake}: ${size}, ${seconds} s`,
-    process.stderr,
-  );
+  return forTerminal(`${specification.title}, simulation ${simulation}${mistake}: ${size}, ${seconds} s`);
 }
 
 async function simulateAndShrink(
@@ -166,10 +163,7 @@ async function simulateAndShrink(
     onResult: ({ violations }: SimulationResult) => {
       if (violations.length > 0 && shrink && task.replay !== 'never')
         output.remark(
-          paint(
-            'dim',
-            `seed ${seed} violates ${forTerminal(violations[0]?.property, process.stderr)}; shrinking the run …`,
-          ),
+          paint('dim', `seed ${seed} violates ${forTerminal(violations[0]?.property)}; shrinking the run …`),
         );
     },
     onShrinking: (size) => {
@@ -192,7 +186,9 @@ function save(plan: SimPlan, seed: number, { replay, result }: SimOutcome, outpu
   const shown = relative('', path) || path;
   const module = plan.reference.from === undefined ? ` --module ${relative('', plan.reference.module)}` : '';
   output.remark(
-    `Saved ${shown}. To replay it, run: synod replay ${shown}${module} (add --inspect to open the inspector)`,
+    forTerminal(
+      `Saved ${shown}. To replay it, run: synod replay ${shown}${module} (add --inspect to open the inspector)`,
+    ),
   );
   return path;
 }

@@ -18,3 +18,12 @@ const PRAGMA_SIGNS = /@(?=(?:vitest|jest)-environment|module-tag|jsx|flow\b)|(?<
 
 /** Like `escapeText`, for generated code. No text in the result is a pragma, unless it begins a comment. */
 export const escapeSource = (text: string): string => escapeText(text).replace(PRAGMA_SIGNS, escapeOf);
+
+/** The first signs of what GitHub Actions takes as a command: `::` at the start of a line, and `##[` anywhere. */
+const COMMAND_SIGNS = /:(?=:)(?<=^[\s\p{Cf}]*:)|#(?=#\[)/gmu;
+
+/** Escapes the workflow commands in a text for a log. Strings in JSON and JavaScript keep their values. */
+export const escapeCommands = (text: string): string => text.replace(COMMAND_SIGNS, escapeOf);
+
+/** Joins the lines of a message. No text in them can add a line, or control a terminal or a workflow. */
+export const joinEscaped = (lines: readonly string[]): string => escapeCommands(lines.map(escapeLine).join('\n'));

@@ -1,5 +1,6 @@
 import { SynodError } from '@synod/protocol';
 import { describeIssues } from '@synod/protocol/internal/host';
+import { joinEscaped } from '@synod/protocol/internal/values';
 import { withPatchedGlobals } from '@synod/statechart/internal';
 import * as v from 'valibot';
 import type { AnyStateMachine } from 'xstate';
@@ -34,7 +35,7 @@ export function replayRun(machine: AnyStateMachine, run: AppRun, options: AppOpt
   if ([...app.members.values()].some(({ skippedEffects }) => skippedEffects > 0)) app.updateKeys();
   const failure = suspect && confirmSuspect(app, suspect);
   if (failure) return withDecidingStep(machine, options, failure);
-  if (suspect) throw new SynodError('CHECK_INCOMPLETE', [...app.gaps].join('\n'));
+  if (suspect) throw new SynodError('CHECK_INCOMPLETE', joinEscaped([...app.gaps]));
   const taken = followSteps(app, run.input, untimed);
   // A guard may now refuse an event, but an event that no machine knows was probably renamed.
   const isKnown = (step: AppStep) => !('send' in step) || app.handles(step.send.type);

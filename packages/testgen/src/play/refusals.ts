@@ -1,4 +1,5 @@
 import { SynodError } from '@synod/protocol';
+import { joinEscaped } from '@synod/protocol/internal/values';
 import type { AnyImplementation } from '../steps/implementation.ts';
 import type { TestStep } from '../steps/test-case.ts';
 import { displayValueOnOneLine } from '../values/literal.ts';
@@ -49,6 +50,6 @@ const warningsOf = memoizeWeak((_: object) => new Set<string>());
 /** Warns once for each adapter, because a test passes although some of its steps are skipped. */
 export function warnOnce(adapter: object, warning: string): void {
   // biome-ignore lint/suspicious/noConsole: a passing test has no other report, and may run in a browser.
-  if (!warningsOf(adapter).has(warning)) console.warn(warning);
+  if (!warningsOf(adapter).has(warning)) console.warn(joinEscaped([warning]));
   warningsOf(adapter).add(warning);
 }

@@ -30,8 +30,11 @@ export function describeSteps({ input, steps }: Pick<PropertyFailure, 'input' | 
 /** Formats a failure without its secrets: the violated property, the reason, and the steps. */
 export function describeFailure(given: PropertyFailure): readonly string[] {
   const failure = shownRun(given);
+  // The message of an assertion often has a diff. A bar marks its lines, so that none looks like a line of the report.
+  const [message, ...more] = withoutInternalIds(failure.message).split(/\r?\n/);
   return [
-    `${failure.kind === 'adapter' ? 'The system differs from its model' : `${failure.property} (${failure.kind}) is violated`} after ${failure.steps.length} step${failure.steps.length === 1 ? '' : 's'}${failure.race ? ` and ${failure.race.commands.length} concurrent commands` : ''}: ${withoutInternalIds(failure.message)}`,
+    `${failure.kind === 'adapter' ? 'The system differs from its model' : `${failure.property} (${failure.kind}) is violated`} after ${failure.steps.length} step${failure.steps.length === 1 ? '' : 's'}${failure.race ? ` and ${failure.race.commands.length} concurrent commands` : ''}: ${message}`,
+    ...more.map((line) => `  | ${line}`),
     ...describeSteps(failure).map((line) => `  ${line}`),
     ...(failure.race ? describeRace(failure.race) : []),
     ...describePropertyExplanation(failure.property, failure),
@@ -47,13 +50,13 @@ export function whyUnknown(explored: ExploreResult): string | undefined {
   if (steps === 0 && !complete) return 'The runs were stopped before the first one had ended.';
   const undecided = concurrency && whyUndecided(concurrency);
   if (undecided) return undecided;
-  if (gaps && warnings) return gaps.join('\n');
+  if (gaps && warnings) return gaps.join(' ');
   if (steps === 0)
     return 'No run took a step; check the events that the machine accepts, and the options. Random runs send no events to a child.';
   if (transitions?.covered === 0 && transitions.total > 0)
     return 'No run took a transition of the model; check its guards, the payloads and the starting point.';
   if (unchecked.length === 0) return undefined;
-  if (gaps) return gaps.join('\n');
+  if (gaps) return gaps.join(' ');
   const names = unchecked.map((name) => `"${name}"`).join(', ');
   return `No run satisfied or violated ${names}; take more or longer runs, or give cases that lead there.`;
 }

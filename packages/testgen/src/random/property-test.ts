@@ -1,4 +1,5 @@
 import { SynodError } from '@synod/protocol';
+import { joinEscaped } from '@synod/protocol/internal/values';
 import { checkOptions } from '@synod/statechart/internal';
 import type { AnyStateMachine, EventFromLogic, SnapshotFrom } from 'xstate';
 import { createImplementation } from '../play/play.ts';
@@ -39,12 +40,12 @@ export async function propertyTest<TMachine extends AnyStateMachine, Fixtures = 
   if (failures.length === 0) {
     const [why, warnings] = [whyUnknown(explored), describeWarnings(explored)];
     const causes = explored.transitions?.covered === 0 ? explored.notes : [];
-    if (why !== undefined) throw new SynodError('NOTHING_JUDGED', [why, ...causes, ...warnings].join('\n'));
+    if (why !== undefined) throw new SynodError('NOTHING_JUDGED', joinEscaped([why, ...causes, ...warnings]));
     // biome-ignore lint/suspicious/noConsole: a passing test has no other output
-    for (const warning of warnings) console.warn(`synod: ${warning}`);
+    for (const warning of warnings) console.warn(joinEscaped([`synod: ${warning}`]));
     return explored;
   }
-  const reports = failures.map((each) => [...describeFailure(each), `Seed ${seed}, path ${each.path}.`].join('\n'));
+  const reports = failures.map((each) => joinEscaped([...describeFailure(each), `Seed ${seed}, path ${each.path}.`]));
   throw new Error(reports.join('\n\n'));
 }
 

@@ -1,4 +1,5 @@
 import { SynodError } from '@synod/protocol';
+import { joinEscaped } from '@synod/protocol/internal/values';
 import { checkOptions, checkSupported } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import { describeAppFailure } from '../app/describe.ts';
@@ -28,7 +29,7 @@ export function checkRun(machine: AnyStateMachine, run: RegressionRun, options: 
   checkSupported(machine);
   if (!('command' in run)) {
     const failure = replayRun(machine, run, options);
-    if (failure) throw new Error(describeAppFailure(shownAppRun(failure, machine, options)).join('\n'));
+    if (failure) throw new Error(joinEscaped(describeAppFailure(shownAppRun(failure, machine, options))));
     return;
   }
   checkOptions('checkRun', options, APP_OPTIONS);
@@ -43,7 +44,9 @@ export function checkRun(machine: AnyStateMachine, run: RegressionRun, options: 
   });
   const found = walk.broken.find(({ broken }) => broken.property === property);
   if (found)
-    throw new Error(describeFailure({ ...found.broken, ...walk.explain(), ...found, foundIn: 0, path: '' }).join('\n'));
+    throw new Error(
+      joinEscaped(describeFailure({ ...found.broken, ...walk.explain(), ...found, foundIn: 0, path: '' })),
+    );
   if (steps.length > 0 && walk.steps.length === 0)
     throw new SynodError('NOTHING_JUDGED', 'No step of the run is possible any more; check the machine again.');
 }

@@ -31,12 +31,11 @@ export function saveMachineRun(
   try {
     const credentials = credentialsOfRun(run, machine, options);
     writeText(path, encodeSavedRun({ ...run, ...Object.fromEntries(modules) }, credentials));
-    for (const remark of remarksOnSecrets(credentials.inClear(run.steps)))
-      output.remark(forTerminal(remark, process.stderr));
+    for (const remark of remarksOnSecrets(credentials.inClear(run.steps))) output.remark(forTerminal(remark));
     return path;
   } catch (error) {
     if (!isSynodError(error, 'VALUE_UNWRITABLE')) throw error;
-    output.remark(forTerminal(error.message, process.stderr));
+    output.remark(forTerminal(error.message));
     return null;
   }
 }
