@@ -3,13 +3,72 @@ import type { AnyActorRef, EventObject } from 'xstate';
 /** XState's own name for the parent of an actor. */
 export const PARENT = '#_parent';
 
+const noSubscription = () => ({ unsubscribe: () => {} });
+
+/** An actor that does not run. It is in no state, and never notifies a listener. */
+export abstract class StandIn {
+  static #read: StandIn[] | undefined;
+  abstract readonly id: string;
+
+  /** Lists the stand-ins whose snapshots `work` reads, once for each read. */
+  static readDuring(work: () => void): readonly StandIn[] {
+    StandIn.#read = [];
+    try {
+      work();
+      return StandIn.#read;
+    } finally {
+      StandIn.#read = undefined;
+    }
+  }
+
+  get system(): { get(id: string): StandIn } {
+    return STAND_IN_SYSTEM;
+  }
+  start(): this {
+    return this;
+  }
+  stop(): this {
+    return this;
+  }
+  getSnapshot(): object {
+    StandIn.#read?.push(this);
+    const context = Reflect.get(this, 'context') ?? {};
+    const snapshot = { status: 'active', output: undefined, error: undefined, context };
+    const no = () => false;
+    const ofMachine = {
+      value: {},
+      children: {},
+      tags: new Set(),
+      matches: no,
+      hasTag: no,
+      can: no,
+      getMeta: () => ({}),
+    };
+    // These are not enumerable, so that a test can write a snapshot that a context holds.
+    for (const [key, value] of Object.entries(ofMachine)) Object.defineProperty(snapshot, key, { value });
+    return snapshot;
+  }
+  getPersistedSnapshot(): object {
+    return { ...this.getSnapshot() };
+  }
+  on(): { unsubscribe(): void } {
+    return noSubscription();
+  }
+  subscribe(): { unsubscribe(): void } {
+    return noSubscription();
+  }
+}
+
+const STAND_IN_SYSTEM = { get: (id: string) => new ActorStandIn(id) };
+
 /** A fake parent for a child machine that is tested alone. It reports the events that the machine sends to it. */
-export class ParentStandIn {
+export class ParentStandIn extends StandIn {
   readonly id = PARENT;
   readonly sessionId = PARENT;
   readonly #hear: (event: EventObject) => void;
 
   constructor(hear: (event: EventObject) => void) {
+    super();
     this.#hear = hear;
   }
 
@@ -27,13 +86,14 @@ export class ParentStandIn {
 }
 
 /** A fake actor to pass to a machine in its input or in an event. It ignores all events. */
-export class ActorStandIn {
+export class ActorStandIn extends StandIn {
   readonly id: string;
   readonly sessionId: string;
   /** The context that `getSnapshot` returns. */
   readonly context: unknown;
 
   constructor(id: string, context?: unknown) {
+    super();
     this.context = context;
     this.id = id;
     this.sessionId = id;
@@ -41,21 +101,6 @@ export class ActorStandIn {
 
   send(_event: EventObject): void {}
   _send(_event: EventObject): void {}
-  start(): this {
-    return this;
-  }
-  stop(): this {
-    return this;
-  }
-  getSnapshot(): object {
-    return { status: 'active', output: undefined, error: undefined, context: this.context ?? {} };
-  }
-  on(): { unsubscribe(): void } {
-    return { unsubscribe: () => {} };
-  }
-  subscribe(): { unsubscribe(): void } {
-    return { unsubscribe: () => {} };
-  }
   toJSON(): { readonly actor: string; readonly context?: unknown } {
     return { actor: this.id, ...(this.context !== undefined && { context: this.context }) };
   }

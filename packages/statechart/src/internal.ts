@@ -10,6 +10,7 @@ export {
   ParentStandIn,
   parentOf,
   pathOf,
+  StandIn,
   setParentStandIn,
 } from './actor.ts';
 export {

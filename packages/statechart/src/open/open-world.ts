@@ -119,6 +119,8 @@ export interface WholeAppOptions {
    * Undefined means that an error may have hidden a raised event.
    */
   onEvent?(ref: PureActorRef, event: EventObject | undefined): void;
+  /** Returns what `system.get` gives for an id that no running actor has. */
+  outerActor?(systemId: string): object | undefined;
   /** Whether to run the custom action with this implementation and these arguments. */
   runsAction(implementation: (...args: never[]) => unknown, args?: readonly unknown[]): boolean;
 }

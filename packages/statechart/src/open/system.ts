@@ -71,7 +71,7 @@ export class PureActorSystem implements SharedStepState<StepExecution> {
     _register: () => '',
     _unregister: (ref: PureActorRef) => this.current.draft.unregister(ref),
     _set: (id: string, ref: PureActorRef) => this.current.draft.register(id, ref),
-    get: (id: string) => this.current.draft.systemIds.get(id),
+    get: (id: string) => this.current.draft.systemIds.get(id) ?? this.wholeApp?.outerActor?.(id),
     ...(hasGetAll() && { getAll: () => Object.fromEntries(this.current.draft.systemIds) }),
     inspect: () => ({ unsubscribe: () => {} }),
     getSnapshot: () => ({ _scheduledEvents: {} }),

@@ -16,6 +16,7 @@ import { counted } from './describe.ts';
 import { runningFunctionsOf } from './effects.ts';
 import { activeActorsOf } from './member.ts';
 import { DEFAULT_RUN_LENGTH } from './random-runs.ts';
+import { noteStandIns } from './stand-ins.ts';
 import { inventedPayloadOf, titleOfActor } from './step-payload.ts';
 
 /** Records the assumptions that only a finished search shows. */
@@ -23,6 +24,7 @@ export function noteAssumptions(app: App): void {
   noteEvents(app);
   noteValues(app);
   noteCode(app);
+  noteStandIns(app);
   noteBounds(app);
   noteMissingImplementations(app);
 }

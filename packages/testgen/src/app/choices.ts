@@ -22,7 +22,7 @@ import { eventDescriptorsOf, hasEventless, typesUnhandled } from '../world/unhan
 import type { LazySubjectState } from '../world/world.ts';
 import type { App } from './app.ts';
 import { advancesCallback, assumptionOf, canSendNow, hasCases, ordersOf, withLiteralFields } from './callbacks.ts';
-import { canFail } from './failing-actors.ts';
+import { canFail, withPlainRejection } from './failing-actors.ts';
 import { type AppMember, activeActorsOf, parentIn } from './member.ts';
 import type { AppState } from './state.ts';
 import { titleOfActor } from './step-payload.ts';
@@ -181,11 +181,12 @@ function stepsOfActor(at: ActorInState): readonly AppStep[] {
   const isFaked = state.calls.some((call) => call.ref === ref);
   const mayFail = isFaked || hasFailures || canFail(actor, world);
   if (!mayFail) assume(at, 'Actors that do not fail without onError or "fail" cases');
+  const failures = mayFail ? stepsWithValues(at, 'fail') : [];
   return [
     ...relays,
     ...(kind === 'observable' || (kind === 'other' && ref.options.syncSnapshot) ? stepsWithValues(at, 'next') : []),
     ...(isFaked ? [{ done: path }] : stepsWithValues(at, 'done')),
-    ...(mayFail ? stepsWithValues(at, 'fail') : []),
+    ...(mayFail && !hasFailures ? withPlainRejection(failures, actor) : failures),
   ];
 }
 

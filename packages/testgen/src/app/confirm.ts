@@ -47,7 +47,7 @@ export const reportOf = (run: TakenRun) => ({
   story: tellRun(run),
 });
 
-const skippedEffectsOf = ({ members }: App): number =>
+export const skippedEffectsOf = ({ members }: App): number =>
   [...members.values()].reduce((sum, { skippedEffects }) => sum + skippedEffects, 0);
 
 /**

@@ -17,6 +17,7 @@ import { entryOf, memoizeWeak } from '../values/memoize.ts';
 import { type DecisionRecord, recordCondition } from './decisions.ts';
 import { ChartReach } from './reach.ts';
 import { type AppState, actorsIn, type MemberStep } from './state.ts';
+import { WaitingRuns } from './waiting-runs.ts';
 
 const deadlinesOf = memoizeWeak(deadlineEventsOf);
 
@@ -36,6 +37,7 @@ export class AppCoverage {
   /** Without deadlines and schedules, which may be of any length. */
   longestDelayMs = 0;
   readonly chart = new ChartReach();
+  readonly waiting = new WaitingRuns();
   readonly skippedActions = new Set<string>();
   /** The properties and fakes that some run has put to use. */
   readonly used = new Set<unknown>();

@@ -3,6 +3,7 @@ import { canonical } from '@synod/protocol/internal/values';
 import {
   describeError,
   logicKindOf,
+  PARENT,
   type PureActorRef,
   type PureActorState,
   type PureStepResult,
@@ -176,7 +177,8 @@ export class AppDraft {
     return undefined;
   }
 
-  #route(from: AppMember, { sent, emitted }: PureStepResult, received: string | undefined): void {
+  #route(from: AppMember, { sent, told, emitted }: PureStepResult, received: string | undefined): void {
+    from.tellsParent ||= told.some(({ path }) => path === PARENT);
     for (const { path, event, isStopped } of sent) {
       if (event.type !== received) this.#app.noteSent(from, event.type, path);
       if (!isStopped) continue;

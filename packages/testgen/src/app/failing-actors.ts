@@ -1,6 +1,8 @@
 import { activeStates, fitsDescriptor, type PureActorState } from '@synod/statechart/internal';
 import { isCallable } from '../code/source.ts';
 import { tryReadProperty } from '../code/term.ts';
+import type { AppStep } from '../steps/app-step.ts';
+import { hasOnlyOwnErrors } from '../summary/own-errors.ts';
 import { canReject } from '../summary/summary.ts';
 import type { LazySubjectState } from '../world/world.ts';
 import { parentIn } from './member.ts';
@@ -21,4 +23,21 @@ function hasErrorHandler({ ref, kind }: PureActorState, world: LazySubjectState)
   const descriptors = activeStates(parent.snapshot).flatMap(({ transitions }) => [...transitions.keys()]);
   if (descriptors.some((each) => fitsDescriptor(`xstate.error.actor.${ref.id}`, each))) return true;
   return (kind === 'promise' || kind === 'machine') && hasErrorHandler(parent, world);
+}
+
+const PLAIN_ERROR = new Error('failed');
+
+/** Whether a step is a failure with a plain `Error`. That is no guess, unless the actor builds all its errors itself. */
+export function isPlainRejection(step: AppStep, { kind, ref }: PureActorState): boolean {
+  if (!('fail' in step) || Object(step.error).constructor !== Error || Object.keys(step.error as Error).length > 0)
+    return false;
+  const code = tryReadProperty(ref.logic, 'config');
+  return kind !== 'promise' || !isCallable(code) || !hasOnlyOwnErrors(code);
+}
+
+/** Adds a plain `Error` to the inferred failures of an actor, which have every field that its handlers read. */
+export function withPlainRejection(failures: readonly AppStep[], actor: PureActorState): readonly AppStep[] {
+  const plain = { fail: actor.path, error: PLAIN_ERROR };
+  const isMissing = isPlainRejection(plain, actor) && !failures.some((each) => isPlainRejection(each, actor));
+  return isMissing ? [...failures, plain] : failures;
 }

@@ -23,7 +23,7 @@ export interface Goal {
 }
 
 const UNAIDED: readonly StepCause[] = ['app', 'source'];
-const AIDED: readonly StepCause[] = [...UNAIDED, 'outside'];
+export const AIDED: readonly StepCause[] = [...UNAIDED, 'outside'];
 
 const BUSY_LOOP: Goal = {
   violation: { property: NO_LOOPS, kind: 'loop', message: 'Timers with a delay of 0 keep setting each other.' },

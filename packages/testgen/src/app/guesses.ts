@@ -1,23 +1,33 @@
 import { isSynodError } from '@synod/protocol';
 import { canonical, isPlain } from '@synod/protocol/internal/values';
 import { describeError, machineAndDescendants } from '@synod/statechart/internal';
-import { schemasOf } from '../payloads/options.ts';
 import { callbackEventTypesOf } from '../payloads/sent-events.ts';
 import { matchesType } from '../payloads/types/fits.ts';
-import { constrainsValues, isUnknownAt, type TypeShape } from '../payloads/types/shape.ts';
-import { type AppStep, causeOf, type StepCause, withoutTime } from '../steps/app-step.ts';
+import { isUnknownAt } from '../payloads/types/shape.ts';
+import { causeOf, type StepCause, withoutTime } from '../steps/app-step.ts';
 import { partsOf, type Reference } from '../summary/reference.ts';
 import { outerReadsOf, outsideCallsOf } from '../summary/summary.ts';
 import { membersUsedByFunction } from '../summary/used.ts';
 import { deepCopy } from '../values/deep-copy.ts';
 import type { App } from './app.ts';
-import { allChoices } from './choices.ts';
-import { followSteps, lastOf, stepsOf, type TakenRun } from './confirm.ts';
+import { followSteps, lastOf, type TakenRun } from './confirm.ts';
 import { runningFunctionsOf } from './effects.ts';
+import { isPlainRejection } from './failing-actors.ts';
+import {
+  hasUndescribedInput,
+  type InventedSource,
+  type InventedValue,
+  inventedValuesOf,
+  keepsRoute,
+  samplesOf,
+  undescribedStepsOf,
+} from './invented-values.ts';
+import { errorAtEndOf, isDeliberate, refusalIn } from './refusals.ts';
 import type { AppFailure } from './result.ts';
 import type { Guess, Suspect } from './search.ts';
+import { missingActorIn, standInStateIn } from './stand-ins.ts';
 import type { AppState, AppTransition } from './state.ts';
-import { casesKeyOf, casesKeyOfActor, inventedPayloadOf, type StepPayload } from './step-payload.ts';
+import { casesKeyOfActor } from './step-payload.ts';
 import { startApp } from './transition.ts';
 import {
   isDeclared,
@@ -33,39 +43,15 @@ import {
 /** JavaScript's errors for a value of the wrong type or format. They have no codes. */
 const WRONG_KIND = /is not (a function|iterable|valid JSON)|Invalid (time value|URL)/;
 
-/** A payload that neither cases nor a schema describe. */
-interface InventedValue extends StepPayload {
-  readonly cases: string;
-  readonly shape: TypeShape | undefined;
-}
-
-export function undescribedValueOf(app: App, state: AppState, step: AppStep): InventedValue | undefined {
-  const payload = inventedPayloadOf(app, state, step);
-  if (!payload || payload.slot.drawn) return undefined;
-  const shape = payload.slot.typed?.shape;
-  return { ...payload, cases: casesKeyOf(payload), shape: shape && constrainsValues(shape) ? shape : undefined };
-}
-
-export const hasUndescribedInput = ({ main: { machine, payloads } }: App): boolean =>
-  !payloads.options?.inputs && !schemasOf(machine, payloads.options?.schemas).input;
-
-/** Lists the values of a run's steps that have no cases or schema. `runWith` takes the run with another value. */
-const undescribedStepsOf = (app: App, run: TakenRun) =>
-  stepsOf(run).flatMap((step, index, steps) => {
-    const { state } = run[index] as AppTransition;
-    const invented = undescribedValueOf(app, state, step);
-    if (!invented) return [];
-    const runWith = (value: unknown) =>
-      followSteps(app, state.input, steps.with(index, { ...step, [invented.field]: value }));
-    return { ...invented, index, state, step, runWith };
-  });
-
 export function guessOf(app: App, suspect: Suspect): Guess | undefined {
   const run = followSteps(app, suspect.input, suspect.steps);
-  return (suspect.violation.kind === 'error' && guessOfError(app, suspect, run)) || emptyIdIn(app, run);
+  const { kind } = suspect.violation;
+  // XState delivers an event for a missing actor to its sender, which may loop or have stopped.
+  const missing = ['error', 'loop', 'stopped'].includes(kind) && !suspect.isStuck && missingActorIn(app, suspect, run);
+  return missing || (kind === 'error' && guessOfError(app, suspect, run)) || emptyIdIn(app, run);
 }
 
-function emptyIdIn(app: App, run: TakenRun): Guess | undefined {
+export function emptyIdIn(app: App, run: TakenRun): Guess | undefined {
   const inputs = hasUndescribedInput(app) ? [{ cases: 'inputs', value: lastOf(run).state.input }] : [];
   const empty = [...inputs, ...undescribedStepsOf(app, run)].find(
     ({ value }) => !Object.is(withoutEmptyIds(value), value),
@@ -73,18 +59,31 @@ function emptyIdIn(app: App, run: TakenRun): Guess | undefined {
   return empty && { text: `an empty id; give real values as the cases ${empty.cases}` };
 }
 
-function guessOfError(app: App, { violation: { message }, input, steps }: Suspect, run: TakenRun): Guess | undefined {
+function guessOfError(app: App, suspect: Suspect, run: TakenRun): Guess | undefined {
+  const { message } = suspect.violation;
   if (lastOf(run).members.some(({ isUnhandled }) => isUnhandled)) return undefined;
   const unset = unsetVariableIn(app, run, message);
   if (unset)
     return { text: `"${unset}" still empty, which the app may fill; fill it before the check, as with --setup` };
+  const isOnPurpose = isDeliberate(app, run);
+  const guess = guessOfValue(app, suspect, run, isOnPurpose) ?? standInStateIn(app, run, message);
+  if (!isOnPurpose || (!guess && emptyIdIn(app, run))) return guess;
+  return refusalIn(app, run) ?? (guess && { ...guess, isAssumed: true });
+}
+
+function guessOfValue(
+  app: App,
+  { violation: { message }, input, steps }: Suspect,
+  run: TakenRun,
+  isOnPurpose: boolean,
+): Guess | undefined {
   const isWrongKind = WRONG_KIND.test(message);
   const ofInput =
     input !== undefined && !app.main.payloads.options?.inputs
       ? { text: 'an inferred input; give real ones as the cases "inputs"', choice: { input } }
       : undefined;
   if (ofInput && steps.length === 0 && !isOneOfDeclaredInputs(app, input)) return ofInput;
-  const undescribed = undescribedStepsOf(app, run);
+  const undescribed = undescribedStepsOf(app, run).filter(({ step, actor }) => !isPlainRejection(step, actor));
   for (const invented of undescribed) {
     const { index, state, step, runWith } = invented;
     if (message.includes(' of null') && !canonical(step).includes('null')) continue;
@@ -99,28 +98,23 @@ function guessOfError(app: App, { violation: { message }, input, steps }: Suspec
     if (filledValues(app, invented).some(avoidsError(true)) || others.some(avoidsError(isWrongKind)))
       return { text: `an inferred value; give real ones as the cases ${invented.cases}`, choice: step };
   }
-  const unfit = unfitPartIn(app, run, message);
+  const unfit = unfitPartIn(app, run, message, isOnPurpose);
   if (unfit) return unfit;
-  const isRefused = (source: Parameters<typeof openPartsOf>[0]) =>
-    lastOf(run).members.some(({ thrown }) => isRefusal(thrown, openPartsOf(source)));
+  // A library's assertion about something else throws the same error whatever the value is.
+  const isRefused = (source: Pick<InventedSource, 'value' | 'shape' | 'runWith'>) =>
+    lastOf(run).members.some(({ thrown }) => isRefusal(thrown, openPartsOf(source))) &&
+    (!isOnPurpose || openPartsOf(source).some((part) => endsOtherwise(run, source.runWith(part.replace(1)))));
+  const runWith = (other: unknown) => followSteps(app, other, steps);
   const open = undescribed.findLast(isRefused);
   if (open) return { text: `an invented value; give real ones as the cases ${open.cases}`, choice: open.step };
-  if (ofInput && (isWrongKind || isRefused({ value: input, shape: undefined }))) return ofInput;
+  if (ofInput && (isWrongKind || isRefused({ value: input, shape: undefined, runWith }))) return ofInput;
   const last = steps.at(-1);
   const guards = Object.keys(last?.guards ?? {}).join(', ');
   return last && guards ? { text: `a chosen result of ${guards}; provide the guard`, choice: last } : undefined;
 }
 
-/** Whether a changed run still gets to the code that throws at the end of `run`. A guard may lead it past that code. */
-function keepsRoute(run: TakenRun, other: TakenRun): boolean {
-  const routeOf = (each: TakenRun) =>
-    canonical(each.slice(0, -1).map(({ members }) => members.map(({ result }) => result?.transitions)));
-  const { thrown, failure } = lastOf(run).members.find((each) => each.failure) ?? {};
-  const taken = lastOf(other).members.at(-1)?.result?.transitions;
-  if (routeOf(other) !== routeOf(run)) return false;
-  if (!taken || isSynodError(thrown, 'GUARD_THREW')) return true;
-  return taken.some(({ transition }) => !failure?.place?.includes('#') || failure.place.includes(transition));
-}
+const endsOtherwise = (run: TakenRun, other: TakenRun): boolean =>
+  keepsRoute(run, other) && describeError(errorAtEndOf(other)) !== describeError(errorAtEndOf(run));
 
 /** Whether a type describes all of an input, and the machine starts with another input of that type. */
 function isOneOfDeclaredInputs(app: App, input: unknown): boolean {
@@ -130,29 +124,16 @@ function isOneOfDeclaredInputs(app: App, input: unknown): boolean {
 }
 
 /** Finds a part of an invented value without which a run takes the same transitions, and does not throw. */
-function unfitPartIn(app: App, run: TakenRun, message: string): Guess | undefined {
-  const [steps, { input }] = [stepsOf(run), lastOf(run).state];
+function unfitPartIn(app: App, run: TakenRun, message: string, isOnPurpose: boolean): Guess | undefined {
+  const [sources, start] = [inventedValuesOf(app, run), run[0] as AppTransition];
   const passes = (other: TakenRun) =>
     keepsRoute(run, other) && lastOf(other).members.every(({ failure }) => failure?.message !== message);
-  const sources = undescribedStepsOf(app, run).map((each) => ({
-    ...each,
-    type: each.slot.type,
-    samples: samplesOf(app, each.state, each.cases),
-  }));
-  const start = {
-    cases: 'inputs',
-    field: 'input',
-    type: undefined,
-    shape: app.main.payloads.options?.types?.input,
-    value: hasUndescribedInput(app) ? input : undefined,
-    state: lastOf(run.slice(0, 1)).state,
-    samples: app.inputs.get(app.main) ?? [],
-    runWith: (value: unknown) => followSteps(app, value, steps),
-  };
   const states = run.map(({ state }) => state);
   const thrower = lastOf(run).members.some(({ thrown }) => isSynodError(thrown, 'GUARD_THREW')) ? 'guard' : 'action';
-  for (const kind of UNFIT_KINDS.filter(({ error }) => error.test(message)))
-    for (const { cases, type, field, shape, value, state, samples, runWith } of [start, ...sources].reverse())
+  for (const kind of UNFIT_KINDS.filter((each) => each.error.test(message) || (isOnPurpose && each === UNKNOWN_ID)))
+    for (const { cases, type, field, shape, value, state, samples, runWith } of sources.filter(
+      ({ field }) => field !== 'error',
+    ))
       for (const part of kind.appliesToResults || field === 'send' || field === 'input' ? partsIn(value) : []) {
         // An id that the machine has had can come late, as with a double click.
         const isUnfit = (each: typeof part, within: readonly AppState[]) =>
@@ -174,11 +155,6 @@ function unfitPartIn(app: App, run: TakenRun, message: string): Guess | undefine
       }
   return undefined;
 }
-
-const samplesOf = (app: App, state: AppState, cases: string): readonly unknown[] =>
-  allChoices(app, state)
-    .map((step) => undescribedValueOf(app, state, step))
-    .flatMap((each) => (each?.cases === cases ? [each.value] : []));
 
 /** Returns the empty collection on the path of a read, or the unset variable that the error concerns. */
 function unsetPartOf(read: Reference | undefined, error: unknown, keys: unknown[] = []): Reference | undefined {

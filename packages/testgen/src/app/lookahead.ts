@@ -43,7 +43,7 @@ export function lookaheadOf(app: App, suspects: Map<string, Suspect>) {
   };
 }
 
-const noWays = (): KnownWays => ({ keys: new Set(), moves: new Map() });
+export const noWays = (): KnownWays => ({ keys: new Set(), moves: new Map() });
 
 const findWayOut = (app: App, state: AppState, goal: Goal, maxStates: number, ways = noWays()) =>
   app.offRecord(() => searchWayOut(app, state, goal, maxStates, ways));
@@ -119,7 +119,7 @@ interface Attempt {
  * All moves get an equal share of the states, so a growing context cannot use them up.
  * A move is repeated ever more often, so counters reach far values.
  */
-function searchWayOut(app: App, start: AppState, first: Goal, maxStates: number, known: KnownWays) {
+export function searchWayOut(app: App, start: AppState, first: Goal, maxStates: number, known: KnownWays) {
   const { property } = first.violation;
   const seen = new Set<string>();
   const moves = new Map<string, Move>();
@@ -157,7 +157,7 @@ function searchWayOut(app: App, start: AppState, first: Goal, maxStates: number,
     isCertain &&= result.isCertain;
     if (taken && goal.isProgress && (taken.isFatal || goal.isProgress(taken))) return succeed(attempt);
     if (!taken || taken.isFatal || taken.violations.some((each) => each.property === property)) return undefined;
-    const open = goalOf(app, taken.state, property);
+    const open = goal.violation.kind === 'stuck' ? goal : goalOf(app, taken.state, property);
     return open ? visit(taken.state, open, attempt) : succeed(attempt);
   };
   const cost = ({ position, name, found }: Move) => (found + 1) / (known.moves.get(position) === name ? PREFERENCE : 1);

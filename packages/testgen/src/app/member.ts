@@ -53,6 +53,8 @@ export class AppMember extends MachineModel<MemberInput> {
   /** Under Synod's runtime, only the events of entities have callers. */
   readonly callers: CheckPayloads['callers'];
   readonly outside: OutsideEvents;
+  /** Whether the machine has sent an event to its parent in some run. */
+  tellsParent = false;
 
   constructor(
     machine: AnyStateMachine,
@@ -72,6 +74,7 @@ export class AppMember extends MachineModel<MemberInput> {
     this.payloads = payloads;
     this.callers = actor ? undefined : payloads.callers;
     this.outside = outside;
+    if (place) this.outerActors = undefined;
   }
 
   /** Whether a step has taken a transition with a target or an action. */

@@ -76,7 +76,7 @@ export interface AppOptions<TContext = unknown, TShared = unknown> {
   /** For an app that draws random numbers, how many sequences to try in each step that draws. */
   readonly draws?: number;
   /** Built-in checks and warnings to turn off. */
-  readonly ignore?: readonly ('error' | 'stopped' | 'deadlock' | 'dropped' | 'stale' | 'effect')[];
+  readonly ignore?: readonly ('error' | 'stopped' | 'deadlock' | 'stuck' | 'dropped' | 'stale' | 'effect')[];
   /** Maximum outside events, events of callbacks and pauses in a run. Default: no limit. */
   readonly maxEvents?: number;
   /** Values to try for each event, output and error without cases. Default: 3. */
@@ -140,7 +140,7 @@ const schema = v.partial(
     waits: v.array(from(1)),
     lateMs: from(0),
     draws: from(1),
-    ignore: v.array(v.picklist(['error', 'stopped', 'deadlock', 'dropped', 'stale', 'effect'])),
+    ignore: v.array(v.picklist(['error', 'stopped', 'deadlock', 'stuck', 'dropped', 'stale', 'effect'])),
     maxEvents: from(0),
     maxValues: from(1),
     maxDepth: from(1),

@@ -14,6 +14,7 @@ import { repeatsUnderXState } from './real-run.ts';
 import type { AppFailure } from './result.ts';
 import { tryAppStep } from './search.ts';
 import type { AppState, AppTransition } from './state.ts';
+import { waitingStatesIn } from './waiting-states.ts';
 
 // The limits do not depend on time, so a check and its replay find the same run.
 const MAX_STEPS_PER_VARIATION = 3_000;
@@ -131,7 +132,8 @@ function finishPending(app: App, begun: TakenRun): TakenRun {
   return [...begun, ...walk(lastOf(begun), MAX_FINISHING_STEPS, movesAfter)];
 }
 
-function passes(app: App, run: TakenRun, { property }: AppFailure): boolean {
+function passes(app: App, run: TakenRun, { property, kind, place }: AppFailure): boolean {
+  if (kind === 'stuck' && waitingStatesIn(lastOf(run).state).some(({ wait }) => wait.node.id === place)) return false;
   if (run.some(({ isFatal, violations }) => isFatal || violations.some((each) => each.property === property)))
     return false;
   return !goalOf(app, lastOf(run).state, property) || !searchOn(app, run, property, LOOKAHEAD);

@@ -13,7 +13,9 @@ import { withDecidingStep } from './passing.ts';
 import { type RunInspector, repeatsUnderXState } from './real-run.ts';
 import type { AppFailure, AppRun } from './result.ts';
 import type { Suspect } from './search.ts';
+import { findStuckStates } from './stuck.ts';
 import { propertyNamesOf } from './summary.ts';
+import { NO_STUCK_STATES } from './waiting-states.ts';
 
 /** How many states are searched after the last step. */
 const LOOKAHEAD = 3_000;
@@ -33,7 +35,8 @@ export function replayRun(machine: AnyStateMachine, run: AppRun, options: AppOpt
   const suspect = withPatchedGlobals(() => suspectOf(app, run) ?? suspectOf(app, { ...run, steps: untimed }));
   // A skipped change of the context matters only if its field decides.
   if ([...app.members.values()].some(({ skippedEffects }) => skippedEffects > 0)) app.updateKeys();
-  const failure = suspect && confirmSuspect(app, suspect);
+  const failure =
+    run.property === NO_STUCK_STATES ? findStuckStates(app).failures[0] : suspect && confirmSuspect(app, suspect);
   if (failure) return withDecidingStep(machine, options, failure);
   if (suspect) throw new SynodError('CHECK_INCOMPLETE', joinEscaped([...app.gaps]));
   const taken = followSteps(app, run.input, untimed);

@@ -35,7 +35,7 @@ export interface AppAssumption {
 
 /** A finding that does not change the verdict. */
 export interface AppWarning extends Pick<AppFailure, 'message' | 'input' | 'steps' | 'story'> {
-  readonly kind: 'guess' | 'effect' | 'returned' | 'dropped' | 'stale';
+  readonly kind: 'guess' | 'effect' | 'returned' | 'dropped' | 'stale' | 'stuck';
 }
 
 /** The verdict of the check of an app, with its failing runs and its coverage. */

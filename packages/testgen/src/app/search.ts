@@ -30,6 +30,8 @@ export interface Guess {
   readonly text: string;
   /** Replaces the unfit part in the values of one key of `cases`. It returns nothing for a value to leave out. */
   readonly repair?: { readonly cases: string; apply(value: unknown, state: AppState): readonly unknown[] };
+  /** Whether it is an assumption, and no gap, if the machine cannot go on without the guess. */
+  readonly isAssumed?: boolean;
   /** The choice to leave out. */
   readonly choice?: AppStep | { readonly input: unknown };
 }

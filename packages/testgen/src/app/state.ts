@@ -1,5 +1,6 @@
 import type { PureActorRef, PureActorState, PureStepResult } from '@synod/statechart/internal';
 import type { EventObject } from 'xstate';
+import type { RunNode } from '../explore/search.ts';
 import type { AwaitedProperties } from '../properties/monitor.ts';
 import type { MachineViolation } from '../properties/property.ts';
 import type { AppStep } from '../steps/app-step.ts';
@@ -45,6 +46,8 @@ export interface MessageInFlight {
 export interface AppState {
   /** The input of the first machine. */
   readonly input: unknown;
+  /** The steps that have led here. They are no part of the state's key. */
+  readonly run: RunNode<AppStep>;
   readonly worlds: ReadonlyMap<AppMember, LazySubjectState>;
   readonly calls: readonly FakeCall[];
   readonly sends: readonly CallbackSend[];

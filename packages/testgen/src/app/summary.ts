@@ -14,8 +14,16 @@ import { withInventedEventNote } from './guesses.ts';
 import type { AppResult, AppWarning } from './result.ts';
 import { returnedActionsOf } from './returned-actions.ts';
 import { type SearchOutcome, type Suspect, violationKey } from './search.ts';
+import { findStuckStates } from './stuck.ts';
+import { NO_STUCK_STATES } from './waiting-states.ts';
 
-const BUILT_IN = { error: NO_ERRORS, stopped: NO_STOPPED_RECEIVERS, loop: NO_LOOPS, deadlock: NO_DEADLOCK };
+const BUILT_IN = {
+  error: NO_ERRORS,
+  stopped: NO_STOPPED_RECEIVERS,
+  loop: NO_LOOPS,
+  deadlock: NO_DEADLOCK,
+  stuck: NO_STUCK_STATES,
+};
 
 /** Returns the names of the user's properties, and then those of the built-in checks. */
 export const propertyNamesOf = ({ properties, options }: App): readonly string[] => [
@@ -28,9 +36,11 @@ export function summarise(app: App, { suspects, states, runs, depth }: SearchOut
   const { steps } = app.coverage;
   const names = propertyNamesOf(app);
   const distinct = distinctCauses(app, [...suspects.values()]);
-  const warnings = warningsOfGuesses(app, distinct);
+  const stuck = findStuckStates(app);
+  const warnings = [...stuck.warnings, ...warningsOfGuesses(app, distinct)];
   const failures = distinct
     .flatMap((suspect) => (suspect.guess ? [] : (confirmSuspect(app, suspect) ?? [])))
+    .concat(stuck.failures)
     .map((failure) => withInventedEventNote(app, failure))
     .sort((a, b) => names.indexOf(a.property) - names.indexOf(b.property));
   const isViolated = (name: string) => failures.some(({ property }) => property === name);
@@ -88,7 +98,7 @@ const distinctCauses = (app: App, suspects: readonly Suspect[]): readonly Suspec
 /** Returns one warning per property and guess. An empty id or a repair counts once, whichever cases it concerns. */
 function warningsOfGuesses(app: App, suspects: readonly Suspect[]): readonly AppWarning[] {
   const keyOf = ({ violation, guess }: Suspect) =>
-    violation.property + (guess?.choice ? guess.text : guess?.text.split(';')[0]);
+    violation.property + (guess?.choice && !guess.isAssumed ? guess.text : guess?.text.split(';')[0]);
   const guessed = suspects.filter(({ guess }) => guess);
   return distinctByValue(guessed, keyOf).map(({ violation, guess, input, steps }) => ({
     kind: 'guess',

@@ -29,7 +29,8 @@ interface StepPlan {
 
 export function startApp(app: App, input: unknown): AppTransition {
   const empty = { worlds: new Map(), calls: [], sends: [], messages: [], down: [], expired: [], awaited: new Map() };
-  const state = { ...empty, zone: TimeZone.initial, input, shared: app.options.shared, left: app.limits };
+  const run = { parent: undefined, step: undefined };
+  const state = { ...empty, run, zone: TimeZone.initial, input, shared: app.options.shared, left: app.limits };
   const draft = new AppDraft(app, state);
   try {
     for (const member of app.inputs.keys()) draft.start(member);
@@ -78,6 +79,8 @@ function finish(
   const draws = members.some(({ member, world }) => world?.open.drawn !== (before.worlds.get(member)?.open.drawn ?? 0));
   app.coverage.add(before, members, step !== undefined, readsClock);
   app.relevance.noteStep(members, readsClock, draws);
+  if (step) state.run = { parent: before.run, step };
+  if (!isFatal && !app.options.ignore?.includes('stuck')) app.coverage.waiting.add(state, app);
   return { step, timing, state, members, violations, isFatal };
 }
 

@@ -10,7 +10,7 @@ import { mapFields } from '../values/map-fields.ts';
 import type { App } from './app.ts';
 import { type AppState, actorsIn } from './state.ts';
 
-type Part = ReturnType<typeof namedPartsOf>[number];
+export type Part = ReturnType<typeof namedPartsOf>[number];
 
 /** A part of a value that its type allows, but that the code which sends the value usually rules out. */
 interface UnfitKind {
@@ -24,6 +24,15 @@ interface UnfitKind {
 }
 
 export const partsIn = (value: unknown): readonly Part[] => namedPartsOf(value, new Set());
+
+/** Returns the part at a path, which may be an absent field of an object. */
+export function partAt(value: unknown, path: string): Part | undefined {
+  const [parts, dot] = [partsIn(value), path.lastIndexOf('.')];
+  const [part, owner] = [path, path.slice(0, dot)].map((at) => parts.find((each) => each.path === at));
+  const fields = owner?.value;
+  if (part || !owner || !isPlainObject(fields)) return part;
+  return { path, value: undefined, replace: (other) => owner.replace({ ...fields, [path.slice(dot + 1)]: other }) };
+}
 
 const valuesAt = (path: string, samples: readonly unknown[]): readonly unknown[] =>
   samples.flatMap(partsIn).flatMap((part) => (part.path === path ? [part.value] : []));
@@ -86,8 +95,7 @@ export const UNFIT_KINDS: readonly UnfitKind[] = [
   },
 ];
 
-/** Whether a type names the value of a part, as `1 | 2 | 3` does. Such a value is no guess. */
-export function isDeclared(shape: TypeShape | undefined, { path }: Part): boolean {
+function typesOf(shape: TypeShape | undefined, { path }: Part): readonly TypeShape[] {
   const membersOf = (each = UNKNOWN_SHAPE): readonly TypeShape[] => (each.kind === 'union' ? each.members : [each]);
   let shapes = membersOf(shape);
   for (const key of path.split('.').slice(1))
@@ -95,8 +103,22 @@ export function isDeclared(shape: TypeShape | undefined, { path }: Part): boolea
       if (each.kind === 'object') return membersOf(each.fields.get(key)?.shape);
       return each.kind === 'list' ? membersOf(each.item) : [];
     });
-  return shapes.some((each) => each.kind === 'literal' && each.value != null);
+  return shapes;
 }
+
+/** Whether a type names the value of a part, as `1 | 2 | 3` does. Such a value is no guess. */
+export const isDeclared = (shape: TypeShape | undefined, part: Part): boolean =>
+  typesOf(shape, part).some((each) => each.kind === 'literal' && each.value != null);
+
+/** Whether a part is a member of a declared union, or a declared boolean. */
+export const isListed = (shape: TypeShape | undefined, part: Part): boolean =>
+  part.value != null && (isDeclared(shape, part) || typesOf(shape, part).some(({ kind }) => kind === 'boolean'));
+
+/** Whether a part has no type, or may be any text. */
+export const isOpen = (shape: TypeShape | undefined, part: Part): boolean =>
+  typeof part.value === 'string'
+    ? !isDeclared(shape, part)
+    : typesOf(shape, part).every(({ kind }) => kind === 'unknown');
 
 /** Lists the texts and objects of a value that may stand for a format or a class, which its type does not show. */
 export const openPartsOf = ({ value, shape }: { value: unknown; shape: TypeShape | undefined }): readonly Part[] =>

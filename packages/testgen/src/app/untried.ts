@@ -71,6 +71,14 @@ export function* tryOtherValues(app: App, suspects: Map<string, Suspect>, isComp
   }
 }
 
+/** Names an outcome of a guard that the steps of a search have missed, and that another value may give. */
+export function untriedOutcomeIn(app: App, coverage: AppCoverage, causes: readonly StepCause[]): string | undefined {
+  const search = settleOutcomes(app, coverage, false, causes);
+  let next = search.next();
+  while (!next.done) next = search.next();
+  return next.value.find(({ isRuledOut }) => !isRuledOut)?.text;
+}
+
 /** An outcome that no tried value gives a condition. */
 interface MissingOutcome {
   readonly text: string;

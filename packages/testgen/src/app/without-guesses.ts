@@ -2,7 +2,8 @@ import { canonical } from '@synod/protocol/internal/values';
 import { withActorPaths } from '../values/refs.ts';
 import { Budget } from '../world/work.ts';
 import { App } from './app.ts';
-import { guessOf, hasUndescribedInput, undescribedValueOf } from './guesses.ts';
+import { guessOf } from './guesses.ts';
+import { hasUndescribedInput, undescribedValueOf } from './invented-values.ts';
 import type { Guess, SearchOutcome, Suspect } from './search.ts';
 import type { AppState } from './state.ts';
 import { inventedPayloadOf } from './step-payload.ts';
@@ -51,7 +52,9 @@ export async function settleGuesses(
   }
   if (app.gaps.size === 0) for (const gap of gaps) app.gaps.add(gap);
   const blocked = [...avoided.values()].filter(({ repair }) => repair && !passed.has(repair.cases));
-  for (const { text } of [...open, ...blocked]) app.gaps.add(`The machine fails with ${text}.`);
+  for (const { text, isAssumed } of [...open, ...blocked])
+    if (isAssumed) app.assumptions.add('values', `Runs end where the machine throws on ${text}.`);
+    else app.gaps.add(`The machine fails with ${text}.`);
   for (const { text } of avoided.values())
     app.assumptions.add('values', 'Guesses that were left out', text.split(';')[0]);
   return { suspects, states, runs, depth: covered };

@@ -51,7 +51,7 @@ export async function searchLoadedMachine(
   const guesses = [...result.warnings, ...(await findRaisedEvents(app, result))].map((warning) => {
     const { kind, input, steps } = warning;
     if (kind !== 'effect' && kind !== 'returned')
-      return { ...warning, ...locate(placeOfRun(followSteps(app, input, steps))) };
+      return { ...warning, ...locate(placeOfRun(followSteps(app, input, steps), warning)) };
     const fn = (kind === 'effect' ? functions.effect[0] : functions.returned.shift())?.fn;
     return { ...warning, ...locate(fn && partOfPlace(fn, app.roots)) };
   });

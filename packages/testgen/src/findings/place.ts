@@ -13,7 +13,9 @@ import type { AnyStateMachine, AnyStateNode } from 'xstate';
 import type { AssumedPlace } from '../app/assumptions.ts';
 import { lastOf, type TakenRun } from '../app/confirm.ts';
 import type { AppMember } from '../app/member.ts';
+import type { AppWarning } from '../app/result.ts';
 import type { MemberStep } from '../app/state.ts';
+import { waitingStatesIn } from '../app/waiting-states.ts';
 import type { ChartPart, SourceLine } from '../load/chart-source.ts';
 import type { MachineViolation } from '../properties/property.ts';
 import { asRecord } from '../values/as-record.ts';
@@ -23,7 +25,13 @@ import { invocationOf } from './probe.ts';
 export const STUCK: readonly string[] = ['leadsTo', 'eventually', 'deadlock'];
 
 /** Returns the code or the part of a chart that the end of a run concerns. */
-export function placeOfRun(run: TakenRun, violation?: MachineViolation): ChartPart | SourceLine | undefined {
+export function placeOfRun(
+  run: TakenRun,
+  violation?: MachineViolation | AppWarning,
+): ChartPart | SourceLine | undefined {
+  const waits = violation?.kind === 'stuck' ? waitingStatesIn(lastOf(run).state).map(({ wait }) => wait) : [];
+  const wait = waits.find(({ node }) => violation?.message.includes(` ${node.id} `));
+  if (wait) return { state: wait.owner, keys: ['invoke', wait.owner.invoke.indexOf(wait.invoke)] };
   // A fake, a fault or a deadline can end a run without a step of a machine.
   const index = run.findLastIndex(({ members }) => members.length > 0);
   const { members } = run[index] ?? lastOf(run);

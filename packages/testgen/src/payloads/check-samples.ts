@@ -70,7 +70,6 @@ export class CheckSamples {
 
   #choose({ values, needed, outcomes = 1, throwing = [] }: Ranking, context: unknown, limit: number) {
     const [slot, partition] = [this.#slot, this.#partition];
-    if (slot.errorClasses && !slot.drawn) notePlainError(slot, values[0], context);
     this.#keepId(values, context);
     const first = new Set(values.slice(0, needed));
     if (partition && first.size < limit)
@@ -114,18 +113,6 @@ export class CheckSamples {
 
 const rankWithoutLookAhead = ({ eventOf, evaluators }: PayloadSlot, values: readonly unknown[], context: unknown) =>
   rankPayloads(values, eventOf, { ...evaluators, later: [] }, context);
-
-/**
- * Guessed errors have every field that the code reads.
- * Records a plain error as left out if the code throws without these fields.
- */
-function notePlainError(slot: PayloadSlot, sample: unknown, context: unknown): void {
-  const { model, leftOut } = slot;
-  if (leftOut.size > 0 || model.fields.every(({ path: [field = 'message'] }) => field === 'message')) return;
-  const plain = new Error('a');
-  const { values } = atStart(() => rankWithoutLookAhead(slot, [sample, plain], context));
-  if (!values.includes(plain)) leftOut.add(structuralKey(plain));
-}
 
 /** Picks a declared value from a group of throwing ones. Records a group that has only guesses. */
 function declaredSampleOf(slot: PayloadSlot, group: readonly unknown[]): readonly unknown[] {

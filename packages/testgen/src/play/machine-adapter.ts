@@ -42,7 +42,7 @@ import { withErrorClasses } from '../summary/error-classes.ts';
 import { withActorPaths } from '../values/refs.ts';
 import { withGuardResults, withGuardStubs } from '../world/guard-stubs.ts';
 import { ChildSteps } from './child-steps.ts';
-import { startingAt, withPlaceholderActors, withRecordedActions } from './stand-in.ts';
+import { startingAt, supplyOuterActors, withPlaceholderActors, withRecordedActions } from './stand-in.ts';
 
 // Patch `node:crypto` before the test file imports its machine, because `uuid` captures its functions on load.
 withPatchedGlobals(() => {});
@@ -238,6 +238,7 @@ export class MachineRun implements Implementation {
     nameUnnamed(actor, (kind) => this.#count(kind));
     const isChild = parentOf(actor) !== undefined;
     if (!isChild) setParentStandIn(actor, new ParentStandIn((event) => this.#tell(PARENT, event)));
+    if (!isChild) supplyOuterActors(actor, this.#options.wholeApp);
     const logic: AnyActorLogic | undefined = actor.logic;
     assert(logic, 'an actor has logic');
     this.#children.adopt(actor);

@@ -4,10 +4,11 @@ import {
   silenced,
   standInLogic,
   supplyActors,
+  type WholeAppOptions,
   withExecutor,
   withRealEnvironment,
 } from '@synod/statechart/internal';
-import type { AnyActorLogic, AnyEventObject, AnyStateMachine, EventObject } from 'xstate';
+import type { AnyActor, AnyActorLogic, AnyEventObject, AnyStateMachine, EventObject } from 'xstate';
 import { memoizeWeak } from '../values/memoize.ts';
 
 /** Returns its argument, because stand-ins get XState's own events. */
@@ -64,3 +65,9 @@ export const withPlaceholderActors = memoizeWeak((machine: AnyStateMachine): Any
   supplyActors(copy, standInLogic());
   return copy;
 });
+
+/** Lets the system of a root actor find the actors that the rest of the app provides. */
+export function supplyOuterActors({ system }: AnyActor, app: WholeAppOptions | undefined): void {
+  const { get } = system;
+  if (app) system.get = (id) => get(id) ?? app.outerActor?.(id as string);
+}

@@ -7,6 +7,7 @@ const ABOUT_BUILT_IN: Partial<Record<MachineViolation['kind'], string>> = {
   stopped: 'A child or parent still runs when an event is sent to it.',
   loop: 'After each event, the machine comes to rest or lets time pass.',
   deadlock: "Machines never wait forever for each other's events.",
+  stuck: 'A state that waits for an actor can be left after that actor has ended.',
   roundTrip: 'A machine that is saved as JSON and restored behaves as before.',
   real: "Each step has the same result under XState's createActor.",
 };

@@ -83,7 +83,16 @@ export type MachineProperty<TContext = unknown> =
 export interface MachineViolation {
   /** The name of the user's property or of a built-in one. */
   readonly property: string;
-  readonly kind: MachineProperty['kind'] | 'error' | 'loop' | 'real' | 'roundTrip' | 'adapter' | 'deadlock' | 'stopped';
+  readonly kind:
+    | MachineProperty['kind']
+    | 'error'
+    | 'loop'
+    | 'real'
+    | 'roundTrip'
+    | 'adapter'
+    | 'deadlock'
+    | 'stopped'
+    | 'stuck';
   /** One sentence: what is wrong, and where. */
   readonly message: string;
   /** For an error, where the machine threw it. Errors from different places are reported separately. */

@@ -5,7 +5,8 @@ import { App } from '../app/app.ts';
 import { canSendNow } from '../app/callbacks.ts';
 import { extendRun, lastOf, stepsOf, type TakenRun } from '../app/confirm.ts';
 import { canFail } from '../app/failing-actors.ts';
-import { guessOf, hasUndescribedInput, undescribedValueOf } from '../app/guesses.ts';
+import { guessOf } from '../app/guesses.ts';
+import { hasUndescribedInput, undescribedValueOf } from '../app/invented-values.ts';
 import { activeActorsOf } from '../app/member.ts';
 import type { AppState } from '../app/state.ts';
 import { titleOfActor } from '../app/step-payload.ts';
@@ -59,7 +60,7 @@ export function guessIn(settings: PropertyWalkOptions, { broken, input, steps }:
     const violation = isError ? lastOf(run).violations.find(({ kind }) => kind === 'error') : broken;
     if (!violation) return undefined;
     const guess = guessOf(app, { violation, input, steps: stepsOf(run) });
-    return guess && { text: guess.text, mayBlock: isError };
+    return guess && { text: guess.text, mayBlock: isError && !guess.isAssumed };
   });
 }
 

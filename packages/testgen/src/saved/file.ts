@@ -89,7 +89,7 @@ export function encodeSavedRun({ steps, ...rest }: Omit<SavedRun, 'command'>, hi
 const encodeDefined = (fields: object): unknown =>
   encodeReplayValue(Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined)));
 
-const KINDS = 'always step sometimes eventually leadsTo error loop real roundTrip adapter deadlock stopped';
+const KINDS = 'always step sometimes eventually leadsTo error loop real roundTrip adapter deadlock stopped stuck';
 const STIMULI = ['send', 'wait', 'done', 'fail', 'relay', 'next'];
 const STIMULUS = v.pipe(
   v.looseObject({ to: v.optional(text) }),

@@ -1,5 +1,5 @@
 import { isObject, isPlain, isPlainObject } from '@synod/protocol/internal/values';
-import { isMachine, machineAndDescendants, parentOf } from '@synod/statechart/internal';
+import { isMachine, machineAndDescendants, parentOf, StandIn } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import { isMock } from '../code/captured.ts';
 import { ANY_FIELD, type Callable, isCallable, isNative, parseFunction } from '../code/source.ts';
@@ -96,7 +96,9 @@ function escapesOf(fn: Callable, args: Arguments): readonly Reference[] {
 }
 
 const objectsIn = memoizeWeak((value: object) => objectsWithin(value));
-const actorsIn = memoizeWeak((value: object) => [...objectsWithin(value)].filter(isActorOrSystem));
+const actorsIn = memoizeWeak((value: object) =>
+  [...objectsWithin(value)].filter((each) => isActorOrSystem(each) && !(each instanceof StandIn)),
+);
 
 /** Whether a function could send to an actor of the app, which it gets or finds in a variable. It is not run. */
 export function canReachActor(fn: Callable, args: Arguments): boolean {

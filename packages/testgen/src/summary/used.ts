@@ -1,8 +1,10 @@
 import { isObject } from '@synod/protocol/internal/values';
+import { isMachine, machineAndDescendants } from '@synod/statechart/internal';
 import type { AnyNode } from 'acorn';
 import type { AnyStateMachine } from 'xstate';
 import { isCallerOf } from '../code/caller.ts';
 import { firstVariablesOf, unbound } from '../code/captured.ts';
+import { allActionsOf, stateNodesOf } from '../code/machine-parts.ts';
 import { type Callable, isCallable, nodesIn, parseFunction, propertyKeyName } from '../code/source.ts';
 import { tryReadProperty } from '../code/term.ts';
 import { isOnly, PRIMITIVE } from '../interpreter/value.ts';
@@ -80,6 +82,28 @@ export const constantsComparedIn = (functions: readonly unknown[]): readonly obj
     .flatMap((fn) => summaryOf(unbound(fn)).comparisons)
     .flatMap(([own, other, isOrdered]) => (isOrdered || isOnly(other, ...PRIMITIVE) ? [] : referencesIn(own)))
     .flatMap((each) => (each.origin === 'outer' ? each.resolve().filter(isObject) : []));
+
+/** The system ids that a machine and its children give to actors. Undefined stands for a computed one. */
+const systemIdsOf = memoizeWeak((root: AnyStateMachine): readonly unknown[] => {
+  const machines = new Set(machineAndDescendants(root));
+  const ids: unknown[] = [];
+  for (const machine of machines) {
+    const parts = [...stateNodesOf(machine.root).flatMap(({ invoke }) => invoke), ...allActionsOf(machine)];
+    ids.push(...parts.flatMap((part) => Object(part).systemId ?? []));
+    const logics: unknown[] = parts.map((part) => Object(part).src);
+    for (const [node, fn] of nodesRunBy(machine)) {
+      logics.push(valueAround(node, fn));
+      if (node.type === 'Property' && propertyKeyName(node.key) === 'systemId')
+        ids.push(node.value.type === 'Literal' ? node.value.value : valueAround(node.value, fn));
+    }
+    for (const child of logics.filter(isMachine).flatMap(machineAndDescendants)) machines.add(child);
+  }
+  return ids;
+});
+
+/** Whether a machine or one of its children may start an actor with this system id. */
+export const mayRegister = (machine: AnyStateMachine, systemId: string): boolean =>
+  systemIdsOf(machine).some((each) => each === undefined || each === systemId);
 
 export const isErrorClass = (value: unknown): value is ErrorConstructor =>
   typeof value === 'function' && (value === Error || value.prototype instanceof Error);

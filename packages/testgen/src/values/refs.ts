@@ -1,5 +1,5 @@
 import { isObject, isPlain } from '@synod/protocol/internal/values';
-import { ActorStandIn, pathOf } from '@synod/statechart/internal';
+import { ActorStandIn, ParentStandIn, pathOf } from '@synod/statechart/internal';
 import type { AnyActorRef } from 'xstate';
 import { mapFields } from './map-fields.ts';
 import { entryOf, memoizeWeak } from './memoize.ts';
@@ -50,4 +50,4 @@ export function withInternedFunctions(value: object, done = new Map<object, obje
 }
 
 export const isActorRef = (value: object): value is AnyActorRef =>
-  'sessionId' in value && 'getSnapshot' in value && 'send' in value;
+  'sessionId' in value && 'getSnapshot' in value && 'send' in value && !(value instanceof ParentStandIn);

@@ -1,5 +1,6 @@
 import { isSynodError } from '@synod/protocol';
 import {
+  ActorStandIn,
   callerOf,
   checkSupported,
   createPureMachine,
@@ -21,9 +22,10 @@ import { actionTitle, fieldsChangedIn, fieldsEscapingFrom, sendingOf } from '../
 import { withErrorClasses } from '../summary/error-classes.ts';
 import { outerStateOf } from '../summary/outer-state.ts';
 import { fieldsChangedBy } from '../summary/summary.ts';
-import { constantsComparedBy, membersUsedBy } from '../summary/used.ts';
+import { constantsComparedBy, mayRegister, membersUsedBy } from '../summary/used.ts';
 import { deepCopy } from '../values/deep-copy.ts';
 import { splitInput, withGuards } from '../values/guarded-input.ts';
+import { entryOf } from '../values/memoize.ts';
 import { internFunction } from '../values/refs.ts';
 import { DeterminismCheck } from './determinism.ts';
 import { guardResultsOf, withGuardResults, withGuardStubs } from './guard-stubs.ts';
@@ -76,6 +78,8 @@ export class MachineModel<TInput extends ModelInput = ModelInput> {
   onDecision: WholeAppOptions['onDecision'];
   /** Receives the events that the machines of an app process. */
   onEvent: WholeAppOptions['onEvent'];
+  /** The stand-ins that `system.get` has returned, by system id. Undefined if nothing else can be in the system. */
+  outerActors: Map<string, ActorStandIn> | undefined = new Map();
   /** The custom actions that have run. */
   readonly actionsRun = new Set<Callable>();
   /** The custom actions that were not run, one for each source text. */
@@ -123,6 +127,10 @@ export class MachineModel<TInput extends ModelInput = ModelInput> {
       keepsRemoved: membersUsedBy(this.machine).has('getSnapshot'),
       onDecision: (call) => this.onDecision?.(call),
       onEvent: (ref, event) => this.onEvent?.(ref, event),
+      outerActor: (systemId) =>
+        this.outerActors && typeof systemId === 'string' && !mayRegister(this.machine, systemId)
+          ? entryOf(this.outerActors, systemId, () => new ActorStandIn(systemId))
+          : undefined,
       runsAction: (action, args = []) => {
         const sending = sendingOf(action, args);
         if (sending === 'sends') this.#skippedSends++;

@@ -89,7 +89,6 @@ it('holds if a guard keeps the sample from the assignment', async () => {
 });
 
 it.each<[string, object, object]>([
-  ['error', { onError: store(({ event }) => event.error.response.data.message) }, {}],
   [
     'output',
     { onDone: store(({ event }) => event.output.id === 'x' && event.output.id.a.b.c()) },

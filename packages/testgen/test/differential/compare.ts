@@ -15,6 +15,7 @@ const RUN_LENGTH = 12;
 interface Failure {
   readonly property: string;
   readonly kind: string;
+  readonly place?: string;
   readonly steps: readonly object[];
 }
 
@@ -96,9 +97,13 @@ function recorder(subject: Subject) {
 }
 
 function falseAlarms(plan: Plan, oracle: Oracle, failures: readonly Failure[]): string[] {
-  return failures.flatMap(({ property, kind, steps }) => {
+  return failures.flatMap(({ property, kind, steps, place = '' }) => {
     const rule = plan.rules.find(({ name }) => name === property);
     const run = movesOf(steps).map((move) => timed(plan, oracle, move));
+    if (kind === 'stuck') {
+      const ends = oracle.judge(undefined, [...run, (at) => (oracle.isStuckIn(place, at) ? [[]] : [])]);
+      return ends.length > 0 ? [] : `false alarm: ${place} is stuck after ${json(movesOf(steps))}`;
+    }
     // Only the end of a random machine stops a receiver.
     const isReal =
       kind === 'stopped'
@@ -149,11 +154,20 @@ function stepRecorder({ plan, data }: Subject) {
   return { property, unseenIn };
 }
 
+/** An error may end a stuck run, and a check may report that instead. */
+function missedStuckStates({ states, options }: Plan, oracle: Oracle): string[] {
+  return Object.keys(states)
+    .filter((id) => states[id]?.onDone?.some(({ target }) => target))
+    .filter((id) => oracle.edgesWithin(options.maxEvents).some(({ to }) => oracle.isStuckIn(id, to)))
+    .filter(() => !oracle.violation(undefined))
+    .map((id) => `missed: ${id} is stuck`);
+}
+
 async function check(subject: Subject, oracle: Oracle): Promise<Comparison> {
   const { plan } = subject;
   const { property, unseenIn } = stepRecorder(subject);
   const properties = [...propertiesOf(subject), ...(plan.rules.some(({ kind }) => kind === 'step') ? [property] : [])];
-  const { verdicts, failures, bounds } = await search(subject, { properties });
+  const { verdicts, failures, warnings, bounds } = await search(subject, { properties });
   const faults = falseAlarms(plan, oracle, failures);
   // No search can invert the checksum, so the check must name it as an assumption.
   if (bounds.some((each) => /^No sample makes.*checksum/.test(each))) return { verdicts, faults };
@@ -163,6 +177,8 @@ async function check(subject: Subject, oracle: Oracle): Promise<Comparison> {
     const run = oracle.violation(rule, rule.kind === 'sometimes' ? Infinity : plan.options.maxEvents);
     if (rule.kind === 'sometimes' ? !run : run) faults.push(`missed: ${json(rule)} in ${json(run ?? 'all runs')}`);
   }
+  const isQuiet = warnings.length === 0 && !bounds.some((each) => each.includes('a way out'));
+  if (isQuiet && verdicts.get('No state is stuck') === 'holds') faults.push(...missedStuckStates(plan, oracle));
   const error = verdicts.get('No errors are thrown') === 'holds' && oracle.violation(undefined, plan.options.maxEvents);
   return { verdicts, faults: error ? [...faults, `missed: an error in ${json(error)}`] : faults };
 }

@@ -75,6 +75,16 @@ export class Oracle {
     return [...edges];
   }
 
+  /** Whether the promise of a state has ended, and no moves leave that state or start the promise again. */
+  isStuckIn(state: string, at: Observation): boolean {
+    const reached = new Map([[at.id, at]]);
+    for (const each of reached.values()) {
+      if (each.status !== 'active' || !each.states.includes(state) || each.moves.some(({ fail }) => fail)) return false;
+      for (const { to } of this.edgesFrom(each)) if (to.status !== 'error') reached.set(to.id, to);
+    }
+    return true;
+  }
+
   /** Moves the bound of a rule to where its verdict changes, if there is such a place. */
   withTightBound(rule: Rule, maxEvents?: number): Rule {
     if (!rule.kind.startsWith('within') || this.violation({ ...rule, bound: MAX_BOUND }, maxEvents)) return rule;

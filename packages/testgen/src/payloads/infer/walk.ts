@@ -159,7 +159,7 @@ class FactCollector {
     if (OF_TEXT.has(method)) this.#kind(object, 'string');
     if (OF_LIST.has(method)) this.#kind(object, 'list');
     if (method === 'getTime' || method === 'toISOString') this.#kind(object, 'date');
-    if (method === 'getSnapshot') this.#kind(object, 'actor');
+    if (['getSnapshot', 'send', 'subscribe', 'on'].includes(method)) this.#kind(object, 'actor');
     const [first] = node.arguments;
     if ((method === 'get' || method === 'at') && first) this.#keyed(object, resolveTerm(first, names));
     if (method === 'sendTo' && first) this.facts.sentTo(resolveTerm(first, names));

@@ -1,0 +1,150 @@
+// Recognises an error with which the user's code refuses, on purpose, a value that the check has invented.
+import { isSynodError } from '@synod/protocol';
+import { isPlain } from '@synod/protocol/internal/values';
+import {
+  contextFactoryOf,
+  describeError,
+  functionsOn,
+  machineAndDescendants,
+  silenced,
+} from '@synod/statechart/internal';
+import { type Callable, isCallable } from '../code/source.ts';
+import { atStart } from '../payloads/contexts.ts';
+import { outsideCallsOf } from '../summary/summary.ts';
+import { deepCopy } from '../values/deep-copy.ts';
+import { structuralKey } from '../values/identity.ts';
+import { internFunction } from '../values/refs.ts';
+import type { App } from './app.ts';
+import { followSteps, lastOf, stepsOf, type TakenRun } from './confirm.ts';
+import { runningFunctionsOf } from './effects.ts';
+import { type InventedSource, inventedValuesOf, keepsRoute, variationsOf } from './invented-values.ts';
+import type { Guess } from './search.ts';
+import { payloadOfStep } from './step-payload.ts';
+import { isListed, type Part, partAt, partsIn, usesOf } from './unfit-parts.ts';
+
+/** The classes of the errors that JavaScript itself throws. */
+const ENGINE_ERRORS = [TypeError, RangeError, ReferenceError, SyntaxError, URIError];
+
+export function errorAtEndOf(run: TakenRun): unknown {
+  const thrown = lastOf(run).members.find(({ failure }) => failure)?.thrown;
+  return isSynodError(thrown) ? thrown.cause : thrown;
+}
+
+/** Whether code has created the error at the end of a run, as opposed to a crash. */
+export function isDeliberate(app: App, run: TakenRun): boolean {
+  const error = errorAtEndOf(run);
+  const type = ENGINE_ERRORS.find((each) => Object(error).constructor === each);
+  if (!type) return error !== undefined;
+  // The engine does not use the global constructor, so a replacement sees only the errors of code.
+  const created = new Set<unknown>();
+  const note = (made: object) => {
+    created.add(made);
+    return made;
+  };
+  const watched = new Proxy(type, {
+    construct: (...call) => note(Reflect.construct(...call)),
+    apply: (...call) => note(Reflect.apply(...call)),
+  });
+  Reflect.set(globalThis, type.name, watched);
+  try {
+    return created.has(errorAtEndOf(followSteps(app, lastOf(run).state.input, stepsOf(run))));
+  } finally {
+    Reflect.set(globalThis, type.name, type);
+  }
+}
+
+/** Finds the invented value that the deliberate error at the end of a run rests on. */
+export function refusalIn(app: App, run: TakenRun): Guess | undefined {
+  const sources = inventedValuesOf(app, run);
+  const passes = (other: TakenRun) => keepsRoute(run, other) && lastOf(other).members.every(({ failure }) => !failure);
+  const isInvented = ({ shape, type }: InventedSource, part: Part) =>
+    !isListed(shape, part) && !(typeof part.value === 'number' && usesOf(app, type, part, 'guard').checksRange);
+  const decisive: InventedSource[] = [];
+  for (const source of sources)
+    for (const { part, other } of variationsOf(source)) {
+      // With an empty value, an earlier step may only have failed to do its work.
+      if ((!other && !source.isLast) || !passes(source.runWith(part.replace(other)))) continue;
+      decisive.push(source);
+      if (!isInvented(source, part)) continue;
+      const isSame = (each: Part) => structuralKey(each.value) === structuralKey(part.value);
+      const apply = (given: unknown) => {
+        const same = partAt(given, part.path);
+        return [same && isSame(same) ? same.replace(other) : given];
+      };
+      return { ...refusalOf(source, part.path), repair: { cases: source.cases, apply } };
+    }
+  const [last] = sources;
+  if (!last?.isLast || decisive.includes(last)) return undefined;
+  const read = lastReadOf(app, run);
+  const part = read && partsIn(last.value).find(({ value }) => structuralKey(value) === structuralKey(read.value));
+  return read && (!part || isInvented(last, part)) ? { ...refusalOf(last), choice: last.choice } : undefined;
+}
+
+const refusalOf = ({ cases }: { readonly cases: string }, path = ''): Guess => ({
+  text: `an invented value that the machine's code refuses; give real ones${path && ` for "${path.slice(1)}"`} as the cases ${cases}`,
+  isAssumed: true,
+});
+
+/** A value that a function has taken from its arguments. */
+interface Read {
+  readonly isPayload: boolean;
+  readonly value: unknown;
+}
+
+/** Wraps a value, so that each read of one of its parts is added to `reads`. */
+function watch(whole: unknown, isPayload: boolean, reads: Read[]): unknown {
+  if (!isPlain(whole)) return whole;
+  return new Proxy(whole, {
+    get(target, key) {
+      const value = Reflect.get(target, key);
+      if (typeof key === 'string' && !isCallable(value)) reads.push({ isPayload, value });
+      return watch(value, isPayload, reads);
+    },
+  });
+}
+
+const DOES_NOTHING: Callable = new Proxy(() => {}, { get: () => DOES_NOTHING });
+
+/**
+ * For a throw that no sample avoids: calls the functions of the last step by themselves. Returns the last value that
+ * the throwing one has tested, if that is a part of the payload and not of the context.
+ */
+function lastReadOf(app: App, run: TakenRun): Read | undefined {
+  const [{ step, state }, before] = [lastOf(run), run.at(-2)?.state];
+  const payload = step && before && payloadOfStep(app, before, step);
+  const message = describeError(errorAtEndOf(run));
+  const hasRun = (fn: Callable) =>
+    runningFunctionsOf(app).includes(fn) || payload?.member.actionsRun.has(internFunction(fn));
+  const functions = payload
+    ? app.roots
+        .flatMap(machineAndDescendants)
+        .flatMap((each) => functionsOn(each, payload.type))
+        .filter(({ fn }) => hasRun(fn))
+    : [{ fn: contextFactoryOf(app.main.machine), params: undefined }];
+  for (const { fn, params } of functions) {
+    if (!fn || outsideCallsOf(fn).length > 0) continue;
+    const reads: Read[] = [];
+    const args = {
+      context: watch(deepCopy(payload?.receiver?.snapshot.context), false, reads),
+      event: watch(deepCopy(payload?.slot.eventOf(payload.value)), true, reads),
+      input: watch(deepCopy(state.input), true, reads),
+      enqueue: DOES_NOTHING,
+      spawn: DOES_NOTHING,
+    } as never;
+    try {
+      atStart(() => silenced(fn as Callable)(args, (isCallable(params) ? params(args) : params) as never));
+    } catch (error) {
+      if (describeError(error) !== message) continue;
+      // Code that passes an actor's error on, or that names an unexpected event, throws for every value.
+      if (payload && (payload.kind === 'fail' || message.includes(JSON.stringify(payload.type)))) return undefined;
+      const last = reads.at(-1);
+      const isQuoted =
+        last?.isPayload &&
+        reads.some(({ isPayload }) => !isPayload) &&
+        message.split(/[\s"':,]+/).includes(String(last.value));
+      const tested = isQuoted ? reads.slice(0, -1).findLast((each) => !each.isPayload || !isPlain(each.value)) : last;
+      return tested?.isPayload && !(payload && tested.value === payload.type) ? tested : undefined;
+    }
+  }
+  return undefined;
+}

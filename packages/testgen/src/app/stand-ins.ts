@@ -1,0 +1,56 @@
+// Recognises the violations that come from checking a machine without the actors around it.
+
+import { ActorStandIn, functionsOf, PARENT, StandIn } from '@synod/statechart/internal';
+import { membersUsedByFunction } from '../summary/used.ts';
+import type { App } from './app.ts';
+import { followSteps, lastOf, stepsOf, type TakenRun } from './confirm.ts';
+import { hasUndescribedInput, inventedValuesOf, variationsOf } from './invented-values.ts';
+import type { Guess, Suspect } from './search.ts';
+import { partAt, partsIn } from './unfit-parts.ts';
+
+/** Records the actors that the app must provide. */
+export function noteStandIns({ members, inputs, assumptions }: App): void {
+  const add = (name: string) => assumptions.add('outer', 'Actors that the app provides, and that got a stand-in', name);
+  for (const { machine, tellsParent, outerActors } of members.values()) {
+    if (tellsParent || functionsOf(machine).some(({ fn }) => membersUsedByFunction(fn).has('_parent')))
+      add('the parent');
+    for (const id of outerActors?.keys() ?? []) add(`system.get("${id}")`);
+  }
+  for (const { path, value } of [...inputs.values()].flat().flatMap(partsIn))
+    if (value instanceof ActorStandIn) add(`input${path}`);
+}
+
+/** Names the stand-ins whose invented state a run reads. */
+export function standInsReadBy(app: App, run: TakenRun): readonly string[] {
+  return StandIn.readDuring(() => followSteps(app, lastOf(run).state.input, stepsOf(run)))
+    .filter((each) => !(each instanceof ActorStandIn) || each.context === undefined || hasUndescribedInput(app))
+    .map(({ id }) => (id === PARENT ? 'the parent' : `the actor "${id}"`));
+}
+
+/** Blames an error on the state of a stand-in, if the failing step reads it, or has stored a missing part of it. */
+export function standInStateIn(app: App, run: TakenRun, message: string): Guess | undefined {
+  const read = standInsReadBy(app, run);
+  const earlier = run.length > 1 ? standInsReadBy(app, run.slice(0, -1)) : [];
+  if (read.length === 0 || (read.length === earlier.length && !message.includes('undefined'))) return undefined;
+  return {
+    text: `the state of ${read.at(-1)}, which is a stand-in; check the machine that starts both`,
+    isAssumed: true,
+  };
+}
+
+/** Finds an optional actor that the invented input lacks, and with which the run has no such violation. */
+export function missingActorIn(app: App, { violation }: Suspect, run: TakenRun): Guess | undefined {
+  const source = inventedValuesOf(app, run.slice(0, 1))[0];
+  for (const { part, other } of source ? variationsOf(source) : []) {
+    if (part.value != null || !(other instanceof ActorStandIn)) continue;
+    const again = followSteps(app, part.replace(other), stepsOf(run));
+    if (again.length < run.length || lastOf(again).violations.some(({ kind }) => kind === violation.kind)) continue;
+    const apply = (given: unknown) => {
+      const same = partAt(given, part.path);
+      return [same && same.value == null ? same.replace(other) : given];
+    };
+    const text = `an input without the actor "${part.path.slice(1)}"; give real ones as the cases inputs`;
+    return { text, repair: { cases: 'inputs', apply }, isAssumed: true };
+  }
+  return undefined;
+}

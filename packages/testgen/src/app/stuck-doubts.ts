@@ -1,0 +1,93 @@
+// Finds the reasons why a state that is stuck in the check may not be stuck in the app.
+import { functionsIn, PARENT } from '@synod/statechart/internal';
+import type { AnyStateMachine, AnyTransitionDefinition } from 'xstate';
+import { allActionsOf } from '../code/machine-parts.ts';
+import { sentEventTypesOf } from '../payloads/sent-events.ts';
+import { outerReadsOf, summaryOf } from '../summary/summary.ts';
+import { asRecord } from '../values/as-record.ts';
+import type { App } from './app.ts';
+import { followSteps, lastOf, skippedEffectsOf, stepsOf, type TakenRun } from './confirm.ts';
+import type { AppCoverage } from './coverage.ts';
+import { AIDED } from './goals.ts';
+import { emptyIdIn } from './guesses.ts';
+import { inventedValuesOf, routeOf, variationsOf } from './invented-values.ts';
+import { standInsReadBy } from './stand-ins.ts';
+import type { AppTransition } from './state.ts';
+import { isOpen } from './unfit-parts.ts';
+import { untriedOutcomeIn } from './untried.ts';
+import { exitsOf, type WaitingState, waitingStatesIn } from './waiting-states.ts';
+
+/** Says why the app may never take a run, or may mean to stay at its end. */
+export function doubtAboutRun(app: App, { wait, actor }: WaitingState, run: TakenRun): string | undefined {
+  if (!wait.mustLeave) return 'If the machine should go on, give each onDone and onError a target.';
+  const waits = ({ state }: AppTransition) => waitingStatesIn(state).some((each) => each.wait === wait);
+  const untilEnd = run.slice(0, run.findLastIndex((each) => !waits(each)) + 2);
+  const { step, members } = lastOf(untilEnd);
+  const results = members.flatMap(({ result }) => result ?? []);
+  const isOutside = (path: string) =>
+    path === PARENT || !members.some(({ world }) => world?.actors.some((each) => each.path === path));
+  if (results.some(({ told }) => told.some(({ path }) => isOutside(path))))
+    return 'The machine tells an actor outside the check, which may stop it.';
+  if (step?.guards)
+    return `That rests on a chosen result of ${Object.keys(step.guards).join(', ')}; provide the guard.`;
+  const skippedBefore = skippedEffectsOf(app);
+  followSteps(app, lastOf(run).state.input, stepsOf(run));
+  const isRefused = results.some(({ guards }) => guards.some((each) => each.actor === actor.path && !each.outcome));
+  if (!isRefused) return undefined;
+  if (skippedEffectsOf(app) > skippedBefore) return NOT_RUN;
+  const handlers = [...wait.owner.transitions].flatMap(([type, all]) => (type.endsWith(wait.invoke.id) ? all : []));
+  const leadsOn = (other: TakenRun) =>
+    routeOf(other) === routeOf(untilEnd) && !lastOf(other).isFatal && !waits(lastOf(other));
+  const invented = inventedValuesOf(app, untilEnd).find(
+    (source) =>
+      source.field !== 'error' &&
+      variationsOf(source).some(
+        ({ part, other }) => isOpen(source.shape, part) && leadsOn(source.runWith(part.replace(other))),
+      ),
+  );
+  const guess = invented
+    ? `an invented value; give real ones as the cases ${invented.cases}`
+    : emptyIdIn(app, run)?.text;
+  if (guess) return `That rests on ${guess}.`;
+  const [standIn] = standInsReadBy(app, run);
+  return standIn
+    ? `That rests on the state of ${standIn}, which is a stand-in.`
+    : doubtAboutGuards(actor.ref.logic as AnyStateMachine, handlers);
+}
+
+const NOT_RUN = 'An action that was not run may lead on.';
+
+/** Says why the app may take a transition that the search for a way out could not. `coverage` is that of the search. */
+export function doubtAboutExits(
+  app: App,
+  { wait, member, actor }: WaitingState,
+  coverage: AppCoverage,
+): string | undefined {
+  const [machine, exits] = [actor.ref.logic as AnyStateMachine, exitsOf(wait)];
+  if (skippedEffectsOf(app) > 0 || member.gaps.length > 0) return NOT_RUN;
+  const raised = app.options.outside ? [] : sentEventTypesOf(machine).self;
+  const withheld = exits.find(({ eventType }) => raised.includes(eventType) && member.outside.withheld.has(eventType));
+  if (withheld)
+    return `${withheld.eventType} may lead on if it also comes from outside; list the outside events in "outside".`;
+  const untried = untriedOutcomeIn(app, coverage, AIDED);
+  return untried ? `Another value may lead on: no sample makes ${untried}.` : doubtAboutGuards(machine, exits);
+}
+
+function doubtAboutGuards(
+  machine: AnyStateMachine,
+  transitions: readonly AnyTransitionDefinition[],
+): string | undefined {
+  const guards = transitions.flatMap(({ guard }) => functionsIn(machine, { guard, actions: [] }));
+  if (guards.length === 0) return undefined;
+  // A number or a text is taken for a constant, such as a limit on retries.
+  const isConstant = (value: unknown) => typeof value === 'number' || typeof value === 'string';
+  const readsOutside = guards.some(
+    ({ fn }) =>
+      outerReadsOf(fn).some((read) => read.origin === 'global' || !read.resolve().every(isConstant)) ||
+      summaryOf(fn).calls.some(({ kind, callee }) => kind === 'foreign' || callee?.key === 'getSnapshot'),
+  );
+  if (readsOutside) return 'A guard that reads something outside the machine may lead on.';
+  const isMissing = (action: unknown) =>
+    typeof action !== 'function' && !machine.implementations.actions[String(asRecord(action).type ?? action)];
+  return allActionsOf(machine).some(isMissing) ? 'An action without an implementation may lead on.' : undefined;
+}

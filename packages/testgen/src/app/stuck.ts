@@ -1,0 +1,126 @@
+// Decides whether anything can leave the waiting states that a search has reached. It works after any kind of search.
+import { minimiseSteps } from '../explore/minimise.ts';
+import { stepsTo } from '../explore/search.ts';
+import { explainProperty } from '../properties/explain.ts';
+import type { MachineViolation } from '../properties/property.ts';
+import { distinctByValue } from '../values/identity.ts';
+import type { App } from './app.ts';
+import { followSteps, lastOf, reportOf, type TakenRun, withTimes } from './confirm.ts';
+import { AppCoverage } from './coverage.ts';
+import { AIDED, type Goal } from './goals.ts';
+import { noWays, searchWayOut } from './lookahead.ts';
+import { runEndOf } from './properties.ts';
+import { repeatsUnderXState } from './real-run.ts';
+import type { AppFailure, AppWarning } from './result.ts';
+import type { AppState } from './state.ts';
+import { doubtAboutExits, doubtAboutRun } from './stuck-doubts.ts';
+import { MAX_WAITING } from './waiting-runs.ts';
+import { exitsOf, NO_STUCK_STATES, type Wait, type WaitingState, waitingStatesIn } from './waiting-states.ts';
+
+/** How many states are searched for a way out of one state. */
+const MAX_STATES = 200;
+/** After this many steps for one `invoke`, no further search begins. */
+const MAX_STEPS = 4_000;
+/** How many doubtful runs of one `invoke` are passed over for one without a doubt. */
+const MAX_DOUBTS = 4;
+
+/** A run that ends in a stuck state. With a doubt, it is only a warning. */
+interface StuckRun {
+  readonly violation: MachineViolation;
+  readonly run: TakenRun;
+  readonly doubt: string | undefined;
+}
+
+/** Reports each stuck state once. What stays undecided becomes an assumption, and never a gap. */
+export function findStuckStates(app: App): { failures: readonly AppFailure[]; warnings: readonly AppWarning[] } {
+  const all = [...app.coverage.waiting.byWait].flatMap(
+    ([wait, states]) => app.offRecord(() => new StuckSearch(app, wait).among([...states.values()])) ?? [],
+  );
+  const failures: AppFailure[] = [];
+  const warnings: AppWarning[] = [];
+  all.sort((a, b) => Number(!!a.doubt) - Number(!!b.doubt));
+  for (const { violation, run, doubt } of distinctByValue(all, (each) => String(each.violation.place))) {
+    const explanation = explainProperty([], violation, () => runEndOf(app, lastOf(run), undefined));
+    if (doubt) warnings.push({ kind: 'stuck', message: `${violation.message} ${doubt}`, ...reportOf(run) });
+    else failures.push({ ...violation, ...explanation, ...reportOf(run) });
+  }
+  return { failures, warnings };
+}
+
+function violationOf({ node, invoke }: Wait): MachineViolation {
+  const actor = typeof invoke.src === 'string' && !invoke.src.startsWith('xstate.') ? ` "${invoke.src}"` : '';
+  const message = `Nothing leaves the state ${node.id} after its actor${actor} has ended.`;
+  return { property: NO_STUCK_STATES, kind: 'stuck', message, place: node.id };
+}
+
+/** Judges the states in which one `invoke` has ended. */
+class StuckSearch {
+  readonly #app: App;
+  readonly #wait: Wait;
+  #ways = noWays();
+  #steps = 0;
+
+  constructor(app: App, wait: Wait) {
+    this.#app = app;
+    this.#wait = wait;
+  }
+
+  among(states: readonly AppState[]): StuckRun | undefined {
+    const doubtful: StuckRun[] = [];
+    let isDecided = states.length < MAX_WAITING;
+    for (const state of states) {
+      const mustStop = this.#steps > MAX_STEPS || this.#app.options.signal?.aborted;
+      const result = mustStop ? 'unknown' : this.#search(state).result;
+      isDecided &&= result === 'found';
+      const found = result === 'stuck' && this.#confirm(state);
+      if (found && !(found.doubt && this.#wait.mustLeave)) return found;
+      if (found && doubtful.push(found) === MAX_DOUBTS) break;
+    }
+    const { node } = this.#wait;
+    const title = 'States that are taken to have a way out after their actor has ended';
+    if (!isDecided && !doubtful[0]) this.#app.assumptions.add('bounds', title, node.id, { state: node, keys: [] });
+    return doubtful[0];
+  }
+
+  #waitingIn(state: AppState): WaitingState | undefined {
+    return waitingStatesIn(state).find(({ wait }) => wait === this.#wait);
+  }
+
+  /** Looks for a way out. The result has no `coverage` if the chart alone decides. */
+  #search(state: AppState): { result: ReturnType<typeof searchWayOut>; coverage?: AppCoverage } {
+    const [app, waiting] = [this.#app, this.#waitingIn(state)];
+    if (!waiting) return { result: 'found' };
+    // A parent can stop a child, and a region can reach its final state.
+    const needsExit = waiting.actor.path === '' && this.#wait.node.parent?.type === 'compound';
+    if (needsExit && exitsOf(this.#wait).length === 0) return { result: 'stuck' };
+    const isSame = ({ wait, actor }: WaitingState) => wait === this.#wait && actor.ref === waiting.actor.ref;
+    const goal: Goal = {
+      violation: violationOf(this.#wait),
+      helpful: AIDED,
+      isProgress: (taken) => !waitingStatesIn(taken.state).some(isSame),
+    };
+    const coverage = new AppCoverage();
+    const result = app.offRecord(() => searchWayOut(app, state, goal, MAX_STATES, this.#ways), coverage);
+    this.#steps += coverage.steps;
+    // The search may have shown that the keys leave out a field that decides.
+    if (result !== 'stuck' || !app.relevance.update()) return { result, coverage };
+    this.#ways = noWays();
+    return this.#search(state);
+  }
+
+  /** Shortens the run to a stuck state, and repeats it under XState. */
+  #confirm({ input, run: taken }: AppState): StuckRun | undefined {
+    const app = this.#app;
+    const steps = minimiseSteps(stepsTo(taken), (fewer) => {
+      const { state, isFatal } = lastOf(followSteps(app, input, fewer));
+      return !isFatal && this.#steps <= MAX_STEPS && this.#search(state).result === 'stuck';
+    });
+    const run = withTimes(app, followSteps(app, input, steps));
+    const { state, isFatal } = lastOf(run);
+    const [waiting, { result, coverage }] = [this.#waitingIn(state), this.#search(state)];
+    this.#steps += steps.length ** 2;
+    if (isFatal || !waiting || result !== 'stuck' || !repeatsUnderXState(run)) return undefined;
+    const doubt = doubtAboutRun(app, waiting, run) ?? (coverage && doubtAboutExits(app, waiting, coverage));
+    return { violation: violationOf(this.#wait), run, doubt };
+  }
+}

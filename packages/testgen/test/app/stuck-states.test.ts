@@ -1,0 +1,105 @@
+/** @module-tag slow */
+
+import { expect, it } from 'vitest';
+import { type AnyStateMachine, assign, createMachine, fromCallback, fromPromise, raise, sendParent } from 'xstate';
+import { checkRun, searchMachine } from '../../src/index.ts';
+
+// biome-ignore lint/suspicious/noExplicitAny: these machines are untyped on purpose
+type Args = any;
+
+const job = fromPromise(() => fetch('/'));
+const store = { actions: assign({ isStored: true }) };
+const invoke = { id: 'job', src: job, onDone: 'idle', onError: store };
+const chart = (busy: object, root = {}) => ({
+  initial: 'idle',
+  states: { idle: { on: { GO: 'busy' } }, busy: { id: 'busy', invoke, ...busy } },
+  ...root,
+});
+const handlers = (given: object, busy = {}) => chart({ invoke: { ...invoke, ...given }, ...busy });
+const machineOf = (config: object): AnyStateMachine => createMachine({ context: { tries: 0 }, ...config } as never);
+const beside = (side: object) => ({ type: 'parallel', states: { main: chart({}), side } });
+const count = assign({ tries: ({ context }: Args) => context.tries + 1 });
+const hasTries = ({ context }: Args) => context.tries < 2;
+const loadsAtRoot = (given: object) => ({
+  invoke: { src: job, ...given },
+  initial: 'busy',
+  states: { busy: { id: 'busy' }, other: {} },
+});
+const parentOfStuck = (on: object) => ({
+  initial: 'a',
+  states: { a: { invoke: { src: machineOf(chart({})) }, on }, b: {} },
+});
+const page = { isOnline: false };
+
+it.each<[string, object]>([
+  ['an onError without a target', chart({})],
+  ['an onError that does not enter its state again', handlers({ onError: 'busy' })],
+  ['a handler of the root that stays', chart({}, { on: { NOTE: store } })],
+  ['a handler of the root that the state forbids', chart({ on: { RESET: {} } }, { on: { RESET: '.idle' } })],
+  ['substates that go on', chart({ initial: 'a', states: { a: { after: { 5: 'b' } }, b: { after: { 5: 'a' } } } })],
+  ['a region that goes on', beside({ initial: 'a', states: { a: { on: { FLIP: 'b' } }, b: { on: { FLIP: 'a' } } } })],
+  ['a callback that goes on', chart({ invoke: [invoke, { src: fromCallback(() => {}) }] })],
+  [
+    'retries that run out',
+    chart({ on: { RETRY: { guard: hasTries, target: 'busy', reenter: true, actions: count } } }),
+  ],
+  [
+    'an onDone whose guard fails',
+    handlers({ onDone: { guard: hasTries, target: 'idle', actions: count }, onError: 'idle' }),
+  ],
+  ['an invoke of its parent', loadsAtRoot({ onDone: '.other', onError: store })],
+  ['a parent that cannot stop it', parentOfStuck({})],
+])('finds a stuck state with %s', async (_, config) => {
+  const machine = machineOf(config);
+  for (const mode of [{}, { seeds: { from: 1, to: 10 }, maxDepth: 20 }]) {
+    const { failures } = await searchMachine(machine, mode);
+    expect(failures).toMatchObject([{ kind: 'stuck', place: 'busy' }]);
+    for (const run of failures) expect(() => checkRun(machine, run)).toThrow('Nothing leaves the state busy');
+  }
+});
+
+it.each<[string, object]>([
+  ['a handler of the root that leaves', chart({}, { on: { RESET: '.idle' } })],
+  ['a timer', chart({ after: { 5: 'idle' } })],
+  ['a retry', chart({ on: { RETRY: { target: 'busy', reenter: true } } })],
+  ['a transition of another region', beside({ on: { RESET: 'main.idle' } })],
+  ['a parent that can stop it', parentOfStuck({ CANCEL: 'b' })],
+  ['an actor whose result does not matter', handlers({ onDone: undefined, onError: {} })],
+  ['a view that loads its data', handlers({ onDone: store, onError: 'idle' }, { on: { SORT: store } })],
+  ['an invoke of the root', loadsAtRoot({ onDone: store, onError: store })],
+  ['a substate for the error', handlers({ onError: '.failed' }, { initial: 'a', states: { a: {}, failed: {} } })],
+])('finds no stuck state with %s', async (_, config) => {
+  expect(await searchMachine(machineOf(config))).toMatchObject({ verdict: 'holds', warnings: [] });
+});
+
+it.each<[string, object]>([
+  ['should go on', handlers({ onDone: store, onError: 'idle' })],
+  ['outside the check', handlers({ onError: { actions: sendParent({ type: 'FAILED' }) } })],
+  [
+    'an invented value',
+    handlers({ onDone: { guard: ({ event }: Args) => event.output.kind === 'ok', target: 'idle' }, onError: 'idle' }),
+  ],
+  ['outside the machine', chart({ on: { BACK: { guard: () => page.isOnline, target: 'idle' } } })],
+  ['also comes from outside', chart({ on: { BACK: 'idle' } }, { entry: raise({ type: 'BACK' }) })],
+  [
+    'no sample',
+    chart({
+      on: { BACK: { guard: ({ event }: Args) => [...event.code].reverse().join('') === 'sesame', target: 'idle' } },
+    }),
+  ],
+])('only warns of a stuck state, and says "%s"', async (text, config) => {
+  const warnings = [{ kind: 'stuck', message: expect.stringContaining(text) }];
+  expect(await searchMachine(machineOf(config))).toMatchObject({ verdict: 'holds', warnings });
+});
+
+it('finds a stuck state in a search that is cut off', async () => {
+  const ADD = { guard: ({ context }: Args) => context.tries >= 0, actions: count };
+  const { failures } = await searchMachine(machineOf(chart({}, { on: { ADD } })), { maxStates: 20 });
+  expect(failures).toMatchObject([{ kind: 'stuck', steps: [{ send: { type: 'GO' } }, { fail: 'job' }] }]);
+});
+
+it('passes the run of a stuck state after the fix, and can ignore the rule', async () => {
+  const { failures } = await searchMachine(machineOf(chart({})));
+  checkRun(machineOf(handlers({ onError: 'idle' })), failures[0] as never);
+  expect((await searchMachine(machineOf(chart({})), { ignore: ['stuck'] })).verdict).toBe('holds');
+});
