@@ -1,6 +1,6 @@
-export { checkMachine, searchMachine } from './app/check.ts';
 export type { AppOptions, AppProperty, PromiseFake } from './app/options.ts';
 export type { AppResult } from './app/result.ts';
+export { checkMachine, searchMachine } from './check/check.ts';
 export { generateClusterTests } from './cluster/generate.ts';
 export { writeClusterTests } from './cluster/write.ts';
 export * from './deprecated.ts';

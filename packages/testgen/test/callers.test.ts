@@ -3,8 +3,8 @@
 import { callerOf } from '@synod/statechart/internal';
 import { describe, expect, it, vi } from 'vitest';
 import { type AnyEventObject, type AnyStateMachine, assign, createMachine, raise } from 'xstate';
-import { searchMachine } from '../src/app/check.ts';
 import type { AppProperty } from '../src/app/options.ts';
+import { searchMachine } from '../src/check/check.ts';
 import { generateTests } from '../src/generate/generate.ts';
 import { createPayloads } from '../src/payloads/create.ts';
 import { play } from '../src/play/guarded-play.ts';

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 
 /** The modules that may read syntax trees, by folder. To learn what a user's function does, use `summaryOf` instead. */
 const READERS = {
-  code: 'bind called captured event-types literal-fields source term',
+  code: 'bind called captured comparisons event-types literal-fields source term',
   conformance: 'instrument',
   'in-place': 'direct',
   interpreter: 'expressions facts interpreter scope syntax',

@@ -36,7 +36,9 @@ export class App {
   readonly inputs = new Map<AppMember, readonly unknown[]>();
   /** The checked machine, or those of `deploy`. */
   readonly roots: readonly AnyStateMachine[];
-  readonly budget: Budget;
+  budget: Budget;
+  /** The pauses to try: those of the options, or those that the check has found. */
+  waits: readonly number[] | undefined;
   readonly maxValues: number;
   readonly main: AppMember;
   readonly limits: AppState['left'];
@@ -51,12 +53,15 @@ export class App {
    * so that the search must start again.
    */
   isStale = false;
+  /** Set in the first of those cases. No run so far counts then. */
+  hasImpossibleRuns = false;
   /** Is told of each state that the search expands. */
   visited?: { add(state: AppState, stepsTo: () => readonly AppStep[]): void; clear(): void };
   /** Replaces the steps that the search takes for one actor or timer. */
   restrict?: (state: AppState, steps: readonly AppStep[]) => readonly AppStep[];
   /** How often further values have been looked for. */
   valueRounds = 0;
+  readonly #cutOffs = new Set<string>();
   readonly #descriptors: readonly string[];
   readonly #values = new ValueInterner();
   readonly #keys = new ValueKeys(this.#values, [], hiddenPartsOf);
@@ -74,6 +79,7 @@ export class App {
     this.options = options;
     this.properties = validateProperties(options.properties ?? []);
     this.budget = budget ?? budgetOf(options);
+    this.waits = options.waits;
     this.maxValues = options.maxValues ?? 3;
     this.limits = { events: maxEvents, crashes, drops };
     this.roots = deploy?.map((place) => place.machine ?? machine) ?? [machine];
@@ -111,7 +117,9 @@ export class App {
 
   /** Records an event that the app has sent, because source code does not show computed types. */
   noteSent(to: AppMember, type: string, path: string): void {
-    if (to.outside.markInternal(type, path)) this.isStale = true;
+    if (!to.outside.markInternal(type, path)) return;
+    this.isStale = true;
+    this.hasImpossibleRuns = true;
   }
 
   /**
@@ -124,9 +132,21 @@ export class App {
     return hasChanged;
   }
 
+  /** Adds a gap that only comes from the size of the search. */
+  addCutOff(gap: string): void {
+    this.gaps.add(gap);
+    this.#cutOffs.add(gap);
+  }
+
+  /** Removes those gaps, for a verdict that does not need a complete search. Returns whether there were any. */
+  dropCutOffs(): boolean {
+    return [...this.#cutOffs].filter((gap) => this.gaps.delete(gap)).length > 0;
+  }
+
   /** Discards the results of runs that had an impossible outside event. */
   forgetRuns(): void {
     this.isStale = false;
+    this.hasImpossibleRuns = false;
     this.coverage = new AppCoverage();
     this.undecided.clear();
     this.gaps.clear();

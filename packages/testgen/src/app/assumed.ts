@@ -40,6 +40,8 @@ function noteEvents({ members, assumptions }: App): void {
 
 function noteValues(app: App): void {
   const { members, assumptions, main, inputs, coverage } = app;
+  for (const { text, decision } of coverage.missingOutcomes)
+    assumptions.add('values', 'No sample makes', text, decision);
   const addSampled = (name: string) => assumptions.add('values', 'Only samples were tried for', name);
   if (!main.payloads.options?.inputs && inputs.get(main)?.some((each) => each !== undefined)) addSampled('the input');
   for (const state of coverage.landmarks)
@@ -75,8 +77,8 @@ function noteCode(app: App): void {
   if (runningFunctionsOf(app).length > 0) assumptions.add('code', 'Guards and assign really ran, many times.');
 }
 
-function noteBounds({ options, limits, coverage, assumptions, relevance }: App): void {
-  const { maxEvents, maxDepth = DEFAULT_RUN_LENGTH, waits, draws } = options;
+function noteBounds({ options, limits, coverage, assumptions, relevance, waits }: App): void {
+  const { maxEvents, maxDepth = DEFAULT_RUN_LENGTH, draws } = options;
   const add = (text: string) => assumptions.add('bounds', text);
   if (maxEvents !== undefined) add(`A run has at most ${counted(maxEvents, 'event')} from outside or from callbacks.`);
   if (options.seeds) add(`A run has at most ${counted(maxDepth, 'step')}.`);

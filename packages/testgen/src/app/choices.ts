@@ -69,7 +69,7 @@ export function appChoices(app: App, state: AppState): ReadonlyMap<string, reado
     for (const crash of new Set([...state.worlds.keys()].map(({ node }) => node))) add(`crash ${crash}`, [{ crash }]);
   for (const restart of state.down) add(`restart ${restart}`, [{ restart }]);
   for (const { name } of state.awaited.keys()) add(`overdue ${name}`, [{ overdue: name }]);
-  for (const wait of app.options.waits ?? []) add(`wait ${wait}`, [{ wait }]);
+  for (const wait of app.waits ?? []) add(`wait ${wait}`, [{ wait }]);
   return choices;
 }
 

@@ -11,10 +11,10 @@ import {
 import { deadlineEventsOf } from '@synod/statechart/internal/host';
 import type { AnyStateMachine } from 'xstate';
 import { isCallable } from '../code/source.ts';
-import { traceDecision } from '../payloads/decisions/trace.ts';
+import { type TracedCondition, traceDecision } from '../payloads/decisions/trace.ts';
 import { actionTitle } from '../summary/actions.ts';
 import { entryOf, memoizeWeak } from '../values/memoize.ts';
-import { type DecisionRecord, recordCondition } from './decisions.ts';
+import { type DecisionRecord, type MissingOutcome, recordCondition } from './decisions.ts';
 import { ChartReach } from './reach.ts';
 import { type AppState, actorsIn, type MemberStep } from './state.ts';
 import { WaitingRuns } from './waiting-runs.ts';
@@ -34,8 +34,8 @@ export class AppCoverage {
   drawsRandom = false;
   isNondeterministic = false;
   hasTimers = false;
-  /** Without deadlines and schedules, which may be of any length. */
-  longestDelayMs = 0;
+  /** The range of each timer's delays, by event type. Without deadlines and schedules, which have no limit. */
+  readonly delays = new Map<string, { shortestMs: number; longestMs: number }>();
   readonly chart = new ChartReach();
   readonly waiting = new WaitingRuns();
   readonly skippedActions = new Set<string>();
@@ -50,9 +50,12 @@ export class AppCoverage {
    * Undefined if a delay varies.
    */
   readonly competingDelays = new Map<unknown, number | undefined>();
+  /** Receives each condition that a guard or `enqueueActions` evaluates. */
+  onCondition: ((traced: TracedCondition, decision: Decision) => void) | undefined;
   /** One actor for each logic that has run. */
   readonly #actors = new Map<unknown, PureActorState>();
   readonly #marked = new Set<unknown>();
+  #missing: readonly MissingOutcome[] = [];
   #state: AppState | undefined;
 
   get sampleActors(): readonly PureActorState[] {
@@ -65,8 +68,29 @@ export class AppCoverage {
       outcomes: new Set<boolean>(),
       conditions: new Map(),
     }));
-    if (call.outcome !== undefined && record.outcomes.add(call.outcome).size === 2) return;
-    for (const traced of traceDecision(call).conditions) recordCondition(record, traced, call, this.#state);
+    const isSettled = call.outcome !== undefined && record.outcomes.add(call.outcome).size === 2;
+    if (isSettled && !this.onCondition) return;
+    for (const traced of traceDecision(call).conditions) {
+      if (!isSettled) recordCondition(record, traced, call, this.#state);
+      this.onCondition?.(traced, call.decision);
+    }
+  }
+
+  /** The outcomes for which the last search for values has found none, and that no step has had since. */
+  get missingOutcomes(): readonly MissingOutcome[] {
+    return this.#missing.filter(
+      ({ decision, record }) => record.outcomes.size < 2 && this.decisions.get(decision)?.outcomes.size !== 2,
+    );
+  }
+
+  set missingOutcomes(missing: readonly MissingOutcome[]) {
+    this.#missing = missing;
+  }
+
+  /** Adds what another search has reached in the same machines. */
+  include(other: AppCoverage, machines: readonly AnyStateMachine[]): void {
+    this.chart.include(other.chart, machines);
+    for (const each of other.used) this.used.add(each);
   }
 
   /** Records the state whose steps come next. */
@@ -102,13 +126,18 @@ export class AppCoverage {
       if (!world || !result) continue;
       for (const { type, hasRun } of result.actions) if (!hasRun) this.skippedActions.add(actionTitle(type));
       this.hasTimers ||= world.open.timers.length > 0;
-      for (const timer of world.open.timers)
-        if (timer.dueMs > this.longestDelayMs && !isDeadline(timer)) this.longestDelayMs = timer.dueMs;
+      for (const timer of world.open.timers) if (!isDeadline(timer)) this.#addDelay(timer.event.type, timer.dueMs);
       this.drawsRandom ||= world.open.drawn > 0;
       this.isNondeterministic ||= world.twin !== undefined;
       for (const actor of world.open.actors.values())
         if (this.#actors.size < MAX_LOGICS) this.#actors.set(actor.ref.logic, actor);
     }
+  }
+
+  #addDelay(type: string, ms: number): void {
+    const range = entryOf(this.delays, type, () => ({ shortestMs: Infinity, longestMs: 0 }));
+    if (ms < range.shortestMs) range.shortestMs = ms;
+    if (ms > range.longestMs) range.longestMs = ms;
   }
 
   /** Finds the code from which no samples are inferred: reducers, and spawned machines that no `actors` lists. */

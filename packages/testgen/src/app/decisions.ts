@@ -1,4 +1,4 @@
-import type { DecisionCall } from '@synod/statechart/internal';
+import type { Decision, DecisionCall } from '@synod/statechart/internal';
 import { hiddenPartsOf } from '../code/captured.ts';
 import { ANY_FIELD } from '../code/source.ts';
 import type { Condition } from '../payloads/decisions/conditions.ts';
@@ -32,6 +32,17 @@ export interface DecisionRecord {
   /** The outcomes of a guard. Once it has both, its conditions are no longer recorded. */
   readonly outcomes: Set<boolean>;
   readonly conditions: Map<Condition, ConditionRecord>;
+}
+
+/** An outcome that no tried value gives a condition. */
+export interface MissingOutcome {
+  readonly text: string;
+  readonly decision: Decision;
+  readonly record: ConditionRecord;
+  /** Whether the tried values stand for all others, so that a run which needs the outcome is stuck. */
+  readonly isRuledOut?: boolean;
+  /** Whether the check had to end before it could look for a value, or use one. */
+  readonly isCutOff?: boolean;
 }
 
 /** The evaluations of a condition that become its examples. */

@@ -7,6 +7,10 @@ const DEFAULT_WORK = 500_000;
 /** Once there is a violation, these lower defaults end the search for others. */
 export const AFTER_VIOLATION = { states: DEFAULT_MAX_STATES / 10, work: DEFAULT_WORK / 10 };
 
+/** Whether the user asks for all runs within limits, rather than for an answer with the default amount of work. */
+export const isCompleteDemanded = ({ complete, maxEvents, maxDepth, maxStates, maxSeconds }: AppOptions): boolean =>
+  complete === true || (maxEvents ?? maxDepth ?? maxStates ?? maxSeconds) !== undefined;
+
 /**
  * A time limit replaces the limit on work, and a higher `maxStates` raises it. Random runs are limited by their number.
  */

@@ -45,8 +45,14 @@ export function lookaheadOf(app: App, suspects: Map<string, Suspect>) {
 
 export const noWays = (): KnownWays => ({ keys: new Set(), moves: new Map() });
 
-const findWayOut = (app: App, state: AppState, goal: Goal, maxStates: number, ways = noWays()) =>
-  app.offRecord(() => searchWayOut(app, state, goal, maxStates, ways));
+function findWayOut(app: App, state: AppState, goal: Goal, maxStates: number, ways = noWays()) {
+  const search = (keyOf?: (each: AppState) => string) =>
+    app.offRecord(() => searchWayOut(app, state, goal, maxStates, ways, keyOf));
+  const result = search();
+  // The keys leave out the time unless the user has given pauses. The way out may be to wait.
+  const mayNeedTime = result === 'unknown' && app.waits !== app.options.waits;
+  return mayNeedTime ? search((each) => `${each.zone.nowMs} ${app.keyOf(each)}`) : result;
+}
 
 function describeUndecided({ worlds }: AppState, property: string, seed: number | undefined): string {
   const where = [...worlds].map(([{ name }, { value }]) => `${describeState(value)}${name && ` (${name})`}`).join(', ');
@@ -119,7 +125,14 @@ interface Attempt {
  * All moves get an equal share of the states, so a growing context cannot use them up.
  * A move is repeated ever more often, so counters reach far values.
  */
-export function searchWayOut(app: App, start: AppState, first: Goal, maxStates: number, known: KnownWays) {
+export function searchWayOut(
+  app: App,
+  start: AppState,
+  first: Goal,
+  maxStates: number,
+  known: KnownWays,
+  keyOf = (state: AppState) => app.keyOf(state),
+) {
   const { property } = first.violation;
   const seen = new Set<string>();
   const moves = new Map<string, Move>();
@@ -134,7 +147,7 @@ export function searchWayOut(app: App, start: AppState, first: Goal, maxStates: 
     }
   };
   const visit = (state: AppState, goal: Goal, via?: Attempt): Visit | undefined => {
-    const key = app.keyOf(state);
+    const key = keyOf(state);
     if (known.keys.has(key)) return succeed(via);
     if (seen.has(key)) return undefined;
     seen.add(key);

@@ -66,9 +66,11 @@ export function judgeStep(app: App, before: AppState, after: AppState, step: App
   if (app.properties.length === 0) return { awaited: before.awaited, violations: [] };
   const overdue = step && 'overdue' in step ? step.overdue : undefined;
   const properties = overdue ? app.properties.filter(({ kind }) => kind !== 'step') : app.properties;
+  // The pauses that the check adds by itself do not count towards `withinSteps`.
+  const isOwnPause = step !== undefined && 'wait' in step && !app.options.waits;
   return judgeProperties(properties, runEndOf(app, { state: after, step }, before), {
     awaited: before.awaited,
-    isIdle: overdue !== undefined || (before.awaited.size > 0 && isIgnoredEvent(app, before, step)),
+    isIdle: overdue !== undefined || isOwnPause || (before.awaited.size > 0 && isIgnoredEvent(app, before, step)),
     isOverdue: ({ name }) => name === overdue,
     onSatisfied: (property) => app.coverage.used.add(property),
   });

@@ -31,7 +31,11 @@ export class RandomAppRuns {
   /** The states that have been sent the events which they ignore. */
   readonly #probed = new Set<string>();
 
-  constructor(app: App) {
+  readonly #variesDraws: boolean;
+
+  /** With `variesDraws`, each run has its own random numbers. */
+  constructor(app: App, variesDraws = false) {
+    this.#variesDraws = variesDraws;
     this.#app = app;
     this.#decide = lookaheadOf(app, this.suspects);
   }
@@ -40,7 +44,8 @@ export class RandomAppRuns {
     return this.#keys.size;
   }
 
-  take(seed: number): void {
+  /** Takes a run from the start, or continues `begun`. */
+  take(seed: number, begun?: TakenRun): void {
     const app = this.#app;
     const random = streamOf(seed, 'app');
     const { maxDepth = DEFAULT_RUN_LENGTH } = app.options;
@@ -50,7 +55,7 @@ export class RandomAppRuns {
     );
     const priorities = new Map<string, number>();
     const input = random.pick(app.inputs.get(app.main) ?? []);
-    const run = [startApp(app, input)];
+    const run = begun ? [...begun] : [startApp(app, input)];
     const start = { name: '', taken: lastOf(run) };
     for (const { name, taken } of walk(start, maxDepth, (last) => this.#moves(last.taken, priorities, random))) {
       const step = taken.step as AppStep;
@@ -112,7 +117,9 @@ export class RandomAppRuns {
       if (random.chance(0.7)) shuffled.sort((a, b) => Number('fail' in a) - Number('fail' in b));
       for (const step of shuffled) {
         const { taken } = tryAppStep(this.#app, state, step);
-        if (taken) yield { name, taken };
+        const redraws = this.#variesDraws && taken && taken.state.past.draws > state.past.draws;
+        const redrawn = redraws && tryAppStep(this.#app, state, { ...step, draw: random.integer(1, 1_000) }).taken;
+        if (taken) yield { name, taken: redrawn || taken };
       }
     }
   }

@@ -63,6 +63,10 @@ export class ChartReach {
     return [...chartIndexOf(machine).transitions.values()].filter(({ transition }) => !taken.has(transition.ref));
   }
 
+  countTaken(machines: readonly AnyStateMachine[]): number {
+    return machines.reduce((sum, machine) => sum + this.#of(machine).taken.size, 0);
+  }
+
   /** Counts the reached parts of the charts, and names the rest. The first machine is the checked one. */
   summary(machines: readonly AnyStateMachine[]): Pick<AppResult, 'reached' | 'unreached' | 'untaken'> {
     const states = { reached: 0, total: 0 };

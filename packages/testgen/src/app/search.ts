@@ -90,7 +90,7 @@ export function tryAppStep(
     const { needsClock, needsRandom } = app.relevance;
     const isCertain = !(needsClock && VirtualEnvironment.clockReads > clockReads) && !(needsRandom && hasDrawn);
     if (!floods || taken.violations.length > 0) return { taken, isCertain };
-    app.gaps.add('A step was left out: it adds more than 100,000 items or characters to a context; limit the size.');
+    app.addCutOff('A step was left out: it adds more than 100,000 items or characters to a context; limit the size.');
   } catch (error) {
     if (!isSynodError(error) || /^(PROPERTY_|CHECK_OPTIONS|CONTEXT_MUTATED)/.test(error.code)) throw error;
     const advice = missingGlobalAdvice(error);
@@ -111,6 +111,14 @@ export function violatingIgnoredEvents(app: App, state: AppState): readonly AppT
   });
 }
 
+/** Limits a search to some of the states. */
+export interface SearchScope {
+  keyOf(state: AppState): string;
+  /** Whether to expand a state. The properties are checked in it either way. */
+  includes(state: AppState): boolean;
+  onStep(before: AppState | undefined, taken: AppTransition): void;
+}
+
 /** A breadth-first search of an app's states. */
 export class AppSearch {
   /** The first, and so the shortest, run for each violation. */
@@ -120,12 +128,19 @@ export class AppSearch {
   readonly #causes: readonly StepCause[] | undefined;
   readonly #search = new StateSearch<SearchNode>();
   readonly #goals: OpenGoal[] = [];
+  readonly #scope: SearchScope | undefined;
+  /** The nodes that the scope does not include. */
+  readonly #outside = new Set<SearchNode>();
 
   /** With `causes`, the search takes only steps that have one of them. */
-  constructor(app: App, starts: readonly AppTransition[], causes?: readonly StepCause[]) {
+  constructor(app: App, starts: readonly AppTransition[], causes?: readonly StepCause[], scope?: SearchScope) {
+    this.#scope = scope;
     this.#app = app;
     this.#causes = causes;
-    for (const start of starts) this.#add({ ...start, step: undefined }, undefined);
+    for (const start of starts) {
+      scope?.onStep(undefined, start);
+      this.#add({ ...start, step: undefined }, undefined);
+    }
   }
 
   get states(): number {
@@ -148,6 +163,21 @@ export class AppSearch {
     if (!this.#causes) for (const taken of violatingIgnoredEvents(this.#app, state)) this.#add(taken, node);
   }
 
+  /** Goes on from the states that the scope includes by now. */
+  widen(): void {
+    for (const node of this.#outside) {
+      if (!this.#scope?.includes(node.state as AppState)) continue;
+      this.#outside.delete(node);
+      this.#search.queue.push(node.depth, node);
+    }
+  }
+
+  readonly #costOf = (node: SearchNode): number | undefined => {
+    if (this.#scope?.includes(node.state as AppState) !== false) return node.depth;
+    this.#outside.add(node);
+    return undefined;
+  };
+
   #take(node: SearchNode, state: AppState, step: AppStep): void {
     const helped = node.goals.filter(({ goal }) => goal.helpful.includes(causeOf(step)));
     const isExcluded = this.#causes?.includes(causeOf(step)) === false;
@@ -158,6 +188,7 @@ export class AppSearch {
     const { taken, isCertain } = tryAppStep(this.#app, state, step);
     if (!isCertain) for (const open of helped) open.doubtful = state;
     if (!taken) return;
+    this.#scope?.onStep(state, taken);
     const next = this.#add(taken, node);
     for (const open of helped) {
       const to = next?.goals.find(({ goal }) => goal.violation.property === open.goal.violation.property);
@@ -175,7 +206,7 @@ export class AppSearch {
       if (!this.suspects.has(violationKey(violation)))
         this.suspects.set(violationKey(violation), { violation, input: state.input, steps: stepsTo(node) });
     if (isFatal) return undefined;
-    const known = this.#search.reach(this.#app.keyOf(state), node);
+    const known = this.#search.reach((this.#scope ?? this.#app).keyOf(state), node, this.#costOf);
     if (known !== node) return known;
     this.growth.add(state);
     for (const goal of goalsOf(this.#app, state)) goals.push({ goal, node, next: [], earlier: [], hasExit: false });
@@ -184,15 +215,16 @@ export class AppSearch {
   }
 
   /**
-   * After a complete search, calls `decide` for each doubtful state without a known way to its goal.
+   * After a complete search, calls `decide` for each doubtful or unexpanded state without a known way to its goal.
    * Yields before each call.
    */
   *settleDoubts(decide: (state: AppState, goal: Goal, steps: () => AppStep[]) => boolean): Generator<void> {
     const settled = withEarlier(this.#goals.filter(({ hasExit }) => hasExit));
     for (const open of this.#goals) {
-      if (!open.doubtful || settled.has(open)) continue;
+      const state = open.doubtful ?? open.node.state;
+      if (!state || settled.has(open)) continue;
       yield;
-      if (decide(open.doubtful, open.goal, () => stepsTo(open.node))) withEarlier([open], settled);
+      if (decide(state, open.goal, () => stepsTo(open.node))) withEarlier([open], settled);
     }
   }
 

@@ -59,6 +59,8 @@ export interface AppState {
   readonly expired: readonly object[];
   readonly zone: TimeZone;
   readonly awaited: AwaitedProperties;
+  /** How many timers, pauses and steps with random numbers the run has had. They are not part of the key. */
+  readonly past: { readonly timers: number; readonly pauses: number; readonly draws: number };
   /** How many more events and faults the run may have. */
   readonly left: { readonly events: number; readonly crashes: number; readonly drops: number };
 }

@@ -2,9 +2,11 @@ import { userPlaceOf } from '@synod/files/internal/modules';
 import { isSynodError } from '@synod/protocol';
 import { describeError } from '@synod/statechart/internal';
 import { NO_ERRORS } from '../properties/errors.ts';
+import { eventTitle } from '../targets/titles.ts';
 import { distinctByValue } from '../values/identity.ts';
 import type { App } from './app.ts';
 import { noteAssumptions } from './assumed.ts';
+import { gapOfClosedGuards } from './closed-guards.ts';
 import { confirmSuspect, followSteps, lastOf, reportOf, withTimes } from './confirm.ts';
 import { CHANCE_GAP, CLOCK_GAP, counted, describeAssumption } from './describe.ts';
 import { NO_STOPPED_RECEIVERS } from './draft.ts';
@@ -16,6 +18,8 @@ import { returnedActionsOf } from './returned-actions.ts';
 import { type SearchOutcome, type Suspect, violationKey } from './search.ts';
 import { findStuckStates } from './stuck.ts';
 import { NO_STUCK_STATES } from './waiting-states.ts';
+
+const MAX_TIMEOUT_MS = 2 ** 31 - 1;
 
 const BUILT_IN = {
   error: NO_ERRORS,
@@ -31,8 +35,13 @@ export const propertyNamesOf = ({ properties, options }: App): readonly string[]
   ...Object.entries(BUILT_IN).flatMap(([kind, name]) => (options.ignore?.includes(kind as 'error') ? [] : name)),
 ];
 
-/** Confirms the suspects of a search, and states what it covered. */
-export function summarise(app: App, { suspects, states, runs, depth }: SearchOutcome): AppResult {
+/** Whether a search that has chosen its own bounds has covered all runs within them. */
+interface Extent {
+  readonly isComplete: boolean;
+}
+
+/** Confirms the suspects of a search, and states what it covered. Only a search in stages has an `extent`. */
+export function summarise(app: App, { suspects, states, runs, depth }: SearchOutcome, extent?: Extent): AppResult {
   const { steps } = app.coverage;
   const names = propertyNamesOf(app);
   const distinct = distinctCauses(app, [...suspects.values()]);
@@ -49,16 +58,19 @@ export function summarise(app: App, { suspects, states, runs, depth }: SearchOut
     .map(({ name }) => [name, `No run satisfied or violated "${name}"; give cases that lead there.`] as const);
   const undecided = new Map([...unused, ...app.undecided].filter(([name]) => !isViolated(name)));
   noteAssumptions(app);
+  const success = extent?.isComplete === false ? 'passed' : 'holds';
+  const general = [...app.gaps, ...gapsOf(app, extent), ...gapsOfDelays(app, extent)];
+  const closed = !app.options.seeds && depth === undefined && gapOfClosedGuards(app, success === 'holds');
+  if (closed) general.push(closed);
   const assumptions = app.assumptions.list();
-  const general = [...app.gaps, ...gapsOf(app)];
   const gaps = [...general, ...undecided.values()];
   return {
-    verdict: failures.length > 0 ? 'violated' : gaps.length > 0 ? 'unknown' : 'holds',
+    verdict: failures.length > 0 ? 'violated' : gaps.length > 0 ? 'unknown' : success,
     failures,
     warnings: [...warningsOfEffects(app), ...returnedActionsOf(app).map(({ warning }) => warning), ...warnings],
     properties: names.map((name) => ({
       name,
-      verdict: isViolated(name) ? 'violated' : general.length > 0 || undecided.has(name) ? 'unknown' : 'holds',
+      verdict: isViolated(name) ? 'violated' : general.length > 0 || undecided.has(name) ? 'unknown' : success,
     })),
     states,
     steps,
@@ -107,12 +119,21 @@ function warningsOfGuesses(app: App, suspects: readonly Suspect[]): readonly App
   }));
 }
 
-function* gapsOf({ coverage, options, members, relevance }: App): Generator<string> {
+/** A delay that grows with a counter or with the time is one more bound of a search in stages. */
+function* gapsOfDelays({ coverage, options, assumptions }: App, extent?: Extent): Generator<string> {
+  for (const [type, { shortestMs, longestMs }] of options.deploy ? [] : coverage.delays) {
+    if (longestMs <= MAX_TIMEOUT_MS) continue;
+    if (extent && shortestMs <= MAX_TIMEOUT_MS)
+      assumptions.add('bounds', 'Delays that must stay below 24.8 days, or setTimeout fires at once', eventTitle(type));
+    else
+      yield `A delay of ${longestMs} ms is over the 24.8 days that setTimeout allows, so it fires at once; split it, or set "deploy" if Synod's runtime runs the machine.`;
+  }
+}
+
+function* gapsOf({ coverage, options, members, relevance, waits }: App, extent?: Extent): Generator<string> {
   if (coverage.steps === 0) yield 'No step was possible; list the events that come from outside in "outside".';
-  if (coverage.readsClock && relevance.needsClock && !options.waits) yield CLOCK_GAP;
-  if (coverage.drawsRandom && relevance.needsRandom && !options.draws) yield CHANCE_GAP;
-  if (coverage.longestDelayMs >= 2 ** 31 && !options.deploy)
-    yield `A delay of ${coverage.longestDelayMs} ms is over the 24.8 days that setTimeout allows, so it fires at once; split it, or set "deploy" if Synod's runtime runs the machine.`;
+  if (coverage.readsClock && relevance.needsClock && !waits) yield CLOCK_GAP;
+  if (coverage.drawsRandom && relevance.needsRandom && !options.draws && !extent) yield CHANCE_GAP;
   if (coverage.isNondeterministic)
     yield 'A context depends on something outside its machine, such as a counter of its module; keep that in the context.';
   yield* new Set([...members.values()].flatMap(({ gaps, callers }) => [...gaps, ...(callers?.gaps ?? [])]));

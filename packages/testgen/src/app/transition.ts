@@ -18,6 +18,8 @@ import { type Deadline, effectiveDelay, type StepTiming, TimeZone } from './zone
 /** The sender of outside events in a deployed app. */
 const CLIENT = 'client@outside';
 
+const NO_PAST = { timers: 0, pauses: 0, draws: 0 };
+
 /** How to take a step in one state. */
 interface StepPlan {
   /** The step with the message that is in flight. A shrunk or saved run may name another. */
@@ -29,8 +31,15 @@ interface StepPlan {
 
 export function startApp(app: App, input: unknown): AppTransition {
   const empty = { worlds: new Map(), calls: [], sends: [], messages: [], down: [], expired: [], awaited: new Map() };
-  const run = { parent: undefined, step: undefined };
-  const state = { ...empty, run, zone: TimeZone.initial, input, shared: app.options.shared, left: app.limits };
+  const state = {
+    ...empty,
+    zone: TimeZone.initial,
+    input,
+    shared: app.options.shared,
+    left: app.limits,
+    run: { parent: undefined, step: undefined },
+    past: NO_PAST,
+  };
   const draft = new AppDraft(app, state);
   try {
     for (const member of app.inputs.keys()) draft.start(member);
@@ -42,6 +51,10 @@ export function startApp(app: App, input: unknown): AppTransition {
   }
   return finish(app, state, draft, undefined, {});
 }
+
+/** Starts the app with each input. */
+export const startsOf = (app: App): readonly AppTransition[] =>
+  (app.inputs.get(app.main) ?? []).map((input) => startApp(app, input));
 
 /** Takes a step. Returns undefined if it is not possible in this state. */
 export function takeAppStep(app: App, state: AppState, step: AppStep): AppTransition | undefined {
@@ -77,6 +90,13 @@ function finish(
   }
   const readsClock = VirtualEnvironment.clockReads > draft.clockReads;
   const draws = members.some(({ member, world }) => world?.open.drawn !== (before.worlds.get(member)?.open.drawn ?? 0));
+  const [fires, pauses] = [timing.fires !== undefined, timing.afterMs !== undefined];
+  if (fires || pauses || draws)
+    state.past = {
+      timers: before.past.timers + Number(fires),
+      pauses: before.past.pauses + Number(pauses),
+      draws: before.past.draws + Number(draws),
+    };
   app.coverage.add(before, members, step !== undefined, readsClock);
   app.relevance.noteStep(members, readsClock, draws);
   if (step) state.run = { parent: before.run, step };

@@ -1,12 +1,11 @@
 import { truncateText } from '@synod/protocol/internal/trace';
-import type { Decision } from '@synod/statechart/internal';
 import type { StepCause } from '../steps/app-step.ts';
 import { asRecord } from '../values/as-record.ts';
 import { structuralKey } from '../values/identity.ts';
 import type { App } from './app.ts';
 import { followSteps, lastOf } from './confirm.ts';
 import { AppCoverage } from './coverage.ts';
-import type { ConditionRecord } from './decisions.ts';
+import type { ConditionRecord, MissingOutcome } from './decisions.ts';
 import { addDelayValues } from './delay-values.ts';
 import { goalOf } from './goals.ts';
 import { gapOfErrorAfter } from './guesses.ts';
@@ -41,7 +40,7 @@ export function* tryOtherValues(app: App, suspects: Map<string, Suspect>, isComp
   const needsDelays = isComplete || [...suspects.values()].some(({ isStuck }) => isStuck);
   if (needsDelays && !app.isStale && addDelayValues(app, mayAdd)) {
     if (mayAdd) app.isStale = true;
-    else app.gaps.add('A delay depends on samples, and not all orders of its timer were tried; give cases.');
+    else app.addCutOff('A delay depends on samples, and not all orders of its timer were tried; give cases.');
   }
   for (const [key, { isStuck, input, steps, violation }] of suspects) {
     if (!isStuck || app.isStale) continue;
@@ -64,11 +63,10 @@ export function* tryOtherValues(app: App, suspects: Map<string, Suspect>, isComp
     );
   }
   if (app.isStale) return;
-  for (const { text, decision, isCutOff } of missing) {
-    // A search without guesses takes some added values out again.
-    if (isCutOff && !app.restrict) app.gaps.add('The search for other values was cut off.');
-    app.assumptions.add('values', 'No sample makes', text, decision);
-  }
+  if (isComplete) app.coverage.missingOutcomes = missing;
+  // A search without guesses takes some added values out again.
+  if (missing.some(({ isCutOff }) => isCutOff) && !app.restrict)
+    app.addCutOff('The search for other values was cut off.');
 }
 
 /** Names an outcome of a guard that the steps of a search have missed, and that another value may give. */
@@ -77,16 +75,6 @@ export function untriedOutcomeIn(app: App, coverage: AppCoverage, causes: readon
   let next = search.next();
   while (!next.done) next = search.next();
   return next.value.find(({ isRuledOut }) => !isRuledOut)?.text;
-}
-
-/** An outcome that no tried value gives a condition. */
-interface MissingOutcome {
-  readonly text: string;
-  readonly decision: Decision;
-  /** Whether the tried values stand for all others, so that a run which needs the outcome is stuck. */
-  readonly isRuledOut?: boolean;
-  /** Whether the check had to end before it could look for a value, or use one. */
-  readonly isCutOff?: boolean;
 }
 
 const isOpen = ({ outcomes, fields, types }: ConditionRecord): boolean =>
@@ -160,7 +148,7 @@ function* settleOutcomes(app: App, coverage: AppCoverage, mayAdd: boolean, cause
       isSimple &&= isCopied && sampled.every(({ space }) => record.condition.isSimple && !space?.isOpaque);
       if (!isOpen(record)) continue;
       const miss = (why: Partial<MissingOutcome>) =>
-        missing.push({ ...why, decision: decision.first.decision, text: describeOutcome(record, sampled) });
+        missing.push({ ...why, record, decision: decision.first.decision, text: describeOutcome(record, sampled) });
       const search = new ValueSearch(decision, record, calls);
       const endless = sampled.filter(({ space }) => !space?.all);
       const listed = sampled.flatMap((each) => (each.space?.all ?? []).map((value) => [each, value] as const));

@@ -2,8 +2,8 @@
 
 import { describe, expect, it } from 'vitest';
 import { assign, createMachine, raise } from 'xstate';
-import { searchMachine } from '../../src/app/check.ts';
 import type { AppOptions } from '../../src/app/options.ts';
+import { searchMachine } from '../../src/check/check.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: these machines are untyped on purpose
 type Args = any;

@@ -3,9 +3,9 @@
 // biome-ignore-all lint/suspicious/noExplicitAny: the machines are written as in JavaScript
 import { describe, expect, it } from 'vitest';
 import { assign, createMachine, enqueueActions, fromPromise, raise, sendParent, sendTo } from 'xstate';
-import { searchMachine } from '../../src/app/check.ts';
 import type { AppOptions } from '../../src/app/options.ts';
 import { replayRun } from '../../src/app/replay.ts';
+import { searchMachine } from '../../src/check/check.ts';
 
 type Code = (context: any, event: any) => unknown;
 

@@ -18,9 +18,9 @@ import {
   sendParent,
   sendTo,
 } from 'xstate';
-import { searchMachine } from '../../src/app/check.ts';
 import type { AppOptions } from '../../src/app/options.ts';
 import { ValueSearch } from '../../src/app/value-search.ts';
+import { searchMachine } from '../../src/check/check.ts';
 import type { TypeShape } from '../../src/payloads/types/shape.ts';
 import { realTime } from '../../src/values/real-time.ts';
 

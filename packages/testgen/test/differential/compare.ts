@@ -1,6 +1,6 @@
 import { App } from '../../src/app/app.ts';
-import { searchApp } from '../../src/app/check.ts';
 import type { AppOptions, AppProperty, AppSnapshot } from '../../src/app/options.ts';
+import { searchApp } from '../../src/check/check.ts';
 import type { MachineProperty } from '../../src/properties/property.ts';
 import { explore } from '../../src/random/explore.ts';
 import { leavesOf, type Subject } from './machine.ts';

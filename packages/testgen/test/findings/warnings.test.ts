@@ -2,8 +2,8 @@
 
 import { expect, it } from 'vitest';
 import { type AnyStateMachine, assign, createMachine, fromPromise, spawnChild } from 'xstate';
-import { searchMachine } from '../../src/app/check.ts';
 import type { AppOptions } from '../../src/app/options.ts';
+import { searchMachine } from '../../src/check/check.ts';
 import { searchLoadedMachine } from '../../src/findings/findings.ts';
 
 type Args = { context: { text: string; result: string }; event: { text: string; output: string } };

@@ -1,9 +1,9 @@
 import { streamOf } from '@synod/protocol';
 import type { AnyStateMachine } from 'xstate';
 import { App } from '../../../src/app/app.ts';
-import { searchApp } from '../../../src/app/check.ts';
 import type { AppOptions, AppProperty, AppSnapshot, DeployedMachine } from '../../../src/app/options.ts';
 import type { AppFailure } from '../../../src/app/result.ts';
+import { searchApp } from '../../../src/check/check.ts';
 import { propertyOf } from '../properties.ts';
 import { advance, type Condition, type Move, movesOf, type Progress, type Random, type Rule } from '../rules.ts';
 import { type Deployment, factsOf, isDisturbed, machineOf } from './plan.ts';

@@ -1,0 +1,210 @@
+import { VirtualEnvironment } from '@synod/statechart/internal';
+import type { App } from '../app/app.ts';
+import { appChoices } from '../app/choices.ts';
+import { goalsOf } from '../app/goals.ts';
+import { lookaheadOf } from '../app/lookahead.ts';
+import { type Suspect, tryAppStep, violatingIgnoredEvents, violationKey } from '../app/search.ts';
+import { type AppState, type AppTransition, actorsIn } from '../app/state.ts';
+import { startsOf } from '../app/transition.ts';
+import { BucketQueue } from '../explore/frontier.ts';
+import { type RunNode, stepsTo } from '../explore/search.ts';
+import type { AppStep } from '../steps/app-step.ts';
+import { memoizeWeak } from '../values/memoize.ts';
+import { addPauses, decidingPauses, needsDraws, needsPauses } from './ambient.ts';
+import { LARGE, Novelty } from './novelty.ts';
+import { FIRED_TIMERS, PAUSES, type Quantities, type Quantity, type Sizes } from './quantities.ts';
+
+/** The kinds of work, most urgent first. */
+const ORDER = { chart: 0, value: 1, cycle: 2, pair: 3 } as const;
+/** The limits on repeating a cycle of steps: its length, its repeats, the work on it, and the work on all cycles. */
+const CYCLES = { steps: 12, repeats: 1_100, work: 10_000, allWork: 40_000 };
+/** The number of different cycles that are tried for one quantity. */
+const CYCLES_PER_QUANTITY = 6;
+/** The sequences of random numbers to try in a new step that draws. */
+const DRAWS = 100;
+
+export interface Visit extends RunNode<AppStep> {
+  readonly state: AppState;
+}
+
+const positionOf = memoizeWeak((state: AppState): string =>
+  [...new Set(actorsIn(state).map(({ snapshot }) => JSON.stringify(snapshot.value)))].join(),
+);
+
+/**
+ * Searches only on from the states that show something new, and so reaches the far parts of a chart.
+ * It takes all steps from such a state: each event arrives, each promise fails, and each timer fires first.
+ * It also repeats the cycles that raise a counter, until the counter passes the numbers that it is compared with.
+ */
+export class ChartSearch {
+  /** The states that were expanded. */
+  readonly visits = new Set<Visit>();
+  /** The number of different results that the conditions of guards have had. */
+  conditions = 0;
+  readonly #app: App;
+  readonly #suspects: Map<string, Suspect>;
+  readonly #quantities: Quantities;
+  readonly #novelty: Novelty;
+  readonly #queue = new BucketQueue<{ readonly order: number; run(): void }>();
+  /** The states that were the first to show a part of the chart. */
+  readonly #landmarks = new Set<Visit>();
+  readonly #largest = new Map<Quantity, number>();
+  readonly #unfinished = new Set<Quantity>();
+  readonly #cycles = new Map<Quantity, readonly string[]>();
+  /** The new steps that read the clock or draw, until it is known that this decides something. */
+  readonly #unprobed: Record<'clock' | 'random', (readonly [Visit, AppStep])[]> = { clock: [], random: [] };
+  #decide: ReturnType<typeof lookaheadOf>;
+  #cycleWork = 0;
+
+  constructor(app: App, quantities: Quantities, suspects: Map<string, Suspect>) {
+    this.#app = app;
+    this.#suspects = suspects;
+    this.#quantities = quantities;
+    this.#novelty = new Novelty(quantities);
+    this.#decide = lookaheadOf(app, suspects);
+    this.revisit();
+  }
+
+  /** The largest size of each quantity that a cycle has raised without an end, or until its work ran out. */
+  get grown(): Sizes {
+    return new Map(
+      [...this.#largest].filter(([each]) => this.#quantities.endless.has(each) || this.#unfinished.has(each)),
+    );
+  }
+
+  /** Does the next piece of work, unless it is less urgent than `least`. Returns whether there was one. */
+  advance(least: keyof typeof ORDER): boolean {
+    if (this.#probe()) return true;
+    if ((this.#queue.first?.order ?? Infinity) > ORDER[least]) return false;
+    this.#queue.pop()?.run();
+    return true;
+  }
+
+  /** Expands the landmarks again, because the app has new values, pauses or keys. */
+  revisit(): void {
+    this.#decide = lookaheadOf(this.#app, this.#suspects);
+    for (const visit of this.#landmarks) this.#plan('value', () => this.#expand(visit));
+    for (const start of startsOf(this.#app)) this.#add(start, undefined);
+  }
+
+  #plan(kind: keyof typeof ORDER, run: () => void): void {
+    this.#queue.push(ORDER[kind], { order: ORDER[kind], run });
+  }
+
+  #expand(visit: Visit): void {
+    const app = this.#app;
+    const { state } = visit;
+    const conditions = this.conditions;
+    if (!this.visits.has(visit)) app.visited?.add(state, () => stepsTo(visit));
+    this.visits.add(visit);
+    const next = [...appChoices(app, state).values()].flat().flatMap((step) => this.#take(visit, step) ?? []);
+    // A guard has got one condition further here. The next condition may need one more step, as in a form.
+    if (this.conditions > conditions) {
+      this.#landmarks.add(visit);
+      for (const each of new Map(next.map((one) => [app.keyOf(one.state), one])).values())
+        if (positionOf(each.state) === positionOf(state)) this.#planVisit('value', each);
+    }
+    for (const taken of violatingIgnoredEvents(app, state)) this.#add(taken, visit);
+    for (const goal of goalsOf(app, state)) this.#decide(state, goal, () => stepsTo(visit));
+    this.#planCycles(visit);
+  }
+
+  #planVisit(kind: keyof typeof ORDER, visit: Visit): void {
+    this.#plan(kind, () => this.visits.has(visit) || this.#expand(visit));
+  }
+
+  #take(from: Visit, step: AppStep): Visit | undefined {
+    const { coverage } = this.#app;
+    const [{ clockReads }, conditions] = [VirtualEnvironment, this.conditions];
+    coverage.onCondition = ({ condition, outcome }, { place }) => {
+      if (this.#novelty.seeCondition(condition.text, place, outcome)) this.conditions++;
+    };
+    const { taken } = tryAppStep(this.#app, from.state, step);
+    coverage.onCondition = undefined;
+    const visit = taken && this.#add(taken, from);
+    if (!visit || !(this.#landmarks.has(visit) || this.conditions > conditions)) return visit;
+    if (VirtualEnvironment.clockReads > clockReads) this.#unprobed.clock.push([from, step]);
+    if (visit.state.past.draws > from.state.past.draws && !step.draw) this.#unprobed.random.push([from, step]);
+    return visit;
+  }
+
+  #add(taken: AppTransition, parent: Visit | undefined): Visit | undefined {
+    const { state, step, violations, isFatal } = taken;
+    const visit: Visit = { parent, step, state };
+    for (const violation of violations)
+      if (!this.#suspects.has(violationKey(violation)))
+        this.#suspects.set(violationKey(violation), { violation, input: state.input, steps: stepsTo(visit) });
+    if (isFatal) return undefined;
+    const kind = this.#novelty.of(taken);
+    if (kind === 'chart') this.#landmarks.add(visit);
+    if (kind) this.#planVisit(kind, visit);
+    return visit;
+  }
+
+  /** Takes one step again at other times, or with other random numbers. Returns false if none needs that. */
+  #probe(): boolean {
+    const app = this.#app;
+    const timed = needsPauses(app) && this.#unprobed.clock.shift();
+    if (timed) {
+      const [from, step] = timed;
+      const pauses = from.step && 'wait' in from.step ? [] : app.offRecord(() => decidingPauses(app, from.state, step));
+      addPauses(app, pauses);
+      for (const paused of pauses.flatMap((wait) => this.#take(from, { wait }) ?? [])) this.#take(paused, step);
+    }
+    const drawn = needsDraws(app) && this.#unprobed.random.shift();
+    for (let draw = 1; drawn && draw < DRAWS; draw++) this.#take(drawn[0], { ...drawn[1], draw });
+    return Boolean(timed || drawn);
+  }
+
+  /** Looks for the last earlier state with the same position, and for the quantities that have grown since. */
+  #planCycles(visit: Visit): void {
+    const sizes = this.#measure(visit);
+    const steps: AppStep[] = [];
+    let start = visit;
+    do {
+      if (!start.step || !start.parent || steps.unshift(start.step) > CYCLES.steps) return;
+      start = start.parent;
+    } while (positionOf(start.state) !== positionOf(visit.state));
+    const name = `${positionOf(visit.state)} ${steps.map((step) => ('send' in step ? step.send.type : Object.keys(step)))}`;
+    for (const [quantity, before] of this.#quantities.sizesOf(start.state)) {
+      const tried = this.#cycles.get(quantity) ?? [];
+      const hasGrown = quantity !== PAUSES && (sizes.get(quantity) ?? before) > before;
+      if (!hasGrown || tried.includes(name) || tried.length >= CYCLES_PER_QUANTITY) continue;
+      this.#cycles.set(quantity, [...tried, name]);
+      this.#plan('cycle', () => this.#repeat(visit, steps, quantity));
+    }
+  }
+
+  #repeat(from: Visit, steps: readonly AppStep[], quantity: Quantity): void {
+    const { budget } = this.#app;
+    const [begun, { clockReads }] = [budget.spent, VirtualEnvironment];
+    const end = begun + Math.min(CYCLES.work, CYCLES.allWork - this.#cycleWork);
+    let visit: Visit | undefined = from;
+    let size = -Infinity;
+    for (let count = 0; visit && count < CYCLES.repeats && budget.spent < end; count++) {
+      const grown = this.#measure(visit).get(quantity) ?? size;
+      if (grown <= size) break;
+      size = grown;
+      const waitsForClock = quantity === FIRED_TIMERS && VirtualEnvironment.clockReads > clockReads;
+      if (count >= LARGE) this.#quantities.endless.add(quantity);
+      if (count >= LARGE && !waitsForClock && this.#quantities.missedAt(quantity, size).length === 0) break;
+      for (const step of steps) visit &&= this.#isOffered(visit, step) ? this.#take(visit, step) : undefined;
+    }
+    if (budget.spent >= end) this.#unfinished.add(quantity);
+    this.#cycleWork += budget.spent - begun;
+  }
+
+  /** A callback cannot repeat each of its events. */
+  #isOffered({ state }: Visit, step: AppStep): boolean {
+    if (!('relay' in step)) return true;
+    const all = [...appChoices(this.#app, state).values()].flat();
+    return all.some((each) => 'relay' in each && each.relay === step.relay && each.event.type === step.event.type);
+  }
+
+  #measure({ state }: Visit) {
+    const sizes = this.#quantities.sizesOf(state);
+    for (const [quantity, size] of sizes)
+      this.#largest.set(quantity, Math.max(size, this.#largest.get(quantity) ?? size));
+    return sizes;
+  }
+}

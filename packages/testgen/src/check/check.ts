@@ -1,0 +1,75 @@
+import { SynodError } from '@synod/protocol';
+import type { AnyStateMachine, ContextFrom } from 'xstate';
+import { App } from '../app/app.ts';
+import { describeAppCoverage, describeAppFailure } from '../app/describe.ts';
+import { isCompleteDemanded } from '../app/limits.ts';
+import type { AppOptions } from '../app/options.ts';
+import { withDecidingStep } from '../app/passing.ts';
+import type { AppResult } from '../app/result.ts';
+import { strictFailureOf, summarise } from '../app/summary.ts';
+import { settleGuesses } from '../app/without-guesses.ts';
+import { withoutInternalIds } from '../targets/titles.ts';
+
+import { searchCompletely } from './complete.ts';
+import { noteExtent } from './extent.ts';
+import { searchInStages } from './stages.ts';
+
+const ONLY_PASSED =
+  'No run has a violation, but the search could not cover all runs. Set "allowPassed" to accept that, or bound the runs with "maxEvents".';
+
+/**
+ * Searches all orders of a machine's outside events, promises, callbacks and timers, and returns what it found.
+ * @throws SynodError `CHECK_OPTIONS`, `PROPERTY_INVALID`, `PROPERTY_THREW`, `CONTEXT_MUTATED`,
+ * or an error of `createPayloads`.
+ */
+export async function searchMachine<TMachine extends AnyStateMachine, TShared>(
+  machine: TMachine,
+  options: AppOptions<ContextFrom<TMachine>, TShared> = {},
+): Promise<AppResult> {
+  let result = await searchApp(new App(machine, options as AppOptions));
+  if (result.verdict === 'passed' && !options.allowPassed) {
+    // The caller needs a complete search, so that gets its full amount of work.
+    const complete = await searchApp(new App(machine, { ...(options as AppOptions), complete: true }));
+    if (complete.verdict !== 'unknown') result = complete;
+  }
+  return { ...result, failures: result.failures.map((each) => withDecidingStep(machine, options as AppOptions, each)) };
+}
+
+/** Returns the verdicts of `searchMachine`, without the costly search for each failure's deciding step. */
+export async function searchApp(app: App): Promise<AppResult> {
+  if (app.options.seeds || isCompleteDemanded(app.options))
+    return summarise(app, await settleGuesses(app, await searchCompletely(app), searchCompletely));
+  const earlier = { spent: 0, found: new Set<string>() };
+  let last = await searchInStages(app, earlier);
+  const settled = await settleGuesses(app, last, async (other) => {
+    last = await searchInStages(other, earlier);
+    app.coverage.include(other.coverage, app.machines);
+    return last;
+  });
+  const { extent, runs } = last;
+  if (extent) noteExtent(app, extent);
+  return summarise(app, { ...settled, ...(extent && { states: last.states, runs }) }, extent);
+}
+
+/**
+ * Checks a machine for races in a test: `it('never oversells', () => checkMachine(shop, { properties }))`.
+ * @throws Error with the shortest run for each violated property.
+ * @throws SynodError `CHECK_INCOMPLETE` if the search could not cover every run, or an error of `searchMachine`.
+ */
+export async function checkMachine<TMachine extends AnyStateMachine, TShared>(
+  machine: TMachine,
+  options: AppOptions<ContextFrom<TMachine>, TShared> = {},
+): Promise<AppResult> {
+  const result = await searchMachine(machine, options);
+  const warnings = result.warnings.map(({ message }) => `Warning: ${withoutInternalIds(message)}`);
+  if (result.verdict === 'violated') throw new Error(result.failures.flatMap(describeAppFailure).join('\n'));
+  if (result.verdict === 'unknown')
+    throw new SynodError('CHECK_INCOMPLETE', [...result.gaps, ...warnings, ...describeAppCoverage(result)].join('\n'));
+  if (result.verdict === 'passed' && !options.allowPassed)
+    throw new SynodError('CHECK_INCOMPLETE', [ONLY_PASSED, ...warnings, ...describeAppCoverage(result)].join('\n'));
+  const strictFailure = options.strict && strictFailureOf(result);
+  if (strictFailure) throw new Error([strictFailure, ...warnings, ...describeAppCoverage(result)].join('\n'));
+  // biome-ignore lint/suspicious/noConsole: a passing test has no other output
+  for (const warning of warnings) console.warn(`synod: ${warning}`);
+  return result;
+}

@@ -1,0 +1,102 @@
+import type { App } from '../app/app.ts';
+import { counted } from '../app/describe.ts';
+import { AFTER_VIOLATION, DEFAULT_MAX_STATES } from '../app/limits.ts';
+import { lookaheadOf } from '../app/lookahead.ts';
+import type { AppOptions } from '../app/options.ts';
+import { RandomAppRuns } from '../app/random-runs.ts';
+import { AppSearch, type SearchOutcome } from '../app/search.ts';
+import { startsOf } from '../app/transition.ts';
+import { noteUncontrolled } from '../app/uncontrolled.ts';
+import { tryOtherValues } from '../app/untried.ts';
+import { runPaced } from '../explore/pace.ts';
+
+/** Takes all runs within the limits of the options, or the random runs of `seeds`. */
+export async function searchCompletely(app: App): Promise<SearchOutcome> {
+  const { seeds } = app.options;
+  app.relevance.update();
+  for (;;) {
+    const outcome = await (seeds ? takeRandomRuns(app, seeds) : takeAllRuns(app));
+    app.updateKeys();
+    if (!app.isStale) noteUncontrolled(app);
+    if (!app.isStale) return outcome;
+    app.forgetRuns();
+  }
+}
+
+/** Calls `work` until it returns false, and yields to the event loop in between. */
+export async function repeat(app: App, outcome: SearchOutcome, work: () => boolean): Promise<void> {
+  const { signal, first, onProgress } = app.options;
+  function* units() {
+    while (!app.isStale && !signal?.aborted && !(first && outcome.suspects.size > 0) && app.budget.charge(work))
+      yield outcome.states;
+  }
+  await runPaced(units(), onProgress);
+}
+
+const limitOf = ({ budget }: App) => (budget.exceeded === 'time' ? 'maxSeconds' : 'maxStates');
+
+async function takeAllRuns(app: App): Promise<SearchOutcome> {
+  const { maxStates = DEFAULT_MAX_STATES, maxDepth = Infinity } = app.options;
+  const { states, work } = AFTER_VIOLATION;
+  const hasOwnLimit = app.options.maxStates !== undefined || app.options.maxSeconds !== undefined;
+  const search = new AppSearch(app, startsOf(app));
+  let nextAnalysis = 1_000;
+  // New keys restart the search, which costs least at its beginning.
+  let nextKeys = 16;
+  await repeat(app, search, () => {
+    if ((search.depth ?? Infinity) >= maxDepth || search.states >= maxStates || app.budget.exceeded) return false;
+    if (search.suspects.size > 0 && !hasOwnLimit && (search.states >= states || app.budget.spent > work)) return false;
+    search.expand();
+    if (search.states >= nextKeys) {
+      app.updateKeys();
+      nextKeys *= 4;
+    }
+    if (search.states >= nextAnalysis) {
+      search.findStuck();
+      app.updateKeys();
+      nextAnalysis *= 2;
+    }
+    return true;
+  });
+  search.findStuck();
+  // Without time to start again, only the violations that do not rest on equal keys remain.
+  if ((app.budget.exceeded || app.options.signal?.aborted) && app.relevance.update()) {
+    for (const [key, { isStuck }] of search.suspects) if (isStuck) search.suspects.delete(key);
+    app.addCutOff('The search was cut off.');
+    return { suspects: search.suspects, states: search.states };
+  }
+  if (search.depth !== undefined) app.addCutOff(describeCutOff(app, search, search.depth));
+  else await settleDoubts(app, search);
+  await runPaced(tryOtherValues(app, search.suspects, search.depth === undefined));
+  return search;
+}
+
+function describeCutOff(app: App, { suspects, growth }: AppSearch, depth: number): string {
+  const covered = `The search was cut off. It covered all runs of up to ${counted(depth, 'step')}.`;
+  if (suspects.size > 0) return covered;
+  const fields = growth.fields(app);
+  const cause = fields.length > 0 ? ` Context that keeps taking new values: ${fields.join(', ')}.` : '';
+  return `${covered}${cause} Bound the runs with maxEvents, raise ${limitOf(app)}, or take random runs.`;
+}
+
+export async function settleDoubts(app: App, search: AppSearch): Promise<void> {
+  const doubts = search.settleDoubts(lookaheadOf(app, search.suspects));
+  let { done } = doubts.next();
+  await repeat(app, search, () => {
+    ({ done } = doubts.next());
+    return !done && !app.budget.exceeded;
+  });
+  if (!done) app.addCutOff(`The search for stuck states was cut off. Lower maxEvents, or raise ${limitOf(app)}.`);
+}
+
+async function takeRandomRuns(app: App, { from, to }: NonNullable<AppOptions['seeds']>): Promise<SearchOutcome> {
+  const random = new RandomAppRuns(app);
+  await repeat(app, random, () => {
+    if (from + random.runs > to || app.budget.exceeded) return false;
+    random.take(from + random.runs);
+    return true;
+  });
+  if (from + random.runs <= to) app.gaps.add(`The runs were cut off before seed ${from + random.runs}.`);
+  await runPaced(tryOtherValues(app, random.suspects, false));
+  return random;
+}

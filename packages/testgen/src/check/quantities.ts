@@ -1,0 +1,146 @@
+import { isPlainObject } from '@synod/protocol/internal/values';
+import { functionsOf, isMachine } from '@synod/statechart/internal';
+import type { App } from '../app/app.ts';
+import { type AppState, actorsIn } from '../app/state.ts';
+import { comparisonsIn, type NumberComparison } from '../code/comparisons.ts';
+import { isCallable } from '../code/source.ts';
+import { predicatesOf } from '../payloads/callers/analyse.ts';
+import { entryOf } from '../values/memoize.ts';
+
+/** Something that can grow from step to step, such as a counter or the length of a list. */
+export interface Quantity {
+  /** The path in the context, or another subject. */
+  readonly name: string;
+  /** The thing that is counted. Undefined for a number in the context. */
+  readonly unit: string | undefined;
+  /** A number is two quantities. The one with -1 grows when the number falls. */
+  readonly sign: 1 | -1;
+  /** The fields by which code reads it, as in `FieldNumbers`. */
+  readonly fields: readonly string[];
+}
+
+/** The largest value of each quantity in a state, multiplied by its sign. */
+export type Sizes = ReadonlyMap<Quantity, number>;
+
+const ofApp = (name: string, unit: string): Quantity => ({ name, unit, sign: 1, fields: [] });
+
+export const FIRED_TIMERS = ofApp('a run', 'fired timer');
+export const PAUSES = ofApp('a run', 'pause');
+const DRAWS = ofApp('a run', 'random step');
+const ACTORS = ofApp('the app', 'actor');
+const TIMERS = ofApp('the app', 'running timer');
+const MESSAGES = ofApp('the app', 'undelivered message');
+const CALLS = ofApp('the app', 'unfinished call');
+
+const MAX_DEPTH = 6;
+/** A value beyond every number that an app compares with. */
+const FAR = Number.MAX_SAFE_INTEGER;
+
+/** Measures the parts of an app's states that decide, and knows the numbers that its code compares them with. */
+export class Quantities {
+  /** The quantities that repeated steps have raised without an end. */
+  readonly endless = new Set<Quantity>();
+  readonly #app: App;
+  readonly #known = new Map<string, Quantity>();
+  /** The largest value of each field so far. It stands for a limit such as `context.maxRetries`. */
+  readonly #largest = new Map<string, { readonly quantity: Quantity; readonly value: number }>();
+  readonly #comparisons: readonly NumberComparison[];
+  readonly #byField = new Map<string, readonly NumberComparison[]>();
+
+  constructor(app: App) {
+    this.#app = app;
+    const own = app.machines.flatMap(functionsOf);
+    const others = [...predicatesOf(app.properties), ...Object.values(app.options.fakes ?? {})];
+    this.#comparisons = [
+      ...own.flatMap(({ fn, params }) => comparisonsIn(fn, params)),
+      ...[...others, ...own.map(({ params }) => params)].filter(isCallable).flatMap((fn) => comparisonsIn(fn)),
+    ];
+  }
+
+  sizesOf(state: AppState): Sizes {
+    const { relevance, main, waits } = this.#app;
+    const worlds = [...state.worlds.values()];
+    const actors = actorsIn(state);
+    const sizes = new Map([
+      [ACTORS, actors.length],
+      [TIMERS, worlds.reduce((sum, { open }) => sum + open.timers.length, 0)],
+      [MESSAGES, state.messages.length],
+      [CALLS, state.calls.length],
+    ]);
+    if (waits?.length) sizes.set(FIRED_TIMERS, state.past.timers).set(PAUSES, state.past.pauses);
+    if (relevance.needsRandom) sizes.set(DRAWS, state.past.draws);
+    for (const { ref, snapshot, kind, src } of actors) {
+      const { logic } = ref;
+      if (kind === 'transition') this.#measure(sizes, snapshot.context, `the state of ${src ?? 'a reducer'}`, []);
+      if (!isMachine(logic)) continue;
+      const name = logic.config === main.machine.config ? 'context' : `${logic.id}: context`;
+      this.#measure(sizes, relevance.keptPartOf(logic, snapshot.context), name, []);
+    }
+    this.#measure(sizes, state.shared, 'shared', []);
+    return sizes;
+  }
+
+  /** Returns the comparisons whose result can still change beyond a size. */
+  missedAt({ fields, sign }: Quantity, size: number): readonly NumberComparison[] {
+    return fields.flatMap((field) =>
+      this.#readersOf(field).filter(
+        (each) => Math.abs(this.#signOf(each, field, sign * size) - this.#signOf(each, field, sign * FAR)) > 0,
+      ),
+    );
+  }
+
+  /** Returns a text that is equal for the values of a field which no comparison tells apart. */
+  classOf(field: string, value: number): string {
+    return this.#readersOf(field)
+      .map((each) => this.#signOf(each, field, value))
+      .join();
+  }
+
+  #signOf({ signFor }: NumberComparison, field: string, value: number): number {
+    return signFor((read) => {
+      if (read === field) return value;
+      const other = this.#largest.get(read);
+      return other && !this.endless.has(other.quantity) ? other.value : Number.NaN;
+    });
+  }
+
+  #readersOf(field: string): readonly NumberComparison[] {
+    return entryOf(this.#byField, field, () =>
+      this.#comparisons.filter(({ signFor }) => {
+        const read: string[] = [];
+        signFor((each) => read.push(each));
+        return read.includes(field);
+      }),
+    );
+  }
+
+  #measure(sizes: Map<Quantity, number>, value: unknown, name: string, fields: readonly string[], depth = 0): void {
+    const [field = ''] = fields;
+    const add = (size: number, unit?: string, sign: 1 | -1 = 1) => {
+      const quantity = entryOf(this.#known, `${sign} ${unit} ${name}`, () => ({ name, unit, sign, fields }));
+      sizes.set(quantity, Math.max(sign * size, sizes.get(quantity) ?? -Infinity));
+      if (size > (this.#largest.get(field)?.value ?? -Infinity)) this.#largest.set(field, { quantity, value: size });
+    };
+    if (typeof value === 'string') add(value.length, 'character');
+    else if (typeof value === 'bigint' || Number.isFinite(value)) {
+      add(Number(value));
+      add(Number(value), undefined, -1);
+    }
+    if (depth >= MAX_DEPTH) return;
+    const items = itemsOf(value);
+    if (items) {
+      add(items.length, 'item');
+      for (const item of items) this.#measure(sizes, item, `${name}[]`, [`${field}[]`], depth + 1);
+    } else if (isPlainObject(value)) {
+      const entries = Object.entries(value);
+      add(entries.length, 'key');
+      for (const [key, part] of entries) this.#measure(sizes, part, `${name}.${key}`, [key, `${field}[]`], depth + 1);
+    }
+  }
+}
+
+/** Returns the values in an array, a Set or a Map. */
+export function itemsOf(value: unknown): readonly unknown[] | undefined {
+  if (value instanceof Map || value instanceof Set) return [...value.values()];
+  return Array.isArray(value) ? value : undefined;
+}

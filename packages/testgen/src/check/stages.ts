@@ -1,0 +1,235 @@
+import { streamOf } from '@synod/protocol';
+import type { App } from '../app/app.ts';
+import { followSteps, lastOf } from '../app/confirm.ts';
+import { goalOf } from '../app/goals.ts';
+import { lookaheadOf } from '../app/lookahead.ts';
+import { RandomAppRuns } from '../app/random-runs.ts';
+import type { SearchOutcome, Suspect } from '../app/search.ts';
+import { noteUncontrolled } from '../app/uncontrolled.ts';
+import { tryOtherValues } from '../app/untried.ts';
+import { runPaced } from '../explore/pace.ts';
+import { stepsTo } from '../explore/search.ts';
+import { Budget } from '../world/work.ts';
+import { addPauses, needsDraws, needsPauses } from './ambient.ts';
+import { ChartSearch } from './chart-search.ts';
+import { repeat, searchCompletely, settleDoubts } from './complete.ts';
+import { Quantities, type Sizes } from './quantities.ts';
+import { type CompleteModel, SmallModel } from './small-model.ts';
+
+/** The units of work for each stage, and for all stages of all searches of one check. */
+const WORK = { complete: 40_000, chart: 150_000, model: 130_000, random: 80_000, all: 400_000 };
+/** A stage gets this part of its work, even if the check has used up all of its own. */
+const LEAST_SHARE = 1 / 4;
+const MAX_RUNS = 1_000;
+
+/** The stages' knowledge of the searches that a check has made before, with other guesses. */
+export interface EarlierSearches {
+  spent: number;
+  /** The keys of their suspects. */
+  readonly found: Set<string>;
+}
+
+export interface StagedOutcome extends SearchOutcome {
+  /** Undefined if the search has covered all runs. */
+  readonly extent?: {
+    readonly quantities: Quantities;
+    /** The bounds of the small model, or else the largest sizes of the quantities that have no end. */
+    readonly sizes: Sizes;
+    readonly isComplete: boolean;
+  };
+}
+
+/** Searches an app of any size with a fixed amount of work. */
+export async function searchInStages(app: App, earlier: EarlierSearches): Promise<StagedOutcome> {
+  for (;;) {
+    const outcome = await new Stages(app, earlier).run();
+    if (!app.hasImpossibleRuns) return outcome;
+    app.forgetRuns();
+  }
+}
+
+/**
+ * 1. A complete search ends the check of a small app.
+ * 2. The search of the chart reaches as many transitions as it can.
+ * 3. A small model is searched completely. It counts if it has all of those transitions.
+ * 4. Otherwise, random runs follow.
+ */
+class Stages {
+  readonly #app: App;
+  readonly #earlier: EarlierSearches;
+  readonly #quantities: Quantities;
+  readonly #outcome = { suspects: new Map<string, Suspect>(), states: 0 };
+
+  constructor(app: App, earlier: EarlierSearches) {
+    this.#app = app;
+    this.#earlier = earlier;
+    this.#quantities = new Quantities(app);
+  }
+
+  async run(): Promise<StagedOutcome> {
+    const [app, quantities] = [this.#app, this.#quantities];
+    app.waits = app.options.waits;
+    const first = await this.#withWork(WORK.complete, () => searchCompletely(app));
+    this.#include(first);
+    if (this.#isStopped || !(app.dropCutOffs() || needsPauses(app) || needsDraws(app))) return first;
+    app.undecided.clear();
+    app.valueRounds = 0;
+    const chart = new ChartSearch(app, quantities, this.#outcome.suspects);
+    await this.#withWork(WORK.chart, () => this.#searchChart(chart));
+    const model = this.#goesOn ? await this.#withWork(WORK.model, () => this.#searchModel()) : undefined;
+    const isComplete = model !== undefined && !needsDraws(app);
+    const runs = isComplete || !this.#goesOn ? 0 : await this.#withWork(WORK.random, () => this.#takeRuns(chart));
+    if (!isComplete) await this.#withWork(WORK.random, () => this.#settleStuckRuns());
+    app.dropCutOffs();
+    if (this.#isStopped) app.gaps.add('The search was cut off.');
+    noteUncontrolled(app);
+    for (const key of this.#outcome.suspects.keys()) this.#earlier.found.add(key);
+    const sizes = isComplete ? model.bounds : chart.grown;
+    return {
+      ...this.#outcome,
+      ...(isComplete && { states: model.states }),
+      ...(runs > 0 && { runs }),
+      extent: { quantities, sizes, isComplete },
+    };
+  }
+
+  get #isStopped(): boolean {
+    const { signal, first } = this.#app.options;
+    return Boolean(signal?.aborted || this.#app.hasImpossibleRuns || (first && this.#outcome.suspects.size > 0));
+  }
+
+  /** A new suspect is either the answer, or rests on a guess. The check then searches again without the guess. */
+  get #goesOn(): boolean {
+    return !this.#isStopped && [...this.#outcome.suspects.keys()].every((key) => this.#earlier.found.has(key));
+  }
+
+  async #withWork<T>(most: number, stage: () => Promise<T>): Promise<T> {
+    const budget = new Budget({ work: Math.max(LEAST_SHARE * most, Math.min(most, WORK.all - this.#earlier.spent)) });
+    this.#app.budget = budget;
+    const result = await stage();
+    this.#earlier.spent += budget.spent;
+    return result;
+  }
+
+  #include({ suspects, states }: SearchOutcome): void {
+    const outcome = this.#outcome;
+    outcome.states = Math.max(outcome.states, states);
+    // The seed of a run means nothing to `synod sim`.
+    for (const [key, suspect] of suspects)
+      if (suspect.steps.length < (outcome.suspects.get(key)?.steps.length ?? Infinity))
+        outcome.suspects.set(key, { ...suspect, seed: undefined });
+  }
+
+  /** Calls `work` until it returns false, the stage has no work left, or the app is stale. */
+  #repeat(work: () => boolean, progress: SearchOutcome = this.#outcome): Promise<void> {
+    return repeat(this.#app, progress, () => !this.#app.budget.exceeded && work());
+  }
+
+  /**
+   * Adopts new keys, values and pauses. Returns whether there were any.
+   * The runs so far stay possible, but a run that was stuck may now have a way out.
+   */
+  #refresh(): boolean {
+    const app = this.#app;
+    const { suspects } = this.#outcome;
+    app.updateKeys();
+    if (needsPauses(app) && !app.waits) {
+      addPauses(app, []);
+      app.isStale = true;
+    }
+    if (!app.isStale || app.hasImpossibleRuns) return false;
+    app.isStale = false;
+    const decide = lookaheadOf(app, suspects);
+    for (const [key, { violation, input, steps }] of [...suspects].filter(([, { isStuck }]) => isStuck)) {
+      suspects.delete(key);
+      const { state } = lastOf(followSteps(app, input, steps));
+      const goal = goalOf(app, state, violation.property);
+      if (goal) decide(state, goal, () => steps);
+    }
+    return true;
+  }
+
+  async #tryOtherValues(forAllGuards: boolean): Promise<void> {
+    const trials = tryOtherValues(this.#app, this.#outcome.suspects, forAllGuards);
+    await runPaced(charged(this.#app.budget, trials), () => this.#app.options.onProgress?.(this.#outcome.states));
+  }
+
+  async #searchChart(chart: ChartSearch): Promise<void> {
+    const app = this.#app;
+    const advance = (least: 'value' | 'pair') => {
+      this.#outcome.states = Math.max(this.#outcome.states, chart.visits.size);
+      return chart.advance(least);
+    };
+    this.#refresh();
+    let conditions = -1;
+    for (const least of ['value', 'pair'] as const)
+      while (!this.#isStopped) {
+        await this.#repeat(() => advance(least));
+        app.updateKeys();
+        if (!app.isStale && conditions < chart.conditions) {
+          conditions = chart.conditions;
+          await this.#tryOtherValues(true);
+        }
+        if (!this.#refresh()) break;
+        chart.revisit();
+      }
+  }
+
+  /** Returns the largest model that was searched completely, unless it lacks a transition of another run. */
+  async #searchModel(): Promise<CompleteModel | undefined> {
+    const app = this.#app;
+    while (!app.budget.exceeded && !this.#isStopped) {
+      const model = new SmallModel(app, this.#quantities);
+      const { search } = model;
+      await this.#repeat(() => model.advance(), search);
+      search.findStuck();
+      const { complete } = model;
+      const counts = complete?.transitions === app.coverage.chart.countTaken(app.machines);
+      app.dropCutOffs();
+      app.updateKeys();
+      const { budget } = app;
+      if (counts)
+        await this.#withWork(WORK.random, async () => {
+          await settleDoubts(app, search);
+          this.#include(search);
+          await this.#tryOtherValues(true);
+        });
+      else this.#include(search);
+      app.budget = budget;
+      if (!this.#refresh()) return counts && !app.dropCutOffs() ? complete : undefined;
+    }
+    return undefined;
+  }
+
+  /** Every second run begins in a state of the chart's search. Returns the number of runs. */
+  async #takeRuns(chart: ChartSearch): Promise<number> {
+    const app = this.#app;
+    const visits = [...chart.visits];
+    let runs = 0;
+    do {
+      const random = new RandomAppRuns(app, needsDraws(app));
+      for (const [key, suspect] of this.#outcome.suspects) random.suspects.set(key, suspect);
+      await this.#repeat(() => {
+        const visit = ++runs % 2 === 0 && visits.length > 0 ? streamOf(runs, 'start').pick(visits) : undefined;
+        random.take(runs, visit && followSteps(app, visit.state.input, stepsTo(visit)));
+        return runs < MAX_RUNS;
+      });
+      this.#include(random);
+    } while (this.#refresh() && runs < MAX_RUNS);
+    return runs;
+  }
+
+  /** Withdraws the stuck runs that another value might continue. */
+  async #settleStuckRuns(): Promise<void> {
+    do await this.#tryOtherValues(false);
+    while (this.#refresh());
+  }
+}
+
+/** Counts each trial of a value as work. */
+function* charged(budget: Budget, trials: Iterator<void>): Generator<void> {
+  while (!trials.next().done) {
+    budget.spent += 1 / 2;
+    yield;
+  }
+}

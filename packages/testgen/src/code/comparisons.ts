@@ -1,0 +1,174 @@
+import type { AnyNode, CallExpression } from 'acorn';
+import { firstVariablesOf, pathOf } from './captured.ts';
+import { type Callable, finalResultOf, isCallable, nodesIn, parseFunction, propertyKeyName } from './source.ts';
+import { tryReadProperty } from './term.ts';
+
+/**
+ * Returns the number in a field, or the size of its list or text. `items[]` names an item of `items`.
+ * NaN means that it is unknown.
+ */
+export type FieldNumbers = (field: string) => number;
+
+type Term = (fields: FieldNumbers) => number;
+
+/** A place where code compares two numbers: an operator, a `case`, a remainder, `Math.min` or `Math.max`. */
+export interface NumberComparison {
+  readonly text: string;
+  /** The function that has the comparison, or calls the helper that has it. */
+  readonly fn: Callable;
+  /** Returns -1, 0 or 1 if the left side is smaller, equal or greater, and NaN if a side is unknown. */
+  readonly signFor: Term;
+}
+
+const MAX_HELPERS = 40;
+const MAX_DEPTH = 4;
+const COMPARES = /^([!=]==?|[<>]=?|%)$/;
+const UNKNOWN: Term = () => Number.NaN;
+
+/** An unknown operand of a sum, such as the amount of an event, counts as 0. */
+const sum = (a: number, b: number) => (Number.isNaN(a) ? b : a + (b || 0));
+const firstKnown = (...all: number[]) => all.find((each) => !Number.isNaN(each)) ?? Number.NaN;
+
+const OPERATIONS: Readonly<Record<string, (a: number, b: number) => number>> = {
+  '+': sum,
+  '-': (a, b) => sum(a, -b),
+  '*': (a, b) => a * b,
+  '/': (a, b) => a / b,
+  '**': (a, b) => a ** b,
+  '??': firstKnown,
+  '||': firstKnown,
+};
+
+/** Lists the comparisons in a function and its helpers. `params` is its second argument. */
+export function comparisonsIn(fn: Callable, params?: unknown): readonly NumberComparison[] {
+  const found: Omit<NumberComparison, 'fn'>[] = [];
+  new FunctionTerms(fn, { found, helpers: 0 }, 0).read([UNKNOWN, () => numberOf(params)]);
+  return found.map(({ text, signFor }) => ({
+    text,
+    fn,
+    signFor: (fields) => signFor((field) => firstKnown(fields(field), numberOf(tryReadProperty(params, field)))),
+  }));
+}
+
+const numberOf = (value: unknown): number => (typeof value === 'number' ? value : Number.NaN);
+
+const computed =
+  (compute: (...operands: number[]) => number, terms: readonly Term[]): Term =>
+  (fields) =>
+    compute(...terms.map((term) => term(fields)));
+
+interface Reading {
+  readonly found: Omit<NumberComparison, 'fn'>[];
+  helpers: number;
+}
+
+/** Turns the expressions of one call into arithmetic over fields. */
+class FunctionTerms {
+  readonly #fn: Callable;
+  readonly #reading: Reading;
+  readonly #depth: number;
+  readonly #variables = new Map<string, Term>();
+  readonly #terms = new Map<AnyNode, Term>();
+
+  constructor(fn: Callable, reading: Reading, depth: number) {
+    this.#fn = fn;
+    this.#reading = reading;
+    this.#depth = depth;
+  }
+
+  /** Records the function's comparisons, and returns its result. */
+  read(args: readonly Term[]): Term {
+    const syntax = parseFunction(this.#fn);
+    if (!syntax) return UNKNOWN;
+    // Positions refer to the text that `parseFunction` has parsed.
+    const source = `${syntax.start > 1 ? '({' : '('}${this.#fn}`;
+    const compare = (sides: readonly AnyNode[], ...shown: AnyNode[]) =>
+      this.#reading.found.push({
+        text: shown.map(({ start, end }) => source.slice(start, end).replaceAll(/\s+/g, ' ')).join(' === '),
+        signFor: computed((a, b) => Math.sign(a - b), this.#termsOf(sides)),
+      });
+    for (const [at, param] of syntax.params.entries()) this.#bind(param, args[at] ?? UNKNOWN);
+    for (const node of nodesIn(syntax)) {
+      if (node.type === 'VariableDeclarator' && node.init) this.#bind(node.id, this.#termOf(node.init));
+      for (const each of node.type === 'ObjectPattern' ? node.properties : [])
+        if (each.type === 'Property') this.#bind(each.value, (fields) => fields(propertyKeyName(each.key) ?? ''));
+      if (node.type === 'BinaryExpression' && COMPARES.test(node.operator)) compare([node.left, node.right], node);
+      if (node.type === 'SwitchStatement')
+        for (const { test } of node.cases) if (test) compare([node.discriminant, test], node.discriminant, test);
+      if (node.type !== 'CallExpression') continue;
+      this.#termOf(node);
+      const callee = this.#outerValueOf(node.callee);
+      if (callee === Math.min || callee === Math.max) compare(node.arguments, node);
+    }
+    const result = finalResultOf(syntax);
+    return result ? this.#termOf(result) : UNKNOWN;
+  }
+
+  #bind(pattern: AnyNode, term: Term): void {
+    if (pattern.type === 'Identifier') this.#variables.set(pattern.name, term);
+    if (pattern.type === 'AssignmentPattern')
+      this.#bind(pattern.left, computed(firstKnown, [term, this.#termOf(pattern.right)]));
+  }
+
+  #outerValueOf(node: AnyNode): unknown {
+    const [name, ...keys] = pathOf(node) ?? [];
+    if (name === undefined || this.#variables.has(name)) return undefined;
+    return keys.reduce(tryReadProperty, firstVariablesOf(this.#fn).get(name) ?? (name === 'Math' ? Math : undefined));
+  }
+
+  #termsOf(nodes: readonly AnyNode[]): readonly Term[] {
+    return nodes.map((node) => this.#termOf(node));
+  }
+
+  #termOf(node: AnyNode): Term {
+    const term = this.#terms.get(node) ?? this.#convert(node);
+    this.#terms.set(node, term);
+    return term;
+  }
+
+  #convert(node: AnyNode): Term {
+    const constant = node.type === 'Literal' ? node.value : this.#outerValueOf(node);
+    if (typeof constant === 'number') return () => constant;
+    switch (node.type) {
+      case 'Identifier':
+        return this.#variables.get(node.name) ?? UNKNOWN;
+      case 'ChainExpression':
+        return this.#termOf(node.expression);
+      case 'UpdateExpression':
+      case 'SpreadElement':
+        return this.#termOf(node.argument);
+      case 'ArrayExpression':
+        return computed(firstKnown, this.#termsOf(node.elements.filter((each) => each?.type === 'SpreadElement')));
+      case 'UnaryExpression':
+        return node.operator === '-' ? computed((value) => -value, [this.#termOf(node.argument)]) : UNKNOWN;
+      case 'BinaryExpression':
+      case 'LogicalExpression': {
+        const operation = OPERATIONS[node.operator];
+        return operation ? computed(operation, this.#termsOf([node.left, node.right])) : UNKNOWN;
+      }
+      case 'MemberExpression': {
+        const field = node.computed ? `${pathOf(node.object)?.at(-1)}[]` : (propertyKeyName(node.property) ?? '');
+        const own: Term = (fields) => fields(field);
+        return field === 'length' || field === 'size' ? computed(firstKnown, [own, this.#termOf(node.object)]) : own;
+      }
+      case 'CallExpression':
+        return this.#call(node);
+      default:
+        return UNKNOWN;
+    }
+  }
+
+  /** A call that cannot be computed, such as `items.filter(…)`, has the size of its receiver or first argument. */
+  #call({ callee, arguments: passed }: CallExpression): Term {
+    const args = this.#termsOf(passed);
+    const fn = this.#outerValueOf(callee);
+    if (isCallable(fn) && tryReadProperty(Math, fn.name) === fn)
+      return args.length > 0 ? computed(fn as typeof Math.min, args) : UNKNOWN;
+    const isFollowed = isCallable(fn) && this.#depth < MAX_DEPTH && this.#reading.helpers++ < MAX_HELPERS;
+    return computed(firstKnown, [
+      isFollowed ? new FunctionTerms(fn, this.#reading, this.#depth + 1).read(args) : UNKNOWN,
+      callee.type === 'MemberExpression' ? this.#termOf(callee.object) : UNKNOWN,
+      args[0] ?? UNKNOWN,
+    ]);
+  }
+}
