@@ -1,5 +1,8 @@
 import { afterEach, beforeEach, expect, vi } from 'vitest';
 
+// The commands that tests run must not annotate Synod's own workflow.
+delete process.env.GITHUB_ACTIONS;
+
 // An embedded library must not print, so console output fails the test that caused it.
 const methods = ['log', 'info', 'warn', 'error', 'debug'] as const;
 const printed: string[] = [];

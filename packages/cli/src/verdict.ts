@@ -1,7 +1,7 @@
 import { forTerminal } from '@synod/terminal/escape';
 import { EXIT, paint } from '@synod/terminal/output';
 
-/** `holds` is the result of a complete search, and `passed` that of random runs. */
+/** `holds` is the result of a complete search, and `passed` that of a sample of the runs. */
 export const VERDICT_EXIT = { holds: EXIT.ok, passed: EXIT.ok, violated: EXIT.failed, unknown: EXIT.unknown } as const;
 
 export type Verdict = keyof typeof VERDICT_EXIT;

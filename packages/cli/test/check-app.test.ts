@@ -56,7 +56,18 @@ it('tries the pauses and random numbers of --waits and --draws, and replays such
     export const properties = [{ name: 'Stays', kind: 'always', holds: ({ value }) => value === 'a' }];`);
   const file = `${module}.json`;
   expect((await synod('check', module, '--waits', 'none')).code).toBe(0);
-  const { out } = await synod('check', module, '--waits', '5,500', '--draws', '30', '--first', '--save', file);
+  const { out } = await synod(
+    'check',
+    module,
+    '--waits',
+    '5,500',
+    '--draws',
+    '30',
+    '--first',
+    '--assumptions',
+    '--save',
+    file,
+  );
   expect(out).toContain('"Stays" is violated');
   expect(out).toContain('was left out: title.');
   expect((await synod('replay', file)).out).toContain('"Stays" is violated');

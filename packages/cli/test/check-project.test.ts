@@ -59,7 +59,7 @@ it('passes with a warning, whatever a module prints or leaves running', async ()
   const { code, out } = await startCommand(['check', 'src', '--setup', 'setup.mjs'], undefined, folder).ended;
   expect(out).toMatch(/^src\/a.mjs#app\nWarning: SET is dropped .*\n {2}at src\/a.mjs:3\n {2}0\. start/);
   expect(out).toMatch(
-    /\napp +src\/a.mjs:2 +holds +\d+ +1\nOnly the built-in rules.*\n.*\nVerdict: holds \(1 machine: 1 holds; 1 warning.*\n?$/,
+    /\napp +src\/a.mjs:2 +holds +\d+ +1 +reached 2 of 2 states and 3 of 3 transitions\nOnly the built-in rules.*\n.*\nVerdict: holds \(1 machine: 1 holds; 1 warning.*\n?$/,
   );
   expect(code).toBe(0);
   expect(readdirSync(folder)).toEqual(['node_modules', 'setup.mjs', 'src']);
@@ -121,5 +121,5 @@ it('gives each machine its own modules, globals, environment and aliases, althou
 
 it('names the states that no run reaches', async () => {
   const folder = appFolder({ 'a.mjs': moduleOf(SOUND.replace('b: {}', 'b: {}, refunded: {}')) });
-  expect((await synod('check', folder)).out).toMatch(/a\.mjs#app\nNo step ended in: .*refunded/);
+  expect((await synod('check', folder)).out).toMatch(/a\.mjs#app\nStates not reached: .*refunded/);
 });

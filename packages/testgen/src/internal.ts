@@ -6,10 +6,12 @@ export { allChoices } from './app/choices.ts';
 export { followSteps, withTimes } from './app/confirm.ts';
 export {
   contextsOf,
+  countReached,
   describeAppFailure,
   describeAssumption,
   describeReach,
   describeStory,
+  describeUnreached,
   differingFields,
 } from './app/describe.ts';
 export { effectNotesOf } from './app/effects.ts';

@@ -3,7 +3,7 @@ import type { MachineCheck, MachineFinding, MachinePageState } from '../../../sr
 import { CodeLink } from '../app/code-link.tsx';
 import { request } from './connection.ts';
 
-/** The result of `synod check`. Only a complete check of the saved code can look like a pass. */
+/** The result of `synod check`. Only a finished check of the saved code can look like a pass. */
 export function CheckPane({ state }: { state: MachinePageState }) {
   const { check, checking, checkProblem, problem, isLoading, view } = state;
   const isWaitingForFix = checking === 'waiting' && problem !== undefined && !isLoading;
@@ -40,7 +40,18 @@ const Result = ({ check, isCurrent }: { check: MachineCheck; isCurrent: boolean 
   <>
     {check.verdict === 'holds' && isCurrent && (
       <p class="finding">
-        <strong>No rule is violated under the assumptions below.</strong>
+        <strong>No rule is violated under the assumptions below.</strong> Reached {check.reached}.
+      </p>
+    )}
+    {check.verdict === 'passed' && isCurrent && (
+      <p class="finding">
+        <strong>Passed: the runs taken violate no rule, but the search was not complete.</strong> Reached{' '}
+        {check.reached}.
+      </p>
+    )}
+    {check.strictFailure !== undefined && (
+      <p class="finding warning">
+        <strong>{check.strictFailure}</strong>
       </p>
     )}
     {check.verdict === 'unknown' && (
@@ -52,6 +63,7 @@ const Result = ({ check, isCurrent }: { check: MachineCheck; isCurrent: boolean 
       <Finding key={index} {...{ finding, index }} />
     ))}
     <Sentences title={pluralize(check.gaps.length, 'gap')} lines={check.gaps} isOpen={check.verdict === 'unknown'} />
+    <Sentences title={`${pluralize(check.untaken.length, 'transition')} not taken`} lines={check.untaken} />
     <Sentences title={pluralize(check.rules.length, 'rule')} lines={check.rules} />
     <Sentences title={pluralize(check.assumptions.length, 'assumption')} lines={check.assumptions} />
   </>

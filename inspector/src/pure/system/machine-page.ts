@@ -110,6 +110,10 @@ export interface MachineFinding {
 export interface MachineCheck {
   readonly verdict: 'holds' | 'passed' | 'violated' | 'unknown';
   readonly states: number;
+  /** How many of the chart's states and transitions the runs have reached, in words. */
+  readonly reached: string;
+  readonly untaken: readonly string[];
+  readonly strictFailure?: string | undefined;
   readonly rules: readonly string[];
   readonly assumptions: readonly string[];
   readonly gaps: readonly string[];

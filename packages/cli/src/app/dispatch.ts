@@ -2,11 +2,11 @@ import { existsSync, readFileSync, statSync } from 'node:fs';
 import { parseFilePath, usageError, wholeNumber } from '@synod/terminal/options';
 import type { Output } from '@synod/terminal/output';
 import { isSpecificationName, specificationIn } from '@synod/workbench/load/specifications';
-import type { Command } from 'commander';
+import { type Command, Option } from 'commander';
 import { casesOption, withSetupOption } from '../commands/machine-options.ts';
 
-const MACHINE_BOUNDS = ['maxEvents', 'maxValues', 'waits', 'draws'];
-const MACHINE_ONLY = ['properties', 'cases', 'outside', ...MACHINE_BOUNDS];
+const MACHINE_OR_FOLDER = ['maxEvents', 'maxValues', 'waits', 'draws', 'complete', 'strict', 'assumptions', 'lines'];
+const MACHINE_ONLY = ['properties', 'cases', 'outside', ...MACHINE_OR_FOLDER];
 const SHARED = 'setup dom crashes drops maxDepth maxStates maxSeconds first trace save json'.split(' ');
 
 /** Adds the options with which `check` and `sim` take an ordinary machine. */
@@ -22,7 +22,15 @@ export const withAppOptions = (command: Command): Command =>
     .option('--waits <ms>', 'pauses to try for code that reads the clock, separated by commas, or "none"', (text) =>
       text === 'none' ? [] : text.split(',').map((each) => wholeNumber(1, Number.MAX_SAFE_INTEGER)(each)),
     )
-    .option('--draws <count>', 'sequences of random numbers to try in each step that draws', wholeNumber(1, 10_000));
+    .option('--draws <count>', 'sequences of random numbers to try in each step that draws', wholeNumber(1, 10_000))
+    .option('--strict', 'exit with status 1 on warnings and unreached states too')
+    .option('--assumptions', 'print each assumption with its places, instead of one line for each kind')
+    .addOption(
+      new Option('--lines', 'print only the findings, as "file:line: message", for editors').conflicts([
+        'json',
+        'assumptions',
+      ]),
+    );
 
 /** Runs `check` or `sim` if the argument names an ordinary machine. Returns false for a protocol. */
 export async function runIfMachine(reference: string, command: Command, output: Output): Promise<boolean> {
@@ -40,7 +48,7 @@ export async function runIfMachine(reference: string, command: Command, output: 
 export async function runIfProject(folder: string, command: Command, output: Output): Promise<boolean> {
   const isFolder = existsSync(folder) && statSync(folder).isDirectory();
   if (isSpecificationName(folder) || !isFolder || specificationIn(folder)) return false;
-  refuseFlags(command, 'a folder of machines', (name) => ![...SHARED, ...MACHINE_BOUNDS].includes(name));
+  refuseFlags(command, 'a folder of machines', (name) => ![...SHARED, ...MACHINE_OR_FOLDER].includes(name));
   const { runProjectCheck } = await import('../project/run.ts');
   process.exitCode = await runProjectCheck(folder, command.opts(), output);
   return true;

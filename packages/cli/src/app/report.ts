@@ -2,20 +2,22 @@ import { forTerminal } from '@synod/terminal/escape';
 import { countWithNoun, failureLine, paint, shellQuote, successLine } from '@synod/terminal/output';
 import type { AppOptions, AppResult } from '@synod/testgen';
 import {
+  countReached,
   DEFAULT_RUN_LENGTH,
   describeAppFailure,
-  describeAssumption,
   describePropertyExplanation,
   describeReach,
   describeStory,
+  describeUnreached,
   withoutInternalIds,
 } from '@synod/testgen/internal';
 import type { AppCommandOptions, AppReport } from '@synod/workbench/check/app';
 import { verdictLine } from '../verdict.ts';
+import { listAssumptions, summariseAssumptions } from './assumptions.ts';
 
-const dim = (line: string) => paint('dim', forTerminal(line), process.stdout);
+export const dim = (line: string) => paint('dim', forTerminal(line), process.stdout);
 
-const SHOWN_PLACES = 6;
+export const ASSUMPTIONS_HINT = ' (--assumptions lists them in full)';
 
 export const RULE_EXAMPLE = `  export const properties = [{ name: 'Not negative', kind: 'always', holds: (s) => s.context.count >= 0 }];`;
 const NO_RULE = [
@@ -25,38 +27,55 @@ const NO_RULE = [
 
 export const describeGaps = ({ gaps }: AppResult): readonly string[] => forTerminal(gaps.map(withoutInternalIds));
 
-function describeAssumptions({ runs, states, steps, assumptions, unreached }: AppResult): readonly string[] {
+function describeAssumptions({ runs, states, steps, assumptions }: AppResult, isFull = false): readonly string[] {
   const size = [
     runs && countWithNoun(runs, 'random run'),
     countWithNoun(states, 'state'),
     countWithNoun(steps, 'step'),
   ];
   return [
-    `${size.filter(Boolean).join(', ')}. The verdict rests on these assumptions:`,
-    ...assumptions.map((each, at) => {
-      const kind = each.kind === assumptions[at - 1]?.kind ? '' : each.kind;
-      return `  ${kind.padEnd(8)}${describeAssumption(each, SHOWN_PLACES)}`;
-    }),
-    ...(unreached.length > 0 ? [`No step ended in: ${unreached.join(', ')}.`] : []),
-  ].map(withoutInternalIds);
+    `${size.filter(Boolean).join(', ')}. The verdict rests on these assumptions${isFull ? '' : ASSUMPTIONS_HINT}:`,
+    ...(isFull ? listAssumptions(assumptions) : summariseAssumptions(assumptions)),
+  ];
+}
+
+/** Formats what the user must act on, most important first. */
+export const describeProblems = (report: AppReport, flags: AppCommandOptions): readonly string[] => [
+  ...describeFindings(report, flags),
+  ...describeGaps(report),
+  // After a violation, the search may have ended before it could reach a state.
+  ...(report.verdict === 'violated' ? [] : forTerminal(describeUnreached(report).map(withoutInternalIds))),
+  ...(report.strictFailure === undefined ? [] : [failureLine(report.strictFailure)]),
+];
+
+function describeProperty({ name, verdict }: AppResult['properties'][number]): readonly string[] {
+  if (verdict === 'violated') return [];
+  return [
+    verdict === 'unknown' ? `? ${name}` : successLine(verdict === 'passed' ? `${name} (in the runs taken)` : name),
+  ];
 }
 
 /** Formats the result of one machine. */
-export const describeAppReport = (report: AppReport, options: AppOptions, flags: AppCommandOptions): string =>
-  [
-    ...describeAssumptions(report).map(dim),
-    ...forTerminal(report.properties).flatMap(
-      ({ name, verdict }) =>
-        ({ holds: successLine(name), passed: successLine(name), unknown: `? ${name}`, violated: [] })[verdict],
-    ),
-    ...(report.hasRules ? [] : NO_RULE),
-    ...describeGaps(report),
-    ...describeFindings(report, flags),
+export function describeAppReport(report: AppReport, options: AppOptions, flags: AppCommandOptions): readonly string[] {
+  const problems = describeProblems(report, flags);
+  const isViolated = report.verdict === 'violated';
+  return [
+    ...problems,
+    ...(problems.length > 0 ? [''] : []),
+    ...describeAssumptions(report, flags.assumptions).map(dim),
+    ...(isViolated ? [] : [`Reached ${countReached(report)} of the chart.`]),
+    ...forTerminal(report.properties).flatMap(describeProperty),
+    ...(report.hasRules || isViolated ? [] : NO_RULE),
     describeVerdict(report, options),
-  ].join('\n');
+  ];
+}
+
+/** The field `verdict` of a result with `seeds` says `holds`, but a report never calls random runs that. */
+export const shownVerdictOf = ({ verdict, runs }: AppResult): AppResult['verdict'] =>
+  runs && verdict === 'holds' ? 'passed' : verdict;
 
 /** Formats the violations and the warnings, each with its place and its run. */
-export function describeFindings(
+function describeFindings(
   { failures, warnings }: AppReport,
   { trace, setup, dom }: AppCommandOptions,
 ): readonly string[] {
@@ -82,19 +101,21 @@ export function describeFindings(
   ];
 }
 
-function describeVerdict(result: AppResult, options: AppOptions): string {
+function describeVerdict(result: AppReport, options: AppOptions): string {
   const { verdict, runs, states, gaps, warnings } = result;
   const { maxEvents, maxDepth = DEFAULT_RUN_LENGTH } = options;
-  return verdictLine(runs && verdict === 'holds' ? 'passed' : verdict, [
+  return verdictLine(shownVerdictOf(result), [
+    verdict === 'passed' && 'not a complete search',
     describeReach(result),
-    runs
+    runs && options.seeds
       ? `${countWithNoun(runs, 'random run')} of at most ${countWithNoun(maxDepth, 'step')}`
       : countWithNoun(states, 'state'),
     maxEvents !== undefined && `at most ${countWithNoun(maxEvents, 'event')} in a run`,
     !!options.lateMs && `timers up to ${options.lateMs} ms late`,
     options.deploy && 'faults as listed above',
-    verdict === 'holds' && 'under the assumptions above',
+    (verdict === 'holds' || verdict === 'passed') && 'under the assumptions above',
     warnings.length > 0 && countWithNoun(warnings.length, 'warning'),
     gaps.length > 0 && `${countWithNoun(gaps.length, 'gap')}, listed above`,
+    result.strictFailure !== undefined && 'the strict check fails',
   ]);
 }

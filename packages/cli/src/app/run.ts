@@ -1,7 +1,7 @@
 import { forTerminal } from '@synod/terminal/escape';
 import { interruptible } from '@synod/terminal/interrupt';
 import { usageError } from '@synod/terminal/options';
-import { countWithNoun, type Output } from '@synod/terminal/output';
+import { countWithNoun, EXIT, type Output } from '@synod/terminal/output';
 import { createStatusLine } from '@synod/terminal/progress';
 import { showModuleOutput } from '@synod/terminal/stdout';
 import {
@@ -14,6 +14,7 @@ import {
 import { loadAppSource } from '@synod/workbench/load/app-source';
 import { fileNameOf } from '@synod/workbench/saved-runs/save';
 import { VERDICT_EXIT } from '../verdict.ts';
+import { diagnosticsOf, printReport } from './diagnostics.ts';
 import { describeAppReport } from './report.ts';
 
 const DEFAULT_SEEDS = '1..200';
@@ -43,6 +44,7 @@ export async function runAppCheck(
   });
   const report = shownReport(found, source, flags);
   await showModuleOutput();
-  output.result(describeAppReport(report, appOptionsOf(source, flags), flags), report);
-  return VERDICT_EXIT[report.verdict];
+  const lines = describeAppReport(report, { ...appOptionsOf(source, flags), ...random }, flags);
+  printReport({ lines, json: report, diagnostics: diagnosticsOf(report) }, flags, output);
+  return report.strictFailure === undefined ? VERDICT_EXIT[report.verdict] : EXIT.failed;
 }

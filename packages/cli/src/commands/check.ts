@@ -10,8 +10,9 @@ import { NATS_EXIT_STATUS_HELP } from './worker.ts';
 const LARGEST = Number.MAX_SAFE_INTEGER;
 
 const EXAMPLES = `
-For a search that is too large, use synod sim. For many different values, use synod property.
-A folder passes only if each of its machines holds. Warnings do not change the exit status.
+A machine "holds" after a complete search. One that is too large for that has "passed" if the runs
+taken have no violation. Both give status 0, and a folder needs one of them for each machine.
+In GitHub Actions, findings become annotations. For many different values, use synod property.
 
 Examples:
   synod check src/                        (every XState machine in a folder)
@@ -24,7 +25,8 @@ Examples:
   synod check ./lease.ts --model small`;
 
 const FLAG_GROUPS = {
-  'For a machine:': '--properties --cases --outside --max-events --max-values --waits --draws',
+  'For a machine:': '--properties --cases --outside --max-events --max-values --waits --draws --complete',
+  'Report, for a machine or a folder:': '--strict --assumptions --lines',
   'Faults and limits, for a machine or a protocol:': '--crashes --drops --max-depth --max-states --max-seconds --first',
   'Results:': '--save --no-save --no-trace --json',
   'For a protocol:': '--model --all-models --nodes --mutant --partition --duplicates --property',
@@ -57,6 +59,7 @@ export function addCheckCommand(program: Command): void {
     )
     .option('--duplicates <count>', "maximum number of duplicated messages; default: the model's", wholeNumber(0, 100));
   withAppOptions(addSearchOptions(command))
+    .option('--complete', 'demand a complete search: no bounds but yours, and never the verdict "passed"')
     .option('--no-trace', 'do not print counterexamples')
     .option(
       '--save <file>',
@@ -70,7 +73,7 @@ export function addCheckCommand(program: Command): void {
     )
     .option('--json', 'print JSON')
     .addHelpText('after', EXAMPLES)
-    .addHelpText('after', verdictHelp() + NATS_EXIT_STATUS_HELP)
+    .addHelpText('after', verdictHelp('a property is violated, or --strict fails') + NATS_EXIT_STATUS_HELP)
     .action(async (protocol: string | undefined, options: CheckCommandOptions) => {
       const output = new Output(options.json === true);
       if (protocol === undefined) return list(output);

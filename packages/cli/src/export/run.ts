@@ -85,7 +85,7 @@ const isMachine = (source: string): boolean =>
 
 async function chartText(format: ChartFormat, source: string, options: ExportOptions, output: Output): Promise<string> {
   const library = await import('@synod/inspector/export');
-  const remark = (text: string): void => output.remark(text);
+  const remark = (text: string): void => output.remark(forTerminal(text));
   const { actor: [actor] = [], role, to } = options;
   const found = isMachine(source)
     ? { chart: await machineChart(source, role), actors: [] }

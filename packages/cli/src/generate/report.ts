@@ -130,7 +130,7 @@ function oncePerPlace(unreached: readonly UncoveredTarget[]) {
 /** Reports whether the file was written. */
 export function describeFileChange(file: string | undefined, changed: boolean, check: boolean): readonly string[] {
   if (file === undefined) return [];
-  if (!changed) return [`${file} is up to date.`];
+  if (!changed) return [`${forTerminal(file)} is up to date.`];
   return forTerminal([
     check ? `${file} is out of date; run the command without --check to update it.` : `Wrote ${file}.`,
   ]);

@@ -2,11 +2,13 @@ import { truncateText } from '@synod/protocol/internal/trace';
 import { forTerminal } from '@synod/terminal/escape';
 import { countWithNoun, formatCount, formatTable, paint } from '@synod/terminal/output';
 import type { FoundMachine, ProjectMachines } from '@synod/testgen/internal';
-import { describeReach } from '@synod/testgen/internal';
+import { countReached, describeReach } from '@synod/testgen/internal';
 import type { AppCommandOptions, AppReport } from '@synod/workbench/check/app';
 import type { MachineOutcome } from '@synod/workbench/check/process';
 import { INTERRUPTED } from '@synod/workbench/process/task-process';
-import { describeFindings, describeGaps, RULE_EXAMPLE } from '../app/report.ts';
+import { listAssumptions, summariseAssumptions } from '../app/assumptions.ts';
+import { type Diagnostic, diagnosticsOf } from '../app/diagnostics.ts';
+import { ASSUMPTIONS_HINT, describeGaps, describeProblems, dim, RULE_EXAMPLE, shownVerdictOf } from '../app/report.ts';
 import { verdictLine } from '../verdict.ts';
 
 export type MachineRow = FoundMachine & MachineOutcome;
@@ -21,12 +23,21 @@ const HEADER = ['MACHINE', 'FILE', 'VERDICT', 'STATES', 'WARNINGS', 'REASON'];
 const COLOURS = { violated: 'red', unknown: 'yellow', unchecked: 'yellow', VERDICT: 'bold' } as const;
 const REASON_WIDTH = 60;
 
-/** Formats the findings of each machine, the table, and the verdict. */
-export function describeProject(report: ProjectReport, flags: AppCommandOptions): string {
+export const verdictOfRow = (row: MachineRow) => (row.verdict === 'unchecked' ? row.verdict : shownVerdictOf(row));
+
+export const failsStrictly = (row: MachineRow): boolean => 'strictFailure' in row;
+
+export function diagnosticsOfRow(row: MachineRow): readonly Diagnostic[] {
+  if (row.verdict !== 'unchecked') return diagnosticsOf(row);
+  const { file, line = 1, reason } = row;
+  return reason === INTERRUPTED ? [] : [{ severity: 'error', file, line, message: `Not checked: ${reason}` }];
+}
+
+/** Formats the findings of each machine, the assumptions, the table, and the verdict. */
+export function describeProject(report: ProjectReport, flags: AppCommandOptions): readonly string[] {
   const { folder, verdict, files, excluded, machines } = report;
-  const dim = (line: string) => paint('dim', forTerminal(line), process.stdout);
-  const counts = ['holds', 'violated', 'unknown', 'unchecked'].flatMap((name) => {
-    const { length } = machines.filter((each) => each.verdict === name);
+  const counts = ['holds', 'passed', 'violated', 'unknown', 'unchecked'].flatMap((name) => {
+    const { length } = machines.filter((each) => verdictOfRow(each) === name);
     return length > 0 ? `${length} ${name === 'holds' && length > 1 ? 'hold' : name}` : [];
   });
   const checked = machines.filter((each) => each.verdict !== 'unchecked');
@@ -34,7 +45,8 @@ export function describeProject(report: ProjectReport, flags: AppCommandOptions)
   const bare = checked.filter(({ hasRules }) => !hasRules).length;
   const noRule = `Only the built-in rules were checked for ${countWithNoun(bare, 'machine')}. Export your own beside a machine:`;
   return [
-    ...machines.flatMap((row) => describeMachine(row, flags)),
+    ...machines.toSorted((a, b) => urgencyOf(b) - urgencyOf(a)).flatMap((row) => describeMachine(row, flags)),
+    ...describeAssumptions(checked, flags).map(dim),
     machines.length > 0
       ? formatTable([HEADER, ...machines.map(cellsOf)], (cells) => COLOURS[cells[2] as keyof typeof COLOURS])
       : forTerminal(`No file below ${folder} calls createMachine, and the folder has no specification of a protocol.`),
@@ -46,11 +58,31 @@ export function describeProject(report: ProjectReport, flags: AppCommandOptions)
         : `no machine in ${countWithNoun(files, 'source file')}`,
       warnings > 0 && countWithNoun(warnings, 'warning'),
       flags.maxEvents !== undefined && `at most ${countWithNoun(flags.maxEvents, 'event')} in a run`,
-      checked.length > 0 && 'each under the assumptions that "synod check FILE#MACHINE" prints',
+      checked.length > 0 && 'under the assumptions above',
+      machines.some(failsStrictly) && 'the strict check fails',
     ]),
-  ].join('\n');
+  ];
 }
 
+/** Violations come first, then the other causes of a failing status, then warnings. */
+function urgencyOf(row: MachineRow): number {
+  if (row.verdict === 'violated') return 3;
+  if (row.verdict === 'unchecked' || row.verdict === 'unknown' || failsStrictly(row)) return 2;
+  return row.warnings.length > 0 ? 1 : 0;
+}
+
+function describeAssumptions(rows: readonly (FoundMachine & AppReport)[], flags: AppCommandOptions): readonly string[] {
+  if (rows.length === 0) return [];
+  if (flags.assumptions)
+    return rows.flatMap((row) => [`Assumptions of ${titleOf(row)}:`, ...listAssumptions(row.assumptions), '']);
+  return [
+    `Each verdict rests on some of these assumptions${ASSUMPTIONS_HINT}:`,
+    ...summariseAssumptions(rows.flatMap(({ assumptions }) => assumptions)),
+    '',
+  ];
+}
+
+const titleOf = (row: MachineRow): string => (row.name === undefined ? placeOf(row) : `${row.file}#${row.name}`);
 const placeOf = ({ file, line }: MachineRow): string => (line === undefined ? file : `${file}:${line}`);
 
 function describeMachine(row: MachineRow, flags: AppCommandOptions): readonly string[] {
@@ -58,22 +90,17 @@ function describeMachine(row: MachineRow, flags: AppCommandOptions): readonly st
   const lines =
     row.verdict === 'unchecked'
       ? [forTerminal(row.code === undefined ? row.reason : `${row.code}: ${row.reason}`)]
-      : [...forTerminal(row.notes), ...describeGaps(row), ...describeFindings(row, flags), ...describeUnreached(row)];
-  const title = row.name === undefined ? placeOf(row) : `${row.file}#${row.name}`;
-  return lines.length > 0 ? [paint('bold', forTerminal(title), process.stdout), ...lines, ''] : [];
+      : [...describeProblems(row, flags), ...forTerminal(row.notes)];
+  return lines.length > 0 ? [paint('bold', forTerminal(titleOf(row)), process.stdout), ...lines, ''] : [];
 }
 
-/** After a violation, the search may have ended before it could reach a state. */
-const describeUnreached = ({ verdict, unreached }: AppReport): readonly string[] =>
-  verdict !== 'violated' && unreached.length > 0 ? [forTerminal(`No step ended in: ${unreached.join(', ')}.`)] : [];
-
 function cellsOf(row: MachineRow): readonly string[] {
-  const start = [row.name ?? '-', placeOf(row), row.verdict];
+  const start = [row.name ?? '-', placeOf(row), verdictOfRow(row)];
   const firstClause = (text = '') => truncateText(text.split(/[.;](?: |$)|, and |\n/)[0] as string, REASON_WIDTH);
   if (row.verdict === 'unchecked') return [...start, '-', '-', row.code ?? firstClause(row.reason)];
   const violated = [...new Set(row.failures.map(({ property }) => JSON.stringify(property)))].join(', ');
   const reason = violated
     ? truncateText(`violates ${violated}`, REASON_WIDTH)
     : (describeReach(row) ?? firstClause(describeGaps(row)[0]));
-  return [...start, formatCount(row.states), String(row.warnings.length), reason];
+  return [...start, formatCount(row.states), String(row.warnings.length), reason || `reached ${countReached(row)}`];
 }

@@ -3,15 +3,23 @@ import { join, parse, resolve } from 'node:path';
 import { compileForOthers, remoteCompiler } from '@synod/files/internal/modules';
 import { forTerminal } from '@synod/terminal/escape';
 import { interruptible } from '@synod/terminal/interrupt';
-import { countWithNoun, type Output } from '@synod/terminal/output';
+import { countWithNoun, EXIT, type Output } from '@synod/terminal/output';
 import { createProgressBar } from '@synod/terminal/progress';
 import { type FoundMachine, findMachines } from '@synod/testgen/internal';
 import { TypeProcess } from '@synod/testgen/internal/types';
 import type { AppCommandOptions } from '@synod/workbench/check/app';
 import { CheckProcess, type MachineOutcome } from '@synod/workbench/check/process';
 import { INTERRUPTED } from '@synod/workbench/process/task-process';
+import { printReport } from '../app/diagnostics.ts';
 import { VERDICT_EXIT } from '../verdict.ts';
-import { describeProject, type MachineRow, type ProjectReport } from './report.ts';
+import {
+  describeProject,
+  diagnosticsOfRow,
+  failsStrictly,
+  type MachineRow,
+  type ProjectReport,
+  verdictOfRow,
+} from './report.ts';
 
 /** Each search can take a gigabyte of memory. */
 const MAX_PROCESSES = 4;
@@ -23,12 +31,19 @@ export async function runProjectCheck(folder: string, flags: AppCommandOptions, 
   remoteCompiler.compile = compileForOthers;
   const { machines: found, files, excluded } = findMachines(folder);
   const machines = await interruptible((signal) => checkAll(found, first, flags, signal, output));
-  const verdicts = machines.map(({ verdict }) => verdict);
-  const holds = verdicts.length > 0 && verdicts.every((each) => each === 'holds');
-  const verdict = verdicts.includes('violated') ? 'violated' : holds ? 'holds' : 'unknown';
+  const verdict = verdictOfFolder(machines);
   const report: ProjectReport = { folder, verdict, files, excluded, machines };
-  output.result(describeProject(report, flags), report);
-  return VERDICT_EXIT[verdict];
+  const diagnostics = machines.flatMap(diagnosticsOfRow);
+  printReport({ lines: describeProject(report, flags), json: report, diagnostics }, flags, output);
+  return machines.some(failsStrictly) ? EXIT.failed : VERDICT_EXIT[verdict];
+}
+
+/** A folder gets the weakest verdict of its machines. */
+function verdictOfFolder(machines: readonly MachineRow[]): ProjectReport['verdict'] {
+  const verdicts = new Set(machines.map(verdictOfRow));
+  if (verdicts.has('violated')) return 'violated';
+  if (verdicts.size === 0 || verdicts.has('unknown') || verdicts.has('unchecked')) return 'unknown';
+  return verdicts.has('passed') ? 'passed' : 'holds';
 }
 
 async function checkAll(

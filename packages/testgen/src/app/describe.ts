@@ -207,9 +207,23 @@ export function describeReach({ verdict, depth, gaps, warnings, runs }: AppResul
   return verdict === 'unknown' && !runs && bounds.length > 0 ? `no violation in runs ${bounds.join(', ')}` : undefined;
 }
 
-/** Formats the size and the bounds of a search. */
-export const describeAppCoverage = ({ runs, states, steps, bounds, unreached }: AppResult): readonly string[] => [
-  `${runs === undefined ? '' : `${counted(runs, 'random run')}, `}${counted(states, 'state')}, ${counted(steps, 'step')}.`,
-  ...bounds,
-  ...(unreached.length > 0 ? [`No step ended in: ${unreached.join(', ')}.`] : []),
+/** Counts the reached parts of the charts: `3 of 4 states and 5 of 5 transitions`. */
+export const countReached = ({ reached: { states, transitions } }: AppResult): string =>
+  `${states.reached} of ${counted(states.total, 'state')} and ${transitions.reached} of ${counted(transitions.total, 'transition')}`;
+
+/** Names the parts of the charts that no run has reached. */
+export const describeUnreached = ({ unreached, untaken }: AppResult): readonly string[] => [
+  ...(unreached.length > 0 ? [`States not reached: ${unreached.join(', ')}.`] : []),
+  ...(untaken.length > 0 ? [`Transitions not taken: ${untaken.join('; ')}.`] : []),
 ];
+
+/** Formats the size, the bounds and the reach of a search. */
+export function describeAppCoverage(result: AppResult): readonly string[] {
+  const { runs, states, steps, bounds } = result;
+  return [
+    `${runs === undefined ? '' : `${counted(runs, 'random run')}, `}${counted(states, 'state')}, ${counted(steps, 'step')}.`,
+    ...bounds,
+    `Reached ${countReached(result)}.`,
+    ...describeUnreached(result),
+  ];
+}

@@ -7,13 +7,15 @@ import {
   savedRunOf,
   searchLoadedMachine,
   shownAppRun,
+  strictFailureOf,
 } from '@synod/testgen/internal';
 import type { AppSource } from '../load/app-source.ts';
 import { saveMachineRun } from '../saved-runs/save.ts';
+import { type Omission, omissionsOf } from './omissions.ts';
 
-/** The options that a replay needs too, and those that only limit the search. */
+/** The options that a replay needs too, and those that only concern the search. */
 const SETTINGS = ['crashes', 'drops', 'maxEvents', 'outside', 'waits', 'draws'] as const;
-const LIMITS = ['maxValues', 'maxDepth', 'maxStates', 'maxSeconds', 'first'] as const;
+const LIMITS = ['maxValues', 'maxDepth', 'maxStates', 'maxSeconds', 'first', 'complete', 'strict'] as const;
 
 export interface AppCommandOptions extends Pick<AppOptions, (typeof SETTINGS | typeof LIMITS)[number]> {
   readonly properties?: string;
@@ -24,6 +26,8 @@ export interface AppCommandOptions extends Pick<AppOptions, (typeof SETTINGS | t
   readonly seeds?: string;
   readonly save?: string | boolean;
   readonly trace?: string | boolean;
+  readonly assumptions?: boolean;
+  readonly lines?: boolean;
 }
 
 const pick = <T extends object, K extends keyof T>(from: T, keys: readonly K[]) =>
@@ -34,6 +38,9 @@ export interface AppReport extends AppFindings {
   readonly machine: string;
   readonly module: string;
   readonly failures: readonly (AppFindings['failures'][number] & { readonly replay: string | null })[];
+  readonly omissions: readonly Omission[];
+  /** Why the option `strict` fails a check that has no violation. */
+  readonly strictFailure?: string;
   /** Whether the user has given properties. */
   readonly hasRules: boolean;
   /** Remarks on how the machine was loaded. */
@@ -74,7 +81,18 @@ export async function checkAppSource(
     };
   });
   const hasRules = Boolean(source.options.properties?.length);
-  return { machine: machine.id, module, ...result, failures, hasRules, notes: loadingNotesOf(source), wallSeconds };
+  const strictFailure = options.strict && result.verdict !== 'violated' && strictFailureOf(result);
+  return {
+    machine: machine.id,
+    module,
+    ...result,
+    failures,
+    omissions: omissionsOf(result, source),
+    ...(strictFailure && { strictFailure }),
+    hasRules,
+    notes: loadingNotesOf(source),
+    wallSeconds,
+  };
 }
 
 /** Returns a report without the secrets of its runs, to be printed. */

@@ -14,6 +14,7 @@ import {
   App,
   type AppTransition,
   ChartSource,
+  countReached,
   describeAssumption,
   followSteps,
   withoutInternalIds,
@@ -57,6 +58,9 @@ export async function checkForPage(
   return {
     verdict: report.verdict,
     states: report.states,
+    reached: countReached(report),
+    untaken: report.untaken.map(withoutInternalIds),
+    strictFailure: report.strictFailure,
     rules: report.properties.map(({ name }) => name),
     assumptions: report.assumptions.map((each) => withoutInternalIds(describeAssumption(each, SHOWN_PLACES))),
     gaps: report.gaps.map(withoutInternalIds),
@@ -114,7 +118,8 @@ function playedRunOf(
 function unreachedOf({ roots }: App, { subjects }: AppSource, report: AppReport): readonly MachineFinding[] {
   const code = new ChartSource(subjects.module, subjects.name);
   const machines = [...new Set(roots.flatMap(machineAndDescendants))];
-  const doubt = report.gaps.length > 0 ? ' The search was not complete, so this is no proof.' : '';
+  const doubt =
+    report.gaps.length > 0 || report.verdict === 'passed' ? ' The search was not complete, so this is no proof.' : '';
   return report.unreached.flatMap((id) => {
     const owners = machines.filter((machine) => unlessThrown(() => machine.getStateNodeById(`#${id}`)));
     const [machine] = owners;

@@ -1,0 +1,80 @@
+// The findings of a check in the formats of editors and of GitHub Actions.
+import { realpathSync } from 'node:fs';
+import { relative } from 'node:path';
+import { stripVTControlCharacters } from 'node:util';
+import { joinEscaped } from '@synod/protocol/internal/values';
+import { unlessThrown } from '@synod/statechart/internal';
+import { forTerminal } from '@synod/terminal/escape';
+import { type Output, withSlashes } from '@synod/terminal/output';
+import { writeOut } from '@synod/terminal/stdout';
+import { describeAppFailure, describeStory, withoutInternalIds } from '@synod/testgen/internal';
+import type { AppCommandOptions, AppReport } from '@synod/workbench/check/app';
+
+/** A finding at a line of a file. An error is one that makes the command fail. */
+export interface Diagnostic {
+  readonly severity: 'error' | 'warning';
+  readonly file: string;
+  readonly line: number;
+  readonly message: string;
+  /** The run that leads to the finding. */
+  readonly details?: readonly string[];
+}
+
+export function diagnosticsOf({ failures, warnings, omissions, strictFailure }: AppReport): readonly Diagnostic[] {
+  const severity = strictFailure === undefined ? 'warning' : 'error';
+  return [
+    ...failures.map((failure): Diagnostic => {
+      const [message = '', ...details] = describeAppFailure(failure);
+      return { severity: 'error', file: failure.file, line: failure.line, message, details };
+    }),
+    ...warnings.map(
+      ({ file, line, message, story }): Diagnostic => ({
+        severity,
+        file,
+        line,
+        message,
+        details: describeStory(story),
+      }),
+    ),
+    ...omissions.map(({ kind, ...rest }): Diagnostic => ({ severity: kind === 'gap' ? 'error' : severity, ...rest })),
+  ].map((each) => ({ ...each, message: withoutInternalIds(each.message) }));
+}
+
+const editorLineOf = ({ file, line, severity, message }: Diagnostic): string =>
+  `${file}:${line}: ${severity}: ${message}`;
+
+/** Formats a workflow command. GitHub needs the path from the root of the repository, which is the workspace. */
+function annotationOf({ file, line, severity, message, details = [] }: Diagnostic, hasRun: boolean): string {
+  const real = (path: string) => unlessThrown(() => realpathSync(path)) ?? path;
+  const path = forTerminal(withSlashes(relative(real(process.env.GITHUB_WORKSPACE ?? '.'), real(file))));
+  const text = joinEscaped([message, ...(hasRun ? details : [])]).replaceAll(/[%\n]/g, encodeURIComponent);
+  return `::${severity} file=${path.replaceAll(/[%:,]/g, encodeURIComponent)},line=${line},title=Synod::${text}\n`;
+}
+
+interface PrintedReport {
+  /** The last line is the verdict. */
+  readonly lines: readonly string[];
+  readonly json: object;
+  readonly diagnostics: readonly Diagnostic[];
+}
+
+/** Prints the report of a machine or a folder in the format that the flags ask for, and annotates a workflow. */
+export function printReport(
+  { lines, json, diagnostics }: PrintedReport,
+  flags: AppCommandOptions,
+  output: Output,
+): void {
+  // Several machines can share a child, and so its findings.
+  const distinct = new Map(diagnostics.map((each) => [editorLineOf(each), each]));
+  if (process.env.GITHUB_ACTIONS === 'true') {
+    const commands = [...distinct.values()].map((each) => annotationOf(each, flags.trace !== false)).join('');
+    // The runner reads both streams. These are the only commands that must not be escaped.
+    if (output.isJson || flags.lines) process.stderr.write(commands);
+    else writeOut(Buffer.from(commands));
+  }
+  if (!flags.lines) output.result(lines.join('\n'), json);
+  else {
+    if (distinct.size > 0) output.result(joinEscaped([...distinct.keys()]), json);
+    output.remark(stripVTControlCharacters(lines.at(-1) ?? ''));
+  }
+}

@@ -1,0 +1,89 @@
+/** @module-tag exhaustive */
+
+import { join } from 'node:path';
+import { appFolder } from '@synod/test-support/app-folder';
+import { MAIN, startCommandWith } from '@synod/test-support/command/synod';
+import { describe, expect, it } from 'vitest';
+
+const moduleOf = (config: string, rest = '') =>
+  `import { assign, createMachine, fromPromise } from 'xstate';\nexport const app = createMachine(${config});\n${rest}`;
+const THROWS = moduleOf(`{ id: 'job', entry: function greet() {},
+  on: { GO: { actions: assign(({ context }) => context.missing['100%']) } } }`);
+const UNREACHED = moduleOf(`{ id: 'door', initial: 'a', states: { a: { on: { GO: 'b' } }, b: {},
+  lost: {} } }`);
+
+function run(folder: string, args: readonly string[], env = {}) {
+  const prelude = `data:text/javascript,Object.assign(process.env,${JSON.stringify(env)})`;
+  return startCommandWith(process.execPath, ['--import', prelude, MAIN, ...args], undefined, folder).ended;
+}
+
+describe.each(['a.mjs', '.'])('synod check %s', (target) => {
+  const check = (text: string, ...flags: string[]) => run(appFolder({ 'a.mjs': text }), ['check', target, ...flags]);
+
+  it('prints the finding first and once, and then one line for each kind of assumption', async () => {
+    const { out } = await check(THROWS);
+    expect(out).toMatch(/^(a.mjs#app\n)?✗ "No errors are thrown" is violated/);
+    expect(out.match(/100%/g)).toHaveLength(1);
+    expect(out).toMatch(/in full\):\n {2}events .*GO.\n {2}code {4}1 custom action not run. Guards .*\n(?! {3})/);
+    expect((await check(THROWS, '--assumptions')).out).toMatch(/not run: greet at a.mjs:2.\n {10}Guards/);
+  });
+
+  it('says what it has reached, and fails on the rest if the module is strict', async () => {
+    const { code, out } = await check(`${UNREACHED}export const check = { strict: true };`);
+    expect(out).toContain('States not reached: door.lost.\n✗ The strict check fails on 1 unreached state.');
+    expect(out).toMatch(/reached 2 of 3 states and 1 of 1 transition/i);
+    expect(code).toBe(1);
+  });
+
+  it.each([
+    [THROWS, [], 1, /^a.mjs:3: error: "No errors are thrown" is violated .*$/],
+    [UNREACHED, [], 0, /^a.mjs:3: warning: No run reached the state door.lost.$/],
+    [UNREACHED, ['--strict'], 1, /^a.mjs:3: error: No run reached the state door.lost.$/],
+    [moduleOf('{}'), [], 3, /^a.mjs:2: error: No verdict: No step was possible.*$/],
+  ])('prints only the findings with --lines: case %#', async (text, flags, status, line) => {
+    const { code, out, err } = await check(text, '--lines', ...flags);
+    expect(out.trimEnd()).toMatch(line);
+    expect(err).toContain('Verdict: ');
+    expect(code).toBe(status);
+  });
+
+  it('annotates a workflow with paths from its workspace, and keeps JSON valid', async () => {
+    const root = appFolder({ 'my,app/a.mjs': THROWS });
+    const env = { GITHUB_ACTIONS: 'true', GITHUB_WORKSPACE: root };
+    const annotations = [expect.stringMatching(/^::error file=my%2Capp\/a.mjs,line=3,title=Synod::.*100%25.*%0A.*GO/)];
+    expect((await run(join(root, 'my,app'), ['check', target], env)).out.match(/^::.*/gm)).toEqual(annotations);
+    const { out, err } = await run(join(root, 'my,app'), ['check', target, '--json'], env);
+    expect(JSON.parse(out)).toMatchObject({ verdict: 'violated' });
+    expect(err.match(/^::.*/gm)).toEqual(annotations);
+  });
+});
+
+it('shows control characters and workflow commands as text, in names, values, errors and paths', async () => {
+  const text = '::notice::\x1b[31m\r\nFORGED ##[error]';
+  const file = 'a\x1b[31m\nFORGED.mjs';
+  const folder = appFolder({
+    'broken.mjs': moduleOf('{}', `throw new Error(${JSON.stringify(text)});`),
+    [file]: `const text = ${JSON.stringify(text)}; console.log(text);${moduleOf(
+      `{ id: text, context: { line: '' }, initial: 'a', states: { a: {}, [text]: {} }, on: {
+        [text]: { actions: [text, assign({ line: text })] }, FAIL: { actions: assign(() => { throw new Error(text); }) } } }`,
+      `export const properties = [{ name: text, about: text, kind: 'always', holds: (s) => s.context.line === '' }];`,
+    )}`,
+  });
+  for (const args of [
+    ['check', file, '--assumptions', '--save', `${file}.json`],
+    ['replay', `${file}.json`],
+    ['check', file, '--json'],
+    ['check', '.'],
+    ['check', '.', '--lines'],
+    ['check', 'broken.mjs'],
+    ['sim', file, '--seed', '1'],
+    ['property', file, '--seed', '1'],
+    ['generate', file, '--out', `${file}.test.mjs`],
+  ]) {
+    const { code, out, err } = await run(folder, args, { GITHUB_ACTIONS: 'true' });
+    const printed = `${out}\n${err}`;
+    expect(code === 2, printed).toBe(args.includes('broken.mjs'));
+    expect(printed).toContain('FORGED');
+    expect(printed).not.toMatch(/(?!\n)\p{Cc}|^\s*(FORGED|::notice)|##\[/mu);
+  }
+});
