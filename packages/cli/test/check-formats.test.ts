@@ -47,6 +47,17 @@ describe.each(['a.mjs', '.'])('synod check %s', (target) => {
     expect(code).toBe(status);
   });
 
+  it('calls a sample of the runs passed, unless --complete demands all', async () => {
+    const folder = appFolder({
+      'a.mjs': UNREACHED.replace("GO: 'b'", "GO: [{ guard: () => Math.random() < 0.5, target: 'lost' }, 'b']"),
+      'b.mjs': UNREACHED,
+    });
+    const { code, out } = await run(folder, ['check', target]);
+    expect(out).toMatch(/reached 3 of 3 states and 2 of 2 transitions.*\nVerdict: passed /is);
+    expect(code).toBe(0);
+    expect(await run(folder, ['check', target, '--complete'])).toMatchObject({ code: 3 });
+  });
+
   it('annotates a workflow with paths from its workspace, and keeps JSON valid', async () => {
     const root = appFolder({ 'my,app/a.mjs': THROWS });
     const env = { GITHUB_ACTIONS: 'true', GITHUB_WORKSPACE: root };

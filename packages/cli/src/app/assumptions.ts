@@ -5,6 +5,7 @@ import { describeAssumption, withoutInternalIds } from '@synod/testgen/internal'
 type Assumption = AppResult['assumptions'][number];
 
 const SHOWN_NAMES = 6;
+const SHOWN_BOUNDS = 20;
 
 /** Short forms of the assumptions that most checks have, by their text. Any other assumption keeps its words. */
 const SHORT_FORMS = new Map<string, (count: (noun: string) => string) => string>([
@@ -46,4 +47,7 @@ export function summariseAssumptions(all: readonly Assumption[]): readonly strin
 
 const shorten = ({ kind, text, places }: Assumption): string =>
   SHORT_FORMS.get(text)?.((noun) => countWithNoun(places.length, noun)) ??
-  describeAssumption({ kind, text, places: places.map(({ name }) => ({ name })) }, SHOWN_NAMES);
+  describeAssumption(
+    { kind, text, places: places.map(({ name }) => ({ name })) },
+    kind === 'bounds' ? SHOWN_BOUNDS : SHOWN_NAMES,
+  );

@@ -54,7 +54,7 @@ async function checkAll(
   output: Output,
 ): Promise<readonly MachineRow[]> {
   const bar = createProgressBar(output, machines.length, 'machines');
-  const types = new TypeProcess(machines.flatMap(({ file, reason }) => (reason === undefined ? resolve(file) : [])));
+  const types = startTypes(machines, flags);
   const files = runFilesOf(machines, typeof flags.save === 'string' ? flags.save : 'synod-check.json');
   const rows: MachineRow[] = [];
   let done = 0;
@@ -83,6 +83,15 @@ async function checkAll(
   await Promise.all([first, ...others].map(work)).finally(bar.stop);
   types.stop();
   return rows;
+}
+
+/** Lets the compiler read the project while the other processes start. A setup module may write files for it first. */
+function startTypes(machines: readonly FoundMachine[], { setup }: AppCommandOptions): TypeProcess {
+  const loadable = machines.flatMap(({ file, name, reason }) => (reason ? [] : { file: resolve(file), name }));
+  const types = new TypeProcess(loadable.map(({ file }) => file));
+  const typed = loadable.find(({ file }) => /\.[cm]?tsx?$/.test(file));
+  if (typed && setup === undefined) types.read({ of: 'machine', ...typed }).catch(() => {});
+  return types;
 }
 
 /** Adds each machine's name to a path. The paths differ, also where a file system ignores case. */

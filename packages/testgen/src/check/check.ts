@@ -1,4 +1,5 @@
 import { SynodError } from '@synod/protocol';
+import { joinEscaped } from '@synod/protocol/internal/values';
 import type { AnyStateMachine, ContextFrom } from 'xstate';
 import { App } from '../app/app.ts';
 import { describeAppCoverage, describeAppFailure } from '../app/describe.ts';
@@ -62,14 +63,17 @@ export async function checkMachine<TMachine extends AnyStateMachine, TShared>(
 ): Promise<AppResult> {
   const result = await searchMachine(machine, options);
   const warnings = result.warnings.map(({ message }) => `Warning: ${withoutInternalIds(message)}`);
-  if (result.verdict === 'violated') throw new Error(result.failures.flatMap(describeAppFailure).join('\n'));
+  if (result.verdict === 'violated') throw new Error(joinEscaped(result.failures.flatMap(describeAppFailure)));
   if (result.verdict === 'unknown')
-    throw new SynodError('CHECK_INCOMPLETE', [...result.gaps, ...warnings, ...describeAppCoverage(result)].join('\n'));
+    throw new SynodError(
+      'CHECK_INCOMPLETE',
+      joinEscaped([...result.gaps, ...warnings, ...describeAppCoverage(result)]),
+    );
   if (result.verdict === 'passed' && !options.allowPassed)
-    throw new SynodError('CHECK_INCOMPLETE', [ONLY_PASSED, ...warnings, ...describeAppCoverage(result)].join('\n'));
+    throw new SynodError('CHECK_INCOMPLETE', joinEscaped([ONLY_PASSED, ...warnings, ...describeAppCoverage(result)]));
   const strictFailure = options.strict && strictFailureOf(result);
-  if (strictFailure) throw new Error([strictFailure, ...warnings, ...describeAppCoverage(result)].join('\n'));
+  if (strictFailure) throw new Error(joinEscaped([strictFailure, ...warnings, ...describeAppCoverage(result)]));
   // biome-ignore lint/suspicious/noConsole: a passing test has no other output
-  for (const warning of warnings) console.warn(`synod: ${warning}`);
+  for (const warning of warnings) console.warn(joinEscaped([`synod: ${warning}`]));
   return result;
 }
