@@ -228,6 +228,9 @@ catalogs:
     svelte:
       specifier: ^5.63.0
       version: 5.63.0
+    tinyglobby:
+      specifier: ^0.2.17
+      version: 0.2.17
     tinypool:
       specifier: ^2.2.0
       version: 2.2.0
@@ -355,6 +358,9 @@ importers:
       rxjs:
         specifier: ^7.8.2
         version: 7.8.2
+      tinyglobby:
+        specifier: ^0.2.17
+        version: 0.2.17
       tinypool:
         specifier: ^2.2.0
         version: 2.2.0
@@ -1124,6 +1130,9 @@ importers:
       magic-bytes.js:
         specifier: 'catalog:'
         version: 1.13.1
+      tinyglobby:
+        specifier: 'catalog:'
+        version: 0.2.17
 
   packages/kv:
     dependencies:

@@ -100,6 +100,7 @@ catalog:
   saxes: ^6.0.0
   simple-statistics: ^7.12.1
   svelte: ^5.63.0
+  tinyglobby: ^0.2.17
   tinypool: ^2.2.0
   tinyqueue: ^3.0.0
   typedoc: ^0.28.20

@@ -106,6 +106,7 @@ export {
 export { silenced } from './open/silenced.ts';
 export { firstSnapshot, type StartingPoint } from './open/starting-point.ts';
 export { guardOperatorOf } from './operator-of.ts';
+export { packageOfStandIn, packageStandIn } from './package-stand-in.ts';
 export { persistedSnapshotOf, restoredSnapshotOf } from './persisted.ts';
 export * from './play/player.ts';
 export * from './play/steps.ts';

@@ -7,7 +7,7 @@ const READERS = {
   conformance: 'instrument',
   'in-place': 'direct',
   interpreter: 'expressions facts interpreter scope syntax',
-  load: 'arguments chart-source module-syntax',
+  load: 'arguments chart-source module-syntax stand-in-flow',
   'load/project': 'find holder',
   mutation: 'formula',
   'payloads/decisions': 'conditions',

@@ -1,4 +1,5 @@
 import { existsSync } from 'node:fs';
+import { describeLoading } from '@synod/files/internal/modules';
 import { type Chart, chartOf } from '@synod/protocol';
 import { escapeText } from '@synod/protocol/internal/values';
 import { forTerminal } from '@synod/terminal/escape';
@@ -88,7 +89,7 @@ async function chartText(format: ChartFormat, source: string, options: ExportOpt
   const remark = (text: string): void => output.remark(forTerminal(text));
   const { actor: [actor] = [], role, to } = options;
   const found = isMachine(source)
-    ? { chart: await machineChart(source, role), actors: [] }
+    ? { chart: await machineChart(source, role, remark), actors: [] }
     : library.chartIn((await openSavedRun(source, options.module)).records, {
         ...(actor !== undefined && { actor }),
         ...(to && { to }),
@@ -96,8 +97,12 @@ async function chartText(format: ChartFormat, source: string, options: ExportOpt
   return escapeText(await format.write(library, found, options, remark));
 }
 
-async function machineChart(source: string, role: string | undefined): Promise<Chart> {
-  if (!isSpecificationName(source)) return chartOf((await loadMachine(source)).machine);
+async function machineChart(source: string, role: string | undefined, remark: (text: string) => void): Promise<Chart> {
+  if (!isSpecificationName(source)) {
+    const { machine, file } = await loadMachine(source);
+    for (const note of describeLoading(file)) remark(note);
+    return chartOf(machine);
+  }
   const specification = await loadNamedSpecification(source);
   const name = role ?? requireSingleRole(specification);
   const protocol = specification.roles[name];

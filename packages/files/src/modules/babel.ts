@@ -1,3 +1,4 @@
+import { type GlobOptions, globImports } from './glob-imports.ts';
 import { tsProjectOf } from './tsconfig.ts';
 
 /** The parts of Babel that these plugins use. */
@@ -8,12 +9,25 @@ interface Node {
 }
 interface Path {
   readonly node: Node;
+  readonly parent: Node;
   traverse(visitor: Readonly<Record<string, (path: Path) => void>>): void;
+  readonly scope: {
+    crawl(): void;
+    getBinding(name: unknown): { readonly referenced: boolean; readonly path: Path } | undefined;
+  };
+  get(field: 'arguments'): readonly Path[];
+  evaluate(): { readonly confident: boolean; readonly value: unknown };
+  unshiftContainer(field: 'body', nodes: readonly Node[]): void;
+  remove(): void;
   replaceWith(node: unknown): void;
+}
+interface Template {
+  (code: string): (parts: Readonly<Record<string, unknown>>) => Node;
+  ast(code: string): Node;
 }
 interface Babel {
   readonly types: { valueToNode(value: unknown): unknown };
-  readonly template: { expression(code: string): (parts: Readonly<Record<string, unknown>>) => Node };
+  readonly template: Record<'expression' | 'statement', Template>;
 }
 interface File {
   readonly opts: { readonly sourceFileName: string };
@@ -52,12 +66,70 @@ export const bundlerPlugin =
             const { object, property } = path.node as Node & { readonly object: Node; readonly property: Node };
             if (object.type !== 'MetaProperty') return;
             if (property.name === 'env') path.replaceWith(types.valueToNode(envOf(filename)));
-            if (property.name === 'hot') path.replaceWith(types.valueToNode(undefined));
+            if (property.name === 'hot' || property.name === 'vitest') path.replaceWith(types.valueToNode(undefined));
           },
         });
       },
     },
   });
+
+/** Replaces each call of `import.meta.glob` by an object of imports, as Vite does. */
+export const globPlugin = ({ template }: Babel): object => ({
+  name: 'glob',
+  pre({ path: program, opts: { sourceFileName } }: File) {
+    const imports: Node[] = [];
+    const importOf = (specifier: string, { eager, import: name = '*' }: GlobOptions) => {
+      const [from, field] = [JSON.stringify(specifier), name === '*' ? '' : `[${JSON.stringify(name)}]`];
+      if (!eager) return `() => import(${from}).then((module) => module${field})`;
+      const local = `__glob${imports.length}`;
+      imports.push(template.statement.ast(`import * as ${local} from ${from};`));
+      return local + field;
+    };
+    program.traverse({
+      CallExpression(path) {
+        const { object, property } = path.node.callee as Node & { readonly object?: Node; readonly property?: Node };
+        if (object?.type !== 'MetaProperty' || property?.name !== 'glob') return;
+        const given = path.get('arguments').map((each) => each.evaluate());
+        if (given.some(({ confident }) => !confident)) throw new Error('import.meta.glob takes only literals');
+        const [patterns, options = {}] = given.map(({ value }) => value) as [string | string[], GlobOptions?];
+        const fields = globImports(sourceFileName, [patterns].flat(), options).map(
+          ([key, specifier]) => `${JSON.stringify(key)}: ${importOf(specifier, options)}`,
+        );
+        path.replaceWith(template.expression.ast(`{ ${fields.join(', ')} }`));
+      },
+    });
+    program.unshiftContainer('body', imports);
+    program.scope.crawl();
+  },
+});
+
+/**
+ * Removes the plugins and the `defineConfig` of a Vite configuration, with their imports.
+ * They are slow to load, and a plugin may start work.
+ */
+export const viteConfigPlugin = (): object => ({
+  name: 'vite-config',
+  pre({ path: program }: File) {
+    program.traverse({
+      CallExpression(path) {
+        const { name } = path.node.callee as Node;
+        const from = name === 'defineConfig' && (path.scope.getBinding(name)?.path.parent.source as Node)?.value;
+        if (from === 'vite' || from === 'vitest/config') path.replaceWith((path.node.arguments as readonly Node[])[0]);
+      },
+      ObjectProperty(path) {
+        const { key, value } = path.node as Node & { readonly key: Node; readonly value: Node };
+        if (key.name === 'plugins' && value.type !== 'Identifier' && !value.type.endsWith('Pattern')) path.remove();
+      },
+    });
+    program.scope.crawl();
+    program.traverse({
+      ImportDeclaration(path) {
+        const names = (path.node.specifiers as readonly { readonly local: Node }[]).map(({ local }) => local.name);
+        if (names.length > 0 && !names.some((name) => path.scope.getBinding(name)?.referenced)) path.remove();
+      },
+    });
+  },
+});
 
 /**
  * Calls field decorators after the class is defined, as TypeScript does.

@@ -1,11 +1,20 @@
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { isDeepStrictEqual } from 'node:util';
 import { createJiti, type Jiti, type TransformOptions } from 'jiti';
+import { aliasesFor, isViteConfig } from './aliases.ts';
+import {
+  APP_IMPORTS,
+  compiledForAliases,
+  forgetUnfinished,
+  importsFor,
+  recordOf,
+  withAppImports,
+} from './app-imports.ts';
 import { assetStub, isAsset, isFileAsset } from './assets.ts';
-import { bundlerPlugin, fieldDecoratorsPlugin } from './babel.ts';
+import { bundlerPlugin, fieldDecoratorsPlugin, globPlugin, viteConfigPlugin } from './babel.ts';
 import { importMetaEnv } from './environment.ts';
+import { isLibrary } from './failure.ts';
 import { tsProjectOf } from './tsconfig.ts';
-import { viteAliasTargets } from './vite-aliases.ts';
 
 /** The stubs for asset imports, by virtual module name. */
 const assets = Object.create(null) as Record<string, { readonly default: unknown }>;
@@ -23,7 +32,7 @@ const tsconfigs = new Set<string>();
 export const bundlerFeatures: BundlerFeatures = { empty, tsconfigs };
 
 export function forgetAssets(): void {
-  for (const name of Object.keys(assets)) delete assets[name];
+  for (const name of Object.keys(assets)) if (name !== APP_IMPORTS) delete assets[name];
 }
 
 export type CompileRequest = Omit<TransformOptions, 'babel'>;
@@ -42,16 +51,48 @@ const babel = createJiti(import.meta.url, { fsCache: false });
 const compiledByRequest = new Map<string, Compiled>();
 const FAILED = 'exports.__JITI_ERROR__';
 
+/** The number of calls of `asApp` that are in progress. */
+let appLoads = 0;
+
 /** Compiles modules on import. The instance is shared, so that each module is loaded once. */
 const compiler: Jiti = createJiti(import.meta.url, {
   fsCache: false,
   jsx: { runtime: 'automatic' },
-  virtualModules: assets,
+  virtualModules: Object.assign(assets, {
+    [APP_IMPORTS]: {
+      importsFor: (own: Jiti, file: string, globals: string[]) => importsFor(compiler, own, file, globals),
+    },
+  }),
   transform(request) {
-    const remote = remoteCompiler.compile?.(request);
-    return remote && appliesHere(remote, request) ? remote : compile(request);
+    const remote = hasGlob(request) ? undefined : remoteCompiler.compile?.(request);
+    const { code } = remote && appliesHere(remote, request) ? remote : compile(request);
+    const { filename = '' } = request;
+    return {
+      code: isLoadingApp() && !isLibrary(filename) && !code.startsWith(FAILED) ? withAppImports(code, filename) : code,
+    };
   },
 });
+
+export const isLoadingApp = (): boolean => appLoads > 0;
+
+/** Runs `load` such that the packages that Node cannot load get stand-ins. */
+export async function asApp<T>(load: () => Promise<T>): Promise<T> {
+  appLoads++;
+  try {
+    return await load();
+  } catch (error) {
+    forgetUnfinished(compiler, () => true);
+    throw error;
+  } finally {
+    appLoads--;
+  }
+}
+
+/** Imports JavaScript with its project's aliases. Undefined if it has none. */
+export const importAliased = (file: string) => compiledForAliases(compiler, file, true) as Promise<object> | undefined;
+
+/** The compiled code of such a module changes with the files that exist. */
+const hasGlob = ({ source }: CompileRequest): boolean => /\bimport\.meta\s*\.glob\b/.test(source);
 
 /** Resolving the imports also registers the stubs of assets. */
 const appliesHere = ({ code, targets, env }: Compiled, { filename = '' }: CompileRequest): boolean =>
@@ -67,7 +108,9 @@ function compile(request: CompileRequest): Compiled {
     return target;
   };
   const plugins = [
+    ...(isViteConfig(request.filename ?? '') ? [viteConfigPlugin] : []),
     fieldDecoratorsPlugin,
+    ...(hasGlob(request) ? [globPlugin] : []),
     bundlerPlugin(recordTarget, (file) => (compiled.env ??= importMetaEnv(file))),
   ];
   compiled.code = babel.transform({ ...request, babel: { sourceFileName: request.filename, plugins } });
@@ -101,9 +144,13 @@ function targetOf(specifier: string, importer: string): string {
   const [path = '', ...query] = specifier.split('?');
   const mapped = /^\.{0,2}\//.test(path) ? undefined : first(candidates(path), importer);
   if (mapped !== undefined && tsconfig !== undefined) tsconfigs.add(tsconfig);
-  const found = mapped ?? first(viteAliasTargets(path, importer), importer);
-  if (!isAsset(specifier)) return found ?? specifier;
-  const url = found ?? resolved(path, importer);
+  const alias = aliasOf(path, importer);
+  if (!isAsset(specifier)) {
+    if (alias && alias.url !== (mapped ?? resolved(path, importer))) recordOf(importer).runners.add(alias.runner);
+    return alias?.url ?? mapped ?? specifier;
+  }
+  // Jest maps assets to stubs of its own.
+  const url = mapped ?? (alias?.runner === 'vitest' ? alias.url : undefined) ?? resolved(path, importer);
   const file = url === undefined ? undefined : fileURLToPath(url);
   const name = [file ?? specifier, ...query].join('?');
   assets[name] ??= { default: assetStub(specifier, file) };
@@ -115,8 +162,16 @@ function targetOf(specifier: string, importer: string): string {
 export function importedFile(specifier: string, importer: string): string | undefined {
   const [path = ''] = specifier.split('?');
   const aliases = /^\.{0,2}\//.test(path) ? [] : tsProjectOf(importer).candidates(path);
-  const url = first([...aliases, ...viteAliasTargets(path, importer), path], importer);
+  const url = aliasOf(path, importer)?.url ?? first([...aliases, path], importer);
   return url?.startsWith('file:') ? fileURLToPath(url) : undefined;
+}
+
+function aliasOf(path: string, importer: string) {
+  for (const { runner, targetsOf } of aliasesFor(importer)) {
+    const url = first(targetsOf(path), importer);
+    if (url !== undefined) return { runner, url };
+  }
+  return undefined;
 }
 
 function first(paths: readonly string[], importer: string): string | undefined {

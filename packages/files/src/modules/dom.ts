@@ -1,7 +1,7 @@
 import { createRequire } from 'node:module';
 import { pathToFileURL } from 'node:url';
 import { SynodError } from '@synod/protocol';
-import { describeError } from '@synod/statechart/internal';
+import { describeError, unlessThrown } from '@synod/statechart/internal';
 
 type Globals = Record<string, unknown>;
 
@@ -16,15 +16,15 @@ let isInstalled = false;
 /** Whether `installDom` has defined the globals of a browser. */
 export const isDomInstalled = (): boolean => isInstalled;
 
-/** Creates a window with the happy-dom or jsdom that `file` can import, if there is one. */
+/** A window that shows which globals the DOM has. */
+let spareWindow: Globals | undefined;
+
+/** Returns the path of the happy-dom or jsdom that `file` can import. */
+const domPackageOf = (file: string | URL): string | undefined =>
+  ['happy-dom', 'jsdom'].map((name) => unlessThrown(() => createRequire(file).resolve(name))).find(Boolean);
+
 async function createWindow(file: string | URL): Promise<Globals | undefined> {
-  const [path] = ['happy-dom', 'jsdom'].flatMap((name) => {
-    try {
-      return createRequire(file).resolve(name);
-    } catch {
-      return [];
-    }
-  });
+  const path = domPackageOf(file);
   if (path === undefined) return undefined;
   const { GlobalWindow, JSDOM } = await import(pathToFileURL(path).href);
   return JSDOM ? new JSDOM('<!doctype html>', { ...PAGE, pretendToBeVisual: true }).window : new GlobalWindow(PAGE);
@@ -61,13 +61,20 @@ export async function installDom(file: string | URL): Promise<void> {
 }
 
 /** Returns the global whose absence caused an error. */
-const missingGlobalOf = (error: unknown): string | undefined =>
+export const missingGlobalOf = (error: unknown): string | undefined =>
   /([\w$]+) is not defined/.exec(describeError(error))?.[1];
+
+/** Whether the project's DOM is not installed yet, and may have the global whose absence caused an error. */
+export function mayNeedDom(file: string, error: unknown): boolean {
+  const name = missingGlobalOf(error);
+  return !!name && !('document' in globalThis) && !!domPackageOf(file) && (!spareWindow || name in spareWindow);
+}
 
 /** Installs the project's DOM if that has a global whose absence caused one of the errors. Returns whether it did. */
 export async function installDomFor(file: string, errors: readonly unknown[]): Promise<boolean> {
   const names = errors.flatMap((error) => missingGlobalOf(error) ?? []);
   const window = names.length === 0 || 'document' in globalThis ? undefined : await createWindow(file);
+  spareWindow ??= window;
   if (!window || !names.some((name) => name in window)) return false;
   defineGlobals(window);
   return true;
@@ -78,7 +85,10 @@ export async function withDomIfNeeded<T>(file: string, work: () => Promise<T>): 
   try {
     return await work();
   } catch (error) {
+    const wasOpen = mayNeedDom(file, error);
     if (await installDomFor(file, [error])) return work();
+    // A package that needs another global gets its stand-in now.
+    if (wasOpen && !mayNeedDom(file, error)) return withDomIfNeeded(file, work);
     throw error;
   }
 }

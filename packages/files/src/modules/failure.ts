@@ -19,10 +19,14 @@ export function moduleLoadError(file: string, cause: unknown): SynodError {
   if (isSynodError(cause, 'MACHINE_V6')) return new SynodError(cause.code, `${file}: ${cause.message}`, { cause });
   const { code, name } = (cause ?? {}) as { readonly code?: string; readonly name?: unknown };
   const reason = describeCauses(cause);
+  // The stack of a module that Node runs from a `data:` URL shows only the files of its callers.
+  const place = stackOf(cause).includes('data:text/') ? undefined : placeOf(cause)?.replace(/:\d+$/, '');
+  const subject =
+    place === undefined || normalize(place) === normalize(file) ? file : `${place}, which ${file} imports,`;
   if (MISSING.includes(code ?? ''))
     return new SynodError(
       'MODULE_NOT_FOUND',
-      `An import of ${file} cannot be found: ${reason}. Install the package, or correct the path. If it is an alias, add it to "paths" in tsconfig.json or jsconfig.json.`,
+      `An import of ${subject} cannot be found: ${reason}. Install the package, or correct the path. If it is an alias, add it to "paths" in tsconfig.json or jsconfig.json.`,
       { cause },
     );
   // Some built-in functions throw a SyntaxError at run time.
@@ -30,9 +34,9 @@ export function moduleLoadError(file: string, cause: unknown): SynodError {
     (name === 'SyntaxError' && !/^\s+at (JSON\.parse|new RegExp|BigInt)/m.test(stackOf(cause))) ||
     describeError(cause).startsWith('ParseError')
   )
-    return new SynodError('MODULE_INVALID', `${file} has a syntax error: ${reason}.`, { cause });
+    return new SynodError('MODULE_INVALID', `${subject} has a syntax error: ${reason}.`, { cause });
   const remedy = missingGlobalAdvice(cause) ?? 'Correct its top-level code.';
-  return new SynodError('MODULE_THREW', `${file} throws an error while it is loaded: ${reason}. ${remedy}`, {
+  return new SynodError('MODULE_THREW', `${subject} throws an error while it is loaded: ${reason}. ${remedy}`, {
     cause,
   });
 }
@@ -104,14 +108,24 @@ function placeOf(error: unknown): string | undefined {
   if (!(error instanceof Error)) return undefined;
   const [, compiled] = COMPILER_PLACE.exec(error.message) ?? [];
   if (compiled !== undefined) return compiled;
-  for (const line of stackOf(error).split('\n')) {
-    const [, found, row] =
-      /(?:^|\(|at (?:async )?)((?:file:\/\/\/|\/|[A-Za-z]:[\\/]).*?):(\d+)(?::\d+)?\)?$/.exec(line) ?? [];
-    const path = found?.startsWith('file:') ? fileURLToPath(found) : found;
-    if (path !== undefined && !isLibrary(path)) return `${path}:${row}`;
-  }
-  return undefined;
+  const frame = framesOf(error).find(({ path }) => !isLibrary(path));
+  return frame && `${frame.path}:${frame.row}`;
 }
+
+/** Returns the file whose code has an error, which may be that of a package. */
+export function originOf(error: unknown): string | undefined {
+  if (!(error instanceof Error)) return undefined;
+  return COMPILER_PLACE.exec(error.message)?.[1]?.replace(/:\d+$/, '') ?? framesOf(error)[0]?.path;
+}
+
+const framesOf = (error: Error) =>
+  stackOf(error)
+    .split('\n')
+    .flatMap((line) => {
+      const [, found, row] =
+        /(?:^|\(|at (?:async )?)((?:file:\/\/\/|\/|[A-Za-z]:[\\/]).*?):(\d+)(?::\d+)?\)?$/.exec(line) ?? [];
+      return found === undefined ? [] : { path: found.startsWith('file:') ? fileURLToPath(found) : found, row };
+    });
 
 /** Whether a file belongs to an installed package or to Synod. */
 export const isLibrary = (path: string): boolean =>

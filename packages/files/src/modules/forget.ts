@@ -1,9 +1,10 @@
 import nodeModule from 'node:module';
 import { pathToFileURL } from 'node:url';
 import { types } from 'node:util';
+import { forgetAliases } from './aliases.ts';
+import { forgetAppImports } from './app-imports.ts';
 import { forgetAssets } from './compiler.ts';
 import type { ForgetHookData } from './forget-hooks.ts';
-import { forgetViteAliases } from './vite-aliases.ts';
 
 /** Matches the URLs of Synod's built modules, in a checkout or a package, and those of XState. */
 function keptUrls(): RegExp {
@@ -32,6 +33,7 @@ export function forgetModules(): boolean {
   }
   Atomics.add(hooks.generation, 0, 1);
   forgetAssets();
-  forgetViteAliases();
+  forgetAliases();
+  forgetAppImports();
   return true;
 }

@@ -1,5 +1,15 @@
 // For Synod's other packages. This entry is not published.
 
+export type { ModuleRecord } from './app-imports.ts';
+export {
+  appModulesOf,
+  describeLoading,
+  loadAppModule,
+  loadCompanion,
+  loadCompanionExport,
+  loadingAssumptionsOf,
+  withLoadingNotes,
+} from './app-module.ts';
 export {
   type BundlerFeatures,
   bundlerFeatures,
@@ -14,4 +24,4 @@ export { describeUserCause, isLibrary, userPlaceOf, withUserCause } from './fail
 export { forgetModules } from './forget.ts';
 export { exportOf, loadExport, loadModule, loadWithVariable, type ModuleExports } from './module.ts';
 export { type ExportReference, referenceOf, referenceText } from './reference.ts';
-export { type FileSyntax, syntaxOfFile } from './syntax.ts';
+export { type FileSyntax, isEsModule, syntaxOfFile } from './syntax.ts';

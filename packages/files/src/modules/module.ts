@@ -1,12 +1,12 @@
 import { readFileSync, statSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
-import { SynodError } from '@synod/protocol';
+import { isSynodError, SynodError } from '@synod/protocol';
 import { isPlainObject } from '@synod/protocol/internal/values';
-import { evaluateCompiled, importCompiled } from './compiler.ts';
+import { readAliases } from './aliases.ts';
+import { asApp, evaluateCompiled, importAliased, importCompiled, isLoadingApp } from './compiler.ts';
 import { isDomInstalled } from './dom.ts';
-import { moduleLoadError } from './failure.ts';
+import { isLibrary, moduleLoadError, originOf } from './failure.ts';
 import { type ExportReference, referenceOf } from './reference.ts';
-import { readViteAliases } from './vite-aliases.ts';
 
 export type ModuleExports = Readonly<Record<string, unknown>>;
 
@@ -19,13 +19,22 @@ const TYPESCRIPT = /\.[cm]?tsx?$|\.jsx$/;
  * is no JavaScript or TypeScript; `MODULE_THREW` where it throws as it is loaded.
  */
 export async function loadModule(file: string): Promise<ModuleExports> {
+  try {
+    return await loadWithKnownAliases(file);
+  } catch (error) {
+    const lacksImport = isSynodError(error, 'MODULE_NOT_FOUND') && isFile(file);
+    if (lacksImport && (await readAliases(file, importCompiled))) return loadWithKnownAliases(file);
+    throw error;
+  }
+}
+
+/** As `loadModule`, but runs no configuration. */
+export async function loadWithKnownAliases(file: string): Promise<ModuleExports> {
   if (!isFile(file)) throw new SynodError('MODULE_NOT_FOUND', `${file} does not exist; give the path of a module.`);
   try {
-    return exportsOf(await (TYPESCRIPT.test(file) ? importCompiled(file) : native(file)));
+    return exportsOf(await (TYPESCRIPT.test(file) ? importCompiled(file) : (importAliased(file) ?? native(file))));
   } catch (cause) {
-    const error = moduleLoadError(file, cause);
-    if (error.code === 'MODULE_NOT_FOUND' && (await readViteAliases(file, importCompiled))) return loadModule(file);
-    throw error;
+    throw moduleLoadError(file, cause);
   }
 }
 
@@ -36,7 +45,7 @@ export async function loadModule(file: string): Promise<ModuleExports> {
 export async function loadWithVariable(file: string, path: string): Promise<ModuleExports> {
   const source = `${readFileSync(file, 'utf8')}\n;module.exports = { ...module.exports, ${JSON.stringify(path)}: ${path} };`;
   try {
-    return exportsOf(await evaluateCompiled(file, source));
+    return exportsOf(await asApp(() => evaluateCompiled(file, source)));
   } catch (cause) {
     throw moduleLoadError(file, cause);
   }
@@ -81,6 +90,9 @@ async function native(file: string): Promise<object> {
     if (name === 'SyntaxError' || FOR_BUNDLERS.includes(code ?? '')) return importCompiled(file);
     // Node remembers that a module threw, even if the global that it lacked has been defined since.
     if (name === 'ReferenceError' && isDomInstalled()) return importCompiled(file);
+    // Only compiled code can get a stand-in for a package or a global.
+    const origin = originOf(cause);
+    if (isLoadingApp() && (name === 'ReferenceError' || !origin || isLibrary(origin))) return importCompiled(file);
     throw cause;
   }
 }

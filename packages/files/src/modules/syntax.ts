@@ -27,7 +27,7 @@ export function syntaxOfFile(path = ''): FileSyntax {
   if (!options) return UNCHECKED;
   const { module = '', target = '' } = options;
   const followsNode = /^node/i.test(module);
-  const isModule = file.endsWith('.mts') || (!file.endsWith('.cts') && isInModulePackage(dirname(file)));
+  const isModule = isEsModule(file);
   const keepsExtension = options.allowImportingTsExtensions || options.rewriteRelativeImportExtensions;
   return {
     isCommonJs: !isModule && (followsNode || /^commonjs$/i.test(module)),
@@ -44,6 +44,10 @@ export function syntaxOfFile(path = ''): FileSyntax {
     },
   };
 }
+
+/** Whether Node takes a file for an ES module. */
+export const isEsModule = (file: string): boolean =>
+  /\.m[jt]s$/.test(file) || (!/\.c[jt]s$/.test(file) && isInModulePackage(dirname(resolve(file))));
 
 function isInModulePackage(folder: string): boolean {
   try {

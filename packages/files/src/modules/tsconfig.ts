@@ -1,6 +1,16 @@
+import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
-import { createFilesMatcher, createPathsMatcher, getTsconfig, parseTsconfig, type TsConfigResult } from 'get-tsconfig';
+import { unlessThrown } from '@synod/statechart/internal';
+import {
+  createFilesMatcher,
+  createPathsMatcher,
+  findTsconfig,
+  getTsconfig,
+  parseTsconfig,
+  type TsConfigResult,
+} from 'get-tsconfig';
+import { parse } from 'jsonc-parser';
 
 /** The TypeScript project settings that affect a file's imports. */
 export interface TsProject {
@@ -40,9 +50,19 @@ function tsconfigOf(file: string): TsConfigResult | undefined {
     const nearest = getTsconfig(file, 'tsconfig.json', parsed) ?? getTsconfig(file, 'jsconfig.json', parsed);
     return nearest ? (referenced(nearest, file) ?? nearest) : undefined;
   } catch {
-    // Ignore an unreadable tsconfig, such as one that extends a missing package. Most modules do not need it.
-    return undefined;
+    return unlessThrown(() => ownPathsOf(file));
   }
+}
+
+/** Reads the paths of a tsconfig that extends a missing file, such as one that a framework generates. */
+function ownPathsOf(file: string): TsConfigResult | undefined {
+  const path = findTsconfig(file) ?? findTsconfig(file, 'jsconfig.json');
+  if (path === undefined) return undefined;
+  const own = parse(readFileSync(path, 'utf8')).compilerOptions;
+  if (own.baseUrl === undefined && own.paths === undefined) return undefined;
+  // The matcher needs a `baseUrl`, which must not resolve other imports.
+  const base = own.baseUrl === undefined && { baseUrl: '.', paths: { '*': [], ...own.paths } };
+  return { path, config: { compilerOptions: { ...own, ...base } } };
 }
 
 /**

@@ -22,6 +22,7 @@ import {
   samplesOf,
   undescribedStepsOf,
 } from './invented-values.ts';
+import { guessOfStandIn } from './package-stand-ins.ts';
 import { errorAtEndOf, isDeliberate, refusalIn } from './refusals.ts';
 import type { AppFailure } from './result.ts';
 import type { Guess, Suspect } from './search.ts';
@@ -39,12 +40,15 @@ import {
   usesOf,
   withoutEmptyIds,
 } from './unfit-parts.ts';
+import { guessOfUnresolvedType } from './unresolved-types.ts';
 
 /** JavaScript's errors for a value of the wrong type or format. They have no codes. */
 const WRONG_KIND = /is not (a function|iterable|valid JSON)|Invalid (time value|URL)/;
 
 export function guessOf(app: App, suspect: Suspect): Guess | undefined {
   const run = followSteps(app, suspect.input, suspect.steps);
+  const ofLoading = guessOfStandIn(app, suspect, run) ?? guessOfUnresolvedType(app, run);
+  if (ofLoading) return ofLoading;
   const { kind } = suspect.violation;
   // XState delivers an event for a missing actor to its sender, which may loop or have stopped.
   const missing = ['error', 'loop', 'stopped'].includes(kind) && !suspect.isStuck && missingActorIn(app, suspect, run);

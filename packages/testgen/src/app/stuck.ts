@@ -9,11 +9,13 @@ import { followSteps, lastOf, reportOf, type TakenRun, withTimes } from './confi
 import { AppCoverage } from './coverage.ts';
 import { AIDED, type Goal } from './goals.ts';
 import { noWays, searchWayOut } from './lookahead.ts';
+import { guessOfStandIn } from './package-stand-ins.ts';
 import { runEndOf } from './properties.ts';
 import { repeatsUnderXState } from './real-run.ts';
 import type { AppFailure, AppWarning } from './result.ts';
 import type { AppState } from './state.ts';
 import { doubtAboutExits, doubtAboutRun } from './stuck-doubts.ts';
+import { guessOfUnresolvedType } from './unresolved-types.ts';
 import { MAX_WAITING } from './waiting-runs.ts';
 import { exitsOf, NO_STUCK_STATES, type Wait, type WaitingState, waitingStatesIn } from './waiting-states.ts';
 
@@ -120,7 +122,11 @@ class StuckSearch {
     const [waiting, { result, coverage }] = [this.#waitingIn(state), this.#search(state)];
     this.#steps += steps.length ** 2;
     if (isFatal || !waiting || result !== 'stuck' || !repeatsUnderXState(run)) return undefined;
+    const violation = violationOf(this.#wait);
+    const guess =
+      guessOfStandIn(app, { violation, input, steps, isStuck: true }, run) ?? guessOfUnresolvedType(app, run);
+    if (guess) return { violation, run, doubt: `This rests on ${guess.text}.` };
     const doubt = doubtAboutRun(app, waiting, run) ?? (coverage && doubtAboutExits(app, waiting, coverage));
-    return { violation: violationOf(this.#wait), run, doubt };
+    return { violation, run, doubt };
   }
 }

@@ -13,10 +13,12 @@ import { NO_STOPPED_RECEIVERS } from './draft.ts';
 import { warningsOfEffects } from './effects.ts';
 import { NO_DEADLOCK, NO_LOOPS } from './goals.ts';
 import { withInventedEventNote } from './guesses.ts';
+import { noteLoading } from './package-stand-ins.ts';
 import type { AppResult, AppWarning } from './result.ts';
 import { returnedActionsOf } from './returned-actions.ts';
 import { type SearchOutcome, type Suspect, violationKey } from './search.ts';
 import { findStuckStates } from './stuck.ts';
+import { noteUnresolvedTypes } from './unresolved-types.ts';
 import { NO_STUCK_STATES } from './waiting-states.ts';
 
 const MAX_TIMEOUT_MS = 2 ** 31 - 1;
@@ -47,6 +49,8 @@ export function summarise(app: App, { suspects, states, runs, depth }: SearchOut
   const distinct = distinctCauses(app, [...suspects.values()]);
   const stuck = findStuckStates(app);
   const warnings = [...stuck.warnings, ...warningsOfGuesses(app, distinct)];
+  noteLoading(app);
+  noteUnresolvedTypes(app);
   const failures = distinct
     .flatMap((suspect) => (suspect.guess ? [] : (confirmSuspect(app, suspect) ?? [])))
     .concat(stuck.failures)

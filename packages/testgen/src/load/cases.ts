@@ -1,4 +1,4 @@
-import { loadExport, referenceOf, referenceText, withDomIfNeeded } from '@synod/files/internal/modules';
+import { loadCompanionExport, referenceOf, referenceText, withDomIfNeeded } from '@synod/files/internal/modules';
 import { SynodError } from '@synod/protocol';
 import { describeIssues } from '@synod/protocol/internal/host';
 import * as v from 'valibot';
@@ -30,7 +30,7 @@ export async function loadCases(from: string | URL): Promise<PayloadOptions> {
   const reference = referenceText(from);
   const cases = /\.jsonc?$/i.test(reference)
     ? (await import('@synod/files/internal')).readJson(reference, 'file of cases', 'PAYLOAD_INVALID', checked)
-    : await withDomIfNeeded(referenceOf(reference).file, () => loadExport(reference));
+    : await withDomIfNeeded(referenceOf(reference).file, () => loadCompanionExport(reference));
   return cases as PayloadOptions;
 }
 

@@ -1,4 +1,4 @@
 export { installDom } from '@synod/files/internal/modules';
 export { loadCases } from './cases.ts';
 export * from './deprecated.ts';
-export { loadAdapter, loadMachine } from './machine.ts';
+export { loadAdapter, loadMachine, loadSetup } from './machine.ts';

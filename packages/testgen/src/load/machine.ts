@@ -1,21 +1,25 @@
 import {
+  appModulesOf,
   exportOf,
   isDomInstalled,
+  loadAppModule,
+  loadCompanion,
   loadExport,
-  loadModule,
   loadWithVariable,
   type ModuleExports,
   referenceOf,
   referenceText,
   withDomIfNeeded,
+  withLoadingNotes,
 } from '@synod/files/internal/modules';
 import { JSON_DEPTHS, parseJson } from '@synod/files/internal/text';
 import { SynodError } from '@synod/protocol';
-import { isMachine, isXState4, isXState6, loadInVirtualTime } from '@synod/statechart/internal';
+import { isMachine, isXState4, isXState6, loadInVirtualTime, packageOfStandIn } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import type { AnyAdapter } from '../steps/implementation.ts';
 import { asRecord } from '../values/as-record.ts';
 import { isLikelyFactory, machineOfExport } from './factory.ts';
+import { machineOrigins } from './origin.ts';
 import { isMachineConfig, type MachineRecipe, machineIn } from './to-machine.ts';
 
 export { installDom } from '@synod/files/internal/modules';
@@ -39,6 +43,12 @@ export interface LoadedMachine {
   readonly inVirtualTime: boolean;
   /** Whether the module was loaded with the globals of a browser. */
   readonly needsDom?: boolean;
+  /** The packages that Node cannot load, and that got stand-ins. */
+  readonly standIns?: readonly string[];
+  /** The runners whose aliases have changed an import. */
+  readonly aliasedBy?: readonly ('vitest' | 'jest')[];
+  /** Whether a global of a runner or a bundler got a stand-in. */
+  readonly lacksGlobals?: boolean;
   /** How the machine was made from the export, if that is not the machine itself. */
   readonly recipe?: MachineRecipe;
 }
@@ -66,8 +76,10 @@ export async function loadMachine(from: string | URL, args?: readonly unknown[])
     const made = await machineOfExport(exportOf(exports, { file, name }), file, name, given);
     const all = machinesOf(exports);
     const isOnly = all.length <= 1 && all.every((each) => exports[each] === exports[name]);
+    machineOrigins.set(made.machine, { file, name, isFactory: made.recipe?.args !== undefined });
     return {
       ...made,
+      ...replacementsIn(file),
       file,
       name,
       exports,
@@ -76,7 +88,27 @@ export async function loadMachine(from: string | URL, args?: readonly unknown[])
       inVirtualTime: readsTimeOnLoad.has(file),
       needsDom: isDomInstalled(),
     };
+  }).catch((error) => {
+    throw withLoadingNotes(error, file);
   });
+}
+
+function replacementsIn(file: string): Pick<LoadedMachine, 'standIns' | 'aliasedBy' | 'lacksGlobals'> {
+  const modules = [...appModulesOf(file).values()];
+  const all = modules.flatMap((each) => [...each.standIns.values()]);
+  const standIns = [...new Set(all.filter(({ isGlobal }) => !isGlobal).map(({ name }) => name))].sort();
+  const aliasedBy = [...new Set(modules.flatMap(({ runners }) => [...runners]))];
+  return {
+    ...(standIns.length > 0 && { standIns }),
+    ...(aliasedBy.length > 0 && { aliasedBy }),
+    ...(all.some(({ isGlobal }) => isGlobal) && { lacksGlobals: true }),
+  };
+}
+
+/** Runs a module as `--setup` does. @throws SynodError `MODULE_NOT_FOUND`, `MODULE_INVALID`, `MODULE_THREW`. */
+export async function loadSetup(from: string | URL): Promise<void> {
+  const { file } = referenceOf(referenceText(from));
+  await withDomIfNeeded(file, () => loadCompanion(file));
 }
 
 /** Loads an adapter from a path or URL. @throws SynodError as `loadExport`, and `ADAPTER_INCOMPLETE`. */
@@ -112,9 +144,11 @@ async function exportsOf(file: string): Promise<ModuleExports> {
     const { readJson } = await import('@synod/files/internal');
     return { default: readJson(file, 'chart', 'NOT_A_MACHINE', (chart) => chart) };
   }
-  const { value, asked } = await loadInVirtualTime(() => loadModule(file));
-  if (asked) readsTimeOnLoad.add(file);
-  return value;
+  return loadAppModule(file, async (load) => {
+    const { value, asked } = await loadInVirtualTime(load);
+    if (asked) readsTimeOnLoad.add(file);
+    return value;
+  });
 }
 
 /** Whether a name is that of a top-level variable of a module, or of a field of one. */
@@ -147,7 +181,9 @@ const KINDS: readonly ((value: unknown, name: string) => unknown)[] = [
 function machinesOf(exports: ModuleExports): readonly string[] {
   // If the default export is also exported by name, prefer that name.
   const names = Object.entries(exports).sort(([a], [b]) => Number(b === 'default') - Number(a === 'default'));
-  const distinct = [...new Map(names.map(([name, value]) => [value, name] as const))];
+  const distinct = [...new Map(names.map(([name, value]) => [value, name] as const))].filter(
+    ([value]) => !packageOfStandIn(value),
+  );
   const kind = KINDS.find((is) => distinct.some((each) => is(...each)));
   return distinct.filter((each) => kind?.(...each)).map(([, name]) => name);
 }

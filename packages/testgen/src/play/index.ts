@@ -1,6 +1,6 @@
 // The entry point `synod/testgen/play`, imported by generated tests. It loads neither the generator nor the runtime.
 
-export { inVirtualTime } from '@synod/statechart/internal';
+export { inVirtualTime, packageStandIn } from '@synod/statechart/internal';
 export { callFactory, toMachine } from '../load/to-machine.ts';
 export type { Adapter, AssertionAdapter, Implementation } from '../steps/implementation.ts';
 export type { Expectation, Stimulus, TestCase, TestStep } from '../steps/test-case.ts';

@@ -11,7 +11,7 @@ import { dataOf } from '../write/file.ts';
 import { finishFile } from '../write/finish.ts';
 import { formatUnwritable } from '../write/header.ts';
 import type { ExportedOptions, FileOptions } from '../write/options.ts';
-import { FilePreamble, isJsonFile } from '../write/preamble.ts';
+import { FilePreamble, isJsonFile, needsReplacements } from '../write/preamble.ts';
 import { formatTest, RUNNER_SYNTAX, timeoutOfTest } from '../write/runners.ts';
 import { TestSourceWriter } from '../write/steps.ts';
 import type { RegressionRun } from './check-run.ts';
@@ -49,6 +49,7 @@ export function writeRegressionTest(given: RegressionRun, options: RegressionTes
   const { imports, statements } = preamble;
   const fields = Object.entries(options.exported).map(([local, { module, name }]) => {
     if (isJsonFile(module) && local === 'cases') preamble.loadCases({ module, name });
+    else if (needsReplacements(options)) preamble.loadCases({ module, name }, local);
     // A static import would load the module before its globals are ready.
     else if (options.needsDom || options.inVirtualTime)
       statements.push(

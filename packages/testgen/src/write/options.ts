@@ -16,6 +16,12 @@ export interface MachineImport {
   readonly inVirtualTime?: boolean;
   /** Whether the module or its machine needs the globals of a browser. */
   readonly needsDom?: boolean;
+  /** The packages that Node cannot load, and that got stand-ins. */
+  readonly standIns?: readonly string[];
+  /** The runners whose aliases have changed an import. */
+  readonly aliasedBy?: readonly ('vitest' | 'jest')[];
+  /** Whether a global of a runner or a bundler got a stand-in. */
+  readonly lacksGlobals?: boolean;
   /** How the machine is made from the export, if that is not the machine itself. */
   readonly recipe?: MachineRecipe;
 }

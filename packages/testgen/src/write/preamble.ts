@@ -1,4 +1,4 @@
-import { type FileSyntax, syntaxOfFile } from '@synod/files/internal/modules';
+import { type FileSyntax, isEsModule, syntaxOfFile } from '@synod/files/internal/modules';
 import { isIdentifier, stringLiteral } from '@synod/protocol/internal/values';
 import { formatImports, type ImportClause, importing } from './imports.ts';
 import type { ExportedOptions, FileOptions, MachineImport } from './options.ts';
@@ -53,7 +53,7 @@ export class FilePreamble {
     const setup = this.setup === undefined ? [] : [`import ${stringLiteral(spelt(this.setup))};`];
     const head = [...setup, formatImports('play', types, this.fromPlay, imports, this.#source, this.#syntax)];
     if (this.#awaited.size === 0) return [...head, ...this.statements].join('\n');
-    const isMock = (text: string) => text.includes('\nvi.mock(');
+    const isMock = (text: string) => /\n(vi|jest)\.mock\(/.test(text);
     const body = [...this.statements.filter((text) => !isMock(text)), `return { ${[...this.#awaited].join(', ')} };`];
     const loading = `const loading = (async () => {\n${body.join('\n').replaceAll(/^(?=.)/gm, '  ')}\n})();\n`;
     return [...head, ...this.statements.filter(isMock), loading].join('\n');
@@ -154,10 +154,14 @@ export class FilePreamble {
       this.#import(module, 'specification', 'specification');
       return this.#call('machineOf', `specification, ${stringLiteral(role)}`);
     }
-    if (needsDom) {
-      this.statements.push(`await ${this.#call('installDom', this.url(module), this.fromLoad)};\n`);
-      if (this.setup !== undefined)
-        this.statements.push(this.importing(this.setup, (path) => `await import(${path});\n`));
+    if (needsDom) this.statements.push(`await ${this.#call('installDom', this.url(module), this.fromLoad)};\n`);
+    const isReplaced = needsReplacements(this.#options);
+    if (this.setup !== undefined && (needsDom || isReplaced)) {
+      this.statements.push(
+        isReplaced
+          ? `await ${this.#call('loadSetup', this.url(this.setup), this.fromLoad)};\n`
+          : this.importing(this.setup, (path) => `await import(${path});\n`),
+      );
       this.setup = undefined;
     }
     const args = recipe?.args && (recipe.args.length === 0 ? '[]' : 'args');
@@ -182,6 +186,7 @@ export class FilePreamble {
       const mocks = empty.map((path) => `vi.mock(${stringLiteral(path)}, () => ({ default: '' }));\n`);
       this.statements.push(`// Empty in these tests, whatever a bundler makes of them.\n${mocks.join('')}`);
     }
+    this.#mockPackages();
     const local = TAKEN.test(name) ? 'machine' : name;
     if (inVirtualTime) this.statements.push('// The module uses dates, the clock or random numbers as it is loaded.');
     if (inVirtualTime || needsDom) {
@@ -190,6 +195,18 @@ export class FilePreamble {
       this.statements.push(this.importing(module, (path) => `const { ${named} } = await ${load(path)};\n`));
     } else this.#import(module, name, local);
     return local;
+  }
+
+  /** Gives Jest the stand-ins. It moves these calls above the imports. */
+  #mockPackages(): void {
+    const { standIns = [] } = this.#options;
+    if (standIns.length === 0) return;
+    this.fromRunner.push('jest');
+    const play = "Object(jest.requireActual('@synod/testgen/play'))";
+    const mocks = standIns
+      .map((name) => stringLiteral(name))
+      .map((name) => `jest.mock(${name}, () => ${play}.packageStandIn(${name}), { virtual: true });\n`);
+    this.statements.push(`// Node cannot load these packages.\n${mocks.join('')}`);
   }
 }
 
@@ -204,5 +221,19 @@ const PATH_SETTINGS: Readonly<Record<string, string>> = {
  * Whether the runner may be unable to import the machine: a variable, JSON with comments, CommonJS in TypeScript,
  * or code for a bundler.
  */
-const needsLoader = ({ module, runner, isLocal = false }: FileOptions): boolean =>
-  isLocal || /\.(cts|jsonc?)$/i.test(module) || (runner === 'node' && /^[./]/.test(module));
+function needsLoader(options: FileOptions): boolean {
+  const { module, runner, isLocal } = options;
+  return (
+    isLocal ||
+    /\.(cts|jsonc?)$/i.test(module) ||
+    (runner === 'node' && /^[./]/.test(module)) ||
+    needsReplacements(options)
+  );
+}
+
+/** Whether the app's modules need stand-ins or aliases from Synod's loader. Jest cannot run that as CommonJS. */
+export function needsReplacements(options: Omit<FileOptions, 'cases'>): boolean {
+  const { runner = 'vitest', file = 'test.js', standIns = [], aliasedBy = [], lacksGlobals } = options;
+  if (runner === 'jest' && !isEsModule(file)) return false;
+  return lacksGlobals || standIns.length > 0 || aliasedBy.some((each) => each !== runner);
+}

@@ -124,6 +124,28 @@ it.each([
   expect(await contextOf(files)).toEqual({ value: 3 });
 });
 
+it('import.meta.glob imports the files that match', async () => {
+  const eager = "import.meta.glob(['../cards/*.ts', '!**/b.ts'], { eager: true, import: 'default' })";
+  const lazy = "await import.meta.glob('/cards/*.txt', { query: '?raw', import: 'default' })['/cards/c.txt']()";
+  const files = {
+    'app/machine.ts': `const all = [${eager}, ${lazy}];\n${machine('all')}`,
+    'cards/a.ts': 'export default 1;',
+    'cards/b.ts': 'throw 1;',
+    'cards/c.txt': 'text',
+    'package.json': '{}',
+  };
+  expect(await contextOf(files)).toEqual({ value: [{ '../cards/a.ts': 1 }, 'text'] });
+});
+
+it('imports follow the paths of a tsconfig that extends a missing file', async () => {
+  const files = {
+    'machine.ts': `import { LIMIT } from '~/limit';\n${machine('LIMIT')}`,
+    'app/limit.ts': 'export const LIMIT = 3;',
+    'tsconfig.json': '{ "extends": "./generated.json", "compilerOptions": { "paths": { "~/*": ["./app/*"] } } }',
+  };
+  expect(await contextOf(files)).toEqual({ value: 3 });
+});
+
 it("an unknown alias is reported with a remedy, also if Vite's configuration throws", async () => {
   const files = { 'machine.ts': `import '~/limit';\n${machine('1')}`, 'vite.config.ts': 'throw 1;' };
   await expect(contextOf(files)).rejects.toThrow(/~\/limit.*"paths" in tsconfig.json/);

@@ -1,4 +1,4 @@
-import { installDomFor, isDomInstalled, withDomIfNeeded } from '@synod/files/internal/modules';
+import { describeLoading, installDomFor, isDomInstalled, withDomIfNeeded } from '@synod/files/internal/modules';
 import type { Output } from '@synod/terminal/output';
 import type { AppOptions } from '@synod/testgen';
 import {
@@ -112,8 +112,10 @@ async function searchWithDomIfNeeded({ subject, subjects }: AppSource, options: 
   return !options.signal?.aborted && (await installDomFor(subjects.module, result.gaps)) ? search() : result;
 }
 
-export const loadingNotesOf = ({ ignoresCases, notes, payloads }: AppSource): readonly string[] => [
-  ...notes.filter((note) => !(payloads as PayloadSource).notes.includes(note)),
+export const loadingNotesOf = ({ ignoresCases, notes, payloads, subjects }: AppSource): readonly string[] => [
+  ...notes.filter(
+    (note) => ![...(payloads as PayloadSource).notes, ...describeLoading(subjects.module)].includes(note),
+  ),
   ...(ignoresCases
     ? ['The export "cases" is not used, because the module has several machines; add --cases MODULE#cases.']
     : []),

@@ -7,7 +7,7 @@ export interface GlobalsOptions {
 
 export async function defineGlobals({ setup, dom }: GlobalsOptions): Promise<void> {
   if (setup === undefined && !dom) return;
-  const { installDom, loadModule } = await import('@synod/files/internal/modules');
+  const { installDom, loadSetup } = await import('@synod/testgen/load');
   if (dom) await installDom(resolve('package.json'));
-  if (setup !== undefined) await loadModule(resolve(setup));
+  if (setup !== undefined) await loadSetup(setup);
 }

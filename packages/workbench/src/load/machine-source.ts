@@ -1,4 +1,5 @@
 import { basename } from 'node:path';
+import { describeLoading } from '@synod/files/internal/modules';
 import type { Specification } from '@synod/protocol';
 import { truncateText } from '@synod/protocol/internal/trace';
 import { isPlain } from '@synod/protocol/internal/values';
@@ -86,6 +87,7 @@ async function exportOf(text: string, { seed, cases }: MachineSourceOptions): Pr
     beside: exports,
     notes: [
       ...(text.endsWith(')') ? [] : argumentNotes(name, loading.recipe?.args)),
+      ...describeLoading(file),
       ...payloads.notes.map(withoutInternalIds),
     ],
   };

@@ -1,5 +1,5 @@
+import { loadCompanionExport } from '@synod/files/internal/modules';
 import type { MachineProperty } from '@synod/testgen';
-import { loadExport } from '@synod/testgen/internal';
 import { withDefaultEvidence } from '../diagnosis/app-evidence.ts';
 import {
   type MachineSource as Generated,
@@ -23,6 +23,6 @@ export async function loadPropertySource(
   { properties, ...options }: PropertySourceOptions,
 ): Promise<PropertySource> {
   const source = await generatedFrom(text, { ...options, seed });
-  const wanted = properties === undefined ? source.beside.properties : await loadExport(properties);
+  const wanted = properties === undefined ? source.beside.properties : await loadCompanionExport(properties);
   return { ...source, properties: withDefaultEvidence(wanted ?? []) };
 }

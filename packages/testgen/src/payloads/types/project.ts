@@ -36,10 +36,10 @@ export class TypeScriptPrograms {
     const ambient = (config?.fileNames ?? []).filter(
       (name) => /\.d\.[cm]?ts$/.test(name) || (/\.[cm]?tsx?$/.test(name) && this.#mayDeclareGlobals(name)),
     );
-    const own = this.#program([...ambient, file], options);
+    const own = this.#program([...ambient, file], options, config);
     const group = this.#expected.filter((each) => this.#configs.of(each) === config);
     if (!group.includes(file)) return own;
-    const shared = this.#program([...ambient, ...group], options);
+    const shared = this.#program([...ambient, ...group], options, config);
     return this.#canReplace(shared, own) ? shared : own;
   }
 
@@ -47,7 +47,7 @@ export class TypeScriptPrograms {
   ofProject(file: string): Program {
     const config = this.#configs.of(file);
     const options = optionsFor(this.#compiler, file, config?.options);
-    return this.#program([...(config?.fileNames ?? []), file], { types: ['*'], ...options });
+    return this.#program([...(config?.fileNames ?? []), file], { types: ['*'], ...options }, config);
   }
 
   close(): void {
@@ -69,10 +69,15 @@ export class TypeScriptPrograms {
     return this.#global.get(file) === true;
   }
 
-  #program(files: readonly string[], options: ParsedCommandLine['options']): Program {
+  #program(
+    files: readonly string[],
+    options: ParsedCommandLine['options'],
+    config: ParsedCommandLine | undefined,
+  ): Program {
     const roots = [...new Set(files)];
     const key = JSON.stringify([roots, options]);
-    const program = this.#open.get(key) ?? this.#api.createProgram(roots, options);
+    const references = { projectReferences: [...(config?.projectReferences ?? [])] };
+    const program = this.#open.get(key) ?? this.#api.createProgram(roots, options, references);
     this.#open.delete(key);
     this.#open.set(key, program);
     for (const [oldKey, old] of [...this.#open].slice(0, -MAX_PROGRAMS)) {

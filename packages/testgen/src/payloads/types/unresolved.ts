@@ -1,6 +1,6 @@
 import type { Node, SourceFile } from 'typescript/ast';
 import type { Checker, Symbol as Member, Type } from 'typescript/sync';
-import type { TypeShape } from './shape.ts';
+import { type TypeShape, UNKNOWN_SHAPE } from './shape.ts';
 
 type Compiler = typeof import('typescript/sync');
 type Syntax = typeof import('typescript/ast');
@@ -80,9 +80,12 @@ export class UnresolvedNames {
   }
 }
 
-/** Marks a shape as built from unresolved types. */
-export const withUnresolved = (shape: TypeShape, names: readonly string[]): TypeShape =>
-  names.length === 0 ? shape : { ...shape, unresolved: [...new Set(names)] };
+/** Marks a shape as built from unresolved types. An object may then have fields that the compiler does not know. */
+export function withUnresolved(shape: TypeShape, names: readonly string[]): TypeShape {
+  if (names.length === 0) return shape;
+  const open = shape.kind === 'object' ? { others: UNKNOWN_SHAPE, ...shape } : shape;
+  return { ...open, unresolved: [...new Set(names)] };
+}
 
 /** Lists the unresolved types in a shape. A path has field names, and ends at the first collection. */
 export function unresolvedPartsOf(shape: TypeShape): readonly { name: string; path: readonly string[] }[] {

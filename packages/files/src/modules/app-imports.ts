@@ -1,0 +1,119 @@
+// The imports of an app's modules pass through here, so that a package that Node cannot load gets a stand-in.
+import { existsSync, readFileSync, realpathSync } from 'node:fs';
+import { isBuiltin } from 'node:module';
+import { join, normalize } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { describeError, packageStandIn, unlessThrown } from '@synod/statechart/internal';
+import type { Jiti } from 'jiti';
+import { type AliasRunner, aliasesFor } from './aliases.ts';
+import { mayNeedDom } from './dom.ts';
+import { isLibrary, originOf } from './failure.ts';
+
+/** A package or a global that was replaced. */
+export interface StandIn {
+  readonly name: string;
+  readonly reason: string;
+  readonly isGlobal?: boolean;
+}
+
+/** What a module of an app has imported. */
+export interface ModuleRecord {
+  readonly imports: Set<string>;
+  /** The stand-ins by the text of their import, or by the name of their global. */
+  readonly standIns: Map<string, StandIn>;
+  /** The runners whose aliases have changed an import. */
+  readonly runners: Set<AliasRunner>;
+}
+
+const records = new Map<string, ModuleRecord>();
+/** The packages that have failed, by their file. A second import of one could return half of its exports. */
+const failed = new Map<string, StandIn & { readonly value: object }>();
+
+export function forgetAppImports(): void {
+  records.clear();
+  failed.clear();
+}
+
+export function recordOf(file: string): ModuleRecord {
+  const record = records.get(normalize(file)) ?? { imports: new Set(), standIns: new Map(), runners: new Set() };
+  records.set(normalize(file), record);
+  return record;
+}
+
+/** The virtual module that has `importsFor`. */
+export const APP_IMPORTS = 'synod:app-imports';
+
+/** Makes compiled code import through `importsFor`. The code keeps its lines. */
+export function withAppImports(code: string, file: string): string {
+  const globals = [...recordOf(file).standIns.values()].filter(({ isGlobal }) => isGlobal).map(({ name }) => name);
+  const names = ['require', 'jitiImport', ...globals];
+  const given = `require("${APP_IMPORTS}").importsFor(require, __filename, ${JSON.stringify(globals)})`;
+  return `"use strict";var [${names}] = ${given};${code.replace(/^#!/, '//')}`;
+}
+
+/** Returns a module's `require`, its `import` and its missing globals. `root` loads without a parent's cache. */
+export function importsFor(root: Jiti, own: Jiti, file: string, globals: readonly string[]): readonly unknown[] {
+  const record = recordOf(file);
+  const load = (specifier: string, isAsync: boolean): unknown => {
+    const asUsual = () => (isAsync ? own.import(specifier) : own(specifier));
+    if (isBuiltin(specifier) || specifier in (own.options.virtualModules ?? {})) return asUsual();
+    const path = unlessThrown(() => (isAsync ? fileURLToPath(own.esmResolve(specifier)) : own.resolve(specifier)));
+    if (path !== undefined && !isLibrary(path)) {
+      record.imports.add(normalize(path));
+      return compiledForAliases(own, path, isAsync) ?? asUsual();
+    }
+    const name = specifier.replace(/^file:.*\/node_modules\//, '');
+    if (NEVER_REPLACED.test(name) || (path === undefined && !isForOtherPlatform(own, specifier))) return asUsual();
+    const key = path ?? specifier;
+    const replace = (error?: unknown) => {
+      forgetUnfinished(own, isLibrary);
+      const origin = originOf(error);
+      if (mayNeedDom(file, error) || (path && origin && !isLibrary(origin))) throw error;
+      const reason = path ? reasonOf(error) : 'it has no module for Node';
+      const standIn = failed.get(key) ?? { name, reason, value: packageStandIn(name) };
+      failed.set(key, standIn);
+      record.standIns.set(specifier, standIn);
+      return standIn.value;
+    };
+    if (path === undefined || failed.has(key)) return replace();
+    try {
+      return isAsync ? root.import(path).catch(replace) : root(path);
+    } catch (error) {
+      return replace(error);
+    }
+  };
+  return [
+    Object.assign((specifier: string) => load(specifier, false), own),
+    async (specifier: string) => load(specifier, true),
+    ...globals.map(packageStandIn),
+  ];
+}
+
+/** Machines are made of these packages. The app's own paths are no packages. */
+const NEVER_REPLACED = /^(xstate|@?synod|\.{0,2})(\/|$)|^file:/;
+
+/** Whether an import that Node cannot resolve is no mistake: it has a scheme, or names an installed package. */
+function isForOtherPlatform(own: Jiti, specifier: string): boolean {
+  if (/^(?!node:|data:)[a-z][\w-]+:/.test(specifier)) return true;
+  if (!/^(@[^/]+\/)?[^/@]+$/.test(specifier)) return false;
+  const manifests = (own.resolve.paths(specifier) ?? []).map((folder) => join(folder, specifier, 'package.json'));
+  return manifests.some((path) => existsSync(path) && isLibrary(realpathSync(path)));
+}
+
+function reasonOf(error: unknown): string {
+  const [line = ''] = describeError(error).split('\n');
+  return line.startsWith('ParseError') ? 'it has syntax that Node cannot read' : line.trim();
+}
+
+/** Compiles JavaScript that Node would load without the project's aliases. Undefined for other modules. */
+export function compiledForAliases(jiti: Jiti, path: string, isAsync: boolean): unknown {
+  if (!/\.[cm]?js$/.test(path) || isLibrary(path) || aliasesFor(path).length === 0) return undefined;
+  const filename = jiti.resolve(path);
+  if (jiti.cache[filename]) return isAsync ? jiti.import(filename) : jiti(filename);
+  return jiti.evalModule(readFileSync(path, 'utf8'), { filename, async: isAsync, forceTranspile: true });
+}
+
+/** Removes the modules whose loading has failed, which Node would take for a cycle of imports. */
+export function forgetUnfinished({ cache }: Jiti, matches: (file: string) => boolean): void {
+  for (const [file, module] of Object.entries(cache)) if (!module?.loaded && matches(file)) delete cache[file];
+}
