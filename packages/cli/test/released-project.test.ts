@@ -129,6 +129,13 @@ describe.each(releasesFrom('0.5.0'))('a project of $version, whose values includ
     });
   });
 
+  it('has a generated file that is up to date', async () => {
+    const { directory } = await projectOf(release);
+    const command = 'generate ./checkout.mjs --out generated.test.ts --check'.split(' ');
+    const { code, out, err } = await startCommand(command, undefined, directory).ended;
+    expect(code, out + err).toBe(0);
+  });
+
   it('passes its generated and copied tests, and fails the tests of its violation', async () => {
     const { directory, path, read } = await projectOf(release);
     // The current release also copies a test from each old trace.

@@ -76,3 +76,18 @@ it('a file with the earlier default coverage passes --check, and gains effects w
   await generate();
   expect(await read(file)).toContain('transitions,effects,guards');
 });
+
+it.each([
+  [[], 'states,transitions,effects,guards,regions,delays,sometimes'],
+  [
+    ['--coverage', 'all'],
+    'states,transitions,pairs,effects,guards,regions,delays,sometimes,refusals,boundaries,history',
+  ],
+])('a file with the coverage that %j had in 0.5.0 passes --check', async (given, kinds) => {
+  const file = join(await emptyDirectory(), 'door.test.ts');
+  const generate = (...flags: string[]) => synod('generate', ...DOOR, '--out', file, ...flags);
+  await generate('--coverage', kinds);
+  expect((await generate(...given, '--check')).code).toBe(0);
+  await generate(...given);
+  expect(await read(file)).toContain(`${kinds},conditions,items`);
+});

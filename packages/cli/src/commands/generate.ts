@@ -31,6 +31,8 @@ Kinds of coverage:
   refusals     every event that a state does not handle, or that a guard refuses, changes nothing
   boundaries   both sides of every comparison in a guard, and every given case
   history      steps after different earlier transitions, and repeated cycles
+  conditions   every part of an && or || is true once and false once, where it alone decides
+  items        every change of an item in a list, Map, Set or record keeps another item
 
 With --adapter, the default is:
   ${ADAPTER_COVERAGE.join(', ')}

@@ -18,7 +18,7 @@ import {
   statePathsOf,
   type WrittenFile,
 } from '@synod/testgen/internal';
-import { CHART_COVERAGE, DEFAULT_COVERAGE } from '@synod/testgen/internal/coverage';
+import { CHART_COVERAGE, COVERAGE_KINDS, DEFAULT_COVERAGE, DETAIL_KINDS } from '@synod/testgen/internal/coverage';
 import { loadMachineSource, type MachineSource } from '@synod/workbench/load/machine-source';
 import { exportedOptionsOf } from '@synod/workbench/test-files/exported';
 import { fileFormatOf, importPath, relativeImportOf } from '@synod/workbench/test-files/format';
@@ -34,14 +34,14 @@ export const PROTOCOL_VALUES_PER_EVENT = 12;
 
 /** Generates and writes tests. Returns the exit code. */
 export async function runGenerate(machine: string, given: GenerateCommandOptions, output: Output): Promise<number> {
-  // Without --coverage, a file with the earlier default keeps its tests, and under --check also its coverage.
-  const asEarlier = { ...given, coverage: CHART_COVERAGE };
-  const earlier =
-    given.coverage === DEFAULT_COVERAGE ? previousFile(given.out, commandOf(machine, asEarlier)) : undefined;
-  const options = earlier && given.check ? asEarlier : given;
+  // A file of an earlier release keeps its tests, and under --check also its coverage.
+  const earlier = earlierMeaningsOf(given.coverage)
+    .map((coverage) => ({ ...given, coverage }))
+    .find((each) => previousFile(given.out, commandOf(machine, each)));
+  const options = earlier && given.check ? earlier : given;
   const format = fileFormatOf(options);
   const command = commandOf(machine, options);
-  const previous = earlier ?? previousFile(options.out, command);
+  const previous = previousFile(options.out, commandOf(machine, earlier ?? given));
   const { source, generated } = await loadAndGenerate(machine, { ...options, previous }, output);
   const isStopped = ['aborted', 'time', 'slow'].includes(generated.ended);
   if (isStopped && options.check === true) {
@@ -86,6 +86,15 @@ export async function runGenerate(machine: string, given: GenerateCommandOptions
   if (failing.length > 0 || (options.check === true && changed)) return EXIT.failed;
   if (generated.thrown.length > 0 && !source.isProtocol) return EXIT.failed;
   return hasTests(generated.tests, written.leftOut, output) ? EXIT.ok : EXIT.unknown;
+}
+
+type Coverage = GenerateCommandOptions['coverage'];
+
+/** The kinds for which the default, or `--coverage all`, stood in earlier releases. */
+function earlierMeaningsOf(coverage: Coverage): readonly Coverage[] {
+  const withoutDetails = coverage.filter((kind) => !DETAIL_KINDS.some((each) => each === kind));
+  if (coverage === DEFAULT_COVERAGE) return [withoutDetails, CHART_COVERAGE];
+  return coverage === COVERAGE_KINDS ? [withoutDetails] : [];
 }
 
 /** Whether the previous file has the same tests with the credentials in clear, as 0.5.0 wrote them. If so, says so. */

@@ -9,7 +9,7 @@ import type { TestCase } from '../steps/test-case.ts';
 import { stateValueTitle } from '../suite/name.ts';
 import { chartIndexOf, relativeStateName } from '../targets/chart-index.ts';
 import { greedyCover } from '../targets/greedy-cover.ts';
-import type { ConformanceKind, CoverageTarget } from '../targets/target.ts';
+import type { ConformanceKind, CoverageTarget, DetailKind } from '../targets/target.ts';
 import { structuralKey } from '../values/identity.ts';
 import { describeCaller, displayValueOnOneLine } from '../values/literal.ts';
 import { memoizeWeak } from '../values/memoize.ts';
@@ -43,7 +43,7 @@ export interface SuiteRequest {
   readonly previous: readonly PreviousTest[];
 }
 
-const targetOf = (kind: ConformanceKind, id: string, title: string): CoverageTarget => ({
+export const targetOf = (kind: ConformanceKind | DetailKind, id: string, title: string): CoverageTarget => ({
   kind,
   id: `${kind}||${id}`,
   title: truncateText(title, 200),

@@ -1,6 +1,7 @@
 import {
   assignmentOf,
   enqueueCallbackOf,
+  guardOperatorOf,
   isMachine,
   mapGuardConditions,
   rebuildMachine,
@@ -46,11 +47,22 @@ export function offsetFromBoundary(
   return outcome === side && Math.abs(distance) <= Math.abs(nearest) ? 0 : distance - nearest;
 }
 
+/**
+ * The conditions that a copy of a machine reports.
+ * - `comparisons`: all conditions in the code of guards, and `<`, `<=`, `>` and `>=` in actions
+ * - `operands`: the operands of `&&` and `||` in guards and actions, and the parts of `and` and `or`
+ */
+export type ReportedConditions = 'comparisons' | 'operands';
+
+const unchanged: ConditionListener = (outcome) => outcome;
+
 /** Returns a copy of a machine and its child machines whose guards and assignments report their conditions. */
 export function withComparisonListeners(
   machine: AnyStateMachine,
   listen: (comparison: GuardComparison) => ConditionListener,
+  reported: ReportedConditions = 'comparisons',
 ): AnyStateMachine {
+  const inGuard = reported === 'operands' ? withOperandListeners : withGuardListeners;
   const copies = new Map<AnyStateMachine, AnyStateMachine>();
   let assignments = 0;
   const copyOf = (logic: unknown): unknown => {
@@ -62,7 +74,7 @@ export function withComparisonListeners(
     const index = chartIndexOf(logic);
     const actors = Object.entries(logic.implementations.actors).map(([name, each]) => [name, copyOf(each)]);
     const inAction = (action: unknown, title: string) =>
-      withActionListeners(action, (condition) =>
+      withActionListeners(action, reported, (condition) =>
         listen({ ...condition, id: `assign ${assignments++}`, title, isOptional: true }),
       );
     const actions = Object.entries(logic.implementations.actions).map(([name, each]) => [name, inAction(each, name)]);
@@ -71,7 +83,7 @@ export function withComparisonListeners(
       invoke: (config) => (isMachine(config.src) ? { ...config, src: copyOf(config.src) } : config),
       transition: (config, { ref }) => {
         const title = titleOfRef(index, ref);
-        const guard = withGuardListeners(logic, config.guard, (condition, at) =>
+        const guard = inGuard(logic, config.guard, (condition, at) =>
           listen({ ...condition, id: `${prefix}${ref}/${at}`, title }),
         );
         return { ...config, guard, actions: [config.actions ?? []].flat().map((each) => inAction(each, title)) };
@@ -93,11 +105,48 @@ export function withGuardListeners(
   return mapGuardConditions(machine, guard, (fn) => instrumentConditions(fn, (each) => listen(each, count++)));
 }
 
+const OPERATORS = { and: '&&', or: '||', not: undefined } as const;
+
+/** Like `withGuardListeners`, for the operands of `&&`, `||`, `and` and `or`. */
+const withOperandListeners: typeof withGuardListeners = (machine, whole, listen) => {
+  let count = 0;
+  const listenTo = (condition: SourceCondition) => (condition.operandOf ? listen(condition, count++) : unchanged);
+  const nameOf = (guard: unknown) => (typeof guard === 'string' ? guard : asRecord(guard).type) as string | undefined;
+  const copyOf = (guard: unknown, position: readonly number[]): unknown => {
+    const code = typeof guard === 'function' ? guard : machine.implementations.guards[nameOf(guard) ?? ''];
+    const { guards } = asRecord(code);
+    if (!Array.isArray(guards)) return withGuardListeners(machine, guard, listenTo);
+    const operandOf = OPERATORS[guardOperatorOf(code)];
+    const parts = guards.map((part, at) => {
+      const text = nameOf(part) ?? `part ${[...position, at + 1].join('.')}`;
+      const listener = listenTo({ text, operator: '', isOptional: false, operandOf });
+      return withResultListener(copyOf(part, [...position, at + 1]), listener);
+    });
+    return Object.assign(() => false, code, { guards: parts });
+  };
+  return copyOf(whole, []);
+};
+
+/** Wraps a guard in `and` and `or`, because only XState can evaluate some guards, such as `stateIn`. */
+function withResultListener(guard: unknown, listener: ConditionListener): unknown {
+  let outcome = false;
+  const note = (result: boolean) => () => {
+    outcome = result;
+    return true;
+  };
+  const evaluate = xstate.or([xstate.and([guard as () => boolean, note(true)]), note(false)]);
+  return xstate.and([evaluate, () => listener(outcome, undefined)]);
+}
+
 /**
- * Returns a copy of an `assign`, `emit` or `enqueueActions` that reports its `<`, `<=`, `>` and `>=`.
+ * Returns a copy of an `assign`, `emit` or `enqueueActions` that reports its conditions.
  * Other actions are unchanged.
  */
-function withActionListeners(action: unknown, listen: (condition: SourceCondition) => ConditionListener): unknown {
+function withActionListeners(
+  action: unknown,
+  reported: ReportedConditions,
+  listen: (condition: SourceCondition) => ConditionListener,
+): unknown {
   if (typeof action !== 'function') return action;
   const { type, event } = asRecord(action);
   const [create, code] =
@@ -108,13 +157,13 @@ function withActionListeners(action: unknown, listen: (condition: SourceConditio
         : [xstate.assign, assignmentOf(action)];
   if (!code) return action;
   let count = 0;
-  const listenToOrder = (condition: SourceCondition): ConditionListener => {
-    if (!BOUNDARY_DISTANCES[condition.operator]) return (outcome) => outcome;
+  const listenIfReported = (condition: SourceCondition): ConditionListener => {
+    if (!(reported === 'operands' ? condition.operandOf : BOUNDARY_DISTANCES[condition.operator])) return unchanged;
     count++;
     return listen(condition);
   };
   const copyOf = (part: unknown) =>
-    typeof part === 'function' ? instrumentConditions(part as () => unknown, listenToOrder) : part;
+    typeof part === 'function' ? instrumentConditions(part as () => unknown, listenIfReported) : part;
   const copy =
     typeof code === 'function'
       ? copyOf(code)

@@ -13,8 +13,10 @@ import {
   type ComparisonResult,
   type GuardComparison,
   offsetFromBoundary,
+  type ReportedConditions,
   withComparisonListeners,
 } from './comparisons.ts';
+import { type ConditionListener, failedCopies } from './instrument.ts';
 import { ModelErrors } from './model-errors.ts';
 
 /** One step of the model. */
@@ -92,8 +94,8 @@ export class ModelGraph {
   #results: ComparisonResult[] = [];
   #inverted: ComparisonResult | undefined;
 
-  constructor(original: TestSubject) {
-    const machine = withComparisonListeners(original.machine, (comparison) => {
+  constructor(original: TestSubject, reported?: ReportedConditions) {
+    const listen = (comparison: GuardComparison): ConditionListener => {
       this.comparisons.push(comparison);
       return (outcome, distance) => {
         const result = { comparison, outcome, distance };
@@ -101,7 +103,8 @@ export class ModelGraph {
           this.#results.push(result);
         return this.#inverted && isSameResult(this.#inverted, result) ? !outcome : outcome;
       };
-    });
+    };
+    const machine = withComparisonListeners(original.machine, listen, reported);
     this.subject = createSubject(machine, { hosted: original.hosted, machine: original.machine });
   }
 
@@ -141,16 +144,41 @@ export class ModelGraph {
 
   /** Whether the opposite result would change the step. Otherwise another condition hides a mistake in this one. */
   decides({ from, stimulus, taken }: Pick<ModelEdge, 'from' | 'stimulus' | 'taken'>, result: ComparisonResult) {
-    this.#inverted = result;
-    this.#results = [];
-    const other = stepOrErrorCode(() => this.subject.step(from, stimulus));
-    this.#inverted = undefined;
+    const other = this.#withOpposite(result, () => this.subject.step(from, stimulus));
     return (
       typeof other === 'string' ||
       transitionsOf(other) !== transitionsOf(taken) ||
       other.world.key !== taken.world.key ||
       orderedKey(other.seen.emitted) !== orderedKey(taken.seen.emitted)
     );
+  }
+
+  /** Returns the results of the conditions that a start evaluates. */
+  comparisonsAtStart(input: unknown): readonly ComparisonResult[] {
+    this.#results = [];
+    stepOrErrorCode(() => this.subject.start(input));
+    return [...this.#results];
+  }
+
+  /**
+   * Whether a test of a run's last step, or of its start, would fail if a condition had the opposite result.
+   * That includes code that would throw, as in `user && user.name`.
+   */
+  shows({ input, edges }: ModelPath, result: ComparisonResult): boolean {
+    const last = edges.at(-1);
+    const take = () => (last ? this.subject.step(last.from, last.stimulus) : this.subject.start(input));
+    const { seen } = last?.taken ?? take();
+    const { count } = failedCopies;
+    const other = this.#withOpposite(result, take);
+    return typeof other === 'string' || failedCopies.count > count || orderedKey(other.seen) !== orderedKey(seen);
+  }
+
+  #withOpposite(result: ComparisonResult, take: () => SubjectStep): SubjectStep | string {
+    this.#inverted = result;
+    this.#results = [];
+    const other = stepOrErrorCode(take);
+    this.#inverted = undefined;
+    return other;
   }
 
   /** Like `step`, without the cache. */

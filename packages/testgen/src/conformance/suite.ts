@@ -1,7 +1,7 @@
 import type { PreviousTest } from '../previous/file.ts';
 import type { UncoveredTarget } from '../search/reasons.ts';
 import type { SearchStep } from '../search/run.ts';
-import { toMarkedStep } from '../steps/step.ts';
+import { stimulusOfStep, toMarkedStep } from '../steps/step.ts';
 import type { TestSubject } from '../steps/subject.ts';
 import type { Stimulus } from '../steps/test-case.ts';
 import { candidateTestOf } from '../suite/candidates.ts';
@@ -11,6 +11,7 @@ import type { CoverageTarget } from '../targets/target.ts';
 import type { CoverageTracker } from '../targets/tracker.ts';
 import { stepOrErrorCode } from '../world/try-step.ts';
 import { type CandidateRun, claimTargets, RUNS_BY_KIND, type SuiteRequest, validRuns } from './candidate-runs.ts';
+import type { DetailSearch } from './details.ts';
 import { keyOfPath, stimuliOfPath } from './graph.ts';
 
 /** Runs stimuli on a model, and returns them as a test. Skips stimuli that are impossible or make the model throw. */
@@ -32,10 +33,12 @@ export function recordModelRun(subject: TestSubject, input: unknown, stimuli: re
 
 const isTimed = ({ steps }: PreviousTest): boolean => steps.some(({ optional }) => optional);
 
-/** Collects the tests of refusals, boundaries and history. */
+/** Collects the tests of refusals, boundaries, history, conditions and items. */
 export class ConformanceSuite {
   unreached: UncoveredTarget[] = [];
   readonly #candidates = new Map<string, CandidateRun>();
+  /** The targets that need no test of their own. */
+  readonly #tested: CoverageTarget[] = [];
 
   /** Yields after each unit of work. */
   *collect(request: SuiteRequest): Generator<void> {
@@ -76,8 +79,19 @@ export class ConformanceSuite {
     for (const run of random) if (run.targets.some(({ id }) => open.has(id))) add(run);
   }
 
+  /** Adds the runs of a search for the targets that neither `others` nor this suite's tests cover. */
+  addDetails(search: DetailSearch, others: readonly GeneratedTest[]): void {
+    const { runs, tested, unreached } = search.runsBeside([
+      ...others.map(({ input, steps }) => ({ input, stimuli: steps.map(stimulusOfStep) })),
+      ...[...this.#candidates.values()].map(({ path }) => ({ input: path.input, stimuli: stimuliOfPath(path) })),
+    ]);
+    for (const run of runs) this.add(run);
+    this.#tested.push(...tested);
+    this.unreached.push(...unreached);
+  }
+
   get covered(): readonly CoverageTarget[] {
-    return [...this.#candidates.values()].flatMap(({ targets }) => targets);
+    return [...this.#candidates.values()].flatMap(({ targets }) => targets).concat(this.#tested);
   }
 
   /**

@@ -65,10 +65,10 @@ export class ModelSurvey {
   /** How many states have been expanded since the last new behaviour or effect. */
   #idleStates = 0;
 
-  constructor(subject: TestSubject, payloads: Payloads, bounds: SearchBounds) {
+  constructor(subject: TestSubject, payloads: Payloads, bounds: SearchBounds, graph = new ModelGraph(subject)) {
     this.#payloads = payloads;
     this.#bounds = bounds;
-    this.graph = new ModelGraph(subject);
+    this.graph = graph;
     this.given = new GivenValues(subject, payloads);
     this.boundaries = new BoundarySearch(this.graph, this.given, bounds.depth);
     this.clock = new TimeLimits(this.graph);

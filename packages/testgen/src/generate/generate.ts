@@ -2,6 +2,7 @@ import { SynodError } from '@synod/protocol';
 import { checkOptions, withPatchedGlobals } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import { untestedSides } from '../conformance/candidate-runs.ts';
+import { DetailSearch } from '../conformance/details.ts';
 import { ConformanceSuite } from '../conformance/suite.ts';
 import { ModelSurvey } from '../conformance/survey.ts';
 import { withLateTimers } from '../explore/late-timers.ts';
@@ -13,6 +14,7 @@ import { resolveSearchBounds, type SearchBounds } from '../search/bounds.ts';
 import type { ThrownError } from '../search/notes.ts';
 import { explainUncovered, type UncoveredTarget } from '../search/reasons.ts';
 import type { SearchEndReason, SearchProgress } from '../search/result.ts';
+import { scriptOf } from '../search/run.ts';
 import { searchForCoverage } from '../search/search.ts';
 import { runPhase } from '../search/slice.ts';
 import type { Payloads, TestSubject } from '../steps/subject.ts';
@@ -23,6 +25,7 @@ import {
   type CoverageCount,
   type CoverageKind,
   DEFAULT_COVERAGE,
+  DETAIL_KINDS,
 } from '../targets/target.ts';
 import { CoverageTracker, type ReachabilityGoal } from '../targets/tracker.ts';
 import { asRecord } from '../values/as-record.ts';
@@ -35,8 +38,8 @@ export const WITHIN_GENERATE = { bounds: 'depth patience seconds values work wor
 /** The options of `generateTests`. */
 export interface GenerateOptions {
   /**
-   * Default: `states`, `transitions`, `effects`, `guards`, `regions`, `delays`, `sometimes`. For a separate system, use
-   * `ADAPTER_COVERAGE`.
+   * Default: `states`, `transitions`, `effects`, `guards`, `regions`, `delays`, `sometimes`, `conditions`, `items`.
+   * For a separate system, use `ADAPTER_COVERAGE`.
    */
   readonly coverage?: readonly CoverageKind[];
   /** Where the tests begin: a snapshot, or a state and fields of the context. Default: the initial state. */
@@ -108,6 +111,8 @@ export async function generateTestsAsync(
 
 /** The limit of the search for the sides of comparisons, if `boundaries` is not asked for. */
 const SIDES_WORK = 30_000;
+/** The limit of the search for `conditions` and `items`. */
+const DETAILS_WORK = 60_000;
 const INTERRUPTED: readonly SearchEndReason[] = ['aborted', 'slow', 'time'];
 
 function* generating(
@@ -152,6 +157,13 @@ function* generating(
     if (stop && INTERRUPTED.includes(stop)) ended = stop;
     else for (const run of untestedSides(brief, kept)) conformance.add(run);
   }
+  if (DETAIL_KINDS.some((kind) => kinds.includes(kind)) && !subject.hosted && !INTERRUPTED.includes(ended)) {
+    const details = new DetailSearch(subject, payloads, bounds, kinds);
+    const work = details.explore([...new Set(searched.witnesses.values())].map((node) => scriptOf(node)));
+    const stop = yield* runPhase(work, { ...bounds, work: DETAILS_WORK }, () => progress, options.signal);
+    if (stop && INTERRUPTED.includes(stop)) ended = stop;
+    else conformance.addDetails(details, kept);
+  }
   const tests = conformance.appendTo(kept, subject, coverage);
   return {
     tests,
@@ -183,6 +195,8 @@ const INCLUDED_KINDS: Readonly<Partial<Record<CoverageKind, readonly CoverageKin
   refusals: ['transitions'],
   boundaries: ['transitions'],
   history: ['transitions'],
+  conditions: ['transitions'],
+  items: ['transitions', 'effects'],
 };
 
 function countsOf(

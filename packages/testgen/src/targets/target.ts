@@ -6,6 +6,11 @@ export const CONFORMANCE_KINDS = ['refusals', 'boundaries', 'history'] as const;
 
 export type ConformanceKind = (typeof CONFORMANCE_KINDS)[number];
 
+/** The kinds of coverage that look inside guards and assignments. Synod 0.5 and earlier do not have them. */
+export const DETAIL_KINDS = ['conditions', 'items'] as const;
+
+export type DetailKind = (typeof DETAIL_KINDS)[number];
+
 /** The kinds of coverage, in report order. */
 export const COVERAGE_KINDS = [
   'states',
@@ -17,6 +22,7 @@ export const COVERAGE_KINDS = [
   'delays',
   'sometimes',
   ...CONFORMANCE_KINDS,
+  ...DETAIL_KINDS,
 ] as const;
 
 /**
@@ -30,6 +36,8 @@ export const COVERAGE_KINDS = [
  * - `refusals`: each event in each state that does not handle it, or where a guard refuses it
  * - `boundaries`: both sides of each comparison in a guard, and each given case
  * - `history`: steps after different earlier transitions, and repeated cycles
+ * - `conditions`: each part of an `&&`, `||`, `and` or `or`, both true and false where it alone decides
+ * - `items`: each change of an item in a collection, beside an item that must stay
  */
 export type CoverageKind = (typeof COVERAGE_KINDS)[number];
 
@@ -37,7 +45,7 @@ export type CoverageKind = (typeof COVERAGE_KINDS)[number];
 export const CHART_COVERAGE = ['states', 'transitions', 'guards', 'regions', 'delays', 'sometimes'] as const;
 
 export const DEFAULT_COVERAGE: readonly CoverageKind[] = COVERAGE_KINDS.filter((kind) =>
-  [...CHART_COVERAGE, 'effects'].includes(kind),
+  [...CHART_COVERAGE, 'effects', ...DETAIL_KINDS].includes(kind),
 );
 
 /** The default for tests that drive a separate system through an adapter. */
@@ -65,7 +73,7 @@ export type CoverageTarget =
       readonly outcome: boolean;
     })
   | (Common & { readonly kind: 'regions'; readonly states: readonly string[] })
-  | (Common & { readonly kind: ConformanceKind })
+  | (Common & { readonly kind: ConformanceKind | DetailKind })
   | (Common & { readonly kind: 'sometimes'; readonly name: string });
 
 /** The total and covered number of targets for one kind of coverage. */
