@@ -1,6 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { JSON_OPTION, parseArgumentsOrExit } from './arguments.ts';
+import { describeAnswers, measureAnswer } from './testgen/answer.ts';
 import { type CheckRates, describeCheckRates, measureCheck } from './testgen/check.ts';
 import { type BenchMachine, exampleNames, loadExample } from './testgen/machine.ts';
 import { measureSynod, measureSynodCluster, mutationScoreFor } from './testgen/ours.ts';
@@ -12,7 +13,7 @@ import { measureXStateGraph, scoreOfSimplePaths } from './testgen/theirs.ts';
 // for the same events.
 // For tests of all transitions: time to generate them and the mutants that they kill. Also the mutants that the best
 // tests of each tool kill, and states explored per second of CPU time. Each measurement runs in a separate process.
-// A second table compares the speed of `check`.
+// A second table has the time to an answer of `check`, and compares its steps per second.
 // A third counts the planted bugs that each tool finds in the systems of packages/examples.
 // A fourth compares the CPU time of passing steps on in-memory libraries with fast-check's.
 
@@ -57,8 +58,8 @@ if (values.by !== undefined && values.machine !== undefined) {
 }
 
 if (values.only === 'check' || !(values.only || values.machine || values.json)) {
-  const rows = names.map((name) => ({ name, ...alone(name, 'check') }));
-  process.stdout.write(values.json ? `${JSON.stringify(rows)}\n` : `\n${describeCheckRates(rows)}`);
+  const rows = names.map((name) => ({ name, answer: measureAnswer(name), ...alone(name, 'check') }));
+  process.stdout.write(values.json ? `${JSON.stringify(rows)}\n` : `\n${describeAnswers(rows)}\n${describeCheckRates(rows)}`);
 }
 
 if (values.only === 'bugs' || !(values.only || values.machine || values.json)) {

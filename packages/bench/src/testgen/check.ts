@@ -3,10 +3,13 @@ import { getAdjacencyMap } from '@xstate/graph';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
 import type { BenchMachine } from './machine.ts';
 import { measureSearchRate, type Rate } from './rate.ts';
+import type { GenerationFailure } from './row.ts';
 import { eventsOf } from './theirs.ts';
 
 const MAX_STATES = 3_000;
 const MAX_VALUES = 3;
+/** A shorter search mostly measures the analysis of the machine. */
+const MIN_STEPS = 5_000;
 
 export type CheckRates = Readonly<Record<'ours' | 'theirs', Rate & { readonly steps: number }>>;
 
@@ -14,11 +17,12 @@ export type CheckRates = Readonly<Record<'ours' | 'theirs', Rate & { readonly st
  * Measures `check` against `getAdjacencyMap`. Synod's time includes inventing its values anew for each search.
  * `@xstate/graph` gets its events ready-made. If Synod's search is cut off, the other one ends after as many steps.
  */
-export async function measureCheck(measured: BenchMachine): Promise<CheckRates> {
+export async function measureCheck(measured: BenchMachine): Promise<CheckRates | GenerationFailure> {
   const { machine, payloads } = measured;
   const check = () =>
     searchMachine(machine, { cases: { ...payloads.options }, maxStates: MAX_STATES, maxValues: MAX_VALUES });
   const { states, steps } = await check();
+  if (steps <= MIN_STEPS) return { trouble: `not compared: only ${steps} steps` };
   const explore = (events: (snapshot: AnyMachineSnapshot) => readonly EventObject[] | undefined) =>
     Object.keys(getAdjacencyMap(machine, { events, input: payloads.inputs[0] } as never)).length;
   const lists: (readonly EventObject[])[] = [];
@@ -38,25 +42,25 @@ export async function measureCheck(measured: BenchMachine): Promise<CheckRates> 
   return { ours: { ...ours, steps }, theirs: { ...theirs, steps: taken } };
 }
 
+const stepsPerSecond = ({ states, steps, statesPerSecond }: CheckRates['ours']) => (statesPerSecond * steps) / states;
+
 export function describeCheckRates(
   rows: readonly ({ readonly name: string; readonly trouble?: string } & Partial<CheckRates>)[],
 ): string {
   const line = (name: string, cells: readonly string[]) =>
     name.padEnd(18) + cells.map((cell) => cell.padStart(10)).join('');
-  const heads = ['states', 'steps', 'states/s'];
+  const heads = ['steps', 'steps/s'];
   return [
-    'States per CPU second of check (left) and of @xstate/graph (right)',
+    'Steps per CPU second of check (left) and of @xstate/graph (right)',
     '',
-    line('', [...heads, ...heads, 'ratio', 'of steps']),
+    line('', [...heads, ...heads, 'ratio']),
     ...rows.map(({ name, ours, theirs, trouble = '' }) => {
       if (!ours || !theirs) return line(name, [trouble]);
-      const numbers = [ours, theirs].flatMap(({ states, steps, statesPerSecond }) => [states, steps, statesPerSecond]);
-      const ratio = ours.statesPerSecond / theirs.statesPerSecond;
-      const ofSteps = (ratio * (ours.steps / ours.states)) / (theirs.steps / theirs.states);
+      const numbers = [ours, theirs].flatMap((each) => [each.steps, stepsPerSecond(each)]);
+      const ratio = stepsPerSecond(ours) / stepsPerSecond(theirs);
       return line(name, [
         ...numbers.map((each) => Math.round(each).toLocaleString('en-US')),
         ratio.toFixed(2),
-        ofSteps.toFixed(2),
       ]);
     }),
     '',

@@ -22,7 +22,9 @@ export const STEP_LIMIT = 200_000;
 
 export const exampleNames = (): readonly string[] => readdirSync(EXAMPLES).map((file) => file.replace(/\.ts$/, ''));
 
+export const fileOfExample = (name: string): string => fileURLToPath(new URL(`${name}.ts`, EXAMPLES));
+
 export async function loadExample(name: string): Promise<BenchMachine> {
-  const { machine, exports } = await loadMachine(fileURLToPath(new URL(`${name}.ts`, EXAMPLES)));
+  const { machine, exports } = await loadMachine(fileOfExample(name));
   return { machine, payloads: createPayloads(machine, { seed: 1, ...(exports.cases as PayloadOptions | undefined) }) };
 }
