@@ -208,7 +208,7 @@ export class App {
     );
     member.onDecision = (call) => this.coverage.addDecision(call);
     member.decides = (owner, field) => this.relevance.decides(owner, field);
-    member.onEvent = (ref, event) => this.relevance.noteEvent(ref, event);
+    member.onEvent = (ref, event, sample) => this.relevance.noteEvent(ref, event, sample);
     this.members.set(member.name, member);
     return member;
   }

@@ -23,7 +23,6 @@ import { predicatesOf } from '../payloads/callers/analyse.ts';
 import { FunctionFlow } from '../relevance/function-flow.ts';
 import { addWithOrigins, MachineFlow, type ReceivedEvents, type UsedFunction } from '../relevance/machine-flow.ts';
 import { Projection } from '../relevance/projection.ts';
-import { asRecord } from '../values/as-record.ts';
 import { orderedKey } from '../values/identity.ts';
 import { entryOf, memoizeWeak } from '../values/memoize.ts';
 import type { StateKeys } from '../world/key.ts';
@@ -104,8 +103,8 @@ export class Relevance {
     return true;
   }
 
-  /** Records an event that a machine gets. Undefined stands for any event. */
-  noteEvent(ref: PureActorRef, event: EventObject | undefined): void {
+  /** Records an event that a machine gets. Undefined stands for any event. `sample` is the event that it copies. */
+  noteEvent(ref: PureActorRef, event: EventObject | undefined, sample?: object): void {
     const { logic, options } = ref;
     if (options.syncSnapshot || this.#flows.size > MAX_MACHINES) this.#kept.add(EVERYTHING);
     if (this.#kept.has(EVERYTHING) || !isMachine(logic)) return;
@@ -114,7 +113,7 @@ export class Relevance {
       this.#children.add(logic);
       Cell.changes++;
     }
-    const received = flow.receive(event);
+    const received = flow.receive(event, sample);
     if (!this.#received.includes(received)) this.#received.push(received);
   }
 
@@ -136,10 +135,8 @@ export class Relevance {
     if (kept === this.#kept.size || (kept >= 0 && ![...this.#kept].slice(kept).some(isInUse))) return false;
     const flows = this.#kept.has(EVERYTHING) ? [] : [...this.#flows.values()];
     this.#projections = new Map(flows.map(({ machine, root }) => [machine, new Projection([root], this.#kept)]));
-    const parts = new Map(
-      [...this.#projections].map(([machine, each]) => [machine, memoizeWeak((context) => each.of(context))]),
-    );
-    const partOf = (machine: AnyStateMachine, context: unknown) => parts.get(machine)?.(asRecord(context)) ?? context;
+    const projections = this.#projections;
+    const partOf = (machine: AnyStateMachine) => projections.get(machine);
     const restricted = memoizeWeak((keys: StateKeys) => keys.restrictedTo(partOf, this.#needs(INPUTS)));
     this.keyOf = flows.length > 0 ? (world) => world.keyBy(restricted(world.keys)) : ({ key }) => key;
     return true;

@@ -74,6 +74,8 @@ export class MachineFlow {
   readonly functions: UsedFunction[] = [];
   readonly #anyEvent: Value | undefined;
   readonly received = new Map<string, ReceivedEvents>();
+  /** The samples of which a copy was received. All copies of a sample have the same outline. */
+  readonly #samples = new WeakSet<object>();
   #lastEvent: EventObject | undefined;
 
   /** With `anyEvent`, each function gets that event, and each field counts as opaque data. */
@@ -96,7 +98,7 @@ export class MachineFlow {
   }
 
   /** Records an event. Undefined stands for any event. */
-  receive(event: EventObject | undefined): ReceivedEvents {
+  receive(event: EventObject | undefined, sample?: object): ReceivedEvents {
     const create = () => ({
       shape: new Shape(),
       root: new EventPlace(),
@@ -107,6 +109,8 @@ export class MachineFlow {
     // Each microstep repeats its event.
     if (event && event === this.#lastEvent) return known;
     this.#lastEvent = event;
+    if (sample && this.#samples.has(sample)) return known;
+    if (sample) this.#samples.add(sample);
     const outline = outlineOf(event);
     if (known.outlines.has(outline)) return known;
     known.shape.add(event ? valueOfConstant(event) : FORMS.code);

@@ -1,10 +1,11 @@
 import { isPlainObject } from '@synod/protocol/internal/values';
 import { EACH, KEYS, type Place, type PlaceKey, WHOLE } from '../interpreter/place.ts';
 import { OTHER_NAME, type Shape } from '../interpreter/shape.ts';
+import type { Selection } from '../values/value-keys.ts';
 import { entryOf } from '../values/memoize.ts';
 
 /** Selects the kept parts of the values at one position of a context. */
-export class Projection {
+export class Projection implements Selection {
   /** Several places can describe one position, such as `users.ann` and each field of `users`. */
   readonly #places: readonly Place[];
   readonly #kept: ReadonlySet<Place>;
@@ -17,18 +18,25 @@ export class Projection {
     this.#kept = kept;
   }
 
-  of(value: unknown): unknown {
-    if (typeof value !== 'object' || value === null || this.#at(WHOLE)) return value;
+  keysOf(value: object): readonly PropertyKey[] | undefined {
+    if (this.#at(WHOLE)) return undefined;
     const hasKeys = this.#at(KEYS) ?? this.#at(EACH);
-    if (Array.isArray(value)) return hasKeys ? value.map((item) => this.#at(EACH)?.of(item)) : [];
-    if (!isPlainObject(value)) return value;
+    if (Array.isArray(value)) return hasKeys ? [...value.keys()] : [];
+    if (!isPlainObject(value)) return undefined;
     const kept = hasKeys ? Reflect.ownKeys(value) : this.#keptOf(Object.getOwnPropertyNames(value));
-    const partOf = (key: string | symbol) =>
-      this.#at(typeof key === 'string' ? key : EACH)?.of(Reflect.get(value, key));
-    if (kept.includes('__proto__')) return value;
-    const part: Record<string | symbol, unknown> = {};
-    for (const key of kept) part[key] = partOf(key);
-    return part;
+    return kept.includes('__proto__') ? undefined : kept;
+  }
+
+  at(key: PropertyKey): Projection | undefined {
+    return this.#at(typeof key === 'string' ? key : EACH);
+  }
+
+  /** Returns a copy that has only the kept parts. */
+  of(value: unknown): unknown {
+    const keys = typeof value === 'object' && value !== null && this.keysOf(value);
+    if (!keys) return value;
+    const partOf = (key: PropertyKey) => this.at(key)?.of(Reflect.get(value, key));
+    return Array.isArray(value) ? keys.map(partOf) : Object.fromEntries(keys.map((key) => [key, partOf(key)]));
   }
 
   #keptOf(names: readonly string[]): readonly (string | symbol)[] {

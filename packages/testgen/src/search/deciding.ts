@@ -2,7 +2,8 @@ import { isObject } from '@synod/protocol/internal/values';
 import type { AnyStateMachine } from 'xstate';
 import { type ContextFieldSet, type RelevantFieldOptions, relevantContextFields } from '../relevance/fields.ts';
 import type { SubjectState, TestSubject } from '../steps/subject.ts';
-import { entryOf } from '../values/memoize.ts';
+import { entryOf, memoizeWeak } from '../values/memoize.ts';
+import { type Selection, WHOLE_VALUE } from '../values/value-keys.ts';
 import type { StateKeys } from '../world/key.ts';
 import type { LazySubjectState } from '../world/world.ts';
 
@@ -27,8 +28,14 @@ export class RelevantContext {
   likeness(world: SubjectState): string {
     if (!this.isPart) return world.key;
     const { keys, open } = world as LazySubjectState;
-    this.#keys ??= keys.restrictedTo((machine, context) => this.of(machine, context));
+    this.#keys ??= keys.restrictedTo(memoizeWeak((machine) => this.#selectionOf(machine)));
     return this.#keys.of(open);
+  }
+
+  #selectionOf(machine: AnyStateMachine): Selection {
+    const fields = this.#fields.get(machine) ?? 'all';
+    const keys = fields === 'all' ? undefined : [...fields];
+    return { keysOf: () => keys, at: () => WHOLE_VALUE };
   }
 
   /** Returns the relevant fields of a machine's context. */

@@ -24,6 +24,21 @@ interface ObjectNode {
   position: number;
 }
 
+/** Selects the parts of the values at one position, such as a context or one of its fields. */
+export interface Selection {
+  /** Returns the selected keys of an object. Undefined selects the object itself, with its identity. */
+  keysOf(value: object): readonly PropertyKey[] | undefined;
+  /** Returns the selection within the value of a key. Undefined selects only the key. */
+  at(key: PropertyKey): Selection | undefined;
+}
+
+export const WHOLE_VALUE: Selection = { keysOf: () => undefined, at: () => WHOLE_VALUE };
+
+type NodeCache = WeakMap<object, ObjectNode>;
+
+/** A short-lived value with more new parts than this is cached, because reading it again would cost more. */
+const MAX_UNCACHED_PARTS = 64;
+
 /** Reads what a function has captured, or the private fields of an instance. */
 type HiddenParts = (value: object) => readonly unknown[] | undefined;
 
@@ -33,7 +48,8 @@ type HiddenParts = (value: object) => readonly unknown[] | undefined;
  */
 export class ValueKeys {
   readonly #values: ValueInterner;
-  readonly #nodes = new WeakMap<object, ObjectNode>();
+  readonly #nodes: NodeCache = new WeakMap();
+  readonly #selectedNodes = memoizeWeak((_: Selection): NodeCache => new WeakMap());
   readonly #hiddenPartsOf: HiddenParts;
   readonly #usualPartsOf: HiddenParts;
   /** The first function with each source text. */
@@ -42,8 +58,10 @@ export class ValueKeys {
   #lastUniqueId = 0;
   #cycles = 0;
   #highestId = 0;
-  /** The last value of `ofShortLived`, which need not be in `#nodes`. */
-  #recent: { readonly value: object; readonly node: ObjectNode } | undefined;
+  /** The new nodes of the last short-lived value. They refer to each other, so they are cached all or not at all. */
+  #recent: { readonly cache: NodeCache; readonly value: object; readonly node: ObjectNode }[] = [];
+  /** How many more parts may be read before nodes are cached. Positive only while a short-lived value is read. */
+  #uncachedParts = 0;
 
   /** `constants` and their parts differ from their copies. */
   constructor(values: ValueInterner, constants: readonly object[] = [], hiddenPartsOf: HiddenParts = () => undefined) {
@@ -58,13 +76,13 @@ export class ValueKeys {
   }
 
   /**
-   * Returns the id of a value's contents.
+   * Returns the id of a value's selected contents.
    * @throws SynodError `STATE_CYCLIC` as `ValueInterner.of`.
    */
-  of(value: unknown): number {
+  of(value: unknown, selection = WHOLE_VALUE): number {
     if (!isObject(value)) return this.#idOf(value);
     const cycles = this.#cycles;
-    const { id } = this.#nodeOf(value);
+    const { id } = this.#nodeOf(value, selection, selection.keysOf(value));
     // Only cycles that a comparison by value never enters are allowed, such as those within errors.
     if (this.#cycles > cycles) this.#values.of(value);
     return id;
@@ -74,24 +92,32 @@ export class ValueKeys {
    * Like `of`, but does not cache a copy of an earlier value.
    * Most new contexts are such copies, and a `WeakMap` is slow to fill.
    */
-  ofShortLived(value: unknown): number {
-    if (this.#recent && this.#recent.value === value) return this.#recent.node.id;
-    if (!isPlainObject(value) || this.#nodes.has(value)) return this.of(value);
-    const cycles = this.#cycles;
-    const node = this.#createNode(value);
-    this.#recent = { value, node };
-    this.#complete(value, node);
-    if (node.id < 0 || node.id > this.#highestId) this.#nodes.set(value, node);
-    this.#highestId = Math.max(this.#highestId, node.id);
-    if (this.#cycles > cycles) this.#values.of(value);
-    return node.id;
+  ofShortLived(value: unknown, selection?: Selection): number {
+    this.#recent = [];
+    this.#uncachedParts = MAX_UNCACHED_PARTS;
+    try {
+      const id = this.of(value, selection);
+      if (id < 0 || id > this.#highestId) this.#cacheRecent();
+      this.#highestId = Math.max(this.#highestId, id);
+      return id;
+    } finally {
+      this.#uncachedParts = 0;
+    }
   }
 
-  /** Describes which references within some values lead to the same object, to a constant, or to an actor. */
-  referencesIn(values: readonly unknown[], actorKeyOf?: (ref: object) => string): string {
+  /**
+   * Describes which references within some values lead to the same object, to a constant, or to an actor.
+   * `selections` has the selection for each value.
+   */
+  referencesIn(values: readonly unknown[], actorKeyOf?: (ref: object) => string, selections: readonly Selection[] = []): string {
     const queue: ObjectNode[] = [];
-    for (const value of values)
-      if (isObject(value)) queue.push(this.#recent?.value === value ? this.#recent.node : this.#nodeOf(value));
+    for (let at = 0; at < values.length; at++) {
+      const value = values[at];
+      if (!isObject(value)) continue;
+      const selection = selections[at] ?? WHOLE_VALUE;
+      const keys = selection.keysOf(value);
+      queue.push(this.#recentNode(this.#cacheOf(selection, keys), value) ?? this.#nodeOf(value, selection, keys));
+    }
     let text = '';
     for (let at = 0; at < queue.length; at++) {
       const node = queue[at] as ObjectNode;
@@ -127,31 +153,68 @@ export class ValueKeys {
     return id;
   }
 
-  #nodeOf(value: object): ObjectNode {
-    if (this.#recent?.value === value) this.#nodes.set(value, this.#recent.node);
-    const known = this.#nodes.get(value);
+  /** Returns the node of a whole object, or of its selected `keys`. */
+  #nodeOf(value: object, selection = WHOLE_VALUE, keys?: readonly PropertyKey[]): ObjectNode {
+    const cache = this.#cacheOf(selection, keys);
+    const recent = this.#recentNode(cache, value);
+    // A cached node is about to refer to this one.
+    if (recent && this.#uncachedParts <= 0) this.#cacheRecent();
+    const known = recent ?? cache.get(value);
     if (known && !known.isComplete) this.#cycles++;
     if (known) return known;
-    const node = this.#createNode(value);
-    this.#nodes.set(value, node);
-    return this.#complete(value, node);
-  }
-
-  #createNode(value: object): ObjectNode {
-    const actor = isActorRef(value) ? value : undefined;
+    const actor = !keys && isActorRef(value) ? value : undefined;
     // An object that is unreadable or in a cycle equals only itself, because of this first id.
     const id = --this.#lastUniqueId;
-    return { id, isComplete: false, actor, parts: [], constant: undefined, position: 0 };
-  }
-
-  #complete(value: object, node: ObjectNode): ObjectNode {
+    const node: ObjectNode = { id, isComplete: false, actor, parts: [], constant: undefined, position: 0 };
+    if (this.#uncachedParts > 0) this.#recent.push({ cache, value, node });
+    else cache.set(value, node);
     try {
-      node.id = this.#read(value, node);
+      node.id = keys ? this.#readSelected(value, selection, keys, node) : this.#read(value, node);
     } catch {
       // A getter or `toJSON` threw, so the object is unreadable. The machine itself may never call it.
     }
     node.isComplete = true;
     return node;
+  }
+
+  #cacheOf(selection: Selection, keys: readonly PropertyKey[] | undefined): NodeCache {
+    return keys ? this.#selectedNodes(selection) : this.#nodes;
+  }
+
+  #recentNode(cache: NodeCache, value: object): ObjectNode | undefined {
+    for (const each of this.#recent) if (each.value === value && each.cache === cache) return each.node;
+    return undefined;
+  }
+
+  #cacheRecent(): void {
+    for (const { cache, value, node } of this.#recent) cache.set(value, node);
+    this.#recent = [];
+    this.#uncachedParts = 0;
+  }
+
+  #countParts(count: number): void {
+    if (this.#uncachedParts > count) this.#uncachedParts -= count;
+    else if (this.#uncachedParts > 0) this.#cacheRecent();
+  }
+
+  #readSelected(value: object, selection: Selection, keys: readonly PropertyKey[], { parts }: ObjectNode): number {
+    this.#countParts(keys.length);
+    const ids = [this.#values.ofText(Array.isArray(value) ? 'items' : 'fields')];
+    for (const key of keys) {
+      const inner = selection.at(key);
+      const item: unknown = inner && (value as Record<PropertyKey, unknown>)[key];
+      ids.push(this.#values.of(key), inner && isObject(item) ? this.#partId(item, inner, parts) : this.#idOf(item));
+    }
+    return this.#values.ofList(ids);
+  }
+
+  /** Only an object that is selected whole has an identity. Of other objects, `parts` gets the whole ones within. */
+  #partId(item: object, selection: Selection, parts: ObjectNode[]): number {
+    const keys = selection.keysOf(item);
+    const node = this.#nodeOf(item, selection, keys);
+    if (keys) for (const part of node.parts) parts.push(part);
+    else parts.push(node);
+    return node.id;
   }
 
   #read(value: object, node: ObjectNode): number {
@@ -161,6 +224,8 @@ export class ValueKeys {
     if (by !== undefined) return this.#listId('called', [{ ...value }, by], node);
     if (isPlainObject(value))
       return this.#listId(this.#values.shapeOf(value).id, withSymbolFields(value, Object.values(value)), node);
+    // Reading an instance may need V8's inspector, which is slow.
+    if (this.#uncachedParts > 0) this.#cacheRecent();
     const hidden = this.#hiddenPartsOf(value);
     if (hidden && !isIterator(value)) return this.#listId('instance', [...hidden, ...contentsOf(value)], node);
     return isReadable(value) ? this.#listId('instance', contentsOf(value), node) : node.id;
@@ -168,6 +233,7 @@ export class ValueKeys {
 
   /** Returns the id of an object's contents, and adds the objects among them to its parts. */
   #listId(kind: string | number, contents: readonly unknown[], { parts }: ObjectNode): number {
+    this.#countParts(contents.length);
     const ids = [typeof kind === 'string' ? this.#values.ofText(kind) : kind];
     for (const item of contents) {
       const part = isObject(item) ? this.#nodeOf(item) : undefined;

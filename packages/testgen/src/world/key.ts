@@ -11,11 +11,11 @@ import type { AnyMachineSnapshot, AnyStateMachine, AnyStateNode } from 'xstate';
 import { hiddenPartsOf } from '../code/captured.ts';
 import { ValueInterner } from '../values/interner.ts';
 import { memoizeWeak } from '../values/memoize.ts';
-import { ValueKeys } from '../values/value-keys.ts';
+import { type Selection, ValueKeys, WHOLE_VALUE } from '../values/value-keys.ts';
 import { maskedContextOf } from './masked.ts';
 
-/** Selects the part of a machine's context to include in a key. */
-type ContextProjection = (machine: AnyStateMachine, context: unknown) => unknown;
+/** Selects the part of a machine's context to include in a key. Undefined selects all of it. */
+type ContextProjection = (machine: AnyStateMachine) => Selection | undefined;
 
 interface KeyOptions {
   /** Compare contexts and events as `canonical` does. States with equal keys can then have different futures. */
@@ -75,20 +75,21 @@ export class StateKeys {
   /** Describes the shared objects of a state, and which actor each reference means: several actors can have one id. */
   #references({ timers, removed }: ActorTreeState, actors: readonly PureActorState[]): string {
     if (!(this.#ids instanceof ValueKeys)) return '';
-    const roots: unknown[] = [];
-    for (const actor of actors) roots.push(this.#partOf(actor, actor.snapshot.context), actor.snapshot.output);
+    const roots = actors.map(({ snapshot }): unknown => snapshot.context);
+    const selections = actors.map((actor) => this.#selectionOf(actor));
+    for (const { snapshot } of actors) roots.push(snapshot.output);
     for (const { event } of timers) roots.push(event);
-    return this.#ids.referencesIn(roots, (ref) => {
+    const actorKeyOf = (ref: object) => {
       const last = removed?.get(ref as PureActorRef);
       return last
         ? `r${this.#ids.of([last.status, last.value, last.context, last.output])}`
         : String(actors.findIndex((actor) => actor.ref === ref));
-    });
+    };
+    return this.#ids.referencesIn(roots, actorKeyOf, selections);
   }
 
-  #partOf({ kind, ref }: PureActorState, context: unknown): unknown {
-    const { partOf } = this.#options;
-    return partOf && kind === 'machine' ? partOf(ref.logic as AnyStateMachine, context) : context;
+  #selectionOf({ kind, ref }: PureActorState): Selection {
+    return (kind === 'machine' && this.#options.partOf?.(ref.logic as AnyStateMachine)) || WHOLE_VALUE;
   }
 
   /** Returns the constant part of an actor's key. A logic without a name is compared by its code and data. */
@@ -124,10 +125,11 @@ export class StateKeys {
   #state(actor: PureActorState): number {
     const { snapshot } = actor;
     const { status, output, error, context: given, historyValue = NO_HISTORY } = snapshot;
-    const context = this.#partOf(actor, maskedContextOf(given));
+    const context = maskedContextOf(given);
+    const selection = this.#selectionOf(actor);
     const states = this.#numberOf(activeStates(snapshot));
     const ids = this.#ids;
-    const contents = actor.path === '' && ids instanceof ValueKeys ? ids.ofShortLived(context) : ids.of(context);
+    const contents = actor.path === '' && ids instanceof ValueKeys ? ids.ofShortLived(context, selection) : ids.of(context, selection);
     const remembered = Object.keys(historyValue);
     // Fast path: an active machine without history is interned without building a string.
     if (status === 'active' && remembered.length === 0) return this.values.ofPair(states, contents);

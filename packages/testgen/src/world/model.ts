@@ -6,6 +6,7 @@ import {
   createPureMachine,
   isMachine,
   machineAndDescendants,
+  type PureActorRef,
   type PureMachine,
   type PureStepInput,
   type PureStepResult,
@@ -13,7 +14,7 @@ import {
   type WholeAppOptions,
   withCaller,
 } from '@synod/statechart/internal';
-import type { AnyStateMachine } from 'xstate';
+import type { AnyStateMachine, EventObject } from 'xstate';
 import { type Callable, isCallable } from '../code/source.ts';
 import { tryReadProperty } from '../code/term.ts';
 import { mutationsAsAssigns, skipListener } from '../in-place/as-assign.ts';
@@ -76,8 +77,10 @@ export class MachineModel<TInput extends ModelInput = ModelInput> {
   decides: (machine: AnyStateMachine, field: string) => boolean = () => true;
   /** Receives the guards and `enqueueActions` calls of an app's steps. */
   onDecision: WholeAppOptions['onDecision'];
-  /** Receives the events that the machines of an app process. */
-  onEvent: WholeAppOptions['onEvent'];
+  /** Receives the events that the machines of an app process. `sample` is the original of an untouched copy. */
+  onEvent: ((ref: PureActorRef, event: EventObject | undefined, sample?: object) => void) | undefined;
+  /** The event of the current step, until a machine gets it. */
+  #sent: { readonly copy: object; readonly sample: object } | undefined;
   /** The stand-ins that `system.get` has returned, by system id. Undefined if nothing else can be in the system. */
   outerActors: Map<string, ActorStandIn> | undefined = new Map();
   /** The custom actions that have run. */
@@ -126,7 +129,11 @@ export class MachineModel<TInput extends ModelInput = ModelInput> {
       id,
       keepsRemoved: membersUsedBy(this.machine).has('getSnapshot'),
       onDecision: (call) => this.onDecision?.(call),
-      onEvent: (ref, event) => this.onEvent?.(ref, event),
+      onEvent: (ref, event) => {
+        const sent = this.#sent;
+        this.#sent = undefined;
+        this.onEvent?.(ref, event, sent?.copy === event ? sent?.sample : undefined);
+      },
       outerActor: (systemId) =>
         this.outerActors && typeof systemId === 'string' && !mayRegister(this.machine, systemId)
           ? entryOf(this.outerActors, systemId, () => new ActorStandIn(systemId))
@@ -238,6 +245,8 @@ export class MachineModel<TInput extends ModelInput = ModelInput> {
   prepare({ action }: TInput): ModelInput['action'] {
     if (this.hosted) return action;
     const copy = withErrorClasses(this.#original, deepCopy(action));
+    if ('event' in copy && 'event' in action && copy.event !== action.event)
+      this.#sent = { copy: copy.event, sample: action.event };
     const by = action.kind === 'send' ? callerOf(action.event) : undefined;
     return by === undefined || copy.kind !== 'send' ? copy : { ...copy, event: withCaller(copy.event, deepCopy(by)) };
   }
