@@ -59,7 +59,9 @@ if (values.by !== undefined && values.machine !== undefined) {
 
 if (values.only === 'check' || !(values.only || values.machine || values.json)) {
   const rows = names.map((name) => ({ name, answer: measureAnswer(name), ...alone(name, 'check') }));
-  process.stdout.write(values.json ? `${JSON.stringify(rows)}\n` : `\n${describeAnswers(rows)}\n${describeCheckRates(rows)}`);
+  process.stdout.write(
+    values.json ? `${JSON.stringify(rows)}\n` : `\n${describeAnswers(rows)}\n${describeCheckRates(rows)}`,
+  );
 }
 
 if (values.only === 'bugs' || !(values.only || values.machine || values.json)) {

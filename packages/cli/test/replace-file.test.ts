@@ -86,7 +86,10 @@ it.each([
 ])('a file with the coverage that %j had in 0.5.0 passes --check', async (given, kinds) => {
   const directory = await emptyDirectory();
   const [chart, file] = [join(directory, 'lamp.json'), join(directory, 'lamp.test.ts')];
-  await writeFile(chart, JSON.stringify({ initial: 'off', states: { off: { on: { ON: 'on' } }, on: { type: 'final' } } }));
+  await writeFile(
+    chart,
+    JSON.stringify({ initial: 'off', states: { off: { on: { ON: 'on' } }, on: { type: 'final' } } }),
+  );
   const generate = (...flags: string[]) => synod('generate', chart, '--out', file, ...flags);
   await generate('--coverage', kinds);
   expect((await generate(...given, '--check')).code).toBe(0);

@@ -58,10 +58,7 @@ export function describeCheckRates(
       if (!ours || !theirs) return line(name, [trouble]);
       const numbers = [ours, theirs].flatMap((each) => [each.steps, stepsPerSecond(each)]);
       const ratio = stepsPerSecond(ours) / stepsPerSecond(theirs);
-      return line(name, [
-        ...numbers.map((each) => Math.round(each).toLocaleString('en-US')),
-        ratio.toFixed(2),
-      ]);
+      return line(name, [...numbers.map((each) => Math.round(each).toLocaleString('en-US')), ratio.toFixed(2)]);
     }),
     '',
   ].join('\n');

@@ -73,10 +73,10 @@ export class DetailSearch {
   *explore(known: Iterable<StimulusScript>): Generator<void> {
     const { graph } = this.#survey;
     for (const { input, stimuli } of known) {
-const path = graph.run(input, stimuli);
-if (path) this.#known.push(path);
-yield this.#record(path);
-}
+      const path = graph.run(input, stimuli);
+      if (path) this.#known.push(path);
+      yield this.#record(path);
+    }
     yield* this.#improve();
     for (const path of this.#states.nodes(Math.min(MAX_STATES, this.#bounds.worlds))) {
       if (this.#witnesses.size === this.#targets.size && [...this.#hits.values()].every(Boolean)) return;

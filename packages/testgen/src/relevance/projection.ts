@@ -1,8 +1,8 @@
 import { isPlainObject } from '@synod/protocol/internal/values';
 import { EACH, KEYS, type Place, type PlaceKey, WHOLE } from '../interpreter/place.ts';
 import { OTHER_NAME, type Shape } from '../interpreter/shape.ts';
-import type { Selection } from '../values/value-keys.ts';
 import { entryOf } from '../values/memoize.ts';
+import type { Selection } from '../values/value-keys.ts';
 
 /** Selects the kept parts of the values at one position of a context. */
 export class Projection implements Selection {

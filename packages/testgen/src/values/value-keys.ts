@@ -109,7 +109,11 @@ export class ValueKeys {
    * Describes which references within some values lead to the same object, to a constant, or to an actor.
    * `selections` has the selection for each value.
    */
-  referencesIn(values: readonly unknown[], actorKeyOf?: (ref: object) => string, selections: readonly Selection[] = []): string {
+  referencesIn(
+    values: readonly unknown[],
+    actorKeyOf?: (ref: object) => string,
+    selections: readonly Selection[] = [],
+  ): string {
     const queue: ObjectNode[] = [];
     for (let at = 0; at < values.length; at++) {
       const value = values[at];

@@ -129,7 +129,8 @@ export class StateKeys {
     const selection = this.#selectionOf(actor);
     const states = this.#numberOf(activeStates(snapshot));
     const ids = this.#ids;
-    const contents = actor.path === '' && ids instanceof ValueKeys ? ids.ofShortLived(context, selection) : ids.of(context, selection);
+    const contents =
+      actor.path === '' && ids instanceof ValueKeys ? ids.ofShortLived(context, selection) : ids.of(context, selection);
     const remembered = Object.keys(historyValue);
     // Fast path: an active machine without history is interned without building a string.
     if (status === 'active' && remembered.length === 0) return this.values.ofPair(states, contents);

@@ -43,20 +43,25 @@ function print(value: unknown, mask: Mask, seen: unknown[]): string {
 it('keys are equal exactly if the selected parts have equal contents and share the same objects', () => {
   const state = fc.tuple(fc.tuple(plans(1), plans(1)), plans(1));
   const reads = fc.array(fc.tuple(fc.nat(7), fc.boolean(), fc.boolean()), { minLength: 40 });
-  const property = fc.property(masks(3).filter(Boolean), fc.array(state, { minLength: 8 }), reads, (mask, states, order) => {
-    const [keys, selection] = [new ValueKeys(new ValueInterner()), selectionOf(mask) as Selection];
-    let shared = sharedValues();
-    const pairs = order.map(([at, isFresh, isShortLived]) => {
-      if (isFresh) shared = sharedValues();
-      const [context, event] = (states[at] ?? []).map((plan) => build(plan, shared));
-      const id = isShortLived ? keys.ofShortLived(context, selection) : keys.of(context, selection);
-      const key = `${id} ${keys.of(event)} ${keys.referencesIn([context, event], undefined, [selection])}`;
-      const seen: unknown[] = [];
-      return { key, text: `${print(context, mask, seen)} ${print(event, true, seen)}` };
-    });
-    expect(pairs.map(({ key }) => pairs.findIndex((each) => each.key === key))).toEqual(
-      pairs.map(({ text }) => pairs.findIndex((each) => each.text === text)),
-    );
-  });
+  const property = fc.property(
+    masks(3).filter(Boolean),
+    fc.array(state, { minLength: 8 }),
+    reads,
+    (mask, states, order) => {
+      const [keys, selection] = [new ValueKeys(new ValueInterner()), selectionOf(mask) as Selection];
+      let shared = sharedValues();
+      const pairs = order.map(([at, isFresh, isShortLived]) => {
+        if (isFresh) shared = sharedValues();
+        const [context, event] = (states[at] ?? []).map((plan) => build(plan, shared));
+        const id = isShortLived ? keys.ofShortLived(context, selection) : keys.of(context, selection);
+        const key = `${id} ${keys.of(event)} ${keys.referencesIn([context, event], undefined, [selection])}`;
+        const seen: unknown[] = [];
+        return { key, text: `${print(context, mask, seen)} ${print(event, true, seen)}` };
+      });
+      expect(pairs.map(({ key }) => pairs.findIndex((each) => each.key === key))).toEqual(
+        pairs.map(({ text }) => pairs.findIndex((each) => each.text === text)),
+      );
+    },
+  );
   fc.assert(property, { seed: 1, numRuns: 300 });
 });
