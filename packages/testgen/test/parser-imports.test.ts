@@ -3,10 +3,10 @@ import { expect, it } from 'vitest';
 
 /** The modules that may read syntax trees, by folder. To learn what a user's function does, use `summaryOf` instead. */
 const READERS = {
-  code: 'bind called captured comparisons event-types literal-fields source term',
+  code: 'bind called callee captured comparisons event-types literal-fields source term',
   conformance: 'instrument',
   'in-place': 'direct',
-  interpreter: 'expressions facts interpreter scope syntax',
+  interpreter: 'facts interpreter scope syntax',
   load: 'arguments chart-source module-syntax stand-in-flow',
   'load/project': 'find holder',
   mutation: 'formula',
@@ -14,7 +14,7 @@ const READERS = {
   'payloads/infer': 'branches calls event-types flow resolve solve walk',
   previous: 'file values',
   properties: 'compared-names',
-  summary: 'send-order send-trace tracer used',
+  summary: 'send-order send-usage usage-interpreter used',
   upgrade: 'secrets',
   write: 'finish',
 };

@@ -5,7 +5,7 @@ import { tryReadProperty } from '../code/term.ts';
 import { withFieldValues } from '../payloads/compose.ts';
 import { allowsValue } from '../payloads/space.ts';
 import { sendOrdersOf } from '../summary/send-order.ts';
-import type { SendOrder } from '../summary/send-trace.ts';
+import type { SendOrder } from '../summary/send-usage.ts';
 import { actorTitle } from '../targets/titles.ts';
 import { distinctByValue, structuralKey } from '../values/identity.ts';
 import { memoizeWeak } from '../values/memoize.ts';

@@ -8,12 +8,13 @@ import {
   unlessThrown,
 } from '@synod/statechart/internal';
 import type { EventObject } from 'xstate';
-import { type Callable, parseFunction } from '../code/source.ts';
+import { type Callable, parseFunction, propertyKeyName } from '../code/source.ts';
 import { stimulusOf } from '../explore/stimuli.ts';
 import { eventTypesOf } from '../payloads/sent-events.ts';
 import type { AppStep } from '../steps/app-step.ts';
 import { sendStepsOf } from '../steps/step.ts';
 import { canReachActor } from '../summary/actions.ts';
+import { summaryOf } from '../summary/summary.ts';
 import { asRecord } from '../values/as-record.ts';
 import { memoizeWeak } from '../values/memoize.ts';
 import { withActorPaths } from '../values/refs.ts';
@@ -137,10 +138,11 @@ const writtenTypesOf = memoizeWeak((logic: object) => [...new Set(eventTypesOf(a
 function canSend(callback: () => unknown): boolean {
   const syntax = parseFunction(callback);
   const [first] = syntax?.params ?? [];
-  return (
-    !syntax ||
-    (first !== undefined && (first.type !== 'ObjectPattern' || /\bsend(Back)?\b|\.\.\./.test(String(callback))))
+  if (first?.type !== 'ObjectPattern') return !syntax || first !== undefined;
+  const getsSender = first.properties.some(
+    (each) => each.type !== 'Property' || each.computed || propertyKeyName(each.key) === 'sendBack',
   );
+  return getsSender || summaryOf(callback).sends.size > 0;
 }
 
 /** An active actor in one state. */

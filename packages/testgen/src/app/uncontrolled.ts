@@ -10,8 +10,8 @@ import { actionTitle } from '../summary/actions.ts';
 import { functionsByUse } from '../summary/outer-state.ts';
 import { isActorOrSystem, objectsWithin, partsOf, type Reference } from '../summary/reference.ts';
 import { outerReadsOf, summaryOf } from '../summary/summary.ts';
-import { referencesIn } from '../summary/trace.ts';
-import { titleOf } from '../summary/tracer.ts';
+import { referencesIn } from '../summary/usage.ts';
+import { titleOf } from '../summary/usage-interpreter.ts';
 import { isErrorClass } from '../summary/used.ts';
 import type { App } from './app.ts';
 
@@ -67,7 +67,9 @@ function noteSharedObjects(
 }
 
 function noteOuterReads({ assumptions }: App, fn: Callable): void {
-  const { reads, calls } = summaryOf(fn);
+  const { reads, calls, idCalls } = summaryOf(fn);
+  for (const title of idCalls)
+    assumptions.add('code', 'Generators of ids that are taken never to throw', title || '(computed)', fn);
   const add = (name: string) => assumptions.add('outer', 'Taken as constant', name, fn);
   const unfollowed = calls.filter(
     ({ kind, callee, isDeferred }) => kind === 'foreign' && !isDeferred && !callee?.resolve().some(isErrorClass),
@@ -77,8 +79,7 @@ function noteOuterReads({ assumptions }: App, fn: Callable): void {
   for (const read of outerReadsOf(fn)) {
     const position = reads.get(read);
     if (isFrozen(read) || calls.some(({ kind, callee }) => kind === 'foreign' && callee === read)) continue;
-    const isInLibrary =
-      /\bassertEvent$/.test(position?.title ?? '') || unfollowed.some(({ title }) => title === position?.title);
+    const isInLibrary = position?.isInXState || unfollowed.some(({ title }) => title === position?.title);
     if (position?.fn !== fn && isInLibrary) continue;
     if (read.origin !== 'global') add(titleOf([read.name]).split('.')[0] ?? '');
     else add(String(read.path[0]) in globalThis ? read.name : `the global ${read.name}`);

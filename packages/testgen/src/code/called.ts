@@ -1,9 +1,16 @@
 import type { AnyNode, CallExpression } from 'acorn';
 import { memoizeWeak } from '../values/memoize.ts';
 import { withBindings } from './bind.ts';
-import { isCallerOf } from './caller.ts';
+import { type Callee, calleeOf, isCallee } from './callee.ts';
 import { firstVariablesOf, pathOf } from './captured.ts';
-import { type Callable, type FunctionNode, isFunctionNode, parseFunction, propertyKeyName } from './source.ts';
+import {
+  type Callable,
+  type FunctionNode,
+  isCallable,
+  isFunctionNode,
+  parseFunction,
+  propertyKeyName,
+} from './source.ts';
 import { constantTerm, type SymbolicTerm, tryReadProperty, type VariableBindings } from './term.ts';
 
 type Resolve = (node: AnyNode, names: VariableBindings) => SymbolicTerm;
@@ -35,12 +42,17 @@ export function calledWith(fn: Callable, args: readonly SymbolicTerm[]): Resolve
 const active: FunctionNode[] = [];
 let followed = 0;
 
-/** Whether a call is one of `callerOf`. */
-export function isCallerCall({ callee }: CallExpression, names: VariableBindings): boolean {
+/** Resolves a call of a function from a closure. */
+export function calleeAt({ callee }: CallExpression, names: VariableBindings): Callee | undefined {
   const [name = '', ...keys] = pathOf(callee) ?? [];
   const term = names.get(name);
-  return term?.kind === 'known' && isCallerOf(keys.reduce(tryReadProperty, term.value));
+  const value = term?.kind === 'known' ? keys.reduce(tryReadProperty, term.value) : undefined;
+  return isCallable(value) ? calleeOf(value) : undefined;
 }
+
+/** Whether a call is one of `callerOf`. */
+export const isCallerCall = (node: CallExpression, names: VariableBindings): boolean =>
+  calleeAt(node, names)?.kind === 'caller';
 
 /**
  * Calls `work` with the callee of a call.
@@ -88,6 +100,6 @@ function functionOf(callee: AnyNode, names: VariableBindings, resolve: Resolve):
 function written(value: unknown): ResolvedCallee | undefined {
   if (typeof value !== 'function' || Function.prototype.toString.call(value).length > MAX_SOURCE_LENGTH)
     return undefined;
-  const syntax = isCallerOf(value) ? undefined : parseFunction(value as Callable);
+  const syntax = isCallee(value, 'caller') ? undefined : parseFunction(value as Callable);
   return syntax && { syntax, names: closureBindings(value as Callable) };
 }

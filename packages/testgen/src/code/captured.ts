@@ -45,7 +45,7 @@ function outerNamesIn(node: AnyNode, outer: VariableBindings, isCalled = false):
   );
 }
 
-const outerNamesOf = memoizeWeak((fn: Callable): readonly OuterName[] => {
+export const outerNamesOf = memoizeWeak((fn: Callable): readonly OuterName[] => {
   const syntax = parseFunction(fn);
   return syntax ? outerNamesIn(syntax, new Map()) : [];
 });
@@ -54,6 +54,14 @@ const outerNamesOf = memoizeWeak((fn: Callable): readonly OuterName[] => {
 export const variablesOf = (fn: Callable): ReadonlyMap<string, unknown> =>
   closureOf(fn, [...new Set(outerNamesOf(internFunction(fn)).map(({ path }) => path[0] as string))]);
 export const firstVariablesOf = memoizeWeak(variablesOf);
+
+/** Looks up an expression such as `check` or `module.check` in a function's closure. */
+export function outerValueOf(node: AnyNode | undefined, fn: Callable): unknown {
+  if (node?.type === 'SequenceExpression') return outerValueOf(node.expressions.at(-1), fn);
+  if (node?.type === 'MemberExpression')
+    return tryReadProperty(outerValueOf(node.object, fn), propertyKeyName(node.property) ?? '');
+  return node?.type === 'Identifier' ? firstVariablesOf(fn).get(node.name) : undefined;
+}
 
 /** Whether a function is a mock of Vitest or Jest. */
 export const isMock = (fn: Callable): fn is Callable & { getMockImplementation(): Callable | undefined } =>

@@ -3,7 +3,8 @@ import type { AnyStateMachine } from 'xstate';
 import * as xstate from 'xstate';
 import { firstVariablesOf } from '../code/captured.ts';
 import { type Callable, isCallable } from '../code/source.ts';
-import { mayMutate, onlyMutatesContext } from '../summary/summary.ts';
+import { actsAsAssignment } from '../summary/own-methods.ts';
+import { mayMutate } from '../summary/summary.ts';
 import { entryOf, memoizeWeak } from '../values/memoize.ts';
 import { ScopedValue } from '../values/scoped.ts';
 import { ContextCheckpoint } from './checkpoint.ts';
@@ -26,17 +27,17 @@ const needsCheckpoint = (fn: Callable): boolean => [...firstVariablesOf(fn).valu
 /** `run` treats the same actions as assignments as `test`, but runs them whatever methods they call. */
 type Purpose = 'app' | 'test' | 'run';
 
-const isAssignment = (action: Callable, purpose: Purpose): boolean =>
-  purpose === 'app' ? onlyMutatesContext(action) : isAssignmentInTests(action);
+const isAssignment = (machine: AnyStateMachine, action: Callable, purpose: Purpose): boolean =>
+  purpose === 'app' ? actsAsAssignment(machine, action) : isAssignmentInTests(action);
 
 const versionsOf = memoizeWeak((_machine: AnyStateMachine) => new Map<Purpose, AnyStateMachine>());
 
 function rewritten(machine: AnyStateMachine, purpose: Purpose): AnyStateMachine {
-  const replaced = (action: unknown) => replacementOf(action, purpose);
+  const replaced = (action: unknown) => replacementOf(machine, action, purpose);
   const hasOne = functionsOf(machine).some(({ role, action, fn }) =>
     action === 'xstate.assign' || action === 'xstate.enqueueActions'
       ? needsCheckpoint(fn)
-      : role === 'action' && isAssignment(fn, purpose),
+      : role === 'action' && isAssignment(machine, fn, purpose),
   );
   if (!hasOne) return machine;
   const inline = rebuildMachine(machine, {
@@ -75,9 +76,9 @@ type Custom = (args: { readonly context: object; readonly enqueue?: unknown }, p
 
 const isFunction = (value: unknown): value is Custom => typeof value === 'function';
 
-function replacementOf(action: unknown, purpose: Purpose): unknown {
+function replacementOf(machine: AnyStateMachine, action: unknown, purpose: Purpose): unknown {
   if (!isFunction(action)) return action;
-  if (!('resolve' in action)) return isAssignment(action, purpose) ? assigningCustom(action, purpose) : action;
+  if (!('resolve' in action)) return isAssignment(machine, action, purpose) ? assigningCustom(action, purpose) : action;
   const collect = enqueueCallbackOf(action);
   if (isFunction(collect)) return needsCheckpoint(collect) ? enqueuing(collect) : action;
   const assignment = assignmentOf(action) ?? {};

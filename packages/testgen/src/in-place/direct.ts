@@ -1,7 +1,7 @@
 import type { AnyNode } from 'acorn';
 import { type Callable, type FunctionNode, nodesIn, parseFunction, propertyKeyName } from '../code/source.ts';
+import { CHANGING_METHODS } from '../summary/call-models.ts';
 import { onlyMutatesContext, summaryOf } from '../summary/summary.ts';
-import { CHANGING_METHODS } from '../summary/traced-calls.ts';
 
 /**
  * Whether tests run a custom action as an assignment. They do so only for a change such as `context.count++`, because

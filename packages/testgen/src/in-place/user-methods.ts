@@ -1,9 +1,10 @@
 import { isObject } from '@synod/protocol/internal/values';
 import { type Callable, isCallable, isNative } from '../code/source.ts';
 import { tryReadProperty } from '../code/term.ts';
+import { methodOf } from '../summary/own-methods.ts';
 import { isActorOrSystem, partsOf, type Reference } from '../summary/reference.ts';
 import { methodSummaryOf, staysInProgram, summaryOf } from '../summary/summary.ts';
-import type { TracedCall } from '../summary/trace.ts';
+import type { RecordedCall } from '../summary/usage.ts';
 import { isErrorClass } from '../summary/used.ts';
 import { isStub } from '../values/returns.ts';
 
@@ -35,6 +36,10 @@ function accessorsOf(owners: readonly unknown[], field: Reference, kind: 'get' |
 export function callsOnlyHarmlessMethods(action: Callable, args: readonly unknown[], isTest: boolean): boolean {
   const { calls, changes, reads } = summaryOf(action);
   const ownersOf = ({ parent }: Reference) => parent?.resolve(args) ?? [];
+  const isRead = (call: RecordedCall) =>
+    call.kind === 'method' ||
+    (call.callee && ownersOf(call.callee).every((each) => each == null || methodOf(each, call)));
+  if (!calls.every(isRead)) return false;
   const entries = [
     ...calls.flatMap(({ callee }) => callee ?? []).filter((each) => methodsOf(ownersOf(each), each).length > 0),
     ...[...changes.keys()].filter((each) => accessorsOf(ownersOf(each), each, 'set').length > 0),
@@ -61,7 +66,7 @@ function areHarmless(action: Callable, methods: readonly Callable[], reach: Set<
     ...[...changes.keys()].flatMap((each) => accessorsOf(owners, each, 'set')),
     ...[...reads.keys()].flatMap((each) => accessorsOf(owners, each, 'get')),
   ]);
-  const isCovered = ({ kind, callee, fn }: TracedCall) => {
+  const isCovered = ({ kind, callee, fn }: RecordedCall) => {
     if (kind !== 'foreign') return false;
     if (!callee) return isTest && /\bsuper\./.test(String(fn));
     if (callee.path[0] === 'this') return methodsOf(owners, callee).length > 0;

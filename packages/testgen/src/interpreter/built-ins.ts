@@ -5,15 +5,18 @@ import { CLOCK, EACH, RANDOM } from './place.ts';
 import { OTHER_NAME } from './shape.ts';
 import {
   Container,
+  deep,
   dependingOn,
   derived,
   either,
   FORMS,
+  isOnly,
   itemsOf,
   keysOf,
   mapForms,
   mayBe,
   NOTHING,
+  NULLISH,
   OPAQUE,
   ownOf,
   type Value,
@@ -85,6 +88,38 @@ function updateOf(call: Call): Value {
   });
 }
 
+const instantiating: Model = (call) => callNative(call, valueOfForm(NEW_INSTANCE));
+
+function fromEntries(call: Call): Value {
+  const { effects, site } = call;
+  const pairs = itemsOf(first(call));
+  if (!isOnly(either(first(call), pairs), 'array')) return instantiating(call);
+  const object = site.create('object');
+  const names = effects.convert(effects.read(pairs, '0'));
+  object.assign(EACH, derived(effects.read(pairs, '1'), names));
+  object.layout.add(names);
+  return valueOfForm(object);
+}
+
+function newSet(call: Call): Value {
+  if (!isOnly(first(call), 'array', 'set', ...NULLISH)) return instantiating(call);
+  const set = call.site.create('set');
+  // The items decide which of them are duplicates.
+  const layout = derived(NOTHING, deep(first(call)));
+  set.assign(EACH, derived(itemsOf(first(call)), layout));
+  set.layout.add(layout);
+  return valueOfForm(set);
+}
+
+/** Plain data throws only if it has a cycle. */
+function stringify(call: Call): Value {
+  const all = deep(...call.args);
+  const result = either(FORMS.string, mayBe(first(call), 'undefined') ? FORMS.undefined : NOTHING);
+  const hasCycle = [...all.forms].some((form) => form instanceof Container && deep(form.own(EACH)).forms.has(form));
+  if (hasCycle || mayBe(all, 'function', ...OPAQUE)) return callNative(call, either(result, FORMS.undefined));
+  return derived(result, all);
+}
+
 const BUILT_INS = modelsOf({
   'Date.now performance.now': () => derived(FORMS.number, dependingOn(CLOCK)),
   'Math.random': () => derived(FORMS.number, dependingOn(RANDOM)),
@@ -114,11 +149,20 @@ const BUILT_INS = modelsOf({
   },
   'new:Error new:TypeError new:RangeError': (call) =>
     call.args.length > 1 ? callNative(call) : computing(valueOfForm(NEW_INSTANCE))(call),
-  'new:Set new:Map new:RegExp new:URL new:URLSearchParams new:Array Array Array.from Object.fromEntries structuredClone JSON.parse':
-    (call) => callNative(call, valueOfForm(NEW_INSTANCE)),
-  'JSON.stringify encodeURIComponent decodeURIComponent': (call) =>
-    callNative(call, either(FORMS.string, FORMS.undefined)),
-  'Object.is Object.hasOwn view.matches': (call) => callNative(call, FORMS.boolean),
+  'Object.fromEntries': fromEntries,
+  'Object.hasOwn': (call) => {
+    call.effects.touch(first(call));
+    return derived(FORMS.boolean, keysOf(first(call)), call.effects.convert(...call.args.slice(1)));
+  },
+  'new:Set': newSet,
+  'Array.from': (call) =>
+    call.args.length === 1 && isOnly(first(call), 'array', 'set')
+      ? listOf(call.site, itemsOf(first(call)), keysOf(first(call)))
+      : instantiating(call),
+  'JSON.stringify': stringify,
+  'new:Map new:RegExp new:URL new:URLSearchParams new:Array Array structuredClone JSON.parse': instantiating,
+  'encodeURIComponent decodeURIComponent': (call) => callNative(call, either(FORMS.string, FORMS.undefined)),
+  'Object.is view.matches': (call) => callNative(call, FORMS.boolean),
   spawn: (call) => derived(FORMS.actor, acting(call)),
   check: using('guards'),
   enqueue: using('actions'),
@@ -139,6 +183,4 @@ export function callBuiltIn(name: string, call: Call): Value {
   return (model ?? callUnseen)({ ...call, receiver: NOTHING });
 }
 
-/** Returns the name of the model for a function of XState, such as `assign`. */
-export const builtInNameOf = (fn: { readonly name: string }): string | undefined =>
-  BUILT_INS.has(`enqueue.${fn.name}`) && String(fn).includes(`xstate.${fn.name}`) ? `enqueue.${fn.name}` : undefined;
+export const isBuiltIn = (name: string): boolean => BUILT_INS.has(name);

@@ -9,9 +9,9 @@ interface Entry {
   readonly cell: Cell;
 }
 
-/** All objects or lists that one expression creates. */
+/** All objects, lists or Sets that one expression creates. */
 export class Created extends Container {
-  readonly kind: 'object' | 'array';
+  readonly kind: 'object' | 'array' | 'set';
   /** What the length or the keys depend on, besides the spread objects. */
   readonly layout = new Cell();
   /** The entries of a literal, in which a later one hides an earlier one. */

@@ -30,6 +30,7 @@ export const NEW_INSTANCE: Form = { kind: 'data' };
 
 const PROTOTYPES: Readonly<Record<string, object>> = {
   array: Array.prototype,
+  set: Set.prototype,
   string: String.prototype,
   number: Number.prototype,
   boolean: Boolean.prototype,
@@ -157,7 +158,7 @@ export class FunctionEffects {
 
   /** Returns the items that a loop or a spread gets. */
   iterate(value: Value): Value {
-    if (!isOnly(value, 'array', 'string')) this.risk(value);
+    if (!isOnly(value, 'array', 'set', 'string')) this.risk(value);
     this.touch(value);
     return itemsOf(value);
   }
@@ -219,7 +220,8 @@ function fieldOf(form: Form, key: Key): Value {
   if (kind === 'data') return FORMS.data;
   if (kind === 'code' || kind === 'function') return FORMS.code;
   if (key === 'length' && kind === 'string') return FORMS.number;
-  if (key === 'length' && kind === 'array') return derived(FORMS.number, (form as Container).keys());
+  if ((key === 'length' && kind === 'array') || (key === 'size' && kind === 'set'))
+    return derived(FORMS.number, (form as Container).keys());
   const missing = key !== EACH && isInherited(form, key) ? FORMS.code : FORMS.undefined;
   const isIndex = key === EACH || /^\d+$/.test(key);
   if (!(form instanceof Container)) return either(missing, kind === 'string' && isIndex ? FORMS.string : NOTHING);

@@ -1,27 +1,25 @@
+// biome-ignore-all lint/style/noExcessiveLinesPerFile: one case for each kind of syntax
 import type { AnyNode } from 'acorn';
-import { type Callable, type FunctionNode, nodesIn, parseFunction } from '../code/source.ts';
-import { builtInNameOf, callBuiltIn } from './built-ins.ts';
-import { ConstantCode } from './constant.ts';
+import { type Callable, type FunctionNode, isFunctionNode, nodesIn, propertyKeyName } from '../code/source.ts';
+import { valueOfConstant } from './constant.ts';
 import { SPREAD } from './created.ts';
-import { type Call, callUnseen, listOf } from './effects.ts';
-import { ExpressionInterpreter, type NodeOf } from './expressions.ts';
-import { factsOf } from './facts.ts';
-import { CLOCK, EACH, RANDOM } from './place.ts';
-import { BuiltIn, Closure, Scope } from './scope.ts';
-import { hoistedIn, isSupported, readsSnapshot } from './syntax.ts';
+import { type Call, type FunctionEffects, listOf, NEW_INSTANCE } from './effects.ts';
+import { type Fact, factsOf, stableNameOf } from './facts.ts';
+import { EACH, type Key } from './place.ts';
+import { Closure, Scope, type Site } from './scope.ts';
+import { hoistedIn } from './syntax.ts';
 import {
   Cell,
   deep,
-  dependingOn,
   derived,
   either,
   FORMS,
   type Form,
   isOnly,
   keysOf,
-  mapForms,
   mayBe,
   NOTHING,
+  NULLISH,
   OPAQUE,
   type Value,
   valueOfForm,
@@ -32,8 +30,7 @@ import {
 const MAX_DEPTH = 10;
 const MAX_CALLS = 200;
 
-/** The functions of uuid, nanoid, ulid and cuid2. They work on buffers, which the analysis cannot follow. */
-export const ID_GENERATORS = /^(v[147]|nanoid|ulid|createId|randomUUID)$/;
+export type NodeOf<T extends AnyNode['type']> = Extract<AnyNode, { type: T }>;
 
 /** One call of a function. */
 interface Frame {
@@ -46,34 +43,218 @@ interface Frame {
 /**
  * Evaluates a function for all runs at once, to find what its result depends on and why it can throw.
  * It takes both sides of each branch. The caller repeats the evaluation until nothing changes, which covers loops.
+ * Each analysis has a subclass that evaluates calls. It asks `calleeOf` what a function is.
  */
-export class Interpreter extends ExpressionInterpreter {
+export abstract class Interpreter {
   readonly #frames: Frame[] = [];
   #calls = 0;
+  readonly effects: FunctionEffects;
+  protected facts: readonly Fact[] = [];
+  /** What the current optional chain gives if it ends early. */
+  #shortCut = NOTHING;
 
-  apply(callee: Value, call: Call): Value {
-    if (!isOnly(callee, 'function')) this.effects.risk(callee);
-    return this.effects.under(callee, () => mapForms(callee, (form) => this.#applyForm(form, call)));
+  constructor(effects: FunctionEffects) {
+    this.effects = effects;
   }
 
-  #applyForm(form: Form, call: Call): Value {
-    if (form instanceof BuiltIn) return callBuiltIn(form.name, call);
-    if (form instanceof Closure) {
-      const result = this.enter(form.node, form.scope, form, call);
-      if (!result) this.effects.giveUp();
-      return result ?? FORMS.code;
+  /** Calls each function that `callee` can be. */
+  abstract apply(callee: Value, call: Call): Value;
+
+  /** Evaluates a call or a `new` expression. */
+  protected abstract call(node: NodeOf<'CallExpression' | 'NewExpression'>, scope: Scope): Value;
+
+  callAt(site: Site, args: readonly Value[], receiver = NOTHING): Call {
+    const invoke: Call['invoke'] = (callee, passed) => this.apply(callee, this.callAt(site.at('callback'), passed));
+    return { effects: this.effects, site, receiver, args, invoke };
+  }
+
+  protected evaluate(node: AnyNode, scope: Scope): Value {
+    const value = this.#valueOf(node, scope);
+    const isStable = node.type === 'Identifier' || this.effects.changed.value.forms.size === 0;
+    const name = this.facts.length > 0 && isStable && stableNameOf(node, scope);
+    return name ? without(value, ...this.facts.flatMap((fact) => (fact.name === name ? fact.excluded : []))) : value;
+  }
+
+  /** Evaluates code that runs only if a condition has some outcome. */
+  protected branch<T>(condition: Value, known: readonly Fact[], work: () => T): T {
+    const { facts } = this;
+    this.facts = [...facts, ...known];
+    const result = this.effects.under(condition, work);
+    this.facts = facts;
+    return result;
+  }
+
+  /** Evaluates the two sides of an `if` or of `?:`. */
+  protected bothSides<TSide, T>(
+    { test, consequent, alternate }: { test: AnyNode; consequent: TSide; alternate?: TSide },
+    condition: Value,
+    scope: Scope,
+    work: (side: TSide) => T,
+  ): readonly T[] {
+    return this.effects.oneOf([true, false], (outcome) =>
+      this.branch(condition, factsOf(test, outcome, scope), () => work((outcome ? consequent : alternate) as TSide)),
+    );
+  }
+
+  /** Returns the keys that a member or property can have, and what the choice depends on. */
+  protected keysIn(key: AnyNode, isComputed: boolean, scope: Scope): { keys: readonly Key[]; choice: Value } {
+    if (!isComputed || key.type === 'Literal') return { keys: [propertyKeyName(key) ?? EACH], choice: NOTHING };
+    const value = this.evaluate(key, scope);
+    return {
+      keys: [...new Set([...value.forms].map(({ text }) => text ?? EACH))],
+      choice: this.effects.convert(value),
+    };
+  }
+
+  protected readField(owner: Value, key: AnyNode, isComputed: boolean, scope: Scope): Value {
+    const { keys, choice } = this.keysIn(key, isComputed, scope);
+    if (mayBe(owner, 'code')) this.effects.risk(choice);
+    return derived(either(...keys.map((each) => this.effects.read(owner, each))), owner, choice);
+  }
+
+  #valueOf(node: AnyNode, scope: Scope): Value {
+    const evaluate = (part: AnyNode) => this.evaluate(part, scope);
+    if (isFunctionNode(node)) return scope.at(node).keep('closure', () => valueOfForm(new Closure(node, scope)));
+    switch (node.type) {
+      case 'Literal':
+        return scope.keep(node, () => valueOfLiteral(node));
+      case 'Identifier':
+        if (!scope.read(node.name)) this.effects.risk();
+        return scope.read(node.name) ?? FORMS.code;
+      case 'TemplateLiteral':
+        return derived(FORMS.string, this.effects.convert(...node.expressions.map(evaluate)));
+      case 'ArrayExpression':
+        return this.list(node.elements, scope.at(node), scope);
+      case 'ObjectExpression':
+        return this.#object(node, scope);
+      case 'MemberExpression':
+        return this.readField(this.link(evaluate(node.object), node.optional), node.property, node.computed, scope);
+      case 'ChainExpression':
+        return this.#chain(node.expression, scope);
+      case 'CallExpression':
+      case 'NewExpression':
+        return this.call(node, scope);
+      case 'SequenceExpression':
+        return node.expressions.map(evaluate).at(-1) as Value;
+      case 'UnaryExpression':
+        return this.#unary(node, scope);
+      case 'BinaryExpression':
+      case 'LogicalExpression':
+        return this.#binary(node.operator, node, scope);
+      case 'ConditionalExpression': {
+        const test = evaluate(node.test);
+        return derived(either(...this.bothSides(node, test, scope, evaluate)), test);
+      }
+      case 'UpdateExpression':
+        return this.#assign(node.argument, this.#arithmetic(evaluate(node.argument)), scope);
+      case 'AssignmentExpression': {
+        const operator = node.operator.slice(0, -1);
+        return this.#assign(node.left, operator ? this.#binary(operator, node, scope) : evaluate(node.right), scope);
+      }
+      default:
+        return this.unknown(node, scope);
     }
-    if (!(form instanceof ConstantCode) || form.kind !== 'function')
-      return OPAQUE.includes(form.kind as 'data')
-        ? callUnseen({ ...call, args: [...call.args, valueOfForm(form)] })
-        : NOTHING;
-    const fn = form.value as Callable;
-    const [name, syntax] = [builtInNameOf(fn), parseFunction(fn)];
-    if (name) return callBuiltIn(name, call);
-    if (ID_GENERATORS.test(fn.name) && call.args.every((each) => isOnly(each, 'number') && each.sources.size === 0))
-      return derived(FORMS.string, dependingOn(CLOCK, RANDOM));
-    if (readsSnapshot(fn)) this.effects.giveUp();
-    return (syntax && isSupported(syntax) && this.enter(syntax, fn, form, call)) || callUnseen(call);
+  }
+
+  /** Evaluates syntax that has no model. */
+  protected unknown(_node: AnyNode, _scope: Scope): Value {
+    this.effects.giveUp();
+    return FORMS.code;
+  }
+
+  #assign(target: AnyNode, value: Value, scope: Scope): Value {
+    this.bind(target, value, scope, true);
+    return value;
+  }
+
+  #chain(expression: AnyNode, scope: Scope): Value {
+    const outer = this.#shortCut;
+    this.#shortCut = NOTHING;
+    const work = () => either(this.evaluate(expression, scope), this.#shortCut);
+    const value = this.effects.maybe(() => this.effects.under(NOTHING, work));
+    this.#shortCut = outer;
+    return value;
+  }
+
+  /** Returns the forms with which a chain goes on. */
+  protected link(value: Value, isOptional: boolean): Value {
+    if (!isOptional || !mayBe(value, ...NULLISH, ...OPAQUE)) return value;
+    this.#shortCut = derived(FORMS.undefined, this.#shortCut, value);
+    this.effects.control = derived(this.effects.control, value);
+    return without(value, ...NULLISH);
+  }
+
+  protected list(elements: readonly (AnyNode | null)[], site: Site, scope: Scope): Value {
+    const lengths: Value[] = [];
+    const items = elements.map((element) => {
+      if (element?.type !== 'SpreadElement') return element ? this.evaluate(element, scope) : FORMS.undefined;
+      const spread = this.evaluate(element.argument, scope);
+      lengths.push(keysOf(spread));
+      return this.effects.iterate(spread);
+    });
+    if (items.length !== 2 || lengths.length > 0) return listOf(site, either(...items), ...lengths);
+    // A pair is usually a key and a value.
+    const pair = site.create('array');
+    for (const [at, item] of items.entries()) pair.define(at, `${at}`, item);
+    return valueOfForm(pair);
+  }
+
+  #object(node: NodeOf<'ObjectExpression'>, scope: Scope): Value {
+    const object = scope.at(node).create('object');
+    for (const [index, property] of node.properties.entries()) {
+      const value = this.evaluate(property.type === 'Property' ? property.value : property.argument, scope);
+      if (property.type === 'SpreadElement') {
+        if (mayBe(value, 'code')) this.effects.touch(value);
+        object.define(index, SPREAD, value);
+        continue;
+      }
+      const { keys, choice } = this.keysIn(property.key, property.computed, scope);
+      if (!property.computed) {
+        object.define(index, keys[0] as Key, value);
+        continue;
+      }
+      const computed = scope.at(property).create('object');
+      for (const key of keys) computed.assign(key, derived(value, choice));
+      object.layout.add(choice);
+      object.define(index, SPREAD, valueOfForm(computed));
+    }
+    return valueOfForm(object);
+  }
+
+  /** An opaque operand may be a BigInt. */
+  #arithmetic(...operands: readonly Value[]): Value {
+    const isOpaque = operands.every((each) => mayBe(each, ...OPAQUE));
+    return derived(either(FORMS.number, isOpaque ? FORMS.data : NOTHING), this.effects.convert(...operands));
+  }
+
+  #unary({ operator, argument }: NodeOf<'UnaryExpression'>, scope: Scope): Value {
+    const value = this.evaluate(argument, scope);
+    if (operator === 'delete') this.bind(argument, FORMS.absent, scope, true);
+    if (operator === 'void') return FORMS.undefined;
+    if (operator === 'typeof') return derived(FORMS.string, value);
+    return operator === '!' || operator === 'delete' ? derived(FORMS.boolean, value) : this.#arithmetic(value);
+  }
+
+  #binary(operator: string, node: { readonly left: AnyNode; readonly right: AnyNode }, scope: Scope): Value {
+    const left = this.evaluate(node.left, scope);
+    if (!['&&', '||', '??'].includes(operator)) return this.#operate(operator, left, this.evaluate(node.right, scope));
+    const facts = operator === '??' ? [] : factsOf(node.left, operator === '&&', scope);
+    const right = this.effects.maybe(() => this.branch(left, facts, () => this.evaluate(node.right, scope)));
+    return either(operator === '&&' ? without(left, 'object', 'array', 'date') : without(left, ...NULLISH), right);
+  }
+
+  #operate(operator: string, left: Value, right: Value): Value {
+    const { effects } = this;
+    if (/^[!=]==$/.test(operator) || (/^[!=]=$/.test(operator) && isOnly(right, ...NULLISH)))
+      return effects.compare(left, right);
+    if (operator === 'in' || operator === 'instanceof') {
+      if (operator === 'in' ? !isOnly(right, 'object', 'array') : !isOnly(right, 'function')) effects.risk(left, right);
+      return derived(FORMS.boolean, operator === 'in' ? effects.convert(left) : left, keysOf(right));
+    }
+    if (/^([<>]=?|[!=]=)$/.test(operator)) return effects.compareConverted(left, right, operator);
+    const number = this.#arithmetic(left, right);
+    if (operator !== '+' || isOnly(either(left, right), 'number', 'boolean', ...NULLISH)) return number;
+    return (isOnly(left, 'string') || isOnly(right, 'string') ? derived : either)(FORMS.string, number);
   }
 
   /** Returns undefined for a recursive call, or one beyond the limits. */
@@ -108,6 +289,7 @@ export class Interpreter extends ExpressionInterpreter {
     return result.value;
   }
 
+  /** Stores a value in a variable, a field or a pattern. */
   protected bind(target: AnyNode, value: Value, scope: Scope, isAssignment = false): void {
     const { effects } = this;
     const bind = (part: AnyNode, given: Value) => this.bind(part, given, scope, isAssignment);
@@ -291,4 +473,10 @@ export class Interpreter extends ExpressionInterpreter {
     }
     this.#run(node.body, scope);
   }
+}
+
+function valueOfLiteral({ regex, value }: NodeOf<'Literal'>): Value {
+  if (regex) return valueOfForm(NEW_INSTANCE);
+  const kind = typeof value;
+  return kind === 'number' || kind === 'boolean' ? valueOfForm({ kind, text: String(value) }) : valueOfConstant(value);
 }

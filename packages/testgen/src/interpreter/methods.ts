@@ -68,7 +68,7 @@ const orderOf = (call: Call): Value =>
 
 function change({ effects, receiver }: Call, added: readonly Value[], how = NOTHING): Value {
   const isTuple = [...receiver.forms].some((form) => form instanceof Created && form.isTuple);
-  effects.write(receiver, EACH, either(itemsOf(receiver), ...added, isTuple ? FORMS.undefined : NOTHING), how);
+  effects.write(receiver, EACH, either(itemsOf(receiver), ...added, isTuple ? FORMS.absent : NOTHING), how);
   return receiver;
 }
 
@@ -139,6 +139,11 @@ const DATE = modelsOf({
 
 export const METHODS: Readonly<Record<string, ReadonlyMap<string, Model>>> = {
   array: ARRAY,
+  set: modelsOf({
+    has: finding(FORMS.boolean),
+    add: (call) => change(call, call.args, deep(call.receiver, ...call.args)),
+    delete: (call) => derived(FORMS.boolean, keysOf(change(call, [], deep(call.receiver, ...call.args)))),
+  }),
   string: STRING,
   number: modelsOf({
     toString: formatting(FORMS.string, /^(2|10|16|32|36)$/),

@@ -44,8 +44,9 @@ export class Shape {
   #addForm(form: Form): void {
     const { kind } = form;
     if (form instanceof Shaped && form.shape === this) return;
-    if (kind !== 'object' && kind !== 'array' && kind !== 'function') return this.#leaves.add(FORMS[kind]);
-    if (!(form instanceof Container) || kind === 'function' || this.#depth >= MAX_DEPTH) {
+    if (kind !== 'object' && kind !== 'array' && kind !== 'set' && kind !== 'function')
+      return this.#leaves.add(FORMS[kind]);
+    if (!(form instanceof Container) || kind === 'function' || kind === 'set' || this.#depth >= MAX_DEPTH) {
       const parts = deep(valueOfForm(form));
       this.#leaves.add(mayBe(parts, 'function', 'code') ? FORMS.code : FORMS.data);
       if (mayBe(parts, 'actor')) this.#leaves.add(FORMS.actor);

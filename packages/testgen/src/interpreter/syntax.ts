@@ -20,8 +20,11 @@ export const isSupported = memoizeWeak((syntax: FunctionNode): boolean =>
   }),
 );
 
+/** Whether a function names a member through which an actor gives its snapshot. */
 export const readsSnapshot = memoizeWeak((fn: Callable) =>
-  /get(Persisted)?Snapshot|\b_snapshot/.test(Function.prototype.toString.call(fn)),
+  /\.get(Persisted)?Snapshot\b|\bget(Persisted)?Snapshot\b(?!\()|\b_snapshot/.test(
+    Function.prototype.toString.call(fn),
+  ),
 );
 
 /** Lists the patterns that the body of a function declares with `var`. */

@@ -3,10 +3,11 @@ import { EACH, type Key, type Place } from './place.ts';
 /**
  * - `absent` is a missing field.
  * - `object` is a plain object, and `date` a valid date.
+ * - `set` is a Set that the analysed function has created.
  * - `data` is any value that has only JavaScript's own methods.
  * - `code` is any value at all. Using it may run code that the analysis does not see.
  */
-export type Kind = keyof typeof FORMS | 'object' | 'array' | 'function';
+export type Kind = keyof typeof FORMS | 'object' | 'array' | 'set' | 'function';
 
 /** One form that a value can have. */
 export interface Form {

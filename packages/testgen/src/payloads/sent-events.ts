@@ -113,5 +113,4 @@ const RECEIVERS_BY_CALLEE = new Map<string, readonly (keyof SentEventTypes)[]>([
   ['sendTo', ['up', 'down']],
   ['send', ['up', 'down']],
   ['sendToActor', ['remote']],
-  ['sendToEntity', ['remote']],
 ]);

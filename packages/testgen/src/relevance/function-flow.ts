@@ -1,9 +1,9 @@
 import { valueOfConstant } from '../interpreter/constant.ts';
 import { Created } from '../interpreter/created.ts';
 import { FunctionEffects } from '../interpreter/effects.ts';
-import { Interpreter } from '../interpreter/interpreter.ts';
 import { BuiltIn, Site } from '../interpreter/scope.ts';
 import { FORMS, type Value, valueOfForm } from '../interpreter/value.ts';
+import { FlowInterpreter } from './flow-interpreter.ts';
 
 /** The fields of a function's first argument that are the same in each call. */
 const TOOLS = {
@@ -23,7 +23,7 @@ export class FunctionFlow {
   readonly #hasDynamicParams: boolean;
   readonly #args = new Created('object', TOOLS);
   readonly #site = new Site();
-  readonly #interpreter: Interpreter;
+  readonly #interpreter: FlowInterpreter;
 
   /** `params` is a value or a function, as in `{ type, params }`. */
   constructor(fn: unknown, params?: unknown) {
@@ -31,7 +31,7 @@ export class FunctionFlow {
     this.#params = params === ANY_PARAMS ? FORMS.code : valueOfConstant(params);
     this.#hasDynamicParams = typeof params === 'function';
     this.effects = new FunctionEffects(valueOfForm(this.#args));
-    this.#interpreter = new Interpreter(this.effects);
+    this.#interpreter = new FlowInterpreter(this.effects);
   }
 
   /**

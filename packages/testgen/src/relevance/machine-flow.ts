@@ -28,7 +28,8 @@ import {
   without,
 } from '../interpreter/value.ts';
 import { mayRun } from '../summary/actions.ts';
-import { fieldsChangedBy, onlyMutatesContext } from '../summary/summary.ts';
+import { actsAsAssignment } from '../summary/own-methods.ts';
+import { fieldsChangedBy } from '../summary/summary.ts';
 import { asRecord } from '../values/as-record.ts';
 import { entryOf } from '../values/memoize.ts';
 import { ANY_PARAMS, FunctionFlow } from './function-flow.ts';
@@ -195,7 +196,7 @@ export class MachineFlow {
       const { role, action, fn } = each;
       if (role !== 'action' || action)
         this.#add(role === 'guard' ? 'test' : (USES[action ?? ''] ?? 'effect'), each, descriptor);
-      else if (onlyMutatesContext(fn) || mayRun(fn)) this.#add('action', each, descriptor);
+      else if (actsAsAssignment(this.machine, fn) || mayRun(fn)) this.#add('action', each, descriptor);
       // The action is not run, but its change leaves a gap if it could make other code throw.
       else for (const field of fieldsChangedBy(fn)) this.#growField(field, FORMS.data);
     }

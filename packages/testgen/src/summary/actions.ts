@@ -1,15 +1,17 @@
 import { isObject, isPlain, isPlainObject } from '@synod/protocol/internal/values';
 import { isMachine, machineAndDescendants, parentOf, StandIn } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
-import { isMock } from '../code/captured.ts';
+import { hiddenPartsOf, isMock, unbound } from '../code/captured.ts';
 import { ANY_FIELD, type Callable, isCallable, isNative, parseFunction } from '../code/source.ts';
 import { tryReadProperty } from '../code/term.ts';
+import { asRecord } from '../values/as-record.ts';
 import { memoizeWeak } from '../values/memoize.ts';
-import { isActorRef } from '../values/refs.ts';
+import { internFunction, isActorRef } from '../values/refs.ts';
 import { isStub } from '../values/returns.ts';
+import { withMethodCalls } from './own-methods.ts';
 import { isActorOrSystem, objectsWithin, partsOf, type Reference } from './reference.ts';
 import { mayChangeReceiver, outerReadsOf, summaryOf } from './summary.ts';
-import type { TracedCall } from './trace.ts';
+import type { RecordedCall } from './usage.ts';
 
 type Arguments = readonly unknown[];
 
@@ -17,39 +19,62 @@ type Arguments = readonly unknown[];
 export const actionTitle = (name: string): string =>
   ['', '(anonymous)', 'actions', 'entry', 'exit'].includes(name) ? '(inline)' : name;
 
+const runnable = new WeakMap<Callable, boolean>();
+
 /** Whether a custom action only logs, throws and sends, so that it can run if its receivers are the app's actors. */
-export const mayRun = memoizeWeak((action: Callable): boolean => {
+export function mayRun(action: Callable, args: Arguments = []): boolean {
+  if (!runnable.has(action)) runnable.set(action, hasOnlyInnerEffects(action, args));
+  return runnable.get(action) === true;
+}
+
+function hasOnlyInnerEffects(action: Callable, args: Arguments): boolean {
   const { changes, calls, traits } = summaryOf(action);
   const hasEffect = changes.size > 0 || calls.some((call) => call.kind === 'foreign' || mayChangeReceiver(call));
   // An error in an async function does not reach the actor.
   if (hasEffect || traits.has('awaits') || (traits.has('isAsync') && traits.has('throws'))) return false;
   const reads = outerReadsOf(action);
-  const isFixed = reads.every(isSetUp);
+  const isFixed = reads.every((read) => isSetUp(read, args));
   if (calls.some(({ kind }) => kind === 'send')) return isFixed || (!traits.has('throws') && reads.every(isDefined));
   // A snapshot or a function such as `JSON.stringify` would make a mere log depend on whole contexts.
   if (traits.has('computes') || calls.some(({ callee }) => callee?.key === 'getSnapshot')) return false;
-  return isFixed && (traits.has('logs') || traits.has('throws')) && !traits.has('isAsync') && !isPlaceholder(action);
-});
+  return isFixed && (traits.has('logs') || traits.has('throws')) && !traits.has('isAsync');
+}
 
-/** Skipped code may set up other outer values. An enqueued action has the arguments of the function around it. */
-const isSetUp = (read: Reference): boolean =>
-  /^(context|event|self|system)\b/.test(read.name) ||
-  (read.origin === 'outer' && read.resolve().some((value) => /^(string|number)$/.test(typeof value)));
+/** Skipped code may set up other outer values. */
+const isSetUp = (read: Reference, args: Arguments): boolean =>
+  read.origin === 'outer' &&
+  (isArgument(read, args) || read.resolve().some((value) => /^(string|number)$/.test(typeof value)));
+
+/** An enqueued action captures the arguments of the function around it. Their context may be an earlier one. */
+function isArgument(read: Reference, args: Arguments): boolean {
+  const { context, event, self, system } = asRecord(args[0]);
+  const isContext = (keys: readonly string[]) => keys.length > 0 && keys.every((key) => key in asRecord(context));
+  const isGiven = (value: object) => [context, event, self, system].includes(value) || isContext(Object.keys(value));
+  return read.resolve().filter(isObject).some(isGiven) || (read.parent !== undefined && isArgument(read.parent, args));
+}
 
 const isDefined = (read: Reference): boolean => read.origin === 'outer' || String(read.path[0]) in globalThis;
 
-function isPlaceholder(action: Callable): boolean {
-  const body = actionTitle(action.name) === action.name ? parseFunction(action)?.body : undefined;
-  return body?.type === 'BlockStatement' && body.body[0]?.type === 'ThrowStatement';
+/** Whether an action throws at once, and `provide` can replace it. */
+function isPlaceholder(action: Callable, [first]: Arguments, root: AnyStateMachine): boolean {
+  const body = parseFunction(internFunction(action))?.body;
+  if (body?.type !== 'BlockStatement' || body.body[0]?.type !== 'ThrowStatement') return false;
+  return [asRecord(asRecord(first).self).logic, ...machineAndDescendants(root)]
+    .filter(isMachine)
+    .some(({ implementations }) => Object.values<unknown>(implementations.actions).includes(action));
 }
 
-const receiversOf = ({ callee }: TracedCall, args: Arguments) => callee?.parent?.resolve(args) ?? [];
+const receiversOf = ({ callee }: RecordedCall, args: Arguments) => callee?.parent?.resolve(args) ?? [];
 
 /** Whether a call leads to code that the summary does not cover, given the real receivers. */
-function isForeign(call: TracedCall, args: Arguments): boolean {
+function isForeign(call: RecordedCall, args: Arguments): boolean {
   if (call.kind === 'foreign') return true;
   const [receivers, key] = [receiversOf(call, args), String(call.callee?.key)];
-  if (call.callee?.origin === 'outer' && (call.kind === 'send' || key === 'getSnapshot') && !isSetUp(call.callee)) {
+  if (
+    call.callee?.origin === 'outer' &&
+    (call.kind === 'send' || key === 'getSnapshot') &&
+    !isSetUp(call.callee, args)
+  ) {
     const actors = receivers.filter(isActorOrSystem);
     if (actors.length === 0 || !actors.every((actor) => isInSystemOf(args[0], actor))) return true;
   }
@@ -69,15 +94,26 @@ const isInSystemOf = (member: unknown, actor: object): boolean =>
  * Decides what a check does with a custom action. Unless it `runs`, it is skipped, although it `sends` to an actor of
  * the app, `passes` one to other code, or reaches `none`.
  */
-export function sendingOf(action: Callable, args: Arguments): 'runs' | 'sends' | 'passes' | 'none' {
+export function sendingOf(
+  action: Callable,
+  args: Arguments,
+  root: AnyStateMachine,
+): 'runs' | 'sends' | 'passes' | 'none' {
   const { calls } = summaryOf(action);
-  if (mayRun(action) && !calls.some((call) => isForeign(call, args))) return 'runs';
+  if (isPlaceholder(action, args, root)) return 'none';
+  if (mayRun(action, args) && !calls.some((call) => isForeign(call, args))) return 'runs';
   if (!canReachActor(action, args)) return 'none';
   return calls.some(({ callee }) => callee?.key === 'send') ? 'sends' : 'passes';
 }
 
-/** Methods that neither send nor change their receiver. */
+/** The methods of actors and snapshots that neither send nor change their receiver. */
 const READERS = /^(getSnapshot|getPersistedSnapshot|subscribe|on|matches|can|hasTag)$/;
+
+const onlyReads = (key: string, receivers: readonly unknown[]): boolean =>
+  READERS.test(key) &&
+  receivers.every(
+    (each) => isActorOrSystem(each) || isMachine(tryReadProperty(each, 'machine')) || !tryReadProperty(each, key),
+  );
 
 /** Lists what a function sends to, stores in outer variables, or hands to code that was not followed. */
 function escapesOf(fn: Callable, args: Arguments): readonly Reference[] {
@@ -85,7 +121,7 @@ function escapesOf(fn: Callable, args: Arguments): readonly Reference[] {
   const handed = calls.flatMap((call) => {
     const { kind, callee, passed } = call;
     if (kind === 'method' && !isForeign(call, args)) return [];
-    if (!callee || READERS.test(String(callee.key))) return passed;
+    if (!callee || onlyReads(String(callee.key), receiversOf(call, args))) return passed;
     const usesReceiver = receiversOf(call, args).some(
       (each) =>
         isObject(each) && (!isPlainObject(each) || /\bthis\b/.test(String(callee.resolve(args).find(isCallable)))),
@@ -99,6 +135,9 @@ const objectsIn = memoizeWeak((value: object) => objectsWithin(value));
 const actorsIn = memoizeWeak((value: object) =>
   [...objectsWithin(value)].filter((each) => isActorOrSystem(each) && !(each instanceof StandIn)),
 );
+
+const targetOf = memoizeWeak(unbound);
+const boundPartsOf = memoizeWeak((fn: Callable) => hiddenPartsOf(fn) ?? []);
 
 /** Whether a function could send to an actor of the app, which it gets or finds in a variable. It is not run. */
 export function canReachActor(fn: Callable, args: Arguments): boolean {
@@ -114,7 +153,9 @@ export function canReachActor(fn: Callable, args: Arguments): boolean {
         return actors.length > 0 || callbacks.some((callback) => !isStub(callback) && reaches(callback, []));
       }),
     );
-  return code !== undefined && reaches(code, args);
+  if (!code || targetOf(code) === code) return code !== undefined && reaches(code, args);
+  const held = actorsIn(boundPartsOf(code));
+  return held.some((actor) => isOfSameApp(actor, self)) || reaches(targetOf(code), args);
 }
 
 /** A module's own `createActor(machine)` counts too, because it stands for the checked actor. */
@@ -136,13 +177,15 @@ export function fieldsChangedIn(
   args: Arguments,
   countsAbort: boolean,
 ): readonly string[] {
-  const { changes, calls } = summaryOf(fn);
-  const written = [...changes.keys()].flatMap(
-    ({ parent, key }) => parent?.resolve(args).map((owner) => ({ owner, key })) ?? [],
+  const invocations = withMethodCalls([summaryOf(fn), args]);
+  const written = invocations.flatMap(([{ changes }, given]) =>
+    [...changes.keys()].flatMap(({ parent, key }) => parent?.resolve(given).map((owner) => ({ owner, key })) ?? []),
   );
-  const called = calls
-    .filter((call) => mayChangeReceiver(call) && (countsAbort || call.callee?.key !== 'abort'))
-    .flatMap((call) => receiversOf(call, args).filter(isChangeable));
+  const called = invocations.flatMap(([{ calls }, given]) =>
+    calls
+      .filter((call) => mayChangeReceiver(call) && (countsAbort || call.callee?.key !== 'abort'))
+      .flatMap((call) => receiversOf(call, given).filter(isChangeable)),
+  );
   const own = written
     .filter(({ owner }) => owner === context)
     .map(({ key }) => (typeof key === 'string' ? key : ANY_FIELD));

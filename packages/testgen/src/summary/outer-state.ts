@@ -5,15 +5,18 @@ import { actorCodeOf } from '../code/machine-parts.ts';
 import { type Callable, isCallable } from '../code/source.ts';
 import { EACH } from '../interpreter/place.ts';
 import { memoizeWeak } from '../values/memoize.ts';
+import { actsAsAssignment } from './own-methods.ts';
 import type { Reference } from './reference.ts';
-import { onlyMutatesContext, outerReadsOf, summaryOf } from './summary.ts';
+import { outerReadsOf, summaryOf } from './summary.ts';
 
 /** Sorts the functions of a machine and its children by whether every search runs them. */
 export const functionsByUse = memoizeWeak((root: AnyStateMachine) => {
   const machines = machineAndDescendants(root);
   const all = machines.flatMap(functionsOf);
-  const custom = all.flatMap(({ role, action, fn }) =>
-    role === 'action' && !action && !onlyMutatesContext(fn) ? fn : [],
+  const custom = machines.flatMap((machine) =>
+    functionsOf(machine).flatMap(({ role, action, fn }) =>
+      role === 'action' && !action && !actsAsAssignment(machine, fn) ? fn : [],
+    ),
   );
   return {
     run: all.flatMap(({ fn, params }) => (custom.includes(fn) ? [params] : [fn, params])).filter(isCallable),

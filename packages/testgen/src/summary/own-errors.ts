@@ -4,9 +4,9 @@ import { FORMS, NOTHING, untilStableAlone, type Value, valueOfForm } from '../in
 import { memoizeWeak } from '../values/memoize.ts';
 import { internFunction } from '../values/refs.ts';
 import { Reference } from './reference.ts';
-import { referencesIn, Trace } from './trace.ts';
-import { mayReject, REJECT } from './traced-calls.ts';
-import { ArgumentTracer } from './tracer.ts';
+import { referencesIn, Usage } from './usage.ts';
+import { mayReject, REJECT } from './call-models.ts';
+import { UsageInterpreter } from './usage-interpreter.ts';
 
 type Node = ReturnType<typeof nodesIn>[number];
 
@@ -19,14 +19,14 @@ const thrownIn = memoizeWeak((fn: Callable): ReadonlySet<Node> => {
   );
 });
 
-class OtherErrorsTrace extends Trace {
+class OtherErrorsUsage extends Usage {
   override throw(error: Value): void {
     if (error !== OWN_ERROR) super.throw(error);
   }
 }
 
 /** Follows a function as if the errors that it builds itself were never thrown. */
-class OtherErrorsTracer extends ArgumentTracer {
+class OtherErrorsInterpreter extends UsageInterpreter {
   hasOwnErrors = false;
 
   protected override evaluate(node: Node, scope: Scope): Value {
@@ -66,11 +66,11 @@ class OtherErrorsTracer extends ArgumentTracer {
 /** Whether the code of a `fromPromise` rejects only with errors of its own making, such as `new ApiError(…)`. */
 export const hasOnlyOwnErrors = memoizeWeak((creator: Callable): boolean => {
   const args = new Reference('argument', '0', (given) => given[0]).value;
-  const trace = new OtherErrorsTrace(creator, args);
-  const tracer = new OtherErrorsTracer(trace);
+  const usage = new OtherErrorsUsage(creator, args);
+  const interpreter = new OtherErrorsInterpreter(usage);
   let result = NOTHING;
   untilStableAlone(() => {
-    result = tracer.run(creator, [args], NOTHING);
+    result = interpreter.run(creator, [args], NOTHING);
   });
-  return tracer.hasOwnErrors && !trace.mayThrow && !mayReject(result);
+  return interpreter.hasOwnErrors && !usage.mayThrow && !mayReject(result);
 });

@@ -16,16 +16,15 @@ import {
 } from '../interpreter/value.ts';
 import { memoizeWeak } from '../values/memoize.ts';
 import { ScopedValue } from '../values/scoped.ts';
+import { hasOwnMethod, isPromiseMethod, textsOf } from './call-models.ts';
 import { Reference } from './reference.ts';
-import { type SendOrder, SendTrace } from './send-trace.ts';
-import { formsWithin } from './trace.ts';
-import { textsOf } from './traced-calls.ts';
-import { ArgumentTracer } from './tracer.ts';
+import { type SendOrder, SendUsage } from './send-usage.ts';
+import { formsWithin } from './usage.ts';
+import { UsageInterpreter } from './usage-interpreter.ts';
 
 /** The parts of a callback's argument through which it can send. */
 const SENDER = /^0($|\.(sendBack|self|system|\*))/;
 const SCHEDULER = /^((window|globalThis)\.)?(setTimeout|setImmediate|queueMicrotask|requestAnimationFrame)$/;
-const PROMISE_METHOD = /^(then|catch|finally)$/;
 
 /**
  * The event types that a callback and its helpers pass to `sendBack`.
@@ -36,13 +35,13 @@ export const sendOrdersOf = memoizeWeak((logic: object): ReadonlyMap<string, Sen
   const syntax = isCallable(callback) && parseFunction(callback);
   if (!syntax) return new Map();
   const args = ['0', '1'].map((name) => new Reference('argument', name, () => undefined).value);
-  const trace = new SendTrace(callback, NOTHING);
-  const tracer = new SendTracer(trace);
-  untilStableAlone(() => trace.pass(syntax.async, () => tracer.run(callback, args, NOTHING)));
-  const used = [...trace.escapes, ...trace.calls.flatMap(({ callee, passed }) => [callee ?? [], passed].flat())];
+  const usage = new SendUsage(callback, NOTHING);
+  const interpreter = new SendInterpreter(usage);
+  untilStableAlone(() => usage.pass(syntax.async, () => interpreter.run(callback, args, NOTHING)));
+  const used = [...usage.escapes, ...usage.calls.flatMap(({ callee, passed }) => [callee ?? [], passed].flat())];
   const isUnderstood =
-    tracer.knowsOrder && !used.some(({ origin, name }) => origin === 'argument' && SENDER.test(name));
-  return isUnderstood ? trace.orders : new Map();
+    interpreter.knowsOrder && !used.some(({ origin, name }) => origin === 'argument' && SENDER.test(name));
+  return isUnderstood ? usage.orders : new Map();
 });
 
 /** The result of a promise's handlers. It rejects only where they do. */
@@ -54,9 +53,9 @@ class Timer implements Form {
   isRefreshed = false;
 }
 
-/** Tells a `SendTrace` when each function runs: at once, once later, or at any time. */
-class SendTracer extends ArgumentTracer {
-  declare readonly effects: SendTrace;
+/** Tells a `SendUsage` when each function runs: at once, once later, or at any time. */
+class SendInterpreter extends UsageInterpreter {
+  declare readonly effects: SendUsage;
   knowsOrder = true;
   /** The arguments of a promise's methods. They are evaluated before the handlers earlier in the chain run. */
   readonly #early = new Set<AnyNode>();
@@ -91,63 +90,63 @@ class SendTracer extends ArgumentTracer {
   }
 
   #valueOf(node: AnyNode, scope: Scope): Value {
-    const trace = this.effects;
+    const usage = this.effects;
     if (node.type === 'AwaitExpression') {
       this.#awaited.add(node.argument);
-      const [value, types] = trace.sendsOf(() => super.evaluate(node, scope));
-      if (types.length === 0) trace.mayReject();
-      trace.defer();
+      const [value, types] = usage.sendsOf(() => super.evaluate(node, scope));
+      if (types.length === 0) usage.mayReject();
+      usage.defer();
       return value;
     }
     if (node.type !== 'CallExpression') return super.evaluate(node, scope);
     const { callee } = node;
     const work = () => this.#call.during(node, () => super.evaluate(node, scope));
-    if (callee.type !== 'MemberExpression' || !PROMISE_METHOD.test(propertyKeyName(callee.property) ?? ''))
-      return work();
+    if (callee.type !== 'MemberExpression' || !isPromiseMethod(propertyKeyName(callee.property))) return work();
     this.#awaited.add(callee.object);
     for (const each of node.arguments) this.#early.add(each);
-    return this.#awaited.has(node) ? trace.attempt(work) : trace.later(() => trace.attempt(work));
+    return this.#awaited.has(node) ? usage.attempt(work) : usage.later(() => usage.attempt(work));
   }
 
   override apply(callee: Value, call: Call): Value {
-    const trace = this.effects;
-    const [results, types] = trace.sendsOf(() => trace.oneOf([...callee.forms], (form) => this.#applyForm(form, call)));
+    const usage = this.effects;
+    const [results, types] = usage.sendsOf(() => usage.oneOf([...callee.forms], (form) => this.#applyForm(form, call)));
     // A function that does not send may be a placeholder, so it can throw whatever its code.
     const isGlobal = [...callee.forms].every((form) => form instanceof Reference && form.origin === 'global');
-    if (types.length === 0 && !isGlobal) trace.risk();
+    if (types.length === 0 && !isGlobal) usage.risk();
     return either(...results);
   }
 
   #applyForm(form: Form, call: Call): Value {
-    const trace = this.effects;
+    const usage = this.effects;
     const [first = NOTHING] = call.args;
     const types = form instanceof Reference && form.name === '0.sendBack' ? textsOf(ownOf(first, 'type')) : [];
     if (types.length > 0 && types.every((type) => type !== undefined)) {
-      trace.oneOf(types, (type) => trace.send(type, this.#call.current?.arguments[0]));
+      usage.oneOf(types, (type) => usage.send(type, this.#call.current?.arguments[0]));
       return FORMS.undefined;
     }
     if (!(form instanceof Reference && form.origin === 'global' && SCHEDULER.test(form.name)))
       return super.apply(valueOfForm(form), call);
     const timer = call.site.keep('timer', () => new Timer());
-    const [, sent] = trace.sendsOf(() => trace.later(() => this.#callLater(first, call, call.args.slice(2))));
-    if (timer.isRefreshed) trace.setFree(sent);
+    const [, sent] = usage.sendsOf(() => usage.later(() => this.#callLater(first, call, call.args.slice(2))));
+    if (timer.isRefreshed) usage.setFree(sent);
     return valueOfForm(timer);
   }
 
   protected override callMethod(form: Form, key: Key, call: Call): Value {
-    const trace = this.effects;
+    const usage = this.effects;
     const [first = NOTHING, second, options = NOTHING] = call.args;
+    if (hasOwnMethod(form, key)) return super.callMethod(form, key, call);
     if (form instanceof Timer) form.isRefreshed ||= key === 'refresh';
     const isOnce = key === 'once' || (key === 'addEventListener' && textsOf(ownOf(options, 'once')).join() === 'true');
-    if (isOnce && second) return trace.later(() => this.#callLater(second, call));
-    if (typeof key !== 'string' || !PROMISE_METHOD.test(key)) return super.callMethod(form, key, call);
-    if (!HANDLED.forms.has(form)) trace.mayReject();
-    if (key === 'finally') return trace.finalize(() => this.#callLater(first, call));
+    if (isOnce && second) return usage.later(() => this.#callLater(second, call));
+    if (!isPromiseMethod(key)) return super.callMethod(form, key, call);
+    if (!HANDLED.forms.has(form)) usage.mayReject();
+    if (key === 'finally') return usage.finalize(() => this.#callLater(first, call));
     const [onValue, onError] = key === 'catch' ? [undefined, first] : [first, second];
     // The second argument of `then` does not get the errors of the first.
-    trace.oneOf(onError ? [onError, undefined] : [undefined], (handler) =>
+    usage.oneOf(onError ? [onError, undefined] : [undefined], (handler) =>
       handler
-        ? trace.recover(() => this.#callLater(handler, call, [trace.caught]))
+        ? usage.recover(() => this.#callLater(handler, call, [usage.caught]))
         : onValue && this.#callLater(onValue, call),
     );
     return HANDLED;
@@ -160,15 +159,15 @@ class SendTracer extends ArgumentTracer {
   }
 
   protected override callFunction(node: FunctionNode, outer: Scope | Callable, callee: Form, call: Call) {
-    const trace = this.effects;
-    const work = () => trace.inFunction(() => super.callFunction(node, outer, callee, call));
+    const usage = this.effects;
+    const work = () => usage.inFunction(() => super.callFunction(node, outer, callee, call));
     if (this.active.has(callee)) {
       this.#recursive.add(callee);
       return work();
     }
     const isLater = node.async && !this.#awaited.has(this.#call.current);
-    const [result, types] = trace.sendsOf(() => (isLater ? trace.later(work) : work()));
-    if (this.#recursive.delete(callee)) trace.setFree(types);
+    const [result, types] = usage.sendsOf(() => (isLater ? usage.later(work) : work()));
+    if (this.#recursive.delete(callee)) usage.setFree(types);
     if (node.generator && types.length > 0) this.knowsOrder = false;
     return result;
   }

@@ -1,12 +1,13 @@
 import { isReturnedAction } from '@synod/statechart/internal';
+import { PURE_GLOBALS } from '../code/globals.ts';
 import { ANY_FIELD, type Callable, isCallable, parseFunction } from '../code/source.ts';
 import { tryReadProperty } from '../code/term.ts';
 import { either, itemsOf, NOTHING, untilStableAlone, type Value, valueOfForm } from '../interpreter/value.ts';
 import { memoizeWeak } from '../values/memoize.ts';
+import { mayReject } from './call-models.ts';
 import { isActorOrSystem, Reference } from './reference.ts';
-import { isOuter, NEW_ACTION, Trace, type TracedCall } from './trace.ts';
-import { mayReject, PURE_GLOBALS } from './traced-calls.ts';
-import { ArgumentTracer } from './tracer.ts';
+import { isOuter, NEW_ACTION, type RecordedCall, Usage } from './usage.ts';
+import { UsageInterpreter } from './usage-interpreter.ts';
 
 /** The possible effects of a function and its helpers. Code that was not followed is a `foreign` call. */
 type FunctionSummary = ReturnType<typeof summarize>;
@@ -23,14 +24,14 @@ export const methodSummaryOf = memoizeWeak((fn: Callable) =>
 function summarize(fn: Callable, receiver: Value) {
   const length = Math.max(3, parseFunction(fn)?.params.length ?? 0);
   const args = Array.from({ length }, (_, at) => new Reference('argument', `${at}`, (given) => given[at]).value);
-  const trace = new Trace(fn, args[0] ?? NOTHING);
-  const tracer = new ArgumentTracer(trace);
+  const usage = new Usage(fn, args[0] ?? NOTHING);
+  const interpreter = new UsageInterpreter(usage);
   let result = NOTHING;
   untilStableAlone(() => {
-    result = tracer.run(fn, args, receiver);
+    result = interpreter.run(fn, args, receiver);
   });
-  trace.settleDoubts();
-  return { ...trace, result, functions: tracer.functions };
+  usage.settleDoubts();
+  return { ...usage, result, functions: interpreter.functions };
 }
 
 /** Returns the context fields that a function changes in place, as far as its code alone shows. */
@@ -54,7 +55,7 @@ const isCode = (value: unknown): boolean =>
   isCallable(value) || isCallable(tryReadProperty(value, 'getInitialSnapshot'));
 
 /** Whether a call may change a date, a form or an `AbortController`. Other classes use these names too. */
-export const mayChangeReceiver = ({ callee }: TracedCall): boolean =>
+export const mayChangeReceiver = ({ callee }: RecordedCall): boolean =>
   /^(set[A-Z]\w+|append|abort)$/.test(String(callee?.key));
 
 /** Whether a function may change an object that it has not created. */
@@ -107,11 +108,15 @@ export function outsideCallsOf(fn: Callable, contexts: readonly unknown[] = []):
 }
 
 /** Follows the methods of real arguments and of new instances, through `depth` calls. */
-function actingCallsIn({ calls }: FunctionSummary, given: readonly unknown[][], depth: number): readonly TracedCall[] {
+function actingCallsIn(
+  { calls }: FunctionSummary,
+  given: readonly unknown[][],
+  depth: number,
+): readonly RecordedCall[] {
   const prototypes = calls
     .flatMap(({ callee }) => (callee?.origin === 'outer' ? callee.resolve() : []))
     .map((type) => tryReadProperty(type, 'prototype'));
-  const entersActing = ({ callee, title }: TracedCall) => {
+  const entersActing = ({ callee, title }: RecordedCall) => {
     if (depth === 0 || (callee && callee.origin !== 'argument')) return false;
     const owners = callee ? given.flatMap((args) => callee.parent?.resolve(args) ?? []) : prototypes;
     const key = String(callee?.key ?? title.split('.').at(-1));
@@ -123,7 +128,7 @@ function actingCallsIn({ calls }: FunctionSummary, given: readonly unknown[][], 
         actingCallsIn(methodSummaryOf(method), [[{}, {}, {}, owner]], depth - 1).length > 0,
     );
   };
-  const acts = ({ callee, isDiscarded, fn: caller }: TracedCall) =>
+  const acts = ({ callee, isDiscarded, fn: caller }: RecordedCall) =>
     isOfActingModule(caller) ||
     callee?.resolve().some(isOfActingModule) ||
     (callee?.origin === 'global' && ACTING_GLOBALS.test(callee.name)) ||

@@ -2,16 +2,16 @@ import { isObject } from '@synod/protocol/internal/values';
 import { isMachine, machineAndDescendants } from '@synod/statechart/internal';
 import type { AnyNode } from 'acorn';
 import type { AnyStateMachine } from 'xstate';
-import { isCallerOf } from '../code/caller.ts';
-import { firstVariablesOf, unbound } from '../code/captured.ts';
 import { allActionsOf, stateNodesOf } from '../code/machine-parts.ts';
+import { isCallee } from '../code/callee.ts';
+import { outerValueOf, unbound } from '../code/captured.ts';
 import { type Callable, isCallable, nodesIn, parseFunction, propertyKeyName } from '../code/source.ts';
 import { tryReadProperty } from '../code/term.ts';
 import { isOnly, PRIMITIVE } from '../interpreter/value.ts';
 import { memoizeWeak } from '../values/memoize.ts';
 import { functionsByUse } from './outer-state.ts';
 import { summaryOf } from './summary.ts';
-import { referencesIn } from './trace.ts';
+import { referencesIn } from './usage.ts';
 
 /** Maximum helper functions to analyse, breadth-first. */
 const MAX_HELPERS = 150;
@@ -26,7 +26,7 @@ function nodesOf(roots: readonly unknown[]): ReadonlyMap<AnyNode, Callable> {
     for (const node of syntax ? nodesIn(syntax) : []) {
       nodes.set(node, fn);
       if (node.type === 'CallExpression' && functions.size < most)
-        for (const value of [node.callee, ...node.arguments].map((part) => valueAround(part, fn)))
+        for (const value of [node.callee, ...node.arguments].map((part) => outerValueOf(part, fn)))
           if (isCallable(value)) functions.add(value);
     }
   }
@@ -48,7 +48,7 @@ export const membersUsedByFunction = (fn: Callable): ReadonlySet<string> => memb
 export const withHelpers = (fn: Callable): ReadonlySet<Callable> => new Set(nodesOf([fn]).values());
 
 const callerReadersOf = (nodes: ReadonlyMap<AnyNode, Callable>): readonly Callable[] =>
-  [...nodes].flatMap(([node, fn]) => (isCallerOf(valueAround(node, fn)) ? fn : []));
+  [...nodes].flatMap(([node, fn]) => (isCallee(outerValueOf(node, fn), 'caller') ? fn : []));
 
 /** Returns the functions and helpers of a machine that name `callerOf`. */
 export const callerReadersBy = memoizeWeak((machine: AnyStateMachine) => callerReadersOf(nodesRunBy(machine)));
@@ -59,7 +59,7 @@ export const callerReadersIn = (functions: readonly unknown[]) => callerReadersO
 /** Returns the literals in some functions and their helpers, and the values that they take from closures. */
 export const constantsUsedBy = (functions: readonly unknown[]): readonly unknown[] => [
   ...new Set(
-    [...nodesOf(functions)].map(([node, fn]) => (node.type === 'Literal' ? node.value : valueAround(node, fn))),
+    [...nodesOf(functions)].map(([node, fn]) => (node.type === 'Literal' ? node.value : outerValueOf(node, fn))),
   ),
 ];
 
@@ -67,7 +67,7 @@ export const constantsUsedBy = (functions: readonly unknown[]): readonly unknown
 export const errorClassesUsedBy = memoizeWeak((machine: AnyStateMachine): ReadonlyMap<string, ErrorConstructor> => {
   const named = [...nodesRunBy(machine)].flatMap(([node, fn]) => {
     if (node.type !== 'BinaryExpression' || node.operator !== 'instanceof') return [];
-    return [valueAround(node.right, fn) ?? tryReadProperty(globalThis, propertyKeyName(node.right) ?? '')];
+    return [outerValueOf(node.right, fn) ?? tryReadProperty(globalThis, propertyKeyName(node.right) ?? '')];
   });
   return new Map(named.filter(isErrorClass).map((each) => [each.name, each]));
 });
@@ -92,9 +92,9 @@ const systemIdsOf = memoizeWeak((root: AnyStateMachine): readonly unknown[] => {
     ids.push(...parts.flatMap((part) => Object(part).systemId ?? []));
     const logics: unknown[] = parts.map((part) => Object(part).src);
     for (const [node, fn] of nodesRunBy(machine)) {
-      logics.push(valueAround(node, fn));
+      logics.push(outerValueOf(node, fn));
       if (node.type === 'Property' && propertyKeyName(node.key) === 'systemId')
-        ids.push(node.value.type === 'Literal' ? node.value.value : valueAround(node.value, fn));
+        ids.push(node.value.type === 'Literal' ? node.value.value : outerValueOf(node.value, fn));
     }
     for (const child of logics.filter(isMachine).flatMap(machineAndDescendants)) machines.add(child);
   }
@@ -138,12 +138,4 @@ function keysOf(node: AnyNode): readonly AnyNode[] {
   return node.type === 'ObjectPattern'
     ? node.properties.flatMap((each) => (each.type === 'Property' ? [each.key] : []))
     : [];
-}
-
-/** Looks up an expression such as `check` or `module.check` in a function's closure. */
-function valueAround(node: AnyNode | undefined, fn: Callable): unknown {
-  if (node?.type === 'SequenceExpression') return valueAround(node.expressions.at(-1), fn);
-  if (node?.type === 'MemberExpression')
-    return tryReadProperty(valueAround(node.object, fn), propertyKeyName(node.property) ?? '');
-  return node?.type === 'Identifier' ? firstVariablesOf(fn).get(node.name) : undefined;
 }

@@ -139,7 +139,7 @@ export class MachineModel<TInput extends ModelInput = ModelInput> {
           ? entryOf(this.outerActors, systemId, () => new ActorStandIn(systemId))
           : undefined,
       runsAction: (action, args = []) => {
-        const sending = sendingOf(action, args);
+        const sending = sendingOf(action, args, this.machine);
         if (sending === 'sends') this.#skippedSends++;
         if (sending === 'sends' || sending === 'passes') this.#skippedSenders.add(actionTitle(action.name));
         if (sending === 'runs') this.actionsRun.add(internFunction(action));

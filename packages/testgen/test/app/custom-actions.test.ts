@@ -95,8 +95,8 @@ describe.each([
     const save = () => {
       throw new Error('Not implemented');
     };
-    const actions = [save, () => console.info(page.player.id), () => console.info((globalThis as any).page.id)];
-    expect((await run(machineWith(actions, {}))).failures).toEqual([]);
+    const actions = ['save', () => console.info(page.player.id), () => console.info((globalThis as any).page.id)];
+    expect((await run(machineWith(actions, {}).provide({ actions: { save } }))).failures).toEqual([]);
   });
 });
 

@@ -68,6 +68,17 @@ describe('context that decides nothing', () => {
     ],
     ['timestamps and ids', (c) => ({ items: [...c.items, { id: crypto.randomUUID(), at: new Date().toISOString() }] })],
     ['a record', (c) => (c.byId[c.n] ? { n: c.byId[c.n].n } : { byId: { ...c.byId, [c.n]: { n: 1 } } })],
+    ['a rebuilt record', (c) => ({ byId: Object.fromEntries(c.items.map((item: any) => [item.id, item])) })],
+    ['a Set of ids', (c) => ({ items: c.items.filter(({ id }: any) => new Set([c.n]).has(id)) })],
+    [
+      'a stored text',
+      (c) => {
+        try {
+          sessionStorage.setItem('items', JSON.stringify(c.items));
+        } catch {}
+        return {};
+      },
+    ],
     ['a sorted copy', (c) => (c.n > 2 ? c : { items: [...c.items].sort((a, b) => b.id - a.id) })],
     ['dates', (c) => ({ items: c.items.toSorted((a: any, b: any) => new Date(a.id).getTime() - +new Date(b.id)) })],
     ['formatted numbers', (c) => ({ user: { name: c.items.map(({ id }: any) => id.toFixed(2)).join() } })],
@@ -115,6 +126,10 @@ describe('context counts if it reaches a guard', () => {
     ['through a spread', { A: set((c) => ({ ...c, ...(c.n === 3 && { flag: true }) })) }],
     ['through a computed key', { A: set((c) => ({ [c.n === 3 ? 'flag' : 'other']: true })) }],
     ['through keys', { A: set((c) => ({ byId: { [c.n]: 1 } })), B: when((c) => 3 in c.byId) }],
+    ['through entries', { A: when((c) => 3 in Object.fromEntries([[c.n, 1]])) }],
+    ['through duplicates', { A: when((c) => new Set([3]).add(c.n).size === 1) }],
+    ['through a reversed pair', { A: when((c) => [0, c.n].reverse()[0] === 3) }],
+    ['through JSON', { A: when((c) => JSON.stringify(c.items).includes('2')) }],
     ['through a length', { A: when((c) => c.items.filter((item: any) => item.id > 1).length > 0) }],
     ['through identity', { A: set((c) => ({ user: c.items[2] })), B: when((c) => c.items.includes(c.user)) }],
     ['through a class', { A: when((c) => new Limit().isReached(c.n)) }],
@@ -194,6 +209,14 @@ describe('context counts if an error depends on it', () => {
     ['a value from an event', (c, e) => ({ user: c.n === 3 ? e.user : c.user }), (c) => ({ title: c.user.name })],
     ['another type', (c) => ({ user: { name: c.n === 3 ? 1 : 'a' } }), (c) => ({ title: c.user.name.trim() })],
     ['an invalid date', (c) => ({ title: new Date(1 / (3 - c.n)).toISOString() })],
+    [
+      'a cycle',
+      (c) => {
+        const list: unknown[] = [];
+        if (c.n === 3) list.push(list);
+        return { title: JSON.stringify(list) };
+      },
+    ],
     ['an invalid argument', (c) => ({ title: 'a'.repeat(2 - c.n) })],
     [
       'a throw',

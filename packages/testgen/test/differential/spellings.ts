@@ -66,7 +66,7 @@ const FUNCTIONS = [
 /** The states in which a machine calls `run`, and whether a check runs it there. */
 export const ROLES = {
   action: ['write', 'entry: run', true],
-  assignment: ['write', 'entry: assign((args) => { run(args); return {}; })', true],
+  assignment: ['write', 'entry: xstate.assign((args) => { run(args); return {}; })', true],
   enqueueActions: ['write', 'entry: enqueueActions(run)', true],
   'action with an effect': ['write', 'entry: (args) => { run(args); effect(); }', false],
   'enqueued action': ['write', 'entry: enqueueActions(({ enqueue }) => enqueue(run))', false],
@@ -81,7 +81,7 @@ export const ROLES = {
 } as const;
 
 const HELPERS = `
-  const { assign, createMachine, enqueueActions, fromCallback } = xstate;
+  const { createMachine, enqueueActions, fromCallback } = xstate;
   const field = (object, key) => object[key];
   const put = (object, key, value) => { object[key] = value; };
   const eachRow = (table, visit) => { for (const id of Object.keys(table)) visit(table[id]); };
@@ -89,13 +89,28 @@ const HELPERS = `
   const newTable = () => ({ a: { n: 0 }, b: { n: 0 } });
   const tools = { put }, outer = { n: 0 }, effect = (() => {}).bind(null);`;
 
+/** Names that functions of XState, Synod, JavaScript and popular packages have. */
+export const MISLEADING_NAMES = [
+  ...'createId nanoid v4 randomUUID forwardTo sendTo sendParent sendToEntity raise assign log fromPromise'.split(' '),
+  ...'assertEvent callerOf __name send get add map then once on subscribe entry structuredClone'.split(' '),
+];
+
+const FUNCTION_NAMES = /\b(field|put|eachRow|tell|helper|act)\b/g;
+
 export function randomSpellings(seed: number) {
   const random = streamOf(seed, 'spellings');
   const role = cycle(keysOf(ROLES), seed);
   const [table, number] = [random.pick(['read', 'read', 'unread']), random.pick(['0', '1', '1'])];
   const fill = (templates: readonly string[], part: string) => random.pick(templates).replaceAll('$', () => part);
   const spell = () => fill(FUNCTIONS, fill(TABLES, table) + fill(LOOPS, fill(STATEMENTS[ROLES[role][0]], number)));
-  return { role, spellings: Array.from({ length: 4 }, spell) };
+  const renamed = (code: string) => {
+    const names = new Map<string, string>();
+    for (const name of new Set(code.match(FUNCTION_NAMES)))
+      names.set(name, random.pick(MISLEADING_NAMES.filter((each) => ![...names.values()].includes(each))));
+    return code.replace(FUNCTION_NAMES, (name) => names.get(name) ?? name);
+  };
+  const [first = '', ...others] = Array.from({ length: 4 }, () => HELPERS + spell());
+  return { role, spellings: [first, ...others.map(renamed)] };
 }
 
 function machineOf(spelling: string, state: string): xstate.AnyStateMachine {
@@ -103,7 +118,7 @@ function machineOf(spelling: string, state: string): xstate.AnyStateMachine {
     context: () => ({ read: newTable(), unread: newTable() }), initial: 'idle', on: { BAD: '.bad' },
     states: { idle: { on: { GO: 'busy' } }, bad: {},
       busy: { ${state}, on: { GO: { guard: ({ context }) => context.read.b.n + outer.n > 0, target: 'bad' } } } } }`;
-  return new Function('xstate', `'use strict'; ${HELPERS} ${spelling} return createMachine(${config});`)(xstate);
+  return new Function('xstate', `'use strict'; ${spelling} return createMachine(${config});`)(xstate);
 }
 
 const NEVER_BAD: AppProperty = { name: 'Never bad', kind: 'always', holds: ({ value }) => value !== 'bad' };

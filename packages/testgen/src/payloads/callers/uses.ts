@@ -7,7 +7,7 @@ import { OTHER_NAME } from '../../interpreter/shape.ts';
 import { isOnly, NOTHING, NULLISH, ownOf, type Value, valueOfForm, without } from '../../interpreter/value.ts';
 import { Reference } from '../../summary/reference.ts';
 import { summaryOf } from '../../summary/summary.ts';
-import { referencesIn } from '../../summary/trace.ts';
+import { referencesIn } from '../../summary/usage.ts';
 import { pathStartsWith } from '../infer/facts.ts';
 
 type Path = readonly string[];

@@ -1,4 +1,5 @@
 import type { AnyNode } from 'acorn';
+import { calleeAt } from '../../code/called.ts';
 import { propertyKeyName } from '../../code/source.ts';
 import type { SymbolicTerm, VariableBindings } from '../../code/term.ts';
 import type { SourceFacts } from './facts.ts';
@@ -29,8 +30,10 @@ export function recordEventUse(facts: SourceFacts, node: AnyNode, names: Variabl
   const { callee } = node;
   const name = propertyKeyName(callee.type === 'MemberExpression' ? callee.property : callee);
   const args = node.arguments.map((each) => resolveTerm(each, names));
-  if (name === 'assertEvent' && isEventTerm(args[0])) add(args[1]);
+  const known = calleeAt(node, names);
+  if (known?.kind === 'assertion' && isEventTerm(args[0])) add(args[1]);
   if (name === 'includes' && isType(args[0]) && callee.type === 'MemberExpression')
     add(resolveTerm(callee.object, names));
-  facts.forwards ||= FORWARDING_CALLS.has(name ?? '') && args.some(isEventTerm);
+  const way = known?.kind === 'action' ? known.creator : callee.type === 'MemberExpression' && name;
+  facts.forwards ||= FORWARDING_CALLS.has(way || '') && args.some(isEventTerm);
 }

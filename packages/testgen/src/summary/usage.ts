@@ -30,13 +30,18 @@ export interface Position {
   readonly isDiscarded: boolean;
   /** Whether the code is in a closure that the function only creates. */
   readonly isDeferred: boolean;
+  /** Whether the code is part of XState. */
+  readonly isInXState?: boolean;
 }
 
-export interface TracedCall extends Position {
+export interface RecordedCall extends Position {
   /** A `method` has the name of one of JavaScript or XState, and was taken for it. `foreign` code was not followed. */
   readonly kind: 'method' | 'send' | 'foreign';
   readonly callee: Reference | undefined;
+  /** The references within the arguments. */
   readonly passed: readonly Reference[];
+  /** The arguments that are references themselves, by position. */
+  readonly given: readonly (Reference | undefined)[];
 }
 
 /** `computes` stands for a call of a built-in function that has no model. */
@@ -67,7 +72,7 @@ export const referencesIn = (value: Value): readonly Reference[] =>
   formsWithin(value).filter((form) => form instanceof Reference);
 
 /** Records what a function does with the values that it has not created. */
-export class Trace extends FunctionEffects {
+export class Usage extends FunctionEffects {
   /** The parts of its arguments, the outer variables and the globals that it evaluates. */
   readonly reads = new Map<Reference, Position>();
   /** The fields and outer variables that it changes in place, each with the functions that do so. */
@@ -82,8 +87,10 @@ export class Trace extends FunctionEffects {
   readonly converted = new Set<Reference>();
   /** The event types for each way to send, such as `raise` or `self.send`. Undefined stands for a computed type. */
   readonly sends = new Map<string, Set<string | undefined>>();
+  /** The titles of the calls that lead to a generator of ids. */
+  readonly idCalls = new Set<string>();
   readonly traits = new Set<Trait>();
-  calls: TracedCall[] = [];
+  calls: RecordedCall[] = [];
   comparisons: (readonly [own: Value, other: Value, isOrdered: boolean])[] = [];
   position: Position;
   mayThrow = false;
@@ -206,8 +213,9 @@ export class Trace extends FunctionEffects {
       if (form instanceof Reference && !this.reads.has(form)) this.reads.set(form, this.position);
   }
 
-  noteCall(kind: TracedCall['kind'], callee: Reference | undefined, args: readonly Value[]): void {
-    this.calls.push({ ...this.position, kind, callee, passed: referencesIn(either(...args)) });
+  noteCall(kind: RecordedCall['kind'], callee: Reference | undefined, args: readonly Value[]): void {
+    const given = args.map(({ forms }) => [...forms].find((form) => form instanceof Reference));
+    this.calls.push({ ...this.position, kind, callee, given, passed: referencesIn(either(...args)) });
   }
 }
 

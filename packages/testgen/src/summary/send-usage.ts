@@ -4,7 +4,7 @@ import type { Key } from '../interpreter/place.ts';
 import type { Value } from '../interpreter/value.ts';
 import { entryOf } from '../values/memoize.ts';
 import type { Reference } from './reference.ts';
-import { Trace } from './trace.ts';
+import { Usage } from './usage.ts';
 
 /** When a callback may send one event type. */
 export class SendOrder {
@@ -44,7 +44,7 @@ const join = (...flows: readonly Flow[]): Flow =>
   }));
 
 /** Follows the interpreter along all paths through a callback, and records the order of its sends. */
-export class SendTrace extends Trace {
+export class SendUsage extends Usage {
   readonly orders = new Map<string, SendOrder>();
   /** Gets each value that the code stores in a field or an outer variable. */
   onStore?: (value: Value) => void;
