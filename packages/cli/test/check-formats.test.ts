@@ -98,3 +98,9 @@ it('shows control characters and workflow commands as text, in names, values, er
     expect(printed).not.toMatch(/(?!\n)\p{Cc}|^\s*(FORGED|::notice)|##\[/mu);
   }
 });
+
+it('prints no remark on the inferred output of an actor without an id', async () => {
+  const text = moduleOf(`{ context: {}, invoke: { src: fromPromise(async () => {}), onError: {},
+    onDone: { actions: assign({ id: ({ event }) => event.output.id }) } } }`);
+  expect((await run(appFolder({ 'a.mjs': text }), ['check', 'a.mjs'])).err).not.toContain('were inferred');
+});

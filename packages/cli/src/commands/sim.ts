@@ -27,8 +27,8 @@ A fault schedule is a JSON list, for example
   [{ "kind": "crash", "atMs": 2000, "forMs": 500, "nodes": ["n1"] }]`;
 
 const FLAG_GROUPS = {
-  'For a machine:':
-    '--properties --cases --outside --max-events --max-values --waits --draws --strict --assumptions --lines',
+  'For a machine:': '--properties --cases --outside --max-events --max-values --waits --draws',
+  'Report, for a machine:': '--strict --assumptions --lines',
   'Runs and results, for a machine or a protocol:': '--seed --seeds --save --no-save --json',
   'For a protocol:': '--simulation --nodes --clients --mutant --workers',
   'Faults, for a protocol:': '--faults --schedule --minutes --seconds',

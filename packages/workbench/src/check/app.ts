@@ -8,6 +8,7 @@ import {
   searchLoadedMachine,
   shownAppRun,
   strictFailureOf,
+  withoutInternalIds,
 } from '@synod/testgen/internal';
 import type { AppSource } from '../load/app-source.ts';
 import { saveMachineRun } from '../saved-runs/save.ts';

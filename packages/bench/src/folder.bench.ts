@@ -10,7 +10,7 @@ import { JSON_OPTION, parseArgumentsOrExit } from './arguments.ts';
 const MACHINES = 12;
 
 const values = parseArgumentsOrExit({
-  name: 'check-folder',
+  name: 'folder',
   about: 'Compares the time that synod check takes for a folder of twelve small machines with its time for one.',
   options: {
     runs: { type: 'string', is: 'NUMBER', default: '5', about: 'number of runs; the fastest counts' },
