@@ -3,6 +3,7 @@ import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { isBuiltin } from 'node:module';
 import { join, normalize } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { runInThisContext } from 'node:vm';
 import { describeError, packageStandIn, unlessThrown } from '@synod/statechart/internal';
 import type { Jiti } from 'jiti';
 import { type AliasRunner, aliasesFor } from './aliases.ts';
@@ -44,11 +45,16 @@ export function recordOf(file: string): ModuleRecord {
 export const APP_IMPORTS = 'synod:app-imports';
 
 /** Makes compiled code import through `importsFor`. The code keeps its lines. */
-export function withAppImports(code: string, file: string): string {
+export function withAppImports(code: string, file: string, isAsync = false): string {
   const globals = [...recordOf(file).standIns.values()].filter(({ isGlobal }) => isGlobal).map(({ name }) => name);
   const names = ['require', 'jitiImport', ...globals];
   const given = `require("${APP_IMPORTS}").importsFor(require, __filename, ${JSON.stringify(globals)})`;
-  return `"use strict";var [${names}] = ${given};${code.replace(/^#!/, '//')}`;
+  const body = `"use strict";var [${names}] = ${given};${code.replace(/^#!/, '//')}`;
+  if (runInThisContext('Object') === Object) return body;
+  // Under Jest, jiti would run the module outside the test's context, with another `Object` and the real clock.
+  const parameters = 'exports, require, module, __filename, __dirname, jitiImport, jitiESMResolve';
+  const wrapped = `return ${isAsync ? 'async ' : ''}function (${parameters}) {${body}\n}`;
+  return `return require("${APP_IMPORTS}").Function(${JSON.stringify(wrapped)})()(...arguments);`;
 }
 
 /** Returns a module's `require`, its `import` and its missing globals. `root` loads without a parent's cache. */

@@ -60,6 +60,7 @@ const compiler: Jiti = createJiti(import.meta.url, {
   jsx: { runtime: 'automatic' },
   virtualModules: Object.assign(assets, {
     [APP_IMPORTS]: {
+      Function,
       importsFor: (own: Jiti, file: string, globals: string[]) => importsFor(compiler, own, file, globals),
     },
   }),
@@ -67,9 +68,8 @@ const compiler: Jiti = createJiti(import.meta.url, {
     const remote = hasGlob(request) ? undefined : remoteCompiler.compile?.(request);
     const { code } = remote && appliesHere(remote, request) ? remote : compile(request);
     const { filename = '' } = request;
-    return {
-      code: isLoadingApp() && !isLibrary(filename) && !code.startsWith(FAILED) ? withAppImports(code, filename) : code,
-    };
+    const isOfApp = isLoadingApp() && !isLibrary(filename) && !code.startsWith(FAILED);
+    return { code: isOfApp ? withAppImports(code, filename, request.async) : code };
   },
 });
 

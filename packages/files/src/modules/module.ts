@@ -1,5 +1,6 @@
 import { readFileSync, statSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
+import { runInThisContext } from 'node:vm';
 import { isSynodError, SynodError } from '@synod/protocol';
 import { isPlainObject } from '@synod/protocol/internal/values';
 import { readAliases } from './aliases.ts';
@@ -112,6 +113,9 @@ function exportsOf(loaded: object): ModuleExports {
 
 /** Bun's module namespaces have their own prototype, so only their tag identifies them. */
 const isNamespace = (loaded: object): boolean =>
-  Object.prototype.toString.call(loaded) === '[object Module]' || isPlainObject(loaded);
+  Object.prototype.toString.call(loaded) === '[object Module]' ||
+  isPlainObject(loaded) ||
+  // Under Jest, Node creates a module's exports in another context.
+  Object.getPrototypeOf(loaded ?? 0) === runInThisContext('Object.prototype');
 
 const isFile = (path: string): boolean => statSync(path, { throwIfNoEntry: false })?.isFile() === true;
