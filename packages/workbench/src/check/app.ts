@@ -8,7 +8,6 @@ import {
   searchLoadedMachine,
   shownAppRun,
   strictFailureOf,
-  withoutInternalIds,
 } from '@synod/testgen/internal';
 import type { AppSource } from '../load/app-source.ts';
 import { saveMachineRun } from '../saved-runs/save.ts';
