@@ -3,9 +3,9 @@ import type { Scope } from '../interpreter/scope.ts';
 import { FORMS, NOTHING, untilStableAlone, type Value, valueOfForm } from '../interpreter/value.ts';
 import { memoizeWeak } from '../values/memoize.ts';
 import { internFunction } from '../values/refs.ts';
+import { mayReject, REJECT } from './call-models.ts';
 import { Reference } from './reference.ts';
 import { referencesIn, Usage } from './usage.ts';
-import { mayReject, REJECT } from './call-models.ts';
 import { UsageInterpreter } from './usage-interpreter.ts';
 
 type Node = ReturnType<typeof nodesIn>[number];
