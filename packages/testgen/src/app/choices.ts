@@ -20,6 +20,7 @@ import { memoizeWeak } from '../values/memoize.ts';
 import { withActorPaths } from '../values/refs.ts';
 import { typesTaken } from '../world/subject.ts';
 import { eventDescriptorsOf, hasEventless, typesUnhandled } from '../world/unhandled.ts';
+import { addOverhead, OVERHEAD } from '../world/work.ts';
 import type { LazySubjectState } from '../world/world.ts';
 import type { App } from './app.ts';
 import { advancesCallback, assumptionOf, canSendNow, hasCases, ordersOf, withLiteralFields } from './callbacks.ts';
@@ -34,6 +35,7 @@ export function appChoices(app: App, state: AppState): ReadonlyMap<string, reado
   app.coverage.visit(state);
   const choices = new Map<string, readonly AppStep[]>();
   const add = (name: string, steps: readonly AppStep[], member?: AppMember): void => {
+    addOverhead(OVERHEAD.choice * steps.length);
     let nth = 0;
     while (choices.has(`${member?.name} ${name} ${nth}`)) nth++;
     let placed = member?.name || nth > 0 ? steps.map((step) => placeStep(step, member, nth)) : steps;

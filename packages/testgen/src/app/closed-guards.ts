@@ -28,9 +28,7 @@ export function gapOfClosedGuards(app: App, isComplete: boolean): string | undef
     .filter((each) => !mayIntend || unsampled.some(({ decision }) => decision === each));
   const blocked = machines.flatMap((machine) =>
     coverage.chart.untakenIn(machine).flatMap((untaken) => {
-      const guards = closed.filter(
-        (each) => each.machine.config === machine.config && listOf(each.place) === listOf(untaken.transition.ref),
-      );
+      const guards = closed.filter((each) => listOf(each.place) === listOf(untaken.transition.ref));
       const hidden = guards.length > 0 ? statesBehind(app, machine, untaken) : [];
       const causes = unsampled.filter(({ decision }) => guards.includes(decision)).map(({ text }) => text);
       return hidden.length > 0 ? { title: transitionTitle(chartIndexOf(machine), untaken), hidden, causes } : [];

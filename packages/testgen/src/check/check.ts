@@ -14,6 +14,10 @@ import { withoutInternalIds } from '../targets/titles.ts';
 import { searchCompletely } from './complete.ts';
 import { noteExtent } from './extent.ts';
 import { searchInStages } from './stages.ts';
+import { followSteps } from '../app/confirm.ts';
+import { stepsTo } from '../explore/search.ts';
+
+const MAX_WAITING = 20;
 
 const ONLY_PASSED =
   'No run has a violation, but the search could not cover all runs. Set "allowPassed" to accept that, or bound the runs with "maxEvents".';
@@ -40,16 +44,24 @@ export async function searchMachine<TMachine extends AnyStateMachine, TShared>(
 export async function searchApp(app: App): Promise<AppResult> {
   if (app.options.seeds || isCompleteDemanded(app.options))
     return summarise(app, await settleGuesses(app, await searchCompletely(app), searchCompletely));
-  const earlier = { spent: 0, found: new Set<string>() };
-  let last = await searchInStages(app, earlier);
-  const settled = await settleGuesses(app, last, async (other) => {
+  const earlier = { spent: 0, isPartial: false };
+  const first = await searchInStages(app, earlier);
+  let last = first;
+  const settled = await settleGuesses(app, first, async (other) => {
     last = await searchInStages(other, earlier);
     app.coverage.include(other.coverage, app.machines);
+    // Only the repaired values may lead to a state that is stuck.
+    for (const [wait, states] of other.coverage.waiting.byWait)
+      for (const { input, run } of app.coverage.waiting.byWait.has(wait)
+        ? []
+        : [...states.values()].slice(0, MAX_WAITING))
+        followSteps(app, input, stepsTo(run));
     return last;
   });
-  const { extent, runs } = last;
-  if (extent) noteExtent(app, extent);
-  return summarise(app, { ...settled, ...(extent && { states: last.states, runs }) }, extent);
+  const isComplete = !earlier.isPartial;
+  const extents = [first.extent ?? [], last.extent ?? []].flat();
+  for (const extent of extents) noteExtent(app, { ...extent, isComplete });
+  return summarise(app, settled, extents.length > 0 || !isComplete ? { isComplete } : undefined);
 }
 
 /**

@@ -2,6 +2,7 @@ import { streamOf } from '@synod/protocol';
 import type { App } from '../app/app.ts';
 import { followSteps, lastOf } from '../app/confirm.ts';
 import { goalOf } from '../app/goals.ts';
+import { guessOf } from '../app/guesses.ts';
 import { lookaheadOf } from '../app/lookahead.ts';
 import { RandomAppRuns } from '../app/random-runs.ts';
 import type { SearchOutcome, Suspect } from '../app/search.ts';
@@ -25,8 +26,8 @@ const MAX_RUNS = 1_000;
 /** The stages' knowledge of the searches that a check has made before, with other guesses. */
 export interface EarlierSearches {
   spent: number;
-  /** The keys of their suspects. */
-  readonly found: Set<string>;
+  /** Whether one of them was not complete. The verdict can then no longer be `holds`. */
+  isPartial: boolean;
 }
 
 export interface StagedOutcome extends SearchOutcome {
@@ -69,7 +70,9 @@ class Stages {
   async run(): Promise<StagedOutcome> {
     const [app, quantities] = [this.#app, this.#quantities];
     app.waits = app.options.waits;
-    const first = await this.#withWork(WORK.complete, () => searchCompletely(app));
+    const first = await this.#withWork(WORK.complete * (this.#earlier.isPartial ? LEAST_SHARE : 1), () =>
+      searchCompletely(app),
+    );
     this.#include(first);
     if (this.#isStopped || !(app.dropCutOffs() || needsPauses(app) || needsDraws(app))) return first;
     app.undecided.clear();
@@ -83,7 +86,7 @@ class Stages {
     app.dropCutOffs();
     if (this.#isStopped) app.gaps.add('The search was cut off.');
     noteUncontrolled(app);
-    for (const key of this.#outcome.suspects.keys()) this.#earlier.found.add(key);
+    this.#earlier.isPartial ||= !isComplete && !app.hasImpossibleRuns;
     const sizes = isComplete ? model.bounds : chart.grown;
     return {
       ...this.#outcome,
@@ -98,13 +101,16 @@ class Stages {
     return Boolean(signal?.aborted || this.#app.hasImpossibleRuns || (first && this.#outcome.suspects.size > 0));
   }
 
-  /** A new suspect is either the answer, or rests on a guess. The check then searches again without the guess. */
+  /** The last two stages are left out once the verdict is known. */
   get #goesOn(): boolean {
-    return !this.#isStopped && [...this.#outcome.suspects.keys()].every((key) => this.#earlier.found.has(key));
+    const app = this.#app;
+    const isGuessed = (suspect: Suspect) => app.offRecord(() => guessOf(app, suspect));
+    return !this.#isStopped && !this.#earlier.isPartial && [...this.#outcome.suspects.values()].every(isGuessed);
   }
 
   async #withWork<T>(most: number, stage: () => Promise<T>): Promise<T> {
-    const budget = new Budget({ work: Math.max(LEAST_SHARE * most, Math.min(most, WORK.all - this.#earlier.spent)) });
+    const work = Math.max(LEAST_SHARE * most, Math.min(most, WORK.all - this.#earlier.spent));
+    const budget = new Budget({ work, countsOverhead: true });
     this.#app.budget = budget;
     const result = await stage();
     this.#earlier.spent += budget.spent;
@@ -151,7 +157,7 @@ class Stages {
 
   async #tryOtherValues(forAllGuards: boolean): Promise<void> {
     const trials = tryOtherValues(this.#app, this.#outcome.suspects, forAllGuards);
-    await runPaced(charged(this.#app.budget, trials), () => this.#app.options.onProgress?.(this.#outcome.states));
+    await runPaced(trials, () => this.#app.options.onProgress?.(this.#outcome.states));
   }
 
   async #searchChart(chart: ChartSearch): Promise<void> {
@@ -223,13 +229,5 @@ class Stages {
   async #settleStuckRuns(): Promise<void> {
     do await this.#tryOtherValues(false);
     while (this.#refresh());
-  }
-}
-
-/** Counts each trial of a value as work. */
-function* charged(budget: Budget, trials: Iterator<void>): Generator<void> {
-  while (!trials.next().done) {
-    budget.spent += 1 / 2;
-    yield;
   }
 }

@@ -4,6 +4,7 @@ import type { AnyStateMachine } from 'xstate';
 import { mutationsAsAssigns, withContextRollback } from '../in-place/as-assign.ts';
 import { distinctByValue } from '../values/identity.ts';
 import { entryOf, memoizeWeak } from '../values/memoize.ts';
+import { addOverhead, OVERHEAD } from '../world/work.ts';
 
 /** Sorted values. The first `needed` ones each give a guard a new outcome, now or later. */
 export interface Ranking {
@@ -26,6 +27,9 @@ export function rankPayloads<T>(
   context: unknown,
 ): Ranking {
   if (values.length < 2) return { values, needed: values.length };
+  const { guards, assigns, later } = evaluators;
+  const calls = guards.length + assigns.length + (assigns.length > 0 ? Math.min(later.length, MAX_LATER) : 0);
+  addOverhead(OVERHEAD.evaluation * values.length * calls);
   // Many functions throw on events that they do not expect, and stack traces would dominate the time.
   const { stackTraceLimit } = Error;
   Error.stackTraceLimit = 0;

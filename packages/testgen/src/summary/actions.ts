@@ -170,6 +170,10 @@ function isOfSameApp(actor: object, self: unknown): boolean {
 const CHANGEABLE = /^\[object (\w*Array|(Weak)?(Map|Set)|Date|FormData|URLSearchParams|Headers|AbortController)\]$/;
 const isChangeable = (value: unknown) => CHANGEABLE.test(Object.prototype.toString.call(value));
 
+const changingCallsAmong = memoizeWeak((calls: readonly RecordedCall[]) => [
+  ...new Map(calls.filter(mayChangeReceiver).map((call) => [call.callee, call])).values(),
+]);
+
 /** Returns the fields of a context that a function would change in place. It is not run. */
 export function fieldsChangedIn(
   context: unknown,
@@ -182,8 +186,8 @@ export function fieldsChangedIn(
     [...changes.keys()].flatMap(({ parent, key }) => parent?.resolve(given).map((owner) => ({ owner, key })) ?? []),
   );
   const called = invocations.flatMap(([{ calls }, given]) =>
-    calls
-      .filter((call) => mayChangeReceiver(call) && (countsAbort || call.callee?.key !== 'abort'))
+    changingCallsAmong(calls)
+      .filter((call) => countsAbort || call.callee?.key !== 'abort')
       .flatMap((call) => receiversOf(call, given).filter(isChangeable)),
   );
   const own = written

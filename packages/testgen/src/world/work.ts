@@ -29,16 +29,34 @@ export function addWork(units: number): void {
   if (current) current.spent += units;
 }
 
+/** Further costs, which dominate in large machines. The limits that users can set do not count them. */
+export const OVERHEAD = {
+  /** One call of a guard or an assignment, to choose among values. */
+  evaluation: 1 / 16,
+  /** One call that skipped code would make. */
+  skippedCall: 1 / 128,
+  /** One step that is listed as possible. */
+  choice: 1 / 16,
+  /** One value that is tried for a guard's other outcome. */
+  trial: 1,
+};
+
+export function addOverhead(units: number): void {
+  if (current?.countsOverhead) current.spent += units;
+}
+
 /** The limits of one search. Work depends only on the input of the search; seconds also depend on the computer. */
 export class Budget {
   spent = 0;
   steps = 0;
   /** A phase yields when this count reaches 0, so that its caller can pause it at the same point on any computer. */
   partsUntilPause = Infinity;
+  readonly countsOverhead: boolean;
   readonly #work: number;
   readonly #deadline: number;
 
-  constructor({ work = Infinity, seconds = Infinity }: { readonly work?: number; readonly seconds?: number }) {
+  constructor({ work = Infinity, seconds = Infinity, countsOverhead = false }) {
+    this.countsOverhead = countsOverhead;
     this.#work = work;
     this.#deadline = realTime.now() + 1_000 * seconds;
   }
