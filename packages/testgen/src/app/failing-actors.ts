@@ -31,6 +31,8 @@ const PLAIN_ERROR = new Error('failed');
 export function isPlainRejection(step: AppStep, { kind, ref }: PureActorState): boolean {
   if (!('fail' in step) || Object(step.error).constructor !== Error || Object.keys(step.error as Error).length > 0)
     return false;
+  // Other messages, such as JSON, were chosen for the code that reads them.
+  if (!/^[a-z ]+$/i.test((step.error as Error).message)) return false;
   const code = tryReadProperty(ref.logic, 'config');
   return kind !== 'promise' || !isCallable(code) || !hasOnlyOwnErrors(code);
 }

@@ -1,4 +1,5 @@
 // Recognises an error with which the user's code refuses, on purpose, a value that the check has invented.
+import { userPlaceOf } from '@synod/files/internal/modules';
 import { isSynodError } from '@synod/protocol';
 import { isPlain } from '@synod/protocol/internal/values';
 import {
@@ -10,7 +11,6 @@ import {
 } from '@synod/statechart/internal';
 import { type Callable, isCallable } from '../code/source.ts';
 import { atStart } from '../payloads/contexts.ts';
-import { outsideCallsOf } from '../summary/summary.ts';
 import { deepCopy } from '../values/deep-copy.ts';
 import { structuralKey } from '../values/identity.ts';
 import { internFunction } from '../values/refs.ts';
@@ -20,7 +20,7 @@ import { runningFunctionsOf } from './effects.ts';
 import { type InventedSource, inventedValuesOf, keepsRoute, variationsOf } from './invented-values.ts';
 import type { Guess } from './search.ts';
 import { payloadOfStep } from './step-payload.ts';
-import { isListed, type Part, partAt, partsIn, usesOf } from './unfit-parts.ts';
+import { isListed, openPartsOf, type Part, partAt, partsIn, usesOf } from './unfit-parts.ts';
 
 /** The classes of the errors that JavaScript itself throws. */
 const ENGINE_ERRORS = [TypeError, RangeError, ReferenceError, SyntaxError, URIError];
@@ -73,11 +73,25 @@ export function refusalIn(app: App, run: TakenRun): Guess | undefined {
       };
       return { ...refusalOf(source, part.path), repair: { cases: source.cases, apply } };
     }
-  const [last] = sources;
-  if (!last?.isLast || decisive.includes(last)) return undefined;
   const read = lastReadOf(app, run);
-  const part = read && partsIn(last.value).find(({ value }) => structuralKey(value) === structuralKey(read.value));
-  return read && (!part || isInvented(last, part)) ? { ...refusalOf(last), choice: last.choice } : undefined;
+  const isRefused = (source: InventedSource) => {
+    const part = read && partsIn(source.value).find(({ value }) => structuralKey(value) === structuralKey(read.value));
+    if (read?.isPayload) return source.isLast && (!part || isInvented(source, part));
+    if (typeof part?.value === 'string' && isInvented(source, part) && !passes(source.runWith(part.replace('')))) return true;
+    return openPartsOf(source).some((each) => isValidated(run, each, source.runWith(each.replace(1))));
+  };
+  const refused = sources.find((source) => !decisive.includes(source) && source.field !== 'error' && isRefused(source));
+  return refused && { ...refusalOf(refused), choice: refused.choice };
+}
+
+const quotes = (message: string, value: unknown): boolean => message.split(/[\s"':,]+/).includes(String(value));
+
+/** Whether the same code has another complaint if a text has the wrong type, as a schema does. */
+function isValidated(run: TakenRun, { value }: Part, other: TakenRun): boolean {
+  const [first, second] = [run, other].map(errorAtEndOf);
+  const message = describeError(first);
+  const isSameCode = Object(first).constructor === Object(second).constructor && userPlaceOf(first) === userPlaceOf(second);
+  return typeof value === 'string' && isSameCode && message !== describeError(second) && !quotes(message, value);
 }
 
 const refusalOf = ({ cases }: { readonly cases: string }, path = ''): Guess => ({
@@ -97,7 +111,8 @@ function watch(whole: unknown, isPayload: boolean, reads: Read[]): unknown {
   return new Proxy(whole, {
     get(target, key) {
       const value = Reflect.get(target, key);
-      if (typeof key === 'string' && !isCallable(value)) reads.push({ isPayload, value });
+      const isLookUp = value === undefined && reads.at(-1)?.isPayload && reads.at(-1)?.value === key;
+      if (typeof key === 'string' && !isCallable(value) && !isLookUp) reads.push({ isPayload, value });
       return watch(value, isPayload, reads);
     },
   });
@@ -107,7 +122,7 @@ const DOES_NOTHING: Callable = new Proxy(() => {}, { get: () => DOES_NOTHING });
 
 /**
  * For a throw that no sample avoids: calls the functions of the last step by themselves. Returns the last value that
- * the throwing one has tested, if that is a part of the payload and not of the context.
+ * the throwing one has tested.
  */
 function lastReadOf(app: App, run: TakenRun): Read | undefined {
   const [{ step, state }, before] = [lastOf(run), run.at(-2)?.state];
@@ -122,7 +137,7 @@ function lastReadOf(app: App, run: TakenRun): Read | undefined {
         .filter(({ fn }) => hasRun(fn))
     : [{ fn: contextFactoryOf(app.main.machine), params: undefined }];
   for (const { fn, params } of functions) {
-    if (!fn || outsideCallsOf(fn).length > 0) continue;
+    if (!fn) continue;
     const reads: Read[] = [];
     const args = {
       context: watch(deepCopy(payload?.receiver?.snapshot.context), false, reads),
@@ -137,13 +152,11 @@ function lastReadOf(app: App, run: TakenRun): Read | undefined {
       if (describeError(error) !== message) continue;
       // Code that passes an actor's error on, or that names an unexpected event, throws for every value.
       if (payload && (payload.kind === 'fail' || message.includes(JSON.stringify(payload.type)))) return undefined;
-      const last = reads.at(-1);
-      const isQuoted =
-        last?.isPayload &&
-        reads.some(({ isPayload }) => !isPayload) &&
-        message.split(/[\s"':,]+/).includes(String(last.value));
-      const tested = isQuoted ? reads.slice(0, -1).findLast((each) => !each.isPayload || !isPlain(each.value)) : last;
-      return tested?.isPayload && !(payload && tested.value === payload.type) ? tested : undefined;
+      // The last reads may only serve the message.
+      const isQuoted = reads.some(({ isPayload }) => !isPayload) && quotes(message, reads.at(-1)?.value);
+      const earlier = isQuoted && reads.slice(0, -1).findLast((each) => !each.isPayload || !isPlain(each.value));
+      const tested = earlier || reads.at(-1);
+      return payload && tested?.value === payload.type ? undefined : tested;
     }
   }
   return undefined;

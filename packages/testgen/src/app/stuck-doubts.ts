@@ -1,7 +1,7 @@
 // Finds the reasons why a state that is stuck in the check may not be stuck in the app.
 import { functionsIn, PARENT } from '@synod/statechart/internal';
-import type { AnyStateMachine, AnyTransitionDefinition } from 'xstate';
-import { allActionsOf } from '../code/machine-parts.ts';
+import type { AnyStateMachine, AnyStateNode, AnyTransitionDefinition } from 'xstate';
+import { allActionsOf, stateNodesOf } from '../code/machine-parts.ts';
 import { sentEventTypesOf } from '../payloads/sent-events.ts';
 import { outerReadsOf, summaryOf } from '../summary/summary.ts';
 import { asRecord } from '../values/as-record.ts';
@@ -35,7 +35,7 @@ export function doubtAboutRun(app: App, { wait, actor }: WaitingState, run: Take
   const isRefused = results.some(({ guards }) => guards.some((each) => each.actor === actor.path && !each.outcome));
   if (!isRefused) return undefined;
   if (skippedEffectsOf(app) > skippedBefore) return NOT_RUN;
-  const handlers = [...wait.owner.transitions].flatMap(([type, all]) => (type.endsWith(wait.invoke.id) ? all : []));
+  const handlers = [...originalOf(wait.owner, actor).transitions].flatMap(([type, all]) => (type.endsWith(wait.invoke.id) ? all : []));
   const leadsOn = (other: TakenRun) =>
     routeOf(other) === routeOf(untilEnd) && !lastOf(other).isFatal && !waits(lastOf(other));
   const invented = inventedValuesOf(app, untilEnd).find(
@@ -55,6 +55,10 @@ export function doubtAboutRun(app: App, { wait, actor }: WaitingState, run: Take
     : doubtAboutGuards(actor.ref.logic as AnyStateMachine, handlers);
 }
 
+/** The states of a snapshot belong to a copy of the machine, whose guards are wrapped. */
+const originalOf = (node: AnyStateNode, { ref }: WaitingState['actor']): AnyStateNode =>
+  stateNodesOf((ref.logic as AnyStateMachine).root).find(({ id }) => id === node.id) ?? node;
+
 const NOT_RUN = 'An action that was not run may lead on.';
 
 /** Says why the app may take a transition that the search for a way out could not. `coverage` is that of the search. */
@@ -63,7 +67,7 @@ export function doubtAboutExits(
   { wait, member, actor }: WaitingState,
   coverage: AppCoverage,
 ): string | undefined {
-  const [machine, exits] = [actor.ref.logic as AnyStateMachine, exitsOf(wait)];
+  const [machine, exits] = [actor.ref.logic as AnyStateMachine, exitsOf({ ...wait, node: originalOf(wait.node, actor) })];
   if (skippedEffectsOf(app) > 0 || member.gaps.length > 0) return NOT_RUN;
   const raised = app.options.outside ? [] : sentEventTypesOf(machine).self;
   const withheld = exits.find(({ eventType }) => raised.includes(eventType) && member.outside.withheld.has(eventType));

@@ -4,6 +4,8 @@ import { type Wait, waitingStatesIn } from './waiting-states.ts';
 
 /** How many states are kept for one `invoke`. */
 export const MAX_WAITING = 1_000;
+/** An action that creates its child's machine makes a new `invoke` in every step. */
+const MAX_INVOKES = 200;
 
 /** Collects the reached states in which a machine waits for an actor that has ended. */
 export class WaitingRuns {
@@ -12,6 +14,7 @@ export class WaitingRuns {
   add(state: AppState, keys: { keyOf(state: AppState): string }): void {
     if (state.down.length > 0) return;
     for (const { wait } of waitingStatesIn(state)) {
+      if (this.byWait.size === MAX_INVOKES && !this.byWait.has(wait)) continue;
       const states = entryOf(this.byWait, wait, () => new Map());
       // An invented output must not hide a rejection that leads to the same state.
       const isRejected = 'fail' in (state.run.step ?? {});

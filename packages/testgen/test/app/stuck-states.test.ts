@@ -51,7 +51,7 @@ it.each<[string, object]>([
   ['a parent that cannot stop it', parentOfStuck({})],
 ])('finds a stuck state with %s', async (_, config) => {
   const machine = machineOf(config);
-  for (const mode of [{}, { seeds: { from: 1, to: 10 }, maxDepth: 20 }]) {
+  for (const mode of [{}, { seeds: { from: 1, to: 30 }, maxDepth: 20 }]) {
     const { failures } = await searchMachine(machine, mode);
     expect(failures).toMatchObject([{ kind: 'stuck', place: 'busy' }]);
     for (const run of failures) expect(() => checkRun(machine, run)).toThrow('Nothing leaves the state busy');
@@ -84,7 +84,7 @@ it.each<[string, object]>([
   [
     'no sample',
     chart({
-      on: { BACK: { guard: ({ event }: Args) => [...event.code].reverse().join('') === 'sesame', target: 'idle' } },
+      on: { BACK: { guard: ({ event }: Args) => btoa(event.code) === 'c2VzYW1l', target: 'idle' } },
     }),
   ],
 ])('only warns of a stuck state, and says "%s"', async (text, config) => {

@@ -89,7 +89,7 @@ describe('a deliberate throw', () => {
       context: { user: null, known: {} },
       on: { A: { actions }, B: { actions }, C: {} },
     } as never);
-    return searchMachine(machine, { cases: { types, ...given } as never });
+    return searchMachine(machine, { cases: { types, ...given } as never, ignore: ['effect'] });
   };
   const needsName = ({ event }: Args) => demand(event.name);
 
@@ -114,6 +114,16 @@ describe('a deliberate throw', () => {
     ['a refusal before it', (args) => [needsName(args), demand(args.context.user, () => new Error('No user'))]],
   ])('on the context is a violation, with %s', async (_, use) => {
     expect((await search(use)).verdict).toBe('violated');
+  });
+
+  it.each<[string, string, (args: Args) => unknown]>([
+    ['holds', 'a schema', ({ context }) => z.object({ name: z.uuid(), n: z.number() }).parse(context)],
+    ['holds', 'a test of its format', ({ context }) => demand(btoa(context.name) === 'c2VzYW1l')],
+    ['violated', 'a test of its absence', ({ context }) => demand(!context.name)],
+  ])('on a stored input gives "%s" with %s', async (verdict, _, use) => {
+    const context = ({ input }: Args) => ({ name: input.name, n: 1 });
+    const machine = createMachine({ context, on: { A: { actions: assign({ use }) }, B: {} } } as never);
+    expect((await searchMachine(machine)).verdict).toBe(verdict);
   });
 
   it('on a case, or on a member of a union, is a violation', async () => {
