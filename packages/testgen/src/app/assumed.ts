@@ -24,7 +24,7 @@ export function noteAssumptions(app: App): void {
   noteEvents(app);
   noteValues(app);
   noteCode(app);
-  noteStandIns(app);
+  noteStandIns(app, app.assumptions);
   noteBounds(app);
   noteMissingImplementations(app);
 }

@@ -42,6 +42,10 @@ export interface SearchOutcome {
   readonly runs?: number | undefined;
   /** For a search that was cut off: all runs with this many steps are covered. */
   readonly depth?: number | undefined;
+  /** The guesses that the repeated searches could not do without. */
+  readonly unavoidable?: readonly Guess[];
+  /** The app of the last repeated search. */
+  readonly repeated?: App | undefined;
 }
 
 interface SearchNode extends RunNode<AppStep> {

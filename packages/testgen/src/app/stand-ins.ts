@@ -9,7 +9,7 @@ import type { Guess, Suspect } from './search.ts';
 import { partAt, partsIn } from './unfit-parts.ts';
 
 /** Records the actors that the app must provide. */
-export function noteStandIns({ members, inputs, assumptions }: App): void {
+export function noteStandIns({ members, inputs }: App, assumptions: App['assumptions']): void {
   const add = (name: string) => assumptions.add('outer', 'Actors that the app provides, and that got a stand-in', name);
   for (const { machine, tellsParent, outerActors } of members.values()) {
     if (tellsParent || functionsOf(machine).some(({ fn }) => membersUsedByFunction(fn).has('_parent')))

@@ -34,9 +34,11 @@ interface StuckRun {
 }
 
 /** Reports each stuck state once. What stays undecided becomes an assumption, and never a gap. */
-export function findStuckStates(app: App): { failures: readonly AppFailure[]; warnings: readonly AppWarning[] } {
-  const all = [...app.coverage.waiting.byWait].flatMap(
-    ([wait, states]) => app.offRecord(() => new StuckSearch(app, wait).among([...states.values()])) ?? [],
+export function findStuckStates(app: App, repeated?: App): { failures: readonly AppFailure[]; warnings: readonly AppWarning[] } {
+  const all = (repeated ? [app, repeated] : [app]).flatMap((each) =>
+    [...each.coverage.waiting.byWait].flatMap(
+      ([wait, states]) => each.offRecord(() => new StuckSearch(each, wait).among([...states.values()], app.assumptions)) ?? [],
+    ),
   );
   const failures: AppFailure[] = [];
   const warnings: AppWarning[] = [];
@@ -67,7 +69,7 @@ class StuckSearch {
     this.#wait = wait;
   }
 
-  among(states: readonly AppState[]): StuckRun | undefined {
+  among(states: readonly AppState[], assumptions: App['assumptions']): StuckRun | undefined {
     const doubtful: StuckRun[] = [];
     let isDecided = states.length < MAX_WAITING;
     for (const state of states) {
@@ -80,7 +82,7 @@ class StuckSearch {
     }
     const { node } = this.#wait;
     const title = 'States that are taken to have a way out after their actor has ended';
-    if (!isDecided && !doubtful[0]) this.#app.assumptions.add('bounds', title, node.id, { state: node, keys: [] });
+    if (!isDecided && !doubtful[0]) assumptions.add('bounds', title, node.id, { state: node, keys: [] });
     return doubtful[0];
   }
 

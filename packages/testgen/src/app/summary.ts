@@ -1,3 +1,5 @@
+import { noteUnavoidable } from './without-guesses.ts';
+import { noteStandIns } from './stand-ins.ts';
 import { userPlaceOf } from '@synod/files/internal/modules';
 import { isSynodError } from '@synod/protocol';
 import { describeError } from '@synod/statechart/internal';
@@ -43,11 +45,12 @@ interface Extent {
 }
 
 /** Confirms the suspects of a search, and states what it covered. Only a search in stages has an `extent`. */
-export function summarise(app: App, { suspects, states, runs, depth }: SearchOutcome, extent?: Extent): AppResult {
+export function summarise(app: App, outcome: SearchOutcome, extent?: Extent): AppResult {
+  const { suspects, states, runs, depth, unavoidable = [], repeated } = outcome;
   const { steps } = app.coverage;
   const names = propertyNamesOf(app);
   const distinct = distinctCauses(app, [...suspects.values()]);
-  const stuck = findStuckStates(app);
+  const stuck = findStuckStates(app, repeated);
   const warnings = [...stuck.warnings, ...warningsOfGuesses(app, distinct)];
   noteLoading(app);
   noteUnresolvedTypes(app);
@@ -62,7 +65,9 @@ export function summarise(app: App, { suspects, states, runs, depth }: SearchOut
     .map(({ name }) => [name, `No run satisfied or violated "${name}"; give cases that lead there.`] as const);
   const undecided = new Map([...unused, ...app.undecided].filter(([name]) => !isViolated(name)));
   noteAssumptions(app);
-  const success = extent?.isComplete === false ? 'passed' : 'holds';
+  if (repeated) noteStandIns(repeated, app.assumptions);
+  const endsEarly = noteUnavoidable(app, unavoidable);
+  const success = endsEarly || extent?.isComplete === false ? 'passed' : 'holds';
   const general = [...app.gaps, ...gapsOf(app, extent), ...gapsOfDelays(app, extent)];
   const closed = !app.options.seeds && depth === undefined && gapOfClosedGuards(app, success === 'holds');
   if (closed) general.push(closed);

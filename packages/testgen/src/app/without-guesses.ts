@@ -1,3 +1,4 @@
+import { isCompleteDemanded } from './limits.ts';
 import { canonical } from '@synod/protocol/internal/values';
 import { withActorPaths } from '../values/refs.ts';
 import { Budget } from '../world/work.ts';
@@ -39,6 +40,7 @@ export async function settleGuesses(
       return guess ?? [];
     });
   let open = add(app, found);
+  let repeated: App | undefined;
   let covered = depth;
   let gaps: readonly string[] = [];
   for (let count = 0; count < MAX_SEARCHES && open.some(isNew); count++) {
@@ -49,15 +51,29 @@ export async function settleGuesses(
     open = add(other, outcome.suspects);
     covered = outcome.depth === undefined ? depth : Math.min(outcome.depth, depth ?? Infinity);
     gaps = [...other.gaps];
+    // A value that was left out may be the way out of a state.
+    delete other.restrict;
+    repeated = other;
   }
   if (app.gaps.size === 0) for (const gap of gaps) app.gaps.add(gap);
   const blocked = [...avoided.values()].filter(({ repair }) => repair && !passed.has(repair.cases));
-  for (const { text, isAssumed } of [...open, ...blocked])
-    if (isAssumed) app.assumptions.add('values', `Runs end where the machine throws on ${text}.`);
-    else app.gaps.add(`The machine fails with ${text}.`);
   for (const { text } of avoided.values())
     app.assumptions.add('values', 'Guesses that were left out', text.split(';')[0]);
-  return { suspects, states, runs, depth: covered };
+  return { suspects, states, runs, depth: covered, unavoidable: [...open, ...blocked], repeated };
+}
+
+/**
+ * Records the guesses on which runs still end. They prevent a verdict if the runs have missed most of the chart, or if
+ * the search must be complete. Returns whether the check may only say "passed".
+ */
+export function noteUnavoidable(app: App, guesses: readonly Guess[]): boolean {
+  const { states, transitions } = app.coverage.chart.summary(app.machines).reached;
+  const missesMost = 2 * states.reached < states.total;
+  const mayPass = !app.options.seeds && !isCompleteDemanded(app.options) && transitions.reached > 0;
+  for (const { text, isAssumed } of guesses)
+    if (missesMost || !(isAssumed || mayPass)) app.gaps.add(`The machine fails with ${text}.`);
+    else app.assumptions.add('values', 'Runs end where the machine fails with', text.replace(/; (.*)/, ' ($1)'));
+  return guesses.some(({ isAssumed }) => !isAssumed);
 }
 
 /**

@@ -154,6 +154,14 @@ it('is a violation if code throws on an id that the context has had', async () =
   expect((await check(machine)).failures).toMatchObject([{ steps: [{ send: { id: 'x' } }, { send: { id: 'x' } }] }]);
 });
 
+it('passes if a guess ends only a part of the runs', async () => {
+  const plugins = new Map();
+  const machine = chart({ a: { on: { GO: 'b', USE: { actions: assign({ name: () => plugins.get('main').name }) } } } });
+  const { verdict, bounds } = await check(machine);
+  expect([verdict, bounds.join()]).toEqual(['passed', expect.stringContaining('Runs end where')]);
+  expect((await check(machine, { complete: true })).verdict).toBe('unknown');
+});
+
 it('does not run a send to an invented object', async () => {
   const ASK = {
     actions: [assign(({ event }: Args) => ({ to: event.to })), ({ context }: Args) => context.to.send({})],
