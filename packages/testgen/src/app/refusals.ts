@@ -20,10 +20,13 @@ import { runningFunctionsOf } from './effects.ts';
 import { type InventedSource, inventedValuesOf, keepsRoute, variationsOf } from './invented-values.ts';
 import type { Guess } from './search.ts';
 import { payloadOfStep } from './step-payload.ts';
-import { isListed, openPartsOf, type Part, partAt, partsIn, usesOf } from './unfit-parts.ts';
+import { isListed, type Part, partAt, partsIn, usesOf } from './unfit-parts.ts';
 
 /** The classes of the errors that JavaScript itself throws. */
 const ENGINE_ERRORS = [TypeError, RangeError, ReferenceError, SyntaxError, URIError];
+
+/** How many parts of one value are tested for being the refused one. */
+const MAX_LEAVES = 20;
 
 export function errorAtEndOf(run: TakenRun): unknown {
   const thrown = lastOf(run).members.find(({ failure }) => failure)?.thrown;
@@ -77,8 +80,17 @@ export function refusalIn(app: App, run: TakenRun): Guess | undefined {
   const isRefused = (source: InventedSource) => {
     const part = read && partsIn(source.value).find(({ value }) => structuralKey(value) === structuralKey(read.value));
     if (read?.isPayload) return source.isLast && (!part || isInvented(source, part));
-    if (typeof part?.value === 'string' && isInvented(source, part) && !passes(source.runWith(part.replace('')))) return true;
-    return openPartsOf(source).some((each) => isValidated(run, each, source.runWith(each.replace(1))));
+    const leaves = partsIn(source.value).filter((each) => !isPlain(each.value) && isInvented(source, each));
+    return leaves.slice(0, MAX_LEAVES).some((each) => {
+      const other = typeof each.value === 'string' ? 1 : 'a';
+      const again = source.runWith(each.replace(other));
+      if (!keepsRoute(run, again)) return false;
+      if (isValidated(run, each, again)) return true;
+      // Code that accepts only an empty value tests the order of the steps.
+      if (!read || read.value !== each.value || passes(source.runWith(each.replace('')))) return false;
+      const longer = `${String(each.value)}a`;
+      return lastReadOf(app, source.runWith(each.replace(longer)))?.value === longer;
+    });
   };
   const refused = sources.find((source) => !decisive.includes(source) && source.field !== 'error' && isRefused(source));
   return refused && { ...refusalOf(refused), choice: refused.choice };
@@ -86,12 +98,12 @@ export function refusalIn(app: App, run: TakenRun): Guess | undefined {
 
 const quotes = (message: string, value: unknown): boolean => message.split(/[\s"':,]+/).includes(String(value));
 
-/** Whether the same code has another complaint if a text has the wrong type, as a schema does. */
+/** Whether the same code has another complaint if a part has another type, as a schema does. */
 function isValidated(run: TakenRun, { value }: Part, other: TakenRun): boolean {
   const [first, second] = [run, other].map(errorAtEndOf);
   const message = describeError(first);
   const isSameCode = Object(first).constructor === Object(second).constructor && userPlaceOf(first) === userPlaceOf(second);
-  return typeof value === 'string' && isSameCode && message !== describeError(second) && !quotes(message, value);
+  return isSameCode && message !== describeError(second) && !quotes(message, value);
 }
 
 const refusalOf = ({ cases }: { readonly cases: string }, path = ''): Guess => ({
