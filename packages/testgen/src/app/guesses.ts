@@ -22,6 +22,7 @@ import {
   samplesOf,
   undescribedStepsOf,
 } from './invented-values.ts';
+import { missingActionIn, unfitTextsIn, untypedFieldIn } from './missing-data.ts';
 import { guessOfStandIn } from './package-stand-ins.ts';
 import { errorAtEndOf, isDeliberate, refusalIn } from './refusals.ts';
 import type { AppFailure } from './result.ts';
@@ -70,7 +71,8 @@ function guessOfError(app: App, suspect: Suspect, run: TakenRun): Guess | undefi
   if (unset)
     return { text: `"${unset}" still empty, which the app may fill; fill it before the check, as with --setup` };
   const isOnPurpose = isDeliberate(app, run);
-  const guess = guessOfValue(app, suspect, run, isOnPurpose) ?? standInStateIn(app, run, message);
+  const guess =
+    guessOfValue(app, suspect, run, isOnPurpose) ?? standInStateIn(app, run, message) ?? missingActionIn(app, run);
   if (!isOnPurpose || (!guess && emptyIdIn(app, run))) return guess;
   return refusalIn(app, run) ?? (guess && { ...guess, isAssumed: true });
 }
@@ -86,7 +88,8 @@ function guessOfValue(
     input !== undefined && !app.main.payloads.options?.inputs
       ? { text: 'an inferred input; give real ones as the cases "inputs"', choice: { input } }
       : undefined;
-  if (ofInput && steps.length === 0 && !isOneOfDeclaredInputs(app, input)) return ofInput;
+  const unfitPart = () => unfitPartIn(app, run, message, isOnPurpose) ?? unfitTextsIn(app, run, message);
+  if (ofInput && steps.length === 0 && !isOneOfDeclaredInputs(app, input)) return unfitPart() ?? ofInput;
   const undescribed = undescribedStepsOf(app, run).filter(({ step, actor }) => !isPlainRejection(step, actor));
   for (const invented of undescribed) {
     const { index, state, step, runWith } = invented;
@@ -102,7 +105,7 @@ function guessOfValue(
     if (filledValues(app, invented).some(avoidsError(true)) || others.some(avoidsError(isWrongKind)))
       return { text: `an inferred value; give real ones as the cases ${invented.cases}`, choice: step };
   }
-  const unfit = unfitPartIn(app, run, message, isOnPurpose);
+  const unfit = unfitPart() ?? untypedFieldIn(app, run, message);
   if (unfit) return unfit;
   // A library's assertion about something else throws the same error whatever the value is.
   const isRefused = (source: Pick<InventedSource, 'value' | 'shape' | 'runWith'>) =>
@@ -132,12 +135,11 @@ function unfitPartIn(app: App, run: TakenRun, message: string, isOnPurpose: bool
   const [sources, start] = [inventedValuesOf(app, run), run[0] as AppTransition];
   const passes = (other: TakenRun) =>
     keepsRoute(run, other) && lastOf(other).members.every(({ failure }) => failure?.message !== message);
+  const values = sources.filter(({ field }) => field !== 'error');
   const states = run.map(({ state }) => state);
   const thrower = lastOf(run).members.some(({ thrown }) => isSynodError(thrown, 'GUARD_THREW')) ? 'guard' : 'action';
   for (const kind of UNFIT_KINDS.filter((each) => each.error.test(message) || (isOnPurpose && each === UNKNOWN_ID)))
-    for (const { cases, type, field, shape, value, state, samples, runWith } of sources.filter(
-      ({ field }) => field !== 'error',
-    ))
+    for (const { cases, type, field, shape, value, state, samples, runWith } of values)
       for (const part of kind.appliesToResults || field === 'send' || field === 'input' ? partsIn(value) : []) {
         // An id that the machine has had can come late, as with a double click.
         const isUnfit = (each: typeof part, within: readonly AppState[]) =>

@@ -106,6 +106,6 @@ export function keepsRoute(run: TakenRun, other: TakenRun): boolean {
   const { thrown, failure } = lastOf(run).members.find((each) => each.failure) ?? {};
   const taken = lastOf(other).members.at(-1)?.result?.transitions;
   if (routeOf(other) !== routeOf(run)) return false;
-  if (!taken || isSynodError(thrown, 'GUARD_THREW')) return true;
+  if (!taken || run.length === 1 || isSynodError(thrown, 'GUARD_THREW')) return true;
   return taken.some(({ transition }) => !failure?.place?.includes('#') || failure.place.includes(transition));
 }

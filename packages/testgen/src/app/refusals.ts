@@ -60,8 +60,10 @@ export function isDeliberate(app: App, run: TakenRun): boolean {
 export function refusalIn(app: App, run: TakenRun): Guess | undefined {
   const sources = inventedValuesOf(app, run);
   const passes = (other: TakenRun) => keepsRoute(run, other) && lastOf(other).members.every(({ failure }) => !failure);
-  const isInvented = ({ shape, type }: InventedSource, part: Part) =>
-    !isListed(shape, part) && !(typeof part.value === 'number' && usesOf(app, type, part, 'guard').checksRange);
+  // A caller can keep to a precondition on a member of a union, but a server cannot.
+  const isInvented = ({ shape, type, field, isLast }: InventedSource, part: Part) =>
+    (field === 'input' || (field === 'send' && isLast) || !isListed(shape, part)) &&
+    !(typeof part.value === 'number' && usesOf(app, type, part, 'guard').checksRange);
   const decisive: InventedSource[] = [];
   for (const source of sources)
     for (const { part, other } of variationsOf(source)) {
@@ -102,7 +104,8 @@ const quotes = (message: string, value: unknown): boolean => message.split(/[\s"
 function isValidated(run: TakenRun, { value }: Part, other: TakenRun): boolean {
   const [first, second] = [run, other].map(errorAtEndOf);
   const message = describeError(first);
-  const isSameCode = Object(first).constructor === Object(second).constructor && userPlaceOf(first) === userPlaceOf(second);
+  const isSameCode =
+    Object(first).constructor === Object(second).constructor && userPlaceOf(first) === userPlaceOf(second);
   return isSameCode && message !== describeError(second) && !quotes(message, value);
 }
 
@@ -133,10 +136,10 @@ function watch(whole: unknown, isPayload: boolean, reads: Read[]): unknown {
 const DOES_NOTHING: Callable = new Proxy(() => {}, { get: () => DOES_NOTHING });
 
 /**
- * For a throw that no sample avoids: calls the functions of the last step by themselves. Returns the last value that
+ * Calls the functions of the last step by themselves. Returns the last value that
  * the throwing one has tested.
  */
-function lastReadOf(app: App, run: TakenRun): Read | undefined {
+export function lastReadOf(app: App, run: TakenRun): Read | undefined {
   const [{ step, state }, before] = [lastOf(run), run.at(-2)?.state];
   const payload = step && before && payloadOfStep(app, before, step);
   const message = describeError(errorAtEndOf(run));

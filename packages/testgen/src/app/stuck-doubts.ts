@@ -35,7 +35,9 @@ export function doubtAboutRun(app: App, { wait, actor }: WaitingState, run: Take
   const isRefused = results.some(({ guards }) => guards.some((each) => each.actor === actor.path && !each.outcome));
   if (!isRefused) return undefined;
   if (skippedEffectsOf(app) > skippedBefore) return NOT_RUN;
-  const handlers = [...originalOf(wait.owner, actor).transitions].flatMap(([type, all]) => (type.endsWith(wait.invoke.id) ? all : []));
+  const handlers = [...originalOf(wait.owner, actor).transitions].flatMap(([type, all]) =>
+    type.endsWith(wait.invoke.id) ? all : [],
+  );
   const leadsOn = (other: TakenRun) =>
     routeOf(other) === routeOf(untilEnd) && !lastOf(other).isFatal && !waits(lastOf(other));
   const invented = inventedValuesOf(app, untilEnd).find(
@@ -67,7 +69,10 @@ export function doubtAboutExits(
   { wait, member, actor }: WaitingState,
   coverage: AppCoverage,
 ): string | undefined {
-  const [machine, exits] = [actor.ref.logic as AnyStateMachine, exitsOf({ ...wait, node: originalOf(wait.node, actor) })];
+  const [machine, exits] = [
+    actor.ref.logic as AnyStateMachine,
+    exitsOf({ ...wait, node: originalOf(wait.node, actor) }),
+  ];
   if (skippedEffectsOf(app) > 0 || member.gaps.length > 0) return NOT_RUN;
   const raised = app.options.outside ? [] : sentEventTypesOf(machine).self;
   const withheld = exits.find(({ eventType }) => raised.includes(eventType) && member.outside.withheld.has(eventType));

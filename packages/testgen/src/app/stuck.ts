@@ -34,10 +34,14 @@ interface StuckRun {
 }
 
 /** Reports each stuck state once. What stays undecided becomes an assumption, and never a gap. */
-export function findStuckStates(app: App, repeated?: App): { failures: readonly AppFailure[]; warnings: readonly AppWarning[] } {
+export function findStuckStates(
+  app: App,
+  repeated?: App,
+): { failures: readonly AppFailure[]; warnings: readonly AppWarning[] } {
   const all = (repeated ? [app, repeated] : [app]).flatMap((each) =>
     [...each.coverage.waiting.byWait].flatMap(
-      ([wait, states]) => each.offRecord(() => new StuckSearch(each, wait).among([...states.values()], app.assumptions)) ?? [],
+      ([wait, states]) =>
+        each.offRecord(() => new StuckSearch(each, wait).among([...states.values()], app.assumptions)) ?? [],
     ),
   );
   const failures: AppFailure[] = [];

@@ -1,5 +1,3 @@
-import { noteUnavoidable } from './without-guesses.ts';
-import { noteStandIns } from './stand-ins.ts';
 import { userPlaceOf } from '@synod/files/internal/modules';
 import { isSynodError } from '@synod/protocol';
 import { describeError } from '@synod/statechart/internal';
@@ -19,9 +17,11 @@ import { noteLoading } from './package-stand-ins.ts';
 import type { AppResult, AppWarning } from './result.ts';
 import { returnedActionsOf } from './returned-actions.ts';
 import { type SearchOutcome, type Suspect, violationKey } from './search.ts';
+import { noteStandIns } from './stand-ins.ts';
 import { findStuckStates } from './stuck.ts';
 import { noteUnresolvedTypes } from './unresolved-types.ts';
 import { NO_STUCK_STATES } from './waiting-states.ts';
+import { noteUnavoidable } from './without-guesses.ts';
 
 const MAX_TIMEOUT_MS = 2 ** 31 - 1;
 
@@ -47,6 +47,8 @@ interface Extent {
 /** Confirms the suspects of a search, and states what it covered. Only a search in stages has an `extent`. */
 export function summarise(app: App, outcome: SearchOutcome, extent?: Extent): AppResult {
   const { suspects, states, runs, depth, unavoidable = [], repeated } = outcome;
+  // A machine may start only with a repaired input.
+  app.coverage.steps ||= repeated?.coverage.steps ?? 0;
   const { steps } = app.coverage;
   const names = propertyNamesOf(app);
   const distinct = distinctCauses(app, [...suspects.values()]);

@@ -19,6 +19,8 @@ interface UnfitKind {
   readonly error: RegExp;
   /** Whether a server or a library would not send it either. */
   readonly appliesToResults?: boolean;
+  /** For a format of texts: a text that has it. */
+  readonly example?: string;
   /** Returns other values for an unfit part, and undefined for a part that fits. */
   replacementsOf(part: Part, samples: readonly unknown[], state: AppState): readonly unknown[] | undefined;
 }
@@ -54,6 +56,7 @@ function idsIn(state: AppState): readonly unknown[] {
 const textKind = (name: string, error: RegExp, example: string): UnfitKind => ({
   name: `a text that is not ${name}`,
   error,
+  example,
   appliesToResults: true,
   replacementsOf: ({ value, path }) => (typeof value === 'string' && path !== '.type' ? [example] : undefined),
 });
@@ -83,6 +86,7 @@ export const UNFIT_KINDS: readonly UnfitKind[] = [
   },
   textKind('JSON', /JSON/, '{}'),
   textKind('a date', /Invalid time value/, '2024-01-01'),
+  textKind('a whole number', /convert (?!null|undefined).* to a BigInt/, '1'),
   textKind('a URL', /Invalid URL/, 'https://example.com'),
   UNKNOWN_ID,
   {
@@ -95,7 +99,7 @@ export const UNFIT_KINDS: readonly UnfitKind[] = [
   },
 ];
 
-function typesOf(shape: TypeShape | undefined, { path }: Part): readonly TypeShape[] {
+export function typesOf(shape: TypeShape | undefined, { path }: Part): readonly TypeShape[] {
   const membersOf = (each = UNKNOWN_SHAPE): readonly TypeShape[] => (each.kind === 'union' ? each.members : [each]);
   let shapes = membersOf(shape);
   for (const key of path.split('.').slice(1))

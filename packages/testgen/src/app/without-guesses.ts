@@ -1,10 +1,10 @@
-import { isCompleteDemanded } from './limits.ts';
 import { canonical } from '@synod/protocol/internal/values';
 import { withActorPaths } from '../values/refs.ts';
 import { Budget } from '../world/work.ts';
 import { App } from './app.ts';
 import { guessOf } from './guesses.ts';
 import { hasUndescribedInput, undescribedValueOf } from './invented-values.ts';
+import { isCompleteDemanded } from './limits.ts';
 import type { Guess, SearchOutcome, Suspect } from './search.ts';
 import type { AppState } from './state.ts';
 import { inventedPayloadOf } from './step-payload.ts';
@@ -54,6 +54,7 @@ export async function settleGuesses(
     // A value that was left out may be the way out of a state.
     delete other.restrict;
     repeated = other;
+    app.coverage.include(other.coverage, app.machines);
   }
   if (app.gaps.size === 0) for (const gap of gaps) app.gaps.add(gap);
   const blocked = [...avoided.values()].filter(({ repair }) => repair && !passed.has(repair.cases));

@@ -49,6 +49,7 @@ export async function searchApp(app: App): Promise<AppResult> {
   let last = first;
   const settled = await settleGuesses(app, first, async (other) => {
     last = await searchInStages(other, earlier);
+<<<<<<< HEAD
     app.coverage.include(other.coverage, app.machines);
     // Only the repaired values may lead to a state that is stuck.
     for (const [wait, states] of other.coverage.waiting.byWait)
@@ -56,6 +57,8 @@ export async function searchApp(app: App): Promise<AppResult> {
         ? []
         : [...states.values()].slice(0, MAX_WAITING))
         followSteps(app, input, stepsTo(run));
+=======
+>>>>>>> de98bb1d1 (Take errors on data that the check cannot invent for guesses)
     return last;
   });
   const isComplete = !earlier.isPartial;

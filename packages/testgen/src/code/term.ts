@@ -102,3 +102,9 @@ export const decodeFieldPath = (key: string): readonly string[] => (key === '' ?
 /** Reads a property of a captured value. Returns undefined if a getter throws. */
 export const tryReadProperty = (value: unknown, key: string): unknown =>
   unlessThrown(() => (value as Record<string, unknown> | null | undefined)?.[key]);
+
+/** Returns an object with the methods of a class. A getter that binds a method must not get the prototype as `this`. */
+export function blankInstanceOf(type: unknown): object | undefined {
+  const prototype = tryReadProperty(type, 'prototype');
+  return typeof prototype === 'object' ? Object.create(prototype) : undefined;
+}

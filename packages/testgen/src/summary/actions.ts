@@ -56,7 +56,7 @@ function isArgument(read: Reference, args: Arguments): boolean {
 const isDefined = (read: Reference): boolean => read.origin === 'outer' || String(read.path[0]) in globalThis;
 
 /** Whether an action throws at once, and `provide` can replace it. */
-function isPlaceholder(action: Callable, [first]: Arguments, root: AnyStateMachine): boolean {
+export function isPlaceholder(action: Callable, [first]: Arguments, root: AnyStateMachine): boolean {
   const body = parseFunction(internFunction(action))?.body;
   if (body?.type !== 'BlockStatement' || body.body[0]?.type !== 'ThrowStatement') return false;
   return [asRecord(asRecord(first).self).logic, ...machineAndDescendants(root)]

@@ -8,7 +8,7 @@ import {
 import type { AnyStateMachine } from 'xstate';
 import { isCallee } from '../code/callee.ts';
 import type { Callable } from '../code/source.ts';
-import { tryReadProperty } from '../code/term.ts';
+import { blankInstanceOf, tryReadProperty } from '../code/term.ts';
 import { memoizeWeak } from '../values/memoize.ts';
 import { isStub } from '../values/returns.ts';
 import { isActorOrSystem, objectsWithin } from './reference.ts';
@@ -55,7 +55,7 @@ const ownersOf = memoizeWeak((machine: AnyStateMachine): readonly unknown[] => {
   ]
     .flatMap((fn) => summaryOf(fn).calls)
     .flatMap(({ callee }) => (callee?.origin === 'outer' ? callee.resolve() : []))
-    .map((type) => tryReadProperty(type, 'prototype'));
+    .map(blankInstanceOf);
   return [...objectsWithin(context), ...prototypes];
 });
 

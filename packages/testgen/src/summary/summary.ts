@@ -1,7 +1,7 @@
 import { isReturnedAction } from '@synod/statechart/internal';
 import { PURE_GLOBALS } from '../code/globals.ts';
 import { ANY_FIELD, type Callable, isCallable, parseFunction } from '../code/source.ts';
-import { tryReadProperty } from '../code/term.ts';
+import { blankInstanceOf, tryReadProperty } from '../code/term.ts';
 import { either, itemsOf, NOTHING, untilStableAlone, type Value, valueOfForm } from '../interpreter/value.ts';
 import { memoizeWeak } from '../values/memoize.ts';
 import { mayReject } from './call-models.ts';
@@ -115,7 +115,7 @@ function actingCallsIn(
 ): readonly RecordedCall[] {
   const prototypes = calls
     .flatMap(({ callee }) => (callee?.origin === 'outer' ? callee.resolve() : []))
-    .map((type) => tryReadProperty(type, 'prototype'));
+    .map(blankInstanceOf);
   const entersActing = ({ callee, title }: RecordedCall) => {
     if (depth === 0 || (callee && callee.origin !== 'argument')) return false;
     const owners = callee ? given.flatMap((args) => callee.parent?.resolve(args) ?? []) : prototypes;

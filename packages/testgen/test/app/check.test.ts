@@ -252,7 +252,8 @@ describe('built-in checks', () => {
       }),
     ],
   ])('does not blame the machine for a guessed result that it reads %s', async (_, machine) => {
-    expect(await kindsOf(machine)).toEqual([expect.stringContaining('actors["p"].done')]);
+    expect((await searchMachine(machine)).verdict).toBe('passed');
+    expect(await kindsOf(machine, { complete: true })).toEqual([expect.stringContaining('actors["p"].done')]);
     expect(await kindsOf(machine, { cases: { actors: { p: { done: [{}] } } } })).toEqual(['error']);
   });
 

@@ -126,9 +126,9 @@ describe('a deliberate throw', () => {
     expect((await searchMachine(machine)).verdict).toBe(verdict);
   });
 
-  it('on a case, or on a member of a union, is a violation', async () => {
+  it('is a precondition on a member of a union, and a violation on a case', async () => {
     const members = ['a', ''].map((value) => ({ kind: 'literal', value }));
-    expect((await search(needsName, { kind: 'union', members })).verdict).toBe('violated');
+    expect((await search(needsName, { kind: 'union', members })).verdict).toBe('holds');
     expect((await search(needsName, undefined, { events: { A: [{ name: '' }] } })).verdict).toBe('violated');
   });
 });

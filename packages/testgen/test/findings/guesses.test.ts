@@ -162,6 +162,34 @@ it('passes if a guess ends only a part of the runs', async () => {
   expect((await check(machine, { complete: true })).verdict).toBe('unknown');
 });
 
+describe('an error on data that the check cannot invent', () => {
+  const objectOf = (kind: string, ...keys: string[]) => ({
+    kind: 'object',
+    fields: new Map(keys.map((key) => [key, { shape: { kind }, optional: false }])),
+  });
+  const types = { events: new Map(), actors: new Map(), notes: [] };
+
+  it('is a warning for two dates, and the machine starts with repaired ones', async () => {
+    const format = (text: string) => new Date(`${text}T00:00Z`).toISOString();
+    const entry = assign(({ context }: Args) => ({ days: Object.values<string>(context.range).map(format) }));
+    const machine = chart({ a: { entry, on: { GO: 'b' } } }, ({ input }: Args) => ({ range: input }));
+    const cases = { types: { ...types, input: objectOf('string', 'p', 'q') } } as never;
+    expect(await check(machine, { cases })).toMatchObject({ verdict: 'holds', warnings: warning('guess', 'a date') });
+  });
+
+  it('is a warning for a field of the type any', async () => {
+    const onDone = { target: 'b', actions: assign(({ event }: Args) => structuredClone(event.output)) };
+    const a = { invoke: { id: 'load', src: fromPromise(async () => 0), onDone } };
+    const cases = { types: { ...types, actors: new Map([['load', { done: objectOf('unknown', 'note') }]]) } } as never;
+    expect((await check(chart({ a, b: { on: { GO: { actions: readTitle } } } }), { cases })).failures).toEqual([]);
+  });
+
+  it('is a warning after an action that the app provides later', async () => {
+    const machine = chart({ a: { entry: 'restore', on: { GO: { actions: readTitle } } } });
+    expect(await check(machine)).toMatchObject({ failures: [], warnings: warning('guess', 'provide restore') });
+  });
+});
+
 it('does not run a send to an invented object', async () => {
   const ASK = {
     actions: [assign(({ event }: Args) => ({ to: event.to })), ({ context }: Args) => context.to.send({})],

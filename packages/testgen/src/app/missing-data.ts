@@ -1,0 +1,83 @@
+// Recognises the errors that come from data which the app has, and which the check could not invent.
+import { isPlainObject } from '@synod/protocol/internal/values';
+import { machineAndDescendants } from '@synod/statechart/internal';
+import { allActionsOf } from '../code/machine-parts.ts';
+import { minimiseSteps } from '../explore/minimise.ts';
+import { isPlaceholder } from '../summary/actions.ts';
+import { membersUsedBy } from '../summary/used.ts';
+import { asRecord } from '../values/as-record.ts';
+import type { App } from './app.ts';
+import { lastOf, type TakenRun } from './confirm.ts';
+import { type InventedSource, inventedValuesOf, keepsRoute } from './invented-values.ts';
+import { lastReadOf } from './refusals.ts';
+import type { Guess } from './search.ts';
+import { openPartsOf, type Part, partAt, partsIn, typesOf, UNFIT_KINDS } from './unfit-parts.ts';
+
+const errorOf = (run: TakenRun): string | undefined =>
+  lastOf(run).members.find(({ failure }) => failure)?.failure?.message;
+
+const sourcesOf = (app: App, run: TakenRun) => inventedValuesOf(app, run).filter(({ field }) => field !== 'error');
+
+/** Finds several texts of one value that all need a format, such as a start and an end date. */
+export function unfitTextsIn(app: App, run: TakenRun, message: string): Guess | undefined {
+  const { name, example } = UNFIT_KINDS.find((each) => each.example && each.error.test(message)) ?? {};
+  const repaired = (value: unknown, paths: readonly string[]) =>
+    paths.reduce((whole, path) => {
+      const part = partAt(whole, path);
+      return typeof part?.value === 'string' ? part.replace(example) : whole;
+    }, value);
+  for (const source of example ? sourcesOf(app, run) : []) {
+    const passes = (paths: readonly string[]) => {
+      const again = source.runWith(repaired(source.value, paths));
+      return keepsRoute(run, again) && errorOf(again) !== message;
+    };
+    const all = openPartsOf(source).map(({ path }) => path);
+    if (!passes(all)) continue;
+    const [paths, { cases }] = [minimiseSteps(all, passes), source];
+    const text = `${name} (${paths.map((path) => path.slice(1)).join(', ')}); give real values as the cases ${cases}`;
+    return { text, repair: { cases, apply: (given) => [repaired(given, paths)] } };
+  }
+  return undefined;
+}
+
+/** Lists the fields of a typed value whose own type says nothing, such as `any`. They may be absent. */
+const untypedFieldsOf = ({ value, shape }: InventedSource): readonly Part[] =>
+  partsIn(value).flatMap((part) =>
+    (isPlainObject(part.value) ? typesOf(shape, part) : [])
+      .flatMap((type) => (type.kind === 'object' ? [...type.fields] : []))
+      .filter(([, field]) => field.shape.kind === 'unknown')
+      .flatMap(([key]) => partAt(value, `${part.path}.${key}`) ?? []),
+  );
+
+/** Finds an untyped field in which code misses something. */
+export function untypedFieldIn(app: App, run: TakenRun, message: string): Guess | undefined {
+  const filled = Object.fromEntries([...membersUsedBy(app.main.machine)].map((key) => [key, {}]));
+  for (const source of sourcesOf(app, run))
+    for (const { path, value, replace } of untypedFieldsOf(source)) {
+      const getsFurther = (other: unknown) => {
+        const again = source.runWith(replace(other));
+        // Another error may only mean that the first value was the better one.
+        return keepsRoute(run, again) && (value === undefined ? errorOf(again) !== message : !errorOf(again));
+      };
+      const text = `an inferred value (${path.slice(1)}); give real ones as the cases ${source.cases}`;
+      if ([filled, []].some(getsFurther)) return { text, choice: source.choice };
+    }
+  return undefined;
+}
+
+/** Blames an unset part of the context on an action of the run that the app provides later, and that may assign it. */
+export function missingActionIn(app: App, run: TakenRun): Guess | undefined {
+  const missing = app.roots.flatMap(machineAndDescendants).flatMap((machine) =>
+    allActionsOf(machine).flatMap((action) => {
+      if (typeof action === 'function') return [];
+      const name = String(asRecord(action).type ?? action);
+      const code = machine.implementations.actions[name];
+      return !code || (!('resolve' in code) && isPlaceholder(code, [], machine)) ? name : [];
+    }),
+  );
+  const actions = run.flatMap(({ members }) => members).flatMap(({ result }) => result?.actions ?? []);
+  const skipped = new Set(actions.map(({ type }) => type).filter((type) => missing.includes(type)));
+  const read = skipped.size > 0 && lastReadOf(app, run);
+  if (!read || read.isPayload || read.value != null) return undefined;
+  return { text: `a context that an action without an implementation may fill; provide ${[...skipped].join(', ')}` };
+}
