@@ -14,10 +14,6 @@ import { withoutInternalIds } from '../targets/titles.ts';
 import { searchCompletely } from './complete.ts';
 import { noteExtent } from './extent.ts';
 import { searchInStages } from './stages.ts';
-import { followSteps } from '../app/confirm.ts';
-import { stepsTo } from '../explore/search.ts';
-
-const MAX_WAITING = 20;
 
 const ONLY_PASSED =
   'No run has a violation, but the search could not cover all runs. Set "allowPassed" to accept that, or bound the runs with "maxEvents".';
@@ -49,16 +45,6 @@ export async function searchApp(app: App): Promise<AppResult> {
   let last = first;
   const settled = await settleGuesses(app, first, async (other) => {
     last = await searchInStages(other, earlier);
-<<<<<<< HEAD
-    app.coverage.include(other.coverage, app.machines);
-    // Only the repaired values may lead to a state that is stuck.
-    for (const [wait, states] of other.coverage.waiting.byWait)
-      for (const { input, run } of app.coverage.waiting.byWait.has(wait)
-        ? []
-        : [...states.values()].slice(0, MAX_WAITING))
-        followSteps(app, input, stepsTo(run));
-=======
->>>>>>> de98bb1d1 (Take errors on data that the check cannot invent for guesses)
     return last;
   });
   const isComplete = !earlier.isPartial;
