@@ -15,6 +15,11 @@ const GLOBALS_OF_TOOLS = ['jest', 'vi', '__DEV__'];
 /** The modules of setups, cases and properties. They apply to each machine of a command. */
 const companions = new Set<string>();
 
+/** Reads the aliases for a module's tests. `importedFile` follows them from then on. */
+export async function readAppAliases(file: string): Promise<void> {
+  if (mayHaveAliases(file)) await readAliases(file, importCompiled);
+}
+
 /**
  * Loads a module as the tests of its app do: with their aliases, and with a stand-in for each package that Node cannot
  * load. The caller must report the stand-ins of `appModulesOf`. `within` runs the app's code.
@@ -24,7 +29,7 @@ export async function loadAppModule(
   file: string,
   within = (load: () => Promise<ModuleExports>) => load(),
 ): Promise<ModuleExports> {
-  if (mayHaveAliases(file)) await readAliases(file, importCompiled);
+  await readAppAliases(file);
   try {
     return await within(() => asApp(() => loadWithKnownAliases(file)));
   } catch (error) {

@@ -8,6 +8,7 @@ export {
   loadCompanion,
   loadCompanionExport,
   loadingAssumptionsOf,
+  readAppAliases,
   withLoadingNotes,
 } from './app-module.ts';
 export {

@@ -1,6 +1,6 @@
 // A process of the machine page. It loads one version of one machine, or only reads the syntax of files.
 import { resolve } from 'node:path';
-import { loadModule, referenceOf } from '@synod/files/internal/modules';
+import { loadModule, readAppAliases, referenceOf } from '@synod/files/internal/modules';
 import type { PlayedRun } from '@synod/inspector/internal';
 import { assert } from '@synod/protocol';
 import { exportsMachine, loadMachine } from '@synod/testgen/internal/load';
@@ -24,7 +24,10 @@ function loaded(): PlayedMachine {
 
 const TASKS = {
   list: listMachines,
-  imports: withImports,
+  async imports(modules: readonly string[]) {
+    for (const module of modules) await readAppAliases(module);
+    return withImports(modules);
+  },
   /** @throws SynodError `NOT_A_MACHINE` if the module is not a protocol either. */
   async isMachine({ module, ...globals }: ModuleTask) {
     await defineGlobals(globals);
