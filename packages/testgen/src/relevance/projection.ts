@@ -1,7 +1,6 @@
 import { isPlainObject } from '@synod/protocol/internal/values';
 import { EACH, KEYS, type Place, type PlaceKey, WHOLE } from '../interpreter/place.ts';
 import { OTHER_NAME, type Shape } from '../interpreter/shape.ts';
-import { entryOf } from '../values/memoize.ts';
 import type { Selection } from '../values/value-keys.ts';
 
 /** Selects the kept parts of the values at one position of a context. */
@@ -9,7 +8,8 @@ export class Projection implements Selection {
   /** Several places can describe one position, such as `users.ann` and each field of `users`. */
   readonly #places: readonly Place[];
   readonly #kept: ReadonlySet<Place>;
-  readonly #children = new Map<PlaceKey, Projection | undefined>();
+  /** Null stands for a part that is left out. */
+  readonly #children = new Map<PlaceKey, Projection | null>();
   /** The fields of the last object. Most objects at one position have the same. */
   #last: Record<'names' | 'kept', readonly string[]> = { names: [], kept: [] };
 
@@ -62,12 +62,17 @@ export class Projection implements Selection {
   }
 
   #at(key: PlaceKey): Projection | undefined {
-    return entryOf(this.#children, key, () => {
-      const keys: readonly PlaceKey[] = typeof key === 'string' ? [key, EACH] : [key];
-      const places = this.#places
-        .flatMap(({ children }) => keys.flatMap((each) => children.get(each) ?? []))
-        .filter((place) => this.#kept.has(place));
-      return places.length > 0 ? new Projection(places, this.#kept) : undefined;
-    });
+    const known = this.#children.get(key);
+    return known === undefined ? this.#addChild(key) : (known ?? undefined);
+  }
+
+  #addChild(key: PlaceKey): Projection | undefined {
+    const keys: readonly PlaceKey[] = typeof key === 'string' ? [key, EACH] : [key];
+    const places = this.#places
+      .flatMap(({ children }) => keys.flatMap((each) => children.get(each) ?? []))
+      .filter((place) => this.#kept.has(place));
+    const child = places.length > 0 ? new Projection(places, this.#kept) : undefined;
+    this.#children.set(key, child ?? null);
+    return child;
   }
 }

@@ -226,6 +226,8 @@ export class MachineModel<TInput extends ModelInput = ModelInput> {
   take(before: LazySubjectState | undefined, input: TInput): LazySubjectStep {
     const stepFrom = (from = before) => new LazySubjectStep(this.#compute(from, input), from, this.#keys);
     return withGuardResults(input.guards, () => {
+      // The key must precede a step that may mutate a context. A check has computed its own keys by now.
+      if (!this.wholeApp) void before?.key;
       before?.record();
       const taken = stepFrom(before);
       this.#repeats.check(taken, before, () => stepFrom(before?.twin));

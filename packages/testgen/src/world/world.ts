@@ -48,11 +48,10 @@ export class LazySubjectState implements SubjectState {
     return this.#other.key;
   }
 
-  /** Records the key and the values. Call it before a step, which may mutate a context. */
+  /** Records the values. Call it before a step, which may mutate a context. */
   record(): void {
     if (this.#isRecorded) return;
-    void this.key;
-    if (this.keys.byValue !== this.keys) this.keys.byValue.of(this.open);
+    this.keys.byValue.of(this.open);
     this.#isRecorded = true;
   }
 
