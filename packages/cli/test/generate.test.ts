@@ -102,6 +102,8 @@ describe('synod generate', () => {
       'refusals',
       'boundaries',
       'history',
+      'conditions',
+      'items',
     ]);
     expect(json.coverage.guards).toEqual({ covered: 2, total: 2 });
     expect(json.unreached.every(({ code, reason }) => code === 'dead' && reason !== '')).toBe(true);

@@ -105,21 +105,19 @@ export function withGuardListeners(
   return mapGuardConditions(machine, guard, (fn) => instrumentConditions(fn, (each) => listen(each, count++)));
 }
 
-const OPERATORS = { and: '&&', or: '||', not: undefined } as const;
-
 /** Like `withGuardListeners`, for the operands of `&&`, `||`, `and` and `or`. */
 const withOperandListeners: typeof withGuardListeners = (machine, whole, listen) => {
   let count = 0;
-  const listenTo = (condition: SourceCondition) => (condition.operandOf ? listen(condition, count++) : unchanged);
+  const listenTo = (condition: SourceCondition) => (condition.isOperand ? listen(condition, count++) : unchanged);
   const nameOf = (guard: unknown) => (typeof guard === 'string' ? guard : asRecord(guard).type) as string | undefined;
   const copyOf = (guard: unknown, position: readonly number[]): unknown => {
     const code = typeof guard === 'function' ? guard : machine.implementations.guards[nameOf(guard) ?? ''];
     const { guards } = asRecord(code);
     if (!Array.isArray(guards)) return withGuardListeners(machine, guard, listenTo);
-    const operandOf = OPERATORS[guardOperatorOf(code)];
+    const isOperand = guardOperatorOf(code) !== 'not';
     const parts = guards.map((part, at) => {
       const text = nameOf(part) ?? `part ${[...position, at + 1].join('.')}`;
-      const listener = listenTo({ text, operator: '', isOptional: false, operandOf });
+      const listener = listenTo({ text, operator: '', isOptional: false, isOperand });
       return withResultListener(copyOf(part, [...position, at + 1]), listener);
     });
     return Object.assign(() => false, code, { guards: parts });
@@ -158,7 +156,7 @@ function withActionListeners(
   if (!code) return action;
   let count = 0;
   const listenIfReported = (condition: SourceCondition): ConditionListener => {
-    if (!(reported === 'operands' ? condition.operandOf : BOUNDARY_DISTANCES[condition.operator])) return unchanged;
+    if (!(reported === 'operands' ? condition.isOperand : BOUNDARY_DISTANCES[condition.operator])) return unchanged;
     count++;
     return listen(condition);
   };

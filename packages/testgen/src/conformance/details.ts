@@ -2,7 +2,6 @@ import { minimiseSteps } from '../explore/minimise.ts';
 import { StateSearch } from '../explore/search.ts';
 import type { SearchBounds } from '../search/bounds.ts';
 import type { StimulusScript } from '../search/near-misses.ts';
-import type { UncoveredTarget } from '../search/reasons.ts';
 import type { Payloads, TestSubject } from '../steps/subject.ts';
 import { type ChartIndex, chartIndexOf } from '../targets/chart-index.ts';
 import type { CoverageKind, CoverageTarget } from '../targets/target.ts';
@@ -104,16 +103,7 @@ export class DetailSearch {
       covered.add(target);
       return [{ path, targets: [target, ...claim(path)] }];
     });
-    return { runs, tested, unreached: this.#unreached(covered) };
-  }
-
-  /** Only the parts of an `&&` in a guard are reported. Other operands, as in `list || []`, often have one outcome. */
-  #unreached(covered: ReadonlySet<CoverageTarget>): readonly UncoveredTarget[] {
-    return this.#survey.graph.comparisons
-      .filter((each) => each.operandOf === '&&' && !each.isOptional && covered.has(this.#targetOf(each, true)))
-      .map((each) => this.#targetOf(each, false))
-      .filter((target) => !covered.has(target))
-      .map((target) => ({ target, code: 'guard', reason: 'no run was found in which only this part is false' }));
+    return { runs, tested };
   }
 
   /** Changes the runs so far, and drives the numbers of the remaining comparisons to the other side. */
@@ -226,7 +216,8 @@ export class DetailSearch {
   }
 
   #atItems(edge: ModelEdge): readonly Attempt[] {
-    const refs = [...new Set(edge.taken.transitions.flatMap(({ actor, transition }) => (actor ? [] : transition)))];
+    const taken = new Set(edge.taken.transitions.map(({ transition }) => transition));
+    const refs = [...taken].filter((ref) => this.#index.transitions.has(ref));
     const [first] = refs;
     if (!this.#kinds.includes('items') || first === undefined) return [];
     return itemChangesOf(edge).flatMap(({ title, size, keeps }) =>

@@ -14,8 +14,8 @@ export interface SourceCondition {
   readonly isOptional: boolean;
   /** Whether the comparison is the one that `Math.min`, `Math.max` or `slice` makes. */
   readonly isClamp?: boolean;
-  /** The operator that joins the condition with others. Not set for a literal. */
-  readonly operandOf?: '&&' | '||' | undefined;
+  /** Whether the condition is an operand of `&&` or `||`, and no literal. */
+  readonly isOperand?: boolean;
 }
 
 /**
@@ -27,7 +27,6 @@ export type ConditionListener = (outcome: boolean, distance: number | undefined)
 /** Counts the calls in which a copy has thrown, so that the original function gave the result. */
 export const failedCopies = { count: 0 };
 
-const CLAMP = { isClamp: true, isOptional: true };
 const LITERALS = new Set(['Literal', 'TemplateLiteral', 'ArrayExpression', 'ObjectExpression']);
 const COMPARISONS = new Set(['<', '<=', '>', '>=', '==', '===', '!=', '!==']);
 /** Limits on the helpers to follow. Deeper and longer ones are mostly library code. */
@@ -45,7 +44,9 @@ export function instrumentConditions<F extends Callable>(
 ): F {
   const template = templateOf(fn);
   if (!template) return fn;
-  const listeners = template.conditions.map((each) => listen({ ...each, isOptional: depth > 0 || each.isOptional }));
+  const listeners = template.conditions.map((each) =>
+    listen({ ...each, isOptional: depth > 0 || each.isClamp === true }),
+  );
   const helper = (value: unknown): unknown =>
     typeof value === 'function' && depth < MAX_DEPTH && sourceOf(value as Callable).length <= MAX_HELPER_LENGTH
       ? instrumentConditions(value as Callable, listen, depth + 1)
@@ -109,18 +110,16 @@ function rewrite(source: string, syntax: FunctionNode) {
   // Positions refer to the text that `parseFunction` has parsed.
   const isMethod = syntax.start > 1;
   const text = isMethod ? `({${source}})` : `(${source})`;
-  const conditions: SourceCondition[] = [];
+  const conditions: Omit<SourceCondition, 'isOptional'>[] = [];
   /** Each identifier, with the members that are read from it. */
   const members = new Map<string, Set<string>>();
   const callees = new Set<string>();
   /** The calls of a function after its first one, by the identifier that names the function or its module. */
   const laterCalls: { readonly node: AnyNode; readonly name: string; readonly member: readonly string[] }[] = [];
   const textOf = ({ start, end }: AnyNode): string => text.slice(start, end).replaceAll(/\s+/g, ' ');
-  const print = (node: AnyNode, joinedBy?: SourceCondition['operandOf']): string => {
-    const add = (operator: string): number => {
-      const operandOf = LITERALS.has(node.type) ? undefined : joinedBy;
-      return conditions.push({ text: textOf(node), operator, operandOf, isOptional: narrowsType(node, text) }) - 1;
-    };
+  const print = (node: AnyNode, isOperand = false): string => {
+    const add = (operator: string): number =>
+      conditions.push({ text: textOf(node), operator, isOperand: isOperand && !LITERALS.has(node.type) }) - 1;
     if (node.type === 'Identifier' && !members.has(node.name)) members.set(node.name, new Set());
     const callAt = laterCalls.findIndex((call) => call.node === node);
     if (callAt >= 0) return `$forCall(${callAt}, ${textOf(node)})`;
@@ -132,30 +131,29 @@ function rewrite(source: string, syntax: FunctionNode) {
     const cut = limitedSliceOf(node);
     if (cut) {
       const text = `${textOf(cut.list)}.length > ${textOf(cut.limit)}`;
-      const id = conditions.push({ text, operator: '>', ...CLAMP }) - 1;
+      const id = conditions.push({ text, operator: '>', isClamp: true }) - 1;
       const result = `$report(${id}, a.length > b, a.length, b) === a.length > b ? a.slice(${cut.range}) : a.slice(0, 0)`;
       return ` ((a, b) => (${result}))((${print(cut.list)}), (${print(cut.limit)}))`;
     }
     if (node.type === 'BinaryExpression' && COMPARISONS.has(node.operator) && !narrowsType(node, text))
       return ` $report(${add(node.operator)}, ...((a, b) => [a ${node.operator} b, a, b])((${print(node.left)}), (${print(node.right)})))`;
     if (node.type === 'CallExpression' && /^Math\.(min|max)$/.test(textOf(node.callee)) && isPair(node.arguments)) {
-      const id = conditions.push({ text: node.arguments.map(textOf).join(' < '), operator: '<', ...CLAMP }) - 1;
+      const id = conditions.push({ text: node.arguments.map(textOf).join(' < '), operator: '<', isClamp: true }) - 1;
       const result = `${textOf(node.callee)}(a, b)`;
       // If the listener inverts the comparison, the other argument is the result.
       return ` ((a, b) => ($report(${id}, a < b, a, b) === a < b ? ${result} : a + b - ${result}))(${node.arguments.map((each) => `(${print(each)})`)})`;
     }
-    const joins = node.type === 'LogicalExpression' && node.operator !== '??' ? node.operator : undefined;
     let [code, at] = ['', node.start];
     for (const child of astChildren(node)) {
       // The key of a shorthand property overlaps its value.
       if (child.start < at) continue;
-      code += text.slice(at, child.start) + print(child, joins);
+      code += text.slice(at, child.start) + print(child, node.type === 'LogicalExpression' && node.operator !== '??');
       at = child.end;
     }
     code += text.slice(at, node.end);
     if (node.type === 'MemberExpression' && node.object.type === 'Identifier' && node.property.type === 'Identifier')
       members.get(node.object.name)?.add(node.property.name);
-    return joinedBy && node.type !== 'LogicalExpression' ? ` $report(${add('')}, (${code}))` : code;
+    return isOperand && node.type !== 'LogicalExpression' ? ` $report(${add('')}, (${code}))` : code;
   };
   const code = print(syntax);
   return { code: isMethod ? `function ${code}` : code, conditions, members, laterCalls };

@@ -81,13 +81,12 @@ export class ConformanceSuite {
 
   /** Adds the runs of a search for the targets that neither `others` nor this suite's tests cover. */
   addDetails(search: DetailSearch, others: readonly GeneratedTest[]): void {
-    const { runs, tested, unreached } = search.runsBeside([
+    const { runs, tested } = search.runsBeside([
       ...others.map(({ input, steps }) => ({ input, stimuli: steps.map(stimulusOfStep) })),
       ...[...this.#candidates.values()].map(({ path }) => ({ input: path.input, stimuli: stimuliOfPath(path) })),
     ]);
     for (const run of runs) this.add(run);
     this.#tested.push(...tested);
-    this.unreached.push(...unreached);
   }
 
   get covered(): readonly CoverageTarget[] {

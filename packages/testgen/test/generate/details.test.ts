@@ -179,7 +179,8 @@ describe('the default tests catch each missing part', () => {
   });
 });
 
-it('reports a part of an && that is never the only false one', () => {
-  const { unreached } = generateTests(form(code('context.tries > 0 && context.tries > 1')));
-  expect(unreached.map(({ target }) => target.title)).toEqual([expect.stringContaining('context.tries > 0 is false')]);
+it('a redundant part of an && leaves a machine fully covered, as in earlier releases', () => {
+  const { unreached, coverage } = generateTests(form(code('context.tries > 0 && context.tries > 1')));
+  expect(unreached).toEqual([]);
+  expect(coverage).toContainEqual({ kind: 'conditions', covered: 3, total: 3 });
 });
