@@ -73,6 +73,15 @@ it('reuses a clean process, and runs modules and libraries again', async () => {
   for (const name of ['a.mjs', 'b.ts', 'b.ts', 'a.mjs']) expect(await idOf(`src/${name}`), name).toBe(first);
 });
 
+it('reuses a process that has compiled a module with aliases', async () => {
+  const { idOf } = checkerOf({
+    'vite.config.ts': "export default { resolve: { alias: { '~': import.meta.dirname } } };",
+    'list.ts': 'export default [];',
+    'a.ts': showing('[process.pid, list.push(0)]', "import list from '~/list';"),
+  });
+  expect(await idOf('a.ts')).toBe(await idOf('a.ts'));
+});
+
 it('names the line of an error, and notices an endless wait, in a reused process', async () => {
   const { check } = checkerOf({
     'a.mjs': moduleOf(SOUND),

@@ -113,7 +113,10 @@ function compile(request: CompileRequest): Compiled {
     ...(hasGlob(request) ? [globPlugin] : []),
     bundlerPlugin(recordTarget, (file) => (compiled.env ??= importMetaEnv(file))),
   ];
+  const { prepareStackTrace } = Error;
   compiled.code = babel.transform({ ...request, babel: { sourceFileName: request.filename, plugins } });
+  // Babel replaces this function, and a process with a changed global is not reused.
+  Error.prepareStackTrace = prepareStackTrace;
   return compiled;
 }
 

@@ -8,6 +8,7 @@ import {
   searchLoadedMachine,
   shownAppRun,
   strictFailureOf,
+  withoutInternalIds,
 } from '@synod/testgen/internal';
 import type { AppSource } from '../load/app-source.ts';
 import { saveMachineRun } from '../saved-runs/save.ts';
@@ -54,6 +55,11 @@ export const appOptionsOf = (source: AppSource, flags: AppCommandOptions): AppOp
   ...pick(flags, [...SETTINGS, ...LIMITS]),
 });
 
+/** Babel sets this limit when it first runs. The place of a finding must not depend on which process has compiled. */
+export function deepenStacks(): void {
+  Error.stackTraceLimit = Math.max(Error.stackTraceLimit, 50);
+}
+
 /** Checks a machine, and saves its violations if `flags.save` is a path. */
 export async function checkAppSource(
   module: string,
@@ -62,6 +68,7 @@ export async function checkAppSource(
   control: Pick<AppOptions, 'seeds' | 'signal' | 'onProgress'>,
   output: Output,
 ): Promise<AppReport> {
+  deepenStacks();
   const { machine } = source.subject;
   const { save } = flags;
   const begun = performance.now();
@@ -114,7 +121,10 @@ async function searchWithDomIfNeeded({ subject, subjects }: AppSource, options: 
 
 export const loadingNotesOf = ({ ignoresCases, notes, payloads, subjects }: AppSource): readonly string[] => [
   ...notes.filter(
-    (note) => ![...(payloads as PayloadSource).notes, ...describeLoading(subjects.module)].includes(note),
+    (note) =>
+      ![...(payloads as PayloadSource).notes.map(withoutInternalIds), ...describeLoading(subjects.module)].includes(
+        note,
+      ),
   ),
   ...(ignoresCases
     ? ['The export "cases" is not used, because the module has several machines; add --cases MODULE#cases.']

@@ -6,7 +6,7 @@ import { loadAppSource } from '../load/app-source.ts';
 import { defineGlobals } from '../load/globals.ts';
 import { watchForLeftovers } from '../process/leftovers.ts';
 import { serveTasks, tellParent, withSignsOfLife } from '../process/serve.ts';
-import { type AppCommandOptions, type AppReport, checkAppSource, shownReport } from './app.ts';
+import { type AppCommandOptions, type AppReport, checkAppSource, deepenStacks, shownReport } from './app.ts';
 
 export type CheckTasks = typeof TASKS;
 
@@ -52,4 +52,5 @@ const TASKS = {
   },
 };
 
+deepenStacks();
 await serveTasks(TASKS);
