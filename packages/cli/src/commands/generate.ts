@@ -78,7 +78,7 @@ export function addGenerateCommand(program: Command): void {
     .addOption(
       new Option('--coverage <kinds>', 'kinds of coverage, separated by commas, or all')
         .argParser(parseCoverageKinds)
-        .default(DEFAULT_COVERAGE, DEFAULT_COVERAGE.join(',')),
+        .default(DEFAULT_COVERAGE, DEFAULT_COVERAGE.join(', ')),
     )
     .option(
       '--out <file>',
