@@ -8,7 +8,7 @@ import {
   unlessThrown,
 } from '@synod/statechart/internal';
 import type { EventObject } from 'xstate';
-import { type Callable, parseFunction, propertyKeyName } from '../code/source.ts';
+import { isCallable, parseFunction, propertyKeyName } from '../code/source.ts';
 import { stimulusOf } from '../explore/stimuli.ts';
 import { eventTypesOf } from '../payloads/sent-events.ts';
 import type { AppStep } from '../steps/app-step.ts';
@@ -163,8 +163,9 @@ function stepsOfActor(at: ActorInState): readonly AppStep[] {
   if (kind === 'transition') return [];
   const code = asRecord(ref.logic).config;
   const args = [{ input: ref.options.input, self: ref, system: ref.system }];
+  if (isCallable(code)) addOverhead(OVERHEAD.skippedCall * summaryOf(code).calls.length);
   const hasRelays = hasCases(member, actor, 'relay');
-  if (typeof code === 'function' && !hasRelays && canReachActor(code as Callable, args))
+  if (isCallable(code) && !hasRelays && canReachActor(code, args))
     app.gaps.add(
       `The code of ${titleOfActor(actor)} can send to an actor, and is not run; give the events for its parent as "relay" cases, or [] if it sends none.`,
     );

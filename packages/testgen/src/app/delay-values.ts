@@ -25,7 +25,7 @@ export function addDelayValues(app: App, mayAdd: boolean): boolean {
     return false;
   // A payload may have another unit than milliseconds.
   const numbers = [...fixed.flatMap((ms) => [ms + 1, ms, ms - 1]), ...fixed.flatMap((ms) => [ms / 1000, ms * 1001]), 0];
-  let isMissing = false;
+  let [isMissing, isCutOff] = [false, false];
   app.offRecord(() => {
     const payloads = [chosenInput(app), ...[...landmarks].flatMap((state) => chosenPayloads(app, state))];
     const chosen = new Set(payloads.map(({ type }) => type));
@@ -33,6 +33,10 @@ export function addDelayValues(app: App, mayAdd: boolean): boolean {
     for (const payload of payloads.filter(({ space, type }) => space && sources.has(type))) {
       const seen = new Set(payload.tried.flatMap((value) => sidesOf(payload, value, fixed)));
       for (const value of candidatesOf(payload, numbers)) {
+        if (app.budget.endsSideSearches) {
+          isCutOff = true;
+          return;
+        }
         const { size } = seen;
         for (const side of sidesOf(payload, value, fixed)) seen.add(side);
         if (seen.size === size) continue;
@@ -43,6 +47,7 @@ export function addDelayValues(app: App, mayAdd: boolean): boolean {
       }
     }
   });
+  if (isCutOff) app.addCutOff('The search for other delays was cut off.');
   return isMissing;
 }
 

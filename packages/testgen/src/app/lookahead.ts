@@ -24,7 +24,8 @@ export function lookaheadOf(app: App, suspects: Map<string, Suspect>) {
     if (suspects.has(violationKey(violation)) || app.undecided.has(property)) return false;
     const ways = entryOf(known, property, noWays);
     const result = findWayOut(app, state, goal, MAX_STATES, ways);
-    if (result === 'unknown') app.undecided.set(property, describeUndecided(state, property, seed));
+    if (result === 'unknown' && app.budget.endsSideSearches) app.addCutOff('The search for stuck states was cut off.');
+    else if (result === 'unknown') app.undecided.set(property, describeUndecided(state, property, seed));
     if (result !== 'stuck') return result === 'found';
     const shortest = minimiseSteps(stepsToState(), (steps) => {
       const last = lastOf(followSteps(app, input, steps));
@@ -179,7 +180,7 @@ export function searchWayOut(
     let move: Move | undefined;
     for (const each of moves.values()) if (each.untried.length > 0 && (!move || cost(each) < cost(move))) move = each;
     if (!move) return isCertain ? 'stuck' : 'unknown';
-    if (seen.size > maxStates) return 'unknown';
+    if (seen.size > maxStates || app.budget.endsSideSearches) return 'unknown';
     let reached = take(move.untried.shift() as Attempt);
     for (let repeats = move.found; repeats > 1 && reached && move.untried.at(-1)?.from === reached; repeats--)
       reached = take(move.untried.pop() as Attempt);

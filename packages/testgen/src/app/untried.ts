@@ -2,7 +2,7 @@ import { truncateText } from '@synod/protocol/internal/trace';
 import type { StepCause } from '../steps/app-step.ts';
 import { asRecord } from '../values/as-record.ts';
 import { structuralKey } from '../values/identity.ts';
-import { OVERHEAD } from '../world/work.ts';
+import { addOverhead, OVERHEAD } from '../world/work.ts';
 import type { App } from './app.ts';
 import { followSteps, lastOf } from './confirm.ts';
 import { AppCoverage } from './coverage.ts';
@@ -121,19 +121,15 @@ function* settleOutcomes(app: App, coverage: AppCoverage, mayAdd: boolean, cause
   const calls = decisions.map(({ first }) => first);
   const missing: MissingOutcome[] = [];
   let trials = 0;
-  // The trials have their own limit, so only a budget that counts them ends them.
-  const { budget, options } = app;
   const mustStop = () =>
-    budget.exceeded === 'time' ||
-    (budget.countsOverhead && budget.exceeded === 'work') ||
-    options.signal?.aborted === true;
+    app.budget.endsSideSearches || app.budget.exceeded === 'time' || app.options.signal?.aborted === true;
   /** Returns false if the search was cut off without a usable value. */
   function* tryPayloads(search: ValueSearch, promising: readonly ChosenPayload[], most: number) {
     for (const payload of promising) {
       const values = search.run(payload, most);
       let next = values.next();
       for (; !next.done && !mustStop() && trials++ < MAX_ALL_TRIALS; next = values.next()) {
-        if (budget.countsOverhead) budget.spent += OVERHEAD.trial;
+        addOverhead(OVERHEAD.trial);
         yield;
       }
       if (!next.done && (search.found.length === 0 || mustStop())) return false;

@@ -15,7 +15,7 @@ import { LARGE, Novelty } from './novelty.ts';
 import { FIRED_TIMERS, PAUSES, type Quantities, type Quantity, type Sizes } from './quantities.ts';
 
 /** The kinds of work, most urgent first. */
-const ORDER = { chart: 0, value: 1, cycle: 2, pair: 3 } as const;
+const ORDER = { chart: 0, value: 1, cycle: 2, pair: 3, goal: 4 } as const;
 /** The limits on repeating a cycle of steps: its length, its repeats, the work on it, and the work on all cycles. */
 const CYCLES = { steps: 12, repeats: 1_100, work: 10_000, allWork: 40_000 };
 /** The number of different cycles that are tried for one quantity. */
@@ -105,7 +105,8 @@ export class ChartSearch {
         if (positionOf(each.state) === positionOf(state)) this.#planVisit('value', each);
     }
     for (const taken of violatingIgnoredEvents(app, state)) this.#add(taken, visit);
-    for (const goal of goalsOf(app, state)) this.#decide(state, goal, () => stepsTo(visit));
+    for (const goal of goalsOf(app, state))
+      this.#plan(this.#landmarks.has(visit) ? 'pair' : 'goal', () => this.#decide(state, goal, () => stepsTo(visit)));
     this.#planCycles(visit);
   }
 

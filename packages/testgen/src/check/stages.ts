@@ -1,7 +1,7 @@
 import { streamOf } from '@synod/protocol';
 import type { App } from '../app/app.ts';
 import { followSteps, lastOf } from '../app/confirm.ts';
-import { goalOf } from '../app/goals.ts';
+import { goalOf, NO_DEADLOCK, NO_LOOPS } from '../app/goals.ts';
 import { guessOf } from '../app/guesses.ts';
 import { lookaheadOf } from '../app/lookahead.ts';
 import { RandomAppRuns } from '../app/random-runs.ts';
@@ -18,7 +18,7 @@ import { Quantities, type Sizes } from './quantities.ts';
 import { type CompleteModel, SmallModel } from './small-model.ts';
 
 /** The units of work for each stage, and for all stages of all searches of one check. */
-const WORK = { complete: 40_000, chart: 150_000, model: 130_000, random: 80_000, all: 400_000 };
+const WORK = { complete: 30_000, chart: 120_000, values: 40_000, model: 120_000, random: 60_000, all: 320_000 };
 /** A stage gets this part of its work, even if the check has used up all of its own. */
 const LEAST_SHARE = 1 / 4;
 const MAX_RUNS = 1_000;
@@ -79,11 +79,12 @@ class Stages {
     app.valueRounds = 0;
     const chart = new ChartSearch(app, quantities, this.#outcome.suspects);
     await this.#withWork(WORK.chart, () => this.#searchChart(chart));
-    const model = this.#goesOn ? await this.#withWork(WORK.model, () => this.#searchModel()) : undefined;
-    const isComplete = model !== undefined && !needsDraws(app);
-    const runs = isComplete || !this.#goesOn ? 0 : await this.#withWork(WORK.random, () => this.#takeRuns(chart));
-    if (!isComplete) await this.#withWork(WORK.random, () => this.#settleStuckRuns());
+    const model = this.#goesOn() ? await this.#withWork(WORK.model, () => this.#searchModel()) : undefined;
+    const isComplete = model !== undefined && !needsDraws(app) && this.#undecidedBuiltIns.length === 0;
+    const runs = isComplete || !this.#goesOn() ? 0 : await this.#withWork(WORK.random, () => this.#takeRuns(chart));
+    if (!isComplete) await this.#settleStuckRuns();
     app.dropCutOffs();
+    this.#assumeUndecided();
     if (this.#isStopped) app.gaps.add('The search was cut off.');
     noteUncontrolled(app);
     this.#earlier.isPartial ||= !isComplete && !app.hasImpossibleRuns;
@@ -96,23 +97,40 @@ class Stages {
     };
   }
 
+  get #undecidedBuiltIns(): readonly string[] {
+    return [NO_DEADLOCK, NO_LOOPS].filter((name) => this.#app.undecided.has(name));
+  }
+
+  /** The user's own properties stay undecided. A pass does not promise a proof of those that nobody has asked for. */
+  #assumeUndecided(): void {
+    const { assumptions, undecided } = this.#app;
+    for (const name of this.#undecidedBuiltIns) {
+      assumptions.add('bounds', undecided.get(name) as string);
+      undecided.delete(name);
+    }
+  }
+
   get #isStopped(): boolean {
     const { signal, first } = this.#app.options;
     return Boolean(signal?.aborted || this.#app.hasImpossibleRuns || (first && this.#outcome.suspects.size > 0));
   }
 
   /** The last two stages are left out once the verdict is known. */
-  get #goesOn(): boolean {
+  #goesOn(): boolean {
     const app = this.#app;
     const isGuessed = (suspect: Suspect) => app.offRecord(() => guessOf(app, suspect));
-    return !this.#isStopped && !this.#earlier.isPartial && [...this.#outcome.suspects.values()].every(isGuessed);
+    app.dropCutOffs();
+    if (this.#isStopped || this.#earlier.isPartial || app.gaps.size > 0) return false;
+    return [...this.#outcome.suspects.values()].every(isGuessed);
   }
 
   async #withWork<T>(most: number, stage: () => Promise<T>): Promise<T> {
     const work = Math.max(LEAST_SHARE * most, Math.min(most, WORK.all - this.#earlier.spent));
     const budget = new Budget({ work, countsOverhead: true });
+    const outer = this.#app.budget;
     this.#app.budget = budget;
     const result = await stage();
+    this.#app.budget = outer;
     this.#earlier.spent += budget.spent;
     return result;
   }
@@ -145,34 +163,39 @@ class Stages {
     }
     if (!app.isStale || app.hasImpossibleRuns) return false;
     app.isStale = false;
+    const { budget } = app;
     const decide = lookaheadOf(app, suspects);
+    app.budget = new Budget({});
     for (const [key, { violation, input, steps }] of [...suspects].filter(([, { isStuck }]) => isStuck)) {
       suspects.delete(key);
       const { state } = lastOf(followSteps(app, input, steps));
       const goal = goalOf(app, state, violation.property);
       if (goal) decide(state, goal, () => steps);
     }
+    app.budget = budget;
     return true;
   }
 
-  async #tryOtherValues(forAllGuards: boolean): Promise<void> {
-    const trials = tryOtherValues(this.#app, this.#outcome.suspects, forAllGuards);
-    await runPaced(trials, () => this.#app.options.onProgress?.(this.#outcome.states));
+  #tryOtherValues(forAllGuards: boolean): Promise<void> {
+    const app = this.#app;
+    const trials = tryOtherValues(app, this.#outcome.suspects, forAllGuards);
+    const charged = { next: () => app.budget.charge(() => trials.next()) };
+    return this.#withWork(WORK.values, () => runPaced(charged, () => app.options.onProgress?.(this.#outcome.states)));
   }
 
   async #searchChart(chart: ChartSearch): Promise<void> {
     const app = this.#app;
-    const advance = (least: 'value' | 'pair') => {
+    const advance = (least: 'value' | 'goal') => {
       this.#outcome.states = Math.max(this.#outcome.states, chart.visits.size);
       return chart.advance(least);
     };
     this.#refresh();
     let conditions = -1;
-    for (const least of ['value', 'pair'] as const)
+    for (const least of ['value', 'goal'] as const)
       while (!this.#isStopped) {
         await this.#repeat(() => advance(least));
         app.updateKeys();
-        if (!app.isStale && conditions < chart.conditions) {
+        if (!app.isStale && !app.budget.exceeded && conditions < chart.conditions) {
           conditions = chart.conditions;
           await this.#tryOtherValues(true);
         }
@@ -193,15 +216,9 @@ class Stages {
       const counts = complete?.transitions === app.coverage.chart.countTaken(app.machines);
       app.dropCutOffs();
       app.updateKeys();
-      const { budget } = app;
-      if (counts)
-        await this.#withWork(WORK.random, async () => {
-          await settleDoubts(app, search);
-          this.#include(search);
-          await this.#tryOtherValues(true);
-        });
-      else this.#include(search);
-      app.budget = budget;
+      if (counts) await this.#withWork(WORK.values, () => settleDoubts(app, search));
+      this.#include(search);
+      if (counts) await this.#tryOtherValues(true);
       if (!this.#refresh()) return counts && !app.dropCutOffs() ? complete : undefined;
     }
     return undefined;

@@ -63,6 +63,19 @@ export function outerValueOf(node: AnyNode | undefined, fn: Callable): unknown {
   return node?.type === 'Identifier' ? firstVariablesOf(fn).get(node.name) : undefined;
 }
 
+/** A variable that has been empty this often is read only in one of this many further calls. */
+const EMPTY_READS = 200;
+
+/** Returns a function that reads an outer variable which was empty at first. Each read costs as much as many steps. */
+export function readerOfEmpty(fn: Callable, name: string): () => unknown {
+  let misses = 0;
+  return () => {
+    const value = misses < EMPTY_READS || misses % EMPTY_READS === 0 ? variablesOf(fn).get(name) : undefined;
+    misses = value === undefined || value === null ? misses + 1 : -Infinity;
+    return value;
+  };
+}
+
 /** Whether a function is a mock of Vitest or Jest. */
 export const isMock = (fn: Callable): fn is Callable & { getMockImplementation(): Callable | undefined } =>
   Object.hasOwn(fn, 'getMockImplementation');

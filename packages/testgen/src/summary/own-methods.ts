@@ -9,6 +9,7 @@ import type { AnyStateMachine } from 'xstate';
 import { isCallee } from '../code/callee.ts';
 import type { Callable } from '../code/source.ts';
 import { blankInstanceOf, tryReadProperty } from '../code/term.ts';
+import { distinctByValue } from '../values/identity.ts';
 import { memoizeWeak } from '../values/memoize.ts';
 import { isStub } from '../values/returns.ts';
 import { isActorOrSystem, objectsWithin } from './reference.ts';
@@ -29,10 +30,18 @@ export function methodOf(owner: unknown, { callee }: RecordedCall): Callable | u
   return !isStub(method) && isCallee(method, 'source') ? (method as Callable) : undefined;
 }
 
+/** A helper's call is recorded once for each way to it. */
+const callsOnArgumentsAmong = memoizeWeak((calls: readonly RecordedCall[]) =>
+  distinctByValue(
+    calls.filter(({ callee }) => callee?.origin === 'argument'),
+    ({ callee, given }) => [callee, ...given].map((each) => each?.name).join(),
+  ),
+);
+
 /** Lists a call, and the calls that it makes of the methods of its arguments. */
 export function withMethodCalls([summary, args]: Invocation, depth = MAX_DEPTH): readonly Invocation[] {
-  const inner = (depth > 0 ? summary.calls : []).flatMap((call) =>
-    (call.callee?.origin === 'argument' ? (call.callee.parent?.resolve(args) ?? []) : []).flatMap((owner) => {
+  const inner = (depth > 0 ? callsOnArgumentsAmong(summary.calls) : []).flatMap((call) =>
+    (call.callee?.parent?.resolve(args) ?? []).flatMap((owner) => {
       const method = methodOf(owner, call);
       if (!method) return [];
       const given = [0, 1, 2].map((at) => call.given[at]?.resolve(args)[0]);

@@ -4,7 +4,7 @@ import { isPlainObject } from '@synod/protocol/internal/values';
 import { PARENT } from '@synod/statechart/internal';
 import type { AnyNode } from 'acorn';
 import { calleeOf } from '../code/callee.ts';
-import { firstVariablesOf, isMock, pathOf, variablesOf } from '../code/captured.ts';
+import { firstVariablesOf, isMock, pathOf, readerOfEmpty } from '../code/captured.ts';
 import { type Callable, type FunctionNode, isCallable, isNative, nodesIn, parseFunction } from '../code/source.ts';
 import { tryReadProperty } from '../code/term.ts';
 import { valueOfConstant } from '../interpreter/constant.ts';
@@ -287,10 +287,11 @@ export class UsageInterpreter extends Interpreter {
       if (!variables.has(name))
         return new Reference('global', name, () => Object.getOwnPropertyDescriptor(globalThis, name)?.value);
       // A step may have filled an empty variable. Reading it again is slow, so only a call that could send does that.
+      const readAgain = readerOfEmpty(owner, name);
       return new Reference(
         'outer',
         name,
-        ([first]) => variables.get(name) ?? (tryReadProperty(first, 'self') ? variablesOf(owner).get(name) : undefined),
+        ([first]) => variables.get(name) ?? (tryReadProperty(first, 'self') ? readAgain() : undefined),
       );
     });
   }

@@ -38,7 +38,7 @@ export const OVERHEAD = {
   /** One step that is listed as possible. */
   choice: 1 / 16,
   /** One value that is tried for a guard's other outcome. */
-  trial: 1,
+  trial: 1 / 2,
 };
 
 export function addOverhead(units: number): void {
@@ -70,6 +70,11 @@ export class Budget {
     } finally {
       current = undefined;
     }
+  }
+
+  /** Whether the searches for values and for ways out must end. Otherwise they have only their own limits. */
+  get endsSideSearches(): boolean {
+    return this.countsOverhead && this.exceeded !== undefined;
   }
 
   get exceeded(): 'work' | 'time' | undefined {
