@@ -27,7 +27,7 @@ function hasErrorHandler({ ref, kind }: PureActorState, world: LazySubjectState)
 
 const PLAIN_ERROR = new Error('failed');
 
-/** Whether a step is a failure with a plain `Error`. That is no guess, unless the actor builds all its errors itself. */
+/** Whether a step fails with a plain `Error`. That is no guess, unless the actor builds all its errors itself. */
 export function isPlainRejection(step: AppStep, { kind, ref }: PureActorState): boolean {
   if (!('fail' in step) || Object(step.error).constructor !== Error || Object.keys(step.error as Error).length > 0)
     return false;

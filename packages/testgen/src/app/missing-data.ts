@@ -1,13 +1,16 @@
 // Recognises the errors that come from data which the app has, and which the check could not invent.
-import { isPlainObject } from '@synod/protocol/internal/values';
-import { machineAndDescendants } from '@synod/statechart/internal';
+
+import { isPlain, isPlainObject } from '@synod/protocol/internal/values';
+import { functionsOn, machineAndDescendants } from '@synod/statechart/internal';
 import { allActionsOf } from '../code/machine-parts.ts';
 import { minimiseSteps } from '../explore/minimise.ts';
+import { collectionKeys, collectionValues } from '../payloads/lookup.ts';
 import { isPlaceholder } from '../summary/actions.ts';
-import { membersUsedBy } from '../summary/used.ts';
+import { constantsUsedBy, membersUsedBy } from '../summary/used.ts';
 import { asRecord } from '../values/as-record.ts';
 import type { App } from './app.ts';
 import { lastOf, type TakenRun } from './confirm.ts';
+import { runningFunctionsOf } from './effects.ts';
 import { type InventedSource, inventedValuesOf, keepsRoute } from './invented-values.ts';
 import { lastReadOf } from './refusals.ts';
 import type { Guess } from './search.ts';
@@ -80,4 +83,48 @@ export function missingActionIn(app: App, run: TakenRun): Guess | undefined {
   const read = skipped.size > 0 && lastReadOf(app, run);
   if (!read || read.isPayload || read.value != null) return undefined;
   return { text: `a context that an action without an implementation may fill; provide ${[...skipped].join(', ')}` };
+}
+
+const MAX_KEYS = 60;
+const MAX_TEXTS = 8;
+
+/** Lists the values of an object's fields. It runs no getter, because the object may be a library's prototype. */
+const dataOf = (owner: object): readonly unknown[] =>
+  Object.values(Object.getOwnPropertyDescriptors(owner)).map(({ value }) => value);
+
+/** Lists the texts that may name the first entry of each outer table which some functions use. */
+function keysOfTables(functions: readonly unknown[]): readonly string[] {
+  const tables = constantsUsedBy(functions).filter(
+    (each) => isPlain(each) || each instanceof Map || each instanceof Set,
+  );
+  const texts = tables.flatMap((table) => {
+    const [first] = isPlainObject(table) ? dataOf(table) : collectionValues(table);
+    return [collectionKeys(table)[0], ...(isPlainObject(first) ? dataOf(first) : [first])];
+  });
+  return [...new Set(texts.filter((each) => typeof each === 'string'))].filter(Boolean).slice(0, MAX_KEYS);
+}
+
+/** Finds an invented text that must name an entry of an outer table, such as a product of a catalogue. */
+export function unknownKeyIn(app: App, run: TakenRun): Guess | undefined {
+  const [sources, machines] = [sourcesOf(app, run), app.roots.flatMap(machineAndDescendants)];
+  const handlers = sources.flatMap(({ type = '' }) => machines.flatMap((machine) => functionsOn(machine, type)));
+  const keys = [...new Set([handlers.map(({ fn }) => fn), runningFunctionsOf(app)].flatMap(keysOfTables))];
+  const texts = sources.flatMap((source) =>
+    openPartsOf(source).flatMap((part) => (typeof part.value === 'string' ? { source, part } : [])),
+  );
+  for (const { source, part } of texts.slice(0, MAX_TEXTS)) {
+    const passes = (text: string) => {
+      const again = source.runWith(part.replace(text));
+      // A step that the check must leave out has got past the error too.
+      const isLeftOut = source.isLast && again.length < run.length;
+      return isLeftOut || (keepsRoute(run, again) && !errorOf(again));
+    };
+    const key = keys.find(passes);
+    // If any other text passes too, the error concerns this very text.
+    if (key === undefined || passes(`${part.value}a`)) continue;
+    const apply = (given: unknown) => [partAt(given, part.path)?.replace(key) ?? given];
+    const text = `an invented text (${part.path.slice(1)}); give real values as the cases ${source.cases}`;
+    return { text, repair: { cases: source.cases, apply } };
+  }
+  return undefined;
 }

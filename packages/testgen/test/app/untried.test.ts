@@ -53,7 +53,7 @@ const hidden: Test = (n) => n * n === 152_399_025;
 const WAYS: Record<string, (test: Test) => AnyStateMachine> = {
   'an event': (test) => machineOf({ on: { GO: when(({ event }) => test(event.n)) } }),
   'an output': (test) =>
-    machineOf({ invoke: { id: 'job', src, onError: {}, onDone: when(({ event }) => test(event.output.n)) } }),
+    machineOf({ invoke: { id: 'job', src, onError: {}, onDone: [when(({ event }) => test(event.output.n)), {}] } }),
   'an error': (test) =>
     machineOf({ invoke: { id: 'job', src, onError: [when(({ event }) => test(event.error.n)), {}] } }),
   'an input': (test) =>
@@ -323,7 +323,7 @@ describe('a field of type any', () => {
 
   it('is no violation if its sample lacks a method that a later step calls', async () => {
     const ALSO = { actions: assign({ text: ({ context }: Args) => context.n?.render() }) };
-    const { verdict, gaps } = await search(machineOf({ on: { GO: store, ALSO } }), options);
+    const { verdict, gaps } = await search(machineOf({ on: { GO: store, ALSO } }), { ...options, complete: true });
     expect({ verdict, gaps }).toEqual({ verdict: 'unknown', gaps: [expect.stringContaining('events["GO"]')] });
   });
 });

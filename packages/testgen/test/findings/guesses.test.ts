@@ -184,6 +184,14 @@ describe('an error on data that the check cannot invent', () => {
     expect((await check(chart({ a, b: { on: { GO: { actions: readTitle } } } }), { cases })).failures).toEqual([]);
   });
 
+  it('is a warning for a text that must name an entry of a table', async () => {
+    const NOTES = [{ code: 'plan', title: 'Plan' }];
+    const pick = assign(({ event }: Args) => ({ note: NOTES.find(({ code }) => btoa(code) === btoa(event.name)) }));
+    const machine = chart({ a: { on: { GO: { target: 'b', actions: [pick, readTitle] } } } });
+    const cases = { types: { ...types, events: new Map([['GO', objectOf('string', 'name')]]) } } as never;
+    expect(await check(machine, { cases })).toMatchObject({ verdict: 'holds', warnings: warning('guess', 'text') });
+  });
+
   it('is a warning after an action that the app provides later', async () => {
     const machine = chart({ a: { entry: 'restore', on: { GO: { actions: readTitle } } } });
     expect(await check(machine)).toMatchObject({ failures: [], warnings: warning('guess', 'provide restore') });
