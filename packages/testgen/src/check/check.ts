@@ -10,10 +10,9 @@ import type { AppResult } from '../app/result.ts';
 import { strictFailureOf, summarise } from '../app/summary.ts';
 import { settleGuesses } from '../app/without-guesses.ts';
 import { withoutInternalIds } from '../targets/titles.ts';
-
 import { searchCompletely } from './complete.ts';
 import { noteExtent } from './extent.ts';
-import { searchInStages } from './stages.ts';
+import { DEFAULT_WORK, searchInStages } from './stages.ts';
 
 const ONLY_PASSED =
   'No run has a violation, but the search could not cover all runs. Set "allowPassed" to accept that, or bound the runs with "maxEvents".';
@@ -28,7 +27,8 @@ export async function searchMachine<TMachine extends AnyStateMachine, TShared>(
   options: AppOptions<ContextFrom<TMachine>, TShared> = {},
 ): Promise<AppResult> {
   let result = await searchApp(new App(machine, options as AppOptions));
-  if (result.verdict === 'passed' && !options.allowPassed) {
+  const isPartial = result.verdict !== 'violated' && result.properties.some(({ verdict }) => verdict === 'passed');
+  if (isPartial && !options.allowPassed) {
     // The caller needs a complete search, so that gets its full amount of work.
     const complete = await searchApp(new App(machine, { ...(options as AppOptions), complete: true }));
     if (complete.verdict !== 'unknown') result = complete;
@@ -37,17 +37,17 @@ export async function searchMachine<TMachine extends AnyStateMachine, TShared>(
 }
 
 /** Returns the verdicts of `searchMachine`, without the costly search for each failure's deciding step. */
-export async function searchApp(app: App): Promise<AppResult> {
+export async function searchApp(app: App, work = DEFAULT_WORK): Promise<AppResult> {
   if (app.options.seeds || isCompleteDemanded(app.options))
     return summarise(app, await settleGuesses(app, await searchCompletely(app), searchCompletely));
-  const earlier = { spent: 0, isPartial: false };
-  const first = await searchInStages(app, earlier);
+  const progress = { work, spent: 0, isPartial: false };
+  const first = await searchInStages(app, progress);
   let last = first;
   const settled = await settleGuesses(app, first, async (other) => {
-    last = await searchInStages(other, earlier);
+    last = await searchInStages(other, progress);
     return last;
   });
-  const isComplete = !earlier.isPartial;
+  const isComplete = !progress.isPartial;
   const extents = [first.extent ?? [], last.extent ?? []].flat();
   for (const extent of extents) noteExtent(app, { ...extent, isComplete });
   return summarise(app, settled, extents.length > 0 || !isComplete ? { isComplete } : undefined);

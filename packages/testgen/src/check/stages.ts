@@ -18,15 +18,23 @@ import { Quantities, type Sizes } from './quantities.ts';
 import { type CompleteModel, SmallModel } from './small-model.ts';
 
 /** The units of work for each stage, and for all stages of all searches of one check. */
-const WORK = { complete: 30_000, chart: 120_000, values: 40_000, model: 120_000, random: 60_000, all: 320_000 };
+export const DEFAULT_WORK = {
+  complete: 30_000,
+  chart: 120_000,
+  values: 40_000,
+  model: 120_000,
+  random: 60_000,
+  all: 320_000,
+};
 /** A stage gets this part of its work, even if the check has used up all of its own. */
 const LEAST_SHARE = 1 / 4;
 const MAX_RUNS = 1_000;
 
-/** The stages' knowledge of the searches that a check has made before, with other guesses. */
-export interface EarlierSearches {
+/** The state that the searches of one check share. The check searches again whenever it leaves out a guess. */
+export interface CheckProgress {
+  readonly work: typeof DEFAULT_WORK;
   spent: number;
-  /** Whether one of them was not complete. The verdict can then no longer be `holds`. */
+  /** Whether a search was not complete. The verdict can then no longer be `holds`. */
   isPartial: boolean;
 }
 
@@ -41,9 +49,9 @@ export interface StagedOutcome extends SearchOutcome {
 }
 
 /** Searches an app of any size with a fixed amount of work. */
-export async function searchInStages(app: App, earlier: EarlierSearches): Promise<StagedOutcome> {
+export async function searchInStages(app: App, check: CheckProgress): Promise<StagedOutcome> {
   for (;;) {
-    const outcome = await new Stages(app, earlier).run();
+    const outcome = await new Stages(app, check).run();
     if (!app.hasImpossibleRuns) return outcome;
     app.forgetRuns();
   }
@@ -57,37 +65,35 @@ export async function searchInStages(app: App, earlier: EarlierSearches): Promis
  */
 class Stages {
   readonly #app: App;
-  readonly #earlier: EarlierSearches;
+  readonly #check: CheckProgress;
   readonly #quantities: Quantities;
   readonly #outcome = { suspects: new Map<string, Suspect>(), states: 0 };
 
-  constructor(app: App, earlier: EarlierSearches) {
+  constructor(app: App, check: CheckProgress) {
     this.#app = app;
-    this.#earlier = earlier;
+    this.#check = check;
     this.#quantities = new Quantities(app);
   }
 
   async run(): Promise<StagedOutcome> {
     const [app, quantities] = [this.#app, this.#quantities];
     app.waits = app.options.waits;
-    const first = await this.#withWork(WORK.complete * (this.#earlier.isPartial ? LEAST_SHARE : 1), () =>
-      searchCompletely(app),
-    );
+    const first = await this.#withWork('complete', () => searchCompletely(app));
     this.#include(first);
     if (this.#isStopped || !(app.dropCutOffs() || needsPauses(app) || needsDraws(app))) return first;
     app.undecided.clear();
     app.valueRounds = 0;
     const chart = new ChartSearch(app, quantities, this.#outcome.suspects);
-    await this.#withWork(WORK.chart, () => this.#searchChart(chart));
-    const model = this.#goesOn() ? await this.#withWork(WORK.model, () => this.#searchModel()) : undefined;
+    await this.#withWork('chart', () => this.#searchChart(chart));
+    const model = this.#goesOn() ? await this.#withWork('model', () => this.#searchModel()) : undefined;
     const isComplete = model !== undefined && !needsDraws(app) && this.#undecidedBuiltIns.length === 0;
-    const runs = isComplete || !this.#goesOn() ? 0 : await this.#withWork(WORK.random, () => this.#takeRuns(chart));
+    const runs = isComplete || !this.#goesOn() ? 0 : await this.#withWork('random', () => this.#takeRuns(chart));
     if (!isComplete) await this.#settleStuckRuns();
     app.dropCutOffs();
     this.#assumeUndecided();
     if (this.#isStopped) app.gaps.add('The search was cut off.');
     noteUncontrolled(app);
-    this.#earlier.isPartial ||= !isComplete && !app.hasImpossibleRuns;
+    this.#check.isPartial ||= !isComplete && !app.hasImpossibleRuns;
     const sizes = isComplete ? model.bounds : chart.grown;
     return {
       ...this.#outcome,
@@ -120,18 +126,20 @@ class Stages {
     const app = this.#app;
     const isGuessed = (suspect: Suspect) => app.offRecord(() => guessOf(app, suspect));
     app.dropCutOffs();
-    if (this.#isStopped || this.#earlier.isPartial || app.gaps.size > 0) return false;
+    if (this.#isStopped || this.#check.isPartial || app.gaps.size > 0) return false;
     return [...this.#outcome.suspects.values()].every(isGuessed);
   }
 
-  async #withWork<T>(most: number, stage: () => Promise<T>): Promise<T> {
-    const work = Math.max(LEAST_SHARE * most, Math.min(most, WORK.all - this.#earlier.spent));
+  async #withWork<T>(name: keyof typeof DEFAULT_WORK, stage: () => Promise<T>): Promise<T> {
+    const { work: limits, spent, isPartial } = this.#check;
+    const left = isPartial && name === 'complete' ? 0 : limits.all - spent;
+    const work = Math.max(LEAST_SHARE * limits[name], Math.min(limits[name], left));
     const budget = new Budget({ work, countsOverhead: true });
     const outer = this.#app.budget;
     this.#app.budget = budget;
     const result = await stage();
     this.#app.budget = outer;
-    this.#earlier.spent += budget.spent;
+    this.#check.spent += budget.spent;
     return result;
   }
 
@@ -180,7 +188,7 @@ class Stages {
     const app = this.#app;
     const trials = tryOtherValues(app, this.#outcome.suspects, forAllGuards);
     const charged = { next: () => app.budget.charge(() => trials.next()) };
-    return this.#withWork(WORK.values, () => runPaced(charged, () => app.options.onProgress?.(this.#outcome.states)));
+    return this.#withWork('values', () => runPaced(charged, () => app.options.onProgress?.(this.#outcome.states)));
   }
 
   async #searchChart(chart: ChartSearch): Promise<void> {
@@ -214,9 +222,8 @@ class Stages {
       search.findStuck();
       const { complete } = model;
       const counts = complete?.transitions === app.coverage.chart.countTaken(app.machines);
-      app.dropCutOffs();
       app.updateKeys();
-      if (counts) await this.#withWork(WORK.values, () => settleDoubts(app, search));
+      if (counts) await this.#withWork('values', () => settleDoubts(app, search));
       this.#include(search);
       if (counts) await this.#tryOtherValues(true);
       if (!this.#refresh()) return counts && !app.dropCutOffs() ? complete : undefined;

@@ -52,6 +52,9 @@ const FAKES: AppOptions = {
   },
 };
 
+/** With so little work, even a small machine goes through all stages of a check. */
+export const LITTLE_WORK = { complete: 4, chart: 3_000, values: 20_000, model: 4_000, random: 600, all: 100_000 };
+
 async function search(subject: Subject, options: AppOptions) {
   const { plan, machine } = subject;
   const given = {
@@ -60,7 +63,7 @@ async function search(subject: Subject, options: AppOptions) {
     maxStates: 200,
     ...plan.options,
   };
-  const result = await searchApp(new App(machine, { ...given, ...options }));
+  const result = await searchApp(new App(machine, { ...given, ...options }), LITTLE_WORK);
   return { ...result, verdicts: new Map(result.properties.map(({ name, verdict }) => [name, verdict])) };
 }
 
@@ -163,12 +166,14 @@ function missedStuckStates({ states, options }: Plan, oracle: Oracle): string[] 
     .map((id) => `missed: ${id} is stuck`);
 }
 
-async function check(subject: Subject, oracle: Oracle): Promise<Comparison> {
+async function check(subject: Subject, oracle: Oracle, limits: object = {}): Promise<Comparison> {
   const { plan } = subject;
   const { property, unseenIn } = stepRecorder(subject);
   const properties = [...propertiesOf(subject), ...(plan.rules.some(({ kind }) => kind === 'step') ? [property] : [])];
-  const { verdicts, failures, warnings, bounds } = await search(subject, { properties });
+  const { verdicts, failures, warnings, bounds } = await search(subject, { properties, ...limits });
   const faults = falseAlarms(plan, oracle, failures);
+  // `growing.ts` judges a verdict within bounds.
+  if (bounds.some((each) => each.startsWith('Small model'))) return { verdicts, faults };
   // No search can invert the checksum, so the check must name it as an assumption.
   if (bounds.some((each) => /^No sample makes.*checksum/.test(each))) return { verdicts, faults };
   const unseen = verdicts.get(property.name) === 'holds' && unseenIn(oracle);
@@ -181,6 +186,14 @@ async function check(subject: Subject, oracle: Oracle): Promise<Comparison> {
   if (isQuiet && verdicts.get('No state is stuck') === 'holds') faults.push(...missedStuckStates(plan, oracle));
   const error = verdicts.get('No errors are thrown') === 'holds' && oracle.violation(undefined, plan.options.maxEvents);
   return { verdicts, faults: error ? [...faults, `missed: an error in ${json(error)}`] : faults };
+}
+
+/** Runs `check` without limits, and with one rule. The violation of another rule would end it after two stages. */
+export function checkInStages(subject: Subject, oracle: Oracle): Promise<Comparison> {
+  const { rules, seed, options } = subject.plan;
+  const { maxEvents: _, ...unlimited } = options;
+  const plan = { ...subject.plan, options: unlimited, rules: rules.filter((_, at) => at === seed % rules.length) };
+  return check({ ...subject, plan }, oracle, { maxStates: undefined });
 }
 
 async function sim(given: Subject, oracle: Oracle): Promise<Comparison> {

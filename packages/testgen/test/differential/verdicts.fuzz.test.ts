@@ -2,11 +2,12 @@
 
 import { it } from 'vitest';
 import { runCampaign } from './campaign.ts';
-import { TOOLS } from './compare.ts';
+import { checkInStages, TOOLS } from './compare.ts';
 import { DATA } from './data.ts';
 import { compareDeployed } from './deployed/compare.ts';
 import { LAYOUTS, randomDeployment } from './deployed/plan.ts';
 import { NOISES, TEMPLATES } from './flows.ts';
+import { compareGrowth, randomGrowth } from './growing.ts';
 import { subjectOf } from './machine.ts';
 import { narrowPlan, READERS } from './narrow-plan.ts';
 import { type Edge, Oracle } from './oracle.ts';
@@ -63,7 +64,7 @@ it('check, sim and property agree with real runs of random machines', { tags: 'e
       10, 24, 250, 252, 271, 280, 303, 304, 316, 327, 331, 334, 343, 363, 854606746, 1221327725, 110290799, 110291592,
     ],
     runs: 24,
-    share: 0.4,
+    share: 0.3,
     required: [
       ...FEATURES,
       ...OPTIONS,
@@ -78,6 +79,32 @@ it('check, sim and property agree with real runs of random machines', { tags: 'e
     compare: compareTools,
   }),
 );
+
+it('the stages of a check without limits agree with real runs', () =>
+  runCampaign({
+    seeds: [],
+    runs: 6,
+    share: 0.15,
+    required: ['holds', 'passed', 'violated'],
+    rare: [],
+    planOf: (seed) => (seed % 3 === 0 ? narrowPlan(seed) : randomPlan(seed)),
+    async compare(plan) {
+      const subject = subjectOf(plan);
+      const { verdicts, faults } = await checkInStages(subject, await Oracle.of(subject));
+      return { faults, covered: [...verdicts.values()] };
+    },
+  }));
+
+it('a small model covers all runs within its printed bounds', () =>
+  runCampaign({
+    seeds: [],
+    runs: 15,
+    share: 0.1,
+    required: ['holds within bounds', 'violated'],
+    rare: [],
+    planOf: randomGrowth,
+    compare: compareGrowth,
+  }));
 
 const templateName = (index: number) => `template ${index}`;
 
@@ -132,7 +159,7 @@ it('check and sim agree with the runtime on random deployments', () =>
   runCampaign({
     seeds: [14, 20, 42, 71, 1096034379],
     runs: 8,
-    share: 0.3,
+    share: 0.15,
     required: [
       ...Object.keys(LAYOUTS),
       ...['holds', 'check violated', 'sim violated', 'deliver', 'lose', 'fire', 'done', 'fail'],
