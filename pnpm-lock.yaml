@@ -1133,6 +1133,10 @@ importers:
       tinyglobby:
         specifier: 'catalog:'
         version: 0.2.17
+    devDependencies:
+      xstate:
+        specifier: 'catalog:'
+        version: 5.33.3
 
   packages/kv:
     dependencies:

@@ -45,9 +45,10 @@ export function checkSupported(root: unknown, name = 'The machine'): void {
     refuseXState6(logic, what);
     if (isXState4(logic)) throw xstate4Error(`${what} is an XState v4 machine`);
     if (!isMachine(logic)) continue;
-    if (isTooOld(logic))
-      throw new SynodError('XSTATE_TOO_OLD', `${what} comes from an XState older than 5.19; run: npm install xstate@5`);
-    const sources = actionsAndInvokesOf(logic).map((part) => Object(part).src);
+    if (isTooOld(logic)) throw tooOldError(what);
+    const parts = actionsAndInvokesOf(logic);
+    if (parts.some(isOldAction)) throw tooOldError(`An action of the machine "${logic.id}"`);
+    const sources = parts.map((part) => Object(part).src);
     for (const child of [...Object.values(logic.implementations.actors), ...sources])
       if (child && typeof child === 'object') family.set(child, `A child of the machine "${logic.id}"`);
   }
@@ -70,6 +71,13 @@ function partsOf(node: AnyStateNode): readonly unknown[] {
   ];
   return [node.config.invoke, ...actions, ...Object.values(node.states).map(partsOf)].flat();
 }
+
+const tooOldError = (what: string): SynodError =>
+  new SynodError('XSTATE_TOO_OLD', `${what} comes from an XState older than 5.19; run: npm install xstate@5`);
+
+/** XState 5.19 renamed these built-in actions, so Synod would take them for the app's own. */
+const isOldAction = (action: unknown): boolean =>
+  typeof action === 'function' && ['xsnapshot.sendTo', 'snapshot.spawnChild'].includes(Object(action).type);
 
 const tooOld = new WeakMap<object, boolean>();
 

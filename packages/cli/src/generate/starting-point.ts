@@ -1,12 +1,12 @@
+import { loadExportBesideMachine } from '@synod/files/internal/modules';
 import { readJson } from '@synod/files/internal';
 import type { GenerateOptions } from '@synod/testgen';
-import { loadExport } from '@synod/testgen/internal';
 
 /** Loads what `--from` names, from a JSON file or a module. The search validates it. */
 export async function loadStartingPoint(reference: string | undefined): Promise<Pick<GenerateOptions, 'from'>> {
   if (reference === undefined) return {};
   const from = /\.jsonc?$/i.test(reference)
     ? readJson(reference, 'starting point', 'START_INVALID', (value) => value)
-    : await loadExport(reference);
+    : await loadExportBesideMachine(reference);
   return { from: (from ?? null) as NonNullable<GenerateOptions['from']> };
 }

@@ -1,4 +1,4 @@
-import type { Protocol, Specification } from '@synod/protocol';
+import { type Protocol, type Specification, SynodError } from '@synod/protocol';
 import { isProtocol } from '@synod/protocol/internal/define';
 import { isMachine } from '@synod/statechart/internal';
 import { usageError } from '@synod/terminal/options';
@@ -39,7 +39,12 @@ async function machineOf(name: string): Promise<ValidationTarget | ValidationTar
     );
   const { name: wanted, file } = referenceOf(name);
   const judged = judgedOf(wanted === undefined ? await protocolOf(file) : await loadExport(name));
-  return judged ?? judgedMachine((await loadMachine(name)).machine);
+  if (judged) return judged;
+  const { machine, oldXStateImports } = await loadMachine(name);
+  // A trace follows the rules of the XState that recorded it.
+  if (oldXStateImports)
+    throw new SynodError('XSTATE_TOO_OLD', `${name} uses an XState older than 5.19; run: npm install xstate@5`);
+  return judgedMachine(machine);
 }
 
 /** A specification or protocol takes precedence over a machine in the same module. */

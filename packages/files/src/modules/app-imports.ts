@@ -1,4 +1,4 @@
-// The imports of an app's modules pass through here, so that a package that Node cannot load gets a stand-in.
+// The imports of an app's modules pass through here, which replaces an old XState and what Node cannot load.
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { isBuiltin } from 'node:module';
 import { join, normalize } from 'node:path';
@@ -9,6 +9,8 @@ import type { Jiti } from 'jiti';
 import { type AliasRunner, aliasesFor } from './aliases.ts';
 import { mayNeedDom } from './dom.ts';
 import { isLibrary, originOf } from './failure.ts';
+import { findsOldXState, importOwnXState, oldXStateVersionOf } from './old-xstate.ts';
+import { reexportableStandIn, withReexportedNames } from './reexports.ts';
 
 /** A package or a global that was replaced. */
 export interface StandIn {
@@ -24,6 +26,8 @@ export interface ModuleRecord {
   readonly standIns: Map<string, StandIn>;
   /** The runners whose aliases have changed an import. */
   readonly runners: Set<AliasRunner>;
+  /** The installed version for each import that got Synod's XState instead. */
+  readonly oldXState: Map<string, string>;
 }
 
 const records = new Map<string, ModuleRecord>();
@@ -36,10 +40,17 @@ export function forgetAppImports(): void {
 }
 
 export function recordOf(file: string): ModuleRecord {
-  const record = records.get(normalize(file)) ?? { imports: new Set(), standIns: new Map(), runners: new Set() };
+  const record = records.get(normalize(file)) ?? {
+    imports: new Set(),
+    standIns: new Map(),
+    runners: new Set(),
+    oldXState: new Map(),
+  };
   records.set(normalize(file), record);
   return record;
 }
+
+export const hasReplacedXState = (): boolean => [...records.values()].some(({ oldXState }) => oldXState.size > 0);
 
 /** The virtual module that has `importsFor`. */
 export const APP_IMPORTS = 'synod:app-imports';
@@ -66,7 +77,13 @@ export function importsFor(root: Jiti, own: Jiti, file: string, globals: readonl
     const path = unlessThrown(() => (isAsync ? fileURLToPath(own.esmResolve(specifier)) : own.resolve(specifier)));
     if (path !== undefined && !isLibrary(path)) {
       record.imports.add(normalize(path));
-      return compiledForAliases(own, path, isAsync) ?? asUsual();
+      const loaded = compiledForImports(own, path, isAsync, true) ?? asUsual();
+      return isAsync ? Promise.resolve(loaded).then(withReexportedNames) : withReexportedNames(loaded);
+    }
+    const oldVersion = path && !/^(\.|\/|#|\w+:)/.test(specifier) && oldXStateVersionOf(path);
+    if (oldVersion) {
+      record.oldXState.set(specifier, oldVersion);
+      return importOwnXState(specifier);
     }
     const name = specifier.replace(/^file:.*\/node_modules\//, '');
     if (NEVER_REPLACED.test(name) || (path === undefined && !isForOtherPlatform(own, specifier))) return asUsual();
@@ -76,7 +93,7 @@ export function importsFor(root: Jiti, own: Jiti, file: string, globals: readonl
       const origin = originOf(error);
       if (mayNeedDom(file, error) || (path && origin && !isLibrary(origin))) throw error;
       const reason = path ? reasonOf(error) : 'it has no module for Node';
-      const standIn = failed.get(key) ?? { name, reason, value: packageStandIn(name) };
+      const standIn = failed.get(key) ?? { name, reason, value: reexportableStandIn(name) };
       failed.set(key, standIn);
       record.standIns.set(specifier, standIn);
       return standIn.value;
@@ -111,9 +128,10 @@ function reasonOf(error: unknown): string {
   return line.startsWith('ParseError') ? 'it has syntax that Node cannot read' : line.trim();
 }
 
-/** Compiles JavaScript that Node would load without the project's aliases. Undefined for other modules. */
-export function compiledForAliases(jiti: Jiti, path: string, isAsync: boolean): unknown {
-  if (!/\.[cm]?js$/.test(path) || isLibrary(path) || aliasesFor(path).length === 0) return undefined;
+/** Compiles JavaScript that Node would load without aliases, or with an app's old XState. Otherwise undefined. */
+export function compiledForImports(jiti: Jiti, path: string, isAsync: boolean, isOfApp: boolean): unknown {
+  if (!/\.[cm]?js$/.test(path) || isLibrary(path)) return undefined;
+  if (aliasesFor(path).length === 0 && !(isOfApp && findsOldXState(path))) return undefined;
   const filename = jiti.resolve(path);
   if (jiti.cache[filename]) return isAsync ? jiti.import(filename) : jiti(filename);
   return jiti.evalModule(readFileSync(path, 'utf8'), { filename, async: isAsync, forceTranspile: true });

@@ -2,11 +2,12 @@ import { realpathSync } from 'node:fs';
 import { isSynodError, SynodError } from '@synod/protocol';
 import { unlessThrown } from '@synod/statechart/internal';
 import { mayHaveAliases, readAliases, unreadConfigsOf } from './aliases.ts';
-import { type ModuleRecord, recordOf } from './app-imports.ts';
+import { hasReplacedXState, type ModuleRecord, recordOf } from './app-imports.ts';
 import { asApp, importCompiled } from './compiler.ts';
 import { missingGlobalOf } from './dom.ts';
 import { originOf } from './failure.ts';
-import { exportOf, loadWithKnownAliases, type ModuleExports } from './module.ts';
+import { exportOf, loadExport, loadWithKnownAliases, type ModuleExports } from './module.ts';
+import { ownXStateVersion } from './old-xstate.ts';
 import { referenceOf } from './reference.ts';
 
 /** The globals that test runners give to mocks, and that Metro gives to an app. */
@@ -52,6 +53,15 @@ export async function loadCompanionExport(text: string): Promise<unknown> {
   return exportOf(await loadCompanion(reference.file), reference);
 }
 
+/** As `loadExport`, for code that may run a loaded machine, and so needs the same XState. */
+export const loadExportBesideMachine = (text: string): Promise<unknown> =>
+  hasReplacedXState() ? loadCompanionExport(text) : loadExport(text);
+
+/** Returns the versions of XState that Synod's own has replaced in a loaded module. */
+export const replacedXStateOf = (file: string): readonly string[] => [
+  ...new Set([...appModulesOf(file).values()].flatMap(({ oldXState }) => [...oldXState.values()])),
+];
+
 /** Returns the app's own modules that a loaded module consists of. The first is the module itself. */
 export function appModulesOf(file: string): ReadonlyMap<string, ModuleRecord> {
   const files = new Set([file, ...companions].map((each) => unlessThrown(() => realpathSync(each)) ?? each));
@@ -63,6 +73,10 @@ export function appModulesOf(file: string): ReadonlyMap<string, ModuleRecord> {
 export function loadingAssumptionsOf(file: string): readonly { title: string; names: readonly string[] }[] {
   const standIns = [...appModulesOf(file).values()].flatMap((each) => [...each.standIns.values()]);
   return [
+    {
+      title: "Run with Synod's XState",
+      names: replacedXStateOf(file).map((version) => `${ownXStateVersion()} instead of the installed ${version}`),
+    },
     {
       title: 'Replaced by stand-ins that do nothing',
       names: [...new Set(standIns.map(({ name, reason }) => `${name} (${reason})`))],

@@ -4,7 +4,7 @@ import { createJiti, type Jiti, type TransformOptions } from 'jiti';
 import { aliasesFor, isViteConfig } from './aliases.ts';
 import {
   APP_IMPORTS,
-  compiledForAliases,
+  compiledForImports,
   forgetUnfinished,
   importsFor,
   recordOf,
@@ -88,8 +88,9 @@ export async function asApp<T>(load: () => Promise<T>): Promise<T> {
   }
 }
 
-/** Imports JavaScript with its project's aliases. Undefined if it has none. */
-export const importAliased = (file: string) => compiledForAliases(compiler, file, true) as Promise<object> | undefined;
+/** Imports JavaScript with its project's aliases, or with Synod's XState. Undefined if it needs neither. */
+export const importAliased = (file: string) =>
+  compiledForImports(compiler, file, true, isLoadingApp()) as Promise<object> | undefined;
 
 /** The compiled code of such a module changes with the files that exist. */
 const hasGlob = ({ source }: CompileRequest): boolean => /\bimport\.meta\s*\.glob\b/.test(source);

@@ -7,8 +7,10 @@ export {
   loadAppModule,
   loadCompanion,
   loadCompanionExport,
+  loadExportBesideMachine,
   loadingAssumptionsOf,
   readAppAliases,
+  replacedXStateOf,
   withLoadingNotes,
 } from './app-module.ts';
 export {
@@ -24,5 +26,6 @@ export { installDom, installDomFor, isDomInstalled, missingGlobalAdvice, withDom
 export { describeUserCause, isLibrary, userPlaceOf, withUserCause } from './failure.ts';
 export { forgetModules } from './forget.ts';
 export { exportOf, loadExport, loadModule, loadWithVariable, type ModuleExports } from './module.ts';
+export { ownXStateSpecifier } from './old-xstate.ts';
 export { type ExportReference, referenceOf, referenceText } from './reference.ts';
 export { type FileSyntax, isEsModule, syntaxOfFile } from './syntax.ts';

@@ -1,7 +1,7 @@
 import { createRequire } from 'node:module';
 import { isAbsolute } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { loadModule } from '@synod/files/internal/modules';
+import { loadModule, replacedXStateOf } from '@synod/files/internal/modules';
 import { isSynodError, type Specification, SynodError } from '@synod/protocol';
 import { describeError, refuseXState6 } from '@synod/statechart/internal';
 
@@ -15,12 +15,19 @@ export interface SpecificationReference {
 
 /**
  * Loads a specification from the module's export `specification`. The module may be TypeScript.
- * @throws SynodError `SPECIFICATION_NOT_FOUND`, `MACHINE_V6`.
+ * @throws SynodError `SPECIFICATION_NOT_FOUND`, `MACHINE_V6`, `XSTATE_TOO_OLD`.
  */
 export async function loadSpecification(reference: SpecificationReference): Promise<Specification> {
   const { module } = reference;
   const exports = await loaded(reference);
   const { specification } = exports as { readonly specification?: Specification };
+  // A command loads a module as a machine first. A protocol cannot run with the XState that it got there.
+  const [old] = specification ? replacedXStateOf(resolveModuleFile(reference)) : [];
+  if (old)
+    throw new SynodError(
+      'XSTATE_TOO_OLD',
+      `${module} uses XState ${old}, which is older than 5.19; run: npm install xstate@5`,
+    );
   if (specification?.roles && specification.simulations) return specification;
   for (const [name, value] of Object.entries(exports)) refuseXState6(value, `${name} of ${module}`);
   throw notFound(

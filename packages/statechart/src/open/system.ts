@@ -2,7 +2,7 @@ import type { AnyActorLogic, AnyActorScope, AnyStateMachine, EventObject, Snapsh
 import { transitionRefs } from '../chart.ts';
 import { isSynodError, SynodError } from '../errors.ts';
 import { takenTransitionsOf } from '../inspection.ts';
-import { refuseXState6 } from '../supported.ts';
+import { checkSupported } from '../supported.ts';
 import { createActor } from '../xstate.ts';
 import { type DecisionCall, reportEnqueueCalls } from './decisions.ts';
 import type { ThrownGuardError } from './failures.ts';
@@ -79,7 +79,7 @@ export class PureActorSystem implements SharedStepState<StepExecution> {
     _relay: (_: PureActorRef, target: PureActorRef, event: EventObject) => this.current.relay(target, event),
     _sendInspectionEvent: (inspection: Inspection) => {
       if (inspection.type === '@xstate.actor') {
-        refuseXState6(inspection.actorRef.logic, 'The logic of a child');
+        checkSupported(inspection.actorRef.logic, 'The logic of a child');
         this.current.adopt(inspection.actorRef);
       } else if (inspection.type === '@xstate.microstep') {
         this.wholeApp?.onEvent?.(inspection.actorRef, inspection.event);

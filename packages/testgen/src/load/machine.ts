@@ -4,7 +4,7 @@ import {
   isDomInstalled,
   loadAppModule,
   loadCompanion,
-  loadExport,
+  loadExportBesideMachine,
   loadWithVariable,
   type ModuleExports,
   referenceOf,
@@ -49,6 +49,8 @@ export interface LoadedMachine {
   readonly aliasedBy?: readonly ('vitest' | 'jest')[];
   /** Whether a global of a runner or a bundler got a stand-in. */
   readonly lacksGlobals?: boolean;
+  /** The imports of an XState older than 5.19, which got Synod's XState instead. */
+  readonly oldXStateImports?: readonly string[];
   /** How the machine was made from the export, if that is not the machine itself. */
   readonly recipe?: MachineRecipe;
 }
@@ -93,12 +95,16 @@ export async function loadMachine(from: string | URL, args?: readonly unknown[])
   });
 }
 
-function replacementsIn(file: string): Pick<LoadedMachine, 'standIns' | 'aliasedBy' | 'lacksGlobals'> {
+function replacementsIn(
+  file: string,
+): Pick<LoadedMachine, 'standIns' | 'aliasedBy' | 'lacksGlobals' | 'oldXStateImports'> {
   const modules = [...appModulesOf(file).values()];
   const all = modules.flatMap((each) => [...each.standIns.values()]);
   const standIns = [...new Set(all.filter(({ isGlobal }) => !isGlobal).map(({ name }) => name))].sort();
   const aliasedBy = [...new Set(modules.flatMap(({ runners }) => [...runners]))];
+  const oldXStateImports = [...new Set(modules.flatMap(({ oldXState }) => [...oldXState.keys()]))].sort();
   return {
+    ...(oldXStateImports.length > 0 && { oldXStateImports }),
     ...(standIns.length > 0 && { standIns }),
     ...(aliasedBy.length > 0 && { aliasedBy }),
     ...(all.some(({ isGlobal }) => isGlobal) && { lacksGlobals: true }),
@@ -113,7 +119,7 @@ export async function loadSetup(from: string | URL): Promise<void> {
 
 /** Loads an adapter from a path or URL. @throws SynodError as `loadExport`, and `ADAPTER_INCOMPLETE`. */
 export async function loadAdapter(from: string | URL): Promise<AnyAdapter<unknown>> {
-  const adapter = await loadExport(referenceText(from));
+  const adapter = await loadExportBesideMachine(referenceText(from));
   if (typeof adapter === 'function') return adapter as AnyAdapter<unknown>;
   throw new SynodError(
     'ADAPTER_INCOMPLETE',

@@ -100,10 +100,14 @@ export class ModuleSyntax {
 
   /** The project's files that the module exports with `export *`, for which the compiler loops over their keys. */
   reexportedFiles(): readonly string[] {
+    return this.reexportedNamespaces().flatMap((node) => this.importOf(node)?.file ?? []);
+  }
+
+  /** Returns the imported module of each `export *`. */
+  reexportedNamespaces(): readonly AnyNode[] {
     return this.nodes.flatMap((node) => {
       const isLoop = node.type === 'CallExpression' && dottedNameOf(node.callee) === 'Object.keys';
-      const imported = isLoop ? this.importOf(node.arguments[0]) : undefined;
-      return (imported?.name === '*' && imported.file) || [];
+      return isLoop ? node.arguments.filter((each) => this.importOf(each)?.name === '*') : [];
     });
   }
 

@@ -73,6 +73,12 @@ export class StandInFlow {
       if (syntax.exports.has(name)) visits.push(...definitionsOf(syntax, name, use));
       else for (const other of syntax.reexportedFiles()) files.add(other);
     }
+    const modules = [...files].flatMap((each) => this.#modules.get(each) ?? []);
+    if (modules.some(({ exports }) => exports.has(name))) return visits;
+    // The name may come from `export *` of a package.
+    for (const syntax of modules)
+      for (const node of syntax.reexportedNamespaces())
+        if (!syntax.importOf(node)?.file) visits.push([syntax, node, use]);
     return visits;
   }
 }

@@ -21,7 +21,7 @@ export interface WrittenFile {
 }
 
 const OPTIONS = `adapter cases command empty file language model previous runner setup tsconfigs inVirtualTime
-  isLocal module name needsDom recipe role standIns aliasedBy lacksGlobals`;
+  isLocal module name needsDom recipe role standIns aliasedBy lacksGlobals oldXStateImports`;
 
 /** Formats tests as a readable file for a test runner. The output is deterministic. */
 export function writeTests(contents: FileContents, options: FileOptions): WrittenFile {

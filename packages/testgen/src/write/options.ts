@@ -22,6 +22,8 @@ export interface MachineImport {
   readonly aliasedBy?: readonly ('vitest' | 'jest')[];
   /** Whether a global of a runner or a bundler got a stand-in. */
   readonly lacksGlobals?: boolean;
+  /** The imports of an XState older than 5.19, which got Synod's XState instead. */
+  readonly oldXStateImports?: readonly string[];
   /** How the machine is made from the export, if that is not the machine itself. */
   readonly recipe?: MachineRecipe;
 }

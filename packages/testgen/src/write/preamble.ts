@@ -1,4 +1,4 @@
-import { type FileSyntax, isEsModule, syntaxOfFile } from '@synod/files/internal/modules';
+import { type FileSyntax, isEsModule, ownXStateSpecifier, syntaxOfFile } from '@synod/files/internal/modules';
 import { isIdentifier, stringLiteral } from '@synod/protocol/internal/values';
 import { formatImports, type ImportClause, importing } from './imports.ts';
 import type { ExportedOptions, FileOptions, MachineImport } from './options.ts';
@@ -118,7 +118,9 @@ export class FilePreamble {
   }
 
   #customAdapter({ module, name }: NonNullable<FileOptions['adapter']>): void {
-    const { model } = this.#options;
+    const { model, oldXStateImports } = this.#options;
+    // The adapter may import the machine's module, which would then keep the old XState.
+    const loaded = model === 'import' && oldXStateImports?.length ? this.#machine() : undefined;
     const local = model ? 'system' : 'adapter';
     if (this.#options.runner === 'node' && !/\.[cm]?js$/i.test(module))
       this.statements.push(
@@ -126,7 +128,7 @@ export class FilePreamble {
       );
     else this.#import(module, name, local);
     if (!model) return;
-    const tied = model === 'import' ? this.#machine() : this.#source.setting(model, 'states', 0, 35);
+    const tied = model === 'import' ? (loaded ?? this.#machine()) : this.#source.setting(model, 'states', 0, 35);
     this.statements.push(`const adapter = ${this.#call('forModel', `system, ${tied}`)};\n`);
   }
 
@@ -173,7 +175,8 @@ export class FilePreamble {
     }
     const local = this.#export();
     const made = args ? `${recipe?.isAsync ? 'await ' : ''}${this.#call('callFactory', `${local}, ${args}`)}` : local;
-    return recipe ? this.#call('toMachine', made) : made;
+    // The types of an old XState do not fit those of Synod's.
+    return recipe || this.#options.oldXStateImports?.length ? this.#call('toMachine', made) : made;
   }
 
   /** Lets the runner import the machine's module. Returns the local name of the export. */
@@ -187,6 +190,7 @@ export class FilePreamble {
       this.statements.push(`// Empty in these tests, whatever a bundler makes of them.\n${mocks.join('')}`);
     }
     this.#mockPackages();
+    this.#mockXState();
     const local = TAKEN.test(name) ? 'machine' : name;
     if (inVirtualTime) this.statements.push('// The module uses dates, the clock or random numbers as it is loaded.');
     if (inVirtualTime || needsDom) {
@@ -195,6 +199,22 @@ export class FilePreamble {
       this.statements.push(this.importing(module, (path) => `const { ${named} } = await ${load(path)};\n`));
     } else this.#import(module, name, local);
     return local;
+  }
+
+  /** Gives Jest the XState that Synod imports. */
+  #mockXState(): void {
+    const { oldXStateImports = [] } = this.#options;
+    if (oldXStateImports.length === 0) return;
+    this.fromRunner.push('jest');
+    const mocks = oldXStateImports.flatMap((name) => [
+      `jest.mock(${stringLiteral(name)}, () => {`,
+      "  const synod = require('node:module').createRequire(require.resolve('@synod/testgen/play'));",
+      `  return jest.requireActual(synod.resolve(${stringLiteral(ownXStateSpecifier(name))}));`,
+      '});',
+    ]);
+    this.statements.push(
+      `// The installed XState is older than 5.19, so these tests use Synod's.\n${mocks.join('\n')}\n`,
+    );
   }
 
   /** Gives Jest the stand-ins. It moves these calls above the imports. */
@@ -231,9 +251,10 @@ function needsLoader(options: FileOptions): boolean {
   );
 }
 
-/** Whether the app's modules need stand-ins or aliases from Synod's loader. Jest cannot run that as CommonJS. */
+/** Whether the app's modules need stand-ins, aliases or XState from Synod's loader. Jest cannot run that as CommonJS. */
 export function needsReplacements(options: Omit<FileOptions, 'cases'>): boolean {
   const { runner = 'vitest', file = 'test.js', standIns = [], aliasedBy = [], lacksGlobals } = options;
   if (runner === 'jest' && !isEsModule(file)) return false;
+  if (options.oldXStateImports?.length) return true;
   return lacksGlobals || standIns.length > 0 || aliasedBy.some((each) => each !== runner);
 }

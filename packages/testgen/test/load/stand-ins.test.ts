@@ -95,6 +95,22 @@ describe('a violation', () => {
     expect(warnings.map(({ message }) => message).join()).toContain('the stand-in for kit');
   });
 
+  it.each([
+    ["Os.OS !== 'ios'", true],
+    ['!isIos', true],
+    ['limit === 3', false],
+  ])('is a guess only for the names that export * takes from a stand-in: %s', async (test, isGuess) => {
+    const head = "import { limit, Platform as Os } from './all'; const isIos = Os.OS === 'ios';";
+    const { failures, warnings } = await search({
+      'm.ts': moduleOf(guarded(test), head),
+      'all.ts': "export * from './native'; export * from './limit';",
+      'native.ts': "export * from 'kit';",
+      'limit.ts': 'export const limit = 3;',
+    });
+    expect(failures).toHaveLength(isGuess ? 0 : 1);
+    expect(warnings.some(({ message }) => message.includes('the stand-in for kit'))).toBe(isGuess);
+  });
+
   it('is certain if only other code uses the stand-in', async () => {
     const config = `invoke: { src: load, onError: {} }, entry: () => vibrate(),
       on: { ASK: { guard: () => Platform.isTV }, GO: { ${CRASH} } }`;
