@@ -50,14 +50,20 @@ it.each(['4.18.0', '5.19.0', '6.0.0'])('XState %s is not replaced', async (versi
   await expect(search(project(files, version), 'm.ts')).rejects.toMatchObject({ code: 'XSTATE_TOO_OLD' });
 });
 
-it.each([
-  'child',
-  'createMachine({ invoke: { src: child } })',
-  'createMachine({ entry: tell })',
-  'createMachine({ on: { GO: { actions: assign({ ref: ({ spawn }) => spawn(child) }) } } })',
-])('what a package made with the old XState is refused: %s', async (machine) => {
-  const source = `import { assign, createMachine } from 'xstate'; import { child, tell } from 'kit'; export default ${machine};`;
-  await expect(search(project({ 'm.ts': source }), 'm.ts')).rejects.toMatchObject({ code: 'XSTATE_TOO_OLD' });
+it.each(['child', 'createMachine({ invoke: { src: child } })', 'createMachine({ entry: tell })'])(
+  'what a package made with the old XState is refused: %s',
+  async (machine) => {
+    const source = `import { createMachine } from 'xstate'; import { child, tell } from 'kit'; export default ${machine};`;
+    await expect(search(project({ 'm.ts': source }), 'm.ts')).rejects.toMatchObject({ code: 'XSTATE_TOO_OLD' });
+  },
+);
+
+it('a step that spawns a machine of the old XState leaves the verdict unknown', async () => {
+  const source = `import { assign, createMachine } from 'xstate'; import { child } from 'kit';
+export default createMachine({ on: { STAY: {}, GO: { actions: assign({ ref: ({ spawn }) => spawn(child) }) } } });`;
+  const { verdict, gaps } = await search(project({ 'm.ts': source }), 'm.ts');
+  expect(verdict).toBe('unknown');
+  expect(gaps.join()).toContain('older than 5.19');
 });
 
 it("generated tests run with Synod's XState", { timeout: 120_000 }, () => {

@@ -1,5 +1,5 @@
-import { loadExportBesideMachine } from '@synod/files/internal/modules';
 import { readJson } from '@synod/files/internal';
+import { loadExportBesideMachine } from '@synod/files/internal/modules';
 import type { GenerateOptions } from '@synod/testgen';
 
 /** Loads what `--from` names, from a JSON file or a module. The search validates it. */
