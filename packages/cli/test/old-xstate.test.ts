@@ -73,6 +73,8 @@ it("generated tests run with Synod's XState", { timeout: 120_000 }, () => {
   const synod = (line: string) => node(SYNOD, ...line.split(' '));
   expect(synod('generate bell.ts --out bell.test.ts').stderr).toMatch(ASSUMPTION);
   expect(synod('check bell.ts --save run.json').stdout).toMatch(ASSUMPTION);
+  expect(synod('property bell.ts --runs 1 --no-save').stderr).toMatch(ASSUMPTION);
+  expect(synod('replay run.json').stderr).toMatch(ASSUMPTION);
   synod('replay run.json --as-test race.test.ts');
   const { testResults } = JSON.parse(node(join(MODULES, 'vitest/vitest.mjs'), 'run', '--reporter=json').stdout);
   const resultOf = (file: string) => testResults.find(({ name }: { name: string }) => name.endsWith(file));

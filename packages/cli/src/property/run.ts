@@ -1,5 +1,6 @@
 import { randomInt } from 'node:crypto';
 import { relative, resolve } from 'node:path';
+import { describeLoading } from '@synod/files/internal/modules';
 import { forTerminal } from '@synod/terminal/escape';
 import { interruptible } from '@synod/terminal/interrupt';
 import { countWithNoun, formatCount, type Output, shellQuote } from '@synod/terminal/output';
@@ -33,6 +34,7 @@ export async function runProperty(machine: string, options: PropertyCommandOptio
   const seed = options.seed ?? randomInt(LARGEST_SEED);
   const source = await loadPropertySource(machine, seed, options);
   warnOfEffects(source, output);
+  for (const note of describeLoading(source.subjects.module)) output.remark(forTerminal(note));
   const { length, real = false, errors, path, adapter, deadline } = options;
   const runs = options.runs ?? (adapter === undefined ? 100 : defaultAdapterRuns(source.subject, options.clients));
   output.remark(`${forTerminal(source.subject.machine.id)}: ${runs} runs of at most ${length} steps, seed ${seed}`);

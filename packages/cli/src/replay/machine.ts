@@ -1,3 +1,4 @@
+import { describeLoading } from '@synod/files/internal/modules';
 import { forTerminal } from '@synod/terminal/escape';
 import { EXIT, failureLine, type Output, successLine } from '@synod/terminal/output';
 import {
@@ -23,10 +24,11 @@ export interface MachineReplayFlags {
 
 /** Takes the saved run of a machine again, and prints the result. Returns whether the run repeats. */
 export async function replayMachineRun(
-  { file, subject, options, search, walk }: MachineRun,
+  { file, subject, subjects, options, search, walk }: MachineRun,
   { adapter = file.adapter, deadline }: MachineReplayFlags,
   output: Output,
 ): Promise<boolean> {
+  for (const note of describeLoading(subjects.module)) output.remark(forTerminal(note));
   if (file.command === 'property') {
     const limit = deadline === undefined ? {} : { deadlineMs: deadline };
     const report = (replayed: PropertyReplayed) => {

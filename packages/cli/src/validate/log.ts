@@ -1,4 +1,5 @@
 import { readJson } from '@synod/files/internal';
+import { describeLoading } from '@synod/files/internal/modules';
 import { exceededJsonLimit } from '@synod/files/internal/text';
 import { isSynodError, SynodError } from '@synod/protocol';
 import { forTerminal } from '@synod/terminal/escape';
@@ -45,6 +46,7 @@ export async function judgeLog(files: readonly string[], options: LogFileOptions
     throw usageError('A log is validated against exactly one machine; give it once with --machine MODULE#EXPORT.');
   const mapping = await mappingOf(options.map);
   const source = await loadMachineSource(machine, { ...options, seed: 0 });
+  for (const note of describeLoading(source.subjects.module)) output.remark(forTerminal(note));
   const validator = new LogValidator(source.subject, source.payloads, { infer: options.infer });
   return interruptible(async (signal) => {
     const status = createStatusLine(output);
