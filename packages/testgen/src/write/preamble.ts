@@ -251,7 +251,7 @@ function needsLoader(options: FileOptions): boolean {
   );
 }
 
-/** Whether the app's modules need stand-ins, aliases or XState from Synod's loader. Jest cannot run that as CommonJS. */
+/** Whether the app needs stand-ins, aliases or XState from Synod's loader. Jest cannot run that as CommonJS. */
 export function needsReplacements(options: Omit<FileOptions, 'cases'>): boolean {
   const { runner = 'vitest', file = 'test.js', standIns = [], aliasedBy = [], lacksGlobals } = options;
   if (runner === 'jest' && !isEsModule(file)) return false;
