@@ -27,6 +27,7 @@ import { guessOfStandIn } from './package-stand-ins.ts';
 import { errorAtEndOf, isDeliberate, refusalIn } from './refusals.ts';
 import type { AppFailure } from './result.ts';
 import type { Guess, Suspect } from './search.ts';
+import { guessOfService, missingServiceIn } from './services.ts';
 import { missingActorIn, standInStateIn } from './stand-ins.ts';
 import type { AppState, AppTransition } from './state.ts';
 import { casesKeyOfActor } from './step-payload.ts';
@@ -53,7 +54,8 @@ export function guessOf(app: App, suspect: Suspect): Guess | undefined {
   const { kind } = suspect.violation;
   // XState delivers an event for a missing actor to its sender, which may loop or have stopped.
   const missing = ['error', 'loop', 'stopped'].includes(kind) && !suspect.isStuck && missingActorIn(app, suspect, run);
-  return missing || (kind === 'error' && guessOfError(app, suspect, run)) || emptyIdIn(app, run);
+  const guess = missing || (kind === 'error' && guessOfError(app, suspect, run)) || emptyIdIn(app, run);
+  return guess ?? guessOfService(app, suspect, run);
 }
 
 export function emptyIdIn(app: App, run: TakenRun): Guess | undefined {
@@ -70,6 +72,8 @@ function guessOfError(app: App, suspect: Suspect, run: TakenRun): Guess | undefi
   const unset = unsetVariableIn(app, run, message);
   if (unset)
     return { text: `"${unset}" still empty, which the app may fill; fill it before the check, as with --setup` };
+  const service = missingServiceIn(app, suspect, run);
+  if (service) return service;
   const isOnPurpose = isDeliberate(app, run);
   const guess =
     guessOfValue(app, suspect, run, isOnPurpose) ?? standInStateIn(app, run, message) ?? missingActionIn(app, run);

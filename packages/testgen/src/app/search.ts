@@ -32,6 +32,8 @@ export interface Guess {
   readonly repair?: { readonly cases: string; apply(value: unknown, state: AppState): readonly unknown[] };
   /** Whether it is an assumption, and no gap, if the machine cannot go on without the guess. */
   readonly isAssumed?: boolean;
+  /** Names the service to which the repair gives a stand-in. */
+  readonly service?: string;
   /** The choice to leave out. */
   readonly choice?: AppStep | { readonly input: unknown };
 }

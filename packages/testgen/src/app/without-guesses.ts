@@ -57,7 +57,10 @@ export async function settleGuesses(
     app.coverage.include(other.coverage, app.machines);
   }
   if (app.gaps.size === 0) for (const gap of gaps) app.gaps.add(gap);
-  const blocked = [...avoided.values()].filter(({ repair }) => repair && !passed.has(repair.cases));
+  // A stand-in has only one result, so the runs with it are not all runs.
+  const blocked = [...avoided.values()].filter(
+    ({ repair, service }) => service || (repair && !passed.has(repair.cases)),
+  );
   for (const { text } of avoided.values())
     app.assumptions.add('values', 'Guesses that were left out', text.split(';')[0]);
   return { suspects, states, runs, depth: covered, unavoidable: [...open, ...blocked], repeated };
@@ -71,8 +74,9 @@ export function noteUnavoidable(app: App, guesses: readonly Guess[]): boolean {
   const { states, transitions } = app.coverage.chart.summary(app.machines).reached;
   const missesMost = 2 * states.reached < states.total;
   const mayPass = !app.options.seeds && !isCompleteDemanded(app.options) && transitions.reached > 0;
-  for (const { text, isAssumed } of guesses)
+  for (const { text, isAssumed, service } of guesses)
     if (missesMost || !(isAssumed || mayPass)) app.gaps.add(`The machine fails with ${text}.`);
+    else if (service) app.assumptions.add('outer', 'Services that got a stand-in', service);
     else app.assumptions.add('values', 'Runs end where the machine fails with', text.replace(/; (.*)/, ' ($1)'));
   return guesses.some(({ isAssumed }) => !isAssumed);
 }

@@ -10,7 +10,7 @@ export interface FunctionStub {
   readonly except: Readonly<Record<string, unknown>> | undefined;
 }
 
-/** The strings that each stub received as its first argument. */
+/** The strings that each called stub received as its first argument. */
 export type StubCalls = ReadonlyMap<FunctionStub, ReadonlySet<string>>;
 
 const byResult = new Map<string, FunctionStub>();
@@ -24,8 +24,9 @@ const recording = new ScopedValue<Map<FunctionStub, Set<string>>>();
 export function returns(result?: unknown, except?: FunctionStub['except']): FunctionStub {
   const key = canonical([result, except]);
   const answer = (first?: unknown): unknown => {
+    const texts = recording.current && entryOf(recording.current, stub, () => new Set());
     if (typeof first !== 'string') return deepCopy(result);
-    if (recording.current) entryOf(recording.current, stub, () => new Set()).add(first);
+    texts?.add(first);
     return deepCopy(except && Object.hasOwn(except, first) ? except[first] : result);
   };
   const stub: FunctionStub = byResult.get(key) ?? Object.assign(answer, { result, except });
