@@ -225,7 +225,8 @@ describe('built-in checks', () => {
       context: ({ input }) => ({ library: (input as { library: never }).library }),
       on: { GO: { actions: assign(({ context }) => seal(Object(context.library))) } },
     });
-    expect(await kindsOf(machine)).toEqual([expect.stringContaining('inferred input')]);
+    expect((await searchMachine(machine)).verdict).toBe('passed');
+    expect(await kindsOf(machine, { complete: true })).toEqual([expect.stringContaining('inferred input')]);
     expect(await kindsOf(machine, { cases: { inputs: [{ library: {} }] } })).toEqual(['error']);
   });
 
