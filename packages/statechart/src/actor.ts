@@ -106,6 +106,9 @@ export class ActorStandIn extends StandIn {
   }
 }
 
+/** The field by which an app's own code can reach an actor's parent. */
+export const PARENT_FIELD = '_parent';
+
 /** The parent of an actor; undefined for an actor that the application started, or that is tested alone. */
 export const parentOf = (ref: AnyActorRef): AnyActorRef | undefined =>
   (ref._parent as unknown) instanceof ParentStandIn ? undefined : ref._parent;

@@ -8,6 +8,7 @@ export {
   nameUnnamed,
   PARENT,
   ParentStandIn,
+  PARENT_FIELD,
   parentOf,
   pathOf,
   StandIn,

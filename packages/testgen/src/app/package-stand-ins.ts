@@ -1,5 +1,11 @@
 import { appModulesOf, loadingAssumptionsOf } from '@synod/files/internal/modules';
-import { functionsIn, functionsOn, machineAndDescendants, packageOfStandIn } from '@synod/statechart/internal';
+import {
+  activeStates,
+  functionsIn,
+  functionsOn,
+  machineAndDescendants,
+  packageOfStandIn,
+} from '@synod/statechart/internal';
 import type { AnyStateMachine, AnyStateNode } from 'xstate';
 import { stateNodesOf } from '../code/machine-parts.ts';
 import type { Callable } from '../code/source.ts';
@@ -59,7 +65,7 @@ function standInReadBy(fn: Callable, flow: StandInFlow): string | undefined {
 }
 
 const activeNodesIn = (state: AppState): readonly AnyStateNode[] =>
-  actorsIn(state).flatMap(({ snapshot }) => snapshot._nodes ?? []);
+  actorsIn(state).flatMap(({ snapshot }) => activeStates(snapshot));
 
 /** Returns the guards and actions that neither a run, nor the way on from its stuck state, can have used. */
 function idleFunctionsOf(app: App, { isStuck }: Suspect, run: TakenRun): ReadonlySet<unknown> {

@@ -1,6 +1,6 @@
 // Recognises the violations that come from checking a machine without the actors around it.
 
-import { ActorStandIn, functionsOf, PARENT, StandIn } from '@synod/statechart/internal';
+import { ActorStandIn, functionsOf, PARENT, PARENT_FIELD, StandIn } from '@synod/statechart/internal';
 import { membersUsedByFunction } from '../summary/used.ts';
 import type { App } from './app.ts';
 import { followSteps, lastOf, stepsOf, type TakenRun } from './confirm.ts';
@@ -12,7 +12,7 @@ import { partAt, partsIn } from './unfit-parts.ts';
 export function noteStandIns({ members, inputs }: App, assumptions: App['assumptions']): void {
   const add = (name: string) => assumptions.add('outer', 'Actors that the app provides, and that got a stand-in', name);
   for (const { machine, tellsParent, outerActors } of members.values()) {
-    if (tellsParent || functionsOf(machine).some(({ fn }) => membersUsedByFunction(fn).has('_parent')))
+    if (tellsParent || functionsOf(machine).some(({ fn }) => membersUsedByFunction(fn).has(PARENT_FIELD)))
       add('the parent');
     for (const id of outerActors?.keys() ?? []) add(`system.get("${id}")`);
   }

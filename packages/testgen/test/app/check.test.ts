@@ -67,9 +67,12 @@ describe('timers', () => {
     expect(await kindsOf(racing(ms), NEVER_BAD)).toEqual(kinds);
   });
 
-  it('gives no verdict on an app that reads the clock, until it has pauses', async () => {
+  it('needs pauses for a complete search of an app that reads the clock', async () => {
     const machine = chart({ a: { on: { GO: { guard: () => performance.now() > 5_000, target: 'bad' } } }, bad: {} });
-    expect(await kindsOf(machine, NEVER_BAD)).toEqual([expect.stringContaining('reads the clock')]);
+    expect(await kindsOf(machine, NEVER_BAD)).toEqual(['always']);
+    expect(await kindsOf(machine, { ...NEVER_BAD, complete: true })).toEqual([
+      expect.stringContaining('reads the clock'),
+    ]);
     expect(await kindsOf(machine, { ...NEVER_BAD, waits: [9_000], maxEvents: 2 })).toEqual(['always']);
   });
 });
@@ -181,7 +184,7 @@ describe('states', () => {
     expect(await kindsOf(machine, NEVER_BAD)).toEqual(['always']);
   });
 
-  it.each([{}, { seeds: { from: 1, to: 5 } }])(
+  it.each([{ complete: true }, { seeds: { from: 1, to: 5 } }])(
     'have no verdict with random numbers until draws are set: %j',
     async (more) => {
       const machine = chart({

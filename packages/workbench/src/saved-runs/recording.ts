@@ -5,7 +5,7 @@ import { SynodError, type TraceRecord } from '@synod/protocol';
 import { type ActorLike, describeLogic } from '@synod/protocol/internal/observer';
 import { unlessThrown } from '@synod/statechart/internal';
 import { App, type AppFailure, inspectPropertyRun, inspectRun, type PropertyRun, STUCK } from '@synod/testgen/internal';
-import { asRecord } from '@synod/testgen/internal/as-record';
+import { StandIn } from '@synod/statechart/internal';
 import type { AnyStateMachine, InspectionEvent } from 'xstate';
 import { type PropertyRead, withReadListener } from '../diagnosis/app-evidence.ts';
 import { loadMachineRun } from './machine-run.ts';
@@ -47,8 +47,7 @@ export async function recordMachineRun(saved: PropertyFile, module: string | und
     if (index > step) [step, lastStepAt] = [index, records.length];
     const node = nodeOfMachine(name || subject.machine.id);
     if (!nodes.has(node)) nodes.set(node, recordApp(node, add));
-    // The stand-in of the machine's parent has no actor system.
-    if (!asRecord(event.actorRef).system) return;
+    if ((event.actorRef as unknown) instanceof StandIn) return;
     nodes.get(node)?.(event);
     const { machine } = describeLogic(event.actorRef as ActorLike);
     if (machine && !machines.has(node)) machines.set(node, machine);
