@@ -55,6 +55,8 @@ export class App {
   isStale = false;
   /** Set in the first of those cases. No run so far counts then. */
   hasImpossibleRuns = false;
+  /** Set within `offRecord`, which discards gaps. */
+  isOffRecord = false;
   /** Is told of each state that the search expands. */
   visited?: { add(state: AppState, stepsTo: () => readonly AppStep[]): void; clear(): void };
   /** Replaces the steps that the search takes for one actor or timer. */
@@ -155,12 +157,12 @@ export class App {
 
   /** Takes steps that lie beyond the bounds, and so stay out of the report. Their coverage goes to `own`. */
   offRecord<T>(takeSteps: () => T, own = new AppCoverage()): T {
-    const { coverage, gaps, visited } = this;
-    Object.assign(this, { coverage: own, gaps: new Set(), visited: undefined });
+    const { coverage, gaps, visited, isOffRecord } = this;
+    Object.assign(this, { coverage: own, gaps: new Set(), visited: undefined, isOffRecord: true });
     try {
       return takeSteps();
     } finally {
-      Object.assign(this, { coverage, gaps, visited });
+      Object.assign(this, { coverage, gaps, visited, isOffRecord });
     }
   }
 

@@ -8,16 +8,17 @@ import {
   unlessThrown,
 } from '@synod/statechart/internal';
 import type { EventObject } from 'xstate';
-import { isCallable, parseFunction, propertyKeyName } from '../code/source.ts';
+import { type Callable, isCallable, parseFunction, propertyKeyName } from '../code/source.ts';
 import { stimulusOf } from '../explore/stimuli.ts';
 import { eventTypesOf } from '../payloads/sent-events.ts';
 import type { AppStep } from '../steps/app-step.ts';
 import { sendStepsOf } from '../steps/step.ts';
-import { canReachActor } from '../summary/actions.ts';
+import { canReachActor, holdsActor } from '../summary/actions.ts';
 import { summaryOf } from '../summary/summary.ts';
 import { asRecord } from '../values/as-record.ts';
 import { memoizeWeak } from '../values/memoize.ts';
 import { withActorPaths } from '../values/refs.ts';
+import { withCountedReads } from '../world/skipped-code.ts';
 import { typesTaken } from '../world/subject.ts';
 import { eventDescriptorsOf, hasEventless, typesUnhandled } from '../world/unhandled.ts';
 import { addOverhead, OVERHEAD } from '../world/work.ts';
@@ -162,10 +163,8 @@ function stepsOfActor(at: ActorInState): readonly AppStep[] {
   if (kind === 'machine') return outsideEventsOf(at, typesTaken);
   if (kind === 'transition') return [];
   const code = asRecord(ref.logic).config;
-  const args = [{ input: ref.options.input, self: ref, system: ref.system }];
-  if (isCallable(code)) addOverhead(OVERHEAD.skippedCall * summaryOf(code).calls.length);
   const hasRelays = hasCases(member, actor, 'relay');
-  if (isCallable(code) && !hasRelays && canReachActor(code, args))
+  if (isCallable(code) && !hasRelays && maySend(at, code))
     app.gaps.add(
       `The code of ${titleOfActor(actor)} can send to an actor, and is not run; give the events for its parent as "relay" cases, or [] if it sends none.`,
     );
@@ -193,6 +192,14 @@ function stepsOfActor(at: ActorInState): readonly AppStep[] {
     ...(isFaked ? [{ done: path }] : stepsWithValues(at, 'done')),
     ...(mayFail && !hasFailures ? withPlainRejection(failures, actor) : failures),
   ];
+}
+
+/** Whether an actor's code can send to another actor. Without one in its input, it would need an outer variable. */
+function maySend({ app, actor: { ref } }: ActorInState, code: Callable): boolean {
+  if (app.isOffRecord) return false;
+  const { input } = ref.options;
+  const ask = () => withCountedReads(() => canReachActor(code, [{ input, self: ref, system: ref.system }]));
+  return holdsActor(input) ? ask() : app.coverage.sendQuestion.about(code, ask) === true;
 }
 
 const assume = ({ app, actor }: ActorInState, title: string): void =>

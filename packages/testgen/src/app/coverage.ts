@@ -14,6 +14,7 @@ import { isCallable } from '../code/source.ts';
 import { type TracedCondition, traceDecision } from '../payloads/decisions/trace.ts';
 import { actionTitle } from '../summary/actions.ts';
 import { entryOf, memoizeWeak } from '../values/memoize.ts';
+import { RepeatedQuestion } from '../world/skipped-code.ts';
 import { type DecisionRecord, type MissingOutcome, recordCondition } from './decisions.ts';
 import { ChartReach } from './reach.ts';
 import { type AppState, actorsIn, type MemberStep } from './state.ts';
@@ -38,6 +39,8 @@ export class AppCoverage {
   readonly delays = new Map<string, { shortestMs: number; longestMs: number }>();
   readonly chart = new ChartReach();
   readonly waiting = new WaitingRuns();
+  /** Asks whether the code of an actor can send. A search that starts again has lost the answers with its gaps. */
+  readonly sendQuestion = new RepeatedQuestion();
   readonly skippedActions = new Set<string>();
   /** The properties and fakes that some run has put to use. */
   readonly used = new Set<unknown>();

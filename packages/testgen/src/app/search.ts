@@ -96,6 +96,7 @@ export function tryAppStep(
     const { needsClock, needsRandom } = app.relevance;
     const isCertain = !(needsClock && VirtualEnvironment.clockReads > clockReads) && !(needsRandom && hasDrawn);
     if (!floods || taken.violations.length > 0) return { taken, isCertain };
+    app.assumptions.add('bounds', 'No step adds more than 100,000 items or characters to a context.');
     app.addCutOff('A step was left out: it adds more than 100,000 items or characters to a context; limit the size.');
   } catch (error) {
     if (!isSynodError(error) || /^(PROPERTY_|CHECK_OPTIONS|CONTEXT_MUTATED)/.test(error.code)) throw error;

@@ -136,6 +136,8 @@ const actorsIn = memoizeWeak((value: object) =>
   [...objectsWithin(value)].filter((each) => isActorOrSystem(each) && !(each instanceof StandIn)),
 );
 
+export const holdsActor = (value: unknown): boolean => isObject(value) && actorsIn(value).length > 0;
+
 const targetOf = memoizeWeak(unbound);
 const boundPartsOf = memoizeWeak((fn: Callable) => hiddenPartsOf(fn) ?? []);
 

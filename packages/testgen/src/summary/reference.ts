@@ -18,6 +18,8 @@ type Step = Key | typeof WHOLE;
 
 /** A value that a function has not created, by its path from an argument, an outer variable or a global. */
 export class Reference extends Container {
+  /** How many real values all references have returned for calls. It measures work. */
+  static reads = 0;
   readonly kind = 'data';
   readonly origin: 'argument' | 'outer' | 'global';
   /** Begins with the name of the variable, or the position of the argument. */
@@ -31,6 +33,7 @@ export class Reference extends Container {
   readonly #field: Reference;
   #parts = 0;
   #first: readonly unknown[] | undefined;
+  #last: { readonly args: readonly unknown[]; readonly values: readonly unknown[] } | undefined;
   readonly #readRoot: (args: readonly unknown[]) => unknown;
 
   constructor(
@@ -74,8 +77,13 @@ export class Reference extends Container {
 
   /** Returns the real values at the path, in a call with these arguments. Without any, it reads them only once. */
   resolve(args?: readonly unknown[]): readonly unknown[] {
-    if (args) return this.#read(args);
-    this.#first ??= [...new Set(this.#read())];
+    if (args) {
+      // Many paths of one function begin alike.
+      if (this.#last?.args !== args) this.#last = { args, values: distinct(this.#read(args)) };
+      Reference.reads += 1 + this.#last.values.length;
+      return this.#last.values;
+    }
+    this.#first ??= distinct(this.#read());
     return this.#first;
   }
 
@@ -85,6 +93,8 @@ export class Reference extends Container {
     return this.parent.resolve(args).flatMap((owner) => partsAt(owner, this.key, self));
   }
 }
+
+const distinct = (values: readonly unknown[]) => (values.length > 1 ? [...new Set(values)] : values);
 
 /** Stands for the context of an actor that cannot be read yet. Each of its parts is an unknown function. */
 const UNREADABLE = () => {};

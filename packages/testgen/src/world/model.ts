@@ -22,7 +22,7 @@ import type { GuardResults } from '../steps/test-case.ts';
 import { actionTitle, fieldsChangedIn, fieldsEscapingFrom, sendingOf } from '../summary/actions.ts';
 import { withErrorClasses } from '../summary/error-classes.ts';
 import { outerStateOf } from '../summary/outer-state.ts';
-import { fieldsChangedBy, summaryOf } from '../summary/summary.ts';
+import { fieldsChangedBy } from '../summary/summary.ts';
 import { constantsComparedBy, mayRegister, membersUsedBy } from '../summary/used.ts';
 import { deepCopy } from '../values/deep-copy.ts';
 import { splitInput, withGuards } from '../values/guarded-input.ts';
@@ -31,7 +31,8 @@ import { internFunction } from '../values/refs.ts';
 import { DeterminismCheck } from './determinism.ts';
 import { guardResultsOf, withGuardResults, withGuardStubs } from './guard-stubs.ts';
 import { StateKeys } from './key.ts';
-import { addOverhead, addWork, addWorkOfStep, OVERHEAD, WORK } from './work.ts';
+import { RepeatedQuestion, withCountedReads } from './skipped-code.ts';
+import { addWork, addWorkOfStep, WORK } from './work.ts';
 import { type LazySubjectState, LazySubjectStep } from './world.ts';
 
 /** What happens to a machine in one step. */
@@ -64,9 +65,6 @@ interface SkippedChange {
   count: number;
 }
 
-/** Escapes are looked for in this many first calls of skipped code, and then in one of this many. */
-const ESCAPE_SAMPLING = 61;
-
 /** Returns the count that seeds a step's random numbers. The sequences of different `draw`s never overlap. */
 export const drawnFor = (drawn: number, { draw = 0 }: ModelInput): number => drawn + draw * 1_000_003;
 
@@ -97,7 +95,7 @@ export class MachineModel<TInput extends ModelInput = ModelInput> {
     this.wholeApp?.runsAction(action, args);
   };
   #skippedSends = 0;
-  readonly #skips = new Map<Callable, number>();
+  readonly #escapeQuestion = new RepeatedQuestion();
   readonly #escapes: SkippedChange[] = [];
   readonly #skippedChanges: SkippedChange[] = [];
   readonly #skippedSenders = new Set<string>();
@@ -177,16 +175,12 @@ export class MachineModel<TInput extends ModelInput = ModelInput> {
       if (known) known.count++;
       else all.push({ machine, name, code, field, count: 1 });
     };
-    addOverhead(OVERHEAD.skippedCall * (1 + summaryOf(code).calls.length));
     // Most machines only pass a signal on.
     const countsAbort = ['aborted', 'throwIfAborted'].some((member) => membersUsedBy(this.machine).has(member));
     for (const field of [...fieldsChangedBy(code), ...fieldsChangedIn(context, code, args, countsAbort)])
       note(this.#skippedChanges, field);
-    const skips = (this.#skips.get(internFunction(code)) ?? 0) + 1;
-    this.#skips.set(internFunction(code), skips);
-    // Escapes are costly to find, and only add detail to the assumption that skipped code does not affect the machine.
-    if (skips > ESCAPE_SAMPLING && skips % ESCAPE_SAMPLING !== 0) return;
-    for (const field of fieldsEscapingFrom(context, code, args)) note(this.#escapes, field);
+    const escaping = this.#escapeQuestion.about(code, () => fieldsEscapingFrom(context, code, args));
+    for (const field of escaping ?? []) note(this.#escapes, field);
   }
 
   get #decidingChanges(): readonly SkippedChange[] {
@@ -224,7 +218,12 @@ export class MachineModel<TInput extends ModelInput = ModelInput> {
 
   /** @throws SynodError as `TestSubject.step`. */
   take(before: LazySubjectState | undefined, input: TInput): LazySubjectStep {
-    const stepFrom = (from = before) => new LazySubjectStep(this.#compute(from, input), from, this.#keys);
+    const stepFrom = (from = before) =>
+      new LazySubjectStep(
+        withCountedReads(() => this.#compute(from, input)),
+        from,
+        this.#keys,
+      );
     return withGuardResults(input.guards, () => {
       // The key must precede a step that may mutate a context. A check has computed its own keys by now.
       if (!this.wholeApp) void before?.key;

@@ -33,8 +33,8 @@ export function addWork(units: number): void {
 export const OVERHEAD = {
   /** One call of a guard or an assignment, to choose among values. */
   evaluation: 1 / 16,
-  /** One call that skipped code would make. */
-  skippedCall: 1 / 128,
+  /** One value that is read to learn what skipped code would do. */
+  read: 1 / 128,
   /** One step that is listed as possible. */
   choice: 1 / 16,
   /** One value that is tried for a guard's other outcome. */

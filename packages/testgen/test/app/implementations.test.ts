@@ -18,7 +18,7 @@ it.each([
 
 it.each([
   [invoking('save'), {}, 'actors later: save'],
-  [invoking('loads'), invoking('load'), 'actors later: loads'],
+  [invoking('loads'), { invoke: { src: 'load', onDone: 'a' } }, 'actors later: loads'],
   [guarded('isOn'), guarded(not('isOk')), 'guards later: isOn'],
 ])('names what the app must provide (%#)', async (a, b, names) => {
   const { verdict, bounds } = await check(a, b);

@@ -73,7 +73,7 @@ it('names only the growing context that decides something when the search is cut
 });
 
 it('states the bounds of a search in which the clock and chance decide', async () => {
-  const result = await search({ on: { GO: when(() => Date.now() * Math.random() > 5) } });
+  const result = await search({ on: { GO: when(() => Date.now() * Math.random() > 5) } }, {}, { complete: true });
   expect(describeReach(result)).toBe('no violation in runs without pauses, with one sequence of random numbers');
 });
 

@@ -51,7 +51,11 @@ it.each([
 });
 
 it('leaves a step that builds too long a text out of a check, and says so', async () => {
-  expect(await searchMachine(text().machine, {})).toMatchObject({
+  expect(await searchMachine(text().machine, { allowPassed: true })).toMatchObject({
+    verdict: 'passed',
+    bounds: expect.arrayContaining([expect.stringContaining('more than 100,000 items or characters')]),
+  });
+  expect(await searchMachine(text().machine, { complete: true })).toMatchObject({
     verdict: 'unknown',
     gaps: expect.arrayContaining([expect.stringContaining('more than 100,000 items or characters')]),
   });

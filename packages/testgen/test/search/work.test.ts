@@ -78,7 +78,10 @@ it('searches that take turns do not spend the work of each other', async () => {
 });
 
 it('the default limit on work cuts off the check of a large context', { tags: 'exhaustive' }, async () => {
-  const { verdict, states, gaps } = await searchMachine(counter(1e9, 20_000), { properties: [below(2)] });
+  const { verdict, states, gaps } = await searchMachine(counter(1e9, 20_000), {
+    properties: [below(2)],
+    complete: true,
+  });
   expect([verdict, gaps[0]]).toEqual(['violated', expect.stringContaining('cut off')]);
   expect(states).toBeLessThan(200);
 });
