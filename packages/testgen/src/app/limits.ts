@@ -11,6 +11,8 @@ export const AFTER_VIOLATION = { states: DEFAULT_MAX_STATES / 10, work: DEFAULT_
 export const isCompleteDemanded = ({ complete, maxEvents, maxDepth, maxStates, maxSeconds }: AppOptions): boolean =>
   complete === true || (maxEvents ?? maxDepth ?? maxStates ?? maxSeconds) !== undefined;
 
+export const isInStages = (options: AppOptions): boolean => !options.seeds && !isCompleteDemanded(options);
+
 /**
  * A time limit replaces the limit on work, and a higher `maxStates` raises it. Random runs are limited by their number.
  */

@@ -4,7 +4,7 @@ import { Budget } from '../world/work.ts';
 import { App } from './app.ts';
 import { guessOf } from './guesses.ts';
 import { hasUndescribedInput, undescribedValueOf } from './invented-values.ts';
-import { isCompleteDemanded } from './limits.ts';
+import { isInStages } from './limits.ts';
 import type { Guess, SearchOutcome, Suspect } from './search.ts';
 import type { AppState } from './state.ts';
 import { inventedPayloadOf } from './step-payload.ts';
@@ -55,6 +55,8 @@ export async function settleGuesses(
     delete other.restrict;
     repeated = other;
     app.coverage.include(other.coverage, app.machines);
+    // The verdict is known, and a default check must not take much longer.
+    if (isInStages(app.options) && [...suspects.values()].some(({ guess }) => !guess)) break;
   }
   if (app.gaps.size === 0) for (const gap of gaps) app.gaps.add(gap);
   // A stand-in has only one result, so the runs with it are not all runs.
@@ -73,7 +75,7 @@ export async function settleGuesses(
 export function noteUnavoidable(app: App, guesses: readonly Guess[]): boolean {
   const { states, transitions } = app.coverage.chart.summary(app.machines).reached;
   const missesMost = 2 * states.reached < states.total;
-  const mayPass = !app.options.seeds && !isCompleteDemanded(app.options) && transitions.reached > 0;
+  const mayPass = isInStages(app.options) && transitions.reached > 0;
   for (const { text, isAssumed, service } of guesses)
     if (missesMost || !(isAssumed || mayPass)) app.gaps.add(`The machine fails with ${text}.`);
     else if (service) app.assumptions.add('outer', 'Services that got a stand-in', service);

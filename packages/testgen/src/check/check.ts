@@ -3,7 +3,7 @@ import { joinEscaped } from '@synod/protocol/internal/values';
 import type { AnyStateMachine, ContextFrom } from 'xstate';
 import { App } from '../app/app.ts';
 import { describeAppCoverage, describeAppFailure } from '../app/describe.ts';
-import { isCompleteDemanded } from '../app/limits.ts';
+import { isInStages } from '../app/limits.ts';
 import type { AppOptions } from '../app/options.ts';
 import { withDecidingStep } from '../app/passing.ts';
 import type { AppResult } from '../app/result.ts';
@@ -38,7 +38,7 @@ export async function searchMachine<TMachine extends AnyStateMachine, TShared>(
 
 /** Returns the verdicts of `searchMachine`, without the costly search for each failure's deciding step. */
 export async function searchApp(app: App, work = DEFAULT_WORK): Promise<AppResult> {
-  if (app.options.seeds || isCompleteDemanded(app.options))
+  if (!isInStages(app.options))
     return summarise(app, await settleGuesses(app, await searchCompletely(app), searchCompletely));
   const progress = { work, spent: 0, isPartial: false };
   const first = await searchInStages(app, progress);

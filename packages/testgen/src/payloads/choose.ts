@@ -4,7 +4,7 @@ import type { AnyStateMachine } from 'xstate';
 import { mutationsAsAssigns, withContextRollback } from '../in-place/as-assign.ts';
 import { distinctByValue } from '../values/identity.ts';
 import { entryOf, memoizeWeak } from '../values/memoize.ts';
-import { addOverhead, OVERHEAD } from '../world/work.ts';
+import { addOverhead, addOverheadOfPayloads, OVERHEAD } from '../world/work.ts';
 
 /** Sorted values. The first `needed` ones each give a guard a new outcome, now or later. */
 export interface Ranking {
@@ -30,6 +30,7 @@ export function rankPayloads<T>(
   const { guards, assigns, later } = evaluators;
   const calls = guards.length + assigns.length + (assigns.length > 0 ? Math.min(later.length, MAX_LATER) : 0);
   addOverhead(OVERHEAD.evaluation * values.length * calls);
+  addOverheadOfPayloads(values);
   // Many functions throw on events that they do not expect, and stack traces would dominate the time.
   const { stackTraceLimit } = Error;
   Error.stackTraceLimit = 0;

@@ -32,7 +32,7 @@ import { DeterminismCheck } from './determinism.ts';
 import { guardResultsOf, withGuardResults, withGuardStubs } from './guard-stubs.ts';
 import { StateKeys } from './key.ts';
 import { RepeatedQuestion, withCountedReads } from './skipped-code.ts';
-import { addWork, addWorkOfStep, WORK } from './work.ts';
+import { addOverheadOfPayloads, addWork, addWorkOfStep, WORK } from './work.ts';
 import { type LazySubjectState, LazySubjectStep } from './world.ts';
 
 /** What happens to a machine in one step. */
@@ -254,6 +254,7 @@ export class MachineModel<TInput extends ModelInput = ModelInput> {
   /** Copies an action for the machine. Protocols need no copy, because they never mutate messages. */
   prepare({ action }: TInput): ModelInput['action'] {
     if (this.hosted) return action;
+    addOverheadOfPayloads(Object.values(action));
     const copy = withErrorClasses(this.#original, deepCopy(action));
     if ('event' in copy && 'event' in action && copy.event !== action.event)
       this.#sent = { copy: copy.event, sample: action.event };

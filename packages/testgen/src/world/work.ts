@@ -35,6 +35,8 @@ export const OVERHEAD = {
   evaluation: 1 / 16,
   /** One value that is read to learn what skipped code would do. */
   read: 1 / 128,
+  /** One value within an event or a result. Each is copied, outlined and compared. */
+  payloadValue: 1 / 32,
   /** One step that is listed as possible. */
   choice: 1 / 16,
   /** One value that is tried for a guard's other outcome. */
@@ -43,6 +45,11 @@ export const OVERHEAD = {
 
 export function addOverhead(units: number): void {
   if (current?.countsOverhead) current.spent += units;
+}
+
+export function addOverheadOfPayloads(payloads: readonly unknown[]): void {
+  if (!current?.countsOverhead) return;
+  for (const payload of payloads) if (isObject(payload)) addOverhead(OVERHEAD.payloadValue * valuesIn(payload));
 }
 
 /** The limits of one search. Work depends only on the input of the search; seconds also depend on the computer. */
