@@ -157,12 +157,20 @@ const changedFields = (before: unknown, after: unknown): readonly string[] =>
     .filter(([field, value]) => !isSameValue(value, asRecord(before)[field]))
     .map(([field, value]) => `${field} = ${show(isSecretField(after, field, value) ? SECRET_PLACEHOLDER : value)}`);
 
+/** A longer run shows only its first and last steps. */
+const SHOWN_STEPS = { most: 60, first: 15, last: 15 };
+
 /** Formats the numbered steps of a run. */
-export const describeStory = (story: AppFailure['story']): readonly string[] =>
-  story.flatMap(([step, ...consequences], index) => [
+export function describeStory(story: AppFailure['story']): readonly string[] {
+  const steps = story.map(([step, ...consequences], index) => [
     `${String(index).padStart(3)}. ${step}`,
     ...consequences.map((line) => `       ${line}`),
   ]);
+  const { most, first, last } = SHOWN_STEPS;
+  const omitted = steps.length - first - last;
+  if (steps.length > most) steps.splice(first, omitted, [`     … ${counted(omitted, 'step')} not shown …`]);
+  return steps.flat();
+}
 
 /** Formats an assumption as a sentence with its first `most` places. */
 export function describeAssumption({ text, places }: AppAssumption, most = Infinity): string {

@@ -86,8 +86,10 @@ const MAX_VARIATIONS = 60;
 
 /** Lists the smallest parts in which the other samples differ from a value, each with what they have there. */
 export function variationsOf({ value, samples }: InventedSource): readonly { part: Part; other: unknown }[] {
+  const parts = partsIn(value);
+  const byPath = new Map(parts.toReversed().map((each) => [each.path, each]));
   const all = samples.flatMap(partsIn).flatMap(({ path, value: other }) => {
-    const part = partAt(value, path);
+    const part = byPath.get(path) ?? partAt(value, path, parts);
     if (!part || structuralKey(part.value) === structuralKey(other)) return [];
     const differsWithin = Array.isArray(other)
       ? Array.isArray(part.value) && part.value.length === other.length

@@ -19,6 +19,8 @@ import { waitingStatesIn } from './waiting-states.ts';
 // The limits do not depend on time, so a check and its replay find the same run.
 const MAX_STEPS_PER_VARIATION = 3_000;
 const MAX_FINISHING_STEPS = 20;
+/** The search repeats the whole run for each change that it tries. */
+const MAX_EXPLAINED_STEPS = 200;
 const LOOKAHEAD = 100;
 const SHOWN_STEPS = 3;
 
@@ -50,6 +52,7 @@ export function withDecidingStep(
   failure: AppFailure,
   onTry?: () => void,
 ): AppFailure {
+  if (failure.steps.length > MAX_EXPLAINED_STEPS) return failure;
   try {
     // A separate `App` keeps these runs out of the check's coverage.
     const app = new App(machine, options);

@@ -86,7 +86,9 @@ export class RandomAppRuns {
       const first = !this.suspects.has(key) && this.#suspectIn(run, key);
       if (!first) continue;
       const retake = (steps: readonly AppStep[]) => this.#suspectIn(followSteps(app, input, steps), key);
-      const shortest = retake(minimiseSteps(first.steps, (steps) => retake(steps) !== undefined));
+      const shortest = retake(
+        minimiseSteps(first.steps, (steps) => !app.budget.endsSideSearches && retake(steps) !== undefined),
+      );
       this.suspects.set(key, { ...(shortest ?? first), seed });
     }
     this.#decideGoals(run, seed);

@@ -28,8 +28,8 @@ interface UnfitKind {
 export const partsIn = (value: unknown): readonly Part[] => namedPartsOf(value, new Set());
 
 /** Returns the part at a path, which may be an absent field of an object. */
-export function partAt(value: unknown, path: string): Part | undefined {
-  const [parts, dot] = [partsIn(value), path.lastIndexOf('.')];
+export function partAt(value: unknown, path: string, parts: readonly Part[] = partsIn(value)): Part | undefined {
+  const dot = path.lastIndexOf('.');
   const [part, owner] = [path, path.slice(0, dot)].map((at) => parts.find((each) => each.path === at));
   const fields = owner?.value;
   if (part || !owner || !isPlainObject(fields)) return part;

@@ -147,8 +147,13 @@ export function earliestTimes(
   });
   // Bellman-Ford for longest paths.
   const times = Array<number>(steps.length + 1).fill(0);
-  for (let round = 0; round <= steps.length; round++)
-    for (const [later, earlier, ms] of constraints)
-      times[later] = Math.max(times[later] as number, (times[earlier] as number) + ms);
+  for (let round = 0, hasChanged = true; hasChanged && round <= steps.length; round++) {
+    hasChanged = false;
+    for (const [later, earlier, ms] of constraints) {
+      const time = (times[earlier] as number) + ms;
+      hasChanged ||= time > (times[later] as number);
+      times[later] = Math.max(times[later] as number, time);
+    }
+  }
   return times.slice(1);
 }

@@ -1,12 +1,20 @@
+import { functionsOf } from '@synod/statechart/internal';
+import type { AnyStateMachine } from 'xstate';
 import type { App } from '../app/app.ts';
+import { contextsOf } from '../app/describe.ts';
 import { tryAppStep } from '../app/search.ts';
 import type { AppState, AppTransition } from '../app/state.ts';
+import { atStart } from '../payloads/contexts.ts';
+import { hintsIn } from '../payloads/vary.ts';
 import { leastWait, WAITS } from '../search/clock.ts';
 import type { AppStep } from '../steps/app-step.ts';
+import { constantsUsedBy } from '../summary/used.ts';
+import { memoizeWeak } from '../values/memoize.ts';
 
 /** A second and a day. They change a stored time even if no step shows the difference at once. */
 const USUAL_PAUSES = [1_000, 86_400_000];
-const MAX_PAUSES_OF_STEP = 3;
+const MAX_PAUSES_OF_STEP = 4;
+const MAX_CONSTANTS = 60;
 
 /** Whether the time may decide something, and the user has given no pauses. */
 export const needsPauses = ({ coverage, relevance, options }: App): boolean =>
@@ -24,17 +32,35 @@ export function addPauses(app: App, pauses: readonly number[]): void {
 const courseOf = ({ members, violations }: AppTransition): string =>
   JSON.stringify([violations.length, members.map(({ result }) => [result?.transitions, result?.guards])]);
 
+/** Adds the numbers in the code, and the moments just before the times in the contexts, to the usual waits. */
+function likelyPauses({ machines }: App, state: AppState): readonly number[] {
+  const numbersIn = (values: readonly unknown[]) => values.filter((each) => typeof each === 'number');
+  const now = atStart(() => Date.now()) + state.zone.nowMs;
+  const stored = numbersIn(contextsOf(state).flatMap((context) => hintsIn(context))).map((time) => time - now - 1);
+  const written = numbersIn(machines.flatMap(constantsOf)).slice(0, MAX_CONSTANTS);
+  const all = [...WAITS, ...stored, ...written.map((ms) => ms + 1)];
+  return all.filter((ms) => Number.isInteger(ms) && ms > 0 && ms <= Math.max(...WAITS)).sort((a, b) => a - b);
+}
+
+const constantsOf = memoizeWeak((machine: AnyStateMachine) =>
+  constantsUsedBy(functionsOf(machine).map(({ fn }) => fn)),
+);
+
 /** Finds the shortest pauses after which a step takes another course. */
 export function decidingPauses(app: App, state: AppState, step: AppStep): readonly number[] {
   const courseAfter = (wait: number) => {
     const paused = tryAppStep(app, state, { wait }).taken;
+    // Before and after a window of time, a guard differs only in its conditions.
+    const conditions: boolean[] = [];
+    app.coverage.onCondition = ({ outcome }) => conditions.push(outcome);
     const taken = paused && tryAppStep(app, paused.state, step).taken;
-    return taken && courseOf(taken);
+    app.coverage.onCondition = undefined;
+    return taken && courseOf(taken) + conditions;
   };
   const pauses: number[] = [];
   let [short, course] = [0, courseAfter(0)];
   const seen = new Set([course]);
-  for (const long of WAITS)
+  for (const long of likelyPauses(app, state))
     while (short < long) {
       if (courseAfter(long) === course) {
         short = long;

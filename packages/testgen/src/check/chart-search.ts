@@ -19,7 +19,7 @@ const ORDER = { chart: 0, value: 1, cycle: 2, pair: 3, goal: 4 } as const;
 /** The limits on repeating a cycle of steps: its length, its repeats, the work on it, and the work on all cycles. */
 const CYCLES = { steps: 12, repeats: 1_100, work: 10_000, allWork: 40_000 };
 /** The number of different cycles that are tried for one quantity. */
-const CYCLES_PER_QUANTITY = 6;
+const CYCLES_PER_QUANTITY = 12;
 /** The sequences of random numbers to try in a new step that draws. */
 const DRAWS = 100;
 
@@ -70,6 +70,11 @@ export class ChartSearch {
     return new Map(
       [...this.#largest].filter(([each]) => this.#quantities.endless.has(each) || this.#unfinished.has(each)),
     );
+  }
+
+  /** The largest size of each quantity. */
+  get largest(): Sizes {
+    return this.#largest;
   }
 
   /** Does the next piece of work, unless it is less urgent than `least`. Returns whether there was one. */
@@ -150,7 +155,11 @@ export class ChartSearch {
       const [from, step] = timed;
       const pauses = from.step && 'wait' in from.step ? [] : app.offRecord(() => decidingPauses(app, from.state, step));
       addPauses(app, pauses);
-      for (const paused of pauses.flatMap((wait) => this.#take(from, { wait }) ?? [])) this.#take(paused, step);
+      for (const paused of pauses.flatMap((wait) => this.#take(from, { wait }) ?? [])) {
+        // The step may be one that a cooldown allows again and again.
+        const visit = this.#take(paused, step);
+        if (visit) this.#planVisit('value', visit);
+      }
     }
     const drawn = needsDraws(app) && this.#unprobed.random.shift();
     for (let draw = 1; drawn && draw < DRAWS; draw++) this.#take(drawn[0], { ...drawn[1], draw });
@@ -165,8 +174,8 @@ export class ChartSearch {
     do {
       if (!start.step || !start.parent || steps.unshift(start.step) > CYCLES.steps) return;
       start = start.parent;
-    } while (positionOf(start.state) !== positionOf(visit.state));
-    const name = `${positionOf(visit.state)} ${steps.map((step) => ('send' in step ? step.send.type : Object.keys(step)))}`;
+    } while (positionOf(start.state) !== positionOf(visit.state) || (start.step && 'wait' in start.step));
+    const name = `${positionOf(visit.state)} ${steps.map((step) => ('send' in step ? step.send.type : 'wait' in step ? step.wait : Object.keys(step)))}`;
     for (const [quantity, before] of this.#quantities.sizesOf(start.state)) {
       const tried = this.#cycles.get(quantity) ?? [];
       const hasGrown = quantity !== PAUSES && (sizes.get(quantity) ?? before) > before;

@@ -1,6 +1,6 @@
 import type { App } from '../app/app.ts';
 import { counted } from '../app/describe.ts';
-import { AFTER_VIOLATION, DEFAULT_MAX_STATES } from '../app/limits.ts';
+import { AFTER_VIOLATION, DEFAULT_MAX_STATES, isInStages } from '../app/limits.ts';
 import { lookaheadOf } from '../app/lookahead.ts';
 import type { AppOptions } from '../app/options.ts';
 import { RandomAppRuns } from '../app/random-runs.ts';
@@ -9,6 +9,9 @@ import { startsOf } from '../app/transition.ts';
 import { noteUncontrolled } from '../app/uncontrolled.ts';
 import { tryOtherValues } from '../app/untried.ts';
 import { runPaced } from '../explore/pace.ts';
+
+/** In a default check, only a counter that is compared with a large number justifies longer runs. */
+const FIRST_STAGE_DEPTH = 1_000;
 
 /** Takes all runs within the limits of the options, or the random runs of `seeds`. */
 export async function searchCompletely(app: App): Promise<SearchOutcome> {
@@ -36,7 +39,8 @@ export async function repeat(app: App, outcome: SearchOutcome, work: () => boole
 const limitOf = ({ budget }: App) => (budget.exceeded === 'time' ? 'maxSeconds' : 'maxStates');
 
 async function takeAllRuns(app: App): Promise<SearchOutcome> {
-  const { maxStates = DEFAULT_MAX_STATES, maxDepth = Infinity } = app.options;
+  const { maxStates = DEFAULT_MAX_STATES, maxDepth = isInStages(app.options) ? FIRST_STAGE_DEPTH : Infinity } =
+    app.options;
   const { states, work } = AFTER_VIOLATION;
   const hasOwnLimit = app.options.maxStates !== undefined || app.options.maxSeconds !== undefined;
   const search = new AppSearch(app, startsOf(app));

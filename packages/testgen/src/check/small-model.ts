@@ -12,7 +12,7 @@ const RAISES = { least: 2, usual: 3, most: 32 };
 
 /** A model whose states have all been searched. */
 export interface CompleteModel {
-  /** The bounds that some step has left. */
+  /** The bounds that some run has left. */
   readonly bounds: Sizes;
   readonly states: number;
   /** How many of the charts' transitions it has. */
@@ -29,12 +29,17 @@ export class SmallModel implements SearchScope {
   complete: CompleteModel | undefined;
   readonly #app: App;
   readonly #quantities: Quantities;
+  readonly #possible: Sizes;
+  /** The quantities that have grown since the model got its last pause. */
+  #raisedWithPause: readonly Quantity[] = [];
   readonly #reach = new ChartReach();
   readonly #bounds = new Map<Quantity, { size: number; raises: number }>();
   /** The sizes that keep a state out of the model. */
   readonly #excess = new Map<AppState, readonly (readonly [Quantity, number])[]>();
 
-  constructor(app: App, quantities: Quantities) {
+  /** `possible` has the largest sizes in other runs. */
+  constructor(app: App, quantities: Quantities, possible: Sizes) {
+    this.#possible = possible;
     this.#app = app;
     this.#quantities = quantities;
     this.search = new AppSearch(app, startsOf(app), undefined, this);
@@ -49,20 +54,33 @@ export class SmallModel implements SearchScope {
     const { machines, coverage } = this.#app;
     const exceeded = [...new Set([...this.#excess.values()].flat().map(([quantity]) => quantity))];
     const below = (raises: number) => exceeded.filter((each) => this.#boundOf(each).raises < raises);
-    const bounds = new Map(exceeded.map((each) => [each, this.#boundOf(each).size]));
+    // One bound can keep another quantity small, as that on pauses does for a counter behind a cooldown.
+    const canGrow = (each: Quantity) =>
+      this.#boundOf(each).size < (this.#possible.get(each) ?? -Infinity) ||
+      (exceeded.includes(PAUSES) && this.#raisedWithPause.includes(each) && this.#boundOf(each).raises >= RAISES.least);
+    const limited = [...this.#bounds.keys()].filter(
+      (each) => exceeded.length > 0 && canGrow(each) && this.#isShort(each),
+    );
+    const bounds = new Map([...exceeded, ...limited].map((each) => [each, this.#boundOf(each).size]));
     const transitions = this.#reach.countTaken(machines);
     const tooSmall = below(RAISES.least);
     if (tooSmall.length === 0) this.complete = { bounds, states: this.search.states, transitions };
     const wanted = [
-      exceeded.filter((each) => this.#quantities.missedAt(each, this.#boundOf(each).size).length > 0),
+      exceeded.filter((each) => this.#isShort(each)),
       transitions < coverage.chart.countTaken(machines) ? exceeded : [],
       below(RAISES.usual),
       // A quantity that may have an end needs no bound.
       below(RAISES.most).filter((each) => !this.#quantities.endless.has(each)),
     ].map((all) => all.filter((each) => each !== PAUSES));
-    const raised = [tooSmall, ...wanted].find((all) => all.length > 0);
+    // Each pause multiplies the states, so more are tried only while they take a counter towards a comparison.
+    const raised = [tooSmall, ...wanted, limited.length > 0 ? exceeded : []].find((all) => all.length > 0);
     if (raised) this.#raise(raised);
     return raised !== undefined;
+  }
+
+  /** Whether a bound misses a comparison. */
+  #isShort(quantity: Quantity): boolean {
+    return this.#quantities.missedAt(quantity, this.#boundOf(quantity).size).length > 0;
   }
 
   /** Raises the bounds that keep out the states in which one of these quantities is too large. */
@@ -72,6 +90,7 @@ export class SmallModel implements SearchScope {
       if (excess.some(([each]) => quantities.includes(each)))
         for (const [each, size] of excess) raised.set(each, Math.max(size, raised.get(each) ?? size));
     for (const [each, size] of raised) this.#bounds.set(each, { size, raises: this.#boundOf(each).raises + 1 });
+    this.#raisedWithPause = [...new Set([...(raised.has(PAUSES) ? [] : this.#raisedWithPause), ...raised.keys()])];
     addWork(WORK.changedValue * this.#excess.size);
     this.search.widen();
   }

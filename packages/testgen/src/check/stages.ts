@@ -85,7 +85,7 @@ class Stages {
     app.valueRounds = 0;
     const chart = new ChartSearch(app, quantities, this.#outcome.suspects);
     await this.#withWork('chart', () => this.#searchChart(chart));
-    const model = this.#goesOn() ? await this.#withWork('model', () => this.#searchModel()) : undefined;
+    const model = this.#goesOn() ? await this.#withWork('model', () => this.#searchModel(chart)) : undefined;
     const isComplete = model !== undefined && !needsDraws(app) && this.#undecidedBuiltIns.length === 0;
     const runs = isComplete || !this.#goesOn() ? 0 : await this.#withWork('random', () => this.#takeRuns(chart));
     if (!isComplete) await this.#settleStuckRuns();
@@ -213,10 +213,10 @@ class Stages {
   }
 
   /** Returns the largest model that was searched completely, unless it lacks a transition of another run. */
-  async #searchModel(): Promise<CompleteModel | undefined> {
+  async #searchModel(chart: ChartSearch): Promise<CompleteModel | undefined> {
     const app = this.#app;
     while (!app.budget.exceeded && !this.#isStopped) {
-      const model = new SmallModel(app, this.#quantities);
+      const model = new SmallModel(app, this.#quantities, chart.largest);
       const { search } = model;
       await this.#repeat(() => model.advance(), search);
       search.findStuck();

@@ -50,6 +50,13 @@ export function comparisonsIn(fn: Callable, params?: unknown): readonly NumberCo
   }));
 }
 
+/** A test for truth compares a number with 0. */
+function testedIn(node: AnyNode): readonly AnyNode[] {
+  if (node.type === 'IfStatement' || node.type === 'ConditionalExpression') return [node.test];
+  if (node.type === 'LogicalExpression' && node.operator === '&&') return [node.left, node.right];
+  return node.type === 'UnaryExpression' && node.operator === '!' ? [node.argument] : [];
+}
+
 const numberOf = (value: unknown): number => (typeof value === 'number' ? value : Number.NaN);
 
 const computed =
@@ -85,7 +92,7 @@ class FunctionTerms {
     const compare = (sides: readonly AnyNode[], ...shown: AnyNode[]) =>
       this.#reading.found.push({
         text: shown.map(({ start, end }) => source.slice(start, end).replaceAll(/\s+/g, ' ')).join(' === '),
-        signFor: computed((a, b) => Math.sign(a - b), this.#termsOf(sides)),
+        signFor: computed((a, b = 0) => Math.sign(a - b), this.#termsOf(sides)),
       });
     for (const [at, param] of syntax.params.entries()) this.#bind(param, args[at] ?? UNKNOWN);
     for (const node of nodesIn(syntax)) {
@@ -93,6 +100,7 @@ class FunctionTerms {
       for (const each of node.type === 'ObjectPattern' ? node.properties : [])
         if (each.type === 'Property') this.#bind(each.value, (fields) => fields(propertyKeyName(each.key) ?? ''));
       if (node.type === 'BinaryExpression' && COMPARES.test(node.operator)) compare([node.left, node.right], node);
+      for (const tested of testedIn(node)) compare([tested], tested);
       if (node.type === 'SwitchStatement')
         for (const { test } of node.cases) if (test) compare([node.discriminant, test], node.discriminant, test);
       if (node.type !== 'CallExpression') continue;
@@ -101,6 +109,7 @@ class FunctionTerms {
       if (callee === Math.min || callee === Math.max) compare(node.arguments, node);
     }
     const result = finalResultOf(syntax);
+    if (result?.type === 'MemberExpression' && this.#depth === 0) compare([result], result);
     return result ? this.#termOf(result) : UNKNOWN;
   }
 

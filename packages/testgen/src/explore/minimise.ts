@@ -1,5 +1,7 @@
 /** Maximum runs to try while shrinking. */
 const MAX_TRIES = 500;
+/** A longer run counts as several tries. */
+const USUAL_LENGTH = 200;
 
 /**
  * Removes unnecessary steps, in chunks of decreasing size, starting at the end.
@@ -12,7 +14,7 @@ export function minimiseSteps<T>(steps: readonly T[], fails: (steps: readonly T[
     let shorter = false;
     for (let end = kept.length; end > 0 && tries < MAX_TRIES; end -= size) {
       const without = [...kept.slice(0, Math.max(0, end - size)), ...kept.slice(end)];
-      tries += 1;
+      tries += Math.max(1, (without.length / USUAL_LENGTH) ** 2);
       if (!fails(without)) continue;
       kept = without;
       shorter = true;

@@ -30,6 +30,9 @@ import type { TypeShape } from './types/shape.ts';
 import { payloadSamplesOfType } from './types/values.ts';
 import { drawValues, validateCases } from './values.ts';
 
+/** A check needs the same inputs again for each of its findings. For a large type, choosing them takes seconds. */
+const lastInputs = new WeakMap<AnyStateMachine, { readonly key: readonly unknown[]; readonly chosen: ChosenInputs }>();
+
 type ActorValueKind = 'done' | 'fail' | 'relay' | 'next';
 
 export interface SlotUse {
@@ -93,7 +96,15 @@ export class PayloadSlots {
     const given = classifyValueSource(this.#options.inputs, this.#schemas.input, what);
     if (given.cases) return { inputs: validateCases(given.cases, payloadValidatorOf(given.schema, what), what) };
     const model = inferInputModel(this.#machine, this.#use.predicates);
-    return inputsOf(this.#machine, this.#slot(what, given, this.#options.types?.input, { model }), this.#use.names);
+    const { types, inputs, seed } = this.#options;
+    const { names, predicates } = this.#use;
+    const slot = this.#slot(what, given, types?.input, { model });
+    const key = [types, inputs, seed, names && [...names].join(), ...predicates];
+    const last = lastInputs.get(this.#machine);
+    if (names && last?.key.length === key.length && key.every((each, at) => each === last.key[at])) return last.chosen;
+    const chosen = inputsOf(this.#machine, slot, names);
+    lastInputs.set(this.#machine, { key, chosen });
+    return chosen;
   }
 
   #event(type: string): PayloadSlot {

@@ -103,6 +103,11 @@ describe('a large app', () => {
     expect(failures.map(({ steps }) => steps.length)).toEqual([100]);
   });
 
+  it('omits the middle of a run with thousands of steps', async () => {
+    const checked = checkMachine(counter, { properties: always(({ context }) => !!(context.count - 3_600)) });
+    await expect(checked).rejects.toThrow(/after 3,600 steps.*3,571 steps not shown.*3600\. UP/s);
+  });
+
   it('fails a promise at the far end of the chart', async () => {
     const { failures } = await searchMachine(wizard({ invoke: { src: 'load', onDone: 'end' } }));
     expect(failures.map(({ kind, steps }) => [kind, steps.length])).toEqual([['error', 31]]);
@@ -159,6 +164,23 @@ describe('the clock', () => {
   it('advances through a timer that repeats', async () => {
     const polling = session({ after: { 1000: [expires, { target: 'in', reenter: true }] } });
     expect((await searchMachine(polling, { properties: never('expired') })).verdict).toBe('violated');
+  });
+
+  it('enters a short window of time', async () => {
+    const guard = ({ context }: Context) =>
+      Date.now() - context.since > 5 * 60_000 && Date.now() - context.since < 6 * 60_000;
+    const machine = session({ on: { USE: { guard, target: 'expired' } } });
+    expect((await searchMachine(machine, { properties: never('expired') })).verdict).toBe('violated');
+  });
+
+  it('raises a counter behind a cooldown', async () => {
+    const RESEND = {
+      guard: ({ context }: Context) => Date.now() - context.last >= 30_000,
+      actions: set(({ context }) => ({ sent: context.sent + 1, last: Date.now() })),
+    };
+    const properties = always(({ context }) => context.sent <= 7);
+    const { verdict } = await searchMachine(create({ context: { sent: 0, last: 0 }, on: { RESEND } }), { properties });
+    expect(verdict).toBe('violated');
   });
 
   it('counts waiting as a way out', async () => {

@@ -19,7 +19,11 @@ const regions = (one: string, two: string) => `a: { type: 'parallel', states: {$
 it.each([
   ['a transition', "a: { on: {\nGO: [{ guard: ({ context }) => context.no },\n{ target: 'bad' }, // here\n] } }", ''],
   ['a timer', "a: { after: {\n200: 'a',\n100: 'bad', // here\n} }", ''],
-  ['a result', "a: { invoke: { src: part, onError: { target: 'a', reenter: true },\nonDone: 'bad', // here\n} }", 'fromPromise(async () => {})'],
+  [
+    'a result',
+    "a: { invoke: { src: part, onError: { target: 'a', reenter: true },\nonDone: 'bad', // here\n} }",
+    'fromPromise(async () => {})',
+  ],
   ['an invocation without onError', 'a: {\ninvoke: { // here\nsrc: part } }', 'fromPromise(() => fetch(url))'],
   ['a stuck state', "a: { on: { GO: 'stuck' } },\nstuck: {} // here", ''],
   ['a missing actor', "a: { on: {\nGO: { actions: sendTo('gone', { type: 'X' }) } // here\n} }", ''],
