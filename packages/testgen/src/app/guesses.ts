@@ -22,7 +22,7 @@ import {
   samplesOf,
   undescribedStepsOf,
 } from './invented-values.ts';
-import { missingActionIn, unfitTextsIn, unknownKeyIn, untypedFieldIn } from './missing-data.ts';
+import { danglingIdIn, missingActionIn, unfitTextsIn, unknownKeyIn, untypedFieldIn } from './missing-data.ts';
 import { guessOfStandIn } from './package-stand-ins.ts';
 import { errorAtEndOf, isDeliberate, refusalIn } from './refusals.ts';
 import type { AppFailure } from './result.ts';
@@ -93,7 +93,10 @@ function guessOfValue(
       ? { text: 'an inferred input; give real ones as the cases "inputs"', choice: { input } }
       : undefined;
   const unfitPart = () =>
-    unfitPartIn(app, run, message, isOnPurpose) ?? unfitTextsIn(app, run, message) ?? unknownKeyIn(app, run);
+    danglingIdIn(app, run) ??
+    unfitPartIn(app, run, message, isOnPurpose) ??
+    unfitTextsIn(app, run, message) ??
+    unknownKeyIn(app, run);
   if (ofInput && steps.length === 0 && !isOneOfDeclaredInputs(app, input)) return unfitPart() ?? ofInput;
   const undescribed = undescribedStepsOf(app, run).filter(({ step, actor }) => !isPlainRejection(step, actor));
   for (const invented of undescribed) {

@@ -128,3 +128,35 @@ export function unknownKeyIn(app: App, run: TakenRun): Guess | undefined {
   }
   return undefined;
 }
+
+/** Finds an invented record that lacks an id which the same value names, as in `{ ids: ['a'], byId: {} }`. */
+export function danglingIdIn(app: App, run: TakenRun): Guess | undefined {
+  const textsIn = (value: unknown) =>
+    partsIn(value).flatMap((part) => (typeof part.value === 'string' ? part.value : []));
+  for (const { value, shape, samples, cases, runWith } of sourcesOf(app, run))
+    for (const part of partsIn(value)) {
+      if (!isPlainObject(part.value) || !typesOf(shape, part).some((type) => 'others' in type && type.others)) continue;
+      const [entry] = [value, ...samples].flatMap((each) => Object.values(asRecord(partAt(each, part.path)?.value)));
+      // `idField` is a field of each entry that repeats its key.
+      const withKeys = (given: unknown, keys: readonly string[], idField?: string) => {
+        const record = partAt(given, part.path);
+        if (!record || !isPlainObject(record.value)) return given;
+        const all = { ...Object.fromEntries(keys.map((key) => [key, entry])), ...record.value };
+        if (idField) for (const key in all) all[key] = { ...asRecord(all[key]), [idField]: key };
+        return record.replace(all);
+      };
+      const passes = (other: unknown) => {
+        const again = runWith(other);
+        return keepsRoute(run, again) && !errorOf(again);
+      };
+      const idFields = Object.keys(asRecord(entry)).filter((field) => typeof asRecord(entry)[field] === 'string');
+      const found = [undefined, ...idFields]
+        .map((idField) => ({ idField, complete: (given: unknown) => withKeys(given, textsIn(given), idField) }))
+        .find(({ complete }) => passes(complete(value)));
+      // If any other key passes too, the error concerns an empty record.
+      if (!found || passes(withKeys(value, ['another key']))) continue;
+      const text = `ids that do not match the keys of ${part.path.slice(1) || 'their record'}${found.idField ? ` (${found.idField})` : ''}; give real values as the cases ${cases}`;
+      return { text, repair: { cases, apply: (given) => [found.complete(given)] } };
+    }
+  return undefined;
+}
