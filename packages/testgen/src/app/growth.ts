@@ -2,6 +2,7 @@ import { isMachine } from '@synod/statechart/internal';
 import { asRecord } from '../values/as-record.ts';
 import { structuralKey } from '../values/identity.ts';
 import { entryOf } from '../values/memoize.ts';
+import { treeSizeOf } from '../values/size.ts';
 import type { App } from './app.ts';
 import { type AppState, actorsIn } from './state.ts';
 
@@ -46,4 +47,14 @@ function* decidingFieldsOf({ main, relevance }: App, state: AppState): Generator
     for (const [name, value] of Object.entries(asRecord(relevance.keptPartOf(logic, snapshot.context))))
       yield [logic === main.machine ? name : `${logic.id}: ${name}`, value];
   }
+}
+
+/**
+ * Whether a run has added so many values to its contexts that each further step is slow.
+ * An undo history that contains the earlier histories doubles with each step.
+ */
+export function hasOutgrown(start: AppState, state: AppState, most: number): boolean {
+  const sizeOf = (each: AppState) =>
+    actorsIn(each).reduce((sum, { snapshot }) => sum + treeSizeOf(snapshot.context), 0);
+  return sizeOf(state) > sizeOf(start) + most;
 }

@@ -7,12 +7,15 @@ import type { App } from './app.ts';
 import { appChoices } from './choices.ts';
 import { followSteps, lastOf, stepsOf, type TakenRun } from './confirm.ts';
 import { goalsOf } from './goals.ts';
+import { hasOutgrown } from './growth.ts';
 import { lookaheadOf, searchOn } from './lookahead.ts';
 import { type Suspect, tryAppStep, violatingIgnoredEvents, violationKey } from './search.ts';
 import type { AppTransition } from './state.ts';
 import { startApp } from './transition.ts';
 
 export const DEFAULT_RUN_LENGTH = 100;
+/** In a default check, a run ends once its contexts have grown by this much. */
+const MAX_ADDED_VALUES = 2_000;
 const MAX_CHANGE_POINTS = 3;
 /** How many states are searched after a run, to see whether it is stuck. */
 const LOOKAHEAD = 100;
@@ -63,6 +66,8 @@ export class RandomAppRuns {
       if (isEventStep(step) || 'fire' in step) priorities.delete(name);
       else if (changes.includes(run.length)) priorities.set(name, random.next() / maxDepth);
       run.push(taken);
+      if (app.options.seeds) continue;
+      if (app.budget.exceeded || hasOutgrown(start.taken.state, taken.state, MAX_ADDED_VALUES)) break;
     }
     this.runs++;
     this.#judge(run, seed);

@@ -1,6 +1,7 @@
 import { isMachine, machineAndDescendants, type PureActorRef, parentOf } from '@synod/statechart/internal';
 import type { AnyStateMachine, EventObject } from 'xstate';
 import { ANY_FIELD } from '../code/source.ts';
+import { Allowance } from '../interpreter/allowance.ts';
 import { outlineOf } from '../interpreter/constant.ts';
 import { Created } from '../interpreter/created.ts';
 import { listOf } from '../interpreter/effects.ts';
@@ -27,11 +28,14 @@ import { orderedKey } from '../values/identity.ts';
 import { entryOf, memoizeWeak } from '../values/memoize.ts';
 import type { StateKeys } from '../world/key.ts';
 import type { LazySubjectState } from '../world/world.ts';
+import { isInStages } from './limits.ts';
 import type { AppOptions, AppSnapshot } from './options.ts';
 import type { MemberStep } from './state.ts';
 
 /** A factory can create a machine for each actor. With more machines than this, nothing is left out. */
 const MAX_MACHINES = 40;
+/** A default check leaves nothing out once its analyses have done this much work. That takes several seconds. */
+const MAX_JOINED_ITEMS = 100_000_000;
 
 /**
  * Finds the parts of an app's contexts that can influence a guard, an effect, an error or a property.
@@ -40,6 +44,7 @@ const MAX_MACHINES = 40;
  */
 export class Relevance {
   readonly #options: AppOptions;
+  readonly #allowance: Allowance;
   readonly #main: AnyStateMachine;
   readonly #flows = new Map<AnyStateMachine, MachineFlow>();
   /** The machines that have run as a child. */
@@ -59,6 +64,7 @@ export class Relevance {
   constructor(main: AnyStateMachine, roots: readonly AnyStateMachine[], options: AppOptions) {
     this.#main = main;
     this.#options = options;
+    this.#allowance = new Allowance(isInStages(options) ? MAX_JOINED_ITEMS : Infinity);
     for (const machine of new Set(roots.flatMap(machineAndDescendants)))
       this.#flows.set(machine, new MachineFlow(machine));
     if (Object.keys(options.fakes ?? {}).length > 0) this.#kept.add(INPUTS).add(CLOCK);
@@ -129,7 +135,8 @@ export class Relevance {
   /** Analyses the app again if it has shown something new. Returns whether the keys have changed. */
   update(): boolean {
     const { changes, kept } = this.#analysed;
-    if (changes !== Cell.changes && !this.#kept.has(EVERYTHING)) this.#analyse();
+    if (changes !== Cell.changes && !this.#kept.has(EVERYTHING) && !this.#allowance.covers(() => this.#analyse()))
+      this.#kept.add(EVERYTHING);
     this.#analysed = { changes: Cell.changes, kept: this.#kept.size };
     const isInUse = ({ root }: Place) => !(root instanceof EventPlace) || this.#merged.has(root);
     if (kept === this.#kept.size || (kept >= 0 && ![...this.#kept].slice(kept).some(isInUse))) return false;

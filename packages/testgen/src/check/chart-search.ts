@@ -2,6 +2,7 @@ import { VirtualEnvironment } from '@synod/statechart/internal';
 import type { App } from '../app/app.ts';
 import { appChoices } from '../app/choices.ts';
 import { goalsOf } from '../app/goals.ts';
+import { hasOutgrown } from '../app/growth.ts';
 import { lookaheadOf } from '../app/lookahead.ts';
 import { type Suspect, tryAppStep, violatingIgnoredEvents, violationKey } from '../app/search.ts';
 import { type AppState, type AppTransition, actorsIn } from '../app/state.ts';
@@ -9,22 +10,30 @@ import { startsOf } from '../app/transition.ts';
 import { BucketQueue } from '../explore/frontier.ts';
 import { type RunNode, stepsTo } from '../explore/search.ts';
 import type { AppStep } from '../steps/app-step.ts';
-import { memoizeWeak } from '../values/memoize.ts';
+import { entryOf, memoizeWeak } from '../values/memoize.ts';
 import { addPauses, decidingPauses, needsDraws, needsPauses } from './ambient.ts';
 import { LARGE, Novelty } from './novelty.ts';
 import { FIRED_TIMERS, PAUSES, type Quantities, type Quantity, type Sizes } from './quantities.ts';
 
 /** The kinds of work, most urgent first. */
 const ORDER = { chart: 0, value: 1, cycle: 2, pair: 3, goal: 4 } as const;
-/** The limits on repeating a cycle of steps: its length, its repeats, the work on it, and the work on all cycles. */
-const CYCLES = { steps: 12, repeats: 1_100, work: 10_000, allWork: 40_000 };
+/** The limits on a cycle: its steps, its repeats, the values that they add, their work, and that of all cycles. */
+const CYCLES = { steps: 12, repeats: 1_100, values: 10_000, work: 10_000, allWork: 40_000 };
 /** The number of different cycles that are tried for one quantity. */
 const CYCLES_PER_QUANTITY = 12;
 /** The sequences of random numbers to try in a new step that draws. */
 const DRAWS = 100;
+const SAMPLES = { first: 8, inTurn: 4 };
 
 export interface Visit extends RunNode<AppStep> {
   readonly state: AppState;
+}
+
+/** Names a step without its payload. */
+function kindOf(step: AppStep): string {
+  if ('send' in step) return step.send.type;
+  if ('relay' in step) return step.event.type;
+  return String('wait' in step ? step.wait : Object.keys(step));
 }
 
 const positionOf = memoizeWeak((state: AppState): string =>
@@ -50,6 +59,7 @@ export class ChartSearch {
   readonly #landmarks = new Set<Visit>();
   readonly #largest = new Map<Quantity, number>();
   readonly #unfinished = new Set<Quantity>();
+  readonly #slots = new Map<string, { readonly visits: number; readonly size: number }>();
   readonly #cycles = new Map<Quantity, readonly string[]>();
   /** The new steps that read the clock or draw, until it is known that this decides something. */
   readonly #unprobed: Record<'clock' | 'random', (readonly [Visit, AppStep])[]> = { clock: [], random: [] };
@@ -102,7 +112,7 @@ export class ChartSearch {
     const conditions = this.conditions;
     if (!this.visits.has(visit)) app.visited?.add(state, () => stepsTo(visit));
     this.visits.add(visit);
-    const next = [...appChoices(app, state).values()].flat().flatMap((step) => this.#take(visit, step) ?? []);
+    const next = this.#stepsIn(state).flatMap((step) => this.#take(visit, step) ?? []);
     // A guard has got one condition further here. The next condition may need one more step, as in a form.
     if (this.conditions > conditions) {
       this.#landmarks.add(visit);
@@ -113,6 +123,22 @@ export class ChartSearch {
     for (const goal of goalsOf(app, state))
       this.#plan(this.#landmarks.has(visit) ? 'pair' : 'goal', () => this.#decide(state, goal, () => stepsTo(visit)));
     this.#planCycles(visit);
+  }
+
+  /**
+   * A large type has hundreds of samples. Each is tried once in a position.
+   * Later visits get the first ones, which give the guards their results, and a few others in turn.
+   */
+  #stepsIn(state: AppState): readonly AppStep[] {
+    const bySlot = new Map<string, AppStep[]>();
+    for (const [name, steps] of appChoices(this.#app, state))
+      for (const step of steps) entryOf(bySlot, `${positionOf(state)} ${name} ${kindOf(step)}`, () => []).push(step);
+    return [...bySlot].flatMap(([slot, steps]) => {
+      const { visits, size } = this.#slots.get(slot) ?? { visits: 0, size: 0 };
+      this.#slots.set(slot, { visits: visits + 1, size: Math.max(size, steps.length) });
+      const turns = Math.ceil((steps.length - SAMPLES.first) / SAMPLES.inTurn);
+      return steps.filter((_, at) => at < SAMPLES.first || at >= size || at % turns === visits % turns);
+    });
   }
 
   #planVisit(kind: keyof typeof ORDER, visit: Visit): void {
@@ -175,7 +201,7 @@ export class ChartSearch {
       if (!start.step || !start.parent || steps.unshift(start.step) > CYCLES.steps) return;
       start = start.parent;
     } while (positionOf(start.state) !== positionOf(visit.state) || (start.step && 'wait' in start.step));
-    const name = `${positionOf(visit.state)} ${steps.map((step) => ('send' in step ? step.send.type : 'wait' in step ? step.wait : Object.keys(step)))}`;
+    const name = `${positionOf(visit.state)} ${steps.map(kindOf)}`;
     for (const [quantity, before] of this.#quantities.sizesOf(start.state)) {
       const tried = this.#cycles.get(quantity) ?? [];
       const hasGrown = quantity !== PAUSES && (sizes.get(quantity) ?? before) > before;
@@ -195,6 +221,10 @@ export class ChartSearch {
       const grown = this.#measure(visit).get(quantity) ?? size;
       if (grown <= size) break;
       size = grown;
+      if (hasOutgrown(from.state, visit.state, CYCLES.values)) {
+        this.#unfinished.add(quantity);
+        break;
+      }
       const waitsForClock = quantity === FIRED_TIMERS && VirtualEnvironment.clockReads > clockReads;
       if (count >= LARGE) this.#quantities.endless.add(quantity);
       if (count >= LARGE && !waitsForClock && this.#quantities.missedAt(quantity, size).length === 0) break;

@@ -45,6 +45,7 @@ export class Quantities {
   /** The largest value of each field so far. It stands for a limit such as `context.maxRetries`. */
   readonly #largest = new Map<string, { readonly quantity: Quantity; readonly value: number }>();
   readonly #comparisons: readonly NumberComparison[];
+  readonly #classes = new Map<string, string>();
   readonly #byField = new Map<string, readonly NumberComparison[]>();
 
   constructor(app: App) {
@@ -91,9 +92,11 @@ export class Quantities {
 
   /** Returns a text that is equal for the values of a field which no comparison tells apart. */
   classOf(field: string, value: number): string {
-    return this.#readersOf(field)
-      .map((each) => this.#signOf(each, field, value))
-      .join();
+    const readers = this.#readersOf(field);
+    if (readers.length === 0) return '';
+    return entryOf(this.#classes, `${value} ${field}`, () =>
+      readers.map((each) => this.#signOf(each, field, value)).join(),
+    );
   }
 
   #signOf({ signFor }: NumberComparison, field: string, value: number): number {

@@ -20,7 +20,7 @@ import { type CompleteModel, SmallModel } from './small-model.ts';
 /** The units of work for each stage, and for all stages of all searches of one check. */
 export const DEFAULT_WORK = {
   complete: 30_000,
-  chart: 120_000,
+  chart: 180_000,
   values: 40_000,
   model: 120_000,
   random: 60_000,

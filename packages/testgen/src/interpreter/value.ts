@@ -1,3 +1,4 @@
+import { Allowance } from './allowance.ts';
 import { EACH, type Key, type Place } from './place.ts';
 
 /**
@@ -77,13 +78,16 @@ export const FORMS = Object.fromEntries(KINDS.map((kind) => [kind, valueOfForm({
 function union<K extends keyof Value>(start: Value[K], values: readonly Value[], part: K): Value[K] {
   let first: ReadonlySet<unknown> = start;
   let copy: Set<unknown> | undefined;
+  let items = values.length;
   // An analysis usually ends before V8 has optimised it, and until then iterators are slow.
   for (let at = 0; at < values.length; at++) {
     const set = (values[at] as Value)[part];
     if (set === NONE || set === first) continue;
+    if (first.size > 0) items += set.size;
     if (first.size === 0) first = set;
     else for (const item of set) if (copy || !first.has(item)) copy = (copy ?? new Set(first)).add(item);
   }
+  Allowance.spend(items + (copy?.size ?? 0));
   return (copy ?? first) as Value[K];
 }
 
@@ -176,6 +180,6 @@ export function untilStable(work: () => void): void {
 /** The same for an analysis that shares no cell with another, so that none needs to be repeated. */
 export function untilStableAlone(work: () => void): void {
   const before = Cell.changes;
-  untilStable(work);
+  new Allowance(Infinity).covers(() => untilStable(work));
   Cell.changes = before;
 }

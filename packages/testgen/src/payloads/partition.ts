@@ -14,7 +14,7 @@ import type { PayloadSlot } from './slot.ts';
 import { allowsValue } from './space.ts';
 import { literalsOfType } from './types/enumerate.ts';
 import { drawValues } from './values.ts';
-import { namedPartsOf } from './vary.ts';
+import { namedPartAt, namedPartsOf } from './vary.ts';
 
 /** A part that accepts this value has no declared type. */
 const ANYTHING = Symbol('anything');
@@ -70,7 +70,7 @@ export class Partition {
   }
 
   readonly #withMember = (whole: unknown, { path, value }: Member): unknown => {
-    const part = namedPartsOf(whole, this.#names).find((each) => each.path === path && path !== '');
+    const part = path === '' ? undefined : namedPartAt(whole, this.#names, path);
     return part && this.#allows(part.replace(value)) ? part.replace(value) : whole;
   };
 

@@ -96,13 +96,18 @@ export const leavesOf = (value: unknown, names: ReadonlySet<string>): readonly P
 export const namedPartsOf = (value: unknown, names: ReadonlySet<string>, depth = MAX_DEPTH): readonly Part[] =>
   partsOf({ path: '', value, replace: (part) => part }, names, depth);
 
-function partsOf(whole: Part, names: ReadonlySet<string>, depth: number): readonly Part[] {
+/** Returns the one of those parts that has a path, without listing the others. */
+export const namedPartAt = (value: unknown, names: ReadonlySet<string>, path: string): Part | undefined =>
+  partsOf({ path: '', value, replace: (part) => part }, names, MAX_DEPTH, path).find((each) => each.path === path);
+
+function partsOf(whole: Part, names: ReadonlySet<string>, depth: number, wanted?: string): readonly Part[] {
   const { value, replace } = whole;
   if (depth === 0 || !(isPlain(value) || value instanceof Error)) return [whole];
   const all = [...Object.keys(value), ...(value instanceof Error ? ['message', 'name'] : [])];
   const named = Array.isArray(value) ? all.slice(0, 2) : all.filter((key) => names.has(key));
   const empty = () => (isPlainObject(value) ? {} : value instanceof Error ? new Error(value.message) : []);
   const inner = (named.length > 0 ? named : all).flatMap((key) => {
+    if (wanted?.startsWith(`${whole.path}.${key}`) === false) return [];
     const withPart = (part: unknown) => {
       const copy = Object.assign(empty(), value, { [key]: part });
       if (part === undefined && !Array.isArray(copy)) Reflect.deleteProperty(copy, key);
@@ -112,6 +117,7 @@ function partsOf(whole: Part, names: ReadonlySet<string>, depth: number): readon
       { path: `${whole.path}.${key}`, value: Reflect.get(value, key), replace: withPart },
       names,
       depth - 1,
+      wanted,
     );
   });
   return [whole, ...inner];

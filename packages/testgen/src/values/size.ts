@@ -27,3 +27,17 @@ function partsOf(value: object): readonly unknown[] {
   if (Array.isArray(value)) return value;
   return isPlain(value) ? Object.values(value) : [];
 }
+
+const treeSizes = new WeakMap<object, number>();
+
+/** Counts the nested values as code that walks them would: an object counts once for each path to it. */
+export function treeSizeOf(value: unknown): number {
+  if (typeof value !== 'object' || value === null) return 1;
+  const known = treeSizes.get(value);
+  if (known !== undefined) return known;
+  // A cycle ends here.
+  treeSizes.set(value, 1);
+  const size = partsOf(value).reduce((sum: number, part) => sum + treeSizeOf(part), 1);
+  treeSizes.set(value, size);
+  return size;
+}

@@ -8,7 +8,11 @@ import * as xstate from 'xstate';
 import { type AppProperty, searchMachine } from '../../src/index.ts';
 import { MISLEADING_NAMES } from '../differential/spellings.ts';
 
-const UNCHANGED: AppProperty = { name: 'Unchanged', kind: 'always', holds: ({ context }) => context.box.n === 0 };
+const UNCHANGED: AppProperty = {
+  name: 'Unchanged',
+  kind: 'always',
+  holds: ({ context }) => Object(context).box.n === 0,
+};
 
 /** Checks a machine that runs `actions` on GO. `code` may replace the variable `newBox`. */
 function check(code: string, actions: string, outer: object = {}) {

@@ -1,8 +1,10 @@
 /** @module-tag slow */
 import { describe, expect, it } from 'vitest';
-import { assign, createMachine, fromPromise, setup } from 'xstate';
+import { type AnyStateMachine, assign, createMachine, fromPromise, setup } from 'xstate';
+import { App } from '../../src/app/app.ts';
 import type { AppProperty } from '../../src/app/options.ts';
-import { checkMachine, searchMachine } from '../../src/check/check.ts';
+import { checkMachine, searchApp, searchMachine } from '../../src/check/check.ts';
+import { DEFAULT_WORK } from '../../src/check/stages.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: each machine has its own context
 type Context = Record<string, any>;
@@ -11,7 +13,7 @@ const create = (config: object) =>
   setup({ types: {} as { context: Context }, actors: { load: fromPromise(() => fetch('/')) } }).createMachine({
     id: 'app',
     ...config,
-  } as never);
+  } as never) as unknown as AnyStateMachine;
 const set = (change: (args: { context: Context; event: Context }) => Context) => assign(change as never);
 const always = (holds: (state: Context) => boolean): AppProperty[] => [{ name: 'Rule', kind: 'always', holds }];
 const never = (state: string) => always((s) => !s.matches(state));
@@ -106,6 +108,23 @@ describe('a large app', () => {
   it('omits the middle of a run with thousands of steps', async () => {
     const checked = checkMachine(counter, { properties: always(({ context }) => !!(context.count - 3_600)) });
     await expect(checked).rejects.toThrow(/after 3,600 steps.*3,571 steps not shown.*3600\. UP/s);
+  });
+
+  it('ends its runs before a history of histories becomes too large to walk', async () => {
+    let longest = 0;
+    const EDIT = {
+      guard: ({ context }: Context) => context.past.length >= 0 && Math.random() < 2,
+      actions: set(({ context }) => ({ past: [...context.past, { past: context.past }] })),
+    };
+    const properties = always(({ context }) => {
+      longest = Math.max(longest, context.past.length);
+      return true;
+    });
+    const app = new App(create({ context: { past: [] }, on: { EDIT } }), { properties });
+    expect(await searchApp(app, { ...DEFAULT_WORK, complete: 5, model: 5, random: 500 })).toMatchObject({
+      verdict: 'passed',
+    });
+    expect(longest).toBeLessThan(20);
   });
 
   it('fails a promise at the far end of the chart', async () => {

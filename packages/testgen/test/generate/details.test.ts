@@ -171,7 +171,11 @@ describe('the default tests catch each missing part', () => {
     const parts = ['context.isKnown', 'context.isPaid', 'context.isActive'];
     const create = (each: string[]) =>
       createMachine({
-        context: ({ input }) => ({ isKnown: input.isKnown, isPaid: input.isPaid, isActive: input.isActive }),
+        context: ({ input }: { input: Record<string, boolean> }) => ({
+          isKnown: input.isKnown,
+          isPaid: input.isPaid,
+          isActive: input.isActive,
+        }),
         initial: 'outside',
         states: { outside: { always: { guard: code(each.join(' && ')), target: 'inside' } }, inside: {} },
       });
