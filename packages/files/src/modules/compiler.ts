@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { isDeepStrictEqual } from 'node:util';
 import { createJiti, type Jiti, type TransformOptions } from 'jiti';
@@ -181,7 +182,8 @@ function aliasOf(path: string, importer: string) {
 function first(paths: readonly string[], importer: string): string | undefined {
   for (const path of paths) {
     const url = resolved(path, importer);
-    if (url !== undefined) return url;
+    // jiti resolves any path that contains `node:`, such as `node:fs` below a `baseUrl`.
+    if (url !== undefined && (!url.startsWith('file:') || existsSync(fileURLToPath(url)))) return url;
   }
   return undefined;
 }

@@ -104,3 +104,14 @@ it('counts the choice of samples as work, by the size of the context', () => {
   };
   expect(workFor(1_000)).toBeGreaterThan(5 * workFor(10));
 });
+
+it('reads a helper whose blocks use the same names for other variables', async () => {
+  const pick = new Function(`return (all) => {
+    { const team = globalThis.teams?.(); const player = team?.best(); }
+    { const team = player.club; return team.size; }
+    var player = team.best();
+    return player.size;
+  }`)();
+  const { steps } = await search({ on: { GO: when(() => 'teams' in globalThis && pick([]) > 1) } });
+  expect(steps).toBeGreaterThan(0);
+});

@@ -65,6 +65,14 @@ it('imports relative to baseUrl resolve, also from JavaScript with JSX', async (
   expect(await contextOf(files)).toEqual({ value: 3 });
 });
 
+it("Node's own modules load in a project with baseUrl", async () => {
+  const files = {
+    'machine.ts': `import { basename } from 'node:path';\n${machine("basename('a/b')")}`,
+    'tsconfig.json': '{ "compilerOptions": { "baseUrl": "." } }',
+  };
+  expect(await contextOf(files)).toEqual({ value: 'b' });
+});
+
 it('style sheets and images load as empty, CSS module classes as their names, and ?raw imports as text', async () => {
   const files = {
     'machine.tsx': `

@@ -200,7 +200,8 @@ export function withLocalVariables(body: AnyNode, names: VariableBindings): Vari
 
 /** Evaluates a variable's initialiser. If that fails, keeps the expression, so that conditions can analyse it later. */
 export const initialiserTerm = (node: AnyNode, names: VariableBindings): SymbolicTerm =>
-  resolveTerm(node, names) ?? { kind: 'named', node, names };
+  // A later variable can reuse a name, and must not become part of its own initialiser.
+  resolveTerm(node, names) ?? { kind: 'named', node, names: isFunctionNode(node) ? names : new Map(names) };
 
 function call(node: CallExpression, names: VariableBindings): SymbolicTerm {
   if (isCallerCall(node, names)) return CALLER_TERM;
