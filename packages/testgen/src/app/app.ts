@@ -55,6 +55,8 @@ export class App {
   isStale = false;
   /** Set in the first of those cases. No run so far counts then. */
   hasImpossibleRuns = false;
+  /** Whether a step that reads the clock happens at exactly the time that it has read, and not at any later one. */
+  pinsReadings = false;
   /** Set within `offRecord`, which discards gaps. */
   isOffRecord = false;
   /** Is told of each state that the search expands. */

@@ -37,6 +37,8 @@ export class AppCoverage {
   hasTimers = false;
   /** The range of each timer's delays, by event type. Without deadlines and schedules, which have no limit. */
   readonly delays = new Map<string, { shortestMs: number; longestMs: number }>();
+  /** The first delay of each timer, by event type. */
+  readonly firstDelays = new Map<string, number>();
   readonly chart = new ChartReach();
   readonly waiting = new WaitingRuns();
   /** Asks whether the code of an actor can send. A search that starts again has lost the answers with its gaps. */
@@ -129,6 +131,7 @@ export class AppCoverage {
       if (!world || !result) continue;
       for (const { type, hasRun } of result.actions) if (!hasRun) this.skippedActions.add(actionTitle(type));
       this.hasTimers ||= world.open.timers.length > 0;
+      for (const { event, dueMs } of world.open.timers) entryOf(this.firstDelays, event.type, () => Math.trunc(dueMs));
       for (const timer of world.open.timers) if (!isDeadline(timer)) this.#addDelay(timer.event.type, timer.dueMs);
       this.drawsRandom ||= world.open.drawn > 0;
       this.isNondeterministic ||= world.twin !== undefined;

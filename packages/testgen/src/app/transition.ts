@@ -67,6 +67,8 @@ export function takeAppStep(app: App, state: AppState, step: AppStep): AppTransi
   const draft = new AppDraft(app, { ...state, zone });
   if (isEventStep(step)) draft.spend('events');
   plan.apply?.(draft);
+  if (app.pinsReadings && VirtualEnvironment.clockReads > draft.clockReads)
+    draft.state.zone = draft.state.zone.atEarliest();
   return finish(app, state, draft, plan.step ?? step, timing);
 }
 

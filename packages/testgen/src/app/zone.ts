@@ -90,6 +90,13 @@ export class TimeZone {
     return Number(other.delayMs === firing.delayMs ? index < (fires as number) : other.delayMs > firing.delayMs);
   }
 
+  /** Returns the part of the zone in which the last step has happened at its earliest time. */
+  atEarliest(): TimeZone {
+    const part = new TimeZone(this.deadlines, [...this.#bounds]);
+    part.#limit(NOW, START, this.nowMs);
+    return part;
+  }
+
   /** Replaces the deadlines. Those that are new start now. */
   with(deadlines: readonly Deadline[]): TimeZone {
     if (deadlines.length + this.deadlines.length === 0) return this;

@@ -1,8 +1,9 @@
 import { functionsOf } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import type { App } from '../app/app.ts';
+import { followSteps, lastOf, withTimes } from '../app/confirm.ts';
 import { contextsOf } from '../app/describe.ts';
-import { tryAppStep } from '../app/search.ts';
+import { type Suspect, tryAppStep, violationKey } from '../app/search.ts';
 import type { AppState, AppTransition } from '../app/state.ts';
 import { atStart } from '../payloads/contexts.ts';
 import { hintsIn } from '../payloads/vary.ts';
@@ -14,6 +15,7 @@ import { memoizeWeak } from '../values/memoize.ts';
 /** A second and a day. They change a stored time even if no step shows the difference at once. */
 const USUAL_PAUSES = [1_000, 86_400_000];
 const MAX_PAUSES_OF_STEP = 4;
+const MAX_TIMERS = 4;
 const MAX_CONSTANTS = 60;
 
 /** Whether the time may decide something, and the user has given no pauses. */
@@ -24,9 +26,31 @@ export const needsPauses = ({ coverage, relevance, options }: App): boolean =>
 export const needsDraws = ({ coverage, relevance, options }: App): boolean =>
   coverage.drawsRandom && relevance.needsRandom && !options.draws;
 
+/**
+ * Whether the pauses that the check has chosen are too few for the verdict `holds`.
+ * That is so if readings of the clock mix with timers, or if some transition may need another time.
+ */
+export function samplesTime(app: App): boolean {
+  const { coverage, machines, pinsReadings } = app;
+  const hasUntaken = machines.some((machine) => coverage.chart.untakenIn(machine).length > 0);
+  return pinsReadings || (needsPauses(app) && (coverage.hasTimers || hasUntaken));
+}
+
+/** Whether a run needs a step to happen later than the time that the step has read, as from a delay until a date. */
+export function restsOnEarlyReading(app: App, { violation, input, steps, isStuck }: Suspect): boolean {
+  if (!app.coverage.readsClock) return false;
+  const run = app.offRecord(() => withTimes(app, followSteps(app, input, steps)));
+  const isRepeated = isStuck || lastOf(run).violations.some((each) => violationKey(each) === violationKey(violation));
+  return run.length <= steps.length || !isRepeated;
+}
+
 /** Lets all later runs pause for these times. */
 export function addPauses(app: App, pauses: readonly number[]): void {
-  app.waits = [...new Set([...(app.waits ?? USUAL_PAUSES), ...pauses])].sort((a, b) => a - b);
+  // A step just before a timer is the one that races with it.
+  const beforeTimers = [...app.coverage.firstDelays.values()].filter((ms) => ms > 1).map((ms) => ms - 1);
+  app.waits = [...new Set([...(app.waits ?? USUAL_PAUSES), ...beforeTimers.slice(0, MAX_TIMERS), ...pauses])].sort(
+    (a, b) => a - b,
+  );
 }
 
 const courseOf = ({ members, violations }: AppTransition): string =>
@@ -71,6 +95,8 @@ export function decidingPauses(app: App, state: AppState, step: AppStep): readon
       // A timer ends the pause, or the courses repeat, as with the time of day.
       if (course === undefined || seen.has(course) || pauses.push(short) === MAX_PAUSES_OF_STEP) return pauses;
       seen.add(course);
+      // The result may also change while a timer runs that the step starts.
+      if (tryAppStep(app, state, step).taken?.state.zone.deadlines.length && short > 1) addPauses(app, [short - 1]);
     }
   return pauses;
 }

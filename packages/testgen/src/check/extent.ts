@@ -1,5 +1,6 @@
 import { truncateText } from '@synod/protocol/internal/trace';
 import type { App } from '../app/app.ts';
+import type { AssumedPlace } from '../app/assumptions.ts';
 import { counted } from '../app/describe.ts';
 import type { Quantity } from './quantities.ts';
 import type { StagedOutcome } from './stages.ts';
@@ -10,11 +11,18 @@ function describeBound({ name, unit, sign }: Quantity, size: number): string {
 }
 
 /** Records how far the stages of a search have come, as assumptions. */
-export function noteExtent({ assumptions }: App, extent: NonNullable<StagedOutcome['extent']>): void {
+export function noteExtent({ assumptions, coverage }: App, extent: NonNullable<StagedOutcome['extent']>): void {
   const { quantities, sizes, isComplete } = extent;
   if (!isComplete) assumptions.add('bounds', 'Only some runs were taken, chosen to cover the chart.');
   else for (const [quantity, size] of sizes) assumptions.add('bounds', 'Small model', describeBound(quantity, size));
+  const addMissed = (text: string, place: AssumedPlace) =>
+    assumptions.add('bounds', 'Comparisons beyond the bounds', `"${truncateText(text, 60)}"`, place);
   for (const [quantity, size] of sizes)
-    for (const { text, fn } of quantities.missedAt(quantity, size))
-      assumptions.add('bounds', 'Comparisons beyond the bounds', `"${truncateText(text, 60)}"`, fn);
+    for (const { text, fn } of quantities.missedAt(quantity, size)) addMissed(text, fn);
+  // A guard may test a size in a way that cannot be read, as with a regular expression.
+  const bounded = [...sizes.keys()].flatMap(({ name }) => /context\.([^.[]+)/.exec(name)?.[1] ?? []);
+  for (const [decision, record] of coverage.decisions)
+    for (const { condition, outcomes, fields } of record.outcomes.size < 2 ? record.conditions.values() : [])
+      if (outcomes.size < 2 && !condition.isSimple && bounded.some((field) => fields.has(field)))
+        addMissed(condition.text, decision);
 }

@@ -103,7 +103,8 @@ export class Quantities {
     return signFor((read) => {
       if (read === field) return value;
       const other = this.#largest.get(read);
-      return other && !this.endless.has(other.quantity) ? other.value : Number.NaN;
+      // Quantities without an end are taken to grow together.
+      return other && this.endless.has(other.quantity) ? value : (other?.value ?? Number.NaN);
     });
   }
 

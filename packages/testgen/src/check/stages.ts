@@ -11,7 +11,7 @@ import { tryOtherValues } from '../app/untried.ts';
 import { runPaced } from '../explore/pace.ts';
 import { stepsTo } from '../explore/search.ts';
 import { Budget } from '../world/work.ts';
-import { addPauses, needsDraws, needsPauses } from './ambient.ts';
+import { addPauses, needsDraws, needsPauses, restsOnEarlyReading, samplesTime } from './ambient.ts';
 import { ChartSearch } from './chart-search.ts';
 import { repeat, searchCompletely, settleDoubts } from './complete.ts';
 import { Quantities, type Sizes } from './quantities.ts';
@@ -50,9 +50,13 @@ export interface StagedOutcome extends SearchOutcome {
 
 /** Searches an app of any size with a fixed amount of work. */
 export async function searchInStages(app: App, check: CheckProgress): Promise<StagedOutcome> {
+  const { isPartial } = check;
   for (;;) {
     const outcome = await new Stages(app, check).run();
-    if (!app.hasImpossibleRuns) return outcome;
+    const mustPin = !app.pinsReadings && [...outcome.suspects.values()].some((each) => restsOnEarlyReading(app, each));
+    if (!app.hasImpossibleRuns && !mustPin) return outcome;
+    app.pinsReadings ||= mustPin;
+    check.isPartial = isPartial;
     app.forgetRuns();
   }
 }
@@ -80,20 +84,22 @@ class Stages {
     app.waits = app.options.waits;
     const first = await this.#withWork('complete', () => searchCompletely(app));
     this.#include(first);
-    if (this.#isStopped || !(app.dropCutOffs() || needsPauses(app) || needsDraws(app))) return first;
+    if (this.#isStopped || !(app.dropCutOffs() || app.pinsReadings || needsPauses(app) || needsDraws(app)))
+      return first;
     app.undecided.clear();
     app.valueRounds = 0;
     const chart = new ChartSearch(app, quantities, this.#outcome.suspects);
     await this.#withWork('chart', () => this.#searchChart(chart));
     const model = this.#goesOn() ? await this.#withWork('model', () => this.#searchModel(chart)) : undefined;
-    const isComplete = model !== undefined && !needsDraws(app) && this.#undecidedBuiltIns.length === 0;
+    const isComplete =
+      model !== undefined && !needsDraws(app) && !samplesTime(app) && this.#undecidedBuiltIns.length === 0;
     const runs = isComplete || !this.#goesOn() ? 0 : await this.#withWork('random', () => this.#takeRuns(chart));
     if (!isComplete) await this.#settleStuckRuns();
     app.dropCutOffs();
     this.#assumeUndecided();
     if (this.#isStopped) app.gaps.add('The search was cut off.');
     noteUncontrolled(app);
-    this.#check.isPartial ||= !isComplete && !app.hasImpossibleRuns;
+    this.#check.isPartial ||= !isComplete;
     const sizes = isComplete ? model.bounds : chart.grown;
     return {
       ...this.#outcome,
@@ -223,6 +229,8 @@ class Stages {
       const { complete } = model;
       const counts = complete?.transitions === app.coverage.chart.countTaken(app.machines);
       app.updateKeys();
+      // A model without bounds has every way out, however long it is.
+      if (counts && complete?.bounds.size === 0) app.undecided.clear();
       if (counts) await this.#withWork('values', () => settleDoubts(app, search));
       this.#include(search);
       if (counts) await this.#tryOtherValues(true);

@@ -138,6 +138,7 @@ class FunctionTerms {
   #convert(node: AnyNode): Term {
     const constant = node.type === 'Literal' ? node.value : this.#outerValueOf(node);
     if (typeof constant === 'number') return () => constant;
+    if (typeof constant === 'string') return () => constant.length;
     switch (node.type) {
       case 'Identifier':
         return this.#variables.get(node.name) ?? UNKNOWN;

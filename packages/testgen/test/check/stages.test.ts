@@ -78,6 +78,30 @@ describe('the small model', () => {
     expect(bounds).toContain('Comparisons beyond the bounds: "context.count < 123456789".');
   });
 
+  it('names a pattern that its bounds miss', async () => {
+    const keypad = create({
+      context: { typed: '' },
+      on: {
+        KEY: { actions: set(({ context, event }) => ({ typed: context.typed + event.id })) },
+        ENTER: { guard: ({ context }: Context) => /^(ab){20}$/.test(context.typed), actions: () => {} },
+      },
+    });
+    const { bounds } = await searchMachine(keypad, { cases: { events: { KEY: ids } }, allowPassed: true });
+    expect(bounds).toContain('Comparisons beyond the bounds: "/^(ab){20}$/.test(context.typed)".');
+  });
+
+  it('decides a goal at the end of a long countdown', async () => {
+    const tick = { target: 'running', reenter: true, actions: set(({ context }) => ({ left: context.left - 1 })) };
+    const end = { guard: ({ context }: Context) => context.left === 0, target: 'ended' };
+    const countdown = create({
+      context: { left: 3_600 },
+      initial: 'running',
+      states: { running: { after: { 1000: [end, tick] } }, ended: {} },
+    });
+    const properties: AppProperty[] = [{ name: 'Ends', kind: 'eventually', holds: (s) => s.matches('ended') }];
+    expect((await searchMachine(countdown, { properties, allowPassed: true })).verdict).toBe('holds');
+  });
+
   it('follows a back-off up to its cap', async () => {
     const retry = create({
       context: { attempts: 0 },
@@ -200,6 +224,32 @@ describe('the clock', () => {
     const properties = always(({ context }) => context.sent <= 7);
     const { verdict } = await searchMachine(create({ context: { sent: 0, last: 0 }, on: { RESEND } }), { properties });
     expect(verdict).toBe('violated');
+  });
+
+  const hold = (paying: object) =>
+    create({
+      context: () => ({ until: Date.now() + 10_000 }),
+      initial: 'held',
+      states: { held: { after: { rest: 'expired' }, on: { PAY: 'paying' } }, paying, paid: {}, expired: {}, lost: {} },
+    }).provide({ delays: { rest: ({ context }: Context) => context.until - Date.now() } });
+
+  it('sends an event just before a deadline', async () => {
+    const machine = hold({ after: { 5000: 'paid', rest: 'lost' } });
+    expect((await searchMachine(machine, { properties: never('lost') })).verdict).toBe('violated');
+  });
+
+  it('lets a delay until a date end at that date', async () => {
+    const properties: AppProperty[] = [
+      {
+        name: 'Ends',
+        kind: 'leadsTo',
+        when: (s) => s.matches('held'),
+        holds: (s) => s.matches('expired'),
+        withinMs: 10_001,
+      },
+    ];
+    const result = await searchMachine(hold({ after: { rest: 'expired' } }), { properties, allowPassed: true });
+    expect(result).toMatchObject({ verdict: 'passed', gaps: [] });
   });
 
   it('counts waiting as a way out', async () => {
