@@ -2,11 +2,12 @@ import { fitsDescriptor, functionsOf, functionsOn, machineAndDescendants } from 
 import type { AnyStateMachine } from 'xstate';
 import { stateNodesOf } from '../code/machine-parts.ts';
 import { ANY_FIELD, type Callable, nodesIn, parseFunction } from '../code/source.ts';
+import { Allowance, MAX_JOINED_ITEMS } from '../interpreter/allowance.ts';
 import { EVERYTHING, Place, WHOLE } from '../interpreter/place.ts';
 import { Shape } from '../interpreter/shape.ts';
 import { deep, either, FORMS, isOnly, NOTHING, untilStable, type Value } from '../interpreter/value.ts';
 import { MachineFlow, partOfUpdate, type UsedFunction } from '../relevance/machine-flow.ts';
-import { memoizeWeak } from '../values/memoize.ts';
+import { entryOf, memoizeWeak } from '../values/memoize.ts';
 import type { App } from './app.ts';
 
 /** The type of the event that carries a machine's input. */
@@ -20,16 +21,17 @@ type Names = ReadonlySet<string>;
 
 const PAYLOAD = new Place();
 
-/** Interprets a machine's functions for contexts and payloads of any shape. */
-const flowOf = memoizeWeak((machine: AnyStateMachine): MachineFlow => {
+/** Interprets a machine's functions for contexts and payloads of any shape. Undefined if they are too large. */
+const flowOf = memoizeWeak((machine: AnyStateMachine): MachineFlow | undefined => {
   const event = new Shape();
   event.addFields([], () => either(FORMS.data, FORMS.absent));
   const flow = new MachineFlow(machine, event.at(PAYLOAD));
-  untilStable(() => flow.evaluate());
-  return flow;
+  return new Allowance(MAX_JOINED_ITEMS).covers(() => untilStable(() => flow.evaluate())) ? flow : undefined;
 });
 
 const fieldOf = ({ path: [key] }: Place): string => (typeof key === 'string' ? key : ANY_FIELD);
+
+const valuesOf = memoizeWeak((_: UsedFunction) => new Map<string, Value>());
 
 /** Returns what a function can put into a field. */
 function valueInto(field: string, used: UsedFunction, { root, shape, unchanged }: MachineFlow): Value {
@@ -73,11 +75,13 @@ export function originsOf({ roots, coverage }: App, chosen: Names, fields: Names
   // A child's first event has the input that its parent has passed on.
   if (types.has(INIT)) pending.add(PASSED_ON);
   const machines = [...roots.flatMap(machineAndDescendants), ...unlisted.machines];
+  const flows = machines.flatMap((machine) => flowOf(machine) ?? []);
+  if (flows.length < machines.length) return new Map([...chosen].map((type) => [type, false]));
   for (const field of pending) {
     if (field === ANY_FIELD && unlisted.reducers.length > 0) pending.add(PASSED_ON);
-    for (const flow of machines.map(flowOf))
+    for (const flow of flows)
       for (const used of flow.functions) {
-        const value = valueInto(field, used, flow);
+        const value = entryOf(valuesOf(used), field, () => valueInto(field, used, flow));
         const isUnknown =
           value.forms.size + value.sources.size > 0 && used.flow.effects.deciding.value.sources.has(EVERYTHING);
         const places = [...value.sources];
@@ -93,14 +97,19 @@ export function originsOf({ roots, coverage }: App, chosen: Names, fields: Names
   return found;
 }
 
+const calledIn = memoizeWeak((_: AnyStateMachine) => new Map<string | undefined, ReadonlySet<Callable>>());
+
 /** Returns the types of the events that a function can get. */
 function typesOf({ given, events }: UsedFunction, machine: AnyStateMachine, chosen: Names): readonly string[] {
-  const isIn = (functions: ReturnType<typeof functionsOf>) => functions.some(({ fn }) => fn === given.fn);
-  const isListed = isIn(functionsOf(machine));
+  const isCalledOn = (type?: string) =>
+    entryOf(calledIn(machine), type, () => {
+      const all = type === undefined ? functionsOf(machine) : functionsOn(machine, type);
+      return new Set(all.map(({ fn }) => fn));
+    }).has(given.fn);
+  const isListed = isCalledOn();
   const handled = stateNodesOf(machine.root).flatMap(({ transitions }) => [...transitions.keys()]);
   return [...new Set([...chosen, ...handled.filter((type) => !type.startsWith('xstate.after.'))])].filter(
     (type) =>
-      events.has(type) ||
-      ([...events].some((each) => fitsDescriptor(type, each)) && (!isListed || isIn(functionsOn(machine, type)))),
+      events.has(type) || ([...events].some((each) => fitsDescriptor(type, each)) && (!isListed || isCalledOn(type))),
   );
 }

@@ -1,7 +1,7 @@
 import { isMachine, machineAndDescendants, type PureActorRef, parentOf } from '@synod/statechart/internal';
 import type { AnyStateMachine, EventObject } from 'xstate';
 import { ANY_FIELD } from '../code/source.ts';
-import { Allowance } from '../interpreter/allowance.ts';
+import { Allowance, MAX_JOINED_ITEMS } from '../interpreter/allowance.ts';
 import { outlineOf } from '../interpreter/constant.ts';
 import { Created } from '../interpreter/created.ts';
 import { listOf } from '../interpreter/effects.ts';
@@ -34,8 +34,6 @@ import type { MemberStep } from './state.ts';
 
 /** A factory can create a machine for each actor. With more machines than this, nothing is left out. */
 const MAX_MACHINES = 40;
-/** A default check leaves nothing out once its analyses have done this much work. That takes several seconds. */
-const MAX_JOINED_ITEMS = 100_000_000;
 
 /**
  * Finds the parts of an app's contexts that can influence a guard, an effect, an error or a property.

@@ -1,3 +1,6 @@
+/** The allowance for all functions of an app. It takes several seconds. */
+export const MAX_JOINED_ITEMS = 100_000_000;
+
 const EXHAUSTED = new Error('The analysis has used up its allowance.');
 
 /** Limits the work of an analysis, in the items of the sets that it joins. */
