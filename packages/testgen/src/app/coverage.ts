@@ -56,7 +56,7 @@ export class AppCoverage {
    */
   readonly competingDelays = new Map<unknown, number | undefined>();
   /** Receives each condition that a guard or `enqueueActions` evaluates. */
-  onCondition: ((traced: TracedCondition, decision: Decision) => void) | undefined;
+  onCondition: ((traced: TracedCondition, call: DecisionCall) => void) | undefined;
   /** One actor for each logic that has run. */
   readonly #actors = new Map<unknown, PureActorState>();
   readonly #marked = new Set<unknown>();
@@ -77,7 +77,7 @@ export class AppCoverage {
     if (isSettled && !this.onCondition) return;
     for (const traced of traceDecision(call).conditions) {
       if (!isSettled) recordCondition(record, traced, call, this.#state);
-      this.onCondition?.(traced, call.decision);
+      this.onCondition?.(traced, call);
     }
   }
 

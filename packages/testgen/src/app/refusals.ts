@@ -17,7 +17,14 @@ import { internFunction } from '../values/refs.ts';
 import type { App } from './app.ts';
 import { followSteps, lastOf, stepsOf, type TakenRun } from './confirm.ts';
 import { runningFunctionsOf } from './effects.ts';
-import { type InventedSource, inventedValuesOf, keepsRoute, variationsOf } from './invented-values.ts';
+import { isPlainRejection } from './failing-actors.ts';
+import {
+  type InventedSource,
+  inventedValuesOf,
+  keepsRoute,
+  undescribedStepsOf,
+  variationsOf,
+} from './invented-values.ts';
 import type { Guess } from './search.ts';
 import { payloadOfStep } from './step-payload.ts';
 import { isListed, type Part, partAt, partsIn, usesOf } from './unfit-parts.ts';
@@ -58,7 +65,9 @@ export function isDeliberate(app: App, run: TakenRun): boolean {
 
 /** Finds the invented value that the deliberate error at the end of a run rests on. */
 export function refusalIn(app: App, run: TakenRun): Guess | undefined {
-  const sources = inventedValuesOf(app, run);
+  // Any promise can reject with a plain Error, so code must not refuse one.
+  const plain = undescribedStepsOf(app, run).filter(({ step, actor }) => isPlainRejection(step, actor));
+  const sources = inventedValuesOf(app, run).filter(({ choice }) => !plain.some(({ step }) => step === choice));
   const passes = (other: TakenRun) => keepsRoute(run, other) && lastOf(other).members.every(({ failure }) => !failure);
   // A caller can keep to a precondition on a member of a union, but a server cannot.
   const isInvented = ({ shape, type, field, isLast }: InventedSource, part: Part) =>

@@ -1,4 +1,4 @@
-import { functionsOf } from '@synod/statechart/internal';
+import { type DecisionCall, functionsOf } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import type { App } from '../app/app.ts';
 import { followSteps, lastOf, withTimes } from '../app/confirm.ts';
@@ -6,6 +6,7 @@ import { contextsOf } from '../app/describe.ts';
 import { type Suspect, tryAppStep, violationKey } from '../app/search.ts';
 import type { AppState, AppTransition } from '../app/state.ts';
 import { atStart } from '../payloads/contexts.ts';
+import { traceDecision } from '../payloads/decisions/trace.ts';
 import { hintsIn } from '../payloads/vary.ts';
 import { leastWait, WAITS } from '../search/clock.ts';
 import type { AppStep } from '../steps/app-step.ts';
@@ -75,11 +76,12 @@ export function decidingPauses(app: App, state: AppState, step: AppStep): readon
   const courseAfter = (wait: number) => {
     const paused = tryAppStep(app, state, { wait }).taken;
     // Before and after a window of time, a guard differs only in its conditions.
-    const conditions: boolean[] = [];
-    app.coverage.onCondition = ({ outcome }) => conditions.push(outcome);
+    const calls = new Set<DecisionCall>();
+    app.coverage.onCondition = (_, call) => calls.add(call);
     const taken = paused && tryAppStep(app, paused.state, step).taken;
     app.coverage.onCondition = undefined;
-    return taken && courseOf(taken) + conditions;
+    const conditions = [...calls].flatMap((call) => traceDecision(call, taken?.state.zone.nowMs).conditions);
+    return taken && courseOf(taken) + conditions.map(({ outcome }) => outcome);
   };
   const pauses: number[] = [];
   let [short, course] = [0, courseAfter(0)];

@@ -148,7 +148,7 @@ export class ChartSearch {
   #take(from: Visit, step: AppStep): Visit | undefined {
     const { coverage } = this.#app;
     const [{ clockReads }, conditions] = [VirtualEnvironment, this.conditions];
-    coverage.onCondition = ({ condition, outcome }, { place }) => {
+    coverage.onCondition = ({ condition, outcome }, { decision: { place } }) => {
       if (this.#novelty.seeCondition(condition.text, place, outcome)) this.conditions++;
     };
     const { taken } = tryAppStep(this.#app, from.state, step);

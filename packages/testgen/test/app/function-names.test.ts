@@ -11,7 +11,7 @@ import { MISLEADING_NAMES } from '../differential/spellings.ts';
 const UNCHANGED: AppProperty = {
   name: 'Unchanged',
   kind: 'always',
-  holds: ({ context }) => Object(context).box.n === 0,
+  holds: ({ context }) => (context as { box: { n: number } }).box.n === 0,
 };
 
 /** Checks a machine that runs `actions` on GO. `code` may replace the variable `newBox`. */

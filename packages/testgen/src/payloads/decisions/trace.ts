@@ -1,5 +1,12 @@
 import { isObject } from '@synod/protocol/internal/values';
-import { type Decision, type DecisionCall, mapGuardConditions, unlessThrown } from '@synod/statechart/internal';
+import {
+  type Decision,
+  type DecisionCall,
+  mapGuardConditions,
+  unlessThrown,
+  VirtualEnvironment,
+  withVirtualEnvironment,
+} from '@synod/statechart/internal';
 import { ANY_FIELD } from '../../code/source.ts';
 import { writtenCallbacks } from '../../in-place/as-assign.ts';
 import { ContextCheckpoint } from '../../in-place/checkpoint.ts';
@@ -7,7 +14,6 @@ import { mayMutate } from '../../summary/summary.ts';
 import { membersUsedByFunction } from '../../summary/used.ts';
 import { asRecord } from '../../values/as-record.ts';
 import { memoizeWeak } from '../../values/memoize.ts';
-import { atStart } from '../contexts.ts';
 import { type Condition, type ConditionTap, type DecisionCode, tapConditions } from './conditions.ts';
 
 /** One evaluation of a condition, with the fields of the context and of the event that it may depend on. */
@@ -25,8 +31,8 @@ export interface DecisionTrace {
   readonly outcome: boolean | undefined;
 }
 
-/** Evaluates a decision again, without effects on the machine. */
-export const traceDecision = (call: DecisionCall): DecisionTrace => tracerOf(call.decision)(call);
+/** Evaluates a decision again, without effects on the machine. `now` is the virtual time. */
+export const traceDecision = (call: DecisionCall, now = 0): DecisionTrace => tracerOf(call.decision)(call, now);
 
 const readsSnapshots = memoizeWeak((fn: DecisionCode) => membersUsedByFunction(fn).has('getSnapshot'));
 
@@ -45,7 +51,7 @@ const tracerOf = memoizeWeak((decision: Decision) => {
     conditions.push({ condition, outcome: Boolean(value), fields: fields.slice(field), payload: payload.slice(part) });
     return value;
   });
-  return (call: DecisionCall): DecisionTrace => {
+  return (call: DecisionCall, now: number): DecisionTrace => {
     const { context, event } = call.args;
     const args = {
       ...call.args,
@@ -57,7 +63,9 @@ const tracerOf = memoizeWeak((decision: Decision) => {
     payload.length = 0;
     // An action's parameters were computed before the call, from unknown fields.
     if (call.params !== undefined) for (const reads of [fields, payload]) reads.push(ANY_FIELD);
-    const outcome = unlessThrown(() => atStart(() => copy(call, args)));
+    const outcome = unlessThrown(() =>
+      withVirtualEnvironment(new VirtualEnvironment({ now }, 0), () => copy(call, args)),
+    );
     return { call, conditions, outcome };
   };
 });
