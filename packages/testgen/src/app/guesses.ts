@@ -6,7 +6,7 @@ import { matchesType } from '../payloads/types/fits.ts';
 import { isUnknownAt } from '../payloads/types/shape.ts';
 import { causeOf, type StepCause, withoutTime } from '../steps/app-step.ts';
 import { partsOf, type Reference } from '../summary/reference.ts';
-import { outerReadsOf, outsideCallsOf } from '../summary/summary.ts';
+import { outerReadsOf, outsideCallsOf, summaryOf } from '../summary/summary.ts';
 import { membersUsedByFunction } from '../summary/used.ts';
 import { deepCopy } from '../values/deep-copy.ts';
 import type { App } from './app.ts';
@@ -195,7 +195,10 @@ function unsetVariableIn(app: App, run: TakenRun, message: string): string | und
     try {
       fn(deepCopy({ context, event: action, ...action }) as never);
     } catch (error) {
-      const [unset] = reads.flatMap((read) => unsetPartOf(read, error) ?? []);
+      // Node's assertions have variables of their own, which stay empty until they are needed.
+      const isAssertion = Object(error).code === 'ERR_ASSERTION';
+      const suspected = reads.filter((read) => !isAssertion || summaryOf(fn).reads.get(read)?.fn === fn);
+      const [unset] = suspected.flatMap((read) => unsetPartOf(read, error) ?? []);
       if (unset && message.includes(describeError(error))) return unset.name;
     }
   }
