@@ -19,7 +19,7 @@ export interface StandIn {
   readonly isGlobal?: boolean;
 }
 
-/** What a module of an app has imported. */
+/** The imports of one module of an app. */
 export interface ModuleRecord {
   readonly imports: Set<string>;
   /** The stand-ins by the text of their import, or by the name of their global. */

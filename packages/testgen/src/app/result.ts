@@ -57,7 +57,7 @@ export interface AppResult {
   readonly assumptions: readonly AppAssumption[];
   /** The assumptions as sentences, and remarks on the search. */
   readonly bounds: readonly string[];
-  /** What the search could not cover, with advice. Any entry prevents the verdicts `holds` and `passed`. */
+  /** The parts that the search left out, with advice. Any entry prevents the verdicts `holds` and `passed`. */
   readonly gaps: readonly string[];
   /** The ids of the outermost states that no run entered. */
   readonly unreached: readonly string[];

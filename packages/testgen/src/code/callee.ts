@@ -19,7 +19,7 @@ import {
 } from './source.ts';
 import { tryReadProperty } from './term.ts';
 
-/** What a called function is. */
+/** The kind of a called function. */
 export type Callee =
   /** Creates a built-in action. `creator` is its name in XState, or `sendToActor` for Synod's two senders. */
   | { readonly kind: 'action'; readonly creator: string }

@@ -20,7 +20,7 @@ interface Attempt {
   readonly target: CoverageTarget;
   /** The targets for which a changed run to this step may succeed. */
   readonly near: readonly CoverageTarget[];
-  /** Of the attempts with the same target, situation and success, only the first is changed. */
+  /** Only the first attempt with each target, situation and success is changed. */
   readonly situation: number;
   succeeds(): boolean;
 }

@@ -50,7 +50,7 @@ export abstract class Interpreter {
   #calls = 0;
   readonly effects: FunctionEffects;
   protected facts: readonly Fact[] = [];
-  /** What the current optional chain gives if it ends early. */
+  /** The value of the current optional chain if it ends early. */
   #shortCut = NOTHING;
 
   constructor(effects: FunctionEffects) {

@@ -9,7 +9,7 @@ export type TaskTable = Readonly<Record<string, (argument: never) => unknown>>;
 
 /** A sign of life of a task. */
 export interface TaskNews {
-  /** What the task does now, as the subject of a sentence. */
+  /** The task's current work, as the subject of a sentence. */
   readonly work?: string;
   readonly states?: number;
   readonly warning?: string;
