@@ -89,12 +89,12 @@ export function variationsOf({ value, samples }: InventedSource): readonly { par
   const parts = partsIn(value);
   const byPath = new Map(parts.toReversed().map((each) => [each.path, each]));
   const all = samples.flatMap(partsIn).flatMap(({ path, value: other }) => {
-    const part = byPath.get(path) ?? partAt(value, path, parts);
-    if (!part || structuralKey(part.value) === structuralKey(other)) return [];
+    const part = byPath.get(path) ?? partAt(value, path);
+    if (!part || Object.is(part.value, other)) return [];
     const differsWithin = Array.isArray(other)
       ? Array.isArray(part.value) && part.value.length === other.length
       : isPlainObject(other) && isPlainObject(part.value);
-    return differsWithin ? [] : { part, other };
+    return differsWithin || structuralKey(part.value) === structuralKey(other) ? [] : { part, other };
   });
   return distinctByValue(all, ({ part, other }) => `${part.path} ${structuralKey(other)}`).slice(0, MAX_VARIATIONS);
 }

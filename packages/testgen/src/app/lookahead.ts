@@ -37,12 +37,15 @@ export function lookaheadOf(app: App, suspects: Map<string, Suspect>) {
     const hasLimit = app.properties.some(
       (each) => each.name === property && ('withinMs' in each || 'withinSteps' in each),
     );
-    const late = hasLimit && app.offRecord(() => searchOnce(app, run, property, MAX_STATES));
+    const unbounded = run.with(-1, { ...lastOf(run), state: withAnyEvents(lastOf(run).state) });
+    const late = hasLimit && app.offRecord(() => searchOnce(app, unbounded, property, MAX_STATES));
     const suspect = late && !late.isStuck ? late : { violation, input, steps: stepsOf(run), isStuck: true };
     suspects.set(violationKey(violation), { ...suspect, seed });
     return false;
   };
 }
+
+const withAnyEvents = (state: AppState): AppState => ({ ...state, left: { ...state.left, events: Infinity } });
 
 export const noWays = (): KnownWays => ({ keys: new Set(), moves: new Map() });
 
@@ -175,7 +178,7 @@ export function searchWayOut(
     return open ? visit(taken.state, open, attempt) : succeed(attempt);
   };
   const cost = ({ position, name, found }: Move) => (found + 1) / (known.moves.get(position) === name ? PREFERENCE : 1);
-  visit({ ...start, left: { ...start.left, events: Infinity } }, first);
+  visit(withAnyEvents(start), first);
   while (!isFound) {
     let move: Move | undefined;
     for (const each of moves.values()) if (each.untried.length > 0 && (!move || cost(each) < cost(move))) move = each;

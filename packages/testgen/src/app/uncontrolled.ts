@@ -92,15 +92,15 @@ const isFrozen = (read: Reference): boolean =>
 
 /** Finds the sources of time and chance that the app has stored before the search could replace them. */
 function noteStoredGlobals({ options, gaps }: App, fn: Callable, contexts: readonly unknown[]): void {
-  const used = summaryOf(fn)
-    .calls.flatMap(({ kind, callee, passed }) => (kind === 'foreign' ? [callee ?? [], passed].flat() : []))
-    .filter(({ origin, parent }) => origin !== 'global' && !parent?.resolve().includes(Math))
-    .flatMap((each) =>
-      each.origin === 'outer' ? each.resolve() : contexts.flatMap((context) => each.resolve([{ context }])),
-    );
+  const all = summaryOf(fn).calls.flatMap(({ kind, callee, passed }) =>
+    kind === 'foreign' ? [callee ?? [], passed].flat() : [],
+  );
+  const references = [...new Set(all)].filter(({ parent }) => !parent?.resolve().includes(Math));
+  const valuesOf = (origin: string, args?: readonly unknown[]) =>
+    references.flatMap((each) => (each.origin === origin ? each.resolve(args).filter(isCallable) : []));
+  const used = [...valuesOf('outer'), ...contexts.flatMap((context) => valuesOf('argument', [{ context }]))];
   // The replacements that a step installs are not native.
   const names = used
-    .filter(isCallable)
     .map(unbound)
     .filter(isNative)
     .map(({ name }) => name);

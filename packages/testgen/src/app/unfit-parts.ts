@@ -3,7 +3,7 @@ import { isPlainObject } from '@synod/protocol/internal/values';
 import { functionsOn, machineAndDescendants } from '@synod/statechart/internal';
 import { ID_PATH } from '../payloads/names.ts';
 import { type TypeShape, UNKNOWN_SHAPE } from '../payloads/types/shape.ts';
-import { namedPartsOf } from '../payloads/vary.ts';
+import { namedPartAt, namedPartsOf } from '../payloads/vary.ts';
 import { Reference } from '../summary/reference.ts';
 import { summaryOf } from '../summary/summary.ts';
 import { mapFields } from '../values/map-fields.ts';
@@ -28,16 +28,16 @@ interface UnfitKind {
 export const partsIn = (value: unknown): readonly Part[] => namedPartsOf(value, new Set());
 
 /** Returns the part at a path, which may be an absent field of an object. */
-export function partAt(value: unknown, path: string, parts: readonly Part[] = partsIn(value)): Part | undefined {
+export function partAt(value: unknown, path: string): Part | undefined {
   const dot = path.lastIndexOf('.');
-  const [part, owner] = [path, path.slice(0, dot)].map((at) => parts.find((each) => each.path === at));
+  const [part, owner] = [path, path.slice(0, dot)].map((at) => namedPartAt(value, new Set(), at));
   const fields = owner?.value;
   if (part || !owner || !isPlainObject(fields)) return part;
   return { path, value: undefined, replace: (other) => owner.replace({ ...fields, [path.slice(dot + 1)]: other }) };
 }
 
 const valuesAt = (path: string, samples: readonly unknown[]): readonly unknown[] =>
-  samples.flatMap(partsIn).flatMap((part) => (part.path === path ? [part.value] : []));
+  samples.flatMap((each) => namedPartAt(each, new Set(), path) ?? []).map(({ value }) => value);
 
 /** Lists the ids in the contexts of a state, the keys of their records, and the ids of actors. */
 function idsIn(state: AppState): readonly unknown[] {

@@ -7,6 +7,9 @@ export type FieldValues = ReadonlyMap<string, unknown>;
 
 type Container = Record<string, unknown>;
 
+const shortestFirst = (a: readonly [string, unknown], b: readonly [string, unknown]): number =>
+  decodeFieldPath(a[0]).length - decodeFieldPath(b[0]).length;
+
 /**
  * Builds a value from the defaults in `plain` and the overrides in `chosen`. Defaults are not added inside an
  * override that is a string or absent. They also do not replace the elements of an overriding array.
@@ -14,8 +17,6 @@ type Container = Record<string, unknown>;
 export function composePayload(plain: FieldValues, chosen: FieldValues): unknown {
   if (isFlat(plain) && isFlat(chosen)) return flat(plain, chosen);
   const root: { value?: unknown } = {};
-  const shortestFirst = (a: readonly [string, unknown], b: readonly [string, unknown]): number =>
-    decodeFieldPath(a[0]).length - decodeFieldPath(b[0]).length;
   const decided = [...chosen.keys()];
   for (const [key, value] of [...chosen].sort(shortestFirst))
     descend(root, ['value', ...decodeFieldPath(key)], copy(value), false);
@@ -33,9 +34,23 @@ export function composePayload(plain: FieldValues, chosen: FieldValues): unknown
   return root.value;
 }
 
-/** Returns a copy of `base` with other values in some fields. */
-export const withFieldValues = (base: unknown, fields: FieldValues): unknown =>
-  composePayload(new Map(), new Map([['', base], ...fields]));
+/** Returns `base` with other values in some fields. The two share their other parts. */
+export function withFieldValues(base: unknown, fields: FieldValues): unknown {
+  const root = { value: base };
+  for (const [key, value] of [...fields].sort(shortestFirst)) {
+    const path = decodeFieldPath(key);
+    root.value = copyAlong(root.value, path);
+    descend(root, ['value', ...path], copy(value), false);
+  }
+  return root.value;
+}
+
+/** Copies the arrays and objects that contain a field. */
+function copyAlong(value: unknown, [key, ...rest]: readonly string[]): unknown {
+  if (key === undefined || !isPlain(value)) return value;
+  if (Array.isArray(value)) return value.map((item) => copyAlong(item, rest));
+  return Object.hasOwn(value, key) ? { ...value, [key]: copyAlong(Reflect.get(value, key), rest) } : { ...value };
+}
 
 /**
  * Like `withFieldValues`, but replaces placeholder array elements with copies of the element in `base`.

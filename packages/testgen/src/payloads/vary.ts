@@ -94,33 +94,35 @@ export const leavesOf = (value: unknown, names: ReadonlySet<string>): readonly P
 
 /** Returns a value and its parts. Of an object, it enters the fields in `names`, or all if it has none of them. */
 export const namedPartsOf = (value: unknown, names: ReadonlySet<string>, depth = MAX_DEPTH): readonly Part[] =>
-  partsOf({ path: '', value, replace: (part) => part }, names, depth);
+  partsOf(value, names, depth);
 
 /** Returns the one of those parts that has a path, without listing the others. */
 export const namedPartAt = (value: unknown, names: ReadonlySet<string>, path: string): Part | undefined =>
-  partsOf({ path: '', value, replace: (part) => part }, names, MAX_DEPTH, path).find((each) => each.path === path);
+  partsOf(value, names, MAX_DEPTH, path).find((each) => each.path === path);
 
-function partsOf(whole: Part, names: ReadonlySet<string>, depth: number, wanted?: string): readonly Part[] {
-  const { value, replace } = whole;
-  if (depth === 0 || !(isPlain(value) || value instanceof Error)) return [whole];
-  const all = [...Object.keys(value), ...(value instanceof Error ? ['message', 'name'] : [])];
-  const named = Array.isArray(value) ? all.slice(0, 2) : all.filter((key) => names.has(key));
-  const empty = () => (isPlainObject(value) ? {} : value instanceof Error ? new Error(value.message) : []);
-  const inner = (named.length > 0 ? named : all).flatMap((key) => {
-    if (wanted?.startsWith(`${whole.path}.${key}`) === false) return [];
-    const withPart = (part: unknown) => {
-      const copy = Object.assign(empty(), value, { [key]: part });
-      if (part === undefined && !Array.isArray(copy)) Reflect.deleteProperty(copy, key);
-      return replace(copy);
-    };
-    return partsOf(
-      { path: `${whole.path}.${key}`, value: Reflect.get(value, key), replace: withPart },
-      names,
-      depth - 1,
-      wanted,
-    );
-  });
-  return [whole, ...inner];
+function partsOf(root: unknown, names: ReadonlySet<string>, maxDepth: number, wanted?: string): readonly Part[] {
+  const parts: Part[] = [];
+  const add = (whole: Part, depth: number): void => {
+    const { value, replace } = whole;
+    parts.push(whole);
+    if (depth === maxDepth || !(isPlain(value) || value instanceof Error)) return;
+    const all = value instanceof Error ? [...Object.keys(value), 'message', 'name'] : Object.keys(value);
+    const named = Array.isArray(value) ? all.slice(0, 2) : all.filter((key) => names.has(key));
+    for (const key of named.length > 0 ? named : all) {
+      if (wanted?.startsWith(key, whole.path.length + 1) === false) continue;
+      const path = `${whole.path}.${key}`;
+      add({ path, value: Reflect.get(value, key), replace: (part) => replace(withPart(value, key, part)) }, depth + 1);
+    }
+  };
+  add({ path: '', value: root, replace: (part) => part }, 0);
+  return parts;
+}
+
+function withPart(owner: object, key: string, part: unknown): object {
+  const empty = owner instanceof Error ? new Error(owner.message) : isPlainObject(owner) ? {} : [];
+  const copy = Object.assign(empty, owner, { [key]: part });
+  if (part === undefined && !Array.isArray(copy)) Reflect.deleteProperty(copy, key);
+  return copy;
 }
 
 /** Returns the first few numbers and texts in a value, including the keys of its collections. */

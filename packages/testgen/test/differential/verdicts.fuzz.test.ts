@@ -62,6 +62,7 @@ it('check, sim and property agree with real runs of random machines', { tags: 'e
   runCampaign({
     seeds: [
       10, 24, 250, 252, 271, 280, 303, 304, 316, 327, 331, 334, 343, 363, 854606746, 1221327725, 110290799, 110291592,
+      460141349,
     ],
     runs: 24,
     share: 0.3,

@@ -2,6 +2,9 @@ import { isObject } from '@synod/protocol/internal/values';
 import { ActorStandIn } from '@synod/statechart/internal';
 import { constrainsValues, type TypeShape } from './shape.ts';
 
+/** The type that each object has last matched. The samples of a large type share most of their parts. */
+const matched = { any: new WeakMap<object, TypeShape>(), declared: new WeakMap<object, TypeShape>() };
+
 /**
  * Whether a value matches a type. Extra fields are rejected.
  * With `parts` set to `declared`, so is a part that the type does not describe, such as a field of type `any`.
@@ -42,9 +45,12 @@ export function matchesType(value: unknown, shape: TypeShape, parts: 'any' | 'de
       return [...value].every((item, index) => fits(item, shape.items[index] ?? shape.rest));
     case 'object':
       if (!isObject(value) || Array.isArray(value)) return false;
+      if (matched[parts].get(value) === shape) return true;
       for (const [key, field] of shape.fields)
         if (!(field.optional && value[key] === undefined) && !fits(value[key], field.shape)) return false;
-      return Object.keys(value).every((key) => shape.fields.has(key) || fits(value[key], shape.others));
+      if (!Object.keys(value).every((key) => shape.fields.has(key) || fits(value[key], shape.others))) return false;
+      matched[parts].set(value, shape);
+      return true;
   }
 }
 

@@ -90,10 +90,14 @@ export function samplesOfType(
 const only = (plain: unknown): TypeSamples => ({ plain, named: [], others: [] });
 
 /** Interleaves lists, so that truncating the result keeps the start of each. */
-export const interleaveLists = <T>(lists: readonly (readonly T[])[]): readonly T[] =>
-  Array.from({ length: Math.max(0, ...lists.map(({ length }) => length)) }, (_, index) =>
-    lists.flatMap((list) => list.slice(index, index + 1)),
-  ).flat();
+export function interleaveLists<T>(lists: readonly (readonly T[])[]): readonly T[] {
+  const items: T[] = [];
+  for (let index = 0, left = lists; left.length > 0; index++) {
+    left = left.filter(({ length }) => index < length);
+    for (const list of left) items.push(list[index] as T);
+  }
+  return items;
+}
 
 /** Combines the simplest values of all parts, then varies one part at a time. */
 function together(
@@ -103,7 +107,9 @@ function together(
   if (!parts.every((part) => part !== undefined)) return undefined;
   const plain = parts.map((part) => part.plain);
   const changed = (kind: 'named' | 'others', most: number) =>
-    interleaveLists(parts.map((part, at) => part[kind].map((value) => whole(plain.with(at, value))))).slice(0, most);
+    interleaveLists(parts.map((part, at) => part[kind].map((value) => ({ at, value }))))
+      .slice(0, most)
+      .map(({ at, value }) => whole(plain.with(at, value)));
   return { plain: whole(plain), named: changed('named', MAX_NAMED), others: changed('others', MAX_SAMPLES) };
 }
 
