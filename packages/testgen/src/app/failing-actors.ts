@@ -3,7 +3,7 @@ import { isCallable } from '../code/source.ts';
 import { tryReadProperty } from '../code/term.ts';
 import type { AppStep } from '../steps/app-step.ts';
 import { hasOnlyOwnErrors } from '../summary/own-errors.ts';
-import { canReject } from '../summary/summary.ts';
+import { canReject } from '../summary/rejections.ts';
 import type { LazySubjectState } from '../world/world.ts';
 import { parentIn } from './member.ts';
 
@@ -17,7 +17,7 @@ export function canFail(actor: PureActorState, world: LazySubjectState): boolean
   return actor.kind === 'promise' && (!isCallable(code) || canReject(code));
 }
 
-function hasErrorHandler({ ref, kind }: PureActorState, world: LazySubjectState): boolean {
+export function hasErrorHandler({ ref, kind }: PureActorState, world: LazySubjectState): boolean {
   const parent = parentIn(world, ref);
   if (!parent) return false;
   const descriptors = activeStates(parent.snapshot).flatMap(({ transitions }) => [...transitions.keys()]);

@@ -9,8 +9,10 @@ import { partsOf, type Reference } from '../summary/reference.ts';
 import { outerReadsOf, outsideCallsOf, summaryOf } from '../summary/summary.ts';
 import { membersUsedByFunction } from '../summary/used.ts';
 import { deepCopy } from '../values/deep-copy.ts';
+import { structuralKey } from '../values/identity.ts';
 import type { App } from './app.ts';
 import { followSteps, lastOf, type TakenRun } from './confirm.ts';
+import { doubtfulRejectionIn } from './doubtful-rejections.ts';
 import { runningFunctionsOf } from './effects.ts';
 import { isPlainRejection } from './failing-actors.ts';
 import {
@@ -24,7 +26,7 @@ import {
 } from './invented-values.ts';
 import { danglingIdIn, missingActionIn, unfitTextsIn, unknownKeyIn, untypedFieldIn } from './missing-data.ts';
 import { guessOfStandIn } from './package-stand-ins.ts';
-import { errorAtEndOf, isDeliberate, refusalIn } from './refusals.ts';
+import { errorAtEndOf, isDeliberate, isUnsetInContext, lastReadOf, refusalIn } from './refusals.ts';
 import type { AppFailure } from './result.ts';
 import type { Guess, Suspect } from './search.ts';
 import { guessOfService, missingServiceIn } from './services.ts';
@@ -68,7 +70,7 @@ export function emptyIdIn(app: App, run: TakenRun): Guess | undefined {
 
 function guessOfError(app: App, suspect: Suspect, run: TakenRun): Guess | undefined {
   const { message } = suspect.violation;
-  if (lastOf(run).members.some(({ isUnhandled }) => isUnhandled)) return undefined;
+  if (lastOf(run).members.some(({ isUnhandled }) => isUnhandled)) return doubtfulRejectionIn(app, run);
   const unset = unsetVariableIn(app, run, message);
   if (unset)
     return { text: `"${unset}" still empty, which the app may fill; fill it before the check, as with --setup` };
@@ -102,6 +104,11 @@ function guessOfValue(
   for (const invented of undescribed) {
     const { index, state, step, runWith } = invented;
     if (message.includes(' of null') && !canonical(step).includes('null')) continue;
+    const inferred = { text: `an inferred value; give real ones as the cases ${invented.cases}`, choice: step };
+    if (index === steps.length - 1 && isThrowingError(invented)) {
+      if (isUnsetInContext(lastReadOf(app, run))) continue;
+      return inferred;
+    }
     const avoidsError = (mayThrowAnother: boolean) => (value: unknown) => {
       const again = runWith(value);
       const errors = lastOf(again).violations.filter(({ kind }) => kind === 'error');
@@ -110,8 +117,7 @@ function guessOfValue(
     const isUntypedResult = invented.kind === 'done' && !invented.shape;
     const others =
       index === steps.length - 1 || isWrongKind || isUntypedResult ? otherValues(app, state, invented) : [];
-    if (filledValues(app, invented).some(avoidsError(true)) || others.some(avoidsError(isWrongKind)))
-      return { text: `an inferred value; give real ones as the cases ${invented.cases}`, choice: step };
+    if (filledValues(app, invented).some(avoidsError(true)) || others.some(avoidsError(isWrongKind))) return inferred;
   }
   const unfit = unfitPart() ?? untypedFieldIn(app, run, message);
   if (unfit) return unfit;
@@ -127,6 +133,10 @@ function guessOfValue(
   const guards = Object.keys(last?.guards ?? {}).join(', ');
   return last && guards ? { text: `a chosen result of ${guards}; provide the guard`, choice: last } : undefined;
 }
+
+/** Whether a value is an invented error on which a handler throws, although it accepts others. */
+const isThrowingError = ({ kind, slot, value }: InventedValue): boolean =>
+  kind === 'fail' && value instanceof Error && slot.leftOut.has(structuralKey(value));
 
 const endsOtherwise = (run: TakenRun, other: TakenRun): boolean =>
   keepsRoute(run, other) && describeError(errorAtEndOf(other)) !== describeError(errorAtEndOf(run));

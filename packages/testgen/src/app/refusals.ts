@@ -129,9 +129,11 @@ interface Read {
   readonly value: unknown;
 }
 
+export const isUnsetInContext = (read: Read | undefined): boolean => read?.isPayload === false && read.value == null;
+
 /** Wraps a value, so that each read of one of its parts is added to `reads`. */
 function watch(whole: unknown, isPayload: boolean, reads: Read[]): unknown {
-  if (!isPlain(whole)) return whole;
+  if (!isPlain(whole) && !(isPayload && whole instanceof Error)) return whole;
   return new Proxy(whole, {
     get(target, key) {
       const value = Reflect.get(target, key);
@@ -175,7 +177,8 @@ export function lastReadOf(app: App, run: TakenRun): Read | undefined {
     } catch (error) {
       if (describeError(error) !== message) continue;
       // Code that passes an actor's error on, or that names an unexpected event, throws for every value.
-      if (payload && (payload.kind === 'fail' || message.includes(JSON.stringify(payload.type)))) return undefined;
+      if (payload?.kind === 'fail') return isUnsetInContext(reads.at(-1)) ? reads.at(-1) : undefined;
+      if (payload && message.includes(JSON.stringify(payload.type))) return undefined;
       // The last reads may only serve the message.
       const isQuoted = reads.some(({ isPayload }) => !isPayload) && quotes(message, reads.at(-1)?.value);
       const earlier = isQuoted && reads.slice(0, -1).findLast((each) => !each.isPayload || !isPlain(each.value));

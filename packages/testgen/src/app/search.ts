@@ -34,6 +34,8 @@ export interface Guess {
   readonly isAssumed?: boolean;
   /** Names the service to which the repair gives a stand-in. */
   readonly service?: string;
+  /** Selects steps to leave out, even if their actor then has no other step of that kind. */
+  readonly excludes?: (app: App, state: AppState, step: AppStep) => boolean;
   /** The choice to leave out. */
   readonly choice?: AppStep | { readonly input: unknown };
 }

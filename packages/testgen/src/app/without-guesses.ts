@@ -103,8 +103,10 @@ function appWithout(original: App, avoided: ReadonlyMap<string, Guess>, passed: 
   );
   const kept = inputs.filter((input) => !avoided.has(keyOf({ input })));
   app.inputs.set(app.main, kept.length > 0 ? kept : inputs);
+  const exclusions = [...avoided.values()].flatMap(({ excludes }) => excludes ?? []);
   app.restrict = (state, all) => {
     const steps = all.flatMap((step) => {
+      if (exclusions.some((excludes) => excludes(app, state, step))) return [];
       const invented = undescribedValueOf(app, state, step);
       if (invented?.value === undefined) return step;
       return repaired(invented.cases, invented.value, state).map((value) => ({ ...step, [invented.field]: value }));

@@ -8,6 +8,8 @@ import { type Kind, NULLISH, PRIMITIVE } from './value.ts';
 export interface Fact {
   readonly name: string | undefined;
   readonly excluded: readonly Kind[];
+  /** An `instanceof` or a call that has accepted the expression. */
+  readonly passed?: AnyNode;
 }
 
 const OBJECTS = ['object', 'array', 'date', 'invalidDate'] as const;
@@ -38,7 +40,14 @@ export function factsOf(test: AnyNode, outcome: boolean, scope: Scope): readonly
     return hasKind(test.arguments[0], ['array'], outcome, scope);
   if (test.type === 'BinaryExpression' && /^[!=]=/.test(test.operator))
     return factsOfEquality(test, outcome === test.operator.startsWith('='), scope);
+  const tested = outcome && subjectOf(test);
+  if (tested) return [{ name: stableNameOf(tested, scope), excluded: [], passed: test }];
   return hasKind(test, outcome ? NULLISH : OBJECTS, false, scope);
+}
+
+function subjectOf(test: AnyNode): AnyNode | undefined {
+  if (test.type === 'CallExpression') return test.arguments[0];
+  return test.type === 'BinaryExpression' && test.operator === 'instanceof' ? test.left : undefined;
 }
 
 function factsOfEquality(

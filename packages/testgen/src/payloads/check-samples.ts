@@ -1,4 +1,6 @@
+import { isPlainObject } from '@synod/protocol/internal/values';
 import type { ContextLookup } from '../code/lens.ts';
+import { errorOfClass } from '../summary/error-classes.ts';
 import { distinctByValue, structuralKey } from '../values/identity.ts';
 import { ValueInterner } from '../values/interner.ts';
 import { entryOf, memoizeWeak } from '../values/memoize.ts';
@@ -10,6 +12,7 @@ import type { FieldConstraint } from './infer/constraints.ts';
 import { contextLookup } from './lookup.ts';
 import { ID_PATH } from './names.ts';
 import { boundariesOf, Partition } from './partition.ts';
+import { proposePayloads } from './propose.ts';
 import { isDeclared, limitPayloads, proposalsOf, rankingOf } from './samples.ts';
 import type { PayloadSlot } from './slot.ts';
 import { hintsIn, leavesOf } from './vary.ts';
@@ -74,12 +77,27 @@ export class CheckSamples {
     const first = new Set(values.slice(0, needed));
     if (partition && first.size < limit)
       for (const value of distinctByValue(values, partition.keyOf)) if (first.size < limit) first.add(value);
-    return distinctByValue([
+    const chosen = [
       ...limitPayloads([...new Set([...first, ...values])], Math.max(limit, needed), slot.named),
       ...throwing.flatMap((group) => declaredSampleOf(slot, group)),
       ...values.slice(0, Math.min(outcomes, MAX_BASES)).flatMap((base) => partition?.membersAround(base) ?? []),
       ...this.#boundariesIn(context, values),
-    ]);
+    ];
+    return distinctByValue([...chosen, ...this.#instancesIn(context, chosen, values[0])]);
+  }
+
+  /**
+   * Returns errors of each class that code tests for, with the fields of each chosen sample and of each condition.
+   * The first of a class stays even if it throws, because no other sample may reach the code for that class.
+   */
+  #instancesIn(context: unknown, chosen: readonly unknown[], best: unknown): readonly unknown[] {
+    const { errorClasses = [], model, seed, drawn } = this.#slot;
+    if (drawn || errorClasses.length === 0) return [];
+    const proposals = proposePayloads(model, contextLookup(context), seed, 1 + model.ways.length);
+    const [usual, ...solved] = proposals.map(({ value }) => value);
+    const instancesWith = (fields: unknown) => errorClasses.map((name) => errorOfClass(name, fields));
+    const others = [...solved, ...chosen].filter(isPlainObject).flatMap(instancesWith);
+    return [...instancesWith(usual), ...rankWithoutLookAhead(this.#slot, [best, ...others], context).values];
   }
 
   /**

@@ -55,10 +55,14 @@ function isArgument(read: Reference, args: Arguments): boolean {
 
 const isDefined = (read: Reference): boolean => read.origin === 'outer' || String(read.path[0]) in globalThis;
 
+export function throwsAtOnce(fn: Callable): boolean {
+  const body = parseFunction(internFunction(fn))?.body;
+  return body?.type === 'BlockStatement' && body.body[0]?.type === 'ThrowStatement';
+}
+
 /** Whether an action throws at once, and `provide` can replace it. */
 export function isPlaceholder(action: Callable, [first]: Arguments, root: AnyStateMachine): boolean {
-  const body = parseFunction(internFunction(action))?.body;
-  if (body?.type !== 'BlockStatement' || body.body[0]?.type !== 'ThrowStatement') return false;
+  if (!throwsAtOnce(action)) return false;
   return [asRecord(asRecord(first).self).logic, ...machineAndDescendants(root)]
     .filter(isMachine)
     .some(({ implementations }) => Object.values<unknown>(implementations.actions).includes(action));

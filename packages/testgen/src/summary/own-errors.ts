@@ -1,18 +1,34 @@
-import { type Callable, nodesIn, parseFunction } from '../code/source.ts';
+import { outerValueOf } from '../code/captured.ts';
+import { type Callable, finalResultOf, isCallable, isNative, nodesIn, parseFunction } from '../code/source.ts';
+import { stableNameOf } from '../interpreter/facts.ts';
 import type { Scope } from '../interpreter/scope.ts';
-import { FORMS, NOTHING, untilStableAlone, type Value, valueOfForm } from '../interpreter/value.ts';
+import { FORMS, NOTHING, type Value, valueOfForm } from '../interpreter/value.ts';
+import { isErrorClass } from '../summary/used.ts';
+import { asRecord } from '../values/as-record.ts';
 import { memoizeWeak } from '../values/memoize.ts';
 import { internFunction } from '../values/refs.ts';
-import { mayReject, REJECT } from './call-models.ts';
-import { Reference } from './reference.ts';
+import { REJECT } from './call-models.ts';
+import { argumentOfPromise, PromiseInterpreter, type SyntaxNode } from './rejections.ts';
 import { referencesIn, Usage } from './usage.ts';
-import { UsageInterpreter } from './usage-interpreter.ts';
 
-type Node = ReturnType<typeof nodesIn>[number];
+const OWN_ERROR: Value = valueOfForm({ kind: 'object' });
 
-const OWN_ERROR: Value = valueOfForm({ kind: 'data' });
+const isOwnError = ({ forms }: Value): boolean =>
+  forms.size > 0 && [...forms].every((form) => OWN_ERROR.forms.has(form));
 
-const thrownIn = memoizeWeak((fn: Callable): ReadonlySet<Node> => {
+const isOwnClass = (type: unknown): boolean => isErrorClass(type) && !isNative(type);
+
+/** Whether a function is `(error) => error instanceof OwnClass`. */
+function testsOwnClass(fn: unknown): boolean {
+  const syntax = isCallable(fn) && parseFunction(fn);
+  if (!syntax || (syntax.body.type === 'BlockStatement' && syntax.body.body.length > 1)) return false;
+  const test = finalResultOf(syntax);
+  if (test?.type !== 'BinaryExpression' || test.operator !== 'instanceof' || test.left.type !== 'Identifier')
+    return false;
+  return test.left.name === asRecord(syntax.params[0]).name && isOwnClass(outerValueOf(test.right, fn));
+}
+
+const thrownIn = memoizeWeak((fn: Callable): ReadonlySet<SyntaxNode> => {
   const syntax = parseFunction(internFunction(fn));
   return new Set(
     (syntax ? nodesIn(syntax) : []).flatMap((each) => (each.type === 'ThrowStatement' ? each.argument : [])),
@@ -21,15 +37,19 @@ const thrownIn = memoizeWeak((fn: Callable): ReadonlySet<Node> => {
 
 class OtherErrorsUsage extends Usage {
   override throw(error: Value): void {
-    if (error !== OWN_ERROR) super.throw(error);
+    if (!isOwnError(error)) super.throw(error);
   }
 }
 
 /** Follows a function as if the errors that it builds itself were never thrown. */
-class OtherErrorsInterpreter extends UsageInterpreter {
+class OtherErrorsInterpreter extends PromiseInterpreter {
   hasOwnErrors = false;
 
-  protected override evaluate(node: Node, scope: Scope): Value {
+  protected override evaluate(node: SyntaxNode, scope: Scope): Value {
+    if (this.#isOfOwnClass(node, scope)) {
+      this.hasOwnErrors = true;
+      return OWN_ERROR;
+    }
     const isThrown = thrownIn(scope.owner).has(node);
     const error = isThrown ? node : this.#rejectedBy(node, scope);
     if (!error || !this.#isOwn(error, scope)) return super.evaluate(node, scope);
@@ -37,7 +57,20 @@ class OtherErrorsInterpreter extends UsageInterpreter {
     return isThrown ? OWN_ERROR : FORMS.undefined;
   }
 
-  #rejectedBy(node: Node, scope: Scope): Node | undefined {
+  /** Whether an expression creates an error of the app's own class, or has passed a test for such a class. */
+  #isOfOwnClass(node: SyntaxNode, scope: Scope): boolean {
+    const outer = (name: SyntaxNode) => outerValueOf(name, scope.owner);
+    if (node.type === 'NewExpression') return isOwnClass(outer(node.callee));
+    const name = node.type === 'Identifier' && stableNameOf(node, scope);
+    const tests = this.facts.flatMap((fact) => (name && fact.name === name && fact.passed) || []);
+    return tests.some((test) =>
+      test.type === 'CallExpression'
+        ? testsOwnClass(outer(test.callee))
+        : test.type === 'BinaryExpression' && isOwnClass(outer(test.right)),
+    );
+  }
+
+  #rejectedBy(node: SyntaxNode, scope: Scope): SyntaxNode | undefined {
     if (node.type !== 'CallExpression') return undefined;
     const callee = this.#peek(node.callee, scope);
     const rejects =
@@ -47,14 +80,16 @@ class OtherErrorsInterpreter extends UsageInterpreter {
   }
 
   /** Whether an expression builds something other than one of JavaScript's errors. */
-  #isOwn(node: Node, scope: Scope): boolean {
+  #isOwn(node: SyntaxNode, scope: Scope): boolean {
+    if (node.type === 'Identifier' || node.type === 'ConditionalExpression')
+      return isOwnError(super.evaluate(node, scope)) || this.#isOfOwnClass(node, scope);
     if (node.type !== 'NewExpression' && node.type !== 'CallExpression')
       return node.type === 'ObjectExpression' || node.type === 'Literal' || node.type === 'TemplateLiteral';
     return !referencesIn(this.#peek(node.callee, scope)).some(({ origin, parent }) => origin === 'global' && !parent);
   }
 
   /** Evaluates a name such as `a` or `a.b`, without counting it as a way to fail. */
-  #peek(node: Node, scope: Scope): Value {
+  #peek(node: SyntaxNode, scope: Scope): Value {
     if ((node.type === 'MemberExpression' ? node.object : node).type !== 'Identifier') return NOTHING;
     const { rejections } = this.effects;
     const value = this.effects.catching(() => super.evaluate(node, scope));
@@ -65,12 +100,6 @@ class OtherErrorsInterpreter extends UsageInterpreter {
 
 /** Whether the code of a `fromPromise` rejects only with errors of its own making, such as `new ApiError(…)`. */
 export const hasOnlyOwnErrors = memoizeWeak((creator: Callable): boolean => {
-  const args = new Reference('argument', '0', (given) => given[0]).value;
-  const usage = new OtherErrorsUsage(creator, args);
-  const interpreter = new OtherErrorsInterpreter(usage);
-  let result = NOTHING;
-  untilStableAlone(() => {
-    result = interpreter.run(creator, [args], NOTHING);
-  });
-  return interpreter.hasOwnErrors && !usage.mayThrow && !mayReject(result);
+  const interpreter = new OtherErrorsInterpreter(new OtherErrorsUsage(creator, argumentOfPromise()));
+  return !interpreter.rejects(creator) && interpreter.hasOwnErrors;
 });

@@ -4,7 +4,6 @@ import { ANY_FIELD, type Callable, isCallable, parseFunction } from '../code/sou
 import { blankInstanceOf, tryReadProperty } from '../code/term.ts';
 import { either, itemsOf, NOTHING, untilStableAlone, type Value, valueOfForm } from '../interpreter/value.ts';
 import { memoizeWeak } from '../values/memoize.ts';
-import { mayReject } from './call-models.ts';
 import { isActorOrSystem, Reference } from './reference.ts';
 import { isOuter, NEW_ACTION, type RecordedCall, Usage } from './usage.ts';
 import { UsageInterpreter } from './usage-interpreter.ts';
@@ -84,15 +83,11 @@ export function mayReturnAction(fn: Callable): boolean {
   );
 }
 
-/** False only if the code of a `fromPromise` cannot reject, given that it has an input. */
-export const canReject = (creator: Callable): boolean =>
-  summaryOf(creator).mayThrow || mayReject(summaryOf(creator).result);
-
 const ACTING_GLOBALS =
   /\b(fetch|set(Timeout|Interval|Immediate)|WebSocket|EventSource|Worker|sendBeacon|(set|remove)Item)$/;
 const ACTING_MODULES = ['node:fs', 'node:fs/promises', 'node:child_process'];
 
-const isOfActingModule = (fn: unknown): boolean =>
+export const isOfActingModule = (fn: unknown): boolean =>
   isCallable(fn) && ACTING_MODULES.some((name) => tryReadProperty(process.getBuiltinModule?.(name), fn.name) === fn);
 
 const isOfPureClass = (value: unknown): boolean => value instanceof URL || value instanceof URLSearchParams;

@@ -234,7 +234,7 @@ export class UsageInterpreter extends Interpreter {
     if (node.type === 'AwaitExpression') {
       const promise = this.evaluate(node.argument, scope);
       this.effects.traits.add('awaits');
-      if (mayReject(promise)) this.effects.risk();
+      if (mayReject(promise)) this.effects.fail();
       return either(without(promise, 'code'), mayBe(promise, 'code') ? FORMS.data : NOTHING);
     }
     if (node.type === 'ObjectExpression' && node.properties.some((each) => 'kind' in each && each.kind !== 'init'))

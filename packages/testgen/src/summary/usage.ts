@@ -119,12 +119,17 @@ export class Usage extends FunctionEffects {
     this.mayThrow = true;
   }
 
+  /** Records a failure that the code shows, such as a `throw`. A `risk` only cannot be ruled out. */
+  fail(): void {
+    this.risk();
+  }
+
   override throw(error: Value): void {
     this.traits.add('throws');
     this.#thrown.add(
       mapForms(error, (form) => (FORMS.data.forms.has(form) || form.kind === 'code' ? NOTHING : valueOfForm(form))),
     );
-    this.risk();
+    this.fail();
   }
 
   override get caught(): Value {

@@ -3,13 +3,8 @@ import { readFile } from 'node:fs/promises';
 import { object, safeParse, string } from 'valibot';
 import { expect, it } from 'vitest';
 import { assertEvent, fromPromise } from 'xstate';
-import {
-  canReject,
-  fieldsChangedBy,
-  mayMutate,
-  onlyMutatesContext,
-  outsideCallsOf,
-} from '../../src/summary/summary.ts';
+import { canReject } from '../../src/summary/rejections.ts';
+import { fieldsChangedBy, mayMutate, onlyMutatesContext, outsideCallsOf } from '../../src/summary/summary.ts';
 
 const FORM = object({ name: string() });
 const OUTER = {

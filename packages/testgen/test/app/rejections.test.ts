@@ -1,0 +1,110 @@
+/** @module-tag slow */
+
+import { writeFileSync } from 'node:fs';
+import { describe, expect, it } from 'vitest';
+import { assign, createMachine, fromPromise } from 'xstate';
+import { searchMachine } from '../../src/index.ts';
+
+class ApiError extends Error {}
+
+const OUTER = {
+  ApiError,
+  isApiError: (error: unknown) => error instanceof ApiError,
+  isError: (error: unknown) => error instanceof Error,
+  TEXTS: { 404: { text: 'Missing' } },
+  foreign: (() => {}).bind(null),
+  writeFileSync,
+};
+const compile = (code: string) => new Function(...Object.keys(OUTER), `return ${code}`)(...Object.values(OUTER));
+
+const input = { items: [1], user: { name: 'Ann' }, client: { get() {}, search() {}, send() {} } };
+
+function loader(code: string, onError?: object, done = {}) {
+  const states = { busy: { invoke: { id: 'job', src: 'job', input, onDone: 'done', onError } }, done, failed: {} };
+  return createMachine({ context: {}, initial: 'busy', states } as never, {
+    actors: { job: fromPromise(compile(code)) },
+  });
+}
+
+const storing = (text: string) => ({
+  target: 'failed',
+  actions: assign({ text: compile(`({ context, event: { error } }) => ${text}`) }),
+});
+
+async function outcomeOf(...args: Parameters<typeof searchMachine>) {
+  const { verdict, warnings } = await searchMachine(...args);
+  return verdict === 'holds' && warnings.some(({ kind }) => kind === 'guess') ? 'warning' : verdict;
+}
+
+describe('a promise without onError', () => {
+  const CAUGHT = 'try { await fetch("/"); } catch { return false; }';
+  const DOUBTFUL = 'async () => { foreign(); }';
+
+  it.each([
+    ['holds', `const c = new AbortController(); const t = setTimeout(() => c.abort()); ${CAUGHT} clearTimeout(t)`],
+    ['holds', `const form = new FormData(); form.append("a", input.a); ${CAUGHT}`],
+    ['holds', `const query = new URLSearchParams({ a: "1" }).toString(); ${CAUGHT}`],
+    ['warning', `const headers = new Headers({ a: foreign() }); ${CAUGHT}`],
+    ['warning', 'return input.user.name'],
+    ['warning', 'return new Promise((resolve) => setTimeout(() => resolve(input.user)))'],
+    ['warning', 'await Promise.resolve(input.user)'],
+    ['warning', 'return input.items.map((item) => item + 1)'],
+    ['warning', 'return new Promise((resolve) => { new foreign(() => resolve(1)).start(); })'],
+    ['warning', 'try { await fetch("/"); } catch (error) { foreign(error.response?.data, error.message.length); }'],
+    ['warning', 'try { await fetch("/"); } catch (error) { foreign(error.response && error.response.data); }'],
+    ['warning', 'throw new Error("Provide this actor")'],
+    ['violated', 'if (!input.user) throw new Error("No user")'],
+    ['violated', 'await foreign()'],
+    ['violated', 'return foreign()'],
+    ['violated', 'return input.client.get("/")'],
+    ['violated', 'const found = input.client.search("a"); await found'],
+    ['violated', 'await Promise.all(input.items.map((item) => input.client.get(item)))'],
+    ['violated', 'for await (const part of foreign()) console.log(part)'],
+    ['violated', 'return new Promise((resolve, reject) => foreign(resolve, reject))'],
+    ['violated', 'return { user: JSON.parse(input.text) }'],
+    ['violated', 'writeFileSync("never-written.txt", "")'],
+    ['violated', 'try { await fetch("/"); } catch (error) { return error.response.data; }'],
+  ])('gives "%s" for %s', async (outcome, code) => {
+    expect(await outcomeOf(loader(`async ({ input }) => { ${code} }`))).toBe(outcome);
+  });
+
+  it('follows its fail cases', async () => {
+    const outcomeWith = (fail: string[]) => outcomeOf(loader(DOUBTFUL), { cases: { actors: { job: { fail } } } });
+    expect([await outcomeWith([]), await outcomeWith(['no'])]).toEqual(['holds', 'violated']);
+  });
+
+  it('does not hide a later promise with the same id', async () => {
+    const invoke = { id: 'job', src: fromPromise(() => fetch('/')) };
+    expect(await outcomeOf(loader(DOUBTFUL, undefined, { invoke }))).toBe('violated');
+  });
+});
+
+it.each([
+  ['holds', 'if (e instanceof ApiError) throw e; throw new ApiError()'],
+  ['holds', 'if (!(e instanceof ApiError)) throw new ApiError(); throw e'],
+  ['holds', 'if (isApiError(e)) throw e; throw new ApiError()'],
+  ['holds', 'throw e instanceof ApiError ? e : new ApiError()'],
+  ['holds', 'const error = e instanceof ApiError ? e : new ApiError(); console.log(error.message); throw error'],
+  ['holds', 'return Promise.reject(e instanceof ApiError ? e : new ApiError())'],
+  ['violated', 'if (e instanceof ApiError) throw new ApiError(); throw e'],
+  ['violated', 'if (e instanceof Error) throw e; throw new ApiError()'],
+  ['violated', 'if (isError(e)) throw e; throw new ApiError()'],
+  ['violated', 'if (e instanceof ApiError || e.name === "Error") throw e; throw new ApiError()'],
+])('gives "%s" for a handler that needs an ApiError after %s', async (outcome, code) => {
+  const promise = `async () => { try { return await fetch("/"); } catch (e) { ${code} } }`;
+  expect(await outcomeOf(loader(promise, storing('error.info.code')))).toBe(outcome);
+});
+
+it.each([
+  ['violated', 'undefined'],
+  ['violated', 'error.status === 401 ? undefined : "Refused"'],
+  ['violated', 'error.code === "A" ? "a" : error.code === "B" ? "b" : error.code === "C" ? undefined : "d"'],
+  ['violated', 'context.user.name'],
+  ['warning', 'TEXTS[error.info.code].text'],
+  ['holds', '"Code " + error.info.code'],
+  ['holds', '"Issues: " + error.issues.map((issue) => issue.path.join(".")).join()'],
+])('gives "%s" if an assignment turns an ApiError into %s', async (outcome, text) => {
+  const machine = loader('() => fetch("/")', storing(`error instanceof ApiError ? ${text} : "Offline"`));
+  const holds = compile('({ value, context }) => value !== "failed" || !!context.text');
+  expect(await outcomeOf(machine, { properties: [{ name: 'Explained', kind: 'always', holds }] })).toBe(outcome);
+});
