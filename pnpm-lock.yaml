@@ -289,12 +289,6 @@ importers:
       '@nats-io/transport-node':
         specifier: ~3.3.1
         version: 3.3.1
-      '@noble/ciphers':
-        specifier: ^2.4.0
-        version: 2.5.0
-      '@noble/hashes':
-        specifier: ^2.4.0
-        version: 2.4.0
       '@opentelemetry/api':
         specifier: ~1.9.0
         version: 1.9.1
@@ -313,9 +307,6 @@ importers:
       croner:
         specifier: ^11.2.1
         version: 11.2.1
-      diff:
-        specifier: ^8.0.4
-        version: 8.0.4
       eventsource-parser:
         specifier: ^3.1.1
         version: 3.1.1
@@ -325,9 +316,6 @@ importers:
       fastest-levenshtein:
         specifier: ^1.0.16
         version: 1.0.16
-      fflate:
-        specifier: ^0.8.4
-        version: 0.8.4
       fossil-delta:
         specifier: ^2.0.0
         version: 2.0.0

@@ -12,9 +12,13 @@ import { withSlashes } from '../workspace.mjs';
  */
 export const BUNDLED_LIBRARIES = [
   '@hono/node-server',
+  '@noble/ciphers',
+  '@noble/hashes',
   'cli-progress',
   'commander',
+  'diff',
   'echarts',
+  'fflate',
   'hono',
   'jsonc-parser',
   'prom-client',

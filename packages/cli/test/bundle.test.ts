@@ -42,7 +42,7 @@ it.each([
 });
 
 it('the check of a machine loads none of the tools for protocols and traces', async () => {
-  expect(await loadedBy('./dist/app/run.js')).not.toMatch(/\/(checker|simulator|trace)\/dist\/|\/fflate\//);
+  expect(await loadedBy('./dist/app/run.js')).not.toMatch(/\/(checker|simulator|trace)\/dist\/|\/fflate\b/);
 });
 
 it("the bundles share Synod's classes with each other, and those of RxJS with the app", async () => {

@@ -13,7 +13,7 @@ import { missingValues, releasedNames, typeErrors } from './support/released-nam
 // Installs Synod in an empty folder, as a user would. Needs the registry, and uses the npm and Node that run this test.
 
 /** The installation guide promises less than this. */
-const LARGEST_MB = 102;
+const LARGEST_MB = 100;
 
 /** A user's machine, built with the app's copy of XState. */
 const OWN = `import { defineProtocol } from 'synod';

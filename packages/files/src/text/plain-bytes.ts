@@ -1,5 +1,6 @@
 import { SynodError } from '@synod/protocol';
-import { Gunzip } from 'fflate';
+// This build runs everywhere. That for Node would put `node:module` into the bundle.
+import { Gunzip } from 'fflate/browser';
 
 /**
  * Converts the next chunk of a file to UTF-8.
