@@ -1,7 +1,8 @@
-import { existsSync, readFileSync } from 'node:fs';
-import { basename, dirname, join, normalize, resolve } from 'node:path';
+import { readFileSync } from 'node:fs';
+import { basename, dirname, join, resolve } from 'node:path';
 import { describeError } from '@synod/statechart/internal';
-import { packageFolderOf } from './environment.ts';
+import { isFile, packageFolderOf } from './environment.ts';
+import { isInFolder, isViteConfig, projectsFor, settingsOf, type ViteConfig } from './vitest-projects.ts';
 
 export type AliasRunner = 'vitest' | 'jest';
 
@@ -15,56 +16,77 @@ const namesOf = (tool: string) => ['ts', 'mts', 'cts', 'js', 'mjs', 'cjs'].map((
 const VITE_CONFIGS = ['vitest', 'vite'].flatMap(namesOf);
 const CONFIGS = [...VITE_CONFIGS, ...namesOf('jest'), 'jest.config.json', 'package.json'];
 
-/** The configurations that have been read, by their folder. */
-const byFolder = new Map<string, { readonly aliases: Alias[]; readonly failures: string[] }>();
+interface Reading {
+  /** The folder of the configurations. */
+  readonly folder: string;
+  readonly aliases: Alias[];
+  readonly failures: string[];
+}
 
-export const forgetAliases = (): void => byFolder.clear();
+/** What the configurations say, by the folder of each module for which they have been read. */
+const readings = new Map<string, Reading>();
 
-export const isViteConfig = (file: string): boolean => VITE_CONFIGS.includes(basename(file));
+export const forgetAliases = (): void => readings.clear();
+
+const filesIn = (folder: string, names: readonly string[]) => names.map((name) => join(folder, name)).filter(isFile);
+const mentions = (path: string, pattern: RegExp) => isFile(path) && pattern.test(readFileSync(path, 'utf8'));
 
 /** Returns the nearest configurations of Vitest, Vite and Jest in a file's package. */
-function configsOf(file: string): readonly string[] {
+function ownConfigsOf(file: string): readonly string[] {
   const folder = dirname(file);
-  const configs = CONFIGS.map((name) => join(folder, name))
-    .filter((path) => existsSync(path))
-    .filter((path) => !path.endsWith('package.json') || readFileSync(path, 'utf8').includes('"moduleNameMapper"'));
-  return configs.length > 0 || folder === packageFolderOf(folder) ? configs : configsOf(folder);
+  const configs = filesIn(folder, CONFIGS).filter(
+    (path) => !path.endsWith('package.json') || mentions(path, /"moduleNameMapper"/),
+  );
+  return configs.length > 0 || folder === packageFolderOf(folder) ? configs : ownConfigsOf(folder);
+}
+
+/** Returns the configuration that Vitest takes in the root of a file's monorepo. */
+function rootConfigsOf(file: string): readonly string[] {
+  const folder = dirname(file);
+  if (isFile(join(folder, 'pnpm-workspace.yaml')) || mentions(join(folder, 'package.json'), /"workspaces"\s*:/))
+    return filesIn(folder, VITE_CONFIGS).slice(0, 1);
+  return folder === file || basename(folder) === 'node_modules' ? [] : rootConfigsOf(folder);
 }
 
 /** Runs the configurations for a file, once. Returns whether that added aliases. */
 export async function readAliases(file: string, load: (file: string) => Promise<object>): Promise<boolean> {
-  const configs = configsOf(file);
+  const own = ownConfigsOf(file);
+  const configs = own.length > 0 ? own : rootConfigsOf(file);
   const folder = configs[0] && dirname(configs[0]);
-  if (!folder || byFolder.has(folder)) return false;
+  if (!folder || readings.has(dirname(file))) return false;
+  const read = async (path: string) => {
+    const module = Object(await load(path));
+    return settingsOf(module.default ?? module);
+  };
   const [aliases, failures]: [Alias[], string[]] = [[], []];
   for (const path of configs) {
     try {
-      const module = await load(path);
-      const { default: given = module } = Object(module);
-      const config = await (typeof given === 'function' ? given({ command: 'serve', mode: 'test' }) : given);
-      aliases.push(
-        ...(isViteConfig(path) ? aliasesOfVite(config, folder) : aliasesOfJest(config.jest ?? config, folder)),
-      );
+      if (isViteConfig(path)) {
+        for (const project of await projectsFor(file, path, read))
+          aliases.push(...project.configs.flatMap((config) => aliasesOfVite(config, project.root)));
+      } else {
+        const config = await read(path);
+        aliases.push(...aliasesOfJest(config.jest ?? config, folder));
+      }
     } catch (error) {
       failures.push(`${basename(path)} (${describeError(error).split('\n')[0]?.trim()})`);
     }
   }
-  byFolder.set(folder, { aliases, failures });
+  readings.set(dirname(file), { folder, aliases, failures });
   return aliases.length > 0;
 }
 
 /** Whether a configuration has aliases, or takes settings from another module. Running one takes time. */
-export const mayHaveAliases = (file: string): boolean =>
-  configsOf(file).some((path) =>
-    /alias|moduleNameMapper|mergeConfig|\.\.\.|(from\s*|require\()['"]\./i.test(readFileSync(path, 'utf8')),
+export function mayHaveAliases(file: string): boolean {
+  const own = ownConfigsOf(file);
+  if (own.length === 0) return rootConfigsOf(file).some((path) => mentions(path, /alias|mergeConfig|\.config\./i));
+  return own.some((path) =>
+    mentions(path, /alias|moduleNameMapper|mergeConfig|projects|\.\.\.|(from\s*|require\()['"]\./i),
   );
-
-interface ViteAliases {
-  readonly alias?: Record<string, string> | { readonly find: string | RegExp; readonly replacement: string }[];
 }
 
 /** As in Vite, `/src` may be relative to the project. */
-const aliasesOfVite = (config: { test?: ViteAliases; resolve?: ViteAliases }, folder: string): readonly Alias[] =>
+const aliasesOfVite = (config: ViteConfig, folder: string): readonly Alias[] =>
   [config.test?.alias, config.resolve?.alias]
     .flatMap((alias = []) =>
       Array.isArray(alias) ? alias : Object.entries(alias).map(([find, replacement]) => ({ find, replacement })),
@@ -101,12 +123,16 @@ const aliasesOfJest = ({ rootDir = '.', moduleNameMapper = {} }: JestConfig, fol
     };
   });
 
-/** Returns the configurations that have been read above a file, the nearest first. */
-const readAbove = (file: string) =>
-  [...byFolder]
-    .filter(([folder]) => normalize(file).startsWith(join(folder, '/')))
-    .sort(([a], [b]) => b.length - a.length)
-    .map(([, read]) => read);
+const sharedFolderOf = (folder: string, file: string): string =>
+  isInFolder(file, folder) ? folder : sharedFolderOf(dirname(folder), file);
+
+/** Returns the configurations that have been read above a file: the nearest first, as read for the nearest module. */
+const readAbove = (file: string): readonly Reading[] =>
+  [...readings]
+    .filter(([, { folder }]) => isInFolder(file, folder))
+    .map(([from, reading]) => ({ ...reading, shared: sharedFolderOf(from, file) }))
+    .sort((a, b) => b.folder.length - a.folder.length || b.shared.length - a.shared.length)
+    .filter(({ folder }, at, all) => folder !== all[at - 1]?.folder);
 
 export const aliasesFor = (importer: string): readonly Alias[] => readAbove(importer).flatMap(({ aliases }) => aliases);
 

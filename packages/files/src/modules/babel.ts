@@ -113,7 +113,9 @@ export const viteConfigPlugin = (): object => ({
     program.traverse({
       CallExpression(path) {
         const { name } = path.node.callee as Node;
-        const from = name === 'defineConfig' && (path.scope.getBinding(name)?.path.parent.source as Node)?.value;
+        const from =
+          (name === 'defineConfig' || name === 'defineProject') &&
+          (path.scope.getBinding(name)?.path.parent.source as Node)?.value;
         if (from === 'vite' || from === 'vitest/config') path.replaceWith((path.node.arguments as readonly Node[])[0]);
       },
       ObjectProperty(path) {

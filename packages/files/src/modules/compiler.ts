@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { isDeepStrictEqual } from 'node:util';
 import { createJiti, type Jiti, type TransformOptions } from 'jiti';
-import { aliasesFor, isViteConfig } from './aliases.ts';
+import { aliasesFor } from './aliases.ts';
 import {
   APP_IMPORTS,
   compiledForImports,
@@ -16,6 +16,7 @@ import { bundlerPlugin, fieldDecoratorsPlugin, globPlugin, viteConfigPlugin } fr
 import { importMetaEnv } from './environment.ts';
 import { isLibrary } from './failure.ts';
 import { tsProjectOf } from './tsconfig.ts';
+import { isViteConfig } from './vitest-projects.ts';
 
 /** The stubs for asset imports, by virtual module name. */
 const assets = Object.create(null) as Record<string, { readonly default: unknown }>;

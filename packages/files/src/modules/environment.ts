@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { parseEnv } from 'node:util';
 
@@ -9,7 +9,7 @@ const FILES = ['.env', '.env.local', '.env.test', '.env.test.local'];
 export function importMetaEnv(file: string): Readonly<Record<string, string | boolean>> {
   const folder = packageFolderOf(dirname(file));
   const read = FILES.map((name) => join(folder, name))
-    .filter((path) => existsSync(path))
+    .filter(isFile)
     .map((path) => parseEnv(readFileSync(path, 'utf8')));
   const all = Object.entries(Object.assign({}, ...read, process.env) as Record<string, string>);
   const shown = all.filter(([name]) => name.startsWith('VITE_'));
@@ -19,3 +19,5 @@ export function importMetaEnv(file: string): Readonly<Record<string, string | bo
 /** Returns the nearest folder with a `package.json`. */
 export const packageFolderOf = (folder: string): string =>
   existsSync(join(folder, 'package.json')) || dirname(folder) === folder ? folder : packageFolderOf(dirname(folder));
+
+export const isFile = (path: string): boolean => existsSync(path) && statSync(path).isFile();

@@ -23,7 +23,7 @@ export {
   remoteCompiler,
 } from './compiler.ts';
 export { installDom, installDomFor, isDomInstalled, missingGlobalAdvice, withDomIfNeeded } from './dom.ts';
-export { describeUserCause, isLibrary, userPlaceOf, withUserCause } from './failure.ts';
+export { describeUserCause, isLibrary, originOf, userPlaceOf, withUserCause } from './failure.ts';
 export { forgetModules } from './forget.ts';
 export { exportOf, loadExport, loadModule, loadWithVariable, type ModuleExports } from './module.ts';
 export { ownXStateSpecifier } from './old-xstate.ts';
