@@ -47,6 +47,8 @@ export class App {
   /** The gaps that concern only one property, by its name. */
   readonly undecided = new Map<string, string>();
   gaps = new Set<string>();
+  /** The actors whose events are assumed, by the keys of `senders.ts`. With any, the verdict cannot be `holds`. */
+  readonly senders = new Set<string>();
   readonly assumptions = new Assumptions();
   /**
    * Set when the app sends an event that was already sent from outside, or when a value is added,

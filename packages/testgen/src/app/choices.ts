@@ -8,17 +8,15 @@ import {
   unlessThrown,
 } from '@synod/statechart/internal';
 import type { EventObject } from 'xstate';
-import { type Callable, isCallable, parseFunction, propertyKeyName } from '../code/source.ts';
+import { parseFunction, propertyKeyName } from '../code/source.ts';
 import { stimulusOf } from '../explore/stimuli.ts';
 import { eventTypesOf } from '../payloads/sent-events.ts';
 import type { AppStep } from '../steps/app-step.ts';
 import { sendStepsOf } from '../steps/step.ts';
-import { canReachActor, holdsActor } from '../summary/actions.ts';
 import { summaryOf } from '../summary/summary.ts';
 import { asRecord } from '../values/as-record.ts';
 import { memoizeWeak } from '../values/memoize.ts';
 import { withActorPaths } from '../values/refs.ts';
-import { withCountedReads } from '../world/skipped-code.ts';
 import { typesTaken } from '../world/subject.ts';
 import { eventDescriptorsOf, hasEventless, typesUnhandled } from '../world/unhandled.ts';
 import { addOverhead, OVERHEAD } from '../world/work.ts';
@@ -27,6 +25,7 @@ import type { App } from './app.ts';
 import { advancesCallback, assumptionOf, canSendNow, hasCases, ordersOf, withLiteralFields } from './callbacks.ts';
 import { canFail, withPlainRejection } from './failing-actors.ts';
 import { type AppMember, activeActorsOf, parentIn } from './member.ts';
+import { isSender, noteSender, typesOfSender, withFieldsOfSender } from './senders.ts';
 import type { AppState } from './state.ts';
 import { titleOfActor } from './step-payload.ts';
 import { inputOfStep } from './transition.ts';
@@ -162,12 +161,8 @@ function stepsOfActor(at: ActorInState): readonly AppStep[] {
   const { kind, ref, path } = actor;
   if (kind === 'machine') return outsideEventsOf(at, typesTaken);
   if (kind === 'transition') return [];
-  const code = asRecord(ref.logic).config;
   const hasRelays = hasCases(member, actor, 'relay');
-  if (isCallable(code) && !hasRelays && maySend(at, code))
-    app.gaps.add(
-      `The code of ${titleOfActor(actor)} can send to an actor, and is not run; give the events for its parent as "relay" cases, or [] if it sends none.`,
-    );
+  if (!hasRelays) noteSender(app, member, actor, parentIn(world, ref));
   const relays = hasRelays ? stepsWithValues(at, 'relay') : inferredRelaysOf(at, typesTaken);
   for (const step of hasRelays ? relays : [])
     if ('relay' in step) app.noteSent(member, step.event.type, pathOf(parentOf(ref) ?? ref));
@@ -192,14 +187,6 @@ function stepsOfActor(at: ActorInState): readonly AppStep[] {
     ...(isFaked ? [{ done: path }] : stepsWithValues(at, 'done')),
     ...(mayFail && !hasFailures ? withPlainRejection(failures, actor) : failures),
   ];
-}
-
-/** Whether an actor's code can send to another actor. Without one in its input, it would need an outer variable. */
-function maySend({ app, actor: { ref } }: ActorInState, code: Callable): boolean {
-  if (app.isOffRecord) return false;
-  const { input } = ref.options;
-  const ask = () => withCountedReads(() => canReachActor(code, [{ input, self: ref, system: ref.system }]));
-  return holdsActor(input) ? ask() : app.coverage.sendQuestion.about(code, ask) === true;
 }
 
 const assume = ({ app, actor }: ActorInState, title: string): void =>
@@ -230,6 +217,22 @@ function outsideEventsOf(at: ActorInState, typesOf: typeof typesTaken): readonly
 }
 
 function inferredRelaysOf(at: ActorInState, typesOf: typeof typesTaken): readonly AppStep[] {
+  const types = new Set([...typesSentBack(at, typesOf), ...typesSentDirectly(at, typesOf)]);
+  return [...types].flatMap((type) => relaysOfType(at, type));
+}
+
+const fits = (descriptors: readonly string[]) => (type: string) =>
+  descriptors.some((each) => fitsDescriptor(type, each));
+
+function typesSentDirectly({ app, member, world, actor }: ActorInState, typesOf: typeof typesTaken): readonly string[] {
+  const parent = isSender(app, member, actor) && parentIn(world, actor.ref);
+  if (!parent) return [];
+  return typesOfSender(actor, parent)
+    .filter(fits(typesOf(activeStates(parent.snapshot))))
+    .filter((type) => !ordersOf(member, actor).has(type));
+}
+
+function typesSentBack(at: ActorInState, typesOf: typeof typesTaken): readonly string[] {
   const { state, member, world, actor } = at;
   const { ref, kind } = actor;
   const parent =
@@ -237,16 +240,13 @@ function inferredRelaysOf(at: ActorInState, typesOf: typeof typesTaken): readonl
     parentIn(world, ref);
   if (!parent) return [];
   const accepted = typesOf(activeStates(parent.snapshot));
-  const fits = (descriptors: readonly string[]) => (type: string) =>
-    descriptors.some((each) => fitsDescriptor(type, each));
   const named = new Set([...writtenTypesOf(ref.logic), ...ordersOf(member, actor).keys()]);
   const written = [...named].filter(fits(eventDescriptorsOf(parent.ref.logic as never)));
   const isShown = written.length > 0 || ordersOf(member, actor).size > 0;
   if (!isShown) assume(at, 'Code that does not show its events may send any; give "relay" cases for');
-  const types = isShown
+  return isShown
     ? written.filter(fits(accepted)).filter((type) => canSendNow(state, member, actor, type))
     : accepted.filter((type) => !member.outside.isInternal(type, parent.path));
-  return types.flatMap((type) => relaysOfType(at, type));
 }
 
 /** Lists the events that advance a callback although its parent has no handler for them now. */
@@ -257,9 +257,12 @@ const lostSendsOf = (at: ActorInState, handled: readonly AppStep[]): readonly Ap
     .flatMap((type) => relaysOfType(at, type).slice(0, 1));
 
 function relaysOfType(at: ActorInState, type: string): readonly AppStep[] {
-  const parent = parentIn(at.world, at.actor.ref);
-  const events = parent ? withLiteralFields(at.member, at.actor, eventsFor(at, type, parent)) : [];
-  return events.map((event) => ({ relay: at.actor.path, event }));
+  const { app, member, world, actor } = at;
+  const parent = parentIn(world, actor.ref);
+  const isDirect = isSender(app, member, actor) && !ordersOf(member, actor).has(type);
+  const withFields = isDirect ? withFieldsOfSender : withLiteralFields;
+  const events = parent ? withFields(member, actor, eventsFor(at, type, parent)) : [];
+  return events.map((event) => ({ relay: actor.path, event }));
 }
 
 function eventsFor({ app, member, world }: ActorInState, type: string, receiver: PureActorState) {

@@ -29,6 +29,7 @@ import { guessOfStandIn } from './package-stand-ins.ts';
 import { errorAtEndOf, isDeliberate, isUnsetInContext, lastReadOf, refusalIn } from './refusals.ts';
 import type { AppFailure } from './result.ts';
 import type { Guess, Suspect } from './search.ts';
+import { guessOfSender } from './sender-guesses.ts';
 import { guessOfService, missingServiceIn } from './services.ts';
 import { missingActorIn, standInStateIn } from './stand-ins.ts';
 import type { AppState, AppTransition } from './state.ts';
@@ -57,7 +58,7 @@ export function guessOf(app: App, suspect: Suspect): Guess | undefined {
   // XState delivers an event for a missing actor to its sender, which may loop or have stopped.
   const missing = ['error', 'loop', 'stopped'].includes(kind) && !suspect.isStuck && missingActorIn(app, suspect, run);
   const guess = missing || (kind === 'error' && guessOfError(app, suspect, run)) || emptyIdIn(app, run);
-  return guess ?? guessOfService(app, suspect, run);
+  return guess ?? guessOfService(app, suspect, run) ?? guessOfSender(app, suspect, run);
 }
 
 export function emptyIdIn(app: App, run: TakenRun): Guess | undefined {

@@ -13,6 +13,7 @@ import { guessOfStandIn } from './package-stand-ins.ts';
 import { runEndOf } from './properties.ts';
 import { repeatsUnderXState } from './real-run.ts';
 import type { AppFailure, AppWarning } from './result.ts';
+import { guessOfSender } from './sender-guesses.ts';
 import { guessOfService } from './services.ts';
 import type { AppState } from './state.ts';
 import { doubtAboutExits, doubtAboutRun } from './stuck-doubts.ts';
@@ -132,7 +133,10 @@ class StuckSearch {
     const violation = violationOf(this.#wait);
     const suspect = { violation, input, steps, isStuck: true };
     const guess =
-      guessOfStandIn(app, suspect, run) ?? guessOfUnresolvedType(app, run) ?? guessOfService(app, suspect, run);
+      guessOfStandIn(app, suspect, run) ??
+      guessOfUnresolvedType(app, run) ??
+      guessOfService(app, suspect, run) ??
+      guessOfSender(app, suspect, run);
     if (guess) return { violation, run, doubt: `This rests on ${guess.text}.` };
     const doubt = doubtAboutRun(app, waiting, run) ?? (coverage && doubtAboutExits(app, waiting, coverage));
     return { violation, run, doubt };

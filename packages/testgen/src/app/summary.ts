@@ -13,6 +13,7 @@ import { NO_STOPPED_RECEIVERS } from './draft.ts';
 import { warningsOfEffects } from './effects.ts';
 import { NO_DEADLOCK, NO_LOOPS } from './goals.ts';
 import { withInventedEventNote } from './guesses.ts';
+import { withPackageNote } from './package-errors.ts';
 import { noteLoading } from './package-stand-ins.ts';
 import type { AppResult, AppWarning } from './result.ts';
 import { returnedActionsOf } from './returned-actions.ts';
@@ -59,7 +60,7 @@ export function summarise(app: App, outcome: SearchOutcome, extent?: Extent): Ap
   const failures = distinct
     .flatMap((suspect) => (suspect.guess ? [] : (confirmSuspect(app, suspect) ?? [])))
     .concat(stuck.failures)
-    .map((failure) => withInventedEventNote(app, failure))
+    .map((failure) => withPackageNote(app, withInventedEventNote(app, failure)))
     .sort((a, b) => names.indexOf(a.property) - names.indexOf(b.property));
   const isViolated = (name: string) => failures.some(({ property }) => property === name);
   const unused = app.properties
@@ -69,7 +70,8 @@ export function summarise(app: App, outcome: SearchOutcome, extent?: Extent): Ap
   noteAssumptions(app);
   if (repeated) noteStandIns(repeated, app.assumptions);
   const endsEarly = noteUnavoidable(app, unavoidable);
-  const success = endsEarly || extent?.isComplete === false ? 'passed' : 'holds';
+  const hasSenders = app.senders.size > 0 || !!repeated?.senders.size;
+  const success = endsEarly || hasSenders || extent?.isComplete === false ? 'passed' : 'holds';
   const general = [...app.gaps, ...gapsOf(app, extent), ...gapsOfDelays(app, extent)];
   const closed = !app.options.seeds && depth === undefined && gapOfClosedGuards(app, success === 'holds');
   if (closed) general.push(closed);

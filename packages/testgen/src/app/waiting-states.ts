@@ -26,7 +26,7 @@ export interface WaitingState {
   readonly actor: PureActorState;
 }
 
-const isWithin = (node: AnyStateNode | undefined, outer: AnyStateNode): boolean =>
+export const isWithin = (node: AnyStateNode | undefined, outer: AnyStateNode): boolean =>
   node !== undefined && (node === outer || isWithin(node.parent, outer));
 
 const transitionsOf = ({ transitions, always = [] }: AnyStateNode): readonly AnyTransitionDefinition[] =>

@@ -85,7 +85,9 @@ describe('a promise', () => {
   const gapsOf = async (creator: (args: never) => Promise<unknown>) => {
     const invoke = { src: xstate.fromPromise(creator as never), input: {}, onDone: 'b', onError: 'b' };
     return (
-      await searchMachine(xstate.createMachine({ initial: 'a', states: { a: { invoke }, b: { type: 'final' } } }))
+      await searchMachine(xstate.createMachine({ initial: 'a', states: { a: { invoke }, b: { type: 'final' } } }), {
+        complete: true,
+      })
     ).gaps;
   };
   const pending: unknown[] = [];

@@ -126,13 +126,13 @@ describe('code that is not run', () => {
   ])('is no gap if it only reads data (%#)', async (entry) => expect(await gapsOf({ entry })).toEqual([]));
 
   it.each([fromPromise(async ({ input }) => helper(input)), fromCallback(({ input }) => helper(input))])(
-    'is a gap if its input has an actor, until it has relay cases (%#)',
+    'is a gap of a complete search if its input has an actor, until it has relay cases (%#)',
     async (src) => {
       const invoking = (input: unknown) => ({ invoke: { id: 'p', src, input, onError: 'a' } });
       const withActor = invoking(({ self }: Args) => ({ boss: self }));
-      expect(await gapsOf(withActor)).toEqual([expect.stringContaining('can send to an actor')]);
-      expect(await gapsOf(withActor, { cases: { actors: { p: { relay: [] } } } })).toEqual([]);
-      expect(await gapsOf(invoking({ boss: 'Ada' }))).toEqual([]);
+      expect(await gapsOf(withActor, { complete: true })).toEqual([expect.stringContaining('can send to an actor')]);
+      expect(await gapsOf(withActor, { complete: true, cases: { actors: { p: { relay: [] } } } })).toEqual([]);
+      expect(await gapsOf(invoking({ boss: 'Ada' }), { complete: true })).toEqual([]);
     },
   );
 });

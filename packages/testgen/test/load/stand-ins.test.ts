@@ -142,8 +142,49 @@ export default { plugins: [absent()], test: { alias: { kit: '/mocks/kit.ts' } } 
     expect((await loadMachine(write({ ...modules, ...files, [name]: config }))).machine.id).toBe('mock');
   });
 
+  const ALIAS = "alias: { kit: import.meta.dirname + '/mocks/kit.ts' }";
+
+  it.each([
+    ['mock', ALIAS],
+    ['real', `${ALIAS}, include: ['libs/b/**/*.test.ts']`],
+    ['real', `${ALIAS}, projects: ['libs/*']`],
+    ['mock', `${ALIAS}, projects: [{ extends: true }]`],
+    ['mock', `projects: [{ test: { root: 'libs/a', ${ALIAS} } }]`],
+    ['real', `projects: [{ test: { root: 'libs/b', ${ALIAS} } }]`],
+    ['mock', `projects: [{ resolve: { ${ALIAS} }, test: { include: ['libs/a/test/*.ts'] } }]`],
+    ['mock', "projects: [{ extends: './vitest.unit.config.ts' }]"],
+    ['mock', "projects: ['vitest.*.config.ts']"],
+  ])("gives the %s package if the monorepo's root has %s", async (id, settings) => {
+    const file = write({
+      'libs/a/src/m.ts': moduleOf('id: Platform'),
+      'libs/a/package.json': '{ "type": "module" }',
+      'package.json': '{ "type": "module", "workspaces": ["libs/*"] }',
+      'vitest.config.ts': `export default { test: { ${settings} } };`,
+      'vitest.unit.config.ts': VITE,
+      ...files,
+    });
+    expect((await loadMachine(file)).machine.id).toBe(id);
+  });
+
+  it.each(['vitest.config.ts', '.env'])('is read beside a directory named %s', async (name) => {
+    const module = moduleOf('id: Platform + import.meta.env.MODE');
+    const file = write({ 'm.ts': module, ...files, [`${name}/a`]: '', 'vite.config.ts': VITE });
+    expect((await loadMachine(file)).machine.id).toBe('mocktest');
+  });
+
   it('is reported if its configuration throws', async () => {
     const { assumptions } = await search({ 'm.ts': moduleOf(BUZZ), 'vite.config.ts': 'throw new Error("no alias");' });
     expect(JSON.stringify(assumptions)).toContain('vite.config.ts (no alias)');
   });
+});
+
+it.each([
+  ['vibrate()', true],
+  ['context.a.b', false],
+])('suggests --setup only for an error that a package throws: %s', async (code, hasNote) => {
+  const { failures } = await search({
+    'm.ts': moduleOf(`context: {}, on: { GO: { actions: assign({ a: ({ context }) => ${code} }) } }`),
+    [KIT]: "let isReady = false; exports.vibrate = () => { if (!isReady) throw new Error('Call init first'); };",
+  });
+  expect(failures.map(({ story }) => story.join().includes('--setup'))).toEqual([hasNote]);
 });
