@@ -1,4 +1,8 @@
 const packages = new WeakMap<object, string>();
+const byText = new Map<string, string>();
+
+/** Returns the name of the package if a text is that of its stand-in, as a computed key gives it. */
+export const packageOfStandInText = (text: string): string | undefined => byText.get(text);
 
 /** Returns the name of the package if a value is its stand-in, or comes from that. */
 export const packageOfStandIn = (value: unknown): string | undefined => packages.get(value as object);
@@ -31,6 +35,7 @@ export function packageStandIn(name: string): object {
   const standIn = new Proxy(target, handler);
   const settled = new Proxy(target, { ...handler, get: (_, key) => (key === 'then' ? undefined : standIn[key]) });
   packages.set(standIn, name).set(settled, name);
+  byText.set(String(standIn), name);
   return standIn;
 }
 

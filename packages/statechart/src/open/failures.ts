@@ -2,6 +2,7 @@ import type { EventObject, StateValue } from 'xstate';
 import { AssertionError } from '../assert.ts';
 import type { TransitionRef } from '../chart.ts';
 import { describeError, isSynodError, SynodError } from '../errors.ts';
+import { packageOfStandInText } from '../package-stand-in.ts';
 import { MAX_MICROSTEPS } from '../step.ts';
 import { MissingImplementation } from './missing.ts';
 import type { PureActorState } from './open-world.ts';
@@ -109,11 +110,13 @@ function guardFailure(
   return new SynodError('GUARD_THREW', text, { cause: error, details: { place } });
 }
 
-const missing = (what: string, part: string, circumstances: ErrorCircumstances, on: string): SynodError =>
-  new SynodError(
-    'IMPLEMENTATION_MISSING',
-    `${machineLabel(circumstances)} has no implementation of the ${what} "${part}", needed ${on}; pass it to setup() or machine.provide().`,
-  );
+function missing(what: string, part: string, circumstances: ErrorCircumstances, on: string): SynodError {
+  const name = packageOfStandInText(part);
+  const text = name
+    ? `takes a ${what} from the package ${name}, which Node cannot load. It is needed ${on}; give the tests a mock of the package, with an alias.`
+    : `has no implementation of the ${what} "${part}", needed ${on}; pass it to setup() or machine.provide().`;
+  return new SynodError('IMPLEMENTATION_MISSING', `${machineLabel(circumstances)} ${text}`);
+}
 
 const noActor = (target: string, where: string, on: string, cause: unknown): SynodError =>
   new SynodError(

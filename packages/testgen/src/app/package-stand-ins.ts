@@ -22,10 +22,12 @@ import { type AppState, actorsIn } from './state.ts';
 import { payloadOfStep } from './step-payload.ts';
 
 /** Records how the machine's module was loaded differently than in its app. */
-export function noteLoading({ machine, assumptions }: App): void {
+export function noteLoading({ machine, machines, assumptions }: App): void {
   const origin = machineOrigins.get(machine);
   for (const { title, names } of origin ? loadingAssumptionsOf(origin.file) : [])
     for (const name of names) assumptions.add('code', title, name);
+  for (const [name, delay] of machines.flatMap(({ implementations }) => Object.entries(implementations.delays)))
+    if (packageOfStandIn(delay)) assumptions.add('bounds', 'Delays that come from a stand-in, and end at once', name);
 }
 
 const flowOf = memoizeWeak(({ file }: { readonly file: string }) => {

@@ -46,6 +46,18 @@ describe('a package that Node cannot load', () => {
     expect(JSON.stringify(assumptions)).toMatch(/stand-ins.*"kit \(/);
   });
 
+  it('is named as the source of a key of `after`', async () => {
+    const files = { 'm.ts': moduleOf('after: { [Platform.select({})]: {} }') };
+    await expect(search(files)).rejects.toThrow(/takes a delay from the package kit.*a mock/);
+  });
+
+  it('is an assumption as a named delay', async () => {
+    const { bounds } = await search({
+      'm.ts': moduleOf('after: { slow: {} } }, { delays: { slow: Platform.select({}) }'),
+    });
+    expect(bounds).toContain('Delays that come from a stand-in, and end at once: slow.');
+  });
+
   it('can be used at the top level, and is reported by each load', async () => {
     const head = `class Store extends Platform.Base { own() {} }
 new Store().own();
