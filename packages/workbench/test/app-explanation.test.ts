@@ -37,3 +37,12 @@ it('the evidence is the part of a long value that the last step changed and the 
 it('a run in which a guard refuses the moved event is no passing run', () => {
   expect(explain().deciding).toEqual({ step: 2, instead: [] });
 });
+
+it('the evidence has a record in braces, and no state for a machine without states', () => {
+  const shop = createMachine({ context: { stock: {} }, on: { FILL: { actions: assign({ stock: { a: 1, b2: 2 } }) } } });
+  const isEmpty = ({ value, context }: AppSnapshot) =>
+    value !== undefined && Object.keys((context as { stock: object }).stock).length === 0;
+  const properties = withDefaultEvidence([{ name: 'Empty', kind: 'always', holds: isEmpty }]);
+  const failure = replayRun(shop, { property: 'Empty', steps: [{ send: { type: 'FILL' } }] }, { properties });
+  expect(failure?.evidence).toBe('At the end, context.stock is { a: 1, b2: 2 }.');
+});

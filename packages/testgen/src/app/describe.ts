@@ -220,8 +220,10 @@ export const countReached = ({ reached: { states, transitions } }: AppResult): s
   `${states.reached} of ${counted(states.total, 'state')} and ${transitions.reached} of ${counted(transitions.total, 'transition')}`;
 
 /** Names the parts of the charts that no run has reached. */
-export const describeUnreached = ({ unreached, untaken }: AppResult): readonly string[] => [
-  ...(unreached.length > 0 ? [`States not reached: ${unreached.join(', ')}.`] : []),
+export const describeUnreached = ({ unreached, unreachedTitles, untaken }: AppResult): readonly string[] => [
+  ...(unreached.length > 0
+    ? [`States not reached: ${(unreachedTitles?.map(({ title }) => title) ?? unreached).join(', ')}.`]
+    : []),
   ...(untaken.length > 0 ? [`Transitions not taken: ${untaken.join('; ')}.`] : []),
 ];
 

@@ -1,4 +1,4 @@
-import { activeStates, type PureActorRef, pathOf } from '@synod/statechart/internal';
+import { activeStates, invocationsOf, type PureActorRef, pathOf } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import {
   chartIndexOf,
@@ -9,7 +9,7 @@ import {
   selfAndAncestors,
   substatesOf,
 } from '../targets/chart-index.ts';
-import { transitionTitle } from '../targets/titles.ts';
+import { actorTitle, transitionTitle, withoutInternalIds } from '../targets/titles.ts';
 import { asRecord } from '../values/as-record.ts';
 import { entryOf } from '../values/memoize.ts';
 import type { LazySubjectState } from '../world/world.ts';
@@ -68,10 +68,12 @@ export class ChartReach {
   }
 
   /** Counts the reached parts of the charts, and names the rest. The first machine is the checked one. */
-  summary(machines: readonly AnyStateMachine[]): Pick<AppResult, 'reached' | 'unreached' | 'untaken'> {
+  summary(
+    machines: readonly AnyStateMachine[],
+  ): Pick<AppResult, 'reached' | 'unreached' | 'unreachedTitles' | 'untaken'> {
     const states = { reached: 0, total: 0 };
     const transitions = { reached: 0, total: 0 };
-    const unreached = new Set<string>();
+    const titles: { id: string; title: string }[] = [];
     const untaken: string[] = [];
     for (const machine of machines) {
       const index = chartIndexOf(machine);
@@ -83,12 +85,19 @@ export class ChartReach {
       states.reached += all.filter(isEntered).length;
       transitions.total += index.transitions.size;
       transitions.reached += index.transitions.size - missed.length;
+      const child = machine === machines[0] || machine.config.id ? undefined : nameOfChild(machine, machines);
       for (const each of [index.root, ...all])
-        if (!isEntered(each) && (!each.parent || isEntered(each.parent))) unreached.add(each.state.id);
-      const prefix = machine === machines[0] ? '' : `${machine.id}: `;
+        if (!isEntered(each) && (!each.parent || isEntered(each.parent)))
+          titles.push({ id: each.state.id, title: stateTitle(each, child) });
+      const prefix = machine === machines[0] ? '' : `${child ?? machine.id}: `;
       for (const each of missed) if (isEntered(each.source)) untaken.push(prefix + transitionTitle(index, each));
     }
-    return { reached: { states, transitions }, unreached: [...unreached], untaken };
+    return {
+      reached: { states, transitions },
+      unreached: [...new Set(titles.map(({ id }) => id))],
+      ...(titles.some(({ id, title }) => id !== title) && { unreachedTitles: titles }),
+      untaken,
+    };
   }
 
   #of(logic: unknown) {
@@ -97,6 +106,20 @@ export class ChartReach {
       taken: new Set<string>(),
     }));
   }
+}
+
+/** Names a machine by its key in its parent's `actors`, or by its invocation. */
+function nameOfChild(child: AnyStateMachine, machines: readonly AnyStateMachine[]): string | undefined {
+  const named = machines.flatMap((parent) => [
+    ...Object.entries(parent.implementations.actors),
+    ...invocationsOf(parent).map(({ id, logic }) => [actorTitle(id), logic] as const),
+  ]);
+  return named.find(([, logic]) => asRecord(logic).config === child.config)?.[0];
+}
+
+function stateTitle({ state, parent }: IndexedState, child: string | undefined): string {
+  if (child === undefined) return state.id;
+  return parent ? `${withoutInternalIds(state.id)} in ${child}` : child;
 }
 
 /** Returns the descendants of a state that can be active. */

@@ -61,6 +61,8 @@ export interface AppResult {
   readonly gaps: readonly string[];
   /** The ids of the outermost states that no run entered. */
   readonly unreached: readonly string[];
+  /** The same states with titles that name their machines. Only set if one is in a child machine without an id. */
+  readonly unreachedTitles?: readonly { readonly id: string; readonly title: string }[];
   /** The transitions of entered states that no run took, in words. */
   readonly untaken: readonly string[];
   /** How many states and transitions the charts have, and how many of them the runs reached. */

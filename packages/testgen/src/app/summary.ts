@@ -19,7 +19,9 @@ import type { AppResult, AppWarning } from './result.ts';
 import { returnedActionsOf } from './returned-actions.ts';
 import { type SearchOutcome, type Suspect, violationKey } from './search.ts';
 import { noteStandIns } from './stand-ins.ts';
+import { actorsIn } from './state.ts';
 import { findStuckStates } from './stuck.ts';
+import { startsOf } from './transition.ts';
 import { noteUnresolvedTypes } from './unresolved-types.ts';
 import { NO_STUCK_STATES } from './waiting-states.ts';
 import { noteUnavoidable } from './without-guesses.ts';
@@ -143,8 +145,17 @@ function* gapsOfDelays({ coverage, options, assumptions }: App, extent?: Extent)
   }
 }
 
-function* gapsOf({ coverage, options, members, relevance, waits }: App, extent?: Extent): Generator<string> {
-  if (coverage.steps === 0) yield 'No step was possible; list the events that come from outside in "outside".';
+/** Whether the machines reach a final state at once with each input. The starts are then all of their runs. */
+function finishesAtStart(app: App): boolean {
+  const starts = app.offRecord(() => startsOf(app));
+  const roots = starts.flatMap(({ state }) => actorsIn(state)).filter(({ path }) => path === '');
+  return roots.length > 0 && roots.every(({ snapshot }) => snapshot.status === 'done');
+}
+
+function* gapsOf(app: App, extent?: Extent): Generator<string> {
+  const { coverage, options, members, relevance, waits } = app;
+  if (coverage.steps === 0 && !finishesAtStart(app))
+    yield 'No step was possible; list the events that come from outside in "outside".';
   if (coverage.readsClock && relevance.needsClock && !waits) yield CLOCK_GAP;
   if (coverage.drawsRandom && relevance.needsRandom && !options.draws && !extent) yield CHANCE_GAP;
   if (coverage.isNondeterministic)

@@ -13,7 +13,10 @@ export interface Omission {
 }
 
 /** Locates what a check has not covered. After a violation, the search may have ended early, so nothing is listed. */
-export function omissionsOf({ verdict, gaps, unreached }: AppResult, source: AppSource): readonly Omission[] {
+export function omissionsOf(
+  { verdict, gaps, unreached, unreachedTitles }: AppResult,
+  source: AppSource,
+): readonly Omission[] {
   if (verdict === 'violated') return [];
   const { machine } = source.subject;
   const code = new ChartSource(source.subjects.module, source.subjects.name);
@@ -28,8 +31,9 @@ export function omissionsOf({ verdict, gaps, unreached }: AppResult, source: App
     // Machines without ids can have states with the same id.
     return found.length === 1 ? found[0] : undefined;
   };
+  const states = unreachedTitles ?? unreached.map((id) => ({ id, title: id }));
   return [
     ...gaps.map((gap) => omission('gap', `No verdict: ${gap}`)),
-    ...unreached.map((id) => omission('unreached', `No run reached the state ${id}.`, stateOf(id))),
+    ...states.map(({ id, title }) => omission('unreached', `No run reached the state ${title}.`, stateOf(id))),
   ];
 }

@@ -1,7 +1,7 @@
 import { valuesReadBy } from '@synod/inspector/internal';
 import { redactValue, SECRET_PLACEHOLDER, SecretPolicy } from '@synod/protocol/internal/secrets';
 import { describeState, truncateText } from '@synod/protocol/internal/trace';
-import { isObject, isPlain } from '@synod/protocol/internal/values';
+import { isObject, isPlain, isPlainObject } from '@synod/protocol/internal/values';
 import { unlessThrown } from '@synod/statechart/internal';
 import type { MachineProperty } from '@synod/testgen';
 import { type AppSnapshot, stateBefore, validateProperties } from '@synod/testgen/internal';
@@ -112,7 +112,9 @@ function readsOf(property: MachineProperty, ...[first, second, stimulus]: Proper
     const [label, text] =
       path.join() === 'value'
         ? ['the state', describeState(value as StateValue)]
-        : [shownPath.join('.'), describeValue(shown)];
+        : [shownPath.join('.'), describeRead(shown)];
+    // A machine without states has no state to name.
+    if (text === '') return [];
     const whole = { path: shownPath, label, text };
     const isCut = text.length > MAX_CHARACTERS || /[[ ]\d+ more, /.test(text);
     const old =
@@ -126,6 +128,13 @@ function readsOf(property: MachineProperty, ...[first, second, stimulus]: Proper
       text: truncateText(read.text, MAX_CHARACTERS),
     }));
   });
+}
+
+/** Puts an object in braces, so that its fields do not read as further clauses of the sentence. */
+function describeRead(value: unknown): string {
+  const entries = isPlainObject(value) ? Object.entries(value) : [];
+  const fields = entries.map(([key, item]) => `${key}: ${describeValue(item, 1)}`);
+  return fields.length > 0 ? `{ ${fields.join(', ')} }` : describeValue(value);
 }
 
 /** Copies the objects on the way to `path`, so that a read of its last key calls `onRead`. */
@@ -142,7 +151,7 @@ function withGetter(holder: unknown, [key = '', ...rest]: readonly string[], onR
 function changedParts({ path, label }: Omit<PropertyRead, 'text'>, value: unknown, other: unknown): PropertyRead[] {
   if (isSameValue(value, other)) return [];
   if (![value, other].every((each) => isObject(each) && isPlain(each)))
-    return [{ path, label, text: describeValue(value) }];
+    return [{ path, label, text: describeRead(value) }];
   return Object.entries(asRecord(value)).flatMap(([key, item]) => {
     const part = { path: [...path, key], label: Array.isArray(value) ? `${label}[${key}]` : `${label}.${key}` };
     return changedParts(part, item, asRecord(other)[key]);
