@@ -13,7 +13,7 @@ import { eventDescriptorsOf } from '../world/unhandled.ts';
 import type { Budget } from '../world/work.ts';
 import { Assumptions } from './assumptions.ts';
 import { AppCoverage } from './coverage.ts';
-import { budgetOf } from './limits.ts';
+import { budgetOf, maxItemsOf } from './limits.ts';
 import { AppMember, indexOfActor } from './member.ts';
 import {
   type AppOptions,
@@ -207,7 +207,13 @@ export class App {
     };
     const member = new AppMember(
       machine,
-      createCheckPayloads(machine, { seed: 1, ...cases }, !this.options.seeds, this.properties),
+      createCheckPayloads(
+        machine,
+        { seed: 1, ...cases },
+        !this.options.seeds,
+        this.properties,
+        maxItemsOf(this.options),
+      ),
       this.#outsideOf(machine),
       place,
       constantsComparedIn(predicatesOf(this.properties)),

@@ -20,3 +20,7 @@ export function budgetOf({ maxSeconds, maxStates = 0, seeds }: AppOptions): Budg
   if (maxSeconds !== undefined) return new Budget({ seconds: maxSeconds });
   return new Budget(seeds ? {} : { work: DEFAULT_WORK * Math.max(1, maxStates / DEFAULT_MAX_STATES) });
 }
+
+/** The size up to which a collection gets new ids. A complete search must try all orders of the items. */
+export const maxItemsOf = (options: AppOptions): number =>
+  isCompleteDemanded(options) && !options.seeds ? 4 : Infinity;

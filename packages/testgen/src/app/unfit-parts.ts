@@ -171,9 +171,12 @@ export function usesOf({ roots }: App, type: string | undefined, { path }: Part,
 /** The names of fields whose text identifies something. A program makes such a text, so it is rarely empty. */
 const ID_NAME = /(^|_)(id|uuid|key|token|slug|hash)s?$|[a-z](Id|ID|Uuid|Key|Token|Slug|Hash)s?$/;
 
+/** This id differs from the samples, so that an item which gets it stays distinct. */
+const SPARE_ID = 'id-0';
+
 /** Returns a copy with a text in place of each empty id, or the value itself if it has none. */
 export function withoutEmptyIds(value: unknown, name = ''): unknown {
-  if (value === '') return ID_NAME.test(name) ? 'id' : value;
+  if (value === '') return ID_NAME.test(name) ? SPARE_ID : value;
   if (Array.isArray(value)) return mapFields(value, (item) => withoutEmptyIds(item, name));
   if (!isPlainObject(value)) return value;
   const fields = Object.entries(value).map(([key, part]) => [key, withoutEmptyIds(part, key)] as const);

@@ -2,10 +2,11 @@ import { canonical } from '@synod/protocol/internal/values';
 import { withActorPaths } from '../values/refs.ts';
 import { Budget } from '../world/work.ts';
 import { App } from './app.ts';
-import { guessOf } from './guesses.ts';
-import { hasUndescribedInput, undescribedValueOf } from './invented-values.ts';
+import { followSteps, lastOf } from './confirm.ts';
+import { emptyIdIn, guessOf } from './guesses.ts';
+import { hasUndescribedInput, undescribedStepsOf, undescribedValueOf } from './invented-values.ts';
 import { isInStages } from './limits.ts';
-import type { Guess, SearchOutcome, Suspect } from './search.ts';
+import { type Guess, type SearchOutcome, type Suspect, violationKey } from './search.ts';
 import type { AppState } from './state.ts';
 import { inventedPayloadOf } from './step-payload.ts';
 import { startApp } from './transition.ts';
@@ -36,6 +37,11 @@ export async function settleGuesses(
       // A run can be stuck only because a value was left out.
       if (known ? !known.guess : from !== app && suspect.isStuck) return [];
       const guess = from.offRecord(() => guessOf(from, suspect));
+      const certain = guess && from.offRecord(() => withFilledIds(from, suspect));
+      if (certain) {
+        suspects.set(key, certain);
+        return [];
+      }
       if (!known || !guess) suspects.set(key, { ...suspect, guess });
       return guess ?? [];
     });
@@ -66,6 +72,20 @@ export async function settleGuesses(
   for (const { text } of avoided.values())
     app.assumptions.add('values', 'Guesses that were left out', text.split(';')[0]);
   return { suspects, states, runs, depth: covered, unavoidable: [...open, ...blocked], repeated };
+}
+
+/** Fills the empty ids in the steps of a suspect. Returns it if it keeps its violation, and then needs no guess. */
+function withFilledIds(app: App, suspect: Suspect): Suspect | undefined {
+  const run = followSteps(app, suspect.input, suspect.steps);
+  if (suspect.isStuck || suspect.seed !== undefined || !emptyIdIn(app, run)) return undefined;
+  const steps = [...suspect.steps];
+  for (const { index, step, field, value } of undescribedStepsOf(app, run))
+    if (value !== undefined) steps[index] = { ...step, [field]: withoutEmptyIds(value) };
+  const again = followSteps(app, suspect.input, steps);
+  const violation = lastOf(again).violations.find((each) => violationKey(each) === violationKey(suspect.violation));
+  if (!violation || again.length !== run.length) return undefined;
+  const filled = { ...suspect, violation, steps };
+  return guessOf(app, filled) ? undefined : filled;
 }
 
 /**

@@ -217,6 +217,7 @@ export class ChartSearch {
     const end = begun + Math.min(CYCLES.work, CYCLES.allWork - this.#cycleWork);
     let visit: Visit | undefined = from;
     let size = -Infinity;
+    const adding = this.#lastAddition(from, quantity);
     for (let count = 0; visit && count < CYCLES.repeats && budget.spent < end; count++) {
       const grown = this.#measure(visit).get(quantity) ?? size;
       if (grown <= size) break;
@@ -228,10 +229,41 @@ export class ChartSearch {
       const waitsForClock = quantity === FIRED_TIMERS && VirtualEnvironment.clockReads > clockReads;
       if (count >= LARGE) this.#quantities.endless.add(quantity);
       if (count >= LARGE && !waitsForClock && this.#quantities.missedAt(quantity, size).length === 0) break;
-      for (const step of steps) visit &&= this.#isOffered(visit, step) ? this.#take(visit, step) : undefined;
+      for (const step of steps) {
+        if (!visit || !this.#isOffered(visit, step)) visit = undefined;
+        else visit = step === adding ? this.#addItem(visit, step, quantity) : this.#take(visit, step);
+      }
     }
     if (budget.spent >= end) this.#unfinished.add(quantity);
     this.#cycleWork += budget.spent - begun;
+  }
+
+  /** Returns the last step that has added to a collection. */
+  #lastAddition(visit: Visit, quantity: Quantity): AppStep | undefined {
+    if (!visit.parent || (quantity.unit !== 'item' && quantity.unit !== 'key')) return undefined;
+    const hasGrown = this.#sizeIn(visit, quantity) > this.#sizeIn(visit.parent, quantity);
+    return hasGrown ? visit.step : this.#lastAddition(visit.parent, quantity);
+  }
+
+  /** Repeats a step that has added an item. If that adds no other, it tries the current samples for a new id. */
+  #addItem(from: Visit, step: AppStep, quantity: Quantity): Visit | undefined {
+    const size = this.#sizeIn(from, quantity);
+    const hasGrown = (visit: Visit | undefined) => visit && this.#sizeIn(visit, quantity) > size;
+    const repeated = this.#take(from, step);
+    if (this.#quantities.missedAt(quantity, size).length === 0 || hasGrown(repeated)) return repeated;
+    const others = [...appChoices(this.#app, from.state).values()]
+      .flat()
+      .filter((each) => kindOf(each) === kindOf(step));
+    // The samples with new ids come last.
+    for (const other of others.reverse()) {
+      const visit = this.#take(from, other);
+      if (hasGrown(visit)) return visit;
+    }
+    return repeated;
+  }
+
+  #sizeIn({ state }: Visit, quantity: Quantity): number {
+    return this.#quantities.sizesOf(state).get(quantity) ?? 0;
   }
 
   /** A callback cannot repeat each of its events. */

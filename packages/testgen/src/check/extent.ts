@@ -18,7 +18,8 @@ export function noteExtent({ assumptions, coverage }: App, extent: NonNullable<S
   const addMissed = (text: string, place: AssumedPlace) =>
     assumptions.add('bounds', 'Comparisons beyond the bounds', `"${truncateText(text, 60)}"`, place);
   for (const [quantity, size] of sizes)
-    for (const { text, fn } of quantities.missedAt(quantity, size)) addMissed(text, fn);
+    for (const { text, fn } of [...quantities.missedAt(quantity, size), ...quantities.patternsOn(quantity)])
+      addMissed(text, fn);
   // A guard may test a size in a way that cannot be read, as with a regular expression.
   const bounded = [...sizes.keys()].flatMap(({ name }) => /context\.([^.[]+)/.exec(name)?.[1] ?? []);
   for (const [decision, record] of coverage.decisions)

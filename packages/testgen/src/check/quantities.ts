@@ -1,9 +1,8 @@
 import { isPlainObject } from '@synod/protocol/internal/values';
-import { functionsOf, isMachine } from '@synod/statechart/internal';
+import { isMachine } from '@synod/statechart/internal';
 import type { App } from '../app/app.ts';
 import { type AppState, actorsIn } from '../app/state.ts';
-import { comparisonsIn, type NumberComparison } from '../code/comparisons.ts';
-import { isCallable } from '../code/source.ts';
+import { comparisonsOfMachines, FAR, type NumberComparison, readersOf } from '../code/comparisons.ts';
 import { predicatesOf } from '../payloads/callers/analyse.ts';
 import { entryOf } from '../values/memoize.ts';
 
@@ -33,8 +32,6 @@ const MESSAGES = ofApp('the app', 'undelivered message');
 const CALLS = ofApp('the app', 'unfinished call');
 
 const MAX_DEPTH = 6;
-/** A value beyond every number that an app compares with. */
-const FAR = Number.MAX_SAFE_INTEGER;
 
 /** Measures the parts of an app's states that decide, and knows the numbers that its code compares them with. */
 export class Quantities {
@@ -46,16 +43,11 @@ export class Quantities {
   readonly #largest = new Map<string, { readonly quantity: Quantity; readonly value: number }>();
   readonly #comparisons: readonly NumberComparison[];
   readonly #classes = new Map<string, string>();
-  readonly #byField = new Map<string, readonly NumberComparison[]>();
 
   constructor(app: App) {
     this.#app = app;
-    const own = app.machines.flatMap(functionsOf);
     const others = [...predicatesOf(app.properties), ...Object.values(app.options.fakes ?? {})];
-    this.#comparisons = [
-      ...own.flatMap(({ fn, params }) => comparisonsIn(fn, params)),
-      ...[...others, ...own.map(({ params }) => params)].filter(isCallable).flatMap((fn) => comparisonsIn(fn)),
-    ];
+    this.#comparisons = comparisonsOfMachines(app.machines, others);
   }
 
   sizesOf(state: AppState): Sizes {
@@ -84,15 +76,23 @@ export class Quantities {
   /** Returns the comparisons whose result can still change beyond a size. */
   missedAt({ fields, sign }: Quantity, size: number): readonly NumberComparison[] {
     return fields.flatMap((field) =>
-      this.#readersOf(field).filter(
+      readersOf(this.#comparisons, field).filter(
         (each) => Math.abs(this.#signOf(each, field, sign * size) - this.#signOf(each, field, sign * FAR)) > 0,
       ),
     );
   }
 
+  /** Returns the rules' regular expressions that test a quantity. */
+  patternsOn({ fields }: Quantity): readonly NumberComparison[] {
+    const rules = predicatesOf(this.#app.properties);
+    return fields
+      .flatMap((field) => readersOf(this.#comparisons, field))
+      .filter(({ isPattern, fn }) => isPattern && rules.includes(fn));
+  }
+
   /** Returns a text that is equal for the values of a field which no comparison tells apart. */
   classOf(field: string, value: number): string {
-    const readers = this.#readersOf(field);
+    const readers = readersOf(this.#comparisons, field);
     if (readers.length === 0) return '';
     return entryOf(this.#classes, `${value} ${field}`, () =>
       readers.map((each) => this.#signOf(each, field, value)).join(),
@@ -106,16 +106,6 @@ export class Quantities {
       // Quantities without an end are taken to grow together.
       return other && this.endless.has(other.quantity) ? value : (other?.value ?? Number.NaN);
     });
-  }
-
-  #readersOf(field: string): readonly NumberComparison[] {
-    return entryOf(this.#byField, field, () =>
-      this.#comparisons.filter(({ signFor }) => {
-        const read: string[] = [];
-        signFor((each) => read.push(each));
-        return read.includes(field);
-      }),
-    );
   }
 
   #measure(sizes: Map<Quantity, number>, value: unknown, name: string, fields: readonly string[], depth = 0): void {

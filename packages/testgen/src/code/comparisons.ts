@@ -1,4 +1,7 @@
+import { functionsOf } from '@synod/statechart/internal';
 import type { AnyNode, CallExpression } from 'acorn';
+import type { AnyStateMachine } from 'xstate';
+import { entryOf, memoizeWeak } from '../values/memoize.ts';
 import { firstVariablesOf, pathOf } from './captured.ts';
 import { type Callable, finalResultOf, isCallable, nodesIn, parseFunction, propertyKeyName } from './source.ts';
 import { tryReadProperty } from './term.ts';
@@ -18,8 +21,12 @@ export interface NumberComparison {
   readonly fn: Callable;
   /** Returns -1, 0 or 1 if the left side is smaller, equal or greater, and NaN if a side is unknown. */
   readonly signFor: Term;
+  /** Set for a call with a regular expression. It may test a length, but its sign is unknown. */
+  readonly isPattern?: boolean;
 }
 
+/** A value beyond every number that an app compares with. */
+export const FAR = Number.MAX_SAFE_INTEGER;
 const MAX_HELPERS = 40;
 const MAX_DEPTH = 4;
 const COMPARES = /^([!=]==?|[<>]=?|%)$/;
@@ -43,11 +50,50 @@ const OPERATIONS: Readonly<Record<string, (a: number, b: number) => number>> = {
 export function comparisonsIn(fn: Callable, params?: unknown): readonly NumberComparison[] {
   const found: Omit<NumberComparison, 'fn'>[] = [];
   new FunctionTerms(fn, { found, helpers: 0 }, 0).read([UNKNOWN, () => numberOf(params)]);
-  return found.map(({ text, signFor }) => ({
-    text,
+  return found.map(({ signFor, ...rest }) => ({
+    ...rest,
     fn,
     signFor: (fields) => signFor((field) => firstKnown(fields(field), numberOf(tryReadProperty(params, field)))),
   }));
+}
+
+const comparisonsOfMachine = memoizeWeak((machine: AnyStateMachine) =>
+  functionsOf(machine).flatMap(({ fn, params }) => [
+    ...comparisonsIn(fn, params),
+    ...(isCallable(params) ? comparisonsIn(params) : []),
+  ]),
+);
+
+/** Lists the comparisons in the code of machines, and in `others`, such as their rules. */
+export const comparisonsOfMachines = (
+  machines: readonly AnyStateMachine[],
+  others: readonly unknown[],
+): readonly NumberComparison[] => [
+  ...machines.flatMap(comparisonsOfMachine),
+  ...others.filter(isCallable).flatMap((fn) => comparisonsIn(fn)),
+];
+
+const byField = memoizeWeak((_: readonly NumberComparison[]) => new Map<string, readonly NumberComparison[]>());
+
+/** Returns the comparisons that read a field. */
+export const readersOf = (all: readonly NumberComparison[], field: string): readonly NumberComparison[] =>
+  entryOf(byField(all), field, () =>
+    all.filter(({ signFor }) => {
+      const read: string[] = [];
+      signFor((each) => read.push(each));
+      return read.includes(field);
+    }),
+  );
+
+/** Whether the result of a comparison can still change if only one field grows. */
+export function changesBeyond(
+  all: readonly NumberComparison[],
+  field: string,
+  size: number,
+  others: FieldNumbers,
+): boolean {
+  const at = (value: number) => (read: string) => (read === field ? value : others(read));
+  return readersOf(all, field).some(({ signFor }) => Math.abs(signFor(at(size)) - signFor(at(FAR))) > 0);
 }
 
 /** A test for truth compares a number with 0. */
@@ -89,9 +135,10 @@ class FunctionTerms {
     if (!syntax) return UNKNOWN;
     // Positions refer to the text that `parseFunction` has parsed.
     const source = `${syntax.start > 1 ? '({' : '('}${this.#fn}`;
+    const textOf = ({ start, end }: AnyNode) => source.slice(start, end).replaceAll(/\s+/g, ' ');
     const compare = (sides: readonly AnyNode[], ...shown: AnyNode[]) =>
       this.#reading.found.push({
-        text: shown.map(({ start, end }) => source.slice(start, end).replaceAll(/\s+/g, ' ')).join(' === '),
+        text: shown.map(textOf).join(' === '),
         signFor: computed((a, b = 0) => Math.sign(a - b), this.#termsOf(sides)),
       });
     for (const [at, param] of syntax.params.entries()) this.#bind(param, args[at] ?? UNKNOWN);
@@ -105,12 +152,20 @@ class FunctionTerms {
         for (const { test } of node.cases) if (test) compare([node.discriminant, test], node.discriminant, test);
       if (node.type !== 'CallExpression') continue;
       this.#termOf(node);
+      this.#notePattern(node, textOf);
       const callee = this.#outerValueOf(node.callee);
       if (callee === Math.min || callee === Math.max) compare(node.arguments, node);
     }
     const result = finalResultOf(syntax);
     if (result?.type === 'MemberExpression' && this.#depth === 0) compare([result], result);
     return result ? this.#termOf(result) : UNKNOWN;
+  }
+
+  #notePattern(call: CallExpression, textOf: (node: AnyNode) => string): void {
+    const operands = [...(call.callee.type === 'MemberExpression' ? [call.callee.object] : []), ...call.arguments];
+    if (!operands.some((each) => 'regex' in each || this.#outerValueOf(each) instanceof RegExp)) return;
+    const signFor = computed(() => Number.NaN, this.#termsOf(operands));
+    this.#reading.found.push({ text: textOf(call), signFor, isPattern: true });
   }
 
   #bind(pattern: AnyNode, term: Term): void {

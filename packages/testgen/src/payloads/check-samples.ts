@@ -11,6 +11,7 @@ import { atStart } from './contexts.ts';
 import type { FieldConstraint } from './infer/constraints.ts';
 import { contextLookup } from './lookup.ts';
 import { ID_PATH } from './names.ts';
+import { type ItemLimits, NewItems } from './new-items.ts';
 import { boundariesOf, Partition } from './partition.ts';
 import { proposePayloads } from './propose.ts';
 import { isDeclared, limitPayloads, proposalsOf, rankingOf } from './samples.ts';
@@ -24,6 +25,7 @@ const MAX_BASES = 4;
 export class CheckSamples {
   readonly #slot: PayloadSlot;
   readonly #partition: Partition | undefined;
+  readonly #newItems: NewItems | undefined;
   readonly #written: readonly FieldValues[];
   readonly #constraints: readonly FieldConstraint[];
   readonly #ids = new ValueInterner();
@@ -36,13 +38,14 @@ export class CheckSamples {
   readonly #chosen = memoizeWeak((_: Ranking) => new Map<number, readonly unknown[]>());
 
   /** `names` are the fields that code reads. `written` has the literal fields of the events that code sends. */
-  constructor(slot: PayloadSlot, names: ReadonlySet<string>, written: readonly FieldValues[]) {
+  constructor(slot: PayloadSlot, names: ReadonlySet<string>, written: readonly FieldValues[], limits: ItemLimits) {
     const read = new Set([...names, ...slot.model.fields.flatMap(({ path }) => path)]);
     this.#slot = slot;
     this.#fixed = slot.drawn ? undefined : slot.cases;
     this.#constraints = [...new Set(slot.model.ways.flat(2))];
     this.#written = written.filter((fields) => slot.type !== undefined && fields.get('type') === slot.type);
     this.#partition = slot.cases ? undefined : new Partition(slot, read);
+    this.#newItems = slot.cases ? undefined : new NewItems(slot, read, limits);
   }
 
   /** The limit does not cut off the partition, a value that a guard needs, or a declared one that throws. */
@@ -77,13 +80,15 @@ export class CheckSamples {
     const first = new Set(values.slice(0, needed));
     if (partition && first.size < limit)
       for (const value of distinctByValue(values, partition.keyOf)) if (first.size < limit) first.add(value);
+    const bases = values.slice(0, Math.min(outcomes, MAX_BASES));
     const chosen = [
       ...limitPayloads([...new Set([...first, ...values])], Math.max(limit, needed), slot.named),
       ...throwing.flatMap((group) => declaredSampleOf(slot, group)),
-      ...values.slice(0, Math.min(outcomes, MAX_BASES)).flatMap((base) => partition?.membersAround(base) ?? []),
+      ...bases.flatMap((base) => partition?.membersAround(base) ?? []),
       ...this.#boundariesIn(context, values),
     ];
-    return distinctByValue([...chosen, ...this.#instancesIn(context, chosen, values[0])]);
+    const newItems = this.#newItems?.in(context, bases, chosen) ?? [];
+    return distinctByValue([...chosen, ...this.#instancesIn(context, chosen, values[0]), ...newItems]);
   }
 
   /**

@@ -231,7 +231,7 @@ function addChangedPaths(before: unknown, after: unknown, paths: string[], name:
 /** The event for guards that are evaluated ahead of their own. */
 export const NO_EVENT = { type: '' };
 
-function updateOf(assign: MachineEvaluator, context: unknown, event: unknown): Update {
+export function updateOf(assign: MachineEvaluator, context: unknown, event: unknown): Update {
   try {
     const value = assign(context, event);
     if (assign.field !== undefined) return { [assign.field]: value };
@@ -243,6 +243,6 @@ function updateOf(assign: MachineEvaluator, context: unknown, event: unknown): U
 
 const THREW = 'threw';
 
-function answerOf(guard: MachineEvaluator, context: unknown, event: unknown): string {
+export function answerOf(guard: MachineEvaluator, context: unknown, event: unknown): string {
   return unlessThrown(() => (guard(context, event) ? 'yes' : 'no')) ?? THREW;
 }

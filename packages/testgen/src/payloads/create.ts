@@ -1,5 +1,6 @@
-import { checkSupported } from '@synod/statechart/internal';
+import { checkSupported, machineAndDescendants } from '@synod/statechart/internal';
 import type { AnyStateMachine, EventObject } from 'xstate';
+import { comparisonsOfMachines } from '../code/comparisons.ts';
 import type { Payloads } from '../steps/subject.ts';
 import { membersUsedBy, membersUsedByFunction } from '../summary/used.ts';
 import { entryOf, memoizeWeak } from '../values/memoize.ts';
@@ -41,18 +42,25 @@ export interface CheckPayloads extends PayloadSource {
   readonly inputSpace: SampleSpace | undefined;
 }
 
-/** Like `createPayloads`. With `isBounded`, only a few values are derived from earlier ones, so a search can end. */
+/**
+ * Like `createPayloads`. With `isBounded`, only a few values are derived from earlier ones, so a search can end.
+ * A collection with `maxItems` items gets no further new ids.
+ */
 export function createCheckPayloads(
   machine: AnyStateMachine,
   options: PayloadOptions,
   isBounded: boolean,
   properties: readonly Predicates[] = [],
+  maxItems = Infinity,
 ): CheckPayloads {
   const names = new Set(
     [membersUsedBy(machine), ...predicatesOf(properties).map(membersUsedByFunction)].flatMap((each) => [...each]),
   );
   const written = writtenEventsOf(machine);
-  const samplesOf = memoizeWeak((slot: PayloadSlot) => new CheckSamples(slot, names, written));
+  const comparisons = comparisonsOfMachines(machineAndDescendants(machine), predicatesOf(properties));
+  const samplesOf = memoizeWeak(
+    (slot: PayloadSlot) => new CheckSamples(slot, names, written, { maxItems, comparisons }),
+  );
   const samples: typeof samplesForTests = (slot, context, limit) => samplesOf(slot).in(context, limit);
   const { source, slots } = atStart(() => buildPayloads(machine, options, samples, properties, { isBounded, names }));
   return { ...source, slots, inputSpace: slots.start.space };

@@ -90,6 +90,17 @@ describe('the small model', () => {
     expect(bounds).toContain('Comparisons beyond the bounds: "/^(ab){20}$/.test(context.typed)".');
   });
 
+  it('names a pattern of a rule that its bounds miss', async () => {
+    const keypad = create({
+      context: { typed: '' },
+      on: { KEY: { actions: set(({ context }) => ({ typed: `${context.typed}1` })) } },
+    });
+    const { bounds } = await searchMachine(keypad, {
+      properties: always(({ context }) => /^1{0,90000}$/.test(context.typed)),
+    });
+    expect(bounds).toContain('Comparisons beyond the bounds: "/^1{0,90000}$/.test(context.typed)".');
+  });
+
   it('decides a goal at the end of a long countdown', async () => {
     const tick = { target: 'running', reenter: true, actions: set(({ context }) => ({ left: context.left - 1 })) };
     const end = { guard: ({ context }: Context) => context.left === 0, target: 'ended' };
