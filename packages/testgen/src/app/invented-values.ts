@@ -5,9 +5,11 @@ import { schemasOf } from '../payloads/options.ts';
 import { constrainsValues, type TypeShape } from '../payloads/types/shape.ts';
 import type { AppStep } from '../steps/app-step.ts';
 import { distinctByValue, structuralKey } from '../values/identity.ts';
+import { Budget } from '../world/work.ts';
 import type { App } from './app.ts';
 import { allChoices } from './choices.ts';
-import { followSteps, lastOf, stepsOf, type TakenRun } from './confirm.ts';
+import { extendRun, followSteps, lastOf, stepsOf, type TakenRun } from './confirm.ts';
+import { isInStages } from './limits.ts';
 import type { AppState, AppTransition } from './state.ts';
 import { casesKeyOf, inventedPayloadOf, type StepPayload } from './step-payload.ts';
 import { type Part, partAt, partsIn } from './unfit-parts.ts';
@@ -28,14 +30,29 @@ export function undescribedValueOf(app: App, state: AppState, step: AppStep): In
 export const hasUndescribedInput = ({ main: { machine, payloads } }: App): boolean =>
   !payloads.options?.inputs && !schemasOf(machine, payloads.options?.schemas).input;
 
+/** The units of work that a default check spends on one explanation of an error. */
+const WORK_PER_EXPLANATION = 15_000;
+
+/** Returns a function that takes a changed run. Once the work is used up, it returns `run`, which explains nothing. */
+function trialsOf(app: App, run: TakenRun): (take: () => TakenRun) => TakenRun {
+  if (!isInStages(app.options)) return (take) => take();
+  const budget = new Budget({ work: WORK_PER_EXPLANATION, countsOverhead: true });
+  return (take) => (budget.exceeded ? run : budget.charge(take));
+}
+
 /** Lists the values of a run's steps that have no cases or schema. `runWith` takes the run with another value. */
-export const undescribedStepsOf = (app: App, run: TakenRun) =>
+export const undescribedStepsOf = (app: App, run: TakenRun, trial = trialsOf(app, run)) =>
   stepsOf(run).flatMap((step, index, steps) => {
     const { state } = run[index] as AppTransition;
     const invented = undescribedValueOf(app, state, step);
     if (!invented) return [];
     const runWith = (value: unknown) =>
-      followSteps(app, state.input, steps.with(index, { ...step, [invented.field]: value }));
+      trial(() => {
+        const other = run.slice(0, index + 1);
+        for (const each of [{ ...step, [invented.field]: value }, ...steps.slice(index + 1)])
+          extendRun(app, other, each);
+        return other;
+      });
     return { ...invented, index, state, step, runWith };
   });
 
@@ -47,7 +64,8 @@ export const samplesOf = (app: App, state: AppState, cases: string): readonly un
 /** Lists the invented values of a run: those of its steps from the last to the first, and then its input. */
 export function inventedValuesOf(app: App, run: TakenRun): readonly InventedSource[] {
   const { state } = run[0] as AppTransition;
-  const ofSteps = undescribedStepsOf(app, run).map((each) => ({
+  const trial = trialsOf(app, run);
+  const ofSteps = undescribedStepsOf(app, run, trial).map((each) => ({
     ...each,
     type: each.slot.type,
     samples: samplesOf(app, each.state, each.cases),
@@ -64,7 +82,7 @@ export function inventedValuesOf(app: App, run: TakenRun): readonly InventedSour
     samples: app.inputs.get(app.main) ?? [],
     choice: { input: state.input },
     isLast: run.length === 1,
-    runWith: (value: unknown) => followSteps(app, value, stepsOf(run)),
+    runWith: (value: unknown) => trial(() => followSteps(app, value, stepsOf(run))),
   };
   return [...ofSteps.reverse(), ...(hasUndescribedInput(app) ? [ofInput] : [])];
 }

@@ -2,22 +2,26 @@
 
 import { ActorStandIn, functionsOf, PARENT, PARENT_FIELD, StandIn } from '@synod/statechart/internal';
 import { membersUsedByFunction } from '../summary/used.ts';
+import { memoizeWeak } from '../values/memoize.ts';
 import type { App } from './app.ts';
 import { followSteps, lastOf, stepsOf, type TakenRun } from './confirm.ts';
 import { hasUndescribedInput, inventedValuesOf, variationsOf } from './invented-values.ts';
 import type { Guess, Suspect } from './search.ts';
 import { partAt, partsIn } from './unfit-parts.ts';
 
+const actorsInInputsOf = memoizeWeak(({ inputs }: App) =>
+  [...inputs.values()].flat().flatMap((input) => partsIn(input).filter(({ value }) => value instanceof ActorStandIn)),
+);
+
 /** Records the actors that the app must provide. */
-export function noteStandIns({ members, inputs }: App, assumptions: App['assumptions']): void {
+export function noteStandIns(app: App, assumptions: App['assumptions']): void {
   const add = (name: string) => assumptions.add('outer', 'Actors that the app provides, and that got a stand-in', name);
-  for (const { machine, tellsParent, outerActors } of members.values()) {
+  for (const { machine, tellsParent, outerActors } of app.members.values()) {
     if (tellsParent || functionsOf(machine).some(({ fn }) => membersUsedByFunction(fn).has(PARENT_FIELD)))
       add('the parent');
     for (const id of outerActors?.keys() ?? []) add(`system.get("${id}")`);
   }
-  for (const { path, value } of [...inputs.values()].flat().flatMap(partsIn))
-    if (value instanceof ActorStandIn) add(`input${path}`);
+  for (const { path } of actorsInInputsOf(app)) add(`input${path}`);
 }
 
 /** Names the stand-ins whose invented state a run reads. */
@@ -40,6 +44,7 @@ export function standInStateIn(app: App, run: TakenRun, message: string): Guess 
 
 /** Finds an optional actor that the invented input lacks, and with which the run has no such violation. */
 export function missingActorIn(app: App, { violation }: Suspect, run: TakenRun): Guess | undefined {
+  if (actorsInInputsOf(app).length === 0) return undefined;
   const source = inventedValuesOf(app, run.slice(0, 1))[0];
   for (const { part, other } of source ? variationsOf(source) : []) {
     if (part.value != null || !(other instanceof ActorStandIn)) continue;

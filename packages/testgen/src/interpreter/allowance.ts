@@ -1,5 +1,5 @@
 /** The allowance for all functions of an app. It takes several seconds. */
-export const MAX_JOINED_ITEMS = 100_000_000;
+export const MAX_JOINED_ITEMS = 50_000_000;
 
 const EXHAUSTED = new Error('The analysis has used up its allowance.');
 

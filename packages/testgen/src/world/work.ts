@@ -71,11 +71,12 @@ export class Budget {
   /** Runs a synchronous part of the search. Other searches may work between two calls. */
   charge<T>(part: () => T): T {
     this.partsUntilPause--;
+    const outer = current;
     current = this.#work < Infinity ? this : undefined;
     try {
       return part();
     } finally {
-      current = undefined;
+      current = outer;
     }
   }
 
