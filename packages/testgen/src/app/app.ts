@@ -13,7 +13,7 @@ import { eventDescriptorsOf } from '../world/unhandled.ts';
 import type { Budget } from '../world/work.ts';
 import { Assumptions } from './assumptions.ts';
 import { AppCoverage } from './coverage.ts';
-import { budgetOf, maxItemsOf } from './limits.ts';
+import { budgetOf, isInStages, maxItemsOf } from './limits.ts';
 import { AppMember, indexOfActor } from './member.ts';
 import {
   type AppOptions,
@@ -90,7 +90,8 @@ export class App {
     this.limits = { events: maxEvents, crashes, drops };
     this.roots = deploy?.map((place) => place.machine ?? machine) ?? [machine];
     const places = deploy?.filter((place) => !('entity' in place) || place.id !== undefined) ?? [undefined];
-    this.relevance = new Relevance(places[0]?.machine ?? machine, this.roots, options);
+    const limitsAnalysis = isInStages(options) || this.budget.countsOverhead;
+    this.relevance = new Relevance(places[0]?.machine ?? machine, this.roots, options, limitsAnalysis);
     for (const place of places) {
       const member = this.#add(place);
       const inputs = member.payloads.inputs.flatMap((input) => member.inputVariants(input, 0));
@@ -207,13 +208,15 @@ export class App {
     };
     const member = new AppMember(
       machine,
-      createCheckPayloads(
-        machine,
-        { seed: 1, ...cases },
-        !this.options.seeds,
-        this.properties,
-        maxItemsOf(this.options),
-      ),
+      createCheckPayloads(machine, { seed: 1, ...cases }, !this.options.seeds, this.properties, (path, size) => {
+        if (size < maxItemsOf(this.options)) return true;
+        this.assumptions.add(
+          'bounds',
+          `No new ids after ${maxItemsOf(this.options)} items in`,
+          ['context', ...path].join('.'),
+        );
+        return false;
+      }),
       this.#outsideOf(machine),
       place,
       constantsComparedIn(predicatesOf(this.properties)),

@@ -28,7 +28,6 @@ import { orderedKey } from '../values/identity.ts';
 import { entryOf, memoizeWeak } from '../values/memoize.ts';
 import type { StateKeys } from '../world/key.ts';
 import type { LazySubjectState } from '../world/world.ts';
-import { isInStages } from './limits.ts';
 import type { AppOptions, AppSnapshot } from './options.ts';
 import type { MemberStep } from './state.ts';
 
@@ -59,10 +58,10 @@ export class Relevance {
   keyOf = (world: LazySubjectState) => world.key;
   #analysed = { changes: -1, kept: -1 };
 
-  constructor(main: AnyStateMachine, roots: readonly AnyStateMachine[], options: AppOptions) {
+  constructor(main: AnyStateMachine, roots: readonly AnyStateMachine[], options: AppOptions, isLimited: boolean) {
     this.#main = main;
     this.#options = options;
-    this.#allowance = new Allowance(isInStages(options) ? MAX_JOINED_ITEMS : Infinity);
+    this.#allowance = new Allowance(isLimited ? MAX_JOINED_ITEMS : Infinity);
     for (const machine of new Set(roots.flatMap(machineAndDescendants)))
       this.#flows.set(machine, new MachineFlow(machine));
     if (Object.keys(options.fakes ?? {}).length > 0) this.#kept.add(INPUTS).add(CLOCK);

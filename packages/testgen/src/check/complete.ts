@@ -9,9 +9,12 @@ import { startsOf } from '../app/transition.ts';
 import { noteUncontrolled } from '../app/uncontrolled.ts';
 import { tryOtherValues } from '../app/untried.ts';
 import { runPaced } from '../explore/pace.ts';
+import { Budget } from '../world/work.ts';
 
 /** In a default check, only a counter that is compared with a large number justifies longer runs. */
 const FIRST_STAGE_DEPTH = 1_000;
+/** The units of work for each search for values in the first stage of a default check. */
+const FIRST_STAGE_VALUES = 100_000;
 
 /** Takes all runs within the limits of the options, or the random runs of `seeds`. */
 export async function searchCompletely(app: App): Promise<SearchOutcome> {
@@ -71,8 +74,17 @@ async function takeAllRuns(app: App): Promise<SearchOutcome> {
   }
   if (search.depth !== undefined) app.addCutOff(describeCutOff(app, search, search.depth));
   else await settleDoubts(app, search);
-  await runPaced(tryOtherValues(app, search.suspects, search.depth === undefined));
+  await searchValues(app, search);
   return search;
+}
+
+async function searchValues(app: App, { suspects, depth }: AppSearch): Promise<void> {
+  const { budget } = app;
+  const trials = tryOtherValues(app, suspects, depth === undefined);
+  if (!budget.countsOverhead || budget.exceeded) return runPaced(trials);
+  app.budget = new Budget({ work: FIRST_STAGE_VALUES, countsOverhead: true });
+  await runPaced({ next: () => app.budget.charge(() => trials.next()) });
+  app.budget = budget;
 }
 
 function describeCutOff(app: App, { suspects, growth }: AppSearch, depth: number): string {

@@ -1,5 +1,6 @@
 import { isSynodError } from '@synod/protocol';
 import { App } from '../app/app.ts';
+import { isInStages } from '../app/limits.ts';
 import type { AppResult, AppWarning } from '../app/result.ts';
 import { searchApp } from '../check/check.ts';
 import { callbackEventTypesOf, sentEventTypesOf } from '../payloads/sent-events.ts';
@@ -20,7 +21,11 @@ export async function findRaisedEvents(app: App, { failures }: AppResult): Promi
   const outside = [...members.flatMap((each) => each.outside.offered), ...raised];
   try {
     const result = await searchApp(
-      new App(machine, { ...options, outside, maxStates: LIMITS.states }, new Budget(LIMITS)),
+      new App(
+        machine,
+        { ...options, outside, maxStates: LIMITS.states },
+        new Budget({ ...LIMITS, countsOverhead: isInStages(options) }),
+      ),
     );
     const added = result.failures.filter(
       ({ property, place }) => !failures.some((each) => each.property === property && each.place === place),

@@ -9,6 +9,7 @@ import { createCallers } from './callers/callers.ts';
 import { CheckSamples } from './check-samples.ts';
 import { atStart, parentContextOf } from './contexts.ts';
 import { contextLookup } from './lookup.ts';
+import type { ItemLimits } from './new-items.ts';
 import { inferenceNotes } from './notes.ts';
 import { checkPayloadFields, type PayloadOptions, rejectUnknownPayloads, schemasOf } from './options.ts';
 import { proposalsOf, samplesForTests, samplesWithThrowing } from './samples.ts';
@@ -44,14 +45,13 @@ export interface CheckPayloads extends PayloadSource {
 
 /**
  * Like `createPayloads`. With `isBounded`, only a few values are derived from earlier ones, so a search can end.
- * A collection with `maxItems` items gets no further new ids.
  */
 export function createCheckPayloads(
   machine: AnyStateMachine,
   options: PayloadOptions,
   isBounded: boolean,
   properties: readonly Predicates[] = [],
-  maxItems = Infinity,
+  mayGrow: ItemLimits['mayGrow'] = () => true,
 ): CheckPayloads {
   const names = new Set(
     [membersUsedBy(machine), ...predicatesOf(properties).map(membersUsedByFunction)].flatMap((each) => [...each]),
@@ -59,7 +59,7 @@ export function createCheckPayloads(
   const written = writtenEventsOf(machine);
   const comparisons = comparisonsOfMachines(machineAndDescendants(machine), predicatesOf(properties));
   const samplesOf = memoizeWeak(
-    (slot: PayloadSlot) => new CheckSamples(slot, names, written, { maxItems, comparisons }),
+    (slot: PayloadSlot) => new CheckSamples(slot, names, written, { mayGrow, comparisons }),
   );
   const samples: typeof samplesForTests = (slot, context, limit) => samplesOf(slot).in(context, limit);
   const { source, slots } = atStart(() => buildPayloads(machine, options, samples, properties, { isBounded, names }));

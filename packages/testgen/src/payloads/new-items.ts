@@ -18,7 +18,8 @@ const LEAST_ITEMS = 2;
 
 /** Decides how far collections grow. */
 export interface ItemLimits {
-  readonly maxItems: number;
+  /** Whether a collection in the context may get a new id, without which it would not grow. */
+  mayGrow(path: readonly string[], size: number): boolean;
   /** Those of the machine and its rules. */
   readonly comparisons: readonly NumberComparison[];
 }
@@ -50,10 +51,11 @@ export class NewItems {
     const all = fieldsOf(context, []);
     return all.flatMap((field) => {
       const size = contextFields?.includes(field.path[0] as string) === false ? 0 : sizeOf(field.value);
-      if (size === 0 || size >= this.#limits.maxItems) return [];
+      if (size === 0) return [];
       const isCompared = this.#isComparedBeyond(size, field, all);
       if (size >= LEAST_ITEMS && !isCompared) return [];
-      return withContextRollback(context, () => this.#growing(field, context, chosen, isCompared));
+      const samples = withContextRollback(context, () => this.#growing(field, context, chosen, isCompared));
+      return samples.length > 0 && this.#limits.mayGrow(field.path, size) ? samples : [];
     });
   }
 

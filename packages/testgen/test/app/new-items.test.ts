@@ -53,8 +53,10 @@ describe('a collection of distinct ids', () => {
     expect(JSON.stringify(failures[0]?.steps)).not.toContain('""');
   });
 
-  it('lets a complete search end', async () => {
+  it('lets a complete search end, and names the bound', async () => {
     const ADD = { guard: (args: Args) => guard(args) && args.context.items.length < 50, actions: merge };
-    expect((await search(ADD, 50, { complete: true })).verdict).toBe('holds');
+    const { verdict, bounds } = await search(ADD, 50, { complete: true });
+    expect(verdict).toBe('holds');
+    expect(bounds).toContain('No new ids after 4 items in: context.items.');
   });
 });
