@@ -15,6 +15,7 @@ import { followSteps, lastOf, type TakenRun } from './confirm.ts';
 import { doubtfulRejectionIn } from './doubtful-rejections.ts';
 import { runningFunctionsOf } from './effects.ts';
 import { isPlainRejection } from './failing-actors.ts';
+import { mismatchedFieldIn, missingIndexIn } from './invented-keys.ts';
 import {
   hasUndescribedInput,
   type InventedSource,
@@ -99,7 +100,8 @@ function guessOfValue(
     danglingIdIn(app, run) ??
     unfitPartIn(app, run, message, isOnPurpose) ??
     unfitTextsIn(app, run, message) ??
-    unknownKeyIn(app, run);
+    unknownKeyIn(app, run) ??
+    (isWrongKind ? mismatchedFieldIn(app, run) : missingIndexIn(app, run));
   if (ofInput && steps.length === 0 && !isOneOfDeclaredInputs(app, input)) return unfitPart() ?? ofInput;
   const undescribed = undescribedStepsOf(app, run).filter(({ step, actor }) => !isPlainRejection(step, actor));
   for (const invented of undescribed) {

@@ -127,6 +127,8 @@ const refusalOf = ({ cases }: { readonly cases: string }, path = ''): Guess => (
 interface Read {
   readonly isPayload: boolean;
   readonly value: unknown;
+  /** Set if a list lacks the index that the function has taken from the payload. */
+  readonly missingIndex?: number | undefined;
 }
 
 export const isUnsetInContext = (read: Read | undefined): boolean => read?.isPayload === false && read.value == null;
@@ -138,7 +140,10 @@ function watch(whole: unknown, isPayload: boolean, reads: Read[]): unknown {
     get(target, key) {
       const value = Reflect.get(target, key);
       const isLookUp = value === undefined && reads.at(-1)?.isPayload && reads.at(-1)?.value === key;
-      if (typeof key === 'string' && !isCallable(value) && !isLookUp) reads.push({ isPayload, value });
+      const isIndex = (read: Read) => read.isPayload && typeof read.value === 'number' && String(read.value) === key;
+      const missingIndex =
+        value === undefined && Array.isArray(target) && reads.some(isIndex) ? Number(key) : undefined;
+      if (typeof key === 'string' && !isCallable(value) && !isLookUp) reads.push({ isPayload, value, missingIndex });
       return watch(value, isPayload, reads);
     },
   });
@@ -179,6 +184,7 @@ export function lastReadOf(app: App, run: TakenRun): Read | undefined {
       // Code that passes an actor's error on, or that names an unexpected event, throws for every value.
       if (payload?.kind === 'fail') return isUnsetInContext(reads.at(-1)) ? reads.at(-1) : undefined;
       if (payload && message.includes(JSON.stringify(payload.type))) return undefined;
+      if (error instanceof TypeError && reads.at(-1)?.missingIndex !== undefined) return reads.at(-1);
       // The last reads may only serve the message.
       const isQuoted = reads.some(({ isPayload }) => !isPayload) && quotes(message, reads.at(-1)?.value);
       const earlier = isQuoted && reads.slice(0, -1).findLast((each) => !each.isPayload || !isPlain(each.value));

@@ -1,0 +1,58 @@
+import { describe, expect, it } from 'vitest';
+import { type AnyStateMachine, assign, createMachine } from 'xstate';
+import { searchMachine } from '../../src/index.ts';
+import type { TypeShape } from '../../src/payloads/types/shape.ts';
+
+// biome-ignore lint/suspicious/noExplicitAny: the types are given as shapes
+type Args = any;
+
+function search(machine: AnyStateMachine, ofSet: Record<string, TypeShape>) {
+  const fields = new Map(Object.entries(ofSet).map(([name, shape]) => [name, { shape, optional: false }]));
+  const events = new Map<string, TypeShape>([['SET', { kind: 'object', fields }]]);
+  return searchMachine(machine, { cases: { types: { events, actors: new Map(), notes: [] } }, maxEvents: 2 });
+}
+
+describe('an invented index', () => {
+  const quiz = (guard: (args: Args) => boolean, score: (args: Args) => number) =>
+    createMachine({
+      context: { answers: [{ points: 3 }], score: 0 },
+      on: { SET: [{ guard }, { actions: assign({ score }) }] },
+    });
+  const points = ({ context, event }: Args) => context.answers[event.at].points;
+  const isFirst = ({ event }: Args) => event.at === 0;
+
+  it('is a guess even if each index within the list takes another branch', async () => {
+    const { failures, warnings } = await search(quiz(isFirst, points), { at: { kind: 'number' } });
+    expect(failures).toEqual([]);
+    expect(warnings[0]?.message).toContain('an index that may be out of range (at)');
+  });
+
+  it.each([
+    ['a wrong check of its range', quiz(({ event }) => event.at < 0 || event.at > 1, points)],
+    ['another crash in its branch', quiz(isFirst, ({ context, event }) => event.at * context.bonus.points)],
+  ])('does not excuse %s', async (_, machine) => {
+    expect((await search(machine, { at: { kind: 'number' } })).verdict).toBe('violated');
+  });
+});
+
+describe('an event that names the field which it sets', () => {
+  const form = (guard: (args: Args) => boolean) =>
+    createMachine({
+      context: { name: '', isMember: false },
+      on: { SET: { actions: assign(({ event }: Args) => ({ [event.field]: event.value })) }, SEND: { guard } },
+    });
+  const fields: Record<string, TypeShape> = {
+    field: { kind: 'union', members: ['name', 'isMember'].map((value) => ({ kind: 'literal', value })) },
+    value: { kind: 'union', members: [{ kind: 'string' }, { kind: 'boolean' }] },
+  };
+
+  it("violates nothing with another field's kind of value", async () => {
+    const machine = form(({ context }) => context.name.trim() !== '');
+    expect((await search(machine, fields)).verdict).toBe('holds');
+  });
+
+  it('does not excuse a crash on a value of the right kind', async () => {
+    const machine = form(({ context }) => context.name && context.name.strip());
+    expect((await search(machine, fields)).verdict).toBe('violated');
+  });
+});
