@@ -13,6 +13,7 @@ import {
 } from './app-imports.ts';
 import { assetStub, isAsset, isFileAsset } from './assets.ts';
 import { bundlerPlugin, fieldDecoratorsPlugin, globPlugin, viteConfigPlugin } from './babel.ts';
+import { enumDeclarationsOf } from './declared-enums.ts';
 import { importMetaEnv } from './environment.ts';
 import { isLibrary } from './failure.ts';
 import { tsProjectOf } from './tsconfig.ts';
@@ -153,7 +154,7 @@ function targetOf(specifier: string, importer: string): string {
   const alias = aliasOf(path, importer);
   if (!isAsset(specifier)) {
     if (alias && alias.url !== (mapped ?? resolved(path, importer))) recordOf(importer).runners.add(alias.runner);
-    return alias?.url ?? mapped ?? specifier;
+    return alias?.url ?? mapped ?? declarationsOf(path, importer) ?? specifier;
   }
   // Jest maps assets to stubs of its own.
   const url = mapped ?? (alias?.runner === 'vitest' ? alias.url : undefined) ?? resolved(path, importer);
@@ -170,6 +171,14 @@ export function importedFile(specifier: string, importer: string): string | unde
   const aliases = /^\.{0,2}\//.test(path) ? [] : tsProjectOf(importer).candidates(path);
   const url = aliasOf(path, importer)?.url ?? first([...aliases, path], importer);
   return url?.startsWith('file:') ? fileURLToPath(url) : undefined;
+}
+
+/** Resolves an import that has no module to a declaration file, as a bundler can be set to do. */
+function declarationsOf(path: string, importer: string): string | undefined {
+  const aliased = aliasesFor(importer).flatMap(({ targetsOf }) => targetsOf(path));
+  const own = /^\.{0,2}\//.test(path) ? [path] : tsProjectOf(importer).candidates(path);
+  const url = enumDeclarationsOf([...aliased, ...own], importer);
+  return url && resolved(path, importer) === undefined ? url : undefined;
 }
 
 function aliasOf(path: string, importer: string) {

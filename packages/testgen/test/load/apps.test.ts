@@ -158,3 +158,30 @@ it("an unknown alias is reported with a remedy, also if Vite's configuration thr
   const files = { 'machine.ts': `import '~/limit';\n${machine('1')}`, 'vite.config.ts': 'throw 1;' };
   await expect(contextOf(files)).rejects.toThrow(/~\/limit.*"paths" in tsconfig.json/);
 });
+
+it.each(['@/types', './types', './kinds'])('an enum of a declaration file loads from "%s"', async (specifier) => {
+  const files = {
+    'machine.ts': `import { Kind } from '${specifier}';\n${machine('Kind.Open')}`,
+    'types.d.ts': "export enum Kind { Open = 'open' }\nexport interface Door { kind: Kind }",
+    'kinds/index.d.ts': "export const enum Kind { Open = 'open' }",
+    'tsconfig.json': '{ "compilerOptions": { "paths": { "@/*": ["./*"] } } }',
+  };
+  expect(await contextOf(files)).toEqual({ value: 'open' });
+});
+
+it('a module takes precedence over its declaration file', async () => {
+  const files = {
+    'machine.ts': `import { Kind } from './types';\n${machine('Kind.Open')}`,
+    'types.d.ts': 'export enum Kind { Open = 1 }',
+    'types/index.js': 'export const Kind = { Open: 2 };',
+  };
+  expect(await contextOf(files)).toEqual({ value: 2 });
+});
+
+it('a declaration file does not replace the missing module that it describes', async () => {
+  const files = {
+    'machine.ts': `import { LIMIT } from './types';\n${machine('LIMIT')}`,
+    'types.d.ts': 'export enum Kind { Open }\nexport declare const LIMIT: number;',
+  };
+  await expect(contextOf(files)).rejects.toMatchObject({ code: 'MODULE_NOT_FOUND' });
+});
