@@ -119,6 +119,9 @@ export const parentOf = (ref: AnyActorRef): AnyActorRef | undefined =>
  */
 export const isProcessingEvents = (ref: AnyActorRef): boolean => Object(ref)._processingStatus === 1;
 
+/** Whether an actor has been stopped, even before its start. */
+export const hasBeenStopped = (ref: AnyActorRef): boolean => Object(ref)._processingStatus === 2;
+
 /** Whether an actor has completed its start, and is not handling an event. */
 export function isIdle(ref: AnyActorRef): boolean {
   const { _active, _current } = Object(ref).mailbox;

@@ -3,6 +3,7 @@
 export { activeStates } from './active-states.ts';
 export {
   ActorStandIn,
+  hasBeenStopped,
   isIdle,
   isProcessingEvents,
   nameUnnamed,

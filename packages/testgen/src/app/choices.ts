@@ -1,4 +1,3 @@
-import { canonical } from '@synod/protocol/internal/values';
 import {
   activeStates,
   fitsDescriptor,
@@ -15,6 +14,7 @@ import type { AppStep } from '../steps/app-step.ts';
 import { sendStepsOf } from '../steps/step.ts';
 import { summaryOf } from '../summary/summary.ts';
 import { asRecord } from '../values/as-record.ts';
+import { valueText } from '../values/cycles.ts';
 import { memoizeWeak } from '../values/memoize.ts';
 import { withActorPaths } from '../values/refs.ts';
 import { typesTaken } from '../world/subject.ts';
@@ -61,7 +61,7 @@ export function appChoices(app: App, state: AppState): ReadonlyMap<string, reado
   for (const { member, path, ref, ...call } of state.calls.filter(({ outcome }) => !outcome)) {
     const input = withActorPaths(call.input);
     const step = { effect: path, ...(input !== undefined && { input }), ...(!ref && { abandoned: true as const }) };
-    add(canonical(step), [step], member);
+    add(valueText(step), [step], member);
   }
   for (const { from: sender, to, event } of state.messages) {
     const from = sender.name;

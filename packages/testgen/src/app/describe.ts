@@ -1,7 +1,6 @@
 import { basename } from 'node:path';
 import { redactValue, SECRET_PLACEHOLDER, SecretPolicy } from '@synod/protocol/internal/secrets';
 import { truncateText } from '@synod/protocol/internal/trace';
-import { canonical } from '@synod/protocol/internal/values';
 import type { EventObject } from 'xstate';
 import { describePropertyExplanation } from '../properties/explain.ts';
 import { statesIn } from '../properties/state-names.ts';
@@ -9,6 +8,7 @@ import type { AppStep } from '../steps/app-step.ts';
 import { describeStep, type OutsideStep } from '../steps/words.ts';
 import { actorTitle, eventTitle, withoutInternalIds } from '../targets/titles.ts';
 import { asRecord } from '../values/as-record.ts';
+import { valueText } from '../values/cycles.ts';
 import { displayValueOnOneLine } from '../values/literal.ts';
 import { withActorPaths } from '../values/refs.ts';
 import { activeActorsOf } from './member.ts';
@@ -146,7 +146,7 @@ function tellChanges(
 }
 
 export const isSameValue = (a: unknown, b: unknown): boolean =>
-  a === b || canonical(withActorPaths(a)) === canonical(withActorPaths(b));
+  a === b || valueText(withActorPaths(a)) === valueText(withActorPaths(b));
 
 /** Returns the fields in which two objects differ. */
 export const differingFields = (a: unknown, b: unknown): readonly string[] =>

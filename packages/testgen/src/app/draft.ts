@@ -1,5 +1,4 @@
 import { ENTITY_OUTBOX } from '@synod/protocol/internal/define';
-import { canonical } from '@synod/protocol/internal/values';
 import {
   describeError,
   logicKindOf,
@@ -16,6 +15,7 @@ import type { EventObject } from 'xstate';
 import type { MachineViolation } from '../properties/property.ts';
 import { withoutCaller } from '../steps/step.ts';
 import { actorTitle } from '../targets/titles.ts';
+import { valueText } from '../values/cycles.ts';
 import { deepCopy } from '../values/deep-copy.ts';
 import { splitGuardedInput } from '../values/guarded-input.ts';
 import type { App } from './app.ts';
@@ -202,7 +202,7 @@ export class AppDraft {
     if (event.type !== received || to.machine !== from.machine) this.#app.noteSent(to, event.type, '');
     const isAtRisk = !forEntity && this.state.down.includes(to.node);
     const isCopy = (each: MessageInFlight) =>
-      each.from === from && each.to === to && canonical(each.event) === canonical(event);
+      each.from === from && each.to === to && valueText(each.event) === valueText(event);
     const canBeLost = !forEntity && from.node !== to.node && (isAtRisk || this.#app.limits.drops > 0);
     if (canBeLost && this.state.messages.filter(isCopy).length >= MAX_COPIES)
       this.#app.assumptions.add('bounds', `At most ${MAX_COPIES} equal messages are in flight; further ones are lost.`);
@@ -249,7 +249,7 @@ export class AppDraft {
         !each.ref &&
         each.member === member &&
         each.path === call.path &&
-        canonical(each.input) === canonical(call.input);
+        valueText(each.input) === valueText(call.input);
       if (call.member !== member || active.some(({ ref }) => ref === call.ref)) kept.push(call);
       else if (call.outcome) continue;
       else if (kept.filter(isCopy).length < MAX_COPIES) kept.push({ ...call, ref: undefined });

@@ -1,5 +1,5 @@
 import { isSynodError } from '@synod/protocol';
-import { canonical, isPlain } from '@synod/protocol/internal/values';
+import { isPlain } from '@synod/protocol/internal/values';
 import { describeError, machineAndDescendants } from '@synod/statechart/internal';
 import { callbackEventTypesOf } from '../payloads/sent-events.ts';
 import { matchesType } from '../payloads/types/fits.ts';
@@ -8,6 +8,7 @@ import { causeOf, type StepCause, withoutTime } from '../steps/app-step.ts';
 import { partsOf, type Reference } from '../summary/reference.ts';
 import { outerReadsOf, outsideCallsOf, summaryOf } from '../summary/summary.ts';
 import { membersUsedByFunction } from '../summary/used.ts';
+import { valueText } from '../values/cycles.ts';
 import { deepCopy } from '../values/deep-copy.ts';
 import { structuralKey } from '../values/identity.ts';
 import type { App } from './app.ts';
@@ -106,7 +107,7 @@ function guessOfValue(
   const undescribed = undescribedStepsOf(app, run).filter(({ step, actor }) => !isPlainRejection(step, actor));
   for (const invented of undescribed) {
     const { index, state, step, runWith } = invented;
-    if (message.includes(' of null') && !canonical(step).includes('null')) continue;
+    if (message.includes(' of null') && !valueText(step).includes('null')) continue;
     const inferred = { text: `an inferred value; give real ones as the cases ${invented.cases}`, choice: step };
     if (index === steps.length - 1 && isThrowingError(invented)) {
       if (isUnsetInContext(lastReadOf(app, run))) continue;

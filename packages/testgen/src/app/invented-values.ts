@@ -1,9 +1,10 @@
 // Lists the values that the check has invented for a run, and takes the run again with others.
 import { isSynodError } from '@synod/protocol';
-import { canonical, isPlainObject } from '@synod/protocol/internal/values';
+import { isPlainObject } from '@synod/protocol/internal/values';
 import { schemasOf } from '../payloads/options.ts';
 import { constrainsValues, type TypeShape } from '../payloads/types/shape.ts';
 import type { AppStep } from '../steps/app-step.ts';
+import { valueText } from '../values/cycles.ts';
 import { distinctByValue, structuralKey } from '../values/identity.ts';
 import { Budget } from '../world/work.ts';
 import type { App } from './app.ts';
@@ -119,7 +120,7 @@ export function variationsOf({ value, samples }: InventedSource): readonly { par
 
 /** Describes the transitions before the last step of a run. */
 export const routeOf = (run: TakenRun): string =>
-  canonical(run.slice(0, -1).map(({ members }) => members.map(({ result }) => result?.transitions)));
+  valueText(run.slice(0, -1).map(({ members }) => members.map(({ result }) => result?.transitions)));
 
 /** Whether a changed run still gets to the code that throws at the end of `run`. A guard may lead it past that code. */
 export function keepsRoute(run: TakenRun, other: TakenRun): boolean {

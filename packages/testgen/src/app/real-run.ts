@@ -1,6 +1,6 @@
-import { canonical } from '@synod/protocol/internal/values';
 import {
   type ActorStep,
+  hasBeenStopped,
   isProcessingEvents,
   type PureStepInput,
   pathOf,
@@ -10,6 +10,7 @@ import {
 } from '@synod/statechart/internal';
 import type { AnyActorRef, AnyMachineSnapshot, InspectionEvent } from 'xstate';
 import { MachineRun } from '../play/machine-adapter.ts';
+import { valueText } from '../values/cycles.ts';
 import { withActorPaths } from '../values/refs.ts';
 import { drawnFor } from '../world/model.ts';
 import { type AppMember, activeActorsOf, type MemberInput } from './member.ts';
@@ -35,6 +36,8 @@ export function repeatsUnderXState(run: readonly AppTransition[], inspect?: RunI
     }),
   );
 }
+
+const hasEnded = (ref: AnyActorRef): boolean => hasBeenStopped(ref) || ref.getSnapshot()?.status !== 'active';
 
 /** One machine of an app under XState. */
 class RealMember {
@@ -81,8 +84,7 @@ class RealMember {
       if (++count > MAX_INSPECTIONS && failure) throw new Error('endless loop');
       const ref = event.actorRef as AnyActorRef;
       if (event.type === '@xstate.actor') this.#actors.push(ref);
-      if (event.type === '@xstate.event' && this.#actors.includes(ref) && ref.getSnapshot()?.status !== 'active')
-        unheard.add(event.event.type);
+      if (event.type === '@xstate.event' && this.#actors.includes(ref) && hasEnded(ref)) unheard.add(event.event.type);
       inspect?.(event);
     };
     const outcome = this.#attempt(input);
@@ -94,7 +96,7 @@ class RealMember {
     if (!world || hasFailed) return !world && hasFailed;
     // Session ids come from a global counter.
     const textOf = ({ value, status, context }: Partial<AnyMachineSnapshot> = {}) =>
-      canonical([value, status, world.twin ? null : withActorPaths(context)]).replaceAll(/\bx:\d+/g, 'x');
+      valueText([value, status, world.twin ? null : withActorPaths(context)]).replaceAll(/\bx:\d+/g, 'x');
     return (
       textOf(root) === textOf(snapshotOf(world.open)) &&
       activeActorsOf(world).every(({ path, snapshot }) =>

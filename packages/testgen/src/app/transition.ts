@@ -1,9 +1,9 @@
 import { missingGlobalAdvice } from '@synod/files/internal/modules';
 import { isSynodError, SynodError } from '@synod/protocol';
-import { canonical } from '@synod/protocol/internal/values';
 import { pathOf, VirtualEnvironment } from '@synod/statechart/internal';
 import { type AppStep, isEventStep } from '../steps/app-step.ts';
 import type { Stimulus } from '../steps/test-case.ts';
+import { valueText } from '../values/cycles.ts';
 import { withActorPaths } from '../values/refs.ts';
 import { toPureStepInput } from '../world/subject.ts';
 import { addWork, WORK } from '../world/work.ts';
@@ -151,7 +151,7 @@ function planStep(app: App, state: AppState, step: AppStep): StepPlan | undefine
   );
   // The input may have changed since the run was saved.
   const call =
-    calls.filter(({ input }) => canonical(withActorPaths(input)) === canonical(step.input))[step.nth ?? 0] ?? calls[0];
+    calls.filter(({ input }) => valueText(withActorPaths(input)) === valueText(step.input))[step.nth ?? 0] ?? calls[0];
   return call && { apply: (draft) => draft.perform(call) };
 }
 

@@ -1,6 +1,7 @@
-import { canonical, isPlainObject } from '@synod/protocol/internal/values';
+import { isPlainObject } from '@synod/protocol/internal/values';
 import { tryReadProperty } from '../code/term.ts';
 import type { UnresolvedType } from '../payloads/types/shape.ts';
+import { valueText } from '../values/cycles.ts';
 import type { App } from './app.ts';
 import { lastOf, type TakenRun } from './confirm.ts';
 import { inventedValuesOf } from './invented-values.ts';
@@ -19,7 +20,7 @@ export function guessOfUnresolvedType(app: App, run: TakenRun): Guess | undefine
   if (unresolvedIn(app).length === 0) return undefined;
   const { input } = lastOf(run).state;
   const courseOf = (taken: TakenRun) =>
-    canonical(
+    valueText(
       taken.map(({ state, members, violations }) => [
         app.keyOf({ ...state, input }),
         members.map(({ result }) => result?.transitions),

@@ -1,4 +1,4 @@
-import { canonical } from '@synod/protocol/internal/values';
+import { valueText } from '../values/cycles.ts';
 import { withActorPaths } from '../values/refs.ts';
 import { Budget } from '../world/work.ts';
 import { App } from './app.ts';
@@ -16,7 +16,7 @@ const MAX_SEARCHES = 4;
 /** A repeated search may do this much more work than the first. */
 const SPARE_WORK = 10_000;
 
-const keyOf = (choice: unknown): string => canonical(withActorPaths(choice));
+const keyOf = (choice: unknown): string => valueText(withActorPaths(choice));
 
 /**
  * Marks the suspects that rest on a guess. A search keeps one run for each violation, and that run can hide one that

@@ -1,7 +1,8 @@
-import { canonical, isObject, isPlainObject } from '@synod/protocol/internal/values';
+import { isObject, isPlainObject } from '@synod/protocol/internal/values';
 import { evaluatorsOn, type MachineEvaluator, machineAndDescendants, unlessThrown } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import { mutationsAsAssigns, withContextRollback } from '../in-place/as-assign.ts';
+import { valueText } from '../values/cycles.ts';
 import { distinctByValue } from '../values/identity.ts';
 import { entryOf, memoizeWeak } from '../values/memoize.ts';
 import { addOverhead, addOverheadOfPayloads, OVERHEAD } from '../world/work.ts';
@@ -96,11 +97,11 @@ const LONG = 5_000;
 function skipCostlyEvents(assign: MachineEvaluator): MachineEvaluator {
   const costly = new Set<string>();
   const ask: MachineEvaluator = (context, event) => {
-    if (costly.size > 0 && costly.has(canonical(event))) return undefined;
+    if (costly.size > 0 && costly.has(valueText(event))) return undefined;
     const value = assign(context, event);
     const parts = assign.field === undefined ? Object.values(value ?? {}) : [value];
     const isOld = (part: unknown) => Object.values(context ?? {}).includes(part);
-    if (parts.some((part) => Array.isArray(part) && part.length > LONG && !isOld(part))) costly.add(canonical(event));
+    if (parts.some((part) => Array.isArray(part) && part.length > LONG && !isOld(part))) costly.add(valueText(event));
     return value;
   };
   return Object.assign(ask, assign);

@@ -1,7 +1,7 @@
-import { canonical } from '@synod/protocol/internal/values';
 import fc from 'fast-check';
 import { type ContextLookup, MAX_LENGTH } from '../code/lens.ts';
 import { encodeFieldPath } from '../code/term.ts';
+import { valueText } from '../values/cycles.ts';
 import { structuralKey } from '../values/identity.ts';
 import { entryOf, memoizeWeak } from '../values/memoize.ts';
 import { composePayload, type FieldValues } from './compose.ts';
@@ -84,7 +84,7 @@ function assignments(solution: ConstraintSet, model: PayloadModel, look: Context
         fieldAt(model, path),
       ),
     );
-  const question = canonical([...valuesByField]);
+  const question = valueText([...valuesByField]);
   if (asked.has(question)) return [];
   asked.add(question);
   let ways: readonly FieldValues[] = [new Map()];

@@ -1,6 +1,7 @@
 import { builtInStateOf, canonical, isPlain } from '@synod/protocol/internal/values';
 import { unlessThrown } from '@synod/statechart/internal';
 import { asRecord } from './as-record.ts';
+import { valueText } from './cycles.ts';
 import { DerivedCredential } from './derived-credential.ts';
 import { anything, instance, maskIgnoredValues } from './instance.ts';
 import { mapFields } from './map-fields.ts';
@@ -48,6 +49,8 @@ export const hasSameHiddenContent = (a: unknown, b: unknown): boolean =>
 class Comparison {
   readonly #onOpaque: ((part: object) => void) | undefined;
   readonly #errorsAround: Error[] = [];
+  /** The pairs that match, or whose comparison is in progress. A cycle ends at such a pair. */
+  readonly #pairs = new Map<object, unknown>();
 
   constructor(onOpaque?: (part: object) => void) {
     this.#onOpaque = onOpaque;
@@ -75,13 +78,17 @@ class Comparison {
   }
 
   #fields(expected: object, actual: unknown): boolean {
-    return Object.entries(expected).every(([key, part]) => this.matchesRest(part, asRecord(actual)[key]));
+    if (this.#pairs.has(expected) && this.#pairs.get(expected) === actual) return true;
+    this.#pairs.set(expected, actual);
+    const isSame = Object.entries(expected).every(([key, part]) => this.matchesRest(part, asRecord(actual)[key]));
+    if (!isSame) this.#pairs.clear();
+    return isSame;
   }
 
   #items(expected: Iterable<unknown>, actual: readonly unknown[]): boolean {
-    const unordered = /^(Map|Set)\{/.exec(canonical(expected))?.[1];
+    const unordered = /^(Map|Set)\{/.exec(valueText(expected))?.[1];
     if (!unordered) return [...expected].every((item, at) => this.matchesRest(item, actual[at]));
-    const keyOf = (item: unknown) => canonical(unordered === 'Map' ? asRecord(item)[0] : item);
+    const keyOf = (item: unknown) => valueText(unordered === 'Map' ? asRecord(item)[0] : item);
     const byKey = new Map<string, unknown[]>(actual.map((item) => [keyOf(item), []]));
     for (const item of actual) byKey.get(keyOf(item))?.push(item);
     return [...expected].every((item) => {

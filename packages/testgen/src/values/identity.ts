@@ -1,23 +1,24 @@
-import { builtInStateOf, canonical, isPlain } from '@synod/protocol/internal/values';
+import { builtInStateOf, isPlain } from '@synod/protocol/internal/values';
+import { valueText } from './cycles.ts';
 import { memoizeWeak } from './memoize.ts';
 
 /** Returns a key that is equal for structurally equal values. It includes an error's own fields. */
 export const structuralKey = (value: unknown): string =>
-  typeof value === 'object' && value !== null ? identityOfObject(value) : canonical(value);
+  typeof value === 'object' && value !== null ? identityOfObject(value) : valueText(value);
 
 const identityOfObject = memoizeWeak((value: object): string =>
-  value instanceof Error ? `${canonical(value)}${contentKey({ ...value })}` : contentKey(value),
+  value instanceof Error ? `${valueText(value)}${contentKey({ ...value })}` : contentKey(value),
 );
 
-/** Extends `canonical` with the state of built-in objects, such as the size of a `Blob`. */
+/** Extends `valueText` with the state of built-in objects, such as the size of a `Blob`. */
 function contentKey(value: object): string {
-  let key = canonical(value);
+  let key = valueText(value);
   const hasInstance = /\w\{/.test(key);
   if (!hasInstance) return key;
   const objects = new Set([value]);
   for (const each of objects) {
     const state = builtInStateOf(each);
-    if (state.length > 0) key += canonical(state);
+    if (state.length > 0) key += valueText(state);
     const parts = each instanceof Map || each instanceof Set ? each : isPlain(each) ? Object.values(each) : state;
     for (const part of parts) if (typeof part === 'object' && part !== null) objects.add(part);
   }
@@ -26,7 +27,7 @@ function contentKey(value: object): string {
 
 /** Like `structuralKey`, but includes the order of keys, Maps and Sets, and the fields of nested errors. */
 export const orderedKey = (value: unknown): string =>
-  typeof value === 'object' && value !== null ? orderedKeyOfObject(value) : canonical(value);
+  typeof value === 'object' && value !== null ? orderedKeyOfObject(value) : valueText(value);
 
 const orderedKeyOfObject = memoizeWeak((value: object): string => {
   let key = contentKey(value);
@@ -37,7 +38,7 @@ const orderedKeyOfObject = memoizeWeak((value: object): string => {
     for (const entry of entries)
       for (const part of entry)
         if (typeof part === 'object' && part !== null) objects.add(part);
-        else key += `,${canonical(part)}`;
+        else key += `,${valueText(part)}`;
   }
   return key;
 });
@@ -53,6 +54,6 @@ export const simplestFirst = (values: readonly unknown[]): readonly unknown[] =>
   [...values].sort((a, b) => effort(a) - effort(b));
 
 function effort(value: unknown): number {
-  const text = canonical(value);
+  const text = valueText(value);
   return text.length + 20 * (text.match(/[^\x20-\x7e]|\\/g)?.length ?? 0);
 }

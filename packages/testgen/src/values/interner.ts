@@ -1,8 +1,9 @@
-import { canonical, isPlainObject } from '@synod/protocol/internal/values';
+import { isPlainObject } from '@synod/protocol/internal/values';
+import { valueText } from './cycles.ts';
 import { entryOf } from './memoize.ts';
 import { internFunction, withInternedFunctions } from './refs.ts';
 
-/** Beyond this depth, `canonical` checks whether the value is cyclic. */
+/** Beyond this depth, `valueText` checks whether the value is cyclic. */
 const MAX_DEPTH = 200;
 
 /** The sorted fields of plain objects that have the same keys. */
@@ -22,7 +23,7 @@ interface InternedList {
 /** Maximum cached shapes with the same last key. */
 const MAX_SHAPES = 16;
 
-/** Assigns ids to values. Two values get the same id exactly when their `canonical` forms are equal. */
+/** Assigns ids to values. Two values get the same id exactly when their `valueText` forms are equal. */
 export class ValueInterner {
   readonly #objects = new WeakMap<object, number>();
   readonly #primitives = new Map<unknown, number>();
@@ -35,7 +36,7 @@ export class ValueInterner {
 
   /**
    * Returns a value's id. Objects are assumed to be immutable.
-   * @throws SynodError `STATE_CYCLIC` when a value contains itself.
+   * @throws SynodError `STATE_CYCLIC` as `valueText`.
    */
   of(value: unknown): number {
     return this.#of(value, 0, false);
@@ -93,7 +94,7 @@ export class ValueInterner {
 
   #read(value: object, depth: number, skipsCache: boolean): number {
     if (depth > MAX_DEPTH) {
-      canonical(value);
+      valueText(value);
       return this.#read(value, 0, skipsCache);
     }
     if (Array.isArray(value)) {
@@ -101,7 +102,7 @@ export class ValueInterner {
       for (let at = 0; at < value.length; at++) ids.push(this.#of(value[at], depth + 1, skipsCache));
       return this.ofList(ids);
     }
-    if (!isPlainObject(value)) return this.ofText(`=${canonical(withInternedFunctions(value))}`);
+    if (!isPlainObject(value)) return this.ofText(`=${valueText(withInternedFunctions(value))}`);
     const ids = [this.ofText('{')];
     for (const { name, mark } of this.shapeOf(value).fields) {
       const item = value[name];

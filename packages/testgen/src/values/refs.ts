@@ -1,5 +1,5 @@
-import { isObject, isPlain } from '@synod/protocol/internal/values';
-import { ActorStandIn, ParentStandIn, pathOf } from '@synod/statechart/internal';
+import { canonical, isObject, isPlain } from '@synod/protocol/internal/values';
+import { ActorStandIn, ParentStandIn, pathOf, unlessThrown } from '@synod/statechart/internal';
 import type { AnyActorRef } from 'xstate';
 import { mapFields } from './map-fields.ts';
 import { entryOf, memoizeWeak } from './memoize.ts';
@@ -32,7 +32,13 @@ export function withActorPaths(value: unknown): unknown {
 }
 
 /** Interns all functions nested in a class instance, such as an Observable, so that it can be compared by fields. */
-export function withInternedFunctions(value: object, done = new Map<object, object>()): object {
+export function withInternedFunctions(value: object): object {
+  const copy = internedCopyOf(value, new Map());
+  // A cycle in the copy would lead to the original.
+  return copy === value || unlessThrown(() => canonical(copy)) === undefined ? value : copy;
+}
+
+function internedCopyOf(value: object, done: Map<object, object>): object {
   const known = done.get(value);
   if (known) return known;
   if ((!Array.isArray(value) && Symbol.iterator in value) || 'toJSON' in value || value instanceof Error) return value;
@@ -41,7 +47,7 @@ export function withInternedFunctions(value: object, done = new Map<object, obje
     typeof part === 'function'
       ? internFunction(part as AnyFunction)
       : isObject(part)
-        ? withInternedFunctions(part, done)
+        ? internedCopyOf(part, done)
         : part,
   );
   if (copy === value) return value;

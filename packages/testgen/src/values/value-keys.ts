@@ -83,7 +83,7 @@ export class ValueKeys {
     if (!isObject(value)) return this.#idOf(value);
     const cycles = this.#cycles;
     const { id } = this.#nodeOf(value, selection, selection.keysOf(value));
-    // Only cycles that a comparison by value never enters are allowed, such as those within errors.
+    // Only cycles within errors and class instances are allowed.
     if (this.#cycles > cycles) this.#values.of(value);
     return id;
   }

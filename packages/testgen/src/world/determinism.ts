@@ -1,10 +1,11 @@
 import { SynodError } from '@synod/protocol';
-import { canonical, isObject } from '@synod/protocol/internal/values';
+import { isObject } from '@synod/protocol/internal/values';
 import type { ActorTreeState } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import type { ActorView, SubjectStep } from '../steps/subject.ts';
 import { functionsByUse } from '../summary/outer-state.ts';
 import { summaryOf } from '../summary/summary.ts';
+import { valueText } from '../values/cycles.ts';
 import type { StateKeys } from './key.ts';
 import { PrivateFieldWatch } from './private-fields.ts';
 import { maskNondeterminism } from './twin.ts';
@@ -102,11 +103,11 @@ export class DeterminismCheck {
 }
 
 const statesOf = ({ open }: LazySubjectState): string =>
-  canonical([...open.actors.values()].map(({ snapshot }) => snapshot.value));
+  valueText([...open.actors.values()].map(({ snapshot }) => snapshot.value));
 
 /** Compares by value, because two runs of a step create separate instances, which may each equal only themselves. */
 const isSame = (a: LazySubjectStep, b: LazySubjectStep, { byValue }: StateKeys): boolean =>
-  byValue.of(a.world.open) === byValue.of(b.world.open) && canonical(a.seen) === canonical(b.seen);
+  byValue.of(a.world.open) === byValue.of(b.world.open) && valueText(a.seen) === valueText(b.seen);
 
 function notDeterministic(machine: AnyStateMachine, once: SubjectStep, again: SubjectStep): SynodError {
   const part = differenceOf(once, again);
@@ -126,13 +127,13 @@ function differenceOf(once: SubjectStep, again: SubjectStep): string {
   const timer = once.world.timers.find(({ dueMs }, at) => dueMs !== again.world.timers[at]?.dueMs);
   if (timer) return `the delay of "${timer.id}"`;
   const names = ['state', 'output', 'actions', 'emitted', 'told', 'actors'] as const;
-  const name = names.find((each) => canonical(once.seen[each]) !== canonical(again.seen[each]));
+  const name = names.find((each) => valueText(once.seen[each]) !== valueText(again.seen[each]));
   return name === undefined ? '' : `the ${name}`;
 }
 
 function fieldOf({ context: a }: ActorView, { context: b }: ActorView): string | undefined {
   if (!isObject(a) || !isObject(b)) return undefined;
-  return [...Object.keys(a), ...Object.keys(b)].find((each) => canonical(a[each]) !== canonical(b[each]));
+  return [...Object.keys(a), ...Object.keys(b)].find((each) => valueText(a[each]) !== valueText(b[each]));
 }
 
 /** @throws SynodError `CONTEXT_MUTATED` if a step mutated a context, which corrupts all states that share it. */

@@ -1,4 +1,5 @@
-import { canonical, isPlain } from '@synod/protocol/internal/values';
+import { isPlain } from '@synod/protocol/internal/values';
+import { valueText } from '../values/cycles.ts';
 import { anything } from '../values/instance.ts';
 import type { ValueInterner } from '../values/interner.ts';
 import { maskedContexts } from './masked.ts';
@@ -9,7 +10,7 @@ import type { LazySubjectStep } from './world.ts';
  * module's counter. If so, masks these values with `anything`.
  */
 export function maskNondeterminism(one: LazySubjectStep, other: LazySubjectStep, values: ValueInterner): boolean {
-  if (canonical(besideContexts(one)) !== canonical(besideContexts(other))) return false;
+  if (valueText(besideContexts(one)) !== valueText(besideContexts(other))) return false;
   const others = [...other.world.open.actors.values()];
   const common = [...one.world.open.actors.values()].map(({ snapshot: { context } }, at) => ({
     context,
