@@ -1,18 +1,20 @@
-import { VirtualEnvironment } from '@synod/statechart/internal';
+import { type Decision, VirtualEnvironment } from '@synod/statechart/internal';
 import type { App } from '../app/app.ts';
 import { appChoices } from '../app/choices.ts';
 import { goalsOf } from '../app/goals.ts';
 import { hasOutgrown } from '../app/growth.ts';
 import { lookaheadOf } from '../app/lookahead.ts';
 import { type Suspect, tryAppStep, violatingIgnoredEvents, violationKey } from '../app/search.ts';
-import { type AppState, type AppTransition, actorsIn } from '../app/state.ts';
+import type { AppState, AppTransition } from '../app/state.ts';
 import { startsOf } from '../app/transition.ts';
 import { BucketQueue } from '../explore/frontier.ts';
 import { type RunNode, stepsTo } from '../explore/search.ts';
 import type { AppStep } from '../steps/app-step.ts';
-import { entryOf, memoizeWeak } from '../values/memoize.ts';
+import { entryOf } from '../values/memoize.ts';
 import { addPauses, decidingPauses, needsDraws, needsPauses } from './ambient.ts';
+import { FormSearch } from './form-search.ts';
 import { LARGE, Novelty } from './novelty.ts';
+import { isOffered, kindOf, positionOf } from './position.ts';
 import { FIRED_TIMERS, PAUSES, type Quantities, type Quantity, type Sizes } from './quantities.ts';
 
 /** The kinds of work, most urgent first. */
@@ -23,22 +25,13 @@ const CYCLES = { steps: 12, repeats: 1_100, values: 10_000, work: 10_000, allWor
 const CYCLES_PER_QUANTITY = 12;
 /** The sequences of random numbers to try in a new step that draws. */
 const DRAWS = 100;
+/** The limits on filling forms: the runs for one guard, their last steps, and the work of all searches that fail. */
+const FORMS = { runs: 3, steps: 12, lostWork: 15_000 };
 const SAMPLES = { first: 8, inTurn: 4 };
 
 export interface Visit extends RunNode<AppStep> {
   readonly state: AppState;
 }
-
-/** Names a step without its payload. */
-function kindOf(step: AppStep): string {
-  if ('send' in step) return step.send.type;
-  if ('relay' in step) return step.event.type;
-  return String('wait' in step ? step.wait : Object.keys(step));
-}
-
-const positionOf = memoizeWeak((state: AppState): string =>
-  [...new Set(actorsIn(state).map(({ snapshot }) => JSON.stringify(snapshot.value)))].join(),
-);
 
 /**
  * Searches only on from the states that show something new, and so reaches the far parts of a chart.
@@ -65,6 +58,9 @@ export class ChartSearch {
   readonly #unprobed: Record<'clock' | 'random', (readonly [Visit, AppStep])[]> = { clock: [], random: [] };
   #decide: ReturnType<typeof lookaheadOf>;
   #cycleWork = 0;
+  /** For each guard, the positions along each run that is to be filled. */
+  readonly #forms = new Map<Decision, Set<string>>();
+  #lostFormWork = 0;
 
   constructor(app: App, quantities: Quantities, suspects: Map<string, Suspect>) {
     this.#app = app;
@@ -148,8 +144,9 @@ export class ChartSearch {
   #take(from: Visit, step: AppStep): Visit | undefined {
     const { coverage } = this.#app;
     const [{ clockReads }, conditions] = [VirtualEnvironment, this.conditions];
-    coverage.onCondition = ({ condition, outcome }, { decision: { place } }) => {
-      if (this.#novelty.seeCondition(condition.text, place, outcome)) this.conditions++;
+    coverage.onCondition = ({ condition, outcome, fields }, { decision }) => {
+      if (fields.length > 0) this.#planForm(from, step, decision);
+      if (this.#novelty.seeCondition(condition.text, decision.place, outcome)) this.conditions++;
     };
     const { taken } = tryAppStep(this.#app, from.state, step);
     coverage.onCondition = undefined;
@@ -171,6 +168,37 @@ export class ChartSearch {
     if (kind === 'chart') this.#landmarks.add(visit);
     if (kind) this.#planVisit(kind, visit);
     return visit;
+  }
+
+  /** Returns the outcome that a guard has never had. */
+  #missingOutcomeOf(decision: Decision): boolean | undefined {
+    const outcomes = this.#app.coverage.decisions.get(decision)?.outcomes;
+    return outcomes?.size === 1 ? outcomes.has(false) : undefined;
+  }
+
+  #planForm(from: Visit, last: AppStep, decision: Decision): void {
+    if (!this.#landmarks.has(from) || this.#missingOutcomeOf(decision) === undefined) return;
+    const steps = [last];
+    const positions = new Set([positionOf(from.state)]);
+    let start = from;
+    while (start.parent && start.step && steps.length < FORMS.steps) {
+      steps.unshift(start.step);
+      start = start.parent;
+      positions.add(positionOf(start.state));
+    }
+    const planned = entryOf(this.#forms, decision, () => new Set<string>());
+    if (planned.size < FORMS.runs && planned.size < planned.add([...positions].join()).size)
+      this.#plan('value', () => this.#fillForm(start, steps, decision));
+  }
+
+  #fillForm(start: Visit, steps: readonly AppStep[], decision: Decision): void {
+    const { budget } = this.#app;
+    const [begun, wanted] = [budget.spent, this.#missingOutcomeOf(decision)];
+    if (wanted === undefined || this.#lostFormWork >= FORMS.lostWork) return;
+    const filled = new FormSearch(this.#app, decision, wanted).run(start.state, steps);
+    if (!filled) this.#lostFormWork += budget.spent - begun;
+    let visit: Visit | undefined = start;
+    for (const step of filled ?? []) visit &&= this.#take(visit, step);
   }
 
   /** Takes one step again at other times, or with other random numbers. Returns false if none needs that. */
@@ -230,7 +258,7 @@ export class ChartSearch {
       if (count >= LARGE) this.#quantities.endless.add(quantity);
       if (count >= LARGE && !waitsForClock && this.#quantities.missedAt(quantity, size).length === 0) break;
       for (const step of steps) {
-        if (!visit || !this.#isOffered(visit, step)) visit = undefined;
+        if (!visit || !isOffered(this.#app, visit.state, step)) visit = undefined;
         else visit = step === adding ? this.#addItem(visit, step, quantity) : this.#take(visit, step);
       }
     }
@@ -264,13 +292,6 @@ export class ChartSearch {
 
   #sizeIn({ state }: Visit, quantity: Quantity): number {
     return this.#quantities.sizesOf(state).get(quantity) ?? 0;
-  }
-
-  /** A callback cannot repeat each of its events. */
-  #isOffered({ state }: Visit, step: AppStep): boolean {
-    if (!('relay' in step)) return true;
-    const all = [...appChoices(this.#app, state).values()].flat();
-    return all.some((each) => 'relay' in each && each.relay === step.relay && each.event.type === step.event.type);
   }
 
   #measure({ state }: Visit) {

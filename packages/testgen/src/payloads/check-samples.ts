@@ -7,6 +7,7 @@ import { entryOf, memoizeWeak } from '../values/memoize.ts';
 import { addWorkOfValues } from '../world/work.ts';
 import { type Ranking, rankPayloads } from './choose.ts';
 import type { FieldValues } from './compose.ts';
+import { preferKeptKinds } from './computed-keys.ts';
 import { atStart } from './contexts.ts';
 import type { FieldConstraint } from './infer/constraints.ts';
 import { contextLookup } from './lookup.ts';
@@ -60,7 +61,7 @@ export class CheckSamples {
     const ranking = rankingOf(slot, context, slot.model.contextFields, () => {
       const proposals = slot.cached.ofParts(contextLookup(context), (look) => this.#propose(look));
       addWorkOfValues(proposals.length, context);
-      return proposals;
+      return preferKeptKinds(slot, proposals, context);
     });
     const samples = entryOf(this.#chosen(ranking), limit, () => atStart(() => this.#choose(ranking, context, limit)));
     if (slot.model.fields.length === 0 && ranking.values.length === 1 && !ranking.throwing) this.#fixed = samples;
@@ -88,7 +89,8 @@ export class CheckSamples {
       ...this.#boundariesIn(context, values),
     ];
     const newItems = this.#newItems?.in(context, bases, chosen) ?? [];
-    return distinctByValue([...chosen, ...this.#instancesIn(context, chosen, values[0]), ...newItems]);
+    const all = distinctByValue([...chosen, ...this.#instancesIn(context, chosen, values[0]), ...newItems]);
+    return preferKeptKinds(slot, all, context);
   }
 
   /**

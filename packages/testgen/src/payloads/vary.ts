@@ -13,7 +13,7 @@ const PAIRED = 6;
 const SCANNED = 256;
 
 /** One part of a value, and a way to copy the value with another such part. */
-interface Part {
+export interface Part {
   /** As in `.items.0.id`. */
   readonly path: string;
   readonly value: unknown;

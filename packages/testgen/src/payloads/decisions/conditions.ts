@@ -24,8 +24,11 @@ export interface Condition {
   readonly usesEarlierReads: boolean;
 }
 
+/** The code of a condition. A comparison stores its two sides in `operands`. */
+type ConditionCode = (operands: unknown[]) => unknown;
+
 /** Evaluates a condition, and returns its value. */
-export type ConditionTap = (condition: Condition, evaluate: () => unknown) => unknown;
+export type ConditionTap = (condition: Condition, evaluate: ConditionCode) => unknown;
 
 /**
  * Compiles a copy of a guard or an `enqueueActions` callback whose conditions go through `tap`.
@@ -60,7 +63,7 @@ function templateOf(fn: DecisionCode, isGuard: boolean) {
   const closure = closureOf(fn, [...new Set(variablesOf(syntax))]);
   try {
     const bind = new Function('$tap', ...closure.keys(), `'use strict'; let $switched; return ${code}`);
-    const create = (tap: (at: number, evaluate: () => unknown) => unknown): DecisionCode =>
+    const create = (tap: (at: number, evaluate: ConditionCode) => unknown): DecisionCode =>
       bind(tap, ...closure.values());
     return { conditions, create };
   } catch {
@@ -81,7 +84,11 @@ function rewrite(source: string, syntax: FunctionNode, isGuard: boolean) {
   const replaced = new Map<AnyNode, string>();
   const tap = (node: AnyNode, switched?: AnyNode): void => {
     const parts = switched ? [switched, node] : [node];
-    replaced.set(node, ` $tap(${conditions.length}, () => ${switched ? '$switched === ' : ''}(${textOf(node)}))`);
+    const test =
+      node.type === 'BinaryExpression' && /^([!=]==?|[<>]=?)$/.test(node.operator)
+        ? `($operands[0] = (${textOf(node.left)})) ${node.operator} ($operands[1] = (${textOf(node.right)}))`
+        : textOf(node);
+    replaced.set(node, ` $tap(${conditions.length}, ($operands) => ${switched ? '$switched === ' : ''}(${test}))`);
     conditions.push({
       text: parts.map(textOf).join(' === ').replaceAll(/\s+/g, ' '),
       isSimple: parts.every((each) => onlyCompares(each) && !localsIn(each).some((name) => computed.includes(name))),

@@ -20,6 +20,8 @@ import { type Condition, type ConditionTap, type DecisionCode, tapConditions } f
 export interface TracedCondition {
   readonly condition: Condition;
   readonly outcome: boolean;
+  /** The difference between the numbers that it compares, or 0. A test for truth compares with 0. */
+  readonly distance: number;
   readonly fields: readonly string[];
   readonly payload: readonly string[];
 }
@@ -46,9 +48,18 @@ const tracerOf = memoizeWeak((decision: Decision) => {
   const [contextHandler, eventHandler] = [recorderOf(fields), recorderOf(payload, 'type')];
   const copy = tappedCopyOf(decision, (condition, evaluate) => {
     const [field, part] = condition.usesEarlierReads ? [0, 0] : [fields.length, payload.length];
-    const value = evaluate();
+    const operands: unknown[] = [];
+    const value = evaluate(operands);
+    const [left = value, right = 0] = operands;
+    const distance = typeof left === 'number' && typeof right === 'number' ? Math.abs(left - right) : 0;
     if (!condition.isSimple && readsSnapshots(condition.fn)) fields.push(ANY_FIELD);
-    conditions.push({ condition, outcome: Boolean(value), fields: fields.slice(field), payload: payload.slice(part) });
+    conditions.push({
+      condition,
+      outcome: Boolean(value),
+      distance,
+      fields: fields.slice(field),
+      payload: payload.slice(part),
+    });
     return value;
   });
   return (call: DecisionCall, now: number): DecisionTrace => {

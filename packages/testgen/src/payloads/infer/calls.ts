@@ -164,7 +164,7 @@ function matches(term: SymbolicTerm, pattern: unknown, want: boolean): Condition
 const samples = new BoundedMap<string, readonly string[]>();
 
 /** Returns strings that match a pattern, shortest first, or none if fast-check does not support the pattern. */
-function stringsMatching(pattern: RegExp): readonly string[] {
+export function stringsMatching(pattern: RegExp): readonly string[] {
   const flags = pattern.flags.replace(/[gyi]/g, '');
   try {
     const texts = fc.sample(fc.stringMatching(new RegExp(pattern.source, flags)), { seed: SEED, numRuns: 30 });

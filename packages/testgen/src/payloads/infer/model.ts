@@ -18,6 +18,7 @@ import {
   invertLenses,
   type SymbolicTerm,
 } from '../../code/term.ts';
+import { distinctByValue } from '../../values/identity.ts';
 import { entryOf, memoizeWeak } from '../../values/memoize.ts';
 import { collectionKeys, contextLookup } from '../lookup.ts';
 import type { ConditionSolutions, FieldConstraint } from './constraints.ts';
@@ -39,9 +40,18 @@ export interface PayloadModel {
   readonly contextFields?: readonly string[] | undefined;
   /** Whether one field holds the name of another, as in form events. Such payloads need more values. */
   readonly names: boolean;
+  /** For each `{ [event.key]: event.value }`, the paths of both fields, and that of the object in the context. */
+  readonly computedKeys: readonly Readonly<Record<'key' | 'value' | 'owner', readonly string[]>>[];
 }
 
-export const EMPTY_MODEL: PayloadModel = { fields: [], ways: [], stored: [], usesContext: false, names: false };
+export const EMPTY_MODEL: PayloadModel = {
+  fields: [],
+  ways: [],
+  stored: [],
+  usesContext: false,
+  names: false,
+  computedKeys: [],
+};
 
 /**
  * Infers the model of the value at path `at` in an event: `[]` for the event itself, `['output']` for an actor's
@@ -197,6 +207,11 @@ function modelOf(facts: SourceFacts, root: FieldRoot, at: readonly string[]): Pa
   const stored = facts.flows
     .flatMap(({ from, key }) => (key ? [from, key] : [from]))
     .map(({ path }) => path.slice(at.length));
+  const computedKeys = facts.flows.flatMap(({ from, to, key }) => {
+    const isCopied = (term: FieldTerm) => here(term) && term.through.every((lens) => lens === IDENTITY_LENS);
+    if (!key || !isCopied(key) || !isCopied(from) || to.indexOf('*') !== to.length - 1) return [];
+    return { key: relative(key).path, value: relative(from).path, owner: to.slice(0, -1) };
+  });
   return {
     fields: own.fields,
     ways: own.ways,
@@ -204,6 +219,7 @@ function modelOf(facts: SourceFacts, root: FieldRoot, at: readonly string[]): Pa
     usesContext: read.size > 0,
     contextFields: read.has('*') ? undefined : [...read],
     names,
+    computedKeys: distinctByValue(computedKeys),
   };
 }
 
