@@ -1,6 +1,7 @@
 import { streamOf } from '@synod/protocol';
 import type { App } from '../app/app.ts';
 import { followSteps, lastOf } from '../app/confirm.ts';
+import { AppCoverage } from '../app/coverage.ts';
 import { goalOf, NO_DEADLOCK, NO_LOOPS } from '../app/goals.ts';
 import { guessOf } from '../app/guesses.ts';
 import { lookaheadOf } from '../app/lookahead.ts';
@@ -84,8 +85,9 @@ class Stages {
     app.waits = app.options.waits;
     const first = await this.#withWork('complete', () => searchCompletely(app));
     this.#include(first);
-    if (this.#isStopped || !(app.dropCutOffs() || app.pinsReadings || needsPauses(app) || needsDraws(app)))
-      return first;
+    if (this.#isStopped) return first;
+    const lacksRuns = app.dropCutOffs() || app.pinsReadings || needsPauses(app) || needsDraws(app);
+    if (!lacksRuns && !(await this.#withWork('values', () => this.#canFillForm()))) return first;
     app.undecided.clear();
     app.valueRounds = 0;
     const chart = new ChartSearch(app, quantities, this.#outcome.suspects);
@@ -107,6 +109,20 @@ class Stages {
       ...(runs > 0 && { runs }),
       extent: { quantities, sizes, isComplete },
     };
+  }
+
+  /** Whether the search of the chart opens a guard that stays closed in all runs with the samples. */
+  async #canFillForm(): Promise<boolean> {
+    const app = this.#app;
+    const closed = app.coverage.missingOutcomes.filter(
+      ({ isRuledOut, record }) => !isRuledOut && record.fields.size > 0,
+    );
+    if (closed.length === 0) return false;
+    const own = new AppCoverage();
+    const chart = app.offRecord(() => new ChartSearch(app, new Quantities(app), new Map()), own);
+    const isOpen = () => closed.some(({ decision }) => own.decisions.get(decision)?.outcomes.size === 2);
+    await this.#repeat(() => !isOpen() && app.offRecord(() => chart.advance('value'), own));
+    return isOpen();
   }
 
   get #undecidedBuiltIns(): readonly string[] {

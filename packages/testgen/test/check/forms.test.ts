@@ -31,7 +31,7 @@ const formOf = (on: object, context: object = EMPTY, more: object = {}): AnyStat
 
 function search(machine: AnyStateMachine, options: AppOptions = {}) {
   const properties = [{ name: 'Unsent', kind: 'always', holds: ({ value }: Args) => value !== 'sent' }] as const;
-  const work = { ...DEFAULT_WORK, complete: 500, chart: 40_000, values: 500, model: 500, random: 500 };
+  const work = { ...DEFAULT_WORK, complete: 500, chart: 40_000, values: 10_000, model: 500, random: 500 };
   return searchApp(new App(machine, { properties, first: true, ...options }), work);
 }
 
