@@ -6,6 +6,7 @@ import { constrainsValues, type TypeShape } from '../payloads/types/shape.ts';
 import type { AppStep } from '../steps/app-step.ts';
 import { valueText } from '../values/cycles.ts';
 import { distinctByValue, structuralKey } from '../values/identity.ts';
+import { memoizeWeak } from '../values/memoize.ts';
 import { Budget } from '../world/work.ts';
 import type { App } from './app.ts';
 import { allChoices } from './choices.ts';
@@ -119,8 +120,9 @@ export function variationsOf({ value, samples }: InventedSource): readonly { par
 }
 
 /** Describes the transitions before the last step of a run. */
-export const routeOf = (run: TakenRun): string =>
-  valueText(run.slice(0, -1).map(({ members }) => members.map(({ result }) => result?.transitions)));
+export const routeOf = memoizeWeak((run: TakenRun): string =>
+  valueText(run.slice(0, -1).map(({ members }) => members.map(({ result }) => result?.transitions))),
+);
 
 /** Whether a changed run still gets to the code that throws at the end of `run`. A guard may lead it past that code. */
 export function keepsRoute(run: TakenRun, other: TakenRun): boolean {
