@@ -5,6 +5,7 @@ import { functionsOn, machineAndDescendants } from '@synod/statechart/internal';
 import { allActionsOf } from '../code/machine-parts.ts';
 import { minimiseSteps } from '../explore/minimise.ts';
 import { collectionKeys, collectionValues } from '../payloads/lookup.ts';
+import type { TypeShape } from '../payloads/types/shape.ts';
 import { isPlaceholder } from '../summary/actions.ts';
 import { constantsUsedBy, membersUsedBy } from '../summary/used.ts';
 import { asRecord } from '../values/as-record.ts';
@@ -43,14 +44,21 @@ export function unfitTextsIn(app: App, run: TakenRun, message: string): Guess | 
   return undefined;
 }
 
-/** Lists the fields of a typed value whose own type says nothing, such as `any`. They may be absent. */
+const isUnread = ({ kind }: TypeShape): boolean => kind === 'unknown' || kind === 'cut';
+
+/** Lists the keys of the fields, or of a list's first item, whose type says nothing, such as `any`. */
+function untypedKeysOf(type: TypeShape): readonly string[] {
+  if (type.kind === 'list') return isUnread(type.item) ? ['0'] : [];
+  const fields = type.kind === 'object' ? [...type.fields] : [];
+  return fields.flatMap(([key, { shape }]) => (isUnread(shape) ? key : []));
+}
+
+/** Lists the untyped parts of a typed value. They may be absent. */
 const untypedFieldsOf = ({ value, shape }: InventedSource): readonly Part[] =>
-  partsIn(value).flatMap((part) =>
-    (isPlainObject(part.value) ? typesOf(shape, part) : [])
-      .flatMap((type) => (type.kind === 'object' ? [...type.fields] : []))
-      .filter(([, field]) => field.shape.kind === 'unknown')
-      .flatMap(([key]) => partAt(value, `${part.path}.${key}`) ?? []),
-  );
+  partsIn(value).flatMap((part) => {
+    const keys = new Set(isPlain(part.value) ? typesOf(shape, part).flatMap(untypedKeysOf) : []);
+    return [...keys].flatMap((key) => partAt(value, `${part.path}.${key}`) ?? []);
+  });
 
 /** Finds an untyped field in which code misses something. */
 export function untypedFieldIn(app: App, run: TakenRun, message: string): Guess | undefined {

@@ -56,3 +56,24 @@ describe('an event that names the field which it sets', () => {
     expect((await search(machine, fields)).verdict).toBe('violated');
   });
 });
+
+it.each(['unknown', 'cut'] as const)(
+  'does not blame a machine for the item of a list whose type is %s',
+  async (kind) => {
+    const kindsOf = (mark: Args, depth: number): unknown => (depth > 0 ? kindsOf(mark, depth - 1) : mark.kind);
+    const machine = createMachine({
+      context: { kinds: [] as unknown[] },
+      on: {
+        SET: {
+          actions: assign({
+            kinds: ({ event }: Args) =>
+              (Object.values(event).find(Array.isArray) as Args).map((each: Args) => kindsOf(each, 3)),
+          }),
+        },
+      },
+    });
+    const { failures, warnings } = await search(machine, { marks: { kind: 'list', item: { kind } } });
+    expect(failures).toEqual([]);
+    expect(warnings[0]?.message).toContain('an inferred value (marks.0)');
+  },
+);
