@@ -168,6 +168,9 @@ catalogs:
     github-slugger:
       specifier: ^2.0.0
       version: 2.0.0
+    globals:
+      specifier: ^17.15.1
+      version: 17.15.1
     hashring:
       specifier: ^3.2.0
       version: 3.2.0
@@ -322,6 +325,9 @@ importers:
       get-tsconfig:
         specifier: ^4.14.8
         version: 4.14.8
+      globals:
+        specifier: ^17.15.1
+        version: 17.15.1
       immutable:
         specifier: ^5.2.1
         version: 5.2.1
@@ -1109,6 +1115,9 @@ importers:
       get-tsconfig:
         specifier: 'catalog:'
         version: 4.14.8
+      globals:
+        specifier: 'catalog:'
+        version: 17.15.1
       jiti:
         specifier: 'catalog:'
         version: 2.7.0
@@ -3817,6 +3826,10 @@ packages:
 
   global-directory@4.0.1:
     resolution: {integrity: sha512-wHTUcDUoZ1H5/0iVqEudYW4/kAlN5cZ3j/bXn0Dpbizl9iaUVeWSHqiOjsgk6OW2bkLclbBjzewBz6weQ1zA2Q==}
+    engines: {node: '>=18'}
+
+  globals@17.15.1:
+    resolution: {integrity: sha512-F38EYmQkyFjZRJYF47oJBW7OrGX7bwqDeMJVty5FjcsaP7yxt32w+cx+4unNrLBwfkGTiyDu1S+cHj+/ZL+7gQ==}
     engines: {node: '>=18'}
 
   gopd@1.2.0:
@@ -6756,6 +6769,8 @@ snapshots:
   global-directory@4.0.1:
     dependencies:
       ini: 4.1.1
+
+  globals@17.15.1: {}
 
   gopd@1.2.0: {}
 

@@ -77,6 +77,7 @@ catalog:
   fflate: ^0.8.4
   fossil-delta: ^2.0.0
   get-tsconfig: ^4.14.8
+  globals: ^17.15.1
   github-slugger: ^2.0.0
   hashring: ^3.2.0
   hono: ^4.13.19

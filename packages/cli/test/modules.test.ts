@@ -57,9 +57,17 @@ it('the help of a command goes to stdout', async () => {
   expect(err).toBe('');
 });
 
-it('the error for a missing browser global gives its name, file and line, and suggests --setup', async () => {
-  const { code, err } = await runInOwnProcess('generate', APP);
-  expect(err).toMatch(/MODULE_THREW: .*localStorage is not defined \(.*app\.ts:8\)\. .*--setup/);
+it('the tests of a module that lacks a browser global load it with a stand-in', async () => {
+  const { out, err } = await runInOwnProcess('generate', APP);
+  expect(out).toContain('loadMachine(');
+  expect(err).toContain('localStorage (Node lacks this global)');
+});
+
+it('the error for an unknown global gives its name, file and line, and suggests --setup', async () => {
+  const file = join(await emptyDirectory(), 'app.ts');
+  await writeFile(file, '\nexport default bridge.machine;');
+  const { code, err } = await runInOwnProcess('generate', file);
+  expect(err).toMatch(/MODULE_THREW: .*bridge is not defined \(.*app\.ts:2\)\. .*--setup/);
   expect(code).toBe(2);
 });
 

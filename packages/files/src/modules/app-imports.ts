@@ -28,13 +28,41 @@ export interface ModuleRecord {
   readonly runners: Set<AliasRunner>;
   /** The installed version for each import that got Synod's XState instead. */
   readonly oldXState: Map<string, string>;
+  /** Whether its standard decorators were compiled as experimental ones. */
+  lacksDecoratorCompiler?: boolean;
 }
 
 const records = new Map<string, ModuleRecord>();
 /** The packages that have failed, by their file. A second import of one could return half of its exports. */
 const failed = new Map<string, StandIn & { readonly value: object }>();
+/** The errors of the packages that lacked a global when they were called, by their folder. */
+const failedCalls = new Map<string, Error>();
+/** The modules that Node must not load itself, because they need a stand-in. */
+const reloaded = new Set<string>();
+
+const installedFolderOf = (file: string): string =>
+  /^.*\/node_modules\/(@[^/]+\/)?[^/]+/.exec(file.replaceAll('\\', '/'))?.[0] ?? file;
+
+/** Makes later imports of a file's package give a stand-in. Returns whether that is new. */
+export function replacePackageOf(file: string, error: Error): boolean {
+  if (failedCalls.has(installedFolderOf(file))) return false;
+  failedCalls.set(installedFolderOf(file), error);
+  return true;
+}
+
+/** Returns a module and all that import it. They are compiled from now on. */
+export function markForReload(file: string): ReadonlySet<string> {
+  const files = new Set([normalize(file)]);
+  for (const each of files) {
+    reloaded.add(each);
+    for (const [importer, { imports }] of records) if (imports.has(each)) files.add(importer);
+  }
+  return files;
+}
 
 export function forgetAppImports(): void {
+  failedCalls.clear();
+  reloaded.clear();
   records.clear();
   failed.clear();
 }
@@ -99,6 +127,8 @@ export function importsFor(root: Jiti, own: Jiti, file: string, globals: readonl
       return standIn.value;
     };
     if (path === undefined || failed.has(key)) return replace();
+    const failedCall = failedCalls.get(installedFolderOf(path));
+    if (failedCall) return replace(failedCall);
     try {
       return isAsync ? root.import(path).catch(replace) : root(path);
     } catch (error) {
@@ -128,10 +158,11 @@ function reasonOf(error: unknown): string {
   return line.startsWith('ParseError') ? 'it has syntax that Node cannot read' : line.trim();
 }
 
-/** Compiles JavaScript that Node would load without aliases, or with an app's old XState. Otherwise undefined. */
+/** Compiles JavaScript that Node would load without aliases or stand-ins, or with old XState. Otherwise undefined. */
 export function compiledForImports(jiti: Jiti, path: string, isAsync: boolean, isOfApp: boolean): unknown {
   if (!/\.[cm]?js$/.test(path) || isLibrary(path)) return undefined;
-  if (aliasesFor(path).length === 0 && !(isOfApp && findsOldXState(path))) return undefined;
+  const needsReplacements = isOfApp && (reloaded.has(normalize(path)) || findsOldXState(path));
+  if (aliasesFor(path).length === 0 && !needsReplacements) return undefined;
   const filename = jiti.resolve(path);
   if (jiti.cache[filename]) return isAsync ? jiti.import(filename) : jiti(filename);
   return jiti.evalModule(readFileSync(path, 'utf8'), { filename, async: isAsync, forceTranspile: true });

@@ -1,17 +1,14 @@
 import { realpathSync } from 'node:fs';
+import { basename } from 'node:path';
 import { isSynodError, SynodError } from '@synod/protocol';
 import { unlessThrown } from '@synod/statechart/internal';
 import { mayHaveAliases, readAliases, unreadConfigsOf } from './aliases.ts';
 import { hasReplacedXState, type ModuleRecord, recordOf } from './app-imports.ts';
 import { asApp, importCompiled } from './compiler.ts';
-import { missingGlobalOf } from './dom.ts';
-import { originOf } from './failure.ts';
+import { replaceMissingGlobal } from './missing-globals.ts';
 import { exportOf, loadExport, loadWithKnownAliases, type ModuleExports } from './module.ts';
 import { ownXStateVersion } from './old-xstate.ts';
 import { referenceOf } from './reference.ts';
-
-/** The globals that test runners give to mocks, and that Metro gives to an app. */
-const GLOBALS_OF_TOOLS = ['jest', 'vi', '__DEV__'];
 
 /** The modules of setups, cases and properties. They apply to each machine of a command. */
 const companions = new Set<string>();
@@ -36,7 +33,7 @@ export async function loadAppModule(
   } catch (error) {
     if (!isSynodError(error)) throw error;
     const hasNewAliases = error.code === 'MODULE_NOT_FOUND' && (await readAliases(file, importCompiled));
-    if (hasNewAliases || replaceGlobal(error.cause)) return loadAppModule(file, within);
+    if (hasNewAliases || replaceMissingGlobal(file, error.cause)) return loadAppModule(file, within);
     throw withLoadingNotes(error, file);
   }
 }
@@ -81,6 +78,10 @@ export function loadingAssumptionsOf(file: string): readonly { title: string; na
       title: 'Replaced by stand-ins that do nothing',
       names: [...new Set(standIns.map(({ name, reason }) => `${name} (${reason})`))],
     },
+    {
+      title: 'Compiled with experimentalDecorators, because standard decorators need TypeScript 5 or 6',
+      names: [...appModulesOf(file)].filter(([, each]) => each.lacksDecoratorCompiler).map(([path]) => basename(path)),
+    },
     { title: 'Configurations whose aliases could not be read', names: unreadConfigsOf(file) },
   ].filter(({ names }) => names.length > 0);
 }
@@ -95,12 +96,4 @@ export function withLoadingNotes(error: unknown, file: string): unknown {
   const notes = describeLoading(file).filter((note) => !error.message.includes(note));
   if (notes.length === 0) return error;
   return new SynodError(error.code, [error.message, ...notes].join(' '), { cause: error.cause });
-}
-
-/** Gives a stand-in to the module that lacks a tool's global. Returns whether it had none. */
-function replaceGlobal(error: unknown): boolean {
-  const [name = '', file] = [missingGlobalOf(error), originOf(error)];
-  if (!GLOBALS_OF_TOOLS.includes(name) || !file || recordOf(file).standIns.has(name)) return false;
-  recordOf(file).standIns.set(name, { name, reason: 'Node lacks this global', isGlobal: true });
-  return true;
 }

@@ -1,3 +1,4 @@
+import type { SourceMap } from 'node:module';
 import { type GlobOptions, globImports } from './glob-imports.ts';
 import { tsProjectOf } from './tsconfig.ts';
 
@@ -128,6 +129,34 @@ export const viteConfigPlugin = (): object => ({
       ImportDeclaration(path) {
         const names = (path.node.specifiers as readonly { readonly local: Node }[]).map(({ local }) => local.name);
         if (names.length > 0 && !names.some((name) => path.scope.getBinding(name)?.referenced)) path.remove();
+      },
+    });
+  },
+});
+
+/** Calls `found` for each decorator. */
+export const findDecoratorsPlugin = (found: () => void) => (): object => ({
+  name: 'find-decorators',
+  pre: ({ path }: File) => path.traverse({ Decorator: found }),
+});
+
+/** Moves compiled code back to the lines of its source. */
+export const originalLinesPlugin = (map: SourceMap) => (): object => ({
+  name: 'original-lines',
+  pre({ path }: File) {
+    path.traverse({
+      enter({ node }) {
+        if (!node.loc) return;
+        const { line, column } = (node.loc as { start: { line: number; column: number } }).start;
+        const entry = map.findEntry(line - 1, column);
+        const isMapped =
+          'originalLine' in entry && entry.generatedLine === line - 1 && entry.generatedColumn === column;
+        const start = isMapped && { line: entry.originalLine + 1, column: 0 };
+        Object.assign(node, { loc: start ? { start, end: start } : null });
+      },
+      // TypeScript moves decorators up into a block of its own. They must not push down the code after it.
+      StaticBlock(block) {
+        if (!block.node.loc) block.traverse({ enter: ({ node }) => void Object.assign(node, { loc: null }) });
       },
     });
   },

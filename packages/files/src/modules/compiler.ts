@@ -1,4 +1,6 @@
 import { existsSync } from 'node:fs';
+import type { SourceMap } from 'node:module';
+import { normalize } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { isDeepStrictEqual } from 'node:util';
 import { createJiti, type Jiti, type TransformOptions } from 'jiti';
@@ -12,8 +14,16 @@ import {
   withAppImports,
 } from './app-imports.ts';
 import { assetStub, isAsset, isFileAsset } from './assets.ts';
-import { bundlerPlugin, fieldDecoratorsPlugin, globPlugin, viteConfigPlugin } from './babel.ts';
+import {
+  bundlerPlugin,
+  fieldDecoratorsPlugin,
+  findDecoratorsPlugin,
+  globPlugin,
+  originalLinesPlugin,
+  viteConfigPlugin,
+} from './babel.ts';
 import { enumDeclarationsOf } from './declared-enums.ts';
+import { lowerDecorators, usesStandardDecorators } from './decorators.ts';
 import { importMetaEnv } from './environment.ts';
 import { isLibrary } from './failure.ts';
 import { tsProjectOf } from './tsconfig.ts';
@@ -45,6 +55,7 @@ interface Compiled {
   code: string;
   readonly targets: Map<string, string>;
   env?: object;
+  hasDecorators?: boolean;
 }
 
 /** Where this process asks for compiled code first, so that it need not load Babel. */
@@ -69,8 +80,9 @@ const compiler: Jiti = createJiti(import.meta.url, {
   }),
   transform(request) {
     const remote = hasGlob(request) ? undefined : remoteCompiler.compile?.(request);
-    const { code } = remote && appliesHere(remote, request) ? remote : compile(request);
+    const { code, hasDecorators } = remote && appliesHere(remote, request) ? remote : compile(request);
     const { filename = '' } = request;
+    if (hasDecorators && usesStandardDecorators(filename)) recordOf(filename).lacksDecoratorCompiler = true;
     const isOfApp = isLoadingApp() && !isLibrary(filename) && !code.startsWith(FAILED);
     return { code: isOfApp ? withAppImports(code, filename, request.async) : code };
   },
@@ -91,6 +103,10 @@ export async function asApp<T>(load: () => Promise<T>): Promise<T> {
   }
 }
 
+export function forgetCompiled(files: ReadonlySet<string>): void {
+  for (const file of Object.keys(compiler.cache)) if (files.has(normalize(file))) delete compiler.cache[file];
+}
+
 /** Imports JavaScript with its project's aliases, or with Synod's XState. Undefined if it needs neither. */
 export const importAliased = (file: string) =>
   compiledForImports(compiler, file, true, isLoadingApp()) as Promise<object> | undefined;
@@ -105,6 +121,15 @@ const appliesHere = ({ code, targets, env }: Compiled, { filename = '' }: Compil
   (!env || isDeepStrictEqual(env, importMetaEnv(filename)));
 
 function compile(request: CompileRequest): Compiled {
+  const { filename = '', source, ts } = request;
+  const compiled = compileWithBabel(request);
+  // Babel cannot parse all forms of standard decorators.
+  const mayHaveDecorators = ts && (compiled.hasDecorators || compiled.code.startsWith(FAILED));
+  const lowered = mayHaveDecorators && usesStandardDecorators(filename) && lowerDecorators(filename, source);
+  return lowered ? compileWithBabel({ ...request, source: lowered.source }, lowered.map) : compiled;
+}
+
+function compileWithBabel(request: CompileRequest, map?: SourceMap): Compiled {
   const compiled: Compiled = { code: '', targets: new Map() };
   const recordTarget = (specifier: string, importer: string) => {
     const target = targetOf(specifier, importer);
@@ -112,13 +137,17 @@ function compile(request: CompileRequest): Compiled {
     return target;
   };
   const plugins = [
+    ...(map ? [originalLinesPlugin(map)] : []),
+    findDecoratorsPlugin(() => {
+      compiled.hasDecorators = true;
+    }),
     ...(isViteConfig(request.filename ?? '') ? [viteConfigPlugin] : []),
     fieldDecoratorsPlugin,
     ...(hasGlob(request) ? [globPlugin] : []),
     bundlerPlugin(recordTarget, (file) => (compiled.env ??= importMetaEnv(file))),
   ];
   const { prepareStackTrace } = Error;
-  compiled.code = babel.transform({ ...request, babel: { sourceFileName: request.filename, plugins } });
+  compiled.code = babel.transform({ ...request, babel: { sourceFileName: request.filename, plugins, comments: !map } });
   // Babel replaces this function, and a process with a changed global is not reused.
   Error.prepareStackTrace = prepareStackTrace;
   return compiled;

@@ -118,7 +118,7 @@ export function originOf(error: unknown): string | undefined {
   return COMPILER_PLACE.exec(error.message)?.[1]?.replace(/:\d+$/, '') ?? framesOf(error)[0]?.path;
 }
 
-const framesOf = (error: Error) =>
+export const framesOf = (error: Error): readonly { path: string; row: string | undefined }[] =>
   stackOf(error)
     .split('\n')
     .flatMap((line) => {

@@ -20,7 +20,7 @@ export interface MachineImport {
   readonly standIns?: readonly string[];
   /** The runners whose aliases have changed an import. */
   readonly aliasedBy?: readonly ('vitest' | 'jest')[];
-  /** Whether a global of a runner or a bundler got a stand-in. */
+  /** Whether a global of a browser, a runner or a bundler got a stand-in. */
   readonly lacksGlobals?: boolean;
   /** The imports of an XState older than 5.19, which got Synod's XState instead. */
   readonly oldXStateImports?: readonly string[];

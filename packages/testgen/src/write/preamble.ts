@@ -189,6 +189,10 @@ export class FilePreamble {
       const mocks = empty.map((path) => `vi.mock(${stringLiteral(path)}, () => ({ default: '' }));\n`);
       this.statements.push(`// Empty in these tests, whatever a bundler makes of them.\n${mocks.join('')}`);
     }
+    if (this.#options.lacksGlobals)
+      this.statements.push(
+        "// The module needs globals that Node lacks. Jest's environment or --setup must define them.\n",
+      );
     this.#mockPackages();
     this.#mockXState();
     const local = TAKEN.test(name) ? 'machine' : name;
