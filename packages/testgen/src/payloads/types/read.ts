@@ -109,11 +109,15 @@ export class TypeReader {
   #built(type: Type): TypeShape | undefined {
     if (type.isTupleType()) return this.#tuple(type);
     const name = type.getSymbol()?.name ?? '';
+    const argumentAt = (index: number) => (type.isTypeReference() ? this.#checker.getTypeArguments(type)[index] : undefined);
     const part = (index: number): TypeShape => {
-      const argument = type.isTypeReference() ? this.#checker.getTypeArguments(type)[index] : undefined;
+      const argument = argumentAt(index);
       return argument ? this.shapeOf(argument) : UNKNOWN_SHAPE;
     };
-    if (this.#checker.isArrayType(type)) return { kind: 'list', item: part(0) };
+    if (this.#checker.isArrayType(type)) {
+      const isEmpty = ((argumentAt(0)?.flags ?? 0) & this.#compiler.TypeFlags.Never) !== 0;
+      return isEmpty ? { kind: 'tuple', items: [], required: 0 } : { kind: 'list', item: part(0) };
+    }
     if (!isOfLibrary(type) || name === '__type') return undefined;
     if (/^(Readonly)?Set$/.test(name)) return { kind: 'set', item: part(0) };
     if (/^(Readonly)?Map$/.test(name)) return { kind: 'map', key: part(0), value: part(1) };
