@@ -45,8 +45,8 @@ describe('values of a TypeScript type', () => {
     [
       'lists',
       [
-        { list: [1], pair: ['a'], none: [] },
-        { list: [], pair: ['a'], none: [] },
+        { list: [1], pair: ['a'], none: [], impossible: [] },
+        { list: [], pair: ['a'], none: [], impossible: [] },
       ],
     ],
     [
