@@ -44,13 +44,11 @@ export function unfitTextsIn(app: App, run: TakenRun, message: string): Guess | 
   return undefined;
 }
 
-const isUnread = ({ kind }: TypeShape): boolean => kind === 'unknown' || kind === 'cut';
-
 /** Lists the keys of the fields, or of a list's first item, whose type says nothing, such as `any`. */
 function untypedKeysOf(type: TypeShape): readonly string[] {
-  if (type.kind === 'list') return isUnread(type.item) ? ['0'] : [];
+  if (type.kind === 'list') return type.item.kind === 'unknown' ? ['0'] : [];
   const fields = type.kind === 'object' ? [...type.fields] : [];
-  return fields.flatMap(([key, { shape }]) => (isUnread(shape) ? key : []));
+  return fields.flatMap(([key, { shape }]) => (shape.kind === 'unknown' ? key : []));
 }
 
 /** Lists the untyped parts of a typed value. They may be absent. */
@@ -71,7 +69,7 @@ export function untypedFieldIn(app: App, run: TakenRun, message: string): Guess 
         return keepsRoute(run, again) && (value === undefined ? errorOf(again) !== message : !errorOf(again));
       };
       const text = `an inferred value (${path.slice(1)}); give real ones as the cases ${source.cases}`;
-      if ([filled, []].some(getsFurther)) return { text, choice: source.choice };
+      if ([filled, [], { type: 'an event' }].some(getsFurther)) return { text, choice: source.choice };
     }
   return undefined;
 }

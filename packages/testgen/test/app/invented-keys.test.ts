@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { type AnyStateMachine, assign, createMachine } from 'xstate';
+import { type AnyStateMachine, assign, createMachine, sendTo } from 'xstate';
 import { searchMachine } from '../../src/index.ts';
 import type { TypeShape } from '../../src/payloads/types/shape.ts';
 
@@ -57,23 +57,31 @@ describe('an event that names the field which it sets', () => {
   });
 });
 
-it.each(['unknown', 'cut'] as const)(
-  'does not blame a machine for the item of a list whose type is %s',
-  async (kind) => {
-    const kindsOf = (mark: Args, depth: number): unknown => (depth > 0 ? kindsOf(mark, depth - 1) : mark.kind);
-    const machine = createMachine({
-      context: { kinds: [] as unknown[] },
-      on: {
-        SET: {
-          actions: assign({
-            kinds: ({ event }: Args) =>
-              (Object.values(event).find(Array.isArray) as Args).map((each: Args) => kindsOf(each, 3)),
-          }),
-        },
+it('does not blame a machine for the item of a list whose type is unknown', async () => {
+  const kindsOf = (mark: Args, depth: number): unknown => (depth > 0 ? kindsOf(mark, depth - 1) : mark.kind);
+  const machine = createMachine({
+    context: { kinds: [] as unknown[] },
+    on: {
+      SET: {
+        actions: assign({
+          kinds: ({ event }: Args) =>
+            (Object.values(event).find(Array.isArray) as Args).map((each: Args) => kindsOf(each, 3)),
+        }),
       },
-    });
-    const { failures, warnings } = await search(machine, { marks: { kind: 'list', item: { kind } } });
-    expect(failures).toEqual([]);
-    expect(warnings[0]?.message).toContain('an inferred value (marks.0)');
-  },
-);
+    },
+  });
+  const { failures, warnings } = await search(machine, { marks: { kind: 'list', item: { kind: 'unknown' } } });
+  expect(failures).toEqual([]);
+  expect(warnings[0]?.message).toContain('an inferred value (marks.0)');
+});
+
+it('does not blame a machine that passes an untyped field on as an event', async () => {
+  const child = createMachine({ on: { OPEN: { guard: ({ event }: Args) => event.name !== '' } } });
+  const machine = createMachine({
+    invoke: { id: 'child', src: child },
+    on: { SET: { actions: sendTo('child', ({ event }: Args) => ({ ...event.inner, name: event.inner.name })) } },
+  });
+  const { failures, warnings } = await search(machine, { inner: { kind: 'unknown' } });
+  expect(failures).toEqual([]);
+  expect(warnings[0]?.message).toContain('an inferred value (inner)');
+});

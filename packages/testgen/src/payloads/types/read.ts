@@ -109,7 +109,8 @@ export class TypeReader {
   #built(type: Type): TypeShape | undefined {
     if (type.isTupleType()) return this.#tuple(type);
     const name = type.getSymbol()?.name ?? '';
-    const argumentAt = (index: number) => (type.isTypeReference() ? this.#checker.getTypeArguments(type)[index] : undefined);
+    const argumentAt = (index: number) =>
+      type.isTypeReference() ? this.#checker.getTypeArguments(type)[index] : undefined;
     const part = (index: number): TypeShape => {
       const argument = argumentAt(index);
       return argument ? this.shapeOf(argument) : UNKNOWN_SHAPE;
